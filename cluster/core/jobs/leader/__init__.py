@@ -1,6 +1,6 @@
 """The leader's side of jobs: it queues them, dispatches them to workers, and delivers their results.
 
-`lease_gate` holds frames back while the leader has no lease, and passes all others to `scheduler`, which
+`lease_gate` buffers frames while the leader has no lease, and passes all others to `scheduler`, which
 routes each event to one of these parts:
 
 | module | job |

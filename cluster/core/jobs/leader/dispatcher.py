@@ -41,10 +41,10 @@ class JobDispatcher:
     def dispatch_queued_jobs(self, now: float) -> None:
         """Give queued jobs to ready workers, each job in its tenant's turn."""
         table = self._job_table
-        for job in tuple(table.kept_turns.values()):
+        for job in tuple(table.blocked_retries.values()):
             self._dispatch_if_possible(job, now)
         # Jobs that must wait for a certain worker, or for the end of an earlier run of them.
-        skipped = set(table.kept_turns.values())
+        skipped = set(table.blocked_retries.values())
         while not self._workers.are_all_busy():
             head = table.queue.peek(self._workers.has_ready_worker, skipped)
             if head is None:
@@ -55,12 +55,12 @@ class JobDispatcher:
                 continue
             skipped.add(head)
             tenant = table.get_request(head).tenant
-            if head in table.queued_retries and tenant not in table.kept_turns:
+            if head in table.queued_with_exclusions and tenant not in table.blocked_retries:
                 # Otherwise the retry's turns might never coincide with a free slot on its worker.
                 table.queue.count_turn(head)
-                table.kept_turns[tenant] = head
+                table.blocked_retries[tenant] = head
         # The slots that are still free, such as the leader's, are of no use to any other job.
-        for job in [job for job in table.queued_retries if job not in skipped]:
+        for job in [job for job in table.queued_with_exclusions if job not in skipped]:
             self._dispatch_if_possible(job, now)
 
     def _dispatch_if_possible(self, job: str, now: float) -> None:
@@ -71,7 +71,7 @@ class JobDispatcher:
         """Return a free worker for a queued job. A retry may also go to the leader or an ejected worker."""
         table = self._job_table
         submitted = table.get_request(job).job
-        if job in table.queued_retries:
+        if job in table.queued_with_exclusions:
             return self._workers.choose_for_retry(job, submitted.needs, table.jobs[job].avoided, now)
         return self._workers.choose_round_robin(job, submitted.needs, preferred=NodeId(submitted.worker))
 
@@ -82,15 +82,15 @@ class JobDispatcher:
             return None
         return self._workers.choose_reserve(job.id, job.needs, avoided)
 
-    def dispatch(self, job: str, worker: Worker, now: float, deferred_refusal: Refusal | None = None) -> None:
-        """Send a job to a worker. With `deferred_refusal`, that is a reserve worker."""
+    def dispatch(self, job: str, worker: Worker, now: float, overflow_refusal: Refusal | None = None) -> None:
+        """Send a job to a worker. With `overflow_refusal`, that is a reserve worker."""
         entry = self._job_table.jobs[job]
         request = self._job_table.get_request(job)
         self._job_table.attach_worker(job, worker.node)
         self._timers.clear(QueueTimeout(job))
         entry.dispatch_number += 1
         entry.has_latest_dispatch_failed = False
-        entry.deferred_refusal = deferred_refusal
+        entry.overflow_refusal = overflow_refusal
         key = DispatchKey(job, self._epoch, entry.dispatch_number)
         if request.is_query:
             self._workers.add_dispatch(worker, Dispatch(key, DispatchKind.QUERY))
@@ -99,7 +99,7 @@ class JobDispatcher:
             worker.dispatch_count += 1
         self.schedule_location_report(job, now)
         self._counters.assigned += 1
-        if deferred_refusal is not None:
+        if overflow_refusal is not None:
             self._counters.overflowed += 1
 
         remaining_s = measure_remaining(request.deadline, now)

@@ -90,15 +90,15 @@ class _HealthCheck:
     """The probes that decide about one worker.
 
     Attributes:
-        measured, control: the last results of the worker and of `control_node`.
+        own_result, control_result: the last results of the worker and of `control_node`.
         probe: None while the check waits for a slot.
         has_paused_worker: the worker's pause is this check's.
     """
 
     node: NodeId
     step: _ProbeStep = _ProbeStep.FIRST
-    measured: ProbeResult = attrs.Factory(ProbeResult)
-    control: ProbeResult = attrs.Factory(ProbeResult)
+    own_result: ProbeResult = attrs.Factory(ProbeResult)
+    control_result: ProbeResult = attrs.Factory(ProbeResult)
     control_node: NodeId | None = None
     probe: _RunningProbe | None = None
     has_paused_worker: bool = False
@@ -153,11 +153,7 @@ class Ejections:
             return
         self._failure_rates.add(worker.node, failed=False)
         if self._latencies.add(worker.node, slot_time_s, result):
-            self._start_check(worker, now)
-
-    def on_run_failed(self, worker: Worker, now: float) -> None:
-        """Probe a worker that has failed a job, which may still be the job's fault."""
-        self._start_check(worker, now)
+            self.schedule_health_check(worker, now)
 
     def on_retry_succeeded(self, retries: Retries, successor: Worker, now: float) -> None:
         """Count a job against the workers that failed it, now that another one has not."""
@@ -176,7 +172,8 @@ class Ejections:
                 )
                 self._eject(worker, cause, detail, now)
 
-    def _start_check(self, worker: Worker, now: float) -> None:
+    def schedule_health_check(self, worker: Worker, now: float) -> None:
+        """Probe a worker that was slow or has failed a job, which may still be the job's fault."""
         if worker.ejected or worker.node in self._checks or not self._settings.ejected_percent_max:
             return
         if now >= self._histories.setdefault(worker.node, _ProbeHistory()).next_probe_at:
@@ -254,7 +251,7 @@ class Ejections:
         others = [
             other for other in self._workers.list_capable(()) if other is not checked and not other.ejected
         ]
-        followers = [other for other in others if other.pool.tier is Tier.FOLLOWER]
+        followers = [other for other in others if other.pool.tier is Tier.REGULAR]
         unchecked_followers = [follower for follower in followers if follower.node not in self._checks]
         return unchecked_followers or followers or others
 
@@ -316,21 +313,17 @@ class Ejections:
 
     # --- decisions -----------------------------------------------------------------------------------
 
-    def _on_probe_result(
-        self, check: _HealthCheck, probed: Worker, measured: ProbeResult, now: float
-    ) -> None:
-        self._outbox.log(
-            f"a probe got {measured.cpu_share:.0%} of a CPU on node {probed.node}", Level.VERBOSE
-        )
+    def _on_probe_result(self, check: _HealthCheck, probed: Worker, result: ProbeResult, now: float) -> None:
+        self._outbox.log(f"a probe got {result.cpu_share:.0%} of a CPU on node {probed.node}", Level.VERBOSE)
         worker = self._get_worker(check)
         if check.step is _ProbeStep.CONTROL:
-            check.control = measured
+            check.control_result = result
             check.control_node = probed.node
         else:
-            check.measured = measured
+            check.own_result = result
         ratio = READMISSION_RATIO if worker.ejected else EJECTION_RATIO
-        is_control_better = check.control.cpu_share >= ratio * check.measured.cpu_share
-        is_healthy = check.measured.cpu_share >= HEALTHY_SHARE
+        is_control_better = check.control_result.cpu_share >= ratio * check.own_result.cpu_share
+        is_healthy = check.own_result.cpu_share >= HEALTHY_SHARE
         is_as_good_as_control = check.step is not _ProbeStep.FIRST and not is_control_better
         if is_healthy or is_as_good_as_control:
             self._pass_check(worker, now)
@@ -346,7 +339,7 @@ class Ejections:
             check.step = _ProbeStep.CONFIRMATION
         else:
             del self._checks[worker.node]
-            self._eject(worker, check.measured.cause, _describe_check(check), now)
+            self._eject(worker, check.own_result.cause, _describe_check(check), now)
 
     def _pass_check(self, worker: Worker, now: float) -> None:
         del self._checks[worker.node]
@@ -411,10 +404,8 @@ class Ejections:
 
 
 def _describe_check(check: _HealthCheck) -> str:
-    measured = check.measured
-    if measured.cause != HostFault.STARVED:
-        return f"it {describe_cause(measured.cause)} for a probe that succeeded on node {check.control_node}"
-    shares = (
-        f"{measured.cpu_share:.0%} of a CPU, and {check.control.cpu_share:.0%} on node {check.control_node}"
-    )
+    result = check.own_result
+    if result.cause != HostFault.STARVED:
+        return f"it {describe_cause(result.cause)} for a probe that succeeded on node {check.control_node}"
+    shares = f"{result.cpu_share:.0%} of a CPU, and {check.control_result.cpu_share:.0%} on node {check.control_node}"
     return f"it is starved: a probe got {shares}"

@@ -12,10 +12,10 @@ from cluster.core.jobs.leader.result_delivery import ResultDelivery
 from cluster.core.jobs.leader.retry_policy import RetryPolicy
 from cluster.core.jobs.leader.timer_keys import (
     JobDeadline,
-    OrphanTimeout,
     QueueTimeout,
     ResultTimeout,
     RetentionTimeout,
+    UnclaimedTimeout,
 )
 from cluster.core.jobs.leader.worker import NodeConnection
 from cluster.core.shared.retries import add_retries
@@ -71,7 +71,8 @@ class JobLifecycle:
             return
         request = self._store_request(gateway, frame, self._job_table.add(job), now)
         self._timers.set(QueueTimeout(job), request.queue_deadline)
-        if frame.again and self._job_table.awaits_hellos:
+        may_run_already = frame.again and self._workers.awaits_hellos
+        if may_run_already:
             self._job_table.hold(job)
         else:
             self._job_table.enqueue(job)
@@ -89,7 +90,7 @@ class JobLifecycle:
             self._delivery.refuse(gateway.node, job, refusal)
             return
         self._store_request(gateway, frame, self._job_table.add(job), now)
-        self._dispatcher.dispatch(job, reserve, now, deferred_refusal=refusal)
+        self._dispatcher.dispatch(job, reserve, now, overflow_refusal=refusal)
 
     def _dispatch_or_refuse_query(self, gateway: NodeConnection, frame: Submit, now: float) -> None:
         job = frame.job.id
@@ -104,7 +105,7 @@ class JobLifecycle:
     def _on_known_job(self, gateway: NodeConnection, frame: Submit, entry: JobEntry, now: float) -> None:
         job = frame.job.id
         request = self._store_request(gateway, frame, entry, now)
-        self._timers.clear(OrphanTimeout(job))
+        self._timers.clear(UnclaimedTimeout(job))
         self._timers.clear(RetentionTimeout(job))
         if entry.state is JobState.FINISHED:
             self._delivery.send_result(job, gateway.channel)
@@ -118,7 +119,7 @@ class JobLifecycle:
         """Return whether the job is unclaimed, this gateway's, or taken over from an absent gateway (W1)."""
         if present is None or present.gateway == gateway.node:
             return True
-        has_current_job_lease = 0 < present.lease <= frame.lease
+        has_current_job_lease = 0 < present.job_lease <= frame.lease
         is_owner_absent = self._workers.get_channel(present.gateway) is None
         return has_current_job_lease and is_owner_absent
 
@@ -132,7 +133,7 @@ class JobLifecycle:
             deadline=now + frame.remaining_s,
             tenant=frame.tenant,
             share=frame.share,
-            lease=frame.lease,
+            job_lease=frame.lease,
             is_client_retry=frame.is_client_retry,
             result_sent_on=None if entry.request is None else entry.request.result_sent_on,
         )
@@ -164,7 +165,7 @@ class JobLifecycle:
         for job in frame.jobs:
             entry = self._get_own_entry(gateway, job)
             if entry is not None and entry.state is JobState.FINISHED:
-                self._end(job)
+                self._stop_and_remove(job)
 
     def _get_own_entry(self, gateway: NodeConnection, job: str) -> JobEntry | None:
         entry = self._job_table.jobs.get(job)
@@ -183,7 +184,7 @@ class JobLifecycle:
         if reserve is None:
             self.refuse(job, refusal)
         else:
-            self._dispatcher.dispatch(job, reserve, now, deferred_refusal=refusal)
+            self._dispatcher.dispatch(job, reserve, now, overflow_refusal=refusal)
 
     def on_deadline(self, job: str, now: float) -> None:
         """Let a waiting job expire, and keep any other for `work.absence_s` more.
@@ -195,11 +196,11 @@ class JobLifecycle:
         else:
             self._timers.set(RetentionTimeout(job), now + self._settings.absence_s)
 
-    def on_orphan_timeout(self, job: str) -> None:
+    def on_unclaimed_timeout(self, job: str) -> None:
         """Cancel a job that a worker has reported and no gateway has claimed."""
         self._counters.orphans += 1
         self._outbox.log(f"job {job[:8]} is claimed by no gateway: cancelled")
-        self._end(job)
+        self._stop_and_remove(job)
 
     # --- transitions ---------------------------------------------------------------------------------
 
@@ -210,7 +211,7 @@ class JobLifecycle:
             return
         request = entry.request
         if request is None:
-            self._forget(job)
+            self._remove(job)
         elif request.deadline <= now:
             self._expire(job, now)
         elif request.is_query:
@@ -270,24 +271,24 @@ class JobLifecycle:
     def _evict_result(self, job: str) -> None:
         if not self._delivery.is_result_unsent(job):
             # The worker still stores the result, and the gateway either has it or will submit the job again.
-            self._forget(job)
+            self._remove(job)
             return
         request = self._job_table.get_request(job)
         refusal = self._admission.build_slow_gateway_refusal(request.job.needs)
         self._delivery.refuse(request.gateway, job, refusal)
-        self._end(job)
+        self._stop_and_remove(job)
 
     def refuse(self, job: str, refusal: Refusal) -> None:
         """Refuse a job that was accepted, and that no worker has."""
         self._delivery.refuse(self._job_table.get_request(job).gateway, job, refusal)
-        self._forget(job)
+        self._remove(job)
 
     def cancel(self, job: str) -> None:
         """End a job whose result nobody will fetch (W9)."""
         self._counters.cancelled += 1
-        self._end(job)
+        self._stop_and_remove(job)
 
-    def _end(self, job: str) -> None:
+    def _stop_and_remove(self, job: str) -> None:
         """Stop a job's runs, let its workers delete their stored results, and remove the job."""
         self._cancel_runs(job)
         for node in self._job_table.jobs[job].result_holders:
@@ -295,17 +296,17 @@ class JobLifecycle:
             if worker is not None:
                 self._outbox.send(worker.channel, Release((job,)))
         self._clear_timers(job)
-        self._job_table.end(job)
+        self._job_table.remove_with_tombstone(job)
 
-    def _forget(self, job: str) -> None:
+    def _remove(self, job: str) -> None:
         self._clear_timers(job)
-        self._job_table.forget(job)
+        self._job_table.remove(job)
 
     def _clear_timers(self, job: str) -> None:
         self._timers.clear(QueueTimeout(job))
         self._timers.clear(JobDeadline(job))
         self._timers.clear(RetentionTimeout(job))
-        self._timers.clear(OrphanTimeout(job))
+        self._timers.clear(UnclaimedTimeout(job))
 
     def _cancel_runs(self, job: str) -> None:
         """Stop a job on all its workers. A slot is free only when its worker confirms the stop."""

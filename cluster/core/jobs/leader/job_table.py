@@ -5,7 +5,7 @@
     dequeue,│   │ enqueue        ▼
     detach_ │   └────────────▶ QUEUED
     worker  │                    │ attach_worker
-            └───────────────── RUNNING ── finish ──▶ FINISHED ── end
+            └───────────────── RUNNING ── finish ──▶ FINISHED ── remove
 
 A worker's report of a job attaches it in any unfinished state. A job that expires or has lost too many
 workers finishes in any state, and one that is refused or cancelled is removed in any state.
@@ -27,7 +27,7 @@ from cluster.core.shared.sizes import program_bytes, result_bytes
 from cluster.ids import NodeId
 from cluster.wire.jobs import Job, JobResult, Refusal, Retries
 
-ENDED_MAX = 10_000
+TOMBSTONES_MAX = 10_000
 """Ids of ended jobs that are remembered, so that results that come later are released at once (W8)."""
 
 RESULTS_FACTOR = 4
@@ -63,7 +63,9 @@ class JobRequest:
         queue_deadline: when the job has waited long enough for a slot.
         deadline: when its client stops waiting.
         tenant, share: the tenant whose turn the job takes in the queue, and that tenant's weight.
-        lease, is_client_retry: see `Submit`.
+        job_lease: for a job in a shared database, a fencing token that rises with each gateway that takes
+            the job over; otherwise 0. It has nothing to do with the leader's lease.
+        is_client_retry: the client sends the job again after a failure.
         result_sent_on: the channel on which the result was sent.
         size: bytes of the job.
     """
@@ -74,7 +76,7 @@ class JobRequest:
     deadline: float
     tenant: str
     share: int
-    lease: int
+    job_lease: int
     is_client_retry: bool
     result_sent_on: ChannelId | None = None
     size: int = attrs.field(init=False)
@@ -99,11 +101,11 @@ class JobEntry:
         workers: the workers that have it now, without those whose run was cancelled.
         result_holders: the workers that store its result until the leader releases them.
         dispatched_to: the workers that have or had it. Only their results are accepted.
-        retries: its runs that gave no result (W16).
+        retries: its earlier runs that failed or lost their worker, one for each retry (W16).
         has_latest_dispatch_failed: the failure of the latest dispatch is among the retries.
         avoided: the workers that get it only if no other can run it.
         returned_by: the workers that have handed it back.
-        deferred_refusal: its response if it fails on the reserve worker that spared it this refusal (W18).
+        overflow_refusal: its response if it fails on the reserve worker that spared it this refusal (W18).
     """
 
     state: JobState = JobState.UNPLACED
@@ -119,7 +121,7 @@ class JobEntry:
     has_latest_dispatch_failed: bool = False
     avoided: frozenset[NodeId] = frozenset()
     returned_by: frozenset[NodeId] = frozenset()
-    deferred_refusal: Refusal | None = None
+    overflow_refusal: Refusal | None = None
 
     @property
     def is_waiting(self) -> bool:
@@ -134,28 +136,27 @@ class JobTable:
     `work.kept_bytes`, the newest excepted.
 
     Attributes:
-        awaits_hellos: the leader is new, and some workers have still to report their jobs (W7).
-        queued_retries: the queued jobs that avoid some workers, the oldest first.
-        kept_turns: by tenant, one of them that has had its turn and waits for its worker, the oldest first.
+        queued_with_exclusions: the queued jobs that avoid some workers, the oldest first. Most are retries.
+        blocked_retries: by tenant, one of them that has used the tenant's turn while its worker was busy. It
+            gets that worker's next slot.
     """
 
-    def __init__(self, settings: WorkSettings, *, awaits_hellos: bool) -> None:
+    def __init__(self, settings: WorkSettings) -> None:
         self._settings = settings
-        self.awaits_hellos = awaits_hellos
         self.jobs: dict[str, JobEntry] = {}
         self.queue = FairQueue()
-        self.queued_retries: dict[str, None] = {}
-        self.kept_turns: dict[str, str] = {}
+        self.queued_with_exclusions: dict[str, None] = {}
+        self.blocked_retries: dict[str, str] = {}
         self.held: OrderedDict[str, None] = OrderedDict()
         self._finished: OrderedDict[str, None] = OrderedDict()
-        self._ended: OrderedDict[str, None] = OrderedDict()
+        self._tombstones: OrderedDict[str, None] = OrderedDict()
         self.result_bytes = 0
 
     # --- transitions ---------------------------------------------------------------------------------
 
     def add(self, job: str) -> JobEntry:
         """Add an UNPLACED job, also one whose id has ended before."""
-        self._ended.pop(job, None)
+        self._tombstones.pop(job, None)
         entry = JobEntry()
         self.jobs[job] = entry
         return entry
@@ -169,7 +170,6 @@ class JobTable:
 
     def release_held_jobs(self) -> None:
         """Put the held jobs, which no worker has reported, at the head of the queue, the oldest first."""
-        self.awaits_hellos = False
         for job in reversed(tuple(self.held)):
             self.dequeue(job)
             self.enqueue(job, head=True)
@@ -183,7 +183,7 @@ class JobTable:
         entry.state = JobState.QUEUED
         self.queue.push(job, request.tenant, request.share, request.job.needs, head=head)
         if entry.avoided:
-            self.queued_retries[job] = None
+            self.queued_with_exclusions[job] = None
 
     def dequeue(self, job: str) -> None:
         """Make a job UNPLACED if it is QUEUED or HELD."""
@@ -193,9 +193,11 @@ class JobTable:
         entry.state = JobState.UNPLACED
         self.queue.discard(job)
         self.held.pop(job, None)
-        if job in self.queued_retries:
-            del self.queued_retries[job]
-            self.kept_turns = {tenant: other for tenant, other in self.kept_turns.items() if other != job}
+        if job in self.queued_with_exclusions:
+            del self.queued_with_exclusions[job]
+            self.blocked_retries = {
+                tenant: other for tenant, other in self.blocked_retries.items() if other != job
+            }
 
     def attach_worker(self, job: str, worker: NodeId) -> None:
         """Make a job RUNNING, because it is dispatched to this worker or reported by it."""
@@ -232,7 +234,7 @@ class JobTable:
             evicted.append(other)
         return evicted
 
-    def forget(self, job: str) -> None:
+    def remove(self, job: str) -> None:
         """Remove a job without a trace, so that a worker's later report of it is believed."""
         self.dequeue(job)
         entry = self.jobs.pop(job)
@@ -240,18 +242,18 @@ class JobTable:
             del self._finished[job]
             self.result_bytes -= entry.result_bytes
 
-    def end(self, job: str) -> None:
+    def remove_with_tombstone(self, job: str) -> None:
         """Remove a job, and remember that no run or result of it is needed any longer."""
-        self.forget(job)
-        self._ended[job] = None
-        if len(self._ended) > ENDED_MAX:
-            self._ended.popitem(last=False)
+        self.remove(job)
+        self._tombstones[job] = None
+        if len(self._tombstones) > TOMBSTONES_MAX:
+            self._tombstones.popitem(last=False)
 
     def disown_gateway_jobs(self, gateway: NodeId) -> list[str]:
-        """Return the jobs to cancel for an absent gateway. Those with a job lease go on for another (W9)."""
+        """Return the jobs to cancel for an absent gateway. Another gateway may take over the others (W9)."""
         for job in self.list_gateway_jobs(gateway):
             request = self.get_request(job)
-            if request.lease:
+            if request.job_lease:
                 request.gateway = NO_GATEWAY
         return self.list_gateway_jobs(gateway)
 
@@ -263,9 +265,9 @@ class JobTable:
         assert request is not None
         return request
 
-    def has_ended(self, job: str) -> bool:
-        """Return whether this job is remembered as ended."""
-        return job in self._ended
+    def has_tombstone(self, job: str) -> bool:
+        """Return whether this job has ended recently."""
+        return job in self._tombstones
 
     def list_gateway_jobs(self, gateway: NodeId) -> list[str]:
         """Return the jobs that this gateway has requested."""
@@ -298,9 +300,9 @@ class JobTable:
     def admits(self, tenant: str, competes: Callable[[Kind], bool] | None = None) -> bool:
         """Return whether the tenant's quota lets one more of its jobs wait (W4).
 
-        A tenant may have as many waiting jobs as places stay free. While a quarter of all places is free,
-        only the jobs count whose kind `competes` for the same workers: a long queue for one worker is no
-        reason to refuse a job that others can run.
+        The queue has a fixed number of places, and a tenant may take as many as stay free. While a quarter of
+        all places is free, only the jobs count whose kind `competes` for the same workers: a long queue for
+        one worker is no reason to refuse a job that others can run.
         """
         places = CAPACITY_FACTOR * self._settings.queue_max
         waiting = self.count_waiting()
@@ -319,8 +321,8 @@ class JobTable:
         assert set(self.queue) == self._select(JobState.QUEUED)
         assert self.held.keys() == self._select(JobState.HELD)
         assert self._finished.keys() == self._select(JobState.FINISHED)
-        assert set(self.kept_turns.values()) <= self.queued_retries.keys() <= set(self.queue)
-        assert len(self._ended) <= ENDED_MAX
+        assert set(self.blocked_retries.values()) <= self.queued_with_exclusions.keys() <= set(self.queue)
+        assert len(self._tombstones) <= TOMBSTONES_MAX
         assert self.result_bytes == sum(self.jobs[job].result_bytes for job in self._finished)
         for job, entry in self.jobs.items():
             assert set(entry.workers) == workers_by_job.pop(job, set()), f"job {job}: who has it"

@@ -1,6 +1,6 @@
-"""The lease check before the leader side (L3): frames are acted on while the lease holds, else held in order.
+"""The lease check before the leader side (L3): frames are acted on while the lease holds, else buffered.
 
-Gateways and workers still have everything that was in the held frames, and send it again to the next leader.
+Gateways and workers still have everything that was in the buffered frames, and send it again to the next leader.
 So a leader that resigns simply drops these frames and closes its channels (W2, W7).
 """
 
@@ -51,15 +51,15 @@ class LeaseGate:
         self._durable_state = durable_state
         self._settings = settings
         self._connections = connections
-        self._held: deque[FrameArrived | ChannelClosed] = deque()
+        self._buffered: deque[FrameArrived | ChannelClosed] = deque()
         self.scheduler: Scheduler | None = None
         self.epoch = Epoch(0)
         self.refused = 0
         """HELLOs that were refused, and claims of a later epoch by nodes that don't vote."""
 
     def __len__(self) -> int:
-        """Return the number of held events."""
-        return len(self._held)
+        """Return the number of buffered events."""
+        return len(self._buffered)
 
     def start_leading(self, epoch: Epoch, now: float, awaited: frozenset[NodeId], own_hello: Hello) -> None:
         """Start leading; this node's own HELLO is the first to be counted, once the lease holds (W7)."""
@@ -68,13 +68,13 @@ class LeaseGate:
         self.scheduler = Scheduler(
             self._settings, self._handshake.me, epoch, now, awaited=awaited, is_only_voter=is_only_voter
         )
-        self._held.clear()
-        self._held.append(FrameArrived(OWN_CHANNEL, own_hello))
+        self._buffered.clear()
+        self._buffered.append(FrameArrived(OWN_CHANNEL, own_hello))
 
     def stop_leading(self) -> Steps:
-        """Stop leading: drop the held frames and close the channels that others dialled (L3)."""
+        """Stop leading: drop the buffered frames and close the channels that others dialled (L3)."""
         self.scheduler = None
-        self._held.clear()
+        self._buffered.clear()
         return tuple(
             CloseChannel(channel, "no longer the leader") for channel in self._connections.list_inbound()
         )
@@ -83,13 +83,13 @@ class LeaseGate:
         """Handle a frame for the leader side."""
         if self.scheduler is None:
             return self._refuse_as_non_leader(event)
-        if may_act and not self._held:
+        if may_act and not self._buffered:
             return self._process_frame(self.scheduler, event, now)
         if isinstance(event.frame, Progress | Feed):
             return ()  # live output may be lost (W13), and the gateway repeats input (D2)
-        # This node's own frames are held in any case: there is no other copy, and no more than it has slots.
-        if len(self._held) < self._settings.held_max or event.channel == OWN_CHANNEL:
-            self._held.append(event)
+        # This node's own frames are always buffered: there is no other copy, and no more than it has slots.
+        if len(self._buffered) < self._settings.held_max or event.channel == OWN_CHANNEL:
+            self._buffered.append(event)
             return ()
         # The sender still has everything that is in the frame, and sends it again on a new channel.
         return (CloseChannel(event.channel, "the leader without its lease holds too many frames"),)
@@ -98,16 +98,16 @@ class LeaseGate:
         """Handle the closing of a channel that another node had dialled."""
         if self.scheduler is None:
             return ()
-        if may_act and not self._held:
+        if may_act and not self._buffered:
             return self.scheduler.on_channel_closed(event.channel, event.reason, now)
-        self._held.append(event)
+        self._buffered.append(event)
         return ()
 
     def release_one(self, now: float) -> Steps:
-        """Process the oldest held event, now that the lease is back."""
-        if self.scheduler is None or not self._held:
+        """Process the oldest buffered event, now that the lease is back."""
+        if self.scheduler is None or not self._buffered:
             return ()
-        event = self._held.popleft()
+        event = self._buffered.popleft()
         if isinstance(event, ChannelClosed):
             return self.scheduler.on_channel_closed(event.channel, event.reason, now)
         return self._process_frame(self.scheduler, event, now)
@@ -144,7 +144,7 @@ class LeaseGate:
                 return ()
 
     def _on_hello(self, scheduler: Scheduler, channel: ChannelId, hello: Hello, now: float) -> Steps:
-        """Check a HELLO against the certificate and the configuration, then welcome it (W2, X2, G7)."""
+        """Welcome a HELLO whose id and role match its certificate, and whose voters and timing match ours."""
         peer = self._connections.get_peer(channel)
         if peer is None and channel != OWN_CHANNEL:
             return ()

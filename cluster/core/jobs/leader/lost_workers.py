@@ -51,7 +51,7 @@ class LostWorkers:
         if new_jobs:
             self._absences[node].append(WorkerAbsence(absence.boot, new_jobs))
 
-    def on_worker_returned(self, node: NodeId, boot: int, now: float) -> None:
+    def on_worker_reconnected(self, node: NodeId, boot: int, now: float) -> None:
         """Count the loss of a worker that has come back only if it has restarted."""
         self._timers.clear(WorkerAbsenceTimeout(node))
         for absence in self._absences.pop(node, ()):

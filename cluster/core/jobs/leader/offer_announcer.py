@@ -24,20 +24,19 @@ class OfferAnnouncer:
     def __init__(self, context: LeaderContext) -> None:
         self._epoch = context.epoch
         self._workers = context.workers
-        self._job_table = context.job_table
         self._timers = context.timers
         self._outbox = context.outbox
         self._announced_version = 0
 
     def on_gateway_connected(self, gateway: NodeConnection) -> None:
         """Send the offers to a new gateway, if they are known."""
-        if self._workers.offers_version and not self._job_table.awaits_hellos:
+        if self._workers.offers_version and not self._workers.awaits_hellos:
             self._send(gateway, self._build_frame())
 
     def schedule_if_changed(self, now: float) -> None:
         """Schedule an announcement if the offers have changed; called after every event."""
         has_changed = self._workers.offers_version != self._announced_version
-        if has_changed and not self._job_table.awaits_hellos and AnnounceOffers() not in self._timers:
+        if has_changed and not self._workers.awaits_hellos and AnnounceOffers() not in self._timers:
             self._timers.set(AnnounceOffers(), now + OFFERS_S)
 
     def announce(self) -> None:

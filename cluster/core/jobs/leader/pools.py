@@ -22,16 +22,16 @@ class Tier(enum.IntEnum):
     """The order in which a job is offered to pools (W3, W17).
 
     Attributes:
-        FOLLOWER: any worker but the leader, and a leader that is the only voter.
-        SPARE: the leader's `work.leader_slots`, for the jobs that would wait for a follower.
+        REGULAR: every worker but the leader, and a leader that is the only voter.
+        LEADER_SHARED: the leader's `work.leader_slots`, for the jobs that would wait for a follower.
         LEADER: all slots of the leader, for the jobs that no follower can run.
         EJECTED: for the jobs that no other worker can run.
 
     LEADER and EJECTED are also the reserve for jobs that would be refused for their wait (W18).
     """
 
-    FOLLOWER = enum.auto()
-    SPARE = enum.auto()
+    REGULAR = enum.auto()
+    LEADER_SHARED = enum.auto()
     LEADER = enum.auto()
     EJECTED = enum.auto()
 
@@ -55,7 +55,7 @@ class Pool:
     """
 
     capabilities: frozenset[str]
-    tier: Tier = Tier.FOLLOWER
+    tier: Tier = Tier.REGULAR
     defers: Callable[[Kind], bool] = _defer_nothing
     members: int = 0
     slots: int = 0

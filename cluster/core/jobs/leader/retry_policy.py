@@ -15,9 +15,6 @@ from cluster.wire.jobs import RETRIES_LISTED_MAX, HostFault, JobRetry, Retries
 RETRY_MIN_S = 2.0
 """Seconds that a retry needs before the job's deadline. With less, the client gets the failure."""
 
-RECENT_FAILURE_S = 60.0
-"""Seconds after a worker's failure in which retries prefer other workers."""
-
 LOSSES_LISTED_MAX = RETRIES_LISTED_MAX // 2
 """Length of a job's list from which lost workers are omitted, so that all failures fit."""
 
@@ -44,19 +41,19 @@ class RetryPolicy:
     def on_run_failed(self, entry: JobEntry, worker: Worker, now: float) -> None:
         """Count a run that its worker has failed."""
         worker.success_streak = 0
-        worker.distrusted_until = now + RECENT_FAILURE_S
+        worker.last_failure_at = now
         if entry.request is not None:
             is_retry = bool(select_failures(entry.retries))
             self._throttle.on_run_failed(entry.request.job.tenant, now, is_retry=is_retry)
 
-    def allows(self, entry: JobEntry, retry: JobRetry, now: float) -> bool:
+    def allows(self, entry: JobEntry, failure: JobRetry, now: float) -> bool:
         """Return whether the job may run again after this failure.
 
         A worker gets the same job twice only if it was starved and is the only one: its load may have passed.
         """
         request = entry.request
         if request is None:
-            return True  # decided when a gateway sends the job again
+            return True  # a new leader does not know the job's history yet, so it grants one more run
         failures = select_failures(entry.retries)
         if request.is_query:
             return False
@@ -64,30 +61,30 @@ class RetryPolicy:
             return False
         if self._workers.awaits_hellos:
             return True  # a better worker may be about to connect
-        failed_nodes = {retry.worker} | {failure.worker for failure in failures}
+        failed_nodes = {failure.worker} | {earlier.worker for earlier in failures}
         capable = self._workers.list_capable(request.job.needs)
         candidates = [worker for worker in capable if worker.node not in failed_nodes]
-        may_use_same_worker = retry.cause == HostFault.STARVED and not failures
+        may_use_same_worker = failure.cause == HostFault.STARVED and not failures
         if not candidates and not may_use_same_worker:
             return False
         return self._passes_throttle(request, candidates, now)
 
     def _passes_throttle(self, request: JobRequest, candidates: list[Worker], now: float) -> bool:
         """Ask the throttle, unless a worker has not failed recently: then the fault is not everywhere."""
-        trusted = [worker for worker in candidates if not worker.ejected]
-        if any(now >= worker.distrusted_until for worker in trusted):
+        in_service = [worker for worker in candidates if not worker.ejected]
+        if any(not worker.has_failed_recently(now) for worker in in_service):
             return True
-        success_streak = max((worker.success_streak for worker in trusted), default=0)
-        if not request.is_client_retry and self._throttle.admit(request.job.tenant, success_streak):
+        success_streak = max((worker.success_streak for worker in in_service), default=0)
+        if not request.is_client_retry and self._throttle.try_acquire(request.job.tenant, success_streak):
             return True
         self._counters.throttled += 1
         return False
 
-    def record_failure(self, job: str, entry: JobEntry, retry: JobRetry) -> None:
+    def record_failure(self, job: str, entry: JobEntry, failure: JobRetry) -> None:
         """Count a failure, after which the job runs again."""
-        self._set_retries(entry, (*entry.retries, retry))
+        self._set_retries(entry, (*entry.retries, failure))
         if entry.request is None and not entry.workers:
-            self._unclaimed_failures[job] = retry
+            self._unclaimed_failures[job] = failure
             if len(self._unclaimed_failures) > UNCLAIMED_MAX:
                 self._unclaimed_failures.popitem(last=False)
 

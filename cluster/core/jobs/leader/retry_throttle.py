@@ -1,6 +1,6 @@
-"""A circuit breaker for retries: it opens for a tenant whose retries fail (W16).
+"""Throttles the retries of a tenant whose retries fail, like a circuit breaker with trial requests (W16).
 
-Only the results of retries open it. So the retries around one bad worker stay free, however many first runs
+Only failed retries throttle. So the retries around one bad worker stay free, however many first runs
 that worker fails, and one tenant's programs can't use up the retries of another.
 """
 
@@ -53,7 +53,7 @@ class RetryThrottle:
     def __init__(self) -> None:
         self._tenants: OrderedDict[str, _TenantRetries] = OrderedDict()
 
-    def admit(self, tenant: str, success_streak: int) -> bool:
+    def try_acquire(self, tenant: str, success_streak: int) -> bool:
         """Return whether a job of this tenant may be retried, and count the retry if it is a trial.
 
         Args:

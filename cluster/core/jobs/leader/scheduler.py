@@ -110,7 +110,7 @@ class Scheduler:
         self._awaited = set(awaited)
         self._gateway_boots: dict[NodeId, int] = {}
         self._workers = WorkerTable(settings, is_only_voter=is_only_voter, awaits_hellos=bool(awaited))
-        self._job_table = JobTable(settings, awaits_hellos=bool(awaited))
+        self._job_table = JobTable(settings)
         self._timers: Timers[timer_keys.TimerKey] = Timers()
         self._outbox = Outbox(me)
         self._counters = SchedulerCounters()
@@ -169,7 +169,7 @@ class Scheduler:
             self._counters.strays += 1
             return ()
         if isinstance(frame, Ping):
-            # A pong says that all earlier frames were processed, so `LeaseGate` holds pings back too (W14).
+            # The pong acknowledges all earlier frames, which reopens the sender's flow-control window (W14).
             self._outbox.send(channel, Pong(frame.nonce))
         elif connection.role is Role.GATEWAY:
             self._on_gateway_frame(connection, frame, now)
@@ -266,7 +266,7 @@ class Scheduler:
             running=self._job_table.count_running(),
             finished=self._job_table.count_finished(),
             unclaimed=self._job_table.count_unclaimed(),
-            awaits_hellos=self._job_table.awaits_hellos,
+            awaits_hellos=self._workers.awaits_hellos,
             workers=workers,
             counters=tuple(attrs.asdict(self._counters).items()),
             ejections=self.ejections,
@@ -289,7 +289,7 @@ class Scheduler:
             if entry.is_waiting:
                 assert timer_keys.QueueTimeout(job) in timers, "nothing may hang (W11)"
             if entry.request is None:
-                assert timer_keys.OrphanTimeout(job) in timers
+                assert timer_keys.UnclaimedTimeout(job) in timers
             else:
                 assert timer_keys.JobDeadline(job) in timers or timer_keys.RetentionTimeout(job) in timers
         assert not self._outbox.take(), "effects left behind"
@@ -311,7 +311,7 @@ class Scheduler:
     def _on_worker_hello(self, connection: NodeConnection, frame: Hello, now: float) -> None:
         """Add or update a worker, and adopt its runs and stored results."""
         node = connection.node
-        self._lost_workers.on_worker_returned(node, frame.boot, now)
+        self._lost_workers.on_worker_reconnected(node, frame.boot, now)
         worker = self._workers.get_worker(node)
         if worker is None:
             worker = self._workers.add_worker(connection, frame)
@@ -321,12 +321,12 @@ class Scheduler:
             self._workers.on_slots(worker, Slots(frame.slots, frame.draining, frame.offer))
         for key in frame.running:
             self._reports.on_dispatch_reported(worker, key, now, finished=False)
-        for key in frame.kept:
+        for key in frame.kept:  # its stored results, which no leader has released yet
             self._reports.on_dispatch_reported(worker, key, now, finished=True)
 
     def _stop_awaiting(self, node: NodeId) -> None:
         self._awaited.discard(node)
-        if self._job_table.awaits_hellos and not self._awaited:
+        if self._workers.awaits_hellos and not self._awaited:
             self._stop_awaiting_hellos()
 
     def _stop_awaiting_hellos(self) -> None:
@@ -426,8 +426,8 @@ class Scheduler:
                 self._lifecycle.on_deadline(key.job, now)
             case timer_keys.RetentionTimeout():
                 self._lifecycle.cancel(key.job)
-            case timer_keys.OrphanTimeout():
-                self._lifecycle.on_orphan_timeout(key.job)
+            case timer_keys.UnclaimedTimeout():
+                self._lifecycle.on_unclaimed_timeout(key.job)
             case timer_keys.ResultTimeout():
                 self._reports.on_result_timeout(key.job, key.worker, now)
             case timer_keys.ProbeTimeout():

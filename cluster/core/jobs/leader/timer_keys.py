@@ -29,7 +29,7 @@ class RetentionTimeout(TimerKey, frozen=True):
     job: str
 
 
-class OrphanTimeout(TimerKey, frozen=True):
+class UnclaimedTimeout(TimerKey, frozen=True):
     """No gateway has claimed a job that a worker reported."""
 
     job: str

@@ -15,6 +15,9 @@ from cluster.wire.features import RUNTIMES
 from cluster.wire.jobs import Features
 from cluster.wire.runtimes import NO_OFFER, Offer
 
+RECENT_FAILURE_S = 60.0
+"""Seconds after a worker's failure in which retries prefer other workers."""
+
 
 @attrs.define(kw_only=True)
 class NodeConnection:
@@ -48,14 +51,14 @@ class Worker:
         boot, window, features: those of its `NodeConnection`.
         offer: its JDKs and libraries.
         pool: the workers that can run the same jobs.
-        spare_pool: only for the leader, the pool with its `work.leader_slots`.
+        shared_pool: only for the leader, the pool with its `work.leader_slots`.
         dispatches: by job, the oldest first.
         running: the number of slots in use.
         paused: it gets no jobs for a moment, because it handed one back or waits for a probe.
         dispatch_count: the programs that this leader has sent to it.
         last_result_at: when its last result arrived.
         ejected: it is out of the round robin, because it does worse than other workers (W17).
-        distrusted_until: until when retries prefer other workers, because it has failed a job (W16).
+        last_failure_at: when it last failed a job.
         success_streak: the jobs that it has completed since it last failed one.
     """
 
@@ -68,14 +71,14 @@ class Worker:
     slots: int = 0
     offer: Offer = NO_OFFER
     pool: Pool = attrs.field(init=False)
-    spare_pool: Pool | None = None
+    shared_pool: Pool | None = None
     dispatches: dict[str, Dispatch] = attrs.Factory(dict)
     running: int = 0
     paused: bool = False
     dispatch_count: int = 0
     last_result_at: float = -inf
     ejected: bool = False
-    distrusted_until: float = -inf
+    last_failure_at: float = -inf
     success_streak: int = 0
 
     @property
@@ -87,6 +90,10 @@ class Worker:
     def reports_jdk_only_in_hello(self) -> bool:
         """Whether it has reported no JDK, and will do so only in a HELLO, as it is of release 0.1.0."""
         return self.offer == NO_OFFER and RUNTIMES not in self.features
+
+    def has_failed_recently(self, now: float) -> bool:
+        """Return whether retries should prefer other workers."""
+        return now < self.last_failure_at + RECENT_FAILURE_S
 
     def is_ready(self) -> bool:
         """Return whether the worker can take a job now."""

@@ -11,7 +11,7 @@ from cluster.core.jobs.leader.job_lifecycle import JobLifecycle
 from cluster.core.jobs.leader.job_table import JobState
 from cluster.core.jobs.leader.result_delivery import ResultDelivery
 from cluster.core.jobs.leader.retry_policy import RetryPolicy
-from cluster.core.jobs.leader.timer_keys import OrphanTimeout, PauseEnd, QueueTimeout, ResultTimeout
+from cluster.core.jobs.leader.timer_keys import PauseEnd, QueueTimeout, ResultTimeout, UnclaimedTimeout
 from cluster.core.jobs.leader.worker import Worker
 from cluster.core.shared.retries import classify_failure, describe_cause
 from cluster.ids import NodeId
@@ -61,7 +61,7 @@ class WorkerReports:
         if job in worker.dispatches:
             return
         entry = self._job_table.jobs.get(job)
-        if entry is None and self._job_table.has_ended(job):
+        if entry is None and self._job_table.has_tombstone(job):
             if finished:
                 self._release_result(worker, job)
             else:
@@ -69,7 +69,7 @@ class WorkerReports:
             return
         if entry is None:
             entry = self._job_table.add(job)
-            self._timers.set(OrphanTimeout(job), now + self._settings.absence_s)
+            self._timers.set(UnclaimedTimeout(job), now + self._settings.absence_s)
         entry.dispatched_to.add(worker.node)
         if finished and entry.state is JobState.FINISHED:
             return  # the worker sends its stored result anyway, which is then released as a duplicate
@@ -160,7 +160,7 @@ class WorkerReports:
 
         entry = self._job_table.jobs.get(job)
         was_cancelled = dispatch is not None and dispatch.is_cancelled
-        if entry is None and (was_cancelled or self._job_table.has_ended(job)):
+        if entry is None and (was_cancelled or self._job_table.has_tombstone(job)):
             self._release_duplicate(worker, job)
             return
         if entry is None or (dispatch is None and worker.node not in entry.dispatched_to):
@@ -185,32 +185,32 @@ class WorkerReports:
         """Retry a job that its worker has failed, or else give its client the failure (W16)."""
         job = frame.key.job
         entry = self._job_table.jobs[job]
-        retry = JobRetry(worker.node, cause)
+        failure = JobRetry(worker.node, cause)
         latest_key = DispatchKey(job, self._epoch, entry.dispatch_number)
         is_latest = frame.key == latest_key and not entry.has_latest_dispatch_failed
-        if not is_latest and retry in entry.retries:
+        if not is_latest and failure in entry.retries:
             # The worker has sent this failure again, because the `Release` was lost. It counts only once.
             self._requeue_failed_job(worker, job, now)
             return
 
         if entry.request is None or not entry.request.is_query:
             self._retry_policy.on_run_failed(entry, worker, now)
-            self._ejections.on_run_failed(worker, now)
+            self._ejections.schedule_health_check(worker, now)
         runs_elsewhere = entry.state is JobState.RUNNING
-        if entry.deferred_refusal is not None and not runs_elsewhere:
+        if entry.overflow_refusal is not None and not runs_elsewhere:
             self._release_result(worker, job)
-            self._lifecycle.refuse(job, entry.deferred_refusal)
+            self._lifecycle.refuse(job, entry.overflow_refusal)
             return
-        if not runs_elsewhere and not self._retry_policy.allows(entry, retry, now):
+        if not runs_elsewhere and not self._retry_policy.allows(entry, failure, now):
             self._accept_result(worker, job, frame.outcome, now)
             return
 
-        self._retry_policy.record_failure(job, entry, retry)
+        self._retry_policy.record_failure(job, entry, failure)
         if is_latest:
             entry.has_latest_dispatch_failed = True
         self._counters.retried += 1
         self._outbox.log(f"job {job[:8]} runs again: worker {worker.node} {describe_cause(cause)}")
-        if entry.request is not None:  # the gateway keeps the retries for the next leader
+        if entry.request is not None:  # this frame also gives the gateway the retries, for the next leader
             report = LossCounted(self._epoch, job, entry.losses, worker.node, entry.retries)
             self._delivery.send(entry.request.gateway, report)
         self._requeue_failed_job(worker, job, now)

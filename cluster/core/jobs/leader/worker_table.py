@@ -203,8 +203,8 @@ class WorkerTable:
             return 0
         if leader.pool.accepts(()):
             return leader.usable_slots
-        if leader.spare_pool is not None and leader.spare_pool.accepts(()):
-            return leader.spare_pool.slots
+        if leader.shared_pool is not None and leader.shared_pool.accepts(()):
+            return leader.shared_pool.slots
         return 0
 
     def has_ready_worker(self, needs: Features = ()) -> bool:
@@ -259,8 +259,7 @@ class WorkerTable:
 
         def rank(worker: Worker) -> tuple[bool, bool, bool, Tier]:
             has_failed_this_job = worker.node in avoided
-            has_failed_recently = now < worker.distrusted_until
-            return has_failed_this_job, worker.ejected, has_failed_recently, worker.pool.tier
+            return has_failed_this_job, worker.ejected, worker.has_failed_recently(now), worker.pool.tier
 
         capable = self.list_capable(needs)
         best_rank = min(map(rank, capable), default=None)
@@ -278,8 +277,8 @@ class WorkerTable:
         """
         if self.awaits_hellos:
             return None
-        followers = [pool for pool in self._pools.values() if pool.tier is Tier.FOLLOWER and pool.slots]
-        reserves = [pool for pool in self._pools.values() if pool.tier is not Tier.FOLLOWER]
+        followers = [pool for pool in self._pools.values() if pool.tier is Tier.REGULAR and pool.slots]
+        reserves = [pool for pool in self._pools.values() if pool.tier is not Tier.REGULAR]
         for pool in sorted(reserves, key=lambda pool: pool.tier):
             is_replaceable = any(pool.capabilities <= follower.capabilities for follower in followers)
             if (followers and not is_replaceable) or not pool.capabilities.issuperset(needs):
@@ -403,9 +402,9 @@ class WorkerTable:
     def _update_readiness(self, worker: Worker) -> None:
         is_ready = self._is_ready(worker)
         worker.pool.set_ready(worker.node, ready=is_ready)
-        if worker.spare_pool is not None:
-            has_spare_slot = worker.running < worker.spare_pool.slots
-            worker.spare_pool.set_ready(worker.node, ready=is_ready and has_spare_slot)
+        if worker.shared_pool is not None:
+            has_free_slot = worker.running < worker.shared_pool.slots
+            worker.shared_pool.set_ready(worker.node, ready=is_ready and has_free_slot)
 
     def _is_ready(self, worker: Worker) -> bool:
         return worker.is_ready() and worker.node not in self._suspects
@@ -425,10 +424,10 @@ class WorkerTable:
         elif worker.channel == OWN_CHANNEL and not self._is_only_voter:
             tier = Tier.LEADER
         else:
-            tier = Tier.FOLLOWER
+            tier = Tier.REGULAR
         worker.pool = self._join_pool(capabilities, tier)
-        has_spare_slots = tier is Tier.LEADER and self._settings.leader_slots > 0
-        worker.spare_pool = self._join_pool(capabilities, Tier.SPARE) if has_spare_slots else None
+        shares_slots = tier is Tier.LEADER and self._settings.leader_slots > 0
+        worker.shared_pool = self._join_pool(capabilities, Tier.LEADER_SHARED) if shares_slots else None
         self._count_slots_in_pools(worker, 1)
 
     def _join_pool(self, capabilities: frozenset[str], tier: Tier) -> Pool:
@@ -436,7 +435,7 @@ class WorkerTable:
         if pool is None:
             pool = Pool(capabilities, tier)
             self._pools[capabilities, tier] = pool
-            if tier is not Tier.FOLLOWER:
+            if tier is not Tier.REGULAR:
                 pool.defers = partial(self._defers_to_other_tier, tier)
         pool.members += 1
         return pool
@@ -451,8 +450,8 @@ class WorkerTable:
 
     def _count_slots_in_pools(self, worker: Worker, sign: int) -> None:
         worker.pool.slots += sign * worker.usable_slots
-        if worker.spare_pool is not None:
-            worker.spare_pool.slots += sign * min(worker.usable_slots, self._settings.leader_slots)
+        if worker.shared_pool is not None:
+            worker.shared_pool.slots += sign * min(worker.usable_slots, self._settings.leader_slots)
 
     def _defers_to_other_tier(self, tier: Tier, needs: Features) -> bool:
         """Return whether the pools of this tier leave the jobs with such needs to others."""
@@ -462,10 +461,12 @@ class WorkerTable:
                 best_tier = pool.tier
         if tier is Tier.EJECTED:
             return best_tier is not Tier.EJECTED
-        if tier is Tier.SPARE:  # without a follower, all the leader's slots are used, in the tier LEADER
-            return best_tier is not Tier.FOLLOWER
+        if (
+            tier is Tier.LEADER_SHARED
+        ):  # without a follower, all the leader's slots are used, in the tier LEADER
+            return best_tier is not Tier.REGULAR
         # A new leader does not step in before its followers have had the time to connect.
-        return best_tier is Tier.FOLLOWER or self.awaits_hellos
+        return best_tier is Tier.REGULAR or self.awaits_hellos
 
     def _count_offer(self, offer: Offer, change: int) -> None:
         if offer == NO_OFFER:
@@ -484,7 +485,7 @@ class WorkerTable:
         for key, pool in self._pools.items():
             assert key == (pool.capabilities, pool.tier)
             members = [worker for worker in workers if pool in _list_own_pools(worker)]
-            slots_max = self._settings.leader_slots if pool.tier is Tier.SPARE else inf
+            slots_max = self._settings.leader_slots if pool.tier is Tier.LEADER_SHARED else inf
             assert members and pool.members == len(members)
             assert pool.slots == sum(min(worker.usable_slots, slots_max) for worker in members)
             ready = [
@@ -505,7 +506,7 @@ class WorkerTable:
 
 
 def _list_own_pools(worker: Worker) -> list[Pool]:
-    return [worker.pool] if worker.spare_pool is None else [worker.pool, worker.spare_pool]
+    return [worker.pool] if worker.shared_pool is None else [worker.pool, worker.shared_pool]
 
 
 def _count_parked(worker: Worker) -> int:
