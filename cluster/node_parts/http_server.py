@@ -11,8 +11,9 @@ from twisted.internet.interfaces import IListeningPort
 from cluster.config import NodeConfig
 from cluster.errors import EnvironmentFault
 from cluster.gateway.auth.origins import Origins
-from cluster.gateway.routes.app import RootResource
-from cluster.gateway.server.site import CountResponse, make_site
+from cluster.gateway.routes.root import RootResource
+from cluster.gateway.server.connection import CountResponse
+from cluster.gateway.server.site import make_site
 from cluster.ids import Role
 from cluster.net.clock import unix_seconds
 from cluster.net.fd_limits import limit_gateway_settings

@@ -407,5 +407,6 @@ def _describe_check(check: _HealthCheck) -> str:
     result = check.own_result
     if result.cause != HostFault.STARVED:
         return f"it {describe_cause(result.cause)} for a probe that succeeded on node {check.control_node}"
-    shares = f"{result.cpu_share:.0%} of a CPU, and {check.control_result.cpu_share:.0%} on node {check.control_node}"
+    control = check.control_result
+    shares = f"{result.cpu_share:.0%} of a CPU, and {control.cpu_share:.0%} on node {check.control_node}"
     return f"it is starved: a probe got {shares}"

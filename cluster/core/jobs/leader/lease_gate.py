@@ -1,7 +1,7 @@
 """The lease check before the leader side (L3): frames are acted on while the lease holds, else buffered.
 
-Gateways and workers still have everything that was in the buffered frames, and send it again to the next leader.
-So a leader that resigns simply drops these frames and closes its channels (W2, W7).
+Gateways and workers still have everything that was in the buffered frames, and send it again to the next
+leader. So a leader that resigns simply drops these frames and closes its channels (W2, W7).
 """
 
 from __future__ import annotations
