@@ -132,6 +132,16 @@ def test_w17_ejected_worker_is_readmitted_if_the_others_are_as_slow():
     assert world.ejected == []
 
 
+def test_w17_a_damaged_worker_stays_ejected_if_its_control_is_damaged_too():
+    world = DegradedWorkers(followers=2)
+    world.hosts[1].is_damaged = True
+    world.submit("short")
+    world.advance(1)
+    world.hosts[2].is_damaged = True
+    world.advance(BACKOFF_MIN_S + 1)
+    assert world.ejected == [1]
+
+
 def test_w17_general_overload_ejects_nobody():
     world = DegradedWorkers()
     for host in world.hosts.values():

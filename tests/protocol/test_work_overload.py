@@ -4,10 +4,12 @@ from __future__ import annotations
 
 import pytest
 
-from cluster.core.jobs.leader.retry_throttle import QUIET_S
-from cluster.wire.jobs import Refusal, RefusalReason, Verdict
+from cluster.core.jobs.leader.retry_throttle import QUIET_S, TRIAL_INTERVAL_S
+from cluster.wire.jobs import HostFault, Refusal, RefusalReason, Verdict, build_host_fault
 from tests.support.degraded_workers import DegradedWorkers
 from tests.support.work import LEADER
+
+STARVED = build_host_fault(HostFault.STARVED, "the worker was starved")
 
 
 def throttle(world, tenant=""):
@@ -70,6 +72,33 @@ def test_w16_retries_resume_after_an_idle_minute():
     names = world.load("short", 2, 10)
     world.advance(1)
     assert world.count_failures(names) == 0
+
+
+def test_w16_the_only_worker_retries_again_once_it_completes_jobs():
+    world = DegradedWorkers(followers=0)
+    host = world.hosts[LEADER]
+    host.fails_by_chance = lambda: STARVED
+    world.load("short", 2, 5)
+    assert world.count("throttled")
+    host.fails_by_chance = lambda: None
+    world.load("short", 2, 5)
+    failures = [None, STARVED]
+    host.fails_by_chance = failures.pop
+    name = world.submit("short")
+    world.advance(1)
+    assert world.results[name].verdict is Verdict.OK
+
+
+def test_w16_a_throttled_tenant_recovers_while_another_tenant_breaks_every_streak():
+    world = DegradedWorkers(ejected_percent_max=0)
+    throttle(world)
+    world.hosts[1].fails_jobs = True
+    names = []
+    for _ in range(round(2 * TRIAL_INTERVAL_S)):
+        world.load("poison", 0.4, 10, "wasteful")
+        names += world.load("short", 0.6, 5)
+    world.advance(1)
+    assert world.count_failures(names[-100:]) == 0
 
 
 def test_w16_clients_own_retry_is_not_retried_while_all_workers_fail():
@@ -143,3 +172,14 @@ def test_w18_job_that_fails_on_a_reserve_worker_gets_its_refusal():
     assert world.count("overflowed") == len(refusals) == world.count_failures(names) > 0
     assert {refusal.reason for refusal in refusals} <= {RefusalReason.OVERLOADED, RefusalReason.QUEUE_TIMEOUT}
     assert world.count("retried") == 0
+
+
+def test_w18_a_job_whose_reserve_worker_is_lost_does_not_overtake_the_queue():
+    world = DegradedWorkers(followers=2)
+    world.hosts[1].cpu_share = 0.25
+    world.load("long", 25, 0.5)
+    assert world.ejected == [1]
+    while world.count("overflowed") < 2:
+        name = world.submit("long")
+    world.perform(world.scheduler.on_channel_closed(10, "killed", world.now))
+    assert isinstance(world.results[name], Refusal)

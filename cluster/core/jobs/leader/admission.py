@@ -53,10 +53,18 @@ class AdmissionControl:
             return AdmissionDecision.WAIT_TOO_LONG
         return AdmissionDecision.ACCEPT
 
-    def build_overload_refusal(self, needs: Features) -> Refusal:
-        """Return the refusal of a job that is not admitted."""
+    def build_full_queue_refusal(self, needs: Features) -> Refusal:
+        """Return the refusal of a job for which the queue, or its tenant's quota, has no capacity."""
         text = f"the leader's queue is full ({self._job_table.count_waiting()} jobs): try again later"
         return Refusal(RefusalReason.OVERLOADED, text, self._estimate_retry_after(needs))
+
+    def build_long_wait_refusal(self, frame: Submit) -> Refusal:
+        """Return the refusal of a job that would probably time out in the queue."""
+        text = (
+            f"the leader's queue is full ({self._job_table.count_waiting()} jobs), as a further one would "
+            f"wait longer than {frame.queue_s:.0f} s: try again later"
+        )
+        return Refusal(RefusalReason.OVERLOADED, text, self._estimate_retry_after(frame.job.needs))
 
     def build_timeout_refusal(self, needs: Features) -> Refusal:
         """Return the refusal of a job that has waited too long for a slot."""

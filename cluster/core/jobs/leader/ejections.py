@@ -325,7 +325,9 @@ class Ejections:
         is_control_better = check.control_result.cpu_share >= ratio * check.own_result.cpu_share
         is_healthy = check.own_result.cpu_share >= HEALTHY_SHARE
         is_as_good_as_control = check.step is not _ProbeStep.FIRST and not is_control_better
-        if is_healthy or is_as_good_as_control:
+        # A control that is as starved excuses a worker. One that is as broken is no reason to readmit it.
+        is_still_broken = worker.ejected and check.own_result.cause != HostFault.STARVED
+        if is_healthy or (is_as_good_as_control and not is_still_broken):
             self._pass_check(worker, now)
         elif check.step is _ProbeStep.FIRST:
             check.step = _ProbeStep.CONTROL
@@ -334,11 +336,13 @@ class Ejections:
             self._timers.set(PauseEnd(worker.node), now + PAUSE_S)
         elif worker.ejected:
             del self._checks[worker.node]
+            self._workers.set_paused(worker, paused=False)
             self._start_backoff(worker.node, now)
         elif check.step is _ProbeStep.CONTROL:
             check.step = _ProbeStep.CONFIRMATION
         else:
             del self._checks[worker.node]
+            self._workers.set_paused(worker, paused=False)
             self._eject(worker, check.own_result.cause, _describe_check(check), now)
 
     def _pass_check(self, worker: Worker, now: float) -> None:

@@ -63,8 +63,13 @@ class JobLifecycle:
     def _on_new_job(self, gateway: NodeConnection, frame: Submit, now: float) -> None:
         job = frame.job.id
         decision = self._admission.decide(frame)
-        if decision is not AdmissionDecision.ACCEPT:
-            self._overflow_or_refuse(gateway, frame, decision, now)
+        if decision is AdmissionDecision.QUEUE_FULL:
+            self._delivery.refuse(
+                gateway.node, job, self._admission.build_full_queue_refusal(frame.job.needs)
+            )
+            return
+        if decision is AdmissionDecision.WAIT_TOO_LONG:
+            self._overflow_or_refuse(gateway, frame, now)
             return
         if frame.job.program.query is not None:
             self._dispatch_or_refuse_query(gateway, frame, now)
@@ -78,14 +83,10 @@ class JobLifecycle:
             self._job_table.enqueue(job)
         self._fail_if_too_many_losses(job, now)
 
-    def _overflow_or_refuse(
-        self, gateway: NodeConnection, frame: Submit, decision: AdmissionDecision, now: float
-    ) -> None:
+    def _overflow_or_refuse(self, gateway: NodeConnection, frame: Submit, now: float) -> None:
         job = frame.job.id
-        refusal = self._admission.build_overload_refusal(frame.job.needs)
-        reserve = None
-        if decision is AdmissionDecision.WAIT_TOO_LONG:
-            reserve = self._dispatcher.choose_reserve(frame.job, frozenset(), frame.remaining_s)
+        refusal = self._admission.build_long_wait_refusal(frame)
+        reserve = self._dispatcher.choose_reserve(frame.job, frozenset(), frame.remaining_s)
         if reserve is None:
             self._delivery.refuse(gateway.node, job, refusal)
             return
@@ -182,7 +183,7 @@ class JobLifecycle:
         avoided = self._job_table.jobs[job].avoided
         reserve = self._dispatcher.choose_reserve(request.job, avoided, request.deadline - now)
         if reserve is None:
-            self.refuse(job, refusal)
+            self._refuse(job, refusal)
         else:
             self._dispatcher.dispatch(job, reserve, now, overflow_refusal=refusal)
 
@@ -215,7 +216,9 @@ class JobLifecycle:
         elif request.deadline <= now:
             self._expire(job, now)
         elif request.is_query:
-            self.refuse(job, self._admission.build_query_refusal(request.job.needs))
+            self._refuse(job, self._admission.build_query_refusal(request.job.needs))
+        elif (refusal := self._job_table.find_overflow_refusal(job)) is not None:
+            self._refuse(job, refusal)
         else:
             request.queue_deadline = now + self._settings.queue_timeout_s
             self._timers.set(QueueTimeout(job), request.queue_deadline)
@@ -278,7 +281,7 @@ class JobLifecycle:
         self._delivery.refuse(request.gateway, job, refusal)
         self._stop_and_remove(job)
 
-    def refuse(self, job: str, refusal: Refusal) -> None:
+    def _refuse(self, job: str, refusal: Refusal) -> None:
         """Refuse a job that was accepted, and that no worker has."""
         self._delivery.refuse(self._job_table.get_request(job).gateway, job, refusal)
         self._remove(job)

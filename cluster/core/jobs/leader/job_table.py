@@ -105,7 +105,7 @@ class JobEntry:
         has_latest_dispatch_failed: the failure of the latest dispatch is among the retries.
         avoided: the workers that get it only if no other can run it.
         returned_by: the workers that have handed it back.
-        overflow_refusal: its response if it fails on the reserve worker that spared it this refusal (W18).
+        overflow_refusal: the refusal that it was spared by its dispatch to a reserve worker (W18).
     """
 
     state: JobState = JobState.UNPLACED
@@ -264,6 +264,10 @@ class JobTable:
         request = self.jobs[job].request
         assert request is not None
         return request
+
+    def find_overflow_refusal(self, job: str) -> Refusal | None:
+        """Return the refusal of a job that overflowed, and must not now overtake the jobs that wait (W18)."""
+        return self.jobs[job].overflow_refusal if self.count_waiting() else None
 
     def has_tombstone(self, job: str) -> bool:
         """Return whether this job has ended recently."""

@@ -40,13 +40,14 @@ class RetryPolicy:
 
     def on_run_failed(self, entry: JobEntry, worker: Worker, now: float) -> None:
         """Count a run that its worker has failed."""
+        worker.previous_streak = worker.success_streak
         worker.success_streak = 0
         worker.last_failure_at = now
         if entry.request is not None:
             is_retry = bool(select_failures(entry.retries))
             self._throttle.on_run_failed(entry.request.job.tenant, now, is_retry=is_retry)
 
-    def allows(self, entry: JobEntry, failure: JobRetry, now: float) -> bool:
+    def allows(self, entry: JobEntry, worker: Worker, failure: JobRetry, now: float) -> bool:
         """Return whether the job may run again after this failure.
 
         A worker gets the same job twice only if it was starved and is the only one: its load may have passed.
@@ -63,19 +64,21 @@ class RetryPolicy:
             return True  # a better worker may be about to connect
         failed_nodes = {failure.worker} | {earlier.worker for earlier in failures}
         capable = self._workers.list_capable(request.job.needs)
-        candidates = [worker for worker in capable if worker.node not in failed_nodes]
+        candidates = [other for other in capable if other.node not in failed_nodes]
         may_use_same_worker = failure.cause == HostFault.STARVED and not failures
         if not candidates and not may_use_same_worker:
             return False
-        return self._passes_throttle(request, candidates, now)
+        return self._passes_throttle(request, worker, candidates, now)
 
-    def _passes_throttle(self, request: JobRequest, candidates: list[Worker], now: float) -> bool:
+    def _passes_throttle(
+        self, request: JobRequest, failed_worker: Worker, candidates: list[Worker], now: float
+    ) -> bool:
         """Ask the throttle, unless a worker has not failed recently: then the fault is not everywhere."""
         in_service = [worker for worker in candidates if not worker.ejected]
         if any(not worker.has_failed_recently(now) for worker in in_service):
             return True
-        success_streak = max((worker.success_streak for worker in in_service), default=0)
-        if not request.is_client_retry and self._throttle.try_acquire(request.job.tenant, success_streak):
+        streak = max((worker.success_streak for worker in in_service), default=failed_worker.previous_streak)
+        if not request.is_client_retry and self._throttle.try_acquire(request.job.tenant, streak, now):
             return True
         self._counters.throttled += 1
         return False

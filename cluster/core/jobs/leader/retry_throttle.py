@@ -28,6 +28,9 @@ others soon cause no further trials.
 QUIET_S = 5.0
 """Seconds without a failure of a tenant's jobs, after which `STREAK_MIN` suffices again."""
 
+TRIAL_INTERVAL_S = 60.0
+"""Seconds after which a throttled tenant gets a trial without any streak, which other tenants may break."""
+
 TENANTS_MAX = 1000
 """Tenants with failed runs that are remembered."""
 
@@ -40,11 +43,13 @@ class _TenantRetries:
         failure_rate: the moving average of the share that failed.
         required_streak: the streak that the next trial needs.
         failed_at: when a run of the tenant last failed, a retry or not.
+        retried_at: when a retry of the tenant last failed, or a trial last began.
     """
 
     failure_rate: float = 0.0
     required_streak: int = STREAK_MIN
     failed_at: float = -inf
+    retried_at: float = -inf
 
 
 class RetryThrottle:
@@ -53,18 +58,21 @@ class RetryThrottle:
     def __init__(self) -> None:
         self._tenants: OrderedDict[str, _TenantRetries] = OrderedDict()
 
-    def try_acquire(self, tenant: str, success_streak: int) -> bool:
+    def try_acquire(self, tenant: str, success_streak: int, now: float) -> bool:
         """Return whether a job of this tenant may be retried, and count the retry if it is a trial.
 
         Args:
             tenant: the owner of the job.
             success_streak: the most jobs that a worker which can run it has completed since its last failure.
+            now: monotonic seconds.
         """
         retries = self._tenants.get(tenant)
         if retries is None or retries.failure_rate <= FAILURE_RATE_MAX:
             return True
-        if success_streak < retries.required_streak:
+        is_trial_due = now - retries.retried_at >= TRIAL_INTERVAL_S
+        if success_streak < retries.required_streak and not is_trial_due:
             return False
+        retries.retried_at = now
         retries.required_streak = min(2 * retries.required_streak, STREAK_MAX)
         return True
 
@@ -82,6 +90,7 @@ class RetryThrottle:
             retries.required_streak = STREAK_MIN
         retries.failed_at = now
         if is_retry:
+            retries.retried_at = now
             retries.failure_rate += WEIGHT * (1 - retries.failure_rate)
         self._tenants.move_to_end(tenant)
         if len(self._tenants) > TENANTS_MAX:

@@ -60,6 +60,7 @@ class Worker:
         ejected: it is out of the round robin, because it does worse than other workers (W17).
         last_failure_at: when it last failed a job.
         success_streak: the jobs that it has completed since it last failed one.
+        previous_streak: the streak that this failure ended.
     """
 
     node: NodeId
@@ -80,6 +81,7 @@ class Worker:
     ejected: bool = False
     last_failure_at: float = -inf
     success_streak: int = 0
+    previous_streak: int = 0
 
     @property
     def usable_slots(self) -> int:

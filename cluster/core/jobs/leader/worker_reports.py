@@ -197,11 +197,10 @@ class WorkerReports:
             self._retry_policy.on_run_failed(entry, worker, now)
             self._ejections.schedule_health_check(worker, now)
         runs_elsewhere = entry.state is JobState.RUNNING
-        if entry.overflow_refusal is not None and not runs_elsewhere:
-            self._release_result(worker, job)
-            self._lifecycle.refuse(job, entry.overflow_refusal)
+        if self._job_table.find_overflow_refusal(job) is not None and not runs_elsewhere:
+            self._requeue_failed_job(worker, job, now)  # refuses the job
             return
-        if not runs_elsewhere and not self._retry_policy.allows(entry, failure, now):
+        if not runs_elsewhere and not self._retry_policy.allows(entry, worker, failure, now):
             self._accept_result(worker, job, frame.outcome, now)
             return
 

@@ -271,17 +271,17 @@ class WorkerTable:
         return min(candidates, key=lambda worker: worker.running, default=None)
 
     def choose_reserve(self, job: str, needs: Features, avoided: frozenset[NodeId]) -> Worker | None:
-        """Return the leader, or else an ejected worker, if it can run this job at once (W18).
+        """Return a worker of any tier that can run this job at once, such as the leader (W18).
 
-        A worker with a JDK or library that the followers lack stays free for the jobs that need it.
+        A regular worker is free only if the job is a retry that has waited for a better one. A worker with a
+        JDK or library that the regular ones lack stays free for the jobs that need it.
         """
         if self.awaits_hellos:
             return None
-        followers = [pool for pool in self._pools.values() if pool.tier is Tier.REGULAR and pool.slots]
-        reserves = [pool for pool in self._pools.values() if pool.tier is not Tier.REGULAR]
-        for pool in sorted(reserves, key=lambda pool: pool.tier):
-            is_replaceable = any(pool.capabilities <= follower.capabilities for follower in followers)
-            if (followers and not is_replaceable) or not pool.capabilities.issuperset(needs):
+        regular = [pool for pool in self._pools.values() if pool.tier is Tier.REGULAR and pool.slots]
+        for pool in sorted(self._pools.values(), key=lambda pool: pool.tier):
+            is_replaceable = any(pool.capabilities <= other.capabilities for other in regular)
+            if (regular and not is_replaceable) or not pool.capabilities.issuperset(needs):
                 continue
             for worker in self.get_workers(pool.ready):
                 if worker.node not in avoided and job not in worker.dispatches:
