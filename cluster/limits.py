@@ -32,7 +32,7 @@ WAIT_MAX_S = 3600.0
 ATTEMPTS_MAX = 2**31
 """How often one job may be sent to a worker: the highest attempt number that a message may carry."""
 
-ATTEMPTS_BELIEVED = ATTEMPTS_MAX // 2
+REPORTED_ATTEMPT_MAX = ATTEMPTS_MAX // 2
 """A higher attempt number that a worker reports counts as this: the next ones must still fit a message."""
 
 RUNS_MAX = 100

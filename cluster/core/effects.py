@@ -239,7 +239,7 @@ class FetchMetadata(msgspec.Struct, frozen=True):
     known: tuple[tuple[int, int, int], ...]
 
 
-class HandshakeFailed(msgspec.Struct, frozen=True):
+class ProposalTimedOut(msgspec.Struct, frozen=True):
     """No quorum promised before the handshake's deadline: this candidate starts a cooldown (E4)."""
 
 
@@ -265,7 +265,7 @@ Decision = (
     | MemberFailed
     | MemberRecovered
     | FetchMetadata
-    | HandshakeFailed
+    | ProposalTimedOut
     | HigherEpochProven
     | LeaderChannelBroke
 )

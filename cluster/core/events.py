@@ -175,13 +175,13 @@ class ProgramScan(msgspec.Struct, frozen=True):
     """The facts in a program's sources. The scan takes long, so an adapter may do it beforehand.
 
     Attributes:
-        completed: the program with its JDK and libraries, or why no worker can run it.
-        incomplete: it may need libraries, and no leader has reported what the workers have.
+        resolved: the program with its JDK and libraries, or why no worker can run it.
+        needs_offers: it may need libraries, and no leader has reported what the workers have.
         generation: that of the inventory which was used; the core repeats a scan of an earlier one.
     """
 
-    completed: Program | Refusal
-    incomplete: bool
+    resolved: Program | Refusal
+    needs_offers: bool
     generation: int
 
 

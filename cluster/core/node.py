@@ -1,9 +1,9 @@
 """`NodeCore` makes all decisions of one node.
 
-It composes three parts that know nothing of each other: who leads (`consensus/`), who is alive
-(`membership/`), and the jobs (`jobs/`). Events come in, and each part returns *steps*. The effects among
-them go out to the driver in order; the decisions are handled here, in the one place that knows what a new
-leader or a failed member means for the other parts.
+It composes three independent parts: who leads (`consensus/`), who is alive (`membership/`), and the jobs
+(`jobs/`). `links/` and `health/` observe them. Events come in, and each part returns *steps*. The effects
+among them go out to the driver in order; the decisions are handled here, in the one place that knows what a
+new leader or a failed member means for the other parts.
 
 No Twisted, no clock, no I/O: a whole cluster of these runs in one process under a simulated network.
 """
@@ -26,7 +26,6 @@ from cluster.core.effects import (
     Effects,
     ElectionDecided,
     FetchMetadata,
-    HandshakeFailed,
     HigherEpochProven,
     LeaderChannelBroke,
     Level,
@@ -34,6 +33,7 @@ from cluster.core.effects import (
     LostLeader,
     LostLeadership,
     MemberFailed,
+    ProposalTimedOut,
     Respond,
     SendFrame,
     Steps,
@@ -163,7 +163,7 @@ class NodeCore:
         effects: list[Effect] = []
         self._resolve_decisions(steps, effects, now)
         if self.work.has_held_frames and self.consensus.may_act(now):
-            self._resolve_decisions(self.work.release_held(now), effects, now)
+            self._resolve_decisions(self.work.release_buffered(now), effects, now)
         if changed := self.consensus.apply_state_change(now):
             self._resolve_decisions(changed, effects, now)
         self._publish_metadata(now)
@@ -279,8 +279,8 @@ class NodeCore:
         match decision:
             case ElectionDecided():
                 return self.consensus.on_election_decided(decision, now)
-            case HandshakeFailed():
-                return self.consensus.on_handshake_failed(decision, now)
+            case ProposalTimedOut():
+                return self.consensus.on_proposal_timed_out(decision, now)
             case BecameLeader():
                 return self._on_became_leader(decision, now)
             case LostLeadership():
@@ -417,7 +417,7 @@ class NodeCore:
             self._linger_until += RESIGN_LINGER_PERIODS * self._settings.timing.heartbeat_s
         self._drain_deadline = now + self._settings.work.drain_s if drain else self._linger_until
         log = Log(Level.SUMMARY, f"{self._me}: stopping")
-        return (log, *self.consensus.stop("stopping"), *self.work.drain(now))
+        return (log, *self.consensus.stop("stopping"), *self.work.begin_shutdown(now))
 
     def _get_stop_deadline(self) -> float | None:
         """The time to check again if the node can stop: after the linger, and at the end of the drain."""

@@ -10,7 +10,9 @@ import msgspec
 
 
 class Record(msgspec.Struct, frozen=True, forbid_unknown_fields=True):
-    """The state that a node must never forget (N3). Written as a whole; no value in it ever goes backwards.
+    """The state that a node must never forget (N3). It is written as a whole.
+
+    `boot`, `accepted` and `fence_epoch` never decrease.
 
     Attributes:
         cluster, node: the owner of the record; a node configured differently refuses to start.

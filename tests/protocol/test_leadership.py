@@ -11,7 +11,7 @@ from cluster.config import TimingSettings
 from cluster.core.consensus.follower import Follower
 from cluster.core.consensus.leadership import Leadership, LeadershipPhase
 from cluster.core.durable_state import DurableState
-from cluster.core.effects import BecameLeader, HandshakeFailed, LostLeadership, Persist, SendDatagram, Steps
+from cluster.core.effects import BecameLeader, LostLeadership, Persist, ProposalTimedOut, SendDatagram, Steps
 from cluster.core.jobs.handshake import Handshake
 from cluster.core.quorum import VoterSet
 from cluster.core.record import Record
@@ -150,7 +150,7 @@ def test_l1_each_handshake_has_a_nonce_of_its_own() -> None:
     """X4: an answer to the previous handshake proves nothing."""
     leadership, first = build_candidate()
     over = AFTER_STARTUP + TIMING.handshake_s
-    assert [type(step) for step in leadership.tick(over)] == [HandshakeFailed]
+    assert [type(step) for step in leadership.tick(over)] == [ProposalTimedOut]
     (write,) = leadership.start_handshake(over, over)
     assert isinstance(write, Persist)
     leadership._durable_state.on_persisted(write.token)
@@ -196,7 +196,7 @@ def test_l1_refusals_do_not_end_the_handshake_but_its_deadline_does() -> None:
     leadership.on_refuse(TWO, Refuse(1, proposal.nonce, 0, -1, 0))
     assert leadership.in_handshake
     assert _list_sent(leadership.tick(AFTER_STARTUP + 0.05)), "it proposes again each 50 ms"
-    assert leadership.tick(AFTER_STARTUP + 1.0) == (HandshakeFailed(),)
+    assert leadership.tick(AFTER_STARTUP + 1.0) == (ProposalTimedOut(),)
     assert not leadership.in_handshake
 
 
@@ -278,7 +278,7 @@ def test_l1_handshake_timeout_restarts_when_the_own_promise_is_durable() -> None
     state.on_persisted(write.token)
     leadership.on_persisted(write.token, written)
     assert _list_sent(leadership.tick(written + 0.5 * TIMING.handshake_s))
-    assert [type(step) for step in leadership.tick(written + TIMING.handshake_s)] == [HandshakeFailed]
+    assert [type(step) for step in leadership.tick(written + TIMING.handshake_s)] == [ProposalTimedOut]
 
 
 def test_l2_heartbeats_carry_the_lease_length_to_every_node() -> None:

@@ -643,7 +643,7 @@ def test_w9_gateway_that_is_gone_has_its_jobs_cancelled(how: str) -> None:
 def test_w10_stopping_worker_finishes_its_runs_and_takes_no_new_job() -> None:
     executor = make_executor(slots=2)
     assign(executor, "a")
-    assert frames(executor.drain(1.0), Slots, 7) == [Slots(2, draining=True)]
+    assert frames(executor.begin_shutdown(1.0), Slots, 7) == [Slots(2, draining=True)]
     assert frames(assign(executor, "b"), Returned) == [Returned(DispatchKey("b", 1, 1))]
     assert frames(executor.on_run_finished("a", build_result(), 2.0), Finished)
     assert not executor.is_idle, "its result is not yet acknowledged"
@@ -654,7 +654,7 @@ def test_w10_stopping_worker_finishes_its_runs_and_takes_no_new_job() -> None:
 def test_w10_job_that_outlives_the_drain_timeout_is_handed_back() -> None:
     executor = make_executor()
     assign(executor, "a")
-    executor.drain(1.0)
+    executor.begin_shutdown(1.0)
     assert executor.tick(20.9) == ()
     steps = executor.tick(21.0)
     assert StopRun("a") in steps
@@ -676,7 +676,7 @@ def test_w10_stopping_gateway_refuses_new_requests_and_serves_waiting_ones() -> 
     client_requests = gateway()
     client_requests.on_welcome(4, LEADER, EPOCH, 0.0)
     client_requests.on_request(request(1, "a"), 0.0)
-    client_requests.drain(1.0)
+    client_requests.begin_shutdown(1.0)
     (refused,) = list_responses(client_requests.on_request(request(2, "b"), 1.0))
     assert isinstance(refused.result, Refusal)
     assert refused.result.reason is RefusalReason.STOPPING

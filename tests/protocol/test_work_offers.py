@@ -285,8 +285,8 @@ def test_w15_program_that_no_worker_can_run_is_refused_by_request_and_by_scan() 
     (response,) = list_responses(client_requests.on_request(event, 0.0))
     assert isinstance(response.result, Refusal)
     assert response.result.reason is RefusalReason.UNSUPPORTED
-    assert client_requests.scan(event.program).completed == response.result
-    assert not isinstance(client_requests.scan(build_request(1, "a", java=25).program).completed, Refusal)
+    assert client_requests.scan(event.program).resolved == response.result
+    assert not isinstance(client_requests.scan(build_request(1, "a", java=25).program).resolved, Refusal)
     assert client_requests.snapshot().offers == (J17, J25)
     client_requests.validate()
 
@@ -296,9 +296,9 @@ def test_w15_offer_expires_a_minute_after_its_last_report() -> None:
     client_requests.on_frame(4, Offers(EPOCH, (J17,)), 10.0)
     wanted = build_request(1, "a", java=25).program
     client_requests.tick(9.0 + OFFER_RETENTION_S)
-    assert not isinstance(client_requests.scan(wanted).completed, Refusal)
+    assert not isinstance(client_requests.scan(wanted).resolved, Refusal)
     client_requests.tick(10.0 + OFFER_RETENTION_S)
-    assert isinstance(client_requests.scan(wanted).completed, Refusal)
+    assert isinstance(client_requests.scan(wanted).resolved, Refusal)
     client_requests.validate()
 
 

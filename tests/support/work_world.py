@@ -193,7 +193,7 @@ class WorkWorld:
         """Ask a worker to stop; once it owes no result, it ends and returns in a new incarnation (W10)."""
         worker = self.workers[node]
         worker.draining = True
-        self._perform_worker_effects(worker, worker.executor.drain(self.now))
+        self._perform_worker_effects(worker, worker.executor.begin_shutdown(self.now))
 
     def restart_gateway(self) -> None:
         """Restart the gateway, which loses all its clients (W9)."""

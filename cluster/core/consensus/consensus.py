@@ -18,7 +18,7 @@ from cluster.core.consensus.handover import Handover
 from cluster.core.consensus.leadership import Leadership
 from cluster.core.consensus.rejoin import Rejoin
 from cluster.core.durable_state import DurableState
-from cluster.core.effects import ElectionDecided, HandshakeFailed, Level, Log, Steps
+from cluster.core.effects import ElectionDecided, Level, Log, ProposalTimedOut, Steps
 from cluster.core.events import DatagramArrived
 from cluster.core.quorum import VoterSet
 from cluster.ids import NO_EPOCH, Boot, Epoch, NodeId, State
@@ -243,7 +243,7 @@ class Consensus:
             return ()
         return self.leadership.start_handshake(now, self.follower.guard_until)
 
-    def on_handshake_failed(self, _decision: HandshakeFailed, now: float) -> Steps:
+    def on_proposal_timed_out(self, _decision: ProposalTimedOut, now: float) -> Steps:
         """Let other candidates try first (E4)."""
         return self.election.start_cooldown(now)
 

@@ -11,8 +11,8 @@ Two separate timers restart with each heartbeat:
 A node that restarts has forgotten its last acknowledgement, so it begins with a *startup guard*, which
 nothing ends early.
 
-Observers (gateways, workers, voters that may not vote yet) also follow a leader here; they acknowledge and
-promise nothing.
+Observers (gateways, workers, voters that may not vote yet) also follow a leader here; they neither
+acknowledge nor promise.
 """
 
 from __future__ import annotations

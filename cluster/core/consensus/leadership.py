@@ -28,10 +28,10 @@ from cluster.core.durable_state import DurableState
 from cluster.core.effects import (
     BecameLeader,
     Effects,
-    HandshakeFailed,
     Level,
     Log,
     LostLeadership,
+    ProposalTimedOut,
     SendDatagram,
     Steps,
 )
@@ -328,7 +328,7 @@ class Leadership:
         if self._is_renewing_epoch:
             return self._step_down("the renewal was not promised in time")
         self.phase = LeadershipPhase.IDLE
-        return (HandshakeFailed(),)
+        return (ProposalTimedOut(),)
 
     def _tick_leading(self, now: float) -> Steps:
         without_lease_s = now - max(self.lease_until(), self._leading_since)

@@ -13,7 +13,7 @@
 
 The gateway keeps the job and the worker keeps the result until the last two steps, so a leader needs no
 durable state for jobs: both send theirs again to the next one. If a worker is lost or fails a job, the leader
-retries the job on another.
+retries the job on another. For an *asynchronous* job, which the gateway has stored, no client waits.
 
 `router` passes each event of a node to the roles that the node has. `connections` tracks its channels, and
 `handshake` builds and checks the HELLO that begins each. Ids such as (W4) name the rules of

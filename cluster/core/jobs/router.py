@@ -165,7 +165,7 @@ class JobRouter:
         return steps
 
     def stop_leading(self, now: float) -> Steps:
-        """Drop the held frames and close the channels: gateways and workers still have everything (L3)."""
+        """Drop the buffer and close the channels: gateways and workers still have everything (L3)."""
         return (*self._on_disconnected(now), *self._lease_gate.stop_leading())
 
     def on_leader_lost(self, now: float) -> Steps:
@@ -263,8 +263,8 @@ class JobRouter:
         assert self.client_requests is not None
         return self.client_requests.on_welcome(channel, leader, epoch, now, frozenset(frame.features))
 
-    def release_held(self, now: float) -> Steps:
-        """Act on the held frames, in order, now that the lease is back (L3)."""
+    def release_buffered(self, now: float) -> Steps:
+        """Act on the buffered frames, in order, now that the lease is back (L3)."""
         steps: Steps = ()
         while self.has_held_frames and self.scheduler is not None:
             steps = (*steps, *self._deliver_own_frames(self._lease_gate.release_one(now), now, may_act=True))
@@ -389,13 +389,13 @@ class JobRouter:
         execution_idle = self.executor is None or self.executor.is_idle
         return execution_idle and (self.client_requests is None or self.client_requests.is_idle)
 
-    def drain(self, now: float) -> Steps:
+    def begin_shutdown(self, now: float) -> Steps:
         """Accept no new jobs from now on (W10); a leader has resigned before."""
         steps: Steps = ()
         if self.executor is not None:
-            steps = self._deliver_own_frames(self.executor.drain(now), now, may_act=False)
+            steps = self._deliver_own_frames(self.executor.begin_shutdown(now), now, may_act=False)
         if self.client_requests is not None:
-            steps = (*steps, *self.client_requests.drain(now))
+            steps = (*steps, *self.client_requests.begin_shutdown(now))
         return steps
 
     def set_drained(self, now: float, *, drained: bool, may_act: bool) -> Steps:

@@ -13,7 +13,7 @@ from cluster.core.dialogue_events import Restarted
 from cluster.core.effects import Effect, Effects, StreamDialogue
 from cluster.core.events import InputArrived, RequestArrived
 from cluster.core.jobs.gateway.dialogue import DialogueStep, DialogueTracker
-from cluster.core.jobs.gateway.refusals import RETRY_STOPPING_S
+from cluster.core.jobs.gateway.refusals import RETRY_UNAVAILABLE_S
 from cluster.core.shared.timers import Timers
 from cluster.limits import TENANT_MAX
 from cluster.wire.jobs import JobResult, Refusal, RefusalReason, Verdict
@@ -65,7 +65,7 @@ class DialogueTable:
             text = f"this tenant has {count} interactive programs: end one, or try again later"
         else:
             return None
-        return Refusal(RefusalReason.OVERLOADED, text, RETRY_STOPPING_S)
+        return Refusal(RefusalReason.OVERLOADED, text, RETRY_UNAVAILABLE_S)
 
     def open(self, event: RequestArrived, now: float) -> None:
         """Add the job of a request."""

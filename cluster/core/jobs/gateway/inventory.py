@@ -80,7 +80,7 @@ class Inventory:
 
     # --- programs ----------------------------------------------------------------------------------
 
-    def complete(self, program: Program) -> Program | Refusal:
+    def resolve(self, program: Program) -> Program | Refusal:
         """Fill in the JDK and the libraries that a program leaves out, or refuse what no worker can run.
 
         The JDK is the default one, and the libraries are those whose packages the sources mention, and those

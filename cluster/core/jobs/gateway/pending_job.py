@@ -1,6 +1,6 @@
 """A pending job: one for which this gateway owes its clients a response.
 
-    AWAITING_OFFERS ── mark_completed ──▶ UNSENT ── mark_sent ──▶ SENT
+    AWAITING_OFFERS ── mark_resolved ───▶ UNSENT ── mark_sent ──▶ SENT
                                                                   │  ▲
                                                mark_channel_lost  ▼  │ mark_sent
                                                              AWAITING_RESEND
@@ -94,7 +94,7 @@ class PendingJob:
     losses: int = 0
     location: WorkerBoot | None = None
 
-    def mark_completed(self) -> None:
+    def mark_resolved(self) -> None:
         """Stop waiting for the offers, with which the program is completed now."""
         assert self.state is PendingJobState.AWAITING_OFFERS
         self.state = PendingJobState.UNSENT

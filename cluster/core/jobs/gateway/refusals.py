@@ -10,7 +10,7 @@ from cluster.wire.runtimes import Offer, feature_release
 RETRY_LEADER_S = 1.0
 """`Retry-After` without a leader: an election takes less."""
 
-RETRY_STOPPING_S = 5.0
+RETRY_UNAVAILABLE_S = 5.0
 RETRY_OVERLOADED_S = 2.0
 
 RETRY_UNSUPPORTED_S = 60.0
@@ -27,7 +27,7 @@ _ADD_LIBRARY_ADVICE = (
 
 def refuse_stopping() -> Refusal:
     """Refuse because this gateway is draining."""
-    return Refusal(RefusalReason.STOPPING, "this gateway is stopping: use another one", RETRY_STOPPING_S)
+    return Refusal(RefusalReason.STOPPING, "this gateway is stopping: use another one", RETRY_UNAVAILABLE_S)
 
 
 def refuse_queue_full(requests: int) -> Refusal:
@@ -45,13 +45,13 @@ def refuse_no_leader(cause: tuple[RefusalReason, str], waited_s: float) -> Refus
 def refuse_old_leader(needs: Features) -> Refusal:
     """Refuse because the leader's release lacks features that the job needs, and no other leader came."""
     text = f"the leader's release does not support {', '.join(needs)}: update that node, or leave this out"
-    return Refusal(RefusalReason.NO_WORKER, text, RETRY_STOPPING_S)
+    return Refusal(RefusalReason.NO_WORKER, text, RETRY_UNAVAILABLE_S)
 
 
 def refuse_no_worker() -> Refusal:
     """Refuse because no worker of the cluster has been ready while the job waited."""
     text = "no worker can run programs now: `javacluster status` or /cluster-info shows why"
-    return Refusal(RefusalReason.NO_WORKER, text, RETRY_STOPPING_S)
+    return Refusal(RefusalReason.NO_WORKER, text, RETRY_UNAVAILABLE_S)
 
 
 def refuse_slow_leader() -> Refusal:
@@ -75,7 +75,7 @@ def refuse_unsupported(options: Options, offers: Sequence[Offer], *, by_default:
     option, missing = _describe_missing(options, offers, by_default)
     text = f"no worker has {missing}"
     if by_default and not any(_has_jdk(offer, options.java) for offer in offers):
-        return Refusal(RefusalReason.NO_WORKER, text, RETRY_STOPPING_S)
+        return Refusal(RefusalReason.NO_WORKER, text, RETRY_UNAVAILABLE_S)
     return Refusal(RefusalReason.UNSUPPORTED, text, RETRY_UNSUPPORTED_S, option)
 
 

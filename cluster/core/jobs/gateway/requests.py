@@ -1,7 +1,7 @@
 """The gateway's event handlers: one response to every request, even if leaders or workers fail (W1, W8).
 
 The gateway owns a job until its clients have the response: it sends the job to each leader that accepts the
-gateway, counts the workers that the job lost, and times out by its own clock. Equal requests share one job.
+gateway, keeps the leaders' count of lost workers, and times out by its own clock. Equal requests share a job.
 """
 
 from __future__ import annotations
@@ -141,7 +141,7 @@ class ClientRequests:
         if scan is None or scan.generation != generation:
             scan = self.scan(event.program)
             event = msgspec.structs.replace(event, scan=scan)
-        program = scan.completed
+        program = scan.resolved
         if isinstance(program, Refusal):
             return self._refuse(event, program)
         if self._is_stopping:
@@ -181,9 +181,9 @@ class ClientRequests:
         """Fill in a program's JDK and libraries; nothing is sent or changed. Thread-safe."""
         generation, inventory = self._published_inventory
         needs_offers = not inventory.is_known and may_need_libraries(program)
-        return ProgramScan(inventory.complete(program), needs_offers, generation)
+        return ProgramScan(inventory.resolve(program), needs_offers, generation)
 
-    def drain(self, now: float) -> Effects:
+    def begin_shutdown(self, now: float) -> Effects:
         """Refuse new requests from now on; those that wait are still served (W10)."""
         del now
         self._is_stopping = True
@@ -227,7 +227,7 @@ class ClientRequests:
     def _create_job(
         self, event: RequestArrived, program: Program, key: CacheKey | None, now: float, *, deadline: float
     ) -> Effects:
-        needs_offers = not self._inventory.is_known and (event.scan or self.scan(program)).incomplete
+        needs_offers = not self._inventory.is_known and (event.scan or self.scan(program)).needs_offers
         job = Job(
             id=event.job_id,
             gateway=self._me,
@@ -435,8 +435,8 @@ class ClientRequests:
 
     def _complete_job(self, pending: PendingJob) -> Effects:
         """Fill in the JDK and libraries of a job that awaited the offers, or refuse it."""
-        pending.mark_completed()
-        program = self._inventory.complete(pending.job.program)
+        pending.mark_resolved()
+        program = self._inventory.resolve(pending.job.program)
         if isinstance(program, Refusal):
             return self._respond(pending, program)
         interactive = pending.job.interactive

@@ -55,12 +55,12 @@ class JobDispatcher:
                 continue
             skipped.add(head)
             tenant = table.get_request(head).tenant
-            if head in table.queued_with_exclusions and tenant not in table.blocked_retries:
+            if head in table.queued_avoiding_workers and tenant not in table.blocked_retries:
                 # Otherwise the retry's turns might never coincide with a free slot on its worker.
                 table.queue.count_turn(head)
                 table.blocked_retries[tenant] = head
         # The slots that are still free, such as the leader's, are of no use to any other job.
-        for job in [job for job in table.queued_with_exclusions if job not in skipped]:
+        for job in [job for job in table.queued_avoiding_workers if job not in skipped]:
             self._dispatch_if_possible(job, now)
 
     def _dispatch_if_possible(self, job: str, now: float) -> None:
@@ -71,7 +71,7 @@ class JobDispatcher:
         """Return a free worker for a queued job. A retry may also go to the leader or an ejected worker."""
         table = self._job_table
         submitted = table.get_request(job).job
-        if job in table.queued_with_exclusions:
+        if job in table.queued_avoiding_workers:
             return self._workers.choose_for_retry(job, submitted.needs, table.jobs[job].avoided, now)
         return self._workers.choose_round_robin(job, submitted.needs, preferred=NodeId(submitted.worker))
 

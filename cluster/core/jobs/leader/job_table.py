@@ -1,11 +1,8 @@
 """The jobs that a leader knows, their states, and the order in which they wait (W4, W7, W8).
 
-    add ─▶ UNPLACED ── hold ──▶ HELD
-            ▲   │                │ release_held_jobs
-    dequeue,│   │ enqueue        ▼
-    detach_ │   └────────────▶ QUEUED
-    worker  │                    │ attach_worker
-            └───────────────── RUNNING ── finish ──▶ FINISHED ── remove
+                  ┌── hold ──────▶ HELD ── release_held_jobs ──▶ QUEUED
+    add ──▶ UNPLACED ── enqueue ───▶ QUEUED ── attach_worker ──▶ RUNNING ── detach_worker ──▶ UNPLACED
+                  └── finish ────▶ FINISHED ── remove
 
 A worker's report of a job attaches it in any unfinished state. A job that expires or has lost too many
 workers finishes in any state, and one that is refused or cancelled is removed in any state.
@@ -34,7 +31,7 @@ RESULTS_FACTOR = 4
 """Bytes of results that the leader holds, in units of what one worker may store (`work.kept_bytes`)."""
 
 NO_GATEWAY = NodeId(-1)
-"""The owner of a stored job whose gateway is gone, until another gateway takes over its job lease."""
+"""The owner of an asynchronous job whose gateway is gone, until another gateway takes over its job lease."""
 
 
 class JobState(enum.Enum):
@@ -136,7 +133,7 @@ class JobTable:
     `work.kept_bytes`, the newest excepted.
 
     Attributes:
-        queued_with_exclusions: the queued jobs that avoid some workers, the oldest first. Most are retries.
+        queued_avoiding_workers: the queued jobs that avoid some workers, the oldest first. Most are retries.
         blocked_retries: by tenant, one of them that has used the tenant's turn while its worker was busy. It
             gets that worker's next slot.
     """
@@ -145,7 +142,7 @@ class JobTable:
         self._settings = settings
         self.jobs: dict[str, JobEntry] = {}
         self.queue = FairQueue()
-        self.queued_with_exclusions: dict[str, None] = {}
+        self.queued_avoiding_workers: dict[str, None] = {}
         self.blocked_retries: dict[str, str] = {}
         self.held: OrderedDict[str, None] = OrderedDict()
         self._finished: OrderedDict[str, None] = OrderedDict()
@@ -183,7 +180,7 @@ class JobTable:
         entry.state = JobState.QUEUED
         self.queue.push(job, request.tenant, request.share, request.job.needs, head=head)
         if entry.avoided:
-            self.queued_with_exclusions[job] = None
+            self.queued_avoiding_workers[job] = None
 
     def dequeue(self, job: str) -> None:
         """Make a job UNPLACED if it is QUEUED or HELD."""
@@ -193,8 +190,8 @@ class JobTable:
         entry.state = JobState.UNPLACED
         self.queue.discard(job)
         self.held.pop(job, None)
-        if job in self.queued_with_exclusions:
-            del self.queued_with_exclusions[job]
+        if job in self.queued_avoiding_workers:
+            del self.queued_avoiding_workers[job]
             self.blocked_retries = {
                 tenant: other for tenant, other in self.blocked_retries.items() if other != job
             }
@@ -325,7 +322,7 @@ class JobTable:
         assert set(self.queue) == self._select(JobState.QUEUED)
         assert self.held.keys() == self._select(JobState.HELD)
         assert self._finished.keys() == self._select(JobState.FINISHED)
-        assert set(self.blocked_retries.values()) <= self.queued_with_exclusions.keys() <= set(self.queue)
+        assert set(self.blocked_retries.values()) <= self.queued_avoiding_workers.keys() <= set(self.queue)
         assert len(self._tombstones) <= TOMBSTONES_MAX
         assert self.result_bytes == sum(self.jobs[job].result_bytes for job in self._finished)
         for job, entry in self.jobs.items():

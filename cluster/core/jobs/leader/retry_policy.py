@@ -50,7 +50,7 @@ class RetryPolicy:
     def allows(self, entry: JobEntry, worker: Worker, failure: JobRetry, now: float) -> bool:
         """Return whether the job may run again after this failure.
 
-        A worker gets the same job twice only if it was starved and is the only one: its load may have passed.
+        Without another capable worker, only a first starvation is retried: that worker's load may pass.
         """
         request = entry.request
         if request is None:

@@ -15,7 +15,7 @@ from cluster.core.jobs.leader.timer_keys import PauseEnd, QueueTimeout, ResultTi
 from cluster.core.jobs.leader.worker import Worker
 from cluster.core.shared.retries import classify_failure, describe_cause
 from cluster.ids import NodeId
-from cluster.limits import ATTEMPTS_BELIEVED
+from cluster.limits import REPORTED_ATTEMPT_MAX
 from cluster.wire.dialogues import SlotUse
 from cluster.wire.jobs import JobResult, JobRetry, Verdict, describe_verdict
 from cluster.wire.messages import CancelRun, DispatchKey, Finished, LossCounted, Progress, Release
@@ -79,7 +79,7 @@ class WorkerReports:
 
         self._job_table.attach_worker(job, worker.node)
         self._timers.clear(QueueTimeout(job))
-        entry.dispatch_number = max(entry.dispatch_number, min(key.attempt, ATTEMPTS_BELIEVED))
+        entry.dispatch_number = max(entry.dispatch_number, min(key.attempt, REPORTED_ATTEMPT_MAX))
         state = DispatchState.FINISHED if finished else DispatchState.RUNNING
         self._workers.add_dispatch(worker, Dispatch(key, state=state))
         self._dispatcher.schedule_location_report(job, now)

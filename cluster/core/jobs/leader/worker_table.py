@@ -22,16 +22,16 @@ from cluster.wire.messages import Hello, Ping, Slots
 from cluster.wire.runtimes import NO_OFFER, Offer, collect_capabilities
 
 QUERIES_PREFERRED = 2
-"""Queries at one worker from which on the next worker gets some, and so starts a compiler for them (Q2)."""
+"""Once a worker has this many queries, further ones go to the next, which starts a compiler for them (Q2)."""
 
 QUERIES_MAX = 8
-"""Queries at one worker from which on further ones are refused."""
+"""Once every worker has this many queries, further ones are refused."""
 
 
 class WorkerTable:
     """The connected nodes, the pools of workers, and the position of the round robin.
 
-    Choosing a worker costs the same with one and with hundreds: the ready ones are kept sorted, in pools of
+    The round robin costs the same with one worker and with hundreds: the ready ones are sorted, in pools of
     workers that can run the same jobs, and there are few pools. Each pool has a `Tier`. So the leader steps
     in when no follower can run a job, and neither an election nor an ejection makes a JDK unavailable.
 

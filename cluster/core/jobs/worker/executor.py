@@ -193,7 +193,8 @@ class Executor:
         record = self._durable_state.record
         is_outdated = epoch < record.fence_epoch
         is_second_leader = epoch == record.fence_epoch and leader != record.fence_leader
-        is_implausible = epoch > record.accepted + MAX_EPOCH_JUMP  # an accepted epoch can't be undone (N6)
+        # Obeying a bogus epoch would persist it, and so fence out every real leader (N6).
+        is_implausible = epoch > record.accepted + MAX_EPOCH_JUMP
         return is_outdated or is_second_leader or is_implausible
 
     def _on_assign(
@@ -343,7 +344,7 @@ class Executor:
 
     # --- draining ----------------------------------------------------------------------------------
 
-    def drain(self, now: float) -> Effects:
+    def begin_shutdown(self, now: float) -> Effects:
         """Begin the node's stop: take no new jobs, and finish those that run, for `drain_s` at most (W10)."""
         if self._drain.stop_state is not StopState.RUNNING:
             return ()

@@ -57,7 +57,7 @@ def inventory(*offers: Offer, default: int = 0) -> Inventory:
     ],
 )
 def test_libraries_are_added_for_mentioned_packages(text: str, libraries: tuple[str, ...]) -> None:
-    completed = inventory(Offer(("17.0.1",), ALL)).complete(program(text))
+    completed = inventory(Offer(("17.0.1",), ALL)).resolve(program(text))
     assert isinstance(completed, Program)
     assert completed.options.libraries == libraries
 
@@ -66,8 +66,8 @@ def test_named_library_that_has_the_package_is_enough() -> None:
     other = Library("junit6", ("org.junit.jupiter",), "6")
     known = inventory(Offer(("17",), (*ALL, other)))
     text = "import org.junit.jupiter.api.Test;"
-    assert known.complete(program(text, libraries=("junit6",))).options.libraries == ("junit6",)
-    assert known.complete(program(text)).options.libraries == ("junit5",)
+    assert known.resolve(program(text, libraries=("junit6",))).options.libraries == ("junit6",)
+    assert known.resolve(program(text)).options.libraries == ("junit5",)
 
 
 def test_search_of_a_long_source_is_fast() -> None:
@@ -75,7 +75,7 @@ def test_search_of_a_long_source_is_fast() -> None:
     known = inventory(Offer(("17",), ALL))
     for text in ("x = y + 1; " * (MIB // 11), "xorg.junit." * (MIB // 11), "org.juni" * (MIB // 8)):
         began = time.process_time()
-        known.complete(program(text))
+        known.resolve(program(text))
         assert time.process_time() - began < 1
 
 
@@ -112,7 +112,7 @@ def test_refusal_lists_the_available_jdks_and_libraries(
     options: dict[str, object], words: str | None
 ) -> None:
     known = inventory(Offer(("17.0.1",), (JUNIT5,)), Offer(("21.0.1",), (ASSERTJ, JUNIT4)))
-    found = known.complete(program(**options))
+    found = known.resolve(program(**options))
     if words is None:
         assert isinstance(found, Program)
     else:
@@ -123,21 +123,21 @@ def test_refusal_lists_the_available_jdks_and_libraries(
 
 def test_default_jdk_is_filled_in_and_named_where_it_is_missing() -> None:
     known = inventory(Offer(("21.0.1", "17.0.1")), default=17)
-    assert known.complete(program()).options.java == 17
-    assert known.complete(program(java=21)).options.java == 21
-    above = known.complete(program(release=21))
+    assert known.resolve(program()).options.java == 17
+    assert known.resolve(program(java=21)).options.java == 21
+    above = known.resolve(program(release=21))
     assert above.message == (
         "release 21 is above Java 17, the cluster's default: ask for Java 21 or a lower release"
     )
-    missing = inventory(Offer(("21.0.1",)), default=17).complete(program())
+    missing = inventory(Offer(("21.0.1",)), default=17).resolve(program())
     assert missing.message == "no worker has Java 17, the cluster's default; available: 21"
     assert missing.reason is RefusalReason.NO_WORKER, "the client has asked for nothing unusual"
 
 
 def test_nothing_is_refused_until_an_offer_is_known() -> None:
     asked = program("import org.junit.Test;", java=99, libraries=("x",))
-    assert Inventory().complete(asked) == asked
-    assert inventory().complete(asked) == asked
+    assert Inventory().resolve(asked) == asked
+    assert inventory().resolve(asked) == asked
 
 
 def test_offer_is_retained_after_its_last_report() -> None:
@@ -209,15 +209,15 @@ RUNS = Library("junit5", ("org.junit.jupiter", "org.junit.platform", "org.opente
 def test_unit_tests_get_their_imported_libraries_and_a_runner(text: str, libraries: tuple[str, ...]) -> None:
     known = inventory(Offer(("17",), (*ALL[:2], VINTAGE, RUNS)))
     tests = UnitTests((Source("ATest.java", text),))
-    assert known.complete(replace(program(), unit_tests=tests)).options.libraries == libraries
-    assert known.complete(replace(program(text), unit_tests=UnitTests())).options.libraries == libraries
+    assert known.resolve(replace(program(), unit_tests=tests)).options.libraries == libraries
+    assert known.resolve(replace(program(text), unit_tests=UnitTests())).options.libraries == libraries
 
 
 def test_another_library_may_run_unit_tests() -> None:
     alone = Library("console", ("org.junit.jupiter", "org.junit.platform", "org.junit.vintage"), "c")
     known = inventory(Offer(("17",), (JUNIT4, alone)))
     tests = UnitTests((Source("ATest.java", "import org.junit.Test;"),))
-    completed = known.complete(replace(program(), unit_tests=tests))
+    completed = known.resolve(replace(program(), unit_tests=tests))
     assert completed.options.libraries == ("console", "junit4")
 
 
@@ -231,13 +231,13 @@ def test_standalone_jar_of_junit_runs_tests_of_junit_4():
     )
     standalone = replace(ASSERTJ, name="junit5", packages=packages)
     tests = UnitTests((Source("ATest.java", "import org.junit.Test;"),))
-    completed = inventory(Offer(("17",), (standalone,))).complete(replace(program(), unit_tests=tests))
+    completed = inventory(Offer(("17",), (standalone,))).resolve(replace(program(), unit_tests=tests))
     assert completed.options.libraries == ("junit5",)
 
 
 def test_unit_tests_without_a_worker_that_can_run_them_are_refused() -> None:
     tests = UnitTests((Source("ATest.java", "import org.junit.Test;"),))
-    refused = inventory(Offer(("17",), (ASSERTJ,))).complete(replace(program(), unit_tests=tests))
+    refused = inventory(Offer(("17",), (ASSERTJ,))).resolve(replace(program(), unit_tests=tests))
     assert isinstance(refused, Refusal)
     assert refused.message.startswith(
         "no worker has the libraries junit-vintage, junit4, junit5; available: assertj. "
@@ -266,17 +266,17 @@ def test_program_of_unit_tests_alone_is_detected(text: str, has_tests: bool) -> 
 def test_checker_has_the_libraries_that_it_imports_on_the_programs_worker() -> None:
     checker = Helper((Source("", "import org.assertj.core.api.*; class Check {}"),))
     judged = replace(program("import org.junit.Test;"), judging=Judging((), checker=checker))
-    completed = inventory(Offer(("17",), ALL)).complete(judged)
+    completed = inventory(Offer(("17",), ALL)).resolve(judged)
     assert completed.options.libraries == ("junit4",)
     assert completed.judging.checker.options.libraries == ("assertj",)
-    refused = inventory(Offer(("17",), (JUNIT4,)), Offer(("17",), (ASSERTJ,))).complete(judged)
+    refused = inventory(Offer(("17",), (JUNIT4,)), Offer(("17",), (ASSERTJ,))).resolve(judged)
     assert refused.message == "no worker has both assertj and junit4: they are on different workers"
     assert may_need_libraries(replace(program(), judging=judged.judging))
 
 
 def test_libraries_that_run_tests_are_chosen_once_an_offer_is_known() -> None:
     asked = replace(program(), unit_tests=UnitTests())
-    assert Inventory().complete(asked).options.libraries == ()
+    assert Inventory().resolve(asked).options.libraries == ()
 
 
 OWN_ASSERTJ = (
@@ -290,7 +290,7 @@ def test_package_that_the_program_has_does_not_make_it_unsupported() -> None:
     known = inventory(Offer(("17.0.1",), (ASSERTJ, driver)), Offer(("21.0.1",)))
 
     def complete(java, sources=OWN_ASSERTJ, **fields):
-        return known.complete(Program(sources, options=Options(java=java), **fields))
+        return known.resolve(Program(sources, options=Options(java=java), **fields))
 
     assert complete(17).options.libraries == ("assertj", "h2")
     assert complete(21).options.libraries == ()
@@ -302,7 +302,7 @@ def test_package_that_the_program_has_does_not_make_it_unsupported() -> None:
 def test_submission_cannot_stand_in_for_a_library_of_the_tests() -> None:
     known = inventory(Offer(("17.0.1",), ALL), Offer(("21.0.1",), (JUNIT5,)))
     asked = Program(OWN_ASSERTJ[1:], options=Options(java=21), unit_tests=UnitTests(OWN_ASSERTJ[:1]))
-    assert "assertj" in known.complete(asked).message
+    assert "assertj" in known.resolve(asked).message
 
 
 @pytest.mark.parametrize(
@@ -311,4 +311,4 @@ def test_submission_cannot_stand_in_for_a_library_of_the_tests() -> None:
 )
 def test_unit_tests_check_assertions_unless_the_request_turns_them_off(unit_tests, is_off, is_on):
     asked = replace(program(assertions_off=is_off), unit_tests=unit_tests)
-    assert inventory(Offer(("17",), ALL)).complete(asked).options.assertions is is_on
+    assert inventory(Offer(("17",), ALL)).resolve(asked).options.assertions is is_on

@@ -18,7 +18,7 @@ HAMCREST = Library("hamcrest", ("org.hamcrest",))
 def libraries_of(text: str, *workers: tuple[Library, ...]) -> tuple[str, ...]:
     inventory = Inventory()
     inventory.on_offers([Offer(("17",), libraries) for libraries in workers], 0.0)
-    return inventory.complete(Program((Source("", text),))).options.libraries
+    return inventory.resolve(Program((Source("", text),))).options.libraries
 
 
 @pytest.mark.parametrize(
