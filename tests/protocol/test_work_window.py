@@ -23,6 +23,7 @@ from cluster.limits import MIB
 from cluster.wire.jobs import Job, Refusal, RefusalReason
 from cluster.wire.messages import (
     Assign,
+    CancelRun,
     DispatchKey,
     Finished,
     Ping,
@@ -284,6 +285,13 @@ def make_worker_with_results(*names: str, size: int = 14 * MIB, **settings: int)
 
 def list_reported_jobs(steps: Effects) -> str:
     return "".join(frame.key.job for frame in frames(steps, Finished))
+
+
+def test_w9_worker_frees_the_slot_of_a_cancelled_job_whose_result_is_unsent() -> None:
+    executor = make_worker_with_results("a", "b")
+    assert list_reported_jobs(executor.on_welcome(40, EPOCH, 5.0)) == "a"
+    steps = executor.on_frame(40, LEADER, BOOT, CancelRun(EPOCH, ("a", "b")), 5.0)
+    assert frames(steps, Returned) == [Returned(DispatchKey("b", 1, 1))]
 
 
 def test_w14_new_leader_gets_every_stored_result_as_it_reads() -> None:

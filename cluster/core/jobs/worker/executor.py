@@ -263,7 +263,10 @@ class Executor:
 
     def _on_cancel(self, job: str) -> Effects:
         """Stop and forget a job: no result of it is stored or sent (W9)."""
+        unsent = self._results.get(job) if self._results.is_unsent(job) else None
         self._results.remove(job)
+        if unsent is not None:  # the leader counts the slot as busy until it hears of the job
+            return self._hand_back(self._channel, unsent.key)
         run = self._runs.get(job)
         if run is None or run.is_cancelled:
             return ()
