@@ -52,8 +52,9 @@
     - role: database
       tags: [database]
 
+# The primary is the last, so there is only one switchover, and it goes to an updated server.
 - name: Restart the database's hosts one at a time
-  hosts: "{{ 'database_outdated' if 'database_outdated' in groups else '!all' }}"
+  hosts: "{{ ['database_outdated_standbys', 'database_outdated_primary'] | select('in', groups) or '!all' }}"
   gather_facts: false
   become: true
   serial: 1

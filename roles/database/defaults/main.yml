@@ -4,7 +4,7 @@ database_hosts: "{{ javacluster_database_hosts }}"
 # The addresses that may log in to PostgreSQL.
 database_clients: >-
   {{ javacluster_members | selectattr('role', 'equalto', 'gateway') | map(attribute='host') }}
-# Restart the services of one host after the other, also if nothing has changed: after a package update.
+# Restart the services of one host after the other, also if nothing has changed.
 database_restart: false
 # Stop a host's services even if the database needs them.
 database_allow_outage: "{{ javacluster_allow_outage | default(false) }}"

@@ -7,6 +7,7 @@ Elections and failover are Patroni's. A step prints what it has changed, and not
 from __future__ import annotations
 
 import argparse
+import base64
 import http.client
 import json
 import ssl
@@ -22,6 +23,12 @@ CONFIGURATION = Path("/etc/javacluster-database")
 STATE = Path("/var/lib/javacluster-database")
 UNITS = Path("/etc/systemd/system")
 RUN = Path("/run")
+PROGRAMS = Path("/usr")
+LIBRARY = Path("/usr/local/lib/javacluster-database")
+MONITORS = ("javacluster-database-health", "javacluster-database-watchdog")
+"""The services that run the modules in `LIBRARY`. Their restart does not disturb the database."""
+MEMBER_KEYS = "/service/javacluster/members"
+PRELOAD = "shared_preload_libraries"
 ETCD_PORT = 2379
 ETCD_PEER_PORT = 2380
 PATRONI_PORT = 8008
@@ -57,9 +64,15 @@ class Database:
         self.hosts = hosts
 
     def request(
-        self, name: str, port: int, path: str, body: object = None, timeout: float = REQUEST_S
+        self,
+        name: str,
+        port: int,
+        path: str,
+        body: object = None,
+        timeout: float = REQUEST_S,
+        method: str = "POST",
     ) -> str:
-        """Return the response to a GET, or to a POST of `body`."""
+        """Return the response to a GET, or to a request with `body` and `method`."""
         context = ssl.create_default_context(cafile=CONFIGURATION / "authority.pem")
         context.load_cert_chain(CONFIGURATION / "host.pem", CONFIGURATION / "host.key")
         address = f"{self.hosts[name]}:{port}"
@@ -68,7 +81,7 @@ class Database:
             if body is None:
                 connection.request("GET", path)
             else:
-                connection.request("POST", path, json.dumps(body))
+                connection.request(method, path, json.dumps(body))
             response = connection.getresponse()
             text = response.read().decode(errors="replace")
         except (OSError, http.client.HTTPException) as error:
@@ -100,6 +113,18 @@ class Database:
         """Raise unless a host's etcd belongs to a majority: a read of a key is linearizable."""
         self.request(name, ETCD_PORT, "/v3/kv/range", {"key": "AA=="})
 
+    def list_patroni_members(self, etcd_api: str) -> set[str]:
+        """Return the hosts whose Patroni has a member key, according to a majority of etcd."""
+        if etcd_api == "v2":
+            directory = self.request_any(ETCD_PORT, f"/v2/keys{MEMBER_KEYS}?quorum=true")["node"]
+            keys = [node["key"] for node in directory.get("nodes", [])]
+        else:
+            # "0" is the character after "/", so the range has the keys with this prefix.
+            request = {"key": encode_key(f"{MEMBER_KEYS}/"), "range_end": encode_key(f"{MEMBER_KEYS}0")}
+            rows = self.request_any(ETCD_PORT, "/v3/kv/range", request).get("kvs", [])
+            keys = [base64.b64decode(row["key"]).decode() for row in rows]
+        return {key.removeprefix(f"{MEMBER_KEYS}/") for key in keys}
+
     def read_replication(self) -> Replication:
         members = self.request_any(PATRONI_PORT, "/cluster")["members"]
         roles = {member["role"]: member["name"] for member in members}
@@ -110,6 +135,10 @@ class Database:
         standbys = frozenset(row["application_name"] for row in streams if row["state"] == "streaming")
         synchronous = roles["sync_standby"] if roles.get("sync_standby") in standbys else ""
         return Replication(roles["leader"], standbys.intersection(self.hosts), synchronous)
+
+
+def encode_key(key: str) -> str:
+    return base64.b64encode(key.encode()).decode()
 
 
 def retry(step: Callable[[], T], seconds: float) -> T:
@@ -140,22 +169,80 @@ def has_etcd_data() -> bool:
 
 def is_newer(paths: list[Path], stamp: Path) -> bool:
     """Whether a file has changed since a service touched its stamp; a stopped service has none."""
-    return stamp.exists() and any(path.stat().st_mtime > stamp.stat().st_mtime for path in paths)
+    try:
+        touched = stamp.stat().st_mtime
+    except FileNotFoundError:
+        return False
+    # Not the modification time, which dpkg sets to that of the package's build.
+    return any(path.stat().st_ctime > touched for path in paths if path.exists())
 
 
-def inspect() -> dict[str, bool]:
+def needs_restart() -> bool:
+    """Whether a running service has an outdated unit, certificate or program."""
+    programs = {
+        "javacluster-etcd": [PROGRAMS / "bin/etcd"],
+        "javacluster-database": [PROGRAMS / "bin/patroni", *PROGRAMS.glob("lib/postgresql/*/bin/postgres")],
+    }
+    for service, files in programs.items():
+        configuration = [UNITS / f"{service}.service", CONFIGURATION / "host.pem"]
+        if is_newer(files + configuration, RUN / service / "started"):
+            return True
+    return False
+
+
+def list_outdated_monitors() -> list[str]:
+    modules = list(LIBRARY.glob("*.py"))
+    return [
+        service
+        for service in MONITORS
+        if is_newer([UNITS / f"{service}.service", *modules], RUN / service / "started")
+    ]
+
+
+def inspect() -> dict[str, Any]:
     """Return this host's state. The files' times also show what an interrupted run has left to do."""
     services = ("javacluster-etcd", "javacluster-database")
     return {
         "has_etcd_data": has_etcd_data(),
         "has_data": (STATE / "postgres/PG_VERSION").exists(),
+        "is_standby": (STATE / "postgres/standby.signal").exists(),
         "is_running": any((RUN / service / "started").exists() for service in services),
         "needs_reload": is_newer([CONFIGURATION / "patroni.yml"], RUN / "javacluster-database/loaded"),
-        "needs_restart": any(
-            is_newer([UNITS / f"{service}.service", CONFIGURATION / "host.pem"], RUN / service / "started")
-            for service in services
-        ),
+        "needs_restart": needs_restart(),
+        "outdated_monitors": list_outdated_monitors(),
     }
+
+
+# --- add-settings -----------------------------------------------------------------------------------------
+
+
+def split_libraries(text: str) -> list[str]:
+    return [name.strip() for name in text.split(",") if name.strip()]
+
+
+def find_missing_settings(current: dict[str, Any], wanted: dict[str, Any]) -> dict[str, Any]:
+    """Return the patch that adds what `current` lacks. The operator's own values and libraries stay."""
+    patch: dict[str, Any] = {}
+    for name, value in wanted.items():
+        if current.get(name) is None:
+            patch[name] = value
+        elif isinstance(value, dict):
+            if section := find_missing_settings(current[name], value):
+                patch[name] = section
+        elif name == PRELOAD:
+            loaded = split_libraries(current[name])
+            if missing := [library for library in split_libraries(value) if library not in loaded]:
+                patch[name] = ",".join(loaded + missing)
+    return patch
+
+
+def add_settings(database: Database, wanted: dict[str, Any]) -> dict[str, Any]:
+    """Complete the settings that Patroni keeps in etcd; return the patch."""
+    current = json.loads(database.request(database.name, PATRONI_PORT, "/config"))
+    patch = find_missing_settings(current, wanted)
+    if patch:
+        database.request(database.name, PATRONI_PORT, "/config", patch, CHANGE_S, method="PATCH")
+    return patch
 
 
 # --- join -------------------------------------------------------------------------------------------------
@@ -267,6 +354,8 @@ def main() -> None:
     parser = argparse.ArgumentParser(description=__doc__)
     steps = parser.add_subparsers(dest="step", required=True)
     steps.add_parser("inspect", help="print this host's state as JSON")
+    step = steps.add_parser("add-settings", help="add the settings that Patroni lacks, and print them")
+    step.add_argument("settings", type=json.loads, metavar="JSON")
     step = steps.add_parser("join", help="make etcd's members those of the inventory")
     step.add_argument("--may-create", action="store_true", help="start a new etcd if none responds")
     step = steps.add_parser("wait", help="wait until this host replicates, and commits are confirmed")
@@ -283,6 +372,8 @@ def main() -> None:
     try:
         if arguments.step == "inspect":
             print(json.dumps(inspect()))
+        elif arguments.step == "add-settings":
+            print(json.dumps(retry(lambda: add_settings(database, arguments.settings), CHANGE_S)))
         elif arguments.step == "join":
             join(database, may_create=arguments.may_create)
         elif arguments.step == "hand-over":

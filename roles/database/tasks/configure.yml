@@ -1,11 +1,28 @@
 ---
-- name: Configure | Install the command
-  ansible.builtin.copy:
-    src: javacluster_database.py
-    dest: "{{ __database_command }}"
+- name: Configure | Make the directory of the programs
+  ansible.builtin.file:
+    path: "{{ __database_library }}"
+    state: directory
     owner: root
     group: root
     mode: "0755"
+
+- name: Configure | Install the programs
+  ansible.builtin.copy:
+    src: "{{ item }}"
+    dest: "{{ __database_library }}/{{ item }}"
+    owner: root
+    group: root
+    mode: "0755"
+  loop: [javacluster_database.py, javacluster_database_health.py, javacluster_database_watchdog.py]
+
+- name: Configure | Link the command
+  ansible.builtin.file:
+    src: "{{ __database_library }}/javacluster_database.py"
+    dest: "{{ __database_command }}"
+    state: link
+    follow: false
+    force: true # 0.6.0 installed a file here
 
 - name: Configure | Render the configuration
   ansible.builtin.template:
@@ -26,6 +43,16 @@
   loop: "{{ __database_units }}"
   register: __database_rendered_units
 
+- name: Configure | Render the units of the health report and the watchdog
+  ansible.builtin.template:
+    src: "{{ item }}.service.j2"
+    dest: /etc/systemd/system/{{ item }}.service
+    owner: root
+    group: root
+    mode: "0644"
+  loop: "{{ __database_monitors }}"
+  register: __database_rendered_monitors
+
 - name: Configure | Inspect the host
   ansible.builtin.command:
     argv: ["{{ __database_command }}", inspect]
@@ -36,13 +63,3 @@
 - name: Configure | Note its state
   ansible.builtin.set_fact:
     __database_state: "{{ __database_inspected.stdout | from_json }}"
-
-- name: Configure | Note whether it needs a restart
-  ansible.builtin.group_by:
-    key: database_outdated
-  changed_when: false
-  when:
-    - __database_state.is_running
-    - >-
-      database_restart | bool or __database_state.needs_restart
-      or __database_rendered_units is changed or __database_certificate is changed

@@ -4,6 +4,12 @@
     name: base
     tasks_from: packages
 
+# The clocks decide when Patroni's keys expire, and whether an attempt is late.
+- name: Install | Keep the clock
+  ansible.builtin.include_role:
+    name: base
+    tasks_from: clock
+
 # The packages would start an etcd without TLS, and a PostgreSQL server of their own.
 - name: Install | Mask the service of etcd's package
   ansible.builtin.file:

@@ -1,6 +1,6 @@
 ---
 # Starts what is stopped, and reloads what can be. Hosts that need a restart join the group
-# `database_outdated`, for restart.yml.
+# `database_outdated_standbys` or `database_outdated_primary`, for restart.yml.
 - name: Check the inventory and the hosts
   ansible.builtin.import_tasks: preflight.yml
 
@@ -17,7 +17,7 @@
       vars:
         firewall_service: database
         firewall_service_rules:
-          - match: tcp dport {{ __database_ports.postgres }}
+          - match: tcp dport { {{ __database_ports.postgres }}, {{ __database_ports.health }} }
             sources: "{{ __database_addresses + database_clients }}"
           - match: >-
               tcp dport { {{ __database_ports.etcd }}, {{ __database_ports.etcd_peers }},
@@ -32,3 +32,6 @@
 
     - name: Start the services
       ansible.builtin.import_tasks: start.yml
+
+    - name: Complete the settings
+      ansible.builtin.import_tasks: settings.yml

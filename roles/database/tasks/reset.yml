@@ -2,7 +2,7 @@
 - name: Reset | Look for the units
   ansible.builtin.find:
     paths: /etc/systemd/system
-    patterns: "{{ __database_units }}"
+    patterns: "{{ __database_all_units }}"
   register: __database_unit_files
 
 - name: Reset | Stop and disable the services
@@ -20,8 +20,11 @@
     - "{{ __database_state_directory }}"
     - "{{ __database_directory }}"
     - "{{ __database_command }}"
+    - "{{ __database_library }}"
     - /etc/postgresql-common/createcluster.d/javacluster.conf
     - /etc/systemd/system/javacluster-database.service
+    - /etc/systemd/system/javacluster-database-health.service
+    - /etc/systemd/system/javacluster-database-watchdog.service
     - /etc/systemd/system/javacluster-etcd.service
 
 - name: Reset | Have systemd forget the units

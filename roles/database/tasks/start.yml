@@ -50,5 +50,13 @@
         enabled: true
         state: started
 
+- name: Start | Start the health report and the watchdog
+  ansible.builtin.systemd_service:
+    name: "{{ item }}"
+    enabled: true
+    state: "{{ 'restarted' if item in __database_state.outdated_monitors | default([]) else 'started' }}"
+  loop: "{{ __database_monitors }}"
+  when: not (ansible_check_mode and __database_rendered_monitors is changed) # systemd may not know them yet
+
 - name: Start | Wait for the database
   ansible.builtin.import_tasks: settled.yml

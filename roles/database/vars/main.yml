@@ -16,8 +16,34 @@ __database_packages:
 __database_directory: /etc/javacluster-database
 __database_state_directory: /var/lib/javacluster-database
 __database_command: /usr/local/sbin/javacluster-database
-__database_ports: {postgres: 5432, etcd: 2379, etcd_peers: 2380, patroni: 8008}
+__database_library: /usr/local/lib/javacluster-database
+__database_ports: {postgres: 5432, etcd: 2379, etcd_peers: 2380, patroni: 8008, health: 8009}
 __database_units: [javacluster-etcd.service, javacluster-database.service]
+__database_monitors: [javacluster-database-health, javacluster-database-watchdog]
+__database_all_units: "{{ __database_units + __database_monitors | map('regex_replace', '$', '.service') }}"
+# The settings that Patroni keeps in etcd. An existing database gets those that it lacks, so a change with
+# `patronictl edit-config` stays.
+__database_settings:
+  # Patroni's shortest lease; loop_wait + 2 * retry_timeout must not exceed it.
+  ttl: 20
+  loop_wait: 2
+  retry_timeout: 9
+  primary_start_timeout: 10
+  # A commit waits for a standby, and only that standby may become the primary.
+  synchronous_mode: true
+  synchronous_mode_strict: true
+  # No limit (1 PiB): the synchronous standby has every acknowledged commit, however far it lags.
+  maximum_lag_on_failover: 1125899906842624
+  postgresql:
+    use_pg_rewind: true
+    parameters:
+      # The least and the most WAL that is kept for a standby. One that misses more needs `patronictl reinit`.
+      wal_keep_size: 1GB
+      max_slot_wal_keep_size: 1GB
+      # After a package update, the running server can't load the new libraries. So it loads those for
+      # triggers and replication at its start, and does without the JIT compiler's.
+      shared_preload_libraries: plpgsql,libpqwalreceiver
+      jit: "off"
 __database_tls:
   authority: "{{ __database_directory }}/authority.pem"
   certificate: "{{ __database_directory }}/host.pem"

@@ -84,10 +84,22 @@ __javacluster_replicated_database: >-
 __javacluster_database: >-
   {{ __javacluster_replicated_database if javacluster_database_hosts | default([])
      else javacluster_jobs_database }}
+# What is added to a gateway's node.yml for that database: where each host reports its health.
+__javacluster_has_database_hosts: >-
+  {{ javacluster_role == 'gateway' and javacluster_database_hosts | default([]) | length > 0 }}
+__javacluster_database_hosts:
+  gateway:
+    database_hosts: >-
+      {%- set hosts = [] -%}
+      {%- for name in javacluster_database_hosts | default([]) -%}
+      {%- set _ = hosts.append({'name': name, 'host': hostvars[name].javacluster_address, 'port': 8009}) -%}
+      {%- endfor -%}
+      {{ hosts }}
 # A gateway can't bind the virtual address while another one has it, so it listens on all addresses.
 __javacluster_has_virtual_address: "{{ javacluster_role == 'gateway' and javacluster_virtual_address != '' }}"
 __javacluster_listen:
   listen: "{{ '::' if ':' in javacluster_virtual_address else '0.0.0.0' }}"
+  gateway: {virtual_address: "{{ javacluster_virtual_address }}"}
 __javacluster_public_host: "{{ (javacluster_virtual_name or javacluster_virtual_address) | lower }}"
 # A gateway's secrets by file name; an empty one is not written.
 __javacluster_secrets:
@@ -107,6 +119,7 @@ __javacluster_tls:
 __javacluster_document: >-
   {{ __javacluster_node | combine(__javacluster_tokens if javacluster_tokens_file else {},
      __javacluster_jobs_database if __javacluster_secrets['jobs-database'] else {},
+     __javacluster_database_hosts if __javacluster_has_database_hosts else {},
      __javacluster_callback_key if __javacluster_secrets['callback.key'] else {},
      __javacluster_tls if __javacluster_has_tls else {},
      __javacluster_listen if __javacluster_has_virtual_address else {},
