@@ -178,7 +178,7 @@ class Jobs:
 
         def unsupported(program: Program) -> Refusal | None:
             found = scan(program)
-            return found.resolved if found is not None and isinstance(found.completed, Refusal) else None
+            return found.resolved if found is not None and isinstance(found.resolved, Refusal) else None
 
         self.unsupported = unsupported
         self.requests.core.scan = lambda program, tenant: self.offloader.run(
