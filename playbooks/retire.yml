@@ -38,6 +38,13 @@
         name: backup
         tasks_from: reset
 
+    - name: Name the backups that remain
+      ansible.builtin.include_role:
+        name: backup
+        tasks_from: list_remaining
+      vars:
+        __backup_gateways: "{{ groups['gateways'] | default([]) }}"
+
     - name: Remove the node
       ansible.builtin.include_role:
         name: javacluster

@@ -14,4 +14,5 @@
         name: backup
       vars:
         __backup_unreachable: "{{ groups['unreachable'] | default([]) }}"
+        __backup_retired: "{{ groups['retired'] | default([]) }}"
       when: backup_schedule | default('') | string | length > 0

@@ -19,6 +19,13 @@
   check_mode: false
   failed_when: "__backup_calendar.rc != 0 or '#2:' not in __backup_calendar.stdout"
 
+- name: Schedule | Warn of retired hosts in backup_copy_hosts
+  ansible.builtin.debug:
+    msg: >-
+      WARNING: {{ item }} is retired, so it gets no more backups. Replace it in backup_copy_hosts. Its earlier
+      copies, with all grades and keys, remain in {{ __backup_own }} until you delete them.
+  loop: "{{ __backup_retired_receivers }}"
+
 - name: Schedule | Warn that the backups would be lost with the host
   ansible.builtin.debug:
     msg: >-

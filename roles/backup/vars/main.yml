@@ -9,7 +9,9 @@ __backup_record: "{{ __backup_state }}/scheduled-backup.json"
 
 __backup_own: "{{ backup_directory }}/{{ inventory_hostname }}"
 __backup_config: /etc/javacluster-backup
-__backup_receivers: "{{ backup_copy_hosts | reject('equalto', inventory_hostname) | list }}"
+__backup_retired_receivers: "{{ backup_copy_hosts | select('in', __backup_retired | default([])) | list }}"
+__backup_receivers: >-
+  {{ backup_copy_hosts | reject('in', [inventory_hostname] + __backup_retired_receivers) | list }}
 # The account that receives copies. Its home belongs to root.
 __backup_receiver: javacluster-backup
 __backup_receiver_home: /var/lib/javacluster-backup

@@ -69,6 +69,43 @@
         flat: true
       become: false
 
+    - name: Backup | Ask whether the previous file is of the same store
+      ansible.builtin.command:
+        argv:
+          - "{{ ansible_playbook_python }}"
+          - "{{ role_path }}/../backup/files/prune-backups"
+          - --same
+          - "{{ __javacluster_backup }}"
+          - "{{ __javacluster_backup }}.partial/jobs.sqlite"
+      delegate_to: localhost
+      become: false
+      register: __javacluster_same_store
+      changed_when: false
+      failed_when: __javacluster_same_store.rc not in [0, 3]
+      when: __javacluster_backup is file
+
+    - name: Keep the backup of another store, such as a lost gateway's
+      when: __javacluster_same_store.rc | default(0) != 0
+      block:
+        - name: Backup | Rename the previous file
+          ansible.builtin.command:
+            argv:
+              - sh
+              - -ec
+              - kept=$(mktemp "$0.other-store-XXXXXX"); mv "$0" "$kept"; echo "$kept"
+              - "{{ __javacluster_backup }}"
+          delegate_to: localhost
+          become: false
+          register: __javacluster_other_store
+          changed_when: true
+          when: not ansible_check_mode
+
+        - name: Backup | Name the previous file
+          ansible.builtin.debug:
+            msg: >-
+              WARNING: the previous backup is of another job store, so it stays as
+              {{ __javacluster_other_store.stdout }}
+
     - name: Backup | Make it private, and move it into place
       ansible.builtin.command:
         argv:

@@ -3,9 +3,15 @@
 import hashlib
 import os
 import subprocess
+from contextlib import closing
 from pathlib import Path
 
 import pytest
+
+from cluster.config import GatewaySettings
+from cluster.exercises.store.exercises import read_key
+from cluster.gateway.store.backup import back_up, restore
+from cluster.gateway.store.sqlite import SqliteEngine
 
 RECEIVE = Path(__file__).resolve().parents[3] / "roles/backup/files/receive-backup"
 DATA = b"a backup"
@@ -48,3 +54,43 @@ def test_a_refused_copy_changes_nothing(tmp_path, command, data):
     (tmp_path / "20270101T000000Z.sqlite").write_bytes(DATA)
     assert receive(tmp_path, command, data) != 0
     assert [file.read_bytes() for file in tmp_path.iterdir()] == [DATA]
+
+
+def back_up_store(store, target):
+    """Start a store as a gateway does, and return the contents of its backup."""
+    with closing(SqliteEngine(store, GatewaySettings())) as engine:
+        read_key(engine.execute)
+    back_up(store, target)
+    return target.read_bytes()
+
+
+def test_backups_of_a_replacements_store_displace_only_each_other(tmp_path):
+    copies = tmp_path / "copies"
+    copies.mkdir()
+
+    def send(day, data):
+        assert receive(copies, f"2027010{day}T000000Z {hashlib.sha256(data).hexdigest()}", data) == 0
+
+    def list_days():
+        return "".join(sorted(name[7] for name in os.listdir(copies)))
+
+    lost = back_up_store(tmp_path / "lost", tmp_path / "lost-backup")
+    empty = back_up_store(tmp_path / "replacement", tmp_path / "empty-backup")
+    for day in "12":
+        send(day, lost)
+    for day in "345":
+        send(day, empty)
+    assert list_days() == "1245"
+
+    restore(tmp_path / "lost-backup", tmp_path / "replacement")
+    send("6", back_up_store(tmp_path / "replacement", tmp_path / "restored-backup"))
+    assert list_days() == "2456"
+
+
+def test_same_tells_backups_of_one_store_from_those_of_another(tmp_path):
+    back_up_store(tmp_path / "store", tmp_path / "first")
+    back_up_store(tmp_path / "store", tmp_path / "second")
+    back_up_store(tmp_path / "replacement", tmp_path / "other")
+    command = [RECEIVE.with_name("prune-backups"), "--same", tmp_path / "first"]
+    assert subprocess.run([*command, tmp_path / "second"], check=False).returncode == 0
+    assert subprocess.run([*command, tmp_path / "other"], check=False).returncode == 3
