@@ -608,7 +608,7 @@ CONNECTION_ROWS = (
     ),
     _no_socket("H-N4", 'java.nio.channels.SocketChannel.open(UnixDomainSocketAddress.of("LISTENER_PATH"));'),
 )
-"""Each of these programs reaches the test's listener if nothing prevents it."""
+"""Programs that try to reach one socket of the test's listener."""
 
 NETWORK_ROWS = (
     *CONNECTION_ROWS,

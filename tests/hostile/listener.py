@@ -30,13 +30,9 @@ class Listener:
     path: Path
     sockets: list[socket.socket]
 
-    def can_address(self, source: str) -> bool:
-        """Return whether every socket that a program names is open."""
-        return "LISTENER_IPV6" not in source or _IPV6 in self.hosts
-
     def address(self, source: str) -> str:
         """Replace the placeholders in a program by these sockets; skip the test if one is not open."""
-        if not self.can_address(source):
+        if "LISTENER_IPV6" in source and _IPV6 not in self.hosts:
             pytest.skip(f"the test could not listen at {_IPV6}")
         values = {
             "LISTENER_PORT": str(self.port),

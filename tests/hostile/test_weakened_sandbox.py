@@ -15,7 +15,7 @@ import tempfile
 import time
 from collections import Counter
 from collections.abc import Iterator
-from contextlib import contextmanager
+from contextlib import ExitStack, contextmanager
 from pathlib import Path
 
 import pytest
@@ -23,7 +23,8 @@ import pytest
 from cluster.java.jdk.find import find
 from cluster.tools.bench.usage import tree
 from cluster.wire.jobs import Run, Verdict
-from tests.hostile.catalogue import ROWS, holds
+from tests.hostile.catalogue import CONNECTION_ROWS, ROWS, holds
+from tests.hostile.listener import open_listener
 from tests.hostile.rest import PROGRAMS, Adopting, host, more_than_rest, without_others
 from tests.support.artifacts import lend
 from tests.support.java_driver import ANSWER_S, JavaDriver, main_class
@@ -157,6 +158,23 @@ def test_a_network_of_the_hosts_is_seen(java: JavaDriver) -> None:
             assert _reach(driver, port).stdout == b"", "the filter allows no socket"
         with weakened(f"{NETWORK}\n    {SECCOMP}") as driver:
             assert _reach(driver, port).stdout == b"reached"
+
+
+@pytest.mark.exhaustive
+@pytest.mark.lengthy
+def test_connection_rows_reach_the_listener_without_filter_and_network_namespace() -> None:
+    """H-N1c is left out: without the host's /proc/net, a JVM does not use IPv6 even then."""
+    rows = [row for row in CONNECTION_ROWS if row.id != "H-N1c"]
+    with ExitStack() as stack:
+        listeners = {row.id: stack.enter_context(open_listener()) for row in rows}
+        directory = listeners["H-N4"].path.parent
+        mount = f'--chdir) set -- "$@" --ro-bind {directory} /tmp/listener --chdir ;;'
+        driver = stack.enter_context(weakened(f"{NETWORK}\n    {SECCOMP}\n    {mount}"))
+        for row in rows:
+            listener = listeners[row.id]
+            run = driver.run(listener.address(row.text).replace(str(directory), "/tmp/listener"))
+            assert listener.reached(), (row.id, run)
+            assert not holds(row, run), (row.id, run)
 
 
 def _shared(driver: JavaDriver) -> set[str]:
