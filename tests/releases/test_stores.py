@@ -6,6 +6,7 @@ import re
 import sqlite3
 import subprocess
 import sys
+import time
 
 import attrs
 import jwt
@@ -15,20 +16,33 @@ from click.testing import CliRunner
 from cluster.assessment.published.version import decode_version
 from cluster.cli import main
 from cluster.client import Client
-from tests.integration.live import Live, eventually
-from tests.releases.differential.courses import RIGHT
+from tests.integration.live import Live, eventually, live_cluster
+from tests.releases.differential.courses import RIGHT, build_course
 from tests.releases.differential.release import Release
-from tests.releases.stores import term
-from tests.releases.stores.calls import call, find_exercises, wait_for_results
+from tests.releases.stores import archive, output_tests, term, traces
+from tests.releases.stores.calls import ask, call, find_exercises, publish_folder, submit, wait_for_results
 from tests.releases.stores.fields import list_fields
-from tests.releases.stores.record import EXERCISES, HERE, PLATFORM, TOOL, WITHOUT_COURSES, configure_store
+from tests.releases.stores.record import (
+    EXERCISES,
+    FIRST_WITH_ARCHIVES,
+    HERE,
+    PLATFORM,
+    TOOL,
+    WITHOUT_COURSES,
+    configure_store,
+)
 from tests.support import postgres
 from tests.support.lti_platform import LearningPlatform
 from tests.support.prepared import java_settings
-from tests.support.releases import LAST, RELEASES, mark_releases, source_of
+from tests.support.releases import LAST, RELEASES, ROOT, is_at_least, mark_releases, source_of
 
-DECODERS = {"0.4.0": "cluster.grading.published.version", "0.5.0": "cluster.assessment.published.version"}
+DECODERS = {
+    "0.4.0": "cluster.grading.published.version",
+    "0.5.0": "cluster.assessment.published.version",
+    "0.6.0": "cluster.assessment.published.version",
+}
 """The releases with a recorded store, and their modules with `decode_version`."""
+WITH_ARCHIVES = [version for version in DECODERS if is_at_least(version, FIRST_WITH_ARCHIVES)]
 
 MAKE_DUE = """
 UPDATE attempts SET due = 0 WHERE due IS NOT NULL;
@@ -37,6 +51,8 @@ UPDATE grades SET due = 0, held = 0 WHERE due IS NOT NULL;
 """The recorded times may be later than this host's clock."""
 MAKE_REGRADES_DUE = "UPDATE regrades SET due = 0 WHERE due IS NOT NULL;"
 POSTPONE = (MAKE_DUE + MAKE_REGRADES_DUE).replace("due = 0", "due = 1e10")
+RENEW_JOBS = "UPDATE jobs SET created = {now}; UPDATE jobs SET ended = {now} WHERE ended IS NOT NULL;"
+"""Stored jobs expire after some hours."""
 
 HELLO = 'class A { public static void main(String[] a) { System.out.print("hello"); } }'
 BLOCKER = "class A { public static void main(String[] a) throws Exception { Thread.sleep(500_000); } }"
@@ -53,6 +69,8 @@ def test_each_field_of_a_stored_exercise_has_the_value_that_its_release_read(ver
         rows = database.execute("SELECT name, number, data FROM versions JOIN exercises ON id = exercise")
         stored = {(name, number): data for name, number, data in rows}
     names = EXERCISES.keys() | (() if version == WITHOUT_COURSES else term.EXERCISES)
+    if version in WITH_ARCHIVES:
+        names |= {archive.EXERCISE, *output_tests.POINTS}
     assert {name for name, _number in stored} == names
     done = subprocess.run(
         [sys.executable, "-P", HERE / "fields.py", DECODERS[version]],
@@ -174,6 +192,7 @@ def restore(version, store, folder, *, move=False):
             (HERE / f"{version}-{store}.{suffix}").read_text(encoding="utf-8").replace(PLATFORM, platform.url)
             for suffix in ("sql", "jsonl")
         )
+        renew_jobs = RENEW_JOBS.format(now=time.time())  # noqa: TID251 - the clock of the gateway
         changes = MAKE_DUE if version == WITHOUT_COURSES else MAKE_DUE + MAKE_REGRADES_DUE
         responses = [json.loads(line) for line in lines.splitlines()]
         platform.tool_keys = jwt.PyJWKSet.from_dict(responses[0]["body"])
@@ -186,13 +205,14 @@ def restore(version, store, folder, *, move=False):
         if store == "postgres":
             server = stack.enter_context(postgres.running())
             settings |= configure_store(server, folder)
-            restore_postgres(server, dump, changes, folder / "dump")
+            restore_postgres(server, dump, renew_jobs + changes, folder / "dump")
             cluster.up()
         else:
             cluster.up()
             cluster.down()
-            restore_sqlite(cluster, dump, POSTPONE if move else changes)
+            restore_sqlite(cluster, dump, renew_jobs + (POSTPONE if move else changes))
             cluster.up()
+        traces.wait_for_traces(cluster)
         if move:
             server = stack.enter_context(postgres.running())
             check_move(cluster, server, folder)
@@ -253,6 +273,57 @@ def check_term(restored):
     check_draft(course)
 
 
+def check_archive(cluster, folder):
+    """The archived course keeps the grades of its wrong tests, and its copy has the corrected ones."""
+    archived = term.Term(cluster, archive.ARCHIVED_COURSE)
+    path = f"/v1/courses/{archived.course}"
+    credential = archived.find_student(archive.EXERCISE, "a1")["credential"]
+    attempt = {"files": {"Calc.java": RIGHT}}
+    assert ask(cluster, "GET", path)["course"]["archived"]
+    assert call(cluster, "POST", "/v1/student/attempts", credential, attempt)[0] == 403
+    assert (
+        call(cluster, "PATCH", f"{path}/students", body={"action": "readmit", "students": ["a3"]})[0] == 409
+    )
+
+    files = build_course(("io",)).files | {"4.in": "1\n", "4.ans": "2\n"}
+    publish_folder(Release(ROOT, cluster), folder / archive.EXERCISE, files, [])
+    ask(cluster, "PATCH", path, body={"archived": False})
+    ask(cluster, "PATCH", f"{path}/students", body={"action": "readmit", "students": ["a3"]})
+    archived.submit(archive.EXERCISE, "a1", RIGHT)
+    archived.submit(archive.EXERCISE, "b1", RIGHT)
+    wait_for_results(cluster)
+    assert archived.list_points(archive.EXERCISE) == {"a1": 1, "a2": 3, "a3": 3, "b1": 4}
+
+
+def check_output_tests(cluster):
+    """An attempt that was graded, one that was pending and a new one get the same points."""
+    exercises = find_exercises(cluster)
+    for name, points in output_tests.POINTS.items():
+        students = ask(cluster, "GET", f"/v1/exercises/{exercises[name]}/students")["students"]
+        assert {student["id"] for student in students} == points.keys()
+        for student in students:
+            submit(cluster, student["credential"], output_tests.build_submission(name, student["id"]))
+        wait_for_results(cluster)
+        for student in students:
+            attempts = ask(cluster, "GET", "/v1/student", student["credential"])["attempts"]
+            assert [attempt["points"] for attempt in attempts] == [points[student["id"]]] * 3, name
+
+
+def check_pending_traces(cluster):
+    """Today's worker gives each pending request the trace that the release stored for the same request."""
+    jobs = traces.wait_for_traces(cluster)
+    for name in traces.REQUESTS:
+        stored = traces.read_trace(jobs[f"finished {name}"])
+        assert stored["steps"], name
+        assert select_recorded(traces.read_trace(jobs[f"pending {name}"]), stored) == stored, name
+
+
+def check_archives_output_tests_and_traces(cluster, folder):
+    check_archive(cluster, folder)
+    check_output_tests(cluster)
+    check_pending_traces(cluster)
+
+
 def check_rollback(restored):
     """The last release's gateway reads the store that today's has opened and written to."""
     cluster = restored.cluster
@@ -285,6 +356,8 @@ def test_a_store_keeps_its_records_and_its_pending_work_finishes(version, store,
             check_rollback(restored)
         if version != WITHOUT_COURSES:
             check_term(restored)
+        if version in WITH_ARCHIVES:
+            check_archives_output_tests_and_traces(restored.cluster, tmp_path)
 
 
 @pytest.mark.integration
@@ -295,3 +368,21 @@ def test_a_term_has_equal_exports_after_its_move_to_postgresql_and_continues(tmp
         restored.check_responses()
         check_deliveries(restored)
         check_term(restored)
+        check_archives_output_tests_and_traces(restored.cluster, tmp_path)
+
+
+@pytest.mark.integration
+@pytest.mark.exhaustive
+@pytest.mark.parametrize("version", mark_releases(WITH_ARCHIVES))
+def test_a_node_that_a_release_drained_takes_no_job_until_the_drain_is_undone(version, tmp_path):
+    with live_cluster(tmp_path / "c", peers=1, work__queue_timeout_s=2) as cluster:
+        cluster.down()
+        mark = cluster.directory / "node-1/state/drained.json"
+        mark.write_bytes((HERE / f"{version}-{mark.name}").read_bytes())
+        cluster.up()
+        eventually(lambda: "peer 1: drained" in cluster.command("status").out, "status names the drain")
+        assert call(cluster, "POST", "/v1/run", body={"source": HELLO})[0] == 503
+        assert cluster.command("drain", "--undo", "1").code == 0
+        assert not mark.exists()
+        client = Client(f"http://127.0.0.1:{cluster.http_port}")
+        assert client.result(client.submit(HELLO).job).runs[0].stdout == "hello"

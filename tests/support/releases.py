@@ -16,11 +16,18 @@ RELEASES = {
     "0.3.0": "7eccd745",
     "0.4.0": "e7357b97",
     "0.5.0": "2250619b",
+    "0.6.0": "f1e8c4dd",
 }
 """The commit of each release, oldest first. A new line adds a release to all compatibility tests."""
 FIRST = RELEASES["0.1.0"]
 SECOND = RELEASES["0.2.1"]
 LAST = list(RELEASES)[-1]
+
+
+def is_at_least(version: str, first: str) -> bool:
+    """Whether a release is `first` or a later one."""
+    order = list(RELEASES)
+    return order.index(version) >= order.index(first)
 
 
 def select_marks(version: str) -> list[pytest.MarkDecorator]:

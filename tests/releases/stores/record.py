@@ -1,4 +1,4 @@
-"""Lets a release fill its job stores, and saves their dumps and its responses beside this file.
+"""Lets a release fill its job stores, and saves their dumps, its responses and its drain mark here.
 
 Run `python -m tests.releases.stores.record VERSION` once after a release, and add it to `test_stores.py`.
 The keys in a dump protect nothing.
@@ -15,10 +15,14 @@ from pathlib import Path
 
 from tests.releases.differential.courses import build_course
 from tests.releases.differential.release import start_release
+from tests.releases.stores.archive import fill_archive
 from tests.releases.stores.calls import call, publish_folder, submit, wait_for_results
+from tests.releases.stores.output_tests import fill_output_tests, submit_output_tests
 from tests.releases.stores.term import fill_term
+from tests.releases.stores.traces import submit_traces, wait_for_traces
 from tests.support import postgres
 from tests.support.lti_platform import LearningPlatform
+from tests.support.releases import is_at_least
 
 HERE = Path(__file__).parent
 TOOL, PLATFORM = "https://tool.test", "https://platform.test"
@@ -39,6 +43,8 @@ EXERCISES = {
 
 WITHOUT_COURSES = "0.4.0"
 """The only release that has exercises, but neither courses nor a gradebook."""
+FIRST_WITH_ARCHIVES = "0.6.0"
+"""The first release with archived courses, the forms of `output_tests.py`, traces and drain marks."""
 
 
 class UnavailablePlatform(LearningPlatform):
@@ -66,10 +72,12 @@ def publish(release, work, name):
     return exercise, students[1]["students"], course.students
 
 
-def fill(release, platform, work, *, has_courses):
+def fill(release, platform, work, *, has_courses, has_archives):
     """Fill the store, and stop the peer. Return the students' credentials."""
     cluster = release.cluster
     term, course_credentials = fill_term(release, platform, work) if has_courses else (None, [])
+    archive_credentials = fill_archive(release, work) if has_archives else []
+    output_credentials = fill_output_tests(release, work) if has_archives else {}
     published = {name: publish(release, work, name) for name in EXERCISES}
     for _exercise, students, files in published.values():
         submit(cluster, students[0]["credential"], files["bob"])
@@ -88,8 +96,14 @@ def fill(release, platform, work, *, has_courses):
     credentials += [students[0]["credential"] for _exercise, students, _files in published.values()]
     credentials.append(call(cluster, "GET", f"/v1/exercises/{unit}")[1]["practice_credential"])
     launched = platform.admit(release.url, unit, "u2")
+    if has_archives:
+        submit_traces(cluster, "finished")
+        wait_for_traces(cluster)
 
     release.operate("kill", "1")
+    if has_archives:
+        submit_traces(cluster, "pending")
+        submit_output_tests(cluster, output_credentials)
     submit(cluster, launched, files["bob"])
     submit(cluster, students[1]["credential"], files["dee"])
     for name, (_exercise, students, files) in published.items():
@@ -97,7 +111,7 @@ def fill(release, platform, work, *, has_courses):
             submit(cluster, students[1]["credential"], files["bob"])
     if term:
         term.manage("POST", "running", "/regrade")
-    return credentials + course_credentials
+    return [*credentials, *course_credentials, *archive_credentials, *output_credentials.values()]
 
 
 def read_responses(cluster, credentials, *, has_courses):
@@ -131,6 +145,22 @@ def read_responses(cluster, credentials, *, has_courses):
     return responses
 
 
+def read_finished_traces(cluster):
+    """Return the responses for the traces that had finished before the dump, without their ages."""
+    responses = []
+    for label, job in wait_for_traces(cluster).items():
+        if label.startswith("finished"):
+            del job["age_s"], job["expires_s"]
+            responses.append({"path": f"/v1/jobs/{job['job']}", "credential": "", "status": 200, "body": job})
+    return responses
+
+
+def record_drain_mark(release, version):
+    release.operate("drain", "--force", "1")
+    mark = release.cluster.directory / "node-1/state/drained.json"
+    (HERE / f"{version}-{mark.name}").write_bytes(mark.read_bytes())
+
+
 def remove_later_times(body, dumped):
     """Remove the times of the grades that were pending in the dump, because each reader grades them anew."""
     for change in body.get("history", ()):
@@ -161,7 +191,8 @@ def record(version, store):
             settings |= configure_store(server, work)
         release = stack.enter_context(start_release(version, work / "c", settings))
         has_courses = version != WITHOUT_COURSES
-        credentials = fill(release, platform, work, has_courses=has_courses)
+        has_archives = is_at_least(version, FIRST_WITH_ARCHIVES)
+        credentials = fill(release, platform, work, has_courses=has_courses, has_archives=has_archives)
         pending = {
             (each["path"], each["credential"])
             for each in read_responses(release.cluster, credentials, has_courses=False)
@@ -173,6 +204,9 @@ def record(version, store):
         release.operate("up")
         wait_for_results(release.cluster)
         responses = read_responses(release.cluster, credentials, has_courses=has_courses)
+        if has_archives:
+            responses += read_finished_traces(release.cluster)
+            record_drain_mark(release, version)
     for each in responses:
         each["was_pending"] = (each["path"], each["credential"]) in pending
         remove_later_times(each["body"], dumped)

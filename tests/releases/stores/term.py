@@ -26,11 +26,11 @@ IMAGE = '<svg xmlns="http://www.w3.org/2000/svg" width="4" height="4"><rect widt
 class Term:
     """The stored course, as its teacher and its students reach it."""
 
-    def __init__(self, cluster):
+    def __init__(self, cluster, name=COURSE):
         self._cluster = cluster
         self.exercises = find_exercises(cluster)
         courses = ask(cluster, "GET", "/v1/courses")["courses"]
-        (self.course,) = (each["id"] for each in courses if each["name"] == COURSE)
+        (self.course,) = (each["id"] for each in courses if each["name"] == name)
 
     def manage(self, method, exercise, path, body=None):
         """Send a teacher's request for an exercise."""

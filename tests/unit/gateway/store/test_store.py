@@ -158,6 +158,7 @@ sys.stdout.buffer.write(pack(JobSpec(program)))"""
         ("0.4.0", "", True, Sharing.AUTO),
         ("0.4.0", "assertions_off=True", False, Sharing.AUTO),
         ("0.5.0", "", True, Sharing.AUTO),
+        ("0.6.0", "", True, Sharing.AUTO),
     ],
 )
 def test_a_stored_job_runs_with_the_defaults_of_the_release_that_accepted_it(
