@@ -288,7 +288,7 @@ def test_event_reader_from_an_earlier_generation_gets_a_restart_event(tmp_path: 
     log = Scene(tmp_path / "jobs").send(key="other").log  # any job of the next generation
     told = log.after(last)
     assert told is not None
-    assert type(told.happening).__name__ == "Restarted"
+    assert type(told.happening).__name__ == "OutputReset"
     assert log.after(1) is None, "who knows nothing needs not forget it"
 
 

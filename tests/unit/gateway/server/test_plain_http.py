@@ -69,15 +69,15 @@ def reverse_chain(authority):
 )
 def test_a_bad_certificate_keeps_the_previous_one(authority, damage, message):
     certificate = load(authority)
-    before = certificate.options, certificate.ends
+    before = certificate.options, certificate.expires_at
     damage(authority)
     with pytest.raises(EnvironmentFault, match=message):
         certificate.reload()
-    assert (certificate.options, certificate.ends, certificate.reload_ok) == (*before, False)
+    assert (certificate.options, certificate.expires_at, certificate.reload_ok) == (*before, False)
     authority.key_file.chmod(0o600)
     renewed = authority.issue(days=5)
     certificate.reload()
-    assert (certificate.ends, certificate.reload_ok) == (renewed.not_valid_after_utc.timestamp(), True)
+    assert (certificate.expires_at, certificate.reload_ok) == (renewed.not_valid_after_utc.timestamp(), True)
 
 
 def test_files_saved_on_windows_are_read(authority):

@@ -167,5 +167,5 @@ def test_a_stored_job_runs_with_the_defaults_of_the_release_that_accepted_it(
     package = "cluster.gateway.jobs.storage" if release in {"0.3.0", "0.4.0"} else "cluster.gateway.store"
     command = [sys.executable, "-c", WRITES_SPEC.format(package, options)]
     stored = subprocess.run(command, cwd=source_of(RELEASES[release]), capture_output=True, check=True).stdout
-    program = Inventory().complete(unpack_spec(stored).program)
+    program = Inventory().resolve(unpack_spec(stored).program)
     assert (program.options.assertions, program.sharing) == (assertions, sharing)
