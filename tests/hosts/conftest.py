@@ -2,12 +2,19 @@
 
 from __future__ import annotations
 
-from collections.abc import Generator
+import re
+import uuid
+from collections.abc import Generator, Iterator
+from contextlib import contextmanager
 from typing import Any
 
 import pytest
 
-from tests.hosts.fleet import Fleet
+from cluster.api.exercises import Enrolment, RulesAsked
+from cluster.client import Client
+from tests.hosts.fleet import HELLO, Fleet
+from tests.hosts.replicated import Clients, query, wait_until_whole
+from tests.hosts.traffic import POINTS, PORT, SOLUTION, Address, Traffic, sending
 
 JOURNAL_LINES = 40
 
@@ -18,6 +25,50 @@ _fleet = Fleet()
 def fleet() -> Fleet:
     """The hosts of HOSTS_INVENTORY."""
     return _fleet
+
+
+@pytest.fixture(scope="module")
+def address(fleet: Fleet) -> Address:
+    if not fleet.group("jobs_database"):
+        pytest.skip("the inventory has no group jobs_database")
+    unit = fleet.run(fleet.group("gateways")[0], "systemctl show -p Description javacluster-address")
+    return Address(re.findall(r"address (\S+)", unit)[0])
+
+
+@pytest.fixture(scope="module")
+def exercise(fleet: Fleet, address: Address, tmp_path_factory: pytest.TempPathFactory) -> str:
+    folder = tmp_path_factory.mktemp("twice")
+    (folder / "solution").mkdir()
+    (folder / "solution/Twice.java").write_text(SOLUTION.format(2, "solution"))
+    (folder / "Twice.java").write_text("public class Twice { public static void main(String[] a) { } }\n")
+    (folder / "1.in").write_text("21\n")
+    (folder / "1.out").write_text("42\n")
+    (folder / "assignment.yml").write_text(f"points: {POINTS}\n")
+    wait_until_whole(fleet)
+    client = Client(f"http://{address.host}:{PORT}")
+    version, _ = client.prepare_exercise(folder)
+    return client.exercises.publish(f"twice-{uuid.uuid4().hex}", version, RulesAsked(counts="last")).id
+
+
+@pytest.fixture
+def clients(fleet: Fleet, address: Address, exercise: str) -> Clients:
+    """Starts the clients, with a new student, on a whole cluster."""
+    wait_until_whole(fleet)
+    for gateway in fleet.group("gateways"):  # fills the cache for `curl`
+        fleet.request(gateway, PORT, "POST", "/compileandrun", HELLO.format("curl").encode())
+    client = Client(f"http://{address.host}:{PORT}")
+    name = uuid.uuid4().hex
+    (student,) = (row for row in client.exercises.enrol(exercise, [Enrolment(id=name)]) if row.id == name)
+
+    @contextmanager
+    def run_clients() -> Iterator[Traffic]:
+        with sending(address, student.credential) as traffic:
+            yield traffic
+        # A list of jobs needs a token.
+        stored = query(fleet, f"SELECT id FROM jobs WHERE label = '{traffic.label}'")
+        assert sorted(stored) == sorted(traffic.jobs)
+
+    return run_clients
 
 
 def pytest_generate_tests(metafunc: pytest.Metafunc) -> None:

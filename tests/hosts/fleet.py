@@ -259,6 +259,11 @@ class Fleet:
         address = self.address(host)
         return next((str(row["status"]) for row in self.info()["nodes"] if row["host"] == address), "GONE")
 
+    def node_id(self, host: str) -> int:
+        """Return the id of a host's node, according to the gateway."""
+        address = self.address(host)
+        return next(int(row["id"]) for row in self.info()["nodes"] if row["host"] == address)
+
     def role(self, host: str) -> str:
         """Return a node's role according to the gateway; empty if it knows none there."""
         address = self.address(host)

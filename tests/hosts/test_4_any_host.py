@@ -5,37 +5,33 @@
 
 from __future__ import annotations
 
-import json
-import re
 import shlex
 import socket
 import time
-import uuid
-from collections.abc import Callable, Iterator
+from collections.abc import Callable
 from concurrent.futures import ThreadPoolExecutor
-from contextlib import AbstractContextManager, contextmanager
 
 import pytest
 
-from cluster.api.exercises import Enrolment, RulesAsked
-from cluster.client import Client
-from tests.hosts.fleet import HELLO, Fleet, eventually
+from tests.hosts.fleet import Fleet, eventually
+from tests.hosts.replicated import (
+    ISOLATE,
+    Clients,
+    find_holders,
+    find_primary,
+    find_roles,
+    isolated,
+    query,
+    wait_until_whole,
+)
 from tests.hosts.rolls import changes
-from tests.hosts.traffic import GIVE_UP_S, POINTS, PORT, SOLUTION, Address, Traffic, sending
+from tests.hosts.traffic import GIVE_UP_S, Address
 
 pytestmark = pytest.mark.lengthy
 
 CURL_S = 5
 STORED_JOB_S = 45
-DATABASE_PORTS = (5432, 2379, 2380, 8008)
-PATRONICTL = "patronictl -c /etc/javacluster-database/patroni.yml"
-# ssh stays open, for the test.
-ISOLATE = """nft -f - <<'END'
-table inet cut {
-  chain input { type filter hook input priority -10; tcp dport 22 accept; iifname != lo drop; }
-  chain output { type filter hook output priority -10; tcp sport 22 accept; oifname != lo drop; }
-}
-END"""
+DATABASE_PORTS = (5432, 2379, 2380, 8008, 8009)
 # The gateways still reach the primary, whose commits then wait for a standby.
 ISOLATE_FROM = """nft -f - <<'END'
 table inet cut {{
@@ -53,90 +49,6 @@ connection.execute("SELECT 1").fetchall()
 pathlib.Path("/tmp/holds-lock").touch()
 time.sleep(120)
 """
-
-Clients = Callable[[], AbstractContextManager[Traffic]]
-
-
-@pytest.fixture(scope="module")
-def address(fleet: Fleet) -> Address:
-    if not fleet.group("jobs_database"):
-        pytest.skip("the inventory has no group jobs_database")
-    unit = fleet.run(fleet.group("gateways")[0], "systemctl show -p Description javacluster-address")
-    return Address(re.findall(r"address (\S+)", unit)[0])
-
-
-@pytest.fixture(scope="module")
-def exercise(fleet: Fleet, address: Address, tmp_path_factory: pytest.TempPathFactory) -> str:
-    folder = tmp_path_factory.mktemp("twice")
-    (folder / "solution").mkdir()
-    (folder / "solution/Twice.java").write_text(SOLUTION.format(2, "solution"))
-    (folder / "Twice.java").write_text("public class Twice { public static void main(String[] a) { } }\n")
-    (folder / "1.in").write_text("21\n")
-    (folder / "1.out").write_text("42\n")
-    (folder / "assignment.yml").write_text(f"points: {POINTS}\n")
-    wait_until_whole(fleet)
-    client = Client(f"http://{address.host}:{PORT}")
-    version, _ = client.prepare_exercise(folder)
-    return client.exercises.publish(f"twice-{uuid.uuid4().hex}", version, RulesAsked(counts="last")).id
-
-
-@pytest.fixture
-def clients(fleet: Fleet, address: Address, exercise: str) -> Clients:
-    """Starts the clients, with a new student, on a whole cluster."""
-    wait_until_whole(fleet)
-    for gateway in fleet.group("gateways"):  # fills the cache for `curl`
-        fleet.request(gateway, PORT, "POST", "/compileandrun", HELLO.format("curl").encode())
-    client = Client(f"http://{address.host}:{PORT}")
-    name = uuid.uuid4().hex
-    (student,) = (row for row in client.exercises.enrol(exercise, [Enrolment(id=name)]) if row.id == name)
-
-    @contextmanager
-    def run_clients() -> Iterator[Traffic]:
-        with sending(address, student.credential) as traffic:
-            yield traffic
-        # A list of jobs needs a token.
-        stored = query(fleet, f"SELECT id FROM jobs WHERE label = '{traffic.label}'")
-        assert sorted(stored) == sorted(traffic.jobs)
-
-    return run_clients
-
-
-def wait_until_whole(fleet: Fleet) -> None:
-    for host in fleet.all:
-        eventually(lambda host=host: fleet.on(host).service("javacluster").is_running, f"{host} starts")
-    fleet.healthy()
-    for host in fleet.group("jobs_database"):
-        fleet.run(host, f"javacluster-database wait --timeout {GIVE_UP_S}")
-
-
-def find_roles(fleet: Fleet) -> dict[str, str]:
-    """Return the role of each host of the database: Leader, Sync Standby or Replica."""
-    members = json.loads(fleet.run(fleet.group("jobs_database")[0], f"{PATRONICTL} list --format json"))
-    return {member["Member"]: member["Role"] for member in members}
-
-
-def find_primary(fleet: Fleet) -> str:
-    (primary,) = (host for host, role in find_roles(fleet).items() if role == "Leader")
-    return primary
-
-
-def query(fleet: Fleet, statement: str) -> list[str]:
-    psql = "runuser -u postgres -- psql -h /run/javacluster-database -At javacluster"
-    return fleet.run(find_primary(fleet), f"{psql} -c {shlex.quote(statement)}").splitlines()
-
-
-def find_holders(fleet: Fleet, address: Address) -> list[str]:
-    """Return the gateways that have the virtual address."""
-    return [host for host in fleet.group("gateways") if fleet.run(host, f"ip address show to {address.host}")]
-
-
-@contextmanager
-def isolated(fleet: Fleet, host: str, rules: str = ISOLATE) -> Iterator[None]:
-    fleet.run(host, rules)
-    try:
-        yield
-    finally:
-        fleet.run(host, "nft delete table inet cut")
 
 
 def check_recovery(address: Address, fault: str) -> None:
@@ -181,7 +93,7 @@ def test_database_admits_only_its_hosts_and_the_gateways(fleet: Fleet) -> None:
         with pytest.raises(TimeoutError):
             socket.create_connection((target, port), timeout=1)
         connect = f"import socket; socket.create_connection(('{target}', {port}), 2)"
-        assert gateway.run("python3 -c %s", connect).succeeded == (port == 5432)
+        assert gateway.run("python3 -c %s", connect).succeeded == (port in {5432, 8009})
 
 
 @pytest.mark.usefixtures("address")
