@@ -9,43 +9,35 @@
   diff: false
   no_log: true
 
+- name: Move | Prepare a node.yml that names the database
+  ansible.builtin.template:
+    src: node.yml.j2
+    dest: "{{ __javacluster_config }}.move"
+    group: "{{ javacluster_user }}"
+    mode: "0640"
+  vars:
+    document: >-
+      {{ __javacluster_installed | combine(
+         {'gateway': {'jobs_store_file': __javacluster_document.gateway.jobs_store_file}}, recursive=true) }}
+  when: inventory_hostname == __javacluster_moved_host
+
 - name: Move | Stop the gateway
   ansible.builtin.import_tasks: stop.yml
 
-- name: Move the gateway's file
-  when: inventory_hostname == __javacluster_moved_host
-  block:
-    # node.yml changes first: after an interruption, the gateway must not create a new file.
-    - name: Move | Name the database in node.yml
-      ansible.builtin.template:
-        src: node.yml.j2
-        dest: "{{ __javacluster_config }}"
-        group: "{{ javacluster_user }}"
-        mode: "0640"
-      vars:
-        document: >-
-          {{ __javacluster_installed | combine(
-             {'gateway': {'jobs_store_file': __javacluster_document.gateway.jobs_store_file}},
-             recursive=true) }}
-
-    - name: Move | Load and verify the store
-      ansible.builtin.command:
-        argv: >-
-          {{ __javacluster_as_user + [__javacluster_path ~ '/bin/javacluster', 'restore', '--config',
-             __javacluster_config, __javacluster_store]
-             + (['--replace'] if javacluster_move_replaces | bool else []) }}
-      register: __javacluster_restored
-      changed_when: true
-      failed_when: false # the gateways start first
-      when: not ansible_check_mode
-
-    - name: Move | Return to the previous node.yml
-      ansible.builtin.copy:
-        content: "{{ javacluster_found.config }}"
-        dest: "{{ __javacluster_config }}"
-        group: "{{ javacluster_user }}"
-        mode: "0640"
-      when: __javacluster_restored.rc | default(0) != 0
+# One command, so that node.yml names the place of the data wherever the playbook is interrupted.
+- name: Move | Load and verify the store, and switch node.yml to the database
+  ansible.builtin.command:
+    argv: >-
+      {{ ['sh', '-c', 'if "$@"; then mv "$0.move" "$0" && sync -f "$0"; else rm "$0.move"; exit 1; fi',
+          __javacluster_config]
+         + __javacluster_as_user
+         + [__javacluster_path ~ '/bin/javacluster', 'restore', '--config', __javacluster_config ~ '.move',
+            __javacluster_store]
+         + (['--replace'] if javacluster_move_replaces | bool else []) }}
+  register: __javacluster_restored
+  changed_when: true
+  failed_when: false # the gateways start first
+  when: inventory_hostname == __javacluster_moved_host and not ansible_check_mode
 
 - name: Move | Start the gateway, and report the result
   ansible.builtin.import_tasks: restored.yml
