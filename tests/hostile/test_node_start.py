@@ -313,7 +313,7 @@ def test_a_main_inherited_across_packages_is_entered(tmp_path: Path, kind: str) 
     harness = build(kit, lend(tmp_path / "java")).path
     java = (kit.java, f"-Xbootclasspath/a:{harness}", "-cp", empty, LAUNCHER, "here")
     done = subprocess.run(java, input=task, capture_output=True, check=True, timeout=ANSWER_S)
-    ready, shown, void, end = done.stdout[:5], done.stdout[5:6], done.stdout[6:7], done.stdout[-21:-20]
+    ready, shown, void, end = done.stdout[:5], done.stdout[5:6], done.stdout[6:7], done.stdout[-22:-21]
     assert (ready, shown, void, end) == (b"R" + bytes(4), b"1", b"D", b"E")
 
 
