@@ -30,9 +30,6 @@ START_MS = 2000
 OVERLOAD_MS = 60_000
 """The length of the overload, if programs run at their usual speed."""
 
-WASTEFUL_OVERLOAD_MS = 120_000
-"""The length with wasteful programs, whose first retries alone cost about 1 % of a minute's capacity."""
-
 RECOVERY_MS = 10_000
 AFTERWARDS_MS = 10_000
 DRAIN_MS = 10_000
@@ -93,8 +90,7 @@ def generate(seed: int) -> Schedule:
     scenario, load = choose(seed)
     draw = Chance(seed).stream("overload sweep")
     slowdown = draw.pick((4, 5, 6)) if scenario is Scenario.EQUAL_STARVATION else 1
-    is_wasteful = scenario in {Scenario.WASTEFUL_TENANT, Scenario.WASTEFUL_PROGRAMS}
-    overload_end_ms = START_MS + (WASTEFUL_OVERLOAD_MS if is_wasteful else slowdown * OVERLOAD_MS)
+    overload_end_ms = START_MS + slowdown * OVERLOAD_MS
     load_end_ms = overload_end_ms + RECOVERY_MS + AFTERWARDS_MS
     shape = Schedule(seed=seed, peers=3, workers=draw.between(0, 1), chaos_ms=load_end_ms + DRAIN_MS)
     slots = SLOTS * (shape.peers - 1 + shape.workers)
@@ -113,7 +109,7 @@ def generate(seed: int) -> Schedule:
             requests += arrive(start_ms, start_ms + BURST_MS, 3 * load * slots)
     else:
         requests += arrive(START_MS, overload_end_ms, load * slots / slowdown)
-    if is_wasteful:
+    if scenario in {Scenario.WASTEFUL_TENANT, Scenario.WASTEFUL_PROGRAMS}:
         tenant = "wasteful" if scenario is Scenario.WASTEFUL_TENANT else ""
         wasteful = arrive(START_MS, overload_end_ms - QUEUE_MS, draw.pick((0.1, 0.3, 1.0)) * slots)
         requests += [msgspec.structs.replace(request, tenant=tenant, starves=True) for request in wasteful]
