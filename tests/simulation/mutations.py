@@ -506,7 +506,7 @@ def _ignore_leader_features(_self: JobSender, _needs: Any) -> bool:
     return True
 
 
-def _ignore_worker_features(self: WorkerTable, job: str, *_wishes: Any) -> Worker | None:
+def _ignore_worker_features(self: WorkerTable, job: str, *_wishes: Any, **_named: Any) -> Worker | None:
     """Any worker is given any job."""
     return _real_choose_round_robin(self, job)
 
