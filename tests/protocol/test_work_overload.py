@@ -26,6 +26,15 @@ def test_w16_retries_stop_while_they_all_fail():
     assert world.count("retried") < 0.1 * len(names)
 
 
+def test_w17_failures_of_a_throttled_tenant_cause_no_probes():
+    world = DegradedWorkers()
+    throttle(world)
+    world.advance(5)
+    probes = world.count("probes")
+    world.load("poison", 45, 1)
+    assert world.count("probes") == probes
+
+
 def test_w16_programs_that_fail_everywhere_among_many_others_soon_get_no_retries():
     world = DegradedWorkers()
     for _ in range(100):

@@ -47,6 +47,10 @@ class RetryPolicy:
             is_retry = bool(select_failures(entry.retries))
             self._throttle.on_run_failed(entry.request.job.tenant, now, is_retry=is_retry)
 
+    def fails_everywhere(self, entry: JobEntry) -> bool:
+        """Return whether the jobs of this job's tenant fail on other workers too."""
+        return entry.request is not None and self._throttle.is_throttled(entry.request.job.tenant)
+
     def allows(self, entry: JobEntry, worker: Worker, failure: JobRetry, now: float) -> bool:
         """Return whether the job may run again after this failure.
 

@@ -58,6 +58,11 @@ class RetryThrottle:
     def __init__(self) -> None:
         self._tenants: OrderedDict[str, _TenantRetries] = OrderedDict()
 
+    def is_throttled(self, tenant: str) -> bool:
+        """Return whether most of the tenant's recent retries have failed."""
+        retries = self._tenants.get(tenant)
+        return retries is not None and retries.failure_rate > FAILURE_RATE_MAX
+
     def try_acquire(self, tenant: str, success_streak: int, now: float) -> bool:
         """Return whether a job of this tenant may be retried, and count the retry if it is a trial.
 
@@ -66,9 +71,9 @@ class RetryThrottle:
             success_streak: the most jobs that a worker which can run it has completed since its last failure.
             now: monotonic seconds.
         """
-        retries = self._tenants.get(tenant)
-        if retries is None or retries.failure_rate <= FAILURE_RATE_MAX:
+        if not self.is_throttled(tenant):
             return True
+        retries = self._tenants[tenant]
         is_trial_due = now - retries.retried_at >= TRIAL_INTERVAL_S
         if success_streak < retries.required_streak and not is_trial_due:
             return False

@@ -195,7 +195,9 @@ class WorkerReports:
 
         if entry.request is None or not entry.request.is_query:
             self._retry_policy.on_run_failed(entry, worker, now)
-            self._ejections.schedule_health_check(worker, now)
+            # A probe takes a slot, so it needs a reason to suspect this worker more than the others.
+            if not self._retry_policy.fails_everywhere(entry):
+                self._ejections.schedule_health_check(worker, now)
         runs_elsewhere = entry.state is JobState.RUNNING
         if self._job_table.find_overflow_refusal(job) is not None and not runs_elsewhere:
             self._requeue_failed_job(worker, job, now)  # refuses the job
