@@ -10,11 +10,13 @@ import pytest
 
 from cluster.config import GatewaySettings
 from cluster.errors import StorageError
+from cluster.gateway.store import uploads
 from cluster.gateway.store.listing import START, JobFilter
 from cluster.gateway.store.probe import check_writable, read_backlog
 from cluster.gateway.store.records import CallbackState
 from cluster.gateway.store.sqlite import SqliteEngine
 from cluster.gateway.store.store import JobStore
+from tests.support.exercise_transactions import LIFE_OF_AN_EXERCISE
 from tests.support.job_store import add, claim, ending, hash_of, job
 from tests.support.postgres import needed, pooled, pooler_needed
 from tests.support.postgres_store import gateway_fixture, server_fixture  # noqa: F401 (fixtures)
@@ -37,6 +39,25 @@ def upload(store, name):
 
 def delete_upload(store, name):
     store.delete_files("", [hash_of(name.encode())], frozenset())
+
+
+def refuse_job(store, name):
+    store.add(job(f"refused-{name}"), 0, 1000, at_once=True)
+    assert store.refuse(f"refused-{name}")
+
+
+def expire_upload(store, name):
+    data = f"expired-{name}".encode()
+    store.put_file("", hash_of(data), data, 0)
+    assert store.file_sizes("", [hash_of(data)], 0)
+    assert (
+        uploads.purge_expired(store.engine.execute, 10**10, 1) == 1
+    )  # `purge_files` asks PostgreSQL's clock
+
+
+def purge_tenant(store, name):
+    store.put_file(name, hash_of(name.encode()), name.encode(), 0)
+    assert store.purge_tenant(name)
 
 
 def deliver_callback(store, name):
@@ -68,6 +89,9 @@ LIFE_OF_A_JOB = (
     lambda store, _name: store.list_page(JobFilter(), START, 9, 0),
     lambda store, name: store.delete(name, 0),
     delete_upload,
+    refuse_job,
+    purge_tenant,
+    expire_upload,
     probe,
 )
 
@@ -122,11 +146,14 @@ def store(request, tmp_path):
             yield request.getfixturevalue("gateway")(address=address, settings=settings)
 
 
-def test_store_recovers_from_an_error_in_each_of_the_first_executions_of_each_transaction(store):
+@pytest.mark.parametrize("transactions", [LIFE_OF_A_JOB, LIFE_OF_AN_EXERCISE], ids=["jobs", "exercises"])
+def test_store_recovers_from_an_error_in_each_of_the_first_executions_of_each_transaction(
+    store, transactions
+):
     injector = FaultInjector(store)
     for failing in range(EXECUTIONS):
         names = [f"{failing}-{number}" for number in range(failing + 1)]
-        for work in LIFE_OF_A_JOB:
+        for work in transactions:
             # psycopg forgets its prepared statements at each rollback, until two come in a row.
             for _ in range(2):
                 with suppress(LookupError), store.transaction():
