@@ -25,17 +25,21 @@ from typing import TYPE_CHECKING, Any
 import attrs
 
 from twisted.internet.defer import Deferred, inlineCallbacks, maybeDeferred, succeed
+from twisted.internet.interfaces import IStreamClientEndpoint
 from twisted.logger import Logger, globalLogPublisher
 from twisted.python.failure import Failure
 
 from cluster.api.job_store import JobStoreStatus
-from cluster.config import NodeConfig
+from cluster.config import NodeConfig, load
 from cluster.config import tokens as tokens_file
+from cluster.core.consensus.voter_plan import VoterStep
 from cluster.core.effects import Level, Respond
 from cluster.core.events import (
     DrainChanged,
     Event,
+    MembersChanged,
     StopRequested,
+    VotersRequested,
 )
 from cluster.core.node import NodeCore
 from cluster.core.record import Record
@@ -71,6 +75,7 @@ from cluster.net.udp.addresses import Addresses, is_ip_address
 from cluster.net.udp.flood_guard import FloodGuard
 from cluster.net.udp.socket import DatagramPort
 from cluster.node_parts.http_server import SOCKET_NAME, HttpServer
+from cluster.node_parts.member_reload import list_other_changes, merge_members
 from cluster.node_parts.run_adapters import JavaRunAdapter, NoRunAdapter
 from cluster.self_checks import SelfChecks
 from cluster.telemetry.logs import RECEIVED, SENT, LogObserver, NodeLogs
@@ -97,14 +102,18 @@ DRAIN_GRACE_S = 2.0
 JOB_ID_BYTES = 16
 
 
-def start(config: NodeConfig, reactor: Any, sockets: Mapping[str, int]) -> Deferred[None]:
+def start(
+    config: NodeConfig, reactor: Any, sockets: Mapping[str, int], config_file: Path | None = None
+) -> Deferred[None]:
     """Run one node; `sockets` are the sockets that a service manager held for it, by name (`kept_sockets`).
+
+    On SIGHUP, the node reads `members` again from `config_file`.
 
     Returns:
         Fires when the node has stopped, after SIGTERM or SIGINT. Fails with EnvironmentFault or ConfigError
         when it can't start, after everything was closed again.
     """
-    return Node(config, reactor, sockets).start()
+    return Node(config, reactor, sockets, config_file).start()
 
 
 class Node:
@@ -117,9 +126,11 @@ class Node:
         config: NodeConfig,
         reactor: Any,
         sockets: Mapping[str, int] = MappingProxyType({}),
+        config_file: Path | None = None,
     ) -> None:
         """Nothing is opened before `start`."""
         self._config = config
+        self._config_file = config_file
         self._reactor = reactor
         self._kept_sockets = sockets
         self._me = NodeId(config.node)
@@ -211,7 +222,7 @@ class Node:
         self._checks.start()
         if self._gateway is not None:
             self._gateway.start_jobs()
-        signal.signal(signal.SIGHUP, lambda *_: self._reactor.callFromThread(self._reload_secrets))
+        signal.signal(signal.SIGHUP, lambda *_: self._reactor.callFromThread(self._reload_files))
         signal.signal(SKIP_DRAIN, self._on_skip_drain_signal)
         self._notifier.ready()
 
@@ -249,8 +260,7 @@ class Node:
     def _create_datagram_port(self, boot: Boot) -> DatagramPort:
         config = self._config
         keyring = load_keyring(Path(config.key_file))
-        hosts = {NodeId(member.id): member.host for member in config.members}
-        ports = {NodeId(member.id): member.udp for member in config.members}
+        hosts = _collect_hosts(config)
         self._addresses = Addresses(
             self._reactor, hosts, resolve=self._reactor.resolve, dynamic=config.dynamic_addresses
         )
@@ -258,14 +268,14 @@ class Node:
         self._addresses.start()
 
         def list_member_addresses() -> Iterator[tuple[str, int]]:
-            for node, port in ports.items():
+            for node, port in _collect_udp_ports(self._config).items():
                 if (host := self._addresses.get(node)) is not None:
                     yield host, port
 
         return DatagramPort(
             self._reactor,
             me=self._me,
-            ports=ports,
+            ports=_collect_udp_ports(config),
             addresses=self._addresses,
             sealer=Sealer(keyring, config.cluster, self._me, boot),
             opener=Opener(keyring, config.cluster, self._me, members=hosts, non_members_max=JOINED_MAX),
@@ -280,19 +290,22 @@ class Node:
     def _create_channels(self) -> Channels:
         config = self._config
         require_identity(config.tls, Identity(config.cluster, config.me.role, self._me))
-        peers = [member for member in config.members if member.role is Role.PEER]
-        find_address = self._addresses.get if config.dynamic_addresses else None
         return Channels(
             self._reactor,
             cluster=config.cluster,
             me=self._me,
-            endpoints=build_endpoints(self._reactor, peers, find_address),
-            members=frozenset(NodeId(member.id) for member in config.members),
+            endpoints=self._build_endpoints(),
+            members=frozenset(_collect_hosts(config)),
             tls=load_tls_options(config.tls),
             rng=SystemRandom(),
             feed=self._feed,
             joined_max=count_joined_channels(config),
         )
+
+    def _build_endpoints(self) -> dict[NodeId, IStreamClientEndpoint]:
+        peers = [member for member in self._config.members if member.role is Role.PEER]
+        find_address = self._addresses.get if self._config.dynamic_addresses else None
+        return build_endpoints(self._reactor, peers, find_address)
 
     def _create_driver(self, store: RecordStore) -> Driver:
         runs: RunAdapter = NoRunAdapter()
@@ -322,6 +335,7 @@ class Node:
             clock=self._reactor,
             require_operator=operators.require,
             drain_mark=self._drain_mark,
+            request_voters=self._request_voters,
         )
         self._gateway = self._create_gateway_side(context)
         return HttpServer(
@@ -364,6 +378,11 @@ class Node:
         self._refusals.answered(effect)
         self._metrics.count_verdict(effect)
         self._bridge.answered(effect)
+
+    def _request_voters(self, target: frozenset[NodeId] | None) -> VoterStep | None:
+        step = self._core.plan_voter_step(target, self._read_clock())
+        self._feed(VotersRequested(target))
+        return step
 
     def _on_traffic(self, direction: str, peer: NodeId, message: Datagram) -> None:
         self._logs.traffic(SENT if direction == "sent" else RECEIVED, peer, message)
@@ -418,8 +437,10 @@ class Node:
 
     # --- signals ------------------------------------------------------------------------------------
 
-    def _reload_secrets(self) -> None:
-        """Read keys, tokens and the HTTPS certificate again after SIGHUP; a bad file changes nothing."""
+    def _reload_files(self) -> None:
+        """Read members, keys, tokens and HTTPS certificate again after SIGHUP; a bad file changes nothing."""
+        if self._config_file is not None:
+            self._reload("members", partial(self._reload_members, self._config_file))
         self._reload("keys", lambda: self._datagrams.rekey(load_keyring(Path(self._config.key_file))))
         if name := self._config.gateway.tokens_file:
             self._reload("tokens", lambda: self._access.replace(tokens_file.load(Path(name))))
@@ -427,6 +448,22 @@ class Node:
                 self._log(warning)
         if self._http is not None and self._http.certificate is not None:
             self._reload("HTTPS certificate and key", self._http.certificate.reload)
+
+    def _reload_members(self, file: Path) -> None:
+        edited = load(file)
+        snapshot = self._core.snapshot(self._read_clock())
+        # Without a leader, the voters known here may be out of date, and only new peers can correct them.
+        needed_voters = () if snapshot.leader is None else snapshot.voter_set.voters
+        config = merge_members(self._config, edited, needed_voters)
+        if sections := list_other_changes(config, edited):
+            self._log(f"the changes of {', '.join(sections)} in {file} take effect at the next restart")
+        if config.members == self._config.members:
+            return
+        self._config = config
+        self._addresses.set_hosts(_collect_hosts(config))
+        self._datagrams.set_members(_collect_udp_ports(config))
+        self._channels.set_members(self._build_endpoints(), frozenset(_collect_hosts(config)))
+        self._feed(MembersChanged({NodeId(member.id): member.role for member in config.members}))
 
     def _reload(self, description: str, read: Callable[[], None]) -> None:
         try:
@@ -501,6 +538,14 @@ class Node:
             self._ended.callback(None)
         else:
             self._ended.errback(failure)
+
+
+def _collect_hosts(config: NodeConfig) -> dict[NodeId, str]:
+    return {NodeId(member.id): member.host for member in config.members}
+
+
+def _collect_udp_ports(config: NodeConfig) -> dict[NodeId, int]:
+    return {NodeId(member.id): member.udp for member in config.members}
 
 
 def _should_align_timers(config: NodeConfig) -> bool:

@@ -59,6 +59,7 @@ LAZY_COMMANDS = {
     "cluster.cli.mcp": ("mcp",),
     "cluster.cli.status": ("status", "logs", "runtimes", "completion"),
     "cluster.cli.drain": ("drain",),
+    "cluster.cli.voters": ("voters",),
     "cluster.cli.keys": ("keys",),
     "cluster.cli.backup": ("backup", "restore"),
     "cluster.cli.kubernetes": ("kubernetes",),
@@ -88,6 +89,7 @@ HELP_SECTIONS = {
         "kubernetes",
         "keys",
         "drain",
+        "voters",
         "backup",
         "restore",
     ),
@@ -98,7 +100,7 @@ HELP_SECTIONS = {
 
 
 PLATFORMS = {
-    **dict.fromkeys(("keys", "drain"), POSIX),
+    **dict.fromkeys(("keys", "drain", "voters"), POSIX),
     **dict.fromkeys(("up", "down", "kill", "start", "node", "init", "install-jdk", "kubernetes"), LINUX),
     **dict.fromkeys(("bench", "soak", "drill", "capacity", "pressure"), LINUX),
     **dict.fromkeys(("backup", "restore", "doctor"), LINUX),
@@ -236,9 +238,12 @@ def check_config(ctx: click.Context, file: Path) -> None:
 )
 @click.option("--voters", is_flag=True, help="Accept a changed list of peers. Stop all peers first (N1).")
 @click.option(
+    "--rejoin", is_flag=True, help="Give up this peer's vote, to get it and the voters from the leader again."
+)
+@click.option(
     "--record-only", is_flag=True, help="Make only the state file: key and certificate come from elsewhere."
 )
-def init(config: Path, authority: Path | None, *, voters: bool, record_only: bool) -> None:
+def init(config: Path, authority: Path | None, *, voters: bool, rejoin: bool, record_only: bool) -> None:
     """Make the files that a node needs for its first start.
 
     These are its key, certificate and state file. Existing files are kept. A new node votes only after it has
@@ -246,6 +251,8 @@ def init(config: Path, authority: Path | None, *, voters: bool, record_only: boo
     """
     if voters and record_only:
         raise click.UsageError("use either --voters or --record-only")
+    if rejoin and (voters or record_only):
+        raise click.UsageError("--rejoin takes neither --voters nor --record-only")
     from cluster.config import load
     from cluster.local import provision
     from cluster.local.cluster import authority_of
@@ -253,6 +260,9 @@ def init(config: Path, authority: Path | None, *, voters: bool, record_only: boo
     settings = load(config)
     if voters:
         click.echo(provision.accept_voters(settings))
+        return
+    if rejoin:
+        click.echo(provision.give_up_vote(settings))
         return
     made = (
         provision.make_record(settings)
@@ -273,7 +283,7 @@ def init(config: Path, authority: Path | None, *, voters: bool, record_only: boo
 def node(config: Path) -> None:
     """Run one node in the foreground.
 
-    On SIGTERM, it finishes its programs and stops.
+    On SIGTERM, it finishes its programs and stops. On SIGHUP, it reads `members` and its secrets again.
     """
     gc.disable()  # for the reason of `GC_THRESHOLD`, until the node has started
     from cluster.config import load
@@ -313,7 +323,7 @@ def node(config: Path) -> None:
             reactor.stop()
 
     def begin() -> None:
-        maybeDeferred(start, settings, reactor, kept).addBoth(stop)
+        maybeDeferred(start, settings, reactor, kept, config.absolute()).addBoth(stop)
         # A full garbage collection need not look at loaded code, which stays, and so delays no heartbeat.
         gc.freeze()
         gc.enable()

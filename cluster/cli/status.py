@@ -217,9 +217,7 @@ def _remote_log(
 def _local_log(cluster: LocalCluster, node: int, level: str, lines: int, *, follow: bool) -> Iterator[str]:
     """Return the log of a node on this machine: from the node itself, or else from its file."""
     if node not in cluster.layout.ids():
-        raise ConfigError(
-            f"there is no node {node}: the nodes are 0 (the gateway) to {max(cluster.layout.ids())}"
-        )
+        raise ConfigError(f"there is no node {node}: the nodes are {cluster.layout.describe_ids()}")
     if any(process.pid for process in cluster.processes() if process.id == node):
         token = client.token_of_environment() if node in cluster.layout.gateway_ids() else None
         try:

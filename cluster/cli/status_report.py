@@ -9,6 +9,7 @@ import msgspec
 
 from cluster import client
 from cluster.api.job_store import JobStoreStatus
+from cluster.api.voters import VotersInfo
 from cluster.client.encoding import FaultView
 from cluster.errors import RemoteProtocolError, Unavailable
 from cluster.wire.health import Cause, Condition
@@ -174,6 +175,8 @@ def list_remarks(view: client.ClusterView) -> Iterator[str]:
         yield f"the job store fails: {view.job_store.error}"
     for warning in view.job_store.warnings if view.job_store else ():
         yield f"warning: {warning}"
+    if view.voters is not None and (change := describe_voter_change(view.voters)):
+        yield change
     if view.database is not None:
         yield from _list_database_remarks(view.database)
     for node in view.nodes:
@@ -183,6 +186,18 @@ def list_remarks(view: client.ClusterView) -> Iterator[str]:
             is_own_store = fault.cause == Cause.STORE and node.id == view.told_by
             if fault.cause not in _IN_THE_TABLE and not is_own_store:
                 yield f"{node.role} {node.id}: {fault.cause}: {fault.detail}"
+
+
+def describe_voter_change(voters: VotersInfo) -> str:
+    """Return how the voters differ from the peers in `members`; empty if they do not."""
+    if voters.ids == voters.peers:
+        return ""
+    ids = ", ".join(map(str, voters.ids))
+    peers = ", ".join(map(str, voters.peers))
+    return (
+        f"a change of peers is in progress: the voters are {ids}, and `members` has the peers {peers}. "
+        "If it was interrupted, repeat `site.yml` or `javacluster voters set`"
+    )
 
 
 def _list_database_remarks(database: DatabaseHealth) -> Iterator[str]:

@@ -97,14 +97,17 @@ def up(
     """
     cluster = LocalCluster(directory)
     old = cluster.layout if cluster.exists else Layout()
+    present_peers = len(old.peer_ids())
+    keeps_nodes = peers in {None, present_peers} and gateways in {None, old.gateways}
     layout = Layout(
-        peers or old.peers,
+        old.peers if keeps_nodes else peers or present_peers,
         base_port or old.base_port,
         http_port or old.http_port,
         merged(old.settings, settings),
         gateways or old.gateways,
         memory_max=choose_memory_max(measure_host_memory()),
         serve_early=True,
+        changed_peers=old.changed_peers if keeps_nodes else (),
     )
     pin_default = not cluster.exists and "java.default" not in {**settings, **layout.settings}
     try:
@@ -119,9 +122,9 @@ def up(
     cluster.make(layout)
     if not follows:
         fronts = "one gateway" if layout.gateways == 1 else f"{layout.gateways} gateways"
-        members = "one peer" if layout.peers == 1 else f"{layout.peers} peers"
+        members = "one peer" if len(layout.peer_ids()) == 1 else f"{len(layout.peer_ids())} peers"
         click.echo(f"made a cluster of {fronts} and {members} in {cluster.directory}")
-        if warning := poor_number(layout.peers):
+        if warning := poor_number(len(layout.peer_ids())):
             click.echo(f"warning: {warning}", err=True)
     if layout.settings:
         click.echo(f"settings: {shown(layout.settings)}")

@@ -27,6 +27,7 @@ from cluster.api.schemas import (
     Uploaded,
     UsesAsked,
 )
+from cluster.api.voters import VotersInfo
 from cluster.client.errors import UNAVAILABLE, Response, ResponseLost, raise_for_status
 from cluster.client.jars import Jars
 from cluster.errors import JobError, RemoteProtocolError
@@ -71,6 +72,7 @@ class NodeView(msgspec.Struct, frozen=True):
     software: str = ""
     usable_slots: int | None = None
     faults: tuple[FaultView, ...] = ()
+    http: int = 0
 
 
 class ClusterView(msgspec.Struct, frozen=True):
@@ -83,6 +85,7 @@ class ClusterView(msgspec.Struct, frozen=True):
         outage: why no job can run.
         tolerated_failures: the number of peers or workers that may still fail; the minimum of `tolerances`.
         database, tolerances: None unless the layout is replicated, and from release 0.6.0.
+        voters: None from release 0.6.0.
     """
 
     leader: int | None = None
@@ -98,6 +101,7 @@ class ClusterView(msgspec.Struct, frozen=True):
     tolerated_failures: int | None = None
     database: DatabaseHealth | None = None
     tolerances: Tolerances | None = None
+    voters: VotersInfo | None = None
 
     def node(self, number: int) -> NodeView | None:
         """The node with this id, or None if it is not listed."""

@@ -10,7 +10,8 @@ import msgspec
 
 from cluster.core.effects import Effect, Persist
 from cluster.core.record import Record
-from cluster.ids import Boot, Epoch, NodeId
+from cluster.ids import Boot, Epoch, NodeId, voters_hash
+from cluster.wire.voters import VoterList, get_stamp
 
 RETRY_S = 1.0
 """Seconds between a failed write and the next try."""
@@ -50,9 +51,16 @@ class DurableState:
             record = msgspec.structs.replace(record, accepted=epoch, promised_node=leader, promised_boot=boot)
         return self._write(record, then)
 
-    def gain_vote(self, accepted: Epoch) -> Persist:
-        """Let this node vote from now on (N5), and raise `accepted` to the highest reported epoch."""
+    def store_voters(self, voter_list: VoterList) -> Persist:
+        """Replace the voters by a newer list (R2, R5)."""
+        assert get_stamp(voter_list) > get_stamp(self.record.voter_list), "a stamp never goes backwards (I3)"
+        return self._write(_replace_voters(self.record, voter_list), ())
+
+    def gain_vote(self, accepted: Epoch, voter_list: VoterList | None = None) -> Persist:
+        """Let this node vote from now on (N5), with the highest reported epoch and the leader's list (R7)."""
         record = msgspec.structs.replace(self.record, may_vote=True)
+        if voter_list is not None:
+            record = _replace_voters(record, voter_list)
         if accepted > record.accepted:
             record = msgspec.structs.replace(record, accepted=accepted, promised_node=-1, promised_boot=0)
         return self._write(record, ())
@@ -109,3 +117,8 @@ class DurableState:
         assert self.durable.accepted <= self.record.accepted
         assert self.durable.fence_epoch <= self.record.fence_epoch
         assert self.record.fence_epoch <= self.record.accepted
+
+
+def _replace_voters(record: Record, voter_list: VoterList) -> Record:
+    voters = voters_hash(record.cluster, set(map(NodeId, voter_list.voters)))
+    return msgspec.structs.replace(record, voters=voters, voter_list=voter_list)

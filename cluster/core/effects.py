@@ -249,6 +249,10 @@ class HigherEpochProven(msgspec.Struct, frozen=True):
     epoch: Epoch
 
 
+class VotersChanged(msgspec.Struct, frozen=True):
+    """This node uses another list of voters, or knows other peers (R1, R2)."""
+
+
 class LeaderChannelBroke(msgspec.Struct, frozen=True):
     """The channel to the followed leader broke: a hint that it is gone (L7)."""
 
@@ -268,6 +272,7 @@ Decision = (
     | ProposalTimedOut
     | HigherEpochProven
     | LeaderChannelBroke
+    | VotersChanged
 )
 
 DECISIONS = frozenset(typing.get_args(Decision))

@@ -248,6 +248,18 @@ class DrainChanged(msgspec.Struct, frozen=True):
     drained: bool
 
 
+class MembersChanged(msgspec.Struct, frozen=True):
+    """The node has read `members` again (R1); `roles` has the role of each member, this node included."""
+
+    roles: dict[NodeId, Role]
+
+
+class VotersRequested(msgspec.Struct, frozen=True):
+    """An operator wants one step towards these voters; with None, towards a stamp of the present ones."""
+
+    target: frozenset[NodeId] | None
+
+
 class StopRequested(msgspec.Struct, frozen=True):
     """The node is to drain and stop (W10); the core returns `Stopped` once that is done.
 
@@ -279,6 +291,8 @@ Event = (
     | FaultChanged
     | LayoutObserved
     | DrainChanged
+    | MembersChanged
+    | VotersRequested
     | RequestArrived
     | InputArrived
     | RequestAbandoned

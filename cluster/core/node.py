@@ -16,6 +16,7 @@ from typing import cast
 from cluster.config import poor_number
 from cluster.core import events
 from cluster.core.consensus.consensus import Consensus
+from cluster.core.consensus.voter_plan import VoterStep, plan_voter_step
 from cluster.core.durable_state import DurableState
 from cluster.core.effects import (
     DECISIONS,
@@ -38,6 +39,7 @@ from cluster.core.effects import (
     SendFrame,
     Steps,
     Stopped,
+    VotersChanged,
 )
 from cluster.core.events import ProgramScan
 from cluster.core.health.monitor import HealthMonitor
@@ -50,7 +52,8 @@ from cluster.core.membership.membership import Membership
 from cluster.core.quorum import VoterSet
 from cluster.core.record import Record
 from cluster.core.snapshots import NodeSettings, NodeSnapshot
-from cluster.ids import Boot, NodeId, Role, Status
+from cluster.ids import Boot, NodeId, Role, Status, voters_hash
+from cluster.wire.features import VOTER_CHANGES
 from cluster.wire.health import Cause
 from cluster.wire.jobs import Program
 from cluster.wire.messages import FactsDelta, FactsReply, FactsRequest, FactsWanted, Gossip, NodeMetadata
@@ -70,14 +73,13 @@ class NodeCore:
         self, settings: NodeSettings, record: Record, metadata: NodeMetadata, rng: random.Random, now: float
     ) -> None:
         me = settings.me
-        voter_set = VoterSet.of(settings.cluster, settings.voters)
         self._settings = settings
         self._me = me
         self._durable_state = DurableState(record)
         self.consensus = Consensus(
             timing=settings.timing,
             me=me,
-            voter_set=voter_set,
+            voter_set=VoterSet.of(settings.cluster, settings.voters),
             durable_state=self._durable_state,
             heartbeat_receivers=settings.members,
             rng=rng,
@@ -88,7 +90,9 @@ class NodeCore:
             settings.gossip, metadata, frozenset(settings.members), rng, now, aligned=settings.aligned
         )
         self.work = JobRouter(
-            handshake=Handshake(settings.cluster, me, settings.role, settings.timing_digest, voter_set),
+            handshake=Handshake(
+                settings.cluster, me, settings.role, settings.timing_digest, self.consensus.voter_set
+            ),
             durable_state=self._durable_state,
             settings=settings.work,
             gateway=settings.gateway,
@@ -124,7 +128,7 @@ class NodeCore:
         """Start the node; must be the first call."""
         text = f"{self._me}: started as {self._settings.role}, boot {self._durable_state.record.boot}"
         steps = [Log(Level.SUMMARY, text)]
-        if warning := poor_number(len(self._settings.voters)):
+        if warning := poor_number(len(self.consensus.voter_set.voters)):
             steps.append(Log(Level.SUMMARY, f"{self._me}: WARNING: {warning} (N1)"))
         return self._process_steps(tuple(steps), now)
 
@@ -227,6 +231,11 @@ class NodeCore:
                 return self._health_monitor.set_runner_slots(event.slots, now)
             case events.DrainChanged():
                 return self._on_drain_changed(event, now, may_act=may_act)
+            case events.MembersChanged():
+                return self._on_members_changed(event, now)
+            case events.VotersRequested():
+                step = self.plan_voter_step(event.target, now)
+                return () if step is None else self.consensus.perform_voter_step(step)
             case events.StopRequested():
                 return self._on_stop_requested(now, drain=event.drain)
             case _:
@@ -248,6 +257,19 @@ class NodeCore:
         self.consensus.set_drained(drained=event.drained)
         fault = self.health.set_fault(Cause.DRAINED, "an operator has drained it" if event.drained else "")
         return (*fault, *self.work.set_drained(now, drained=event.drained, may_act=may_act))
+
+    def _on_members_changed(self, event: events.MembersChanged, now: float) -> Steps:
+        """Give a reloaded `members` to each part, and publish which peers it has (R1)."""
+        settings = self._settings.with_members(event.roles)
+        self._settings = settings
+        self._gateways = settings.gateways
+        self.membership.set_configured(frozenset(settings.members), now)
+        self._health_monitor.set_members(settings, now)
+        self._duplicate_ids.set_members(settings)
+        self._link_monitor.set_members(settings)
+        self.consensus.leadership.heartbeat_receivers = (*settings.members, *self._list_joined_workers())
+        published = self.membership.update_metadata(now, peers=voters_hash(settings.cluster, settings.voters))
+        return (*published, *self.consensus.set_peers(settings.voters, now))
 
     def _on_datagram(self, event: events.DatagramArrived, now: float) -> Steps:
         message = event.message
@@ -297,6 +319,9 @@ class NodeCore:
                 return self.consensus.abandon_leader(decision.leader, reason)
             case HigherEpochProven():
                 return self.consensus.on_higher_epoch(decision.epoch)
+            case VotersChanged():
+                self.work.set_voters(self.consensus.voter_set)
+                return ()
             case MemberFailed():
                 lost_leader = self.consensus.abandon_leader(decision.node, "gossip declared it failed")
                 may_act = self.consensus.may_act(now)
@@ -440,6 +465,29 @@ class NodeCore:
         client_requests = self.work.client_requests
         return None if client_requests is None else client_requests.scan(program)
 
+    def plan_voter_step(self, target: frozenset[NodeId] | None, now: float) -> VoterStep | None:
+        """Return what `VotersRequested` would do now; None unless this node may act. Changes nothing."""
+        if not self.consensus.may_act(now):
+            return None
+        view = self.consensus.build_leader_view(
+            now,
+            outdated=self.work.list_without_feature(VOTER_CHANGES),
+            with_other_peers=self._list_nodes_with_other_peers(),
+        )
+        return plan_voter_step(view, target)
+
+    def _list_nodes_with_other_peers(self) -> frozenset[NodeId]:
+        """Return the live members that might not know a peer, and so could not follow it as the leader."""
+        own_peers = voters_hash(self._settings.cluster, self._settings.voters)
+        return frozenset(
+            node
+            for node in self._settings.members
+            if self.membership.status(node) is Status.ALIVE
+            and (metadata := self.membership.metadata(node)) is not None
+            and isinstance(metadata.peers, str)
+            and metadata.peers != own_peers
+        )
+
     def is_claim(self, sender: NodeId, boot: Boot, source: events.Address, now: float) -> bool:
         """Whether a datagram uses the id of a live worker at another address (G9). Changes nothing."""
         return self._duplicate_ids.is_claim(sender, boot, source, now)
@@ -460,6 +508,7 @@ class NodeCore:
             is_record_broken=self._durable_state.is_broken,
             stopping=self._stopping_since is not None,
             record=self._durable_state.record,
+            voter_set=consensus.voter_set,
             voter_list_mismatches=consensus.voter_list_mismatches,
             election=consensus.election.snapshot(),
             follower=consensus.follower.snapshot(now),

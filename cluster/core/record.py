@@ -8,11 +8,13 @@ from __future__ import annotations
 
 import msgspec
 
+from cluster.wire.voters import VoterList
+
 
 class Record(msgspec.Struct, frozen=True, forbid_unknown_fields=True):
     """The state that a node must never forget (N3). It is written as a whole.
 
-    `boot`, `accepted` and `fence_epoch` never decrease.
+    `boot`, `accepted`, `fence_epoch` and the stamp of `voter_list` never decrease.
 
     Attributes:
         cluster, node: the owner of the record; a node configured differently refuses to start.
@@ -23,6 +25,7 @@ class Record(msgspec.Struct, frozen=True, forbid_unknown_fields=True):
         promised_node, promised_boot: node and boot that `accepted` was promised to; -1 and 0 for none.
         fence_epoch, fence_leader: the highest epoch followed, led or worked for, and its leader. The node
             refuses jobs of lower epochs (L6).
+        voter_list: a peer's voters, once a leader has stamped them (R1); until then, those of `members`.
     """
 
     cluster: str
@@ -35,3 +38,12 @@ class Record(msgspec.Struct, frozen=True, forbid_unknown_fields=True):
     promised_boot: int = 0
     fence_epoch: int = 0
     fence_leader: int = -1
+    voter_list: VoterList | None = None
+
+
+def encode_record(record: Record) -> bytes:
+    """Return the record as JSON. It has `voter_list` only if that is set, as release 0.6.0 refuses it."""
+    fields = msgspec.structs.asdict(record)
+    if record.voter_list is None:
+        del fields["voter_list"]
+    return msgspec.json.encode(fields)

@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+from collections.abc import Mapping
+
 import attrs
 
 from cluster.config import (
@@ -19,8 +21,9 @@ from cluster.core.consensus.rejoin import RejoinSnapshot
 from cluster.core.health.model import ClusterHealth
 from cluster.core.jobs.router import JobsSnapshot
 from cluster.core.membership.snapshot import MembershipSnapshot
+from cluster.core.quorum import VoterSet
 from cluster.core.record import Record
-from cluster.ids import Epoch, NodeId, Role, State
+from cluster.ids import Epoch, NodeId, Role, State, voters_hash
 from cluster.version import __version__
 from cluster.wire.messages import NodeMetadata
 
@@ -30,6 +33,7 @@ class NodeSettings:
     """The part of the configuration that the core needs.
 
     Attributes:
+        voters: the configured peers. They all vote, unless the record has a list (R1).
         members: every configured node but this one.
         workers: those of them that work: all but the gateways.
         timing_digest: digest of the intervals that must be equal in the whole cluster (G7).
@@ -56,6 +60,16 @@ class NodeSettings:
     def gateways(self) -> tuple[NodeId, ...]:
         """The gateways among `members`."""
         return tuple(sorted(set(self.members) - set(self.workers)))
+
+    def with_members(self, roles: Mapping[NodeId, Role]) -> NodeSettings:
+        """Return these settings with other members, given the role of each."""
+        others = sorted(roles.keys() - {self.me})
+        return attrs.evolve(
+            self,
+            voters=tuple(node for node in sorted(roles) if roles[node] is Role.PEER),
+            members=tuple(others),
+            workers=tuple(node for node in others if roles[node] is not Role.GATEWAY),
+        )
 
     @classmethod
     def of(cls, config: NodeConfig) -> NodeSettings:
@@ -103,6 +117,7 @@ class NodeSnapshot:
     is_record_broken: bool
     stopping: bool
     record: Record
+    voter_set: VoterSet
     voter_list_mismatches: int
     election: ElectionSnapshot
     follower: FollowerSnapshot
@@ -126,4 +141,5 @@ def initial_metadata(config: NodeConfig, boot: int) -> NodeMetadata:
         tcp=me.tcp,
         http=me.http,
         software=__version__,
+        peers=voters_hash(config.cluster, config.voters),
     )

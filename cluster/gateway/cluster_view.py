@@ -7,10 +7,12 @@ from collections.abc import Sequence
 
 import attrs
 
+from cluster.api.voters import VotersInfo
 from cluster.config import Member
 from cluster.core.health.faults import Fault, decode_trouble, join_faults
 from cluster.core.health.model import DAMAGE_CAUSES, LIVE, ClusterHealth
 from cluster.core.membership.node_metadata import PREPARING
+from cluster.core.quorum import VoterSet
 from cluster.core.snapshots import NodeSnapshot
 from cluster.ids import NodeId, Role, State, Status
 from cluster.java_releases import DEFAULT_JDK_MISSING
@@ -112,6 +114,7 @@ class ClusterView:
     default_java: int = 0
     lacks_vote: bool = False
     health: ClusterHealth = attrs.field(factory=ClusterHealth)
+    voters: VotersInfo | None = None
 
     def jdks(self) -> dict[str, list[NodeView]]:
         """Return the live nodes that run programs, by the versions of their JDKs, the oldest first."""
@@ -216,7 +219,14 @@ def view_of(
         default_java=requests.default_java if requests is not None else 0,
         lacks_vote=snapshot.rejoin is not None,
         health=snapshot.health,
+        voters=_describe_voters(snapshot.voter_set),
     )
+
+
+def _describe_voters(voter_set: VoterSet) -> VotersInfo:
+    epoch, version = voter_set.stamp
+    is_stamped = voter_set.stamped is not None
+    return VotersInfo(voter_set.voters, voter_set.peers, stamped=is_stamped, epoch=epoch, version=version)
 
 
 def describe_missing_default(default_java: int, offers: Sequence[Offer]) -> str:

@@ -10,8 +10,10 @@ import attrs
 from twisted.internet.defer import Deferred
 from twisted.internet.interfaces import IReactorTime
 
+from cluster.core.consensus.voter_plan import VoterStep
 from cluster.gateway.cluster_view import ClusterView
 from cluster.gateway.logs import Logs
+from cluster.ids import NodeId
 from cluster.wire.jobs import JobResult, Refusal
 
 
@@ -53,6 +55,8 @@ class NodeContext:
         exposition: the metrics, in Prometheus's text format.
         require_operator: given a request's `Authorization`, method and target, raises `HttpProblem` unless
             an operator has signed it.
+        request_voters: takes and returns the leader's next step towards these voters, or with None towards a
+            stamp of the present ones; returns None unless this node may act.
     """
 
     view: Callable[[], ClusterView]
@@ -62,3 +66,4 @@ class NodeContext:
     clock: IReactorTime
     require_operator: Callable[[str | None, str, str], None]
     drain_mark: DrainMark
+    request_voters: Callable[[frozenset[NodeId] | None], VoterStep | None]

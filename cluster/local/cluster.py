@@ -90,6 +90,7 @@ class Layout(msgspec.Struct, frozen=True):
             `limits_max.memory_bytes`, unless it is 0.
         serve_early: the default of `java.serve_early`, unless the settings ask for a certain warm-up.
             Benchmarks and drills need completely prepared nodes, so only `up` sets it.
+        changed_peers: the peers' ids after `voters set`; `peers` then only numbers the further gateways.
     """
 
     peers: int = PEERS
@@ -101,18 +102,30 @@ class Layout(msgspec.Struct, frozen=True):
     jdks: tuple[str, ...] = ()
     memory_max: int = 0
     serve_early: bool = False
+    changed_peers: tuple[int, ...] = ()
 
     def host(self, node: int) -> str:
         """The address that a node listens at."""
         return HOST if self.network is None else self.network.address(node)
 
-    def ids(self) -> range:
-        """The ids of all nodes: the first gateway, the peers, further gateways."""
-        return range(self.peers + self.gateways)
+    def ids(self) -> tuple[int, ...]:
+        """The ids of all nodes in ascending order, which begins with the first gateway."""
+        return tuple(sorted(self.peer_ids() + self.gateway_ids()))
+
+    def peer_ids(self) -> tuple[int, ...]:
+        """The ids of the peers, in ascending order."""
+        return self.changed_peers or tuple(range(1, self.peers + 1))
 
     def gateway_ids(self) -> tuple[int, ...]:
         """The ids of the gateways; the first one is the gateway that commands talk to."""
         return (GATEWAY, *range(self.peers + 1, self.peers + self.gateways))
+
+    def describe_ids(self) -> str:
+        """The ids of all nodes, for a message."""
+        ids = self.ids()
+        if ids[-1] == len(ids) - 1:
+            return f"0 (the gateway) to {ids[-1]}"
+        return f"0 (the gateway), {', '.join(map(str, ids[1:]))}"
 
     def name(self, node: int) -> str:
         """A node's name in the output of commands."""
@@ -122,16 +135,18 @@ class Layout(msgspec.Struct, frozen=True):
 
     def members(self) -> list[dict[str, Any]]:
         """The `members` of `node.yml`."""
-        gateway = {
-            "id": GATEWAY,
-            "role": Role.GATEWAY.value,
-            "host": self.host(GATEWAY),
-            "udp": self.base_port,
-            "http": self.http_port,
-        }
-        return [gateway, *(self._member(node) for node in self.ids()[1:])]
+        return [self.member(node) for node in self.ids()]
 
-    def _member(self, node: int) -> dict[str, Any]:
+    def member(self, node: int) -> dict[str, Any]:
+        """A node's entry in `members`."""
+        if node == GATEWAY:
+            return {
+                "id": GATEWAY,
+                "role": Role.GATEWAY.value,
+                "host": self.host(GATEWAY),
+                "udp": self.base_port,
+                "http": self.http_port,
+            }
         udp = self.base_port + 10 * node
         place = {"id": node, "host": self.host(node), "udp": udp, "http": udp + 3}
         if node in self.gateway_ids():
@@ -189,7 +204,7 @@ class Layout(msgspec.Struct, frozen=True):
         """List the host's ports that a node listens on: none, if the node has its own network namespace."""
         if self.network is not None:
             return []
-        member = self.members()[node]
+        member = self.member(node)
         named = (("udp", "udp"), ("tcp", "tcp"), ("http", "tcp"))
         return [Port(HOST, kind, member[name]) for name, kind in named if name in member]
 
@@ -286,7 +301,7 @@ class LocalCluster:
 
     def http_url(self, node: int) -> str:
         """The URL of a node's HTTP server."""
-        return f"http://{self.layout.host(node)}:{self.layout.members()[node]['http']}"
+        return f"http://{self.layout.host(node)}:{self.layout.member(node)['http']}"
 
     def node_directory(self, node: int) -> Path:
         """The directory with all files of a node."""
@@ -366,6 +381,30 @@ class LocalCluster:
                 self._remember(node, msgspec.structs.replace(life, settings=old.digests(node)))
             node_files.write_config(self.config_file(node), layout.document(node))
         self._layout_file.write_bytes(msgspec.json.encode(layout))
+
+    def set_peers(self, peers: Collection[int]) -> None:
+        """Write these peers into the layout and each `node.yml`. Running nodes use them after SIGHUP.
+
+        Raises:
+            StorageError: the directory can't be written.
+        """
+        from cluster.local import node_files
+
+        with one_at_a_time(self.directory / "lock"):
+            old = self.layout
+            layout = msgspec.structs.replace(old, changed_peers=tuple(sorted(peers)))
+            try:
+                for node in layout.ids():
+                    if node in old.ids() and self.node_directory(node).exists():
+                        node_files.write_config(self.config_file(node), layout.document(node))
+                    else:
+                        self._make_node(layout, node)
+                    if (life := self._life(node)) and life.settings:  # so that `up` restarts no node for it
+                        digests = {**life.settings, "members": layout.digests(node)["members"]}
+                        self._remember(node, msgspec.structs.replace(life, settings=digests))
+                self._layout_file.write_bytes(msgspec.json.encode(layout))
+            except OSError as error:
+                raise StorageError(f"can't write {self.directory}: {error.strerror}") from error
 
     def _make_node(self, layout: Layout, node: int) -> None:
         from cluster.local import node_files
@@ -608,9 +647,7 @@ class LocalCluster:
 
     def _checked(self, node: int) -> NodeProcess:
         if node not in self.layout.ids():
-            raise ConfigError(
-                f"there is no node {node}: the nodes are 0 (the gateway) to {self.layout.ids()[-1]}"
-            )
+            raise ConfigError(f"there is no node {node}: the nodes are {self.layout.describe_ids()}")
         return self._process(node)
 
     def _life(self, node: int) -> Life | None:

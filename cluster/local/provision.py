@@ -148,3 +148,27 @@ def accept_voters(config: NodeConfig) -> str:
     finally:
         store.close()
     return f"node {config.node} accepts the peers {', '.join(map(str, config.voters))}"
+
+
+def give_up_vote(config: NodeConfig) -> str:
+    """Let a peer get its vote and the voters from a leader again (N5, R7); return a message for the user.
+
+    Raises:
+        EnvironmentFault: the node runs, or was never set up.
+    """
+    store = RecordStore(Path(config.state_directory))
+    try:
+        store.give_up_vote(config.cluster, config.node, voters_hash(config.cluster, config.voters))
+    finally:
+        store.close()
+    return f"node {config.node} votes again when it has followed a leader for {config.timing.rejoin_s:g} s"
+
+
+def rejoin_if_outdated(config: NodeConfig) -> None:
+    """Let a stopped peer give up its vote if it missed the first stamp, and so can't start with new peers.
+
+    Only for a cluster whose other peers have a leader.
+    """
+    store = RecordStore(Path(config.state_directory))
+    if store.has_other_voters(config.cluster, config.node, voters_hash(config.cluster, config.voters)):
+        give_up_vote(config)

@@ -43,7 +43,7 @@ def wait_until_started(
                 raise EnvironmentFault(f"{cluster.layout.name(node)} stopped: {cluster.last_words(node)}")
         fronts = cluster.layout.gateway_ids()
         peers = sum(1 for node, process in processes.items() if process.pid and node not in fronts)
-        quorum = peers > cluster.layout.peers // 2
+        quorum = peers > len(cluster.layout.peer_ids()) // 2
         done = [
             _settled(node, quorum=quorum) for node in nodes
         ]  # each node is asked, so that `watch` hears it

@@ -80,6 +80,9 @@ TRACES = "traces"
 LINK_CHECKS = "link-checks"
 """A leader keeps a gateway's channel when that gateway connects again without HELLO (L9)."""
 
+VOTER_CHANGES = "voter-changes"
+"""A node reloads `members`, and follows a leader that changes the voters (R1-R7)."""
+
 FEATURES = (
     ASSERTIONS,
     JAVA_OPTIONS,
@@ -103,6 +106,7 @@ FEATURES = (
     USES,
     STRICT_TESTS,
     LINK_CHECKS,
+    VOTER_CHANGES,
     TRACES,
 )
 """All features of this release."""

@@ -20,6 +20,7 @@ from cluster.moved_modules import forward_renamed_names
 from cluster.wire.dialogues import DialogueState, FeedAction, Offset
 from cluster.wire.jobs import Compilation, Features, Job, JobResult, LiveResults, Piece, Refusal, Retries
 from cluster.wire.runtimes import Offer
+from cluster.wire.voters import NO_STAMP, Stamp, VoterList
 
 BootNumber = Annotated[int, msgspec.Meta(ge=0, le=MAX_BOOT)]
 """A node's boot; bounded, so that no message can make all real boots of a node look outdated (X1)."""
@@ -45,7 +46,7 @@ class Message(msgspec.Struct, frozen=True, tag_field="t"):
 # --- datagrams: election (E1-E6) -------------------------------------------------------------------
 
 
-class Notification(Message, tag="n", frozen=True):
+class Notification(Message, tag="n", frozen=True, omit_defaults=True):
     """A voter's vote, and whether the voter may be voted for itself (E1).
 
     Attributes:
@@ -60,6 +61,7 @@ class Notification(Message, tag="n", frozen=True):
         leader, epoch: the sender's current leader, perhaps itself, and its epoch; -1 and 0 without one.
         resend_s: seconds until the sender repeats itself; the message expires after three times as long (E4).
         voters: hash of the sender's voter list (N1).
+        voter_list: that list, once a leader has stamped it (R2). Other datagrams have the same two fields.
     """
 
     round: int
@@ -73,17 +75,19 @@ class Notification(Message, tag="n", frozen=True):
     epoch: int
     resend_s: float
     voters: str
+    voter_list: VoterList | None = None
 
 
 # --- datagrams: leadership (L1-L7) -----------------------------------------------------------------
 
 
-class Propose(Message, tag="p", frozen=True):
+class Propose(Message, tag="p", frozen=True, omit_defaults=True):
     """A candidate asks to lead epoch `epoch`; the response echoes `nonce` (L1, X4)."""
 
     epoch: int
     nonce: int
     voters: str
+    voter_list: VoterList | None = None
 
 
 class Promise(Message, tag="P", frozen=True):
@@ -94,22 +98,27 @@ class Promise(Message, tag="P", frozen=True):
     voters: str
 
 
-class Refuse(Message, tag="R", frozen=True):
-    """A voter refuses a proposal; reports its accepted epoch and the leader that it hears (-1: none)."""
+class Refuse(Message, tag="R", frozen=True, omit_defaults=True):
+    """A voter refuses a proposal; reports its accepted epoch and the leader that it hears (-1: none).
+
+    With epoch 0, it refuses a notification with an older list of voters (R2).
+    """
 
     epoch: int
     nonce: int
     accepted: int
     leader: int
     leader_epoch: int
+    voter_list: VoterList | None = None
 
 
-class Heartbeat(Message, tag="h", frozen=True):
+class Heartbeat(Message, tag="h", frozen=True, omit_defaults=True):
     """The leader of `epoch` sends it to every node periodically (L2); `lease_s` is the lease's duration."""
 
     epoch: int
     seq: int
     lease_s: float
+    voter_list: VoterList | None = None
 
 
 class HeartbeatAck(Message, tag="H", frozen=True, omit_defaults=True):
@@ -117,11 +126,13 @@ class HeartbeatAck(Message, tag="H", frozen=True, omit_defaults=True):
 
     Attributes:
         priority: the sender's priority as a successor (L8); 0 is the normal and highest one.
+        stamp: that of the voter list on the sender's disk (R2).
     """
 
     epoch: int
     seq: int
     priority: int = 0
+    stamp: Stamp = NO_STAMP
 
 
 class Resign(Message, tag="q", frozen=True):
@@ -131,19 +142,20 @@ class Resign(Message, tag="q", frozen=True):
 
 
 class Probe(Message, tag="b", frozen=True):
-    """A configured voter that may not vote yet asks for accepted epochs and a leader (N5)."""
+    """A peer that may not vote yet asks for accepted epochs and a leader (N5)."""
 
     nonce: int
     voters: str
 
 
-class ProbeReply(Message, tag="B", frozen=True):
+class ProbeReply(Message, tag="B", frozen=True, omit_defaults=True):
     """Response to a `Probe`: durable accepted epoch, and the epoch that is led with a lease (0: none)."""
 
     nonce: int
     accepted: int
     leading_epoch: int
     voters: str
+    voter_list: VoterList | None = None
 
 
 # --- datagrams: gossip (G1-G6) ---------------------------------------------------------------------
@@ -189,6 +201,7 @@ class NodeMetadata(msgspec.Struct, frozen=True):
         findings: the faults that it sees in other nodes; None if it, or a node that relayed this, is of
             release 0.5.0 or older.
         holds_address: set while this gateway has the virtual address. Release 0.6.0 does not relay it.
+        peers: hash of the peers in its `members` (R1). Release 0.6.0 does not relay it.
     """
 
     node: int
@@ -216,6 +229,7 @@ class NodeMetadata(msgspec.Struct, frozen=True):
     leader_slots: NumberOfSlots = 0
     findings: tuple[ObservedFault, ...] | None = None
     holds_address: bool | msgspec.UnsetType = msgspec.UNSET
+    peers: str | msgspec.UnsetType = msgspec.UNSET
 
 
 class Gossip(Message, tag="g", frozen=True):

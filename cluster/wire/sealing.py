@@ -210,6 +210,11 @@ class Opener:
         self._keyring = keyring
         self._replay_filter.forget_ciphers()
 
+    def set_members(self, members: Collection[NodeId]) -> None:
+        """Accept all kinds of datagrams from exactly these nodes; sequences that were seen stay marked."""
+        self._members = frozenset(members) - {self._me}
+        self._non_members -= self._members
+
     def open(self, datagram: bytes, is_claim: Callable[[NodeId, Boot], bool] | None = None) -> OpenedDatagram:
         """Check and decode one datagram.
 

@@ -220,6 +220,9 @@ TABLE = [
             ("/v1/nodes/77/drain", UNSIGNED, 404),
         )
     ),
+    Row("/v1/voters?ids=1", ("-X", "PUT", *AS_ANN), 403, (PROBLEM,)),
+    Row("/v1/voters?ids=1", ("-X", "PUT", *UNSIGNED), 401, (PROBLEM,)),
+    Row("/v1/voters?ids=x", ("-X", "PUT", *UNSIGNED), 400, (PROBLEM,)),
     # The description and the page
     Row("/v1/runtimes", (), 200, ("application/json",), '"language":"java"'),
     Row("/v1/runtimes", data("x"), 405, (PROBLEM, "Allow: GET, HEAD")),

@@ -64,8 +64,8 @@ ROWS = (*TABLE, *EXERCISES, *DROP_INS)
 ONE_IS_ENOUGH = frozenset({"409", "413", "415", "429", "500", "502", "503", "504", "default"})
 """Statuses from code that all endpoints share, or from a cluster with faults: not required of each."""
 
-SIGNED = "/v1/nodes/{node}/drain"
-"""A request succeeds only with the signature of a new challenge. `test_drain.py` sends such requests."""
+SIGNED = ("/v1/nodes/{node}/drain", "/v1/voters")
+"""A request succeeds only with the signature of a new challenge, as their own test modules show."""
 
 
 @pytest.fixture(scope="module")
@@ -246,7 +246,7 @@ def test_every_endpoint_of_the_description_is_in_the_table(cluster: Live) -> Non
             if name == "parameters":
                 continue
             mine = {status for method, status in rows if method == name.upper()}
-            if path == SIGNED:
+            if path in SIGNED:
                 mine.add(200)
             wanted = {code for code in operation["responses"] if code not in ONE_IS_ENOUGH}
             missing = [code for code in wanted if int(code) not in mine]

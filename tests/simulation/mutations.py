@@ -48,7 +48,7 @@ from cluster.wire.messages import (
 )
 from cluster.wire.runtimes import Offer
 from cluster.wire.sealing import ReplayFilter
-from tests.simulation import mutations_disk, mutations_links
+from tests.simulation import mutations_disk, mutations_links, mutations_voters
 
 # --- the durable record --------------------------------------------------------------
 
@@ -109,7 +109,7 @@ def _refusal_names_promised(self: Follower, sender: NodeId, message: Propose) ->
 
 def _quorum_one_less(_cls: type[VoterSet], cluster: str, voters: Any) -> VoterSet:
     ordered = tuple(sorted(set(voters)))
-    return VoterSet(ordered, max(1, compute_quorum(len(ordered)) - 1), voters_hash(cluster, ordered))
+    return VoterSet(ordered, max(1, compute_quorum(len(ordered)) - 1), voters_hash(cluster, ordered), ordered)
 
 
 _real_tick = NodeCore.tick
@@ -117,7 +117,7 @@ _real_tick = NodeCore.tick
 
 def _quorum_from_gossip(self: NodeCore, now: float) -> Effects:
     """The quorum is a majority of the voters that gossip takes for alive."""
-    voter_set = self.consensus._voter_set
+    voter_set = self.consensus.voter_set
     alive = sum(self.membership.status(voter) is not Status.FAILED for voter in voter_set.voters)
     object.__setattr__(voter_set, "quorum", compute_quorum(alive))
     return _real_tick(self, now)
@@ -211,7 +211,7 @@ def _fence_below_accepted(
 
 def _leader_grants(self: Any, sender: NodeId, boot: Boot, message: Propose, now: float) -> Steps:
     """M1: a leader without its lease promises another candidate and goes on leading."""
-    if sender not in self._voter_set or self.may_act(now):
+    if sender not in self.voter_set or self.may_act(now):
         return ()
     return self.follower.on_propose(sender, boot, message, now)  # type: ignore[no-any-return]
 
@@ -561,6 +561,7 @@ GOSSIP = frozenset({"first sight is alive", "tombstone forgotten", "hearsay keep
 MUTATIONS: dict[str, tuple[str, tuple[tuple[Any, str, Any], ...]]] = {
     **mutations_disk.MUTATIONS,
     **mutations_links.MUTATIONS,
+    **mutations_voters.MUTATIONS,
     "boots ignored": ("N6", ((ReplayFilter, "find_drop_reason", _boots_ignored),)),
     "promise not durable": ("N4, L1", ((Follower, "on_propose", _promise_before_durable),)),
     "proposal not durable": ("N4, L1", ((Leadership, "_persist_own_promise", _proposal_before_durable),)),

@@ -725,6 +725,7 @@ SAME_HANDLER = {
 CONSTANT = {
     "POST /authenticate",
     "POST /authorize",
+    "PUT /v1/voters",
     *(f"{method} /v1/nodes/<node>/drain" for method in ("GET", "PUT", "DELETE")),
     *(
         f"GET {path}"

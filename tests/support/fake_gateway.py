@@ -201,7 +201,9 @@ class Gateway:
             self.clock,
             operators.require,
             self.drain_mark,
+            lambda ids: self.request_voters(ids),
         )
+        self.request_voters = lambda _ids: None
         self.peer = client_of(node_resource(attrs.evolve(self.node_context, view=lambda: a_view(me=1))))
         self.utc = lambda: 1_700_000_000.5 + self.clock.seconds()
         self.store = InlineStore(JobStore(SqliteEngine(Path(":memory:"), self.settings)))

@@ -1,7 +1,8 @@
 """Consensus: which peer leads, and when it may act. No log is replicated; only the leadership is agreed on.
 
-The configured peers are the *voters*. Each leadership has an *epoch*, like a term in Raft. A node's *boot*
-numbers its starts. `consensus.Consensus` is the entry point, and composes these steps:
+The *voters* are the configured peers, until a leader changes them. Each leadership has an *epoch*, like a
+term in Raft. A node's *boot* numbers its starts. `consensus.Consensus` is the entry point, and composes these
+steps:
 
 1. Election (`election.py`). Voters without a leader are LOOKING. They exchange notifications until a quorum
    votes for one candidate. The vote is only a nomination, like Raft's pre-vote.
@@ -15,5 +16,6 @@ numbers its starts. `consensus.Consensus` is the entry point, and composes these
 5. Failover (`follower.py`). After `follower_timeout_s` without a heartbeat, a follower is LOOKING again.
 
 `handover.py` lets a leader resign for a better peer, `rejoin.py` restores the vote of a peer that lost its
-disk, and `epoch_validator.py` rejects implausible epochs. Ids such as (L3) cite docs/internals/protocol.md.
+disk, and `epoch_validator.py` rejects implausible epochs. `reconfiguration.py` changes the voters, in the
+steps that `voter_plan.py` chooses. Ids such as (L3) cite docs/internals/protocol.md.
 """

@@ -16,9 +16,19 @@ from cluster.core.consensus.election import Election
 from cluster.core.consensus.follower import Follower
 from cluster.core.consensus.handover import Handover
 from cluster.core.consensus.leadership import Leadership
+from cluster.core.consensus.reconfiguration import Reconfiguration
 from cluster.core.consensus.rejoin import Rejoin
+from cluster.core.consensus.voter_plan import LeaderView, VoterAction, VoterStep, format_ids
 from cluster.core.durable_state import DurableState
-from cluster.core.effects import ElectionDecided, Level, Log, ProposalTimedOut, Steps
+from cluster.core.effects import (
+    ElectionDecided,
+    Level,
+    Log,
+    ProposalTimedOut,
+    SendDatagram,
+    Steps,
+    VotersChanged,
+)
 from cluster.core.events import DatagramArrived
 from cluster.core.quorum import VoterSet
 from cluster.ids import NO_EPOCH, Boot, Epoch, NodeId, State
@@ -33,11 +43,15 @@ from cluster.wire.messages import (
     Refuse,
     Resign,
 )
+from cluster.wire.voters import VoterList, get_stamp
 
 P = ParamSpec("P")
 
 MESSAGES_WITH_VOTER_HASH = (Notification, Propose, Promise, Probe, ProbeReply)
 """Datagrams that carry the hash of their sender's voter list (N1)."""
+
+MESSAGES_WITH_VOTER_LIST = (Heartbeat, Notification, Propose, Refuse, ProbeReply)
+"""Datagrams that carry that list, once it is stamped (R2)."""
 
 
 class Consensus:
@@ -61,8 +75,10 @@ class Consensus:
         aligned: bool = False,
     ) -> None:
         self._me = me
-        self._voter_set = voter_set
         self._durable_state = durable_state
+        self._is_peer = voter_set.is_peer(me)
+        self.reconfiguration = Reconfiguration(me, voter_set, durable_state)
+        voter_set = self.reconfiguration.voter_set
         self.election = Election(timing, me, voter_set, durable_state, rng)
         self.follower = Follower(timing, me, voter_set, durable_state, now)
         self.leadership = Leadership(
@@ -72,10 +88,16 @@ class Consensus:
         self.rejoin = Rejoin(timing, me, voter_set, durable_state, rng, now)
         self._parts = (self._durable_state, self.follower, self.leadership, self.rejoin, self.election)
         self._applied_state = State.OBSERVING
+        self._logged_voters = voter_set.voters
         self.voter_list_mismatches = 0
         self._warned_boots: dict[NodeId, Boot] = {}
 
     # --- current state --------------------------------------------------------------------------------
+
+    @property
+    def voter_set(self) -> VoterSet:
+        """The voters in effect, and the peers."""
+        return self.reconfiguration.voter_set
 
     @property
     def state(self) -> State:
@@ -131,9 +153,15 @@ class Consensus:
     # --- datagrams ------------------------------------------------------------------------------------
 
     def on_datagram(self, event: DatagramArrived, now: float) -> Steps:
-        """Route a datagram to its part. One with another voter list is reported here, and dropped there."""
+        """Take a newer list of voters from a datagram, and route the datagram to its part.
+
+        One with a foreign list is reported here, and dropped there.
+        """
         message = event.message
-        if isinstance(message, MESSAGES_WITH_VOTER_HASH) and message.voters != self._voter_set.hash:
+        voter_list = message.voter_list if isinstance(message, MESSAGES_WITH_VOTER_LIST) else None
+        if voter_list is not None:
+            return (*self._on_voter_list(event.sender, voter_list, now), *self._route(event, now))
+        if isinstance(message, MESSAGES_WITH_VOTER_HASH) and self.voter_set.is_foreign(message.voters, None):
             return (*self._report_voter_list_mismatch(event.sender, event.boot), *self._route(event, now))
         return self._route(event, now)
 
@@ -180,16 +208,19 @@ class Consensus:
         if not self.follower.may_vote:
             return ()
         steps = self.election.on_notification(sender, boot, sequence, notification, now)
-        is_voter = sender in self._voter_set
-        if is_voter and notification.voters != self._voter_set.hash:
+        is_peer = self.voter_set.is_peer(sender)
+        if is_peer and self.voter_set.is_foreign(notification.voters, notification.voter_list):
             return steps
-        if is_voter:
+        if is_peer:
             # Only recorded: a voter that reports a very high epoch for long enough may then lead it.
             self.follower.epoch_validator.admit(sender, notification.accepted, now)
             self.leadership.observe_epoch(notification.accepted)
+        if is_peer and get_stamp(notification.voter_list) < self.voter_set.stamp:
+            # A refusal gets no reply, so a peer that can't store the list causes no endless exchange.
+            steps = (*steps, SendDatagram(sender, self.follower.build_refusal(NO_EPOCH, nonce=0)))
         if self.state is State.LOOKING:
             return steps
-        if is_voter and notification.state is State.LOOKING:
+        if is_peer and notification.state is State.LOOKING:
             steps = (*steps, *self.leadership.renew_epoch_if_surpassed(notification.accepted, now))
         if self.follower.leader is None and not self.leadership.leading:
             return steps  # this node resigned just now; `apply_state_change` starts its election
@@ -200,9 +231,11 @@ class Consensus:
 
     def _on_propose(self, sender: NodeId, boot: Boot, message: Propose, now: float) -> Steps:
         """A leader with its lease refuses a proposal; one without it resigns before it promises (L1)."""
-        if sender not in self._voter_set or message.voters != self._voter_set.hash:
+        if not self.voter_set.is_peer(sender) or self.voter_set.is_foreign(
+            message.voters, message.voter_list
+        ):
             return ()
-        if self.may_act(now):
+        if self.may_act(now) or self.follower.has_newer_list(message):
             return self.follower.refuse(sender, message)
         steps: Steps = ()
         if self.leadership.leading and message.epoch > self._durable_state.record.accepted:
@@ -223,7 +256,7 @@ class Consensus:
         priority = int(self.election.get_successor_priority(now))
         if not self.leadership.leading:
             return self.follower.on_heartbeat(sender, boot, message, now, priority)
-        if sender not in self._voter_set or message.epoch <= self.leadership.epoch:
+        if not self.voter_set.is_peer(sender) or message.epoch <= self.leadership.epoch:
             return ()
         if not self.follower.epoch_validator.admit(sender, message.epoch, now):
             return ()
@@ -232,8 +265,81 @@ class Consensus:
 
     def _on_heartbeat_ack(self, sender: NodeId, message: HeartbeatAck, now: float) -> None:
         self.leadership.on_heartbeat_ack(sender, message)
-        if sender in self._voter_set and message.epoch == self.leadership.epoch:
+        if sender in self.voter_set and message.epoch == self.leadership.epoch:
             self.handover.on_heartbeat_ack(sender, message.priority, now)
+            self.reconfiguration.on_heartbeat_ack(sender, message)
+
+    # --- changes of the voters ------------------------------------------------------------------------
+
+    def _on_voter_list(self, sender: NodeId, voter_list: VoterList, now: float) -> Steps:
+        """Store a newer list, and end this node's own handshake or leadership (R2)."""
+        is_news = get_stamp(voter_list) > self.voter_set.stamp and self.voter_set.is_peer(sender)
+        if not is_news or not self.follower.epoch_validator.admit(sender, voter_list.epoch, now):
+            return ()
+        if not self._is_peer:
+            self.reconfiguration.apply(voter_list)
+            return self._distribute_voters(now)
+        if not self.reconfiguration.should_store(voter_list):
+            return ()
+        resignation = self.leadership.resign(f"node {sender} has a newer list of voters")
+        return (*resignation, self._durable_state.store_voters(voter_list))
+
+    def set_peers(self, peers: tuple[NodeId, ...], now: float) -> Steps:
+        """Use the peers of a reloaded `members`; the voters stay (R1)."""
+        self.reconfiguration.voter_set = self.voter_set.with_peers(peers)
+        return self._distribute_voters(now)
+
+    def _distribute_voters(self, now: float) -> Steps:
+        """Give the voters in effect to each part."""
+        voter_set = self.voter_set
+        steps: Steps = (VotersChanged(),)
+        if voter_set.voters != self._logged_voters:
+            self._logged_voters = voter_set.voters
+            self.handover.forget_followers()
+            text = f"{self._me}: the voters are {format_ids(voter_set.voters)}"
+            steps = (*steps, Log(Level.SUMMARY, text))
+        self.rejoin.set_voters(voter_set)
+        return (
+            *steps,
+            *self.leadership.set_voters(voter_set),
+            *self.follower.set_voters(voter_set),
+            *self.election.set_voters(voter_set, now),
+        )
+
+    def build_leader_view(
+        self, now: float, *, outdated: frozenset[NodeId], with_other_peers: frozenset[NodeId]
+    ) -> LeaderView:
+        """Return what this leader knows for a change of the voters; `LeaderView` explains the arguments."""
+        return LeaderView(
+            leader=self._me,
+            voters=frozenset(self.voter_set.voters),
+            list_state=self.reconfiguration.get_list_state(self.leadership.epoch),
+            peers=frozenset(self.voter_set.peers),
+            acknowledging=self.leadership.list_acknowledging(now),
+            silent=self.leadership.list_silent_voters(now),
+            outdated=outdated,
+            with_other_peers=with_other_peers,
+        )
+
+    def perform_voter_step(self, step: VoterStep) -> Steps:
+        """Perform a step that was planned at this instant (R4, R5)."""
+        match step.action:
+            case VoterAction.STAMP | VoterAction.CHANGE:
+                log = Log(Level.SUMMARY, f"{self._me}: {step.description}, as an operator has ordered")
+                return (log, self.reconfiguration.issue(self.leadership.epoch, step.voters))
+            case VoterAction.HAND_OVER:
+                self.handover.rank_last()
+                self.election.priority = self.handover.election_priority
+                return self.leadership.resign("an operator removes it from the voters")
+            case _:
+                return ()
+
+    def _stamp_list_if_due(self, now: float) -> Steps:
+        """Stamp an earlier leader's list with this epoch, so that all peers agree on it again (R4)."""
+        epoch = self.leadership.epoch
+        if self.reconfiguration.needs_new_stamp(epoch) and self.may_act(now):
+            return (self.reconfiguration.issue(epoch, self.voter_set.voters),)
+        return ()
 
     # --- decisions of the parts, and calls from the rest of the node ----------------------------------
 
@@ -275,10 +381,11 @@ class Consensus:
         return self.leadership.resign(reason)
 
     def on_persisted(self, token: int, now: float) -> Steps:
-        """Continue a handshake that waited for this write."""
+        """Use a list of voters that is now on disk, and continue a handshake that waited for this write."""
         was_broken = self._durable_state.is_broken
         self._durable_state.on_persisted(token)
-        steps = self.leadership.on_persisted(token, now)
+        steps = self._distribute_voters(now) if self.reconfiguration.apply_durable_list() else ()
+        steps = (*steps, *self.leadership.on_persisted(token, now))
         if was_broken and not self._durable_state.is_broken:
             return (Log(Level.SUMMARY, f"{self._me}: the node's state is written again"), *steps)
         return steps
@@ -300,6 +407,7 @@ class Consensus:
             *self._durable_state.tick(now),
             *self._run_follower_step(self.follower.tick, now),
             *self._hand_over_if_due(now),
+            *self._stamp_list_if_due(now),
             *self.leadership.tick(now),
             *self.rejoin.tick(now),
             *self.election.tick(now),

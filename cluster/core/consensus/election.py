@@ -23,6 +23,7 @@ from cluster.core.effects import ElectionDecided, Level, Log, SendDatagram, Step
 from cluster.core.quorum import VoterSet
 from cluster.ids import Boot, NodeId, Round, State
 from cluster.wire.messages import Notification
+from cluster.wire.voters import get_stamp
 
 EXPIRY_PERIODS = 3
 """A notification expires after this many of its sender's resend periods (E4)."""
@@ -128,6 +129,15 @@ class Election:
         self._votes.clear()
         self._reset_decision()
 
+    def set_voters(self, voter_set: VoterSet, now: float) -> Steps:
+        """Use this list. If it is another, the notifications for the former one no longer count (R3)."""
+        is_same_list = voter_set.hash == self._voter_set.hash
+        self._voter_set = voter_set
+        if is_same_list:
+            return ()
+        self._received.clear()
+        return self.start(now) if self.looking else ()
+
     def start_cooldown(self, now: float) -> Steps:
         """Be no candidate for a random time, so that others try first after a failed handshake (E4)."""
         cooldown_s = self._rng.uniform(self._settings.cool_down_min_s, self._settings.cool_down_max_s)
@@ -141,7 +151,7 @@ class Election:
     ) -> Steps:
         """Store a voter's notification and, while LOOKING, count its vote (E2)."""
         if notification.voters != self._voter_set.hash:
-            return ()  # another voter list: `Consensus.on_datagram` counts and logs it (N1)
+            return ()  # another voter list: `Consensus.on_datagram` replaces one of the two, or reports it
         if not self._is_valid_and_new(sender, boot, sequence, notification):
             self.dropped += 1
             return ()
@@ -171,7 +181,7 @@ class Election:
         if notification.state is not State.LOOKING:
             return ()
         if notification.voters != self._voter_set.hash:
-            return ()  # another voter list: `Consensus.on_datagram` counts and logs it (N1)
+            return ()
         if sender not in self._voter_set:
             if now < self._next_reply_at.get(sender, 0.0):
                 return ()
@@ -264,17 +274,18 @@ class Election:
             self._votes.pop(voter, None)
 
     def _choose_candidate(self) -> NodeId:
-        """Return the candidate of the highest rank, then of the highest id; without any, this node (E1)."""
+        """Return the best candidate by stamp (R3), rank and id; without any, this node (E1)."""
         candidates = []
         for voter, received in self._received.items():
             notification = received.notification
             if notification.state is State.LOOKING and notification.hears_quorum and notification.eligible:
-                candidates.append((notification.last_epoch, voter))  # `last_epoch` carries the rank
+                rank = notification.last_epoch
+                candidates.append((get_stamp(notification.voter_list), rank, voter))
         if self._is_candidate():
-            candidates.append((self._compute_rank(), self._me))
+            candidates.append((self._voter_set.stamp, self._compute_rank(), self._me))
         if not candidates:
             return self._me
-        _rank, best = max(candidates)
+        _stamp, _rank, best = max(candidates)
         return best
 
     def _compute_rank(self) -> int:
@@ -337,6 +348,7 @@ class Election:
             epoch=epoch,
             resend_s=self._resend_period_s * (1 + JITTER),
             voters=self._voter_set.hash,
+            voter_list=self._voter_set.stamped,
         )
 
     def hears_quorum(self) -> bool:
@@ -344,8 +356,8 @@ class Election:
         return self._voter_set.is_quorum([*self._received, self._me])
 
     def is_eligible(self) -> bool:
-        """Whether others may vote for this node (E4)."""
-        if self._cooldown_until is not None or self.stopping:
+        """Whether others may vote for this node (E4, R3)."""
+        if self._cooldown_until is not None or self.stopping or self._me not in self._voter_set:
             return False
         return self._durable_state.durable.may_vote and not self._durable_state.is_broken
 
@@ -374,6 +386,6 @@ class Election:
     def validate(self) -> None:
         """Assert what must hold between events."""
         assert self._me not in self._received
-        assert self.vote in self._voter_set or not self.looking
+        assert self.vote in self._voter_set or self.vote == self._me or not self.looking
         assert all(voter in self._voter_set for voter in (*self._received, *self._votes))
         assert self.looking or not (self._votes or self._finalize_at or self._winner_deadline)

@@ -11,7 +11,8 @@ Two separate timers restart with each heartbeat:
 A node that restarts has forgotten its last acknowledgement, so it begins with a *startup guard*, which
 nothing ends early.
 
-Observers (gateways, workers, voters that may not vote yet) also follow a leader here; they neither
+A peer that is no voter does all this too, so the lease may count on it from the moment it is added (R6).
+Observers (gateways, workers, peers that may not vote yet) also follow a leader here; they neither
 acknowledge nor promise.
 """
 
@@ -26,6 +27,7 @@ from cluster.core.effects import BecameFollower, Effects, Level, Log, LostLeader
 from cluster.core.quorum import VoterSet
 from cluster.ids import NO_EPOCH, Boot, Epoch, NodeId
 from cluster.wire.messages import Heartbeat, HeartbeatAck, Promise, Propose, Refuse, Resign
+from cluster.wire.voters import get_stamp
 
 RESIGNED_EPOCHS_KEPT = 4
 """Resigned epochs that are remembered for each voter, because their heartbeats may still be in flight."""
@@ -76,7 +78,7 @@ class Follower:
         self._settings = settings
         self._me = me
         self._voter_set = voter_set
-        self._is_voter = me in voter_set
+        self._is_peer = voter_set.is_peer(me)
         self._durable_state = durable_state
         self.epoch_validator = EpochValidator(settings.rejoin_s, durable_state)
         self.leader: NodeId | None = None
@@ -95,13 +97,20 @@ class Follower:
 
     @property
     def may_vote(self) -> bool:
-        """Whether this node is a voter and its record on disk lets it vote (N5)."""
-        return self._is_voter and self._durable_state.durable.may_vote
+        """Whether this node is a peer and its record on disk lets it vote (N5)."""
+        return self._is_peer and self._durable_state.durable.may_vote
 
     @property
     def guard_until(self) -> float:
         """The time until which nothing may be promised (L4), not even to this node itself (L1)."""
         return self._guard_until
+
+    def set_voters(self, voter_set: VoterSet) -> Steps:
+        """Use this list, and abandon a leader that `members` no longer has."""
+        self._voter_set = voter_set
+        if self.leader is None or voter_set.is_peer(self.leader):
+            return ()
+        return self.abandon_leader("it is no peer any more")
 
     def find_stale_leader(self, now: float) -> tuple[NodeId, int] | None:
         """Return the sender and epoch of a recent heartbeat whose epoch is below the one accepted here."""
@@ -120,7 +129,8 @@ class Follower:
             return ()
         ack: Effects = ()
         if self.may_vote:
-            ack = (SendDatagram(sender, HeartbeatAck(message.epoch, message.seq, priority)),)
+            stamp = get_stamp(self._durable_state.durable.voter_list)
+            ack = (SendDatagram(sender, HeartbeatAck(message.epoch, message.seq, priority, stamp)),)
             self._extend_guard(sender, message, now)
         self.leader_boot = boot
         self._last_heartbeat_at = now
@@ -154,7 +164,7 @@ class Follower:
 
     def _is_followable(self, sender: NodeId, message: Heartbeat, now: float) -> bool:
         record = self._durable_state.record
-        if sender not in self._voter_set or message.epoch in self._resigned_epochs.get(sender, ()):
+        if not self._voter_set.is_peer(sender) or message.epoch in self._resigned_epochs.get(sender, ()):
             return False
         if message.epoch < record.accepted:
             self._stale_leader = StaleLeader(sender, message.epoch, now)
@@ -168,7 +178,7 @@ class Follower:
 
     def on_resign(self, sender: NodeId, message: Resign, now: float) -> Steps:
         """Ignore further heartbeats of the resigned epoch, and stop following and guarding it (L5)."""
-        if sender not in self._voter_set:
+        if not self._voter_set.is_peer(sender):
             return ()
         earlier = [epoch for epoch in self._resigned_epochs.get(sender, ()) if epoch != message.epoch]
         self._resigned_epochs[sender] = (*earlier, message.epoch)[-RESIGNED_EPOCHS_KEPT:]
@@ -192,8 +202,12 @@ class Follower:
     def on_propose(self, sender: NodeId, boot: Boot, message: Propose, now: float) -> Steps:
         """Promise the proposed epoch, refuse it, or defer the proposal until the guard ends (L1, L4)."""
         record = self._durable_state.record
-        if sender not in self._voter_set or message.voters != self._voter_set.hash or not self.may_vote:
+        if not self._voter_set.is_peer(sender) or not self.may_vote:
             return ()
+        if self.has_newer_list(message):
+            return self.refuse(sender, message)
+        if message.voters != record.voters:
+            return ()  # this node has not stored the candidate's list (N1, R2)
         if not self.epoch_validator.admit(sender, message.epoch, now):
             return ()
         is_retransmission = (
@@ -221,16 +235,28 @@ class Follower:
             self._durable_state.accept(Epoch(message.epoch), sender, boot, then=(promise,)),
         )
 
+    def has_newer_list(self, message: Propose) -> bool:
+        """Whether the candidate's list is older than this node's, so that it gets no promise (R3)."""
+        return get_stamp(message.voter_list) < get_stamp(self._durable_state.record.voter_list)
+
     def refuse(self, sender: NodeId, message: Propose) -> Steps:
-        """Refuse a proposal, and report this node's accepted epoch and leader (L1)."""
+        """Refuse a proposal (L1)."""
         self.refusals += 1
-        accepted = self._durable_state.durable.accepted
-        leader = -1 if self.leader is None else self.leader
-        leader_epoch = 0 if self.leader is None else self.epoch
-        return (SendDatagram(sender, Refuse(message.epoch, message.nonce, accepted, leader, leader_epoch)),)
+        return (SendDatagram(sender, self.build_refusal(message.epoch, message.nonce)),)
+
+    def build_refusal(self, epoch: int, nonce: int) -> Refuse:
+        """Build a refusal, which reports this node's accepted epoch, leader and voters."""
+        return Refuse(
+            epoch=epoch,
+            nonce=nonce,
+            accepted=self._durable_state.durable.accepted,
+            leader=-1 if self.leader is None else self.leader,
+            leader_epoch=0 if self.leader is None else self.epoch,
+            voter_list=self._voter_set.stamped,
+        )
 
     def _build_promise(self, sender: NodeId, message: Propose) -> SendDatagram:
-        return SendDatagram(sender, Promise(message.epoch, message.nonce, self._voter_set.hash))
+        return SendDatagram(sender, Promise(message.epoch, message.nonce, message.voters))
 
     def forget_proposal(self) -> None:
         """Drop the pending proposal: a leader promises nothing (L1), and candidates repeat theirs."""
@@ -279,6 +305,6 @@ class Follower:
     def validate(self) -> None:
         """Assert what must hold between events."""
         record = self._durable_state.record
-        assert self.leader is None or self.leader in self._voter_set
+        assert self.leader is None or self._voter_set.is_peer(self.leader)
         assert self.epoch <= record.fence_epoch, "a followed epoch is stored as the fence (L6)"
         assert self._guard_until >= self._startup_guard_until

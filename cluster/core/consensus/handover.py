@@ -79,6 +79,10 @@ class Handover:
         """Use the current priority again, as this peer now follows or leads."""
         self._resigned_with = Priority.NORMAL
 
+    def rank_last(self) -> None:
+        """Rank behind all other peers in the next election, as this leader resigns to be removed (R5)."""
+        self._resigned_with = Priority.INELIGIBLE
+
     def set_drained(self, *, drained: bool) -> None:
         """Note whether an operator has drained this peer."""
         if drained != self._drained:
@@ -110,7 +114,7 @@ class Handover:
             self._flapping_until[follower] = now + FLAPPING_S
 
     def forget_followers(self) -> None:
-        """Forget the followers, as this peer no longer leads."""
+        """Forget the followers, as this peer no longer leads, or has other voters."""
         self._followers.clear()
         self._successor_since = None
 

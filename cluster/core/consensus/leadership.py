@@ -49,6 +49,9 @@ HEARTBEATS_KEPT = 256
 RESIGN_REPEATS = 3
 """RESIGN is a datagram, which may be lost: it is sent this many times, a heartbeat period apart."""
 
+SILENCE_TIMEOUTS = 4
+"""Follower timeouts without an acknowledgement, after which a change of voters counts a peer as dead."""
+
 NONCE_BITS = 63
 
 
@@ -124,7 +127,7 @@ class Leadership:
         self._leading_since = 0.0
         self._heartbeat_seq = 0
         self._heartbeat_sent_at: dict[int, float] = {}  # by sequence number
-        self._acked_sent_at: dict[NodeId, float] = {}  # by voter: when its last acknowledged one was sent
+        self._acked_sent_at: dict[NodeId, float] = {}  # by peer: when its last acknowledged one was sent
         self._lease_end = -math.inf
         self._next_heartbeat_at = 0.0
         self._pending_resign: PendingResign | None = None
@@ -149,9 +152,21 @@ class Leadership:
 
     def _update_lease(self) -> None:
         """Compute the end of the lease. The result is stored, as `may_act` runs several times per event."""
-        own_ack = math.inf  # the leader counts for the quorum, and has all of its own heartbeats
-        sent_at = self._voter_set.find_quorum_time([own_ack, *self._acked_sent_at.values()])
+        times = [sent_at for peer, sent_at in self._acked_sent_at.items() if peer in self._voter_set]
+        times.append(math.inf)  # the leader counts for the quorum, and has all of its own heartbeats
+        sent_at = self._voter_set.find_quorum_time(times)
         self._lease_end = -math.inf if sent_at is None else sent_at + self._settings.lease_s
+
+    def set_voters(self, voter_set: VoterSet) -> Steps:
+        """Use this list for the lease (R6); resign or end the handshake if another leader issued it (R2)."""
+        is_new_list = voter_set.stamp != self._voter_set.stamp
+        self._voter_set = voter_set
+        self._update_lease()
+        epoch, _version = voter_set.stamp
+        is_own_list = self.phase is LeadershipPhase.LEADING and epoch == self.epoch
+        if is_new_list and not is_own_list:
+            return self.resign("the list of voters is newer")
+        return ()
 
     def observe_epoch(self, epoch: int) -> None:
         """Note another voter's accepted epoch, so that the next proposal is above it (L1).
@@ -165,7 +180,7 @@ class Leadership:
 
     def start_handshake(self, now: float, guard_until: float) -> Steps:
         """Start the handshake. The promise to itself must wait for this node's guard, like any other (L1)."""
-        if self.phase is not LeadershipPhase.IDLE:
+        if self.phase is not LeadershipPhase.IDLE or self._me not in self._voter_set:
             return ()
         self.handshakes += 1
         self.phase = LeadershipPhase.AWAITING_GUARD
@@ -187,7 +202,8 @@ class Leadership:
             return ()
         record = self._durable_state.record
         self.phase = LeadershipPhase.PERSISTING
-        self._proposed_epoch = Epoch(max(record.accepted, self._highest_seen_epoch) + 1)
+        list_epoch, _version = self._voter_set.stamp
+        self._proposed_epoch = Epoch(max(record.accepted, self._highest_seen_epoch, list_epoch) + 1)
         self._handshake_deadline = now + self._settings.handshake_s
         persist = self._durable_state.accept(self._proposed_epoch, self._me, Boot(record.boot))
         self._write_token = persist.token
@@ -216,7 +232,7 @@ class Leadership:
 
     def on_refuse(self, sender: NodeId, message: Refuse) -> None:
         """Note the voter's accepted epoch. The handshake continues, as the others may be a quorum (L1)."""
-        if sender in self._voter_set:
+        if self._voter_set.is_peer(sender):
             self.observe_epoch(message.accepted)
 
     def _become_leader_if_quorum(self, now: float) -> Steps:
@@ -236,7 +252,7 @@ class Leadership:
 
     def _send_proposals(self, now: float) -> Steps:
         self._next_proposal_at = now + self._settings.propose_every_s
-        message = Propose(self._proposed_epoch, self._nonce, self._voter_set.hash)
+        message = Propose(self._proposed_epoch, self._nonce, self._voter_set.hash, self._voter_set.stamped)
         missing = [voter for voter in self._voter_set.others(self._me) if voter not in self._promises]
         return tuple(SendDatagram(voter, message) for voter in missing)
 
@@ -249,7 +265,7 @@ class Leadership:
         self._heartbeat_sent_at[self._heartbeat_seq] = now
         if len(self._heartbeat_sent_at) > HEARTBEATS_KEPT:
             del self._heartbeat_sent_at[min(self._heartbeat_sent_at)]
-        message = Heartbeat(self.epoch, self._heartbeat_seq, self._settings.lease_s)
+        message = Heartbeat(self.epoch, self._heartbeat_seq, self._settings.lease_s, self._voter_set.stamped)
         return tuple(SendDatagram(node, message) for node in self.heartbeat_receivers)
 
     def on_heartbeat_ack(self, sender: NodeId, message: HeartbeatAck) -> None:
@@ -257,14 +273,28 @@ class Leadership:
         sent_at = self._heartbeat_sent_at.get(message.seq)
         if self.phase is not LeadershipPhase.LEADING or message.epoch != self.epoch or sent_at is None:
             return
-        is_other_voter = sender in self._voter_set and sender != self._me
-        if is_other_voter and sent_at > self.acknowledged_at(sender):
+        is_other_peer = self._voter_set.is_peer(sender) and sender != self._me
+        if is_other_peer and sent_at > self.acknowledged_at(sender):
             self._acked_sent_at[sender] = sent_at
             self._update_lease()
 
     def acknowledged_at(self, voter: NodeId) -> float:
         """The sending time of the last heartbeat that a voter has acknowledged; minus infinity for none."""
         return self._acked_sent_at.get(voter, -math.inf)
+
+    def list_acknowledging(self, now: float) -> frozenset[NodeId]:
+        """Return this leader, and the peers whose acknowledgements are recent enough for a lease."""
+        oldest = now - self._settings.lease_s
+        peers = [peer for peer, sent_at in self._acked_sent_at.items() if sent_at > oldest]
+        return frozenset(peers) | {self._me}
+
+    def list_silent_voters(self, now: float) -> frozenset[NodeId]:
+        """Return the voters that have acknowledged nothing for so long that no overload explains it."""
+        oldest = now - SILENCE_TIMEOUTS * self._settings.follower_timeout_s
+        if self._leading_since >= oldest:
+            return frozenset()
+        voters = self._voter_set.others(self._me)
+        return frozenset(voter for voter in voters if self.acknowledged_at(voter) < oldest)
 
     def renew_epoch_if_surpassed(self, accepted: int, now: float) -> Steps:
         """Propose a new epoch if a LOOKING voter has `accepted` a higher one; without the lease, resign (L5).
@@ -379,7 +409,10 @@ class Leadership:
         if self.phase is LeadershipPhase.LEADING:
             assert record.accepted >= self.epoch == record.fence_epoch
             assert record.fence_leader == self._me
-            assert self._voter_set.is_quorum(self._promises), "established by a quorum (I4)"
+            assert self._me in self._voter_set, "a leader never removes itself (R5)"
+            list_epoch, _version = self._voter_set.stamp
+            if list_epoch < self.epoch:
+                assert self._voter_set.is_quorum(self._promises), "established by a quorum (I4)"
             stored_lease_end = self._lease_end
             self._update_lease()
             assert stored_lease_end == self._lease_end, "the lease follows from the acknowledgements (L3)"

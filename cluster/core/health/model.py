@@ -46,6 +46,7 @@ class NodeHealth:
     Attributes:
         offered_slots: the slots that the node could use; a leader keeps some or all in reserve (W3).
         usable_slots: the slots to which the leader assigns jobs now.
+        is_outside_voters: the node is a peer that is not yet, or no longer, in the list of voters (R1).
     """
 
     node: NodeId
@@ -53,6 +54,11 @@ class NodeHealth:
     faults: tuple[Fault, ...] = ()
     offered_slots: int = 0
     usable_slots: int = 0
+    is_outside_voters: bool = False
+
+    @property
+    def is_voter(self) -> bool:
+        return self.role is Role.PEER and not self.is_outside_voters
 
     @property
     def causes(self) -> frozenset[Cause]:
@@ -61,13 +67,13 @@ class NodeHealth:
     @property
     def can_vote(self) -> bool:
         """Whether the node can take part in the next election."""
-        return self.role is Role.PEER and not self.causes & NO_VOTE_CAUSES
+        return self.is_voter and not self.causes & NO_VOTE_CAUSES
 
     @property
     def unexpected_faults(self) -> tuple[Fault, ...]:
-        """The faults that no operator has asked for. A stopped peer is a missing vote."""
+        """The faults that no operator has asked for. A stopped voter is a missing vote."""
         expected = {Cause.DRAINED}
-        if self.role is not Role.PEER:
+        if not self.is_voter:
             expected.add(Cause.STOPPED)
         if self.offered_slots:
             expected.add(Cause.PREPARING)
@@ -109,6 +115,7 @@ class Observation:
         epoch_mismatch: why this node refuses a leader whose epoch is below its own; usually empty.
         has_shared_store: this node is a gateway that uses PostgreSQL.
         duplicate_holders: the gateways that have held the virtual address together for too long.
+        voters: the list in effect; None: all peers vote.
     """
 
     me: NodeId
@@ -120,6 +127,7 @@ class Observation:
     has_shared_store: bool = False
     database: DatabaseHealth | None = None
     duplicate_holders: tuple[NodeId, ...] = ()
+    voters: tuple[NodeId, ...] | None = None
 
 
 def assess_nodes(observation: Observation) -> dict[NodeId, NodeHealth]:
@@ -136,9 +144,20 @@ def assess_nodes(observation: Observation) -> dict[NodeId, NodeHealth]:
         faults = sort_faults(_find_faults(observation, member, role, observed))
         gets_no_jobs = role is Role.GATEWAY or any(fault.cause in NO_JOBS_CAUSES for fault in faults)
         slots = 0 if metadata is None or gets_no_jobs else metadata.slots
-        nodes[member.node] = NodeHealth(member.node, role, faults, offered_slots=slots, usable_slots=slots)
+        is_listed = observation.voters is None or member.node in observation.voters
+        nodes[member.node] = NodeHealth(
+            member.node,
+            role,
+            faults,
+            offered_slots=slots,
+            usable_slots=slots,
+            is_outside_voters=role is Role.PEER and not is_listed,
+        )
         if member.node == observation.leader and metadata is not None:
             leader_slots = metadata.leader_slots
+    for voter in observation.voters or ():
+        if voter not in nodes:
+            nodes[voter] = NodeHealth(voter, Role.PEER, (Fault(Cause.FAILED, "`members` lacks this voter"),))
     has_other_workers = any(node.usable_slots for node in nodes.values() if node.node != observation.leader)
     if observation.leader in nodes and has_other_workers:
         leader = nodes[observation.leader]
@@ -207,7 +226,7 @@ def has_replacement(observation: Observation, offer: Offer) -> bool:
 
 def count_tolerated_failures(nodes: Collection[NodeHealth]) -> int:
     """Return how many nodes may fail while a quorum and one node with slots remain."""
-    peers = [node for node in nodes if node.role is Role.PEER]
+    peers = [node for node in nodes if node.is_voter]
     voters = [peer for peer in peers if peer.can_vote]
     workers = [node for node in nodes if node.offered_slots]
     spare_votes = len(voters) - compute_quorum(len(peers))
@@ -277,7 +296,7 @@ def explain_missing_leader(observation: Observation) -> str:
             return f"this {observation.roles[observation.me]} {fault.detail.removeprefix('it ')}"
     if observation.leader is not None:
         return f"this {observation.roles[observation.me]} is not connected to leader {observation.leader} yet"
-    peers = [node for node in assess_nodes(observation).values() if node.role is Role.PEER]
+    peers = [node for node in assess_nodes(observation).values() if node.is_voter]
     return _explain_election(peers)
 
 

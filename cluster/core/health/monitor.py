@@ -59,12 +59,7 @@ class HealthMonitor:
         self._consensus = consensus
         self._membership = membership
         self._work = work
-        self._roles = (
-            dict.fromkeys(settings.members, Role.GATEWAY)
-            | dict.fromkeys(settings.workers, Role.WORKER)
-            | dict.fromkeys(settings.voters, Role.PEER)
-            | {settings.me: settings.role}
-        )
+        self._roles = _collect_roles(settings)
         self._next_check_at = now
         self._grace_s = LINK_GRACE_ROUNDS * settings.gossip.interval_s
         self._channel_ok_at = now
@@ -78,6 +73,12 @@ class HealthMonitor:
         self._address_ok_at = now
         self._duplicate_holders: tuple[NodeId, ...] = ()
         self.channel_error = ""
+
+    def set_members(self, settings: NodeSettings, now: float) -> None:
+        """Use a reloaded `members`."""
+        self._settings = settings
+        self._roles = _collect_roles(settings)
+        self._following_since = {peer: self._following_since.get(peer, now) for peer in settings.voters}
 
     def tick(self, now: float) -> Steps:
         """Update this node's faults, and a gateway's reason for a 503 (W11), once in each gossip round."""
@@ -222,6 +223,7 @@ class HealthMonitor:
             has_shared_store=self._layout is not None,
             database=None if self._layout is None else self._layout.database,
             duplicate_holders=self._duplicate_holders,
+            voters=self._consensus.voter_set.voters,
         )
 
     def _explain_epoch_mismatch(self, now: float) -> str:
@@ -250,3 +252,12 @@ class HealthMonitor:
             return response
         explained = msgspec.structs.replace(refusal, message=f"{refusal.message} ({causes})")
         return msgspec.structs.replace(response, result=explained)
+
+
+def _collect_roles(settings: NodeSettings) -> dict[NodeId, Role]:
+    return (
+        dict.fromkeys(settings.members, Role.GATEWAY)
+        | dict.fromkeys(settings.workers, Role.WORKER)
+        | dict.fromkeys(settings.voters, Role.PEER)
+        | {settings.me: settings.role}
+    )

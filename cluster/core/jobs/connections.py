@@ -30,7 +30,7 @@ class Connections:
         self.target: DialTarget | None = None
         self.dialled: ChannelId | None = None
         self._peers: dict[ChannelId, ChannelPeer] = {}
-        self._boots: dict[ChannelId, int] = {}
+        self._hellos: dict[ChannelId, Hello] = {}
 
     def __len__(self) -> int:
         """How many channels are open."""
@@ -69,11 +69,11 @@ class Connections:
         return steps
 
     def check_boot(self, channel: ChannelId, hello: Hello) -> str:
-        """Record the boot in a HELLO; return a reason to refuse it if a later boot is connected (G9)."""
-        for other, boot in self._boots.items():
-            if boot > hello.boot and self._peers[other].node == hello.node:
+        """Record a HELLO; return a reason to refuse it if a later boot is connected (G9)."""
+        for other, earlier in self._hellos.items():
+            if earlier.boot > hello.boot and self._peers[other].node == hello.node:
                 return "a process that started later is connected with its id (G9)"
-        self._boots[channel] = hello.boot
+        self._hellos[channel] = hello
         return ""
 
     def on_closed(self, channel: ChannelId) -> tuple[ChannelPeer | None, bool]:
@@ -81,7 +81,7 @@ class Connections:
         is_leader_channel = channel == self.dialled
         if is_leader_channel:
             self.dialled = None
-        self._boots.pop(channel, None)
+        self._hellos.pop(channel, None)
         return self._peers.pop(channel, None), is_leader_channel
 
     def get_peer(self, channel: ChannelId) -> ChannelPeer | None:
@@ -91,6 +91,11 @@ class Connections:
     def find_channel_to(self, node: NodeId) -> ChannelId | None:
         """Return an open channel to this node, if there is one."""
         return next((channel for channel, peer in self._peers.items() if peer.node == node), None)
+
+    def list_without_feature(self, feature: str) -> frozenset[NodeId]:
+        """Return the connected nodes whose release lacks a feature (V2)."""
+        hellos = self._hellos.values()
+        return frozenset(NodeId(hello.node) for hello in hellos if feature not in hello.features)
 
     def list_inbound(self) -> list[ChannelId]:
         """Return the channels that others dialled."""

@@ -36,14 +36,14 @@ NO_WORKER = WorkerState(slots=0, running=(), kept=(), draining=False)
 """The state that a gateway reports."""
 
 
-@attrs.frozen
+@attrs.define
 class Handshake:
     """This node's identity, and the settings that must agree between two nodes.
 
     Attributes:
         cluster: the cluster's name; me, role: this node's id and role.
         timing: digest of the intervals (G7).
-        voter_set: the configured voters (N1).
+        voter_set: the voters in effect (N1); replaced when they or the peers change.
     """
 
     cluster: str
@@ -92,10 +92,10 @@ class Handshake:
             return f"it belongs to cluster {hello.cluster}, and this node to {self.cluster}"
         if (hello.node, hello.role) != (peer.node, peer.role):
             return f"its certificate is that of {peer.role} {peer.node}"
-        if hello.voters != self.voter_set.hash:
+        if self.voter_set.is_foreign(hello.voters, None):
             return "its list of peers differs: give all nodes the same `members` (N1)"
         if hello.timing != self.timing:
             return "its settings `timing` or `gossip` differ: give all nodes the same values (G7)"
-        if (hello.role is Role.PEER) != (hello.node in self.voter_set):
+        if (hello.role is Role.PEER) != self.voter_set.is_peer(hello.node):
             return "its role differs from that in the list of peers: give all nodes the same `members`"
         return ""

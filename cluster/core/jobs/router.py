@@ -46,6 +46,7 @@ from cluster.core.jobs.handshake import NO_WORKER, Handshake
 from cluster.core.jobs.leader.lease_gate import LeaseGate
 from cluster.core.jobs.leader.scheduler import Scheduler, SchedulerSnapshot
 from cluster.core.jobs.worker.executor import Executor, ExecutorSnapshot
+from cluster.core.quorum import VoterSet
 from cluster.core.shared.timers import find_earliest
 from cluster.ids import Boot, Epoch, NodeId, Role
 from cluster.wire.messages import (
@@ -167,6 +168,16 @@ class JobRouter:
     def stop_leading(self, now: float) -> Steps:
         """Drop the buffer and close the channels: gateways and workers still have everything (L3)."""
         return (*self._on_disconnected(now), *self._lease_gate.stop_leading())
+
+    def set_voters(self, voter_set: VoterSet) -> None:
+        """Use these voters for HELLO, and for the leader's own share of the jobs (W3)."""
+        self._handshake.voter_set = voter_set
+        if self.scheduler is not None:
+            self.scheduler.set_only_voter(is_only_voter=len(voter_set.voters) == 1)
+
+    def list_without_feature(self, feature: str) -> frozenset[NodeId]:
+        """Return the nodes that are connected to this leader, and whose release lacks a feature (V2)."""
+        return self._connections.list_without_feature(feature)
 
     def on_leader_lost(self, now: float) -> Steps:
         """Handle a lost leader: a worker keeps its jobs, results and channel (W2), clients wait (W11)."""

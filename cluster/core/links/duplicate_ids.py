@@ -67,6 +67,10 @@ class DuplicateIdDetector:
         self._claims: dict[tuple[NodeId, Address], _Claim] = {}
         self._refused_at = 0.0
 
+    def set_members(self, settings: NodeSettings) -> None:
+        """Use a reloaded `members`."""
+        self._peers_and_gateways = frozenset((*settings.voters, *settings.gateways))
+
     def is_claim(self, node: NodeId, boot: Boot, source: Address, now: float) -> bool:
         """Whether a datagram uses the id of a live worker at another address. Changes nothing."""
         holder = self._holders.get(node)

@@ -92,6 +92,11 @@ class LinkMonitor:
         self._check: _LinkCheck | None = None
         self._unreached: dict[NodeId, str] = {}
 
+    def set_members(self, settings: NodeSettings) -> None:
+        """Use a reloaded `members`; a check in progress may concern former peers, so it is dropped."""
+        self._peers = settings.voters
+        self._check = None
+
     def on_leader_frame(self, channel: ChannelId, peer: NodeId, frame: Frame, now: float) -> Steps:
         """Note a frame of the leader whose heartbeats arrive. Only a response proves both ways of TCP."""
         if not isinstance(frame, Welcome | Pong):

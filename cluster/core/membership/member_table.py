@@ -196,6 +196,16 @@ class MemberTable:
             for member in self:
                 member.last_seen_at += now - max(start, member.last_seen_at)
 
+    def set_configured(self, configured: Iterable[NodeId], now: float) -> None:
+        """Replace the configured nodes; a new one is UNKNOWN, and its silence counts from `now`."""
+        self.configured = tuple(sorted(set(configured) - {self.me}))
+        for node in self.configured:
+            if node not in self.members:
+                self._tombstones.pop(node, None)
+                self._validated_keys.pop(node, None)
+                self.members[node] = Member(node, last_seen_at=now)
+        self._size_max = max(self._size_max, len(self.members))
+
     def remove(self, member: Member) -> None:
         """Remove a failed member, leaving a tombstone (G3)."""
         del self.members[member.node]

@@ -124,6 +124,18 @@ class Membership:
 
     # --- events ---------------------------------------------------------------------------------------
 
+    def set_configured(self, configured: frozenset[NodeId], now: float) -> None:
+        """Use a reloaded `members` (R1). A dead node that it no longer has is forgotten at once."""
+        retired = sorted(set(self._table.configured) - configured)
+        self._table.set_configured(configured, now)
+        self._next_check_at = now
+        for node in retired:
+            self._crashed.pop(node, None)
+            member = self._table.members[node]
+            if member.status is not Status.ALIVE:
+                self._table.remove(member)
+                self._metadata.forget(node)
+
     def on_gossip_datagram(
         self, sender: NodeId, boot: Boot, message: Gossip | FactsWanted | FactsDelta, now: float
     ) -> Steps:

@@ -23,6 +23,7 @@ from twisted.web.iweb import IRequest
 from twisted.web.server import Request
 
 from cluster.api.job_store import JobStoreStatus
+from cluster.api.voters import VOTERS
 from cluster.core.effects import Level
 from cluster.core.health.faults import join_faults
 from cluster.core.health.model import NO_VOTE_CAUSES
@@ -45,6 +46,7 @@ from cluster.gateway.routes import cluster_info, drain
 from cluster.gateway.routes.endpoint import Endpoint, begin, begin_stream, within_quota
 from cluster.gateway.routes.query_parameters import NODE_MAX, argument, integer, preferred
 from cluster.gateway.routes.root import COMPILE_AND_RUN, RootResource, path_of
+from cluster.gateway.routes.voters import VoterRoutes
 from cluster.gateway.server.body_stream import LARGE, Outgoing, chunks_of
 from cluster.gateway.server.connection import OTHER
 from cluster.gateway.server.requests import address_of
@@ -78,6 +80,7 @@ class NodeSite:
         """With `peers`, an operator's requests for other nodes are forwarded."""
         self._context = context
         self._drain = drain.DrainRoutes(context, self.holder, peers)
+        self._voters = VoterRoutes(context, self.holder, peers)
         self._logs = PublicLogs(context.logs)
         self.unavailable_log = UnavailableLog(context.logs, context.clock)
         self._followers = Quota(FOLLOWERS_MAX)
@@ -99,6 +102,7 @@ class NodeSite:
             ("/readyz", "GET", self.readyz),
             ("/metrics", "GET", self.metrics),
             *self._drain.endpoints(),
+            (VOTERS, "PUT", self._voters.respond),
         )
 
     async def cluster_info(self, request: Request) -> Reply:

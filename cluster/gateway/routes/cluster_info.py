@@ -11,6 +11,7 @@ import msgspec
 
 from cluster.api.job_store import JobStoreStatus
 from cluster.api.times import round_time
+from cluster.api.voters import VotersInfo
 from cluster.core.health.faults import Fault
 from cluster.core.health.model import LIVE, NodeHealth
 from cluster.gateway.cluster_view import ClusterView, NodeView, ShownState
@@ -101,6 +102,7 @@ class ClusterInfo(msgspec.Struct, frozen=True):
     tolerated_failures: int
     database: DatabaseHealth | None = None
     tolerances: Tolerances | None = None
+    voters: VotersInfo | None = None
 
 
 def leader_of(view: ClusterView) -> int | None:
@@ -140,6 +142,7 @@ def as_json(view: ClusterView, job_store: JobStoreStatus | None = None) -> bytes
         tolerated_failures=view.health.tolerated_failures,
         database=view.health.database,
         tolerances=view.health.tolerances,
+        voters=view.voters,
     )
     return encode_line(info)
 

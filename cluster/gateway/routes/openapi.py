@@ -42,6 +42,7 @@ from cluster.api.schemas import (
     TestsEvent,
     UploadUsage,
 )
+from cluster.api.voters import VOTERS, VoterProgress
 from cluster.config import GatewaySettings
 from cluster.gateway.logs import LINES_MAX
 from cluster.gateway.parsing.compare_request import NOT_WITH_STANDARD
@@ -100,6 +101,7 @@ TYPES = (
     UploadUsage,
     DeletedFiles,
     DrainState,
+    VoterProgress,
     ProgramResult,
     Problem,
     FileInfo,
@@ -371,6 +373,7 @@ def paths_of(settings: GatewaySettings, parts: Sequence[ApiPart] = ()) -> dict[s
         **{f"/logs/{kind}": {"get": _log(kind)} for kind in ("summary", "verbose")},
         job_log.PATH: {"get": _job_log()},
         "/v1/nodes/{node}/drain": _drain(),
+        VOTERS: {"put": _voters()},
     }
 
 
@@ -475,6 +478,19 @@ def _drain() -> dict[str, Any]:
         "get": describe("getDrain", "Show whether a node is drained, and what it still does."),
         "delete": describe("undoDrain", "Let a node take jobs again."),
     }
+
+
+def _voters() -> dict[str, Any]:
+    ids = describe_parameter("query", "ids", {"type": "string", "pattern": "^[0-9]+(,[0-9]+)*$"})
+    prepare = describe_parameter("query", "prepare", {"type": "integer", "minimum": 0, "maximum": 1})
+    responses = {
+        "200": describe_response("The step that the leader has taken.", VoterProgress),
+        "401": describe_response("Sign the challenge in `WWW-Authenticate`.", Problem, kind=PROBLEM),
+        "403": describe_response("The request is not an operator's.", Problem, kind=PROBLEM),
+        "409": describe_response("The leader refuses the change.", Problem, kind=PROBLEM),
+    }
+    summary = "Take one step towards the voters `ids`, or store the present ones. Only for operators."
+    return describe_operation("setVoters", summary, responses, (400, 502, 503), parameters=[ids, prepare])
 
 
 def _cluster(name: str) -> dict[str, Any]:

@@ -17,11 +17,12 @@ from twisted.internet.threads import deferToThreadPool
 from twisted.python.failure import Failure
 from twisted.python.threadpool import ThreadPool
 
-from cluster.core.record import Record
+from cluster.core.record import Record, encode_record
 from cluster.errors import EnvironmentFault, LocalProtocolError, StorageError
 from cluster.ids import MAX_BOOT
 from cluster.net.clock import utc
 from cluster.net.disk.atomic_write import SECRET_MODE, Disk, make_directory, replace_file
+from cluster.wire.voters import get_stamp
 
 T = TypeVar("T")
 
@@ -109,12 +110,18 @@ class _WriteRequest:
 
 
 def _require_monotonic(before: Record | None, record: Record) -> None:
-    """Refuse a record in which the boot or an epoch decreases."""
+    """Refuse a record in which the boot, an epoch or the stamp of the voters decreases."""
     if before is None:
         return
     has_older_epoch = record.accepted < before.accepted or record.fence_epoch < before.fence_epoch
-    if record.boot < before.boot or has_older_epoch:
+    has_older_list = get_stamp(record.voter_list) < get_stamp(before.voter_list)
+    if record.boot < before.boot or has_older_epoch or has_older_list:
         raise LocalProtocolError(f"a record may not go back from {before} to {record} (I3)")
+
+
+def _has_other_voters(record: Record, voters: str) -> bool:
+    """Whether the node's promises depend on another list than the configured one, and no stamp names it."""
+    return record.may_vote and record.voter_list is None and record.voters != voters
 
 
 class RecordStore:
@@ -162,14 +169,32 @@ class RecordStore:
         self._replace(record)
         return record
 
+    def has_other_voters(self, cluster: str, node: int, voters: str) -> bool:
+        """Whether a record exists that `load` would refuse because of these configured voters (N1)."""
+        return self._path.exists() and _has_other_voters(self._read(cluster, node, None), voters)
+
     def change_voters(self, cluster: str, node: int, voters: str) -> Record:
-        """Change the record's voter list; only to be used with every peer of both lists stopped (N1).
+        """Take the configured voters, without a stamp; only with every peer of both lists stopped (N1).
 
         Raises:
             EnvironmentFault: the node runs, or it has no valid record.
         """
+        return self._reset_voters(cluster, node, voters, keeps_vote=True)
+
+    def give_up_vote(self, cluster: str, node: int, voters: str) -> Record:
+        """Let the node get its vote and the voters from a leader again, like a new one (N5, R7).
+
+        Raises:
+            EnvironmentFault: the node runs, or it has no valid record.
+        """
+        return self._reset_voters(cluster, node, voters, keeps_vote=False)
+
+    def _reset_voters(self, cluster: str, node: int, voters: str, *, keeps_vote: bool) -> Record:
         self._take_lock()
-        record = msgspec.structs.replace(self._read(cluster, node, None), voters=voters)
+        stored = self._read(cluster, node, None)
+        may_vote = stored.may_vote and keeps_vote
+        record = msgspec.structs.replace(stored, voters=voters, voter_list=None, may_vote=may_vote)
+        self._latest = record  # only an operator may take a stamp back
         self._replace(record)
         return record
 
@@ -322,13 +347,16 @@ class RecordStore:
                 f"{self._path}: belongs to node {record.node} of cluster {record.cluster}, not to "
                 f"node {node} of {cluster}; give each node a state_directory of its own"
             )
-        if voters is not None and record.voters != voters:
+        self._latest = record
+        if voters is None or record.voter_list is not None:
+            return record
+        if _has_other_voters(record, voters):
             raise EnvironmentFault(
                 f"{self._path}: written under another list of peers; stop every peer of the old and the new "
-                f"list, then run `javacluster init --voters` on each (N1)"
+                "list, then run `javacluster init --voters` on each (N1). If the other peers run and have a "
+                "leader, run `javacluster init --rejoin` here instead"
             )
-        self._latest = record
-        return record
+        return msgspec.structs.replace(record, voters=voters)
 
     def _decode(self, raw: bytes) -> Record:
         try:
@@ -346,7 +374,7 @@ class RecordStore:
 
     def _replace(self, record: Record) -> None:
         _require_monotonic(self._latest, record)
-        encoded = msgspec.json.encode(record)
+        encoded = encode_record(record)
         checksum = hashlib.sha256(encoded).hexdigest()
         content = msgspec.json.encode(StoredRecord(msgspec.Raw(encoded), checksum))
         try:

@@ -191,6 +191,13 @@ class Channels:
             return ""
         return explain_dial_error(dialling.to, dialling.last_error) if dialling.last_error else ""
 
+    def set_members(
+        self, endpoints: Mapping[NodeId, IStreamClientEndpoint], members: frozenset[NodeId]
+    ) -> None:
+        """Use a reloaded `members` for new connections. Open channels stay, so no job is interrupted."""
+        self._endpoints = dict(endpoints)
+        self._members = members - {self._me}
+
     # --- effects of the core -----------------------------------------------------------------------
 
     def send(self, channel: ChannelId, frame: Frame) -> None:

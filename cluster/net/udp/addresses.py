@@ -59,6 +59,19 @@ class Addresses:
         """The node's address, if it is known."""
         return self._addresses.get(node)
 
+    def set_hosts(self, hosts: Mapping[NodeId, str]) -> None:
+        """Use a reloaded `members`. An unchanged name keeps its address; a new one is resolved at once."""
+        names = {node: host for node, host in hosts.items() if not is_ip_address(host)}
+        changed = {node: name for node, name in names.items() if self._names.get(node) != name}
+        kept = {node: address for node, address in self._addresses.items() if node in names.keys() - changed}
+        self._addresses = kept | {node: host for node, host in hosts.items() if node not in names}
+        self._names = names
+        for node in changed:
+            self._active.discard(node)
+            self._trusted_until.pop(node, None)
+        if changed and self._is_running:
+            self._resolve_silent_members()
+
     def on_authentic_datagram(self, node: NodeId, source: str) -> None:
         """Note the source address of an authentic datagram."""
         if self._dynamic and node in self._names:
@@ -74,6 +87,9 @@ class Addresses:
     def stop(self) -> None:
         """Stop resolving names."""
         self._is_running = False
+        self._cancel_timer()
+
+    def _cancel_timer(self) -> None:
         if self._timer is not None and self._timer.active():
             self._timer.cancel()
 
@@ -84,6 +100,7 @@ class Addresses:
         return lookups.addCallback(self._schedule_next_round)
 
     def _schedule_next_round(self, _results: Iterable[None]) -> None:
+        self._cancel_timer()  # a reload starts a round beside the regular one
         if self._is_running and self._names:
             is_settled = not self._dynamic and self._names.keys() <= self._addresses.keys()
             self._timer = self._reactor.callLater(

@@ -112,6 +112,11 @@ class DatagramPort(DatagramProtocol):
         self._sealer.rekey(keyring)
         self._opener.rekey(keyring)
 
+    def set_members(self, ports: Mapping[NodeId, int]) -> None:
+        """Use the UDP ports of a reloaded `members`."""
+        self._ports = dict(ports)
+        self._opener.set_members(ports)
+
     def count_drops(self) -> Counter[str]:
         """Count refused datagrams by reason; `kernel`: dropped by the kernel, in a flood or a full buffer."""
         return self.dropped + Counter(kernel=self._guard.dropped)

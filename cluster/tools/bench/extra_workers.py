@@ -45,7 +45,7 @@ class ExtraWorkers:
             return
         cluster = self._cluster
         layout = cluster.layout
-        nodes = range(layout.ids().stop, layout.ids().stop + count)
+        nodes = range(max(layout.ids()) + 1, max(layout.ids()) + 1 + count)
         for node in nodes:
             document = describe_worker(layout, node)
             member = document["members"][-1]

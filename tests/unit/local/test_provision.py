@@ -9,8 +9,10 @@ import pytest
 
 from cluster.config import load
 from cluster.errors import EnvironmentFault
+from cluster.ids import voters_hash
 from cluster.local.cluster import Layout, LocalCluster
 from cluster.local.provision import accept_voters, make_record, provision
+from cluster.net.disk.state_file import RecordStore
 from tests.support.folders import read_files
 
 
@@ -59,10 +61,14 @@ def test_a_replaced_certificate_is_told(tmp_path: Path) -> None:
 
 
 def test_another_list_of_peers_must_be_accepted_first(tmp_path: Path) -> None:
-    """N1: a record keeps the voters that it was made for."""
+    """N1: a record with a vote keeps the voters that it was made for."""
     cluster = LocalCluster(tmp_path / "c")
     cluster.make(Layout(peers=1))
     file = cluster.config_file(1)
+    store = RecordStore(Path(load(file).state_directory))
+    record = store.load("local", 1, voters_hash("local", load(file).voters))
+    store._replace(msgspec.structs.replace(record, may_vote=True))
+    store.close()
     file.write_text(
         file.read_text().replace(
             "key_file:", "- {id: 2, role: peer, host: h, udp: 8020, tcp: 8022}\nkey_file:", 1

@@ -199,6 +199,11 @@ class Scheduler:
         self._stop_awaiting(node)
         return self._dispatch_and_take_effects(now)
 
+    def set_only_voter(self, *, is_only_voter: bool) -> None:
+        """Let the leader run jobs like any worker while it is the only voter (W3)."""
+        if self._workers.set_only_voter(is_only_voter=is_only_voter):
+            self._timers.set(timer_keys.DispatchQueuedJobs(), 0.0)
+
     def set_suspects(self, nodes: frozenset[NodeId]) -> None:
         """Let the round robin skip exactly these nodes, which gossip suspects to have failed."""
         has_changed = self._workers.set_suspects(nodes)

@@ -390,6 +390,18 @@ class WorkerTable:
         self._join_pools(worker)
         self._update_readiness(worker)
 
+    def set_only_voter(self, *, is_only_voter: bool) -> bool:
+        """Move the leader's own worker to its tier for this number of voters; return whether it moved."""
+        if is_only_voter == self._is_only_voter:
+            return False
+        self._is_only_voter = is_only_voter
+        for worker in self._workers.values():
+            if worker.channel == OWN_CHANNEL:
+                self._leave_pools(worker)
+                self._join_pools(worker)
+                self._update_readiness(worker)
+        return True
+
     def set_suspects(self, nodes: frozenset[NodeId]) -> bool:
         """Skip exactly these nodes, which gossip suspects to have failed. Return whether the set is new."""
         changed_nodes = nodes ^ self._suspects

@@ -180,7 +180,7 @@ def test_every_endpoint_that_takes_a_body_is_looked_at(gateway: Gateway) -> None
         for path, method, _endpoint in gateway.resource.site.endpoints()
         if method in {"POST", "PUT"}
     }
-    short = SHORT | {f"{path}/" for path in SHORT} | {"/v1/nodes/<node>/drain"}
+    short = SHORT | {f"{path}/" for path in SHORT} | {"/v1/nodes/<node>/drain", "/v1/voters"}
     forms = {"/lti/login", "/lti/launch"}
     assert all(gateway.resource.site.takes_bodies(path.encode()) for path in forms)
     assert takers == {path for _method, path, *_rest in ENTRANCES + QUERIES} | short | forms | STUDENTS

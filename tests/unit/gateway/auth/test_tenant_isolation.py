@@ -52,6 +52,7 @@ def test_every_route_is_in_the_table(gateway):
     routes.remove(("GET", "/logs/jobs"))  # `routes/test_job_log.py` checks its tenants
     for method in ("GET", "PUT", "DELETE"):
         routes.remove((method, "/v1/nodes/<node>/drain"))  # refuses all tenants: see `routes/test_drain.py`
+    routes.remove(("PUT", "/v1/voters"))  # refuses all tenants: see `routes/test_voters.py`
     assert routes == ROUTES.keys() | STUDENT_ROUTES.keys() | PUBLIC
 
 

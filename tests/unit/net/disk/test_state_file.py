@@ -25,6 +25,7 @@ from cluster.errors import EnvironmentFault, LocalProtocolError, StorageError
 from cluster.ids import MAX_BOOT
 from cluster.net.disk.atomic_write import Disk
 from cluster.net.disk.state_file import LOCK, RECORD, GroupCommit, RecordStore
+from cluster.wire.voters import VoterList
 from tests.support.deferreds import failure_result_of, success_result_of
 
 UTC = 1_700_000_000
@@ -281,6 +282,7 @@ def test_the_temporary_file_of_a_crash_is_ignored_and_removed(directory: Path) -
 def test_n3_the_record_of_another_configuration_is_refused(
     directory: Path, cluster: str, node: int, voters: str, advice: str
 ) -> None:
+    rewrite(directory, may_vote=True)
     for ask in (store_in(directory).load, store_in(directory).create):
         with pytest.raises(EnvironmentFault, match=advice):
             ask(cluster, node, voters)
@@ -550,3 +552,49 @@ def test_n4_a_slow_disk_is_at_most_two_writes_behind() -> None:
     assert commit.complete() == (list(range(2, 13)), 13)
     assert commit.complete() == ([13], None)
     assert commit.add(14) == 14
+
+
+# --- the list of voters ------------------------------------------------------------------------------
+
+VOTER_LIST = VoterList(3, 1, (1, 2, 4))
+
+
+def rewrite(directory: Path, **fields: object) -> None:
+    store = store_in(directory)
+    store._replace(msgspec.structs.replace(store.load("c", 1, "ff00", UTC), **fields))
+    store.close()
+
+
+def read_fields(directory: Path) -> dict[str, object]:
+    return msgspec.json.decode((directory / RECORD).read_bytes())["record"]
+
+
+def test_r1_a_record_without_a_stamp_has_only_the_fields_of_release_0_6_0(directory: Path) -> None:
+    rewrite(directory, may_vote=True)
+    released = (
+        "cluster node voters boot may_vote accepted promised_node promised_boot fence_epoch fence_leader"
+    )
+    assert list(read_fields(directory)) == released.split()
+
+
+def test_r1_a_stamped_record_opens_with_any_members(directory: Path) -> None:
+    rewrite(directory, may_vote=True, voter_list=VOTER_LIST)
+    assert store_in(directory).load("c", 1, "0000", UTC).voter_list == VOTER_LIST
+
+
+def test_r1_a_record_without_a_vote_takes_the_configured_voters(directory: Path) -> None:
+    assert store_in(directory).load("c", 1, "0000", UTC).voters == "0000"
+
+
+@pytest.mark.parametrize(("command", "may_vote"), [("change_voters", True), ("give_up_vote", False)])
+def test_r1_an_operator_removes_the_stamp_and_keeps_the_epochs(directory: Path, command, may_vote) -> None:
+    rewrite(directory, may_vote=True, accepted=3, voter_list=VOTER_LIST)
+    getattr(store_in(directory), command)("c", 1, "0000")
+    assert read_fields(directory).items() >= {"voters": "0000", "may_vote": may_vote, "accepted": 3}.items()
+    assert "voter_list" not in read_fields(directory)
+
+
+def test_i3_a_write_cannot_take_a_stamp_back(directory: Path) -> None:
+    rewrite(directory, may_vote=True, voter_list=VOTER_LIST)
+    with pytest.raises(LocalProtocolError):
+        rewrite(directory, voter_list=VoterList(2, 5, (1, 2)))

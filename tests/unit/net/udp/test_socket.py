@@ -124,6 +124,19 @@ def test_a_received_datagram_becomes_an_event(world: World) -> None:
     assert world.traffic == [("received", NodeId(2), Resign(7))]
 
 
+def test_reloaded_members_replace_addresses_and_senders(world: World) -> None:
+    world.names["four"] = "127.0.0.4"
+    world.addresses.start()
+    world.addresses.set_hosts({NodeId(1): "127.0.0.1", NodeId(3): "127.0.0.3", NodeId(4): "four"})
+    world.port.set_members({NodeId(1): 9001, NodeId(3): 9033, NodeId(4): 9004})
+    for node in (3, 4):
+        world.port.send(NodeId(node), Resign(7))
+    assert [address for _, address in world.reactor.written] == [("127.0.0.3", 9033), ("127.0.0.4", 9004)]
+    for sender in (world.peer, Sealer(KEYS, "c", NodeId(4), Boot(7))):
+        world.port.datagramReceived(sender.seal(NodeId(1), Resign(7)), LOCAL)
+    assert [event.sender for event in world.events] == [NodeId(4)]
+
+
 def test_a_joined_worker_is_reached_at_its_last_source_address(world: World) -> None:
     world.port.send(NodeId(50), Gossip(()))
     assert world.port.failed == {"unresolved": 1}

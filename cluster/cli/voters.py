@@ -1,0 +1,116 @@
+"""`javacluster voters`: shows the peers that vote, and changes them while the cluster serves."""
+
+from __future__ import annotations
+
+from collections.abc import Callable
+from pathlib import Path
+
+import click
+import msgspec
+
+from cluster.api.voters import VotersInfo, parse_ids
+from cluster.cli.authority import authority_option, find_local_authority, load_key
+from cluster.cli.options import directory_option, gateway_option, local_cluster
+from cluster.cli.status_report import describe_voter_change
+from cluster.client.voters import WAIT_S, change_voters, fetch_voters
+from cluster.config import poor_number
+
+
+def _change_options(command: Callable[..., None]) -> Callable[..., None]:
+    wait = click.option(
+        "--wait",
+        "wait_s",
+        metavar="SECONDS",
+        type=click.IntRange(0),
+        default=WAIT_S,
+        show_default=True,
+        help="Wait this long for all steps, then exit with 75. A repetition continues the change.",
+    )
+    return directory_option(gateway_option(authority_option(wait(command))))
+
+
+def _parse_ids(_ctx: click.Context, _argument: click.Parameter, text: str) -> frozenset[int]:
+    ids = parse_ids(text)
+    if ids is None:
+        raise click.BadParameter(f"`{text}` is no list of different ids, such as 1,2,4")
+    return ids
+
+
+@click.group(invoke_without_command=True)
+@directory_option
+@gateway_option
+@click.option("--json", "as_json", is_flag=True, help="Print JSON.")
+@click.pass_context
+def voters(ctx: click.Context, directory: Path, gateway: str | None, *, as_json: bool) -> None:
+    """Show the peers that vote, or change them."""
+    if ctx.invoked_subcommand is not None:
+        given = [name for name in ctx.params if _is_on_command_line(ctx, name)]
+        if given:
+            raise click.UsageError(f"put the options after `{ctx.invoked_subcommand}`.")
+        return
+    info = fetch_voters(gateway or _find_local_node(directory))
+    if as_json:
+        click.echo(msgspec.json.encode(info).decode())
+        return
+    _print_voters(info)
+    if change := describe_voter_change(info):
+        click.echo(change)
+
+
+def _is_on_command_line(ctx: click.Context, name: str) -> bool:
+    return ctx.get_parameter_source(name) is click.core.ParameterSource.COMMANDLINE
+
+
+@voters.command()
+@_change_options
+def prepare(directory: Path, gateway: str | None, authority: Path | None, wait_s: int) -> None:
+    """Store the voters in the peers' records.
+
+    Do this once, before you edit the peers in `members`: from then on, a node may restart with any `members`.
+    """
+    key = load_key(_find_authority(directory, gateway, authority))
+    url = gateway or _find_local_node(directory)
+    _print_voters(change_voters(url, key, None, wait_s=wait_s, report=click.echo))
+
+
+@voters.command("set")
+@_change_options
+@click.argument("ids", callback=_parse_ids)
+def set_voters(
+    directory: Path, gateway: str | None, authority: Path | None, wait_s: int, ids: frozenset[int]
+) -> None:
+    """Make exactly these peers the voters, such as 1,2,4.
+
+    The leader adds or removes one at a time, and refuses to lose its majority. In a local cluster, this also
+    starts the new peers and stops the former ones. Only an operator may do this: with --gateway, the command
+    needs --authority.
+    """
+    key = load_key(_find_authority(directory, gateway, authority))
+    if warning := poor_number(len(ids)):
+        click.echo(f"warning: {warning}", err=True)
+    if gateway:
+        _print_voters(change_voters(gateway, key, ids, wait_s=wait_s, report=click.echo))
+        return
+    from cluster.local.peer_changes import change_peers  # only for Linux
+
+    _print_voters(change_peers(local_cluster(directory), key, ids, wait_s=wait_s, report=click.echo))
+
+
+def _find_authority(directory: Path, gateway: str | None, authority: Path | None) -> Path:
+    if gateway and authority is None:
+        raise click.UsageError("--gateway needs --authority, such as inventory/NAME/secrets.")
+    return authority or find_local_authority(local_cluster(directory))
+
+
+def _find_local_node(directory: Path) -> str:
+    cluster = local_cluster(directory)
+    from cluster.local.peer_changes import find_running_node  # only for Linux
+
+    return find_running_node(cluster)
+
+
+def _print_voters(info: VotersInfo) -> None:
+    click.echo(f"voters: {', '.join(map(str, info.ids))}")
+
+
+COMMANDS = (voters,)

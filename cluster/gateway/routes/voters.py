@@ -1,0 +1,90 @@
+"""`PUT /v1/voters`: an operator lets the leader take one step towards other voters.
+
+The leader itself checks the operator's signature. A gateway only forwards the request.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Callable
+from http import HTTPStatus
+from typing import TYPE_CHECKING
+
+import attrs
+
+from twisted.web.server import Request
+
+from cluster.api.operators import is_operator_scheme
+from cluster.api.voters import VoterProgress, build_voters_target, parse_ids
+from cluster.core.consensus.voter_plan import VoterAction
+from cluster.core.shared.quota import Quota
+from cluster.errors import Unavailable
+from cluster.gateway.cluster_view import NodeView
+from cluster.gateway.context import NodeContext
+from cluster.gateway.problems import JSON, HttpProblem, Reply, line_reply
+from cluster.gateway.routes.drain import FORWARDS_MAX
+from cluster.gateway.routes.endpoint import within_quota
+from cluster.gateway.routes.query_parameters import argument, integer
+from cluster.ids import NodeId
+
+if TYPE_CHECKING:  # only gateways load an HTTP client
+    from cluster.gateway.routes.peer_client import PeerClient
+
+_NO_OPERATOR = "only an operator may do this, and no token: use `javacluster voters`"
+
+
+class VoterRoutes:
+    """The endpoint of one node. With `peers`, as on a gateway, it forwards requests to the leader."""
+
+    def __init__(
+        self, context: NodeContext, holder: Callable[[Request], str], peers: PeerClient | None
+    ) -> None:
+        self._context = context
+        self._holder = holder
+        self._peers = peers
+        self._forwards = Quota(FORWARDS_MAX)
+
+    async def respond(self, request: Request) -> Reply:
+        """Take the next step, and return it."""
+        authorization = request.getHeader("Authorization")
+        if not is_operator_scheme(authorization):
+            raise HttpProblem(HTTPStatus.FORBIDDEN, _NO_OPERATOR)
+        ids = _read_ids(request)
+        target = build_voters_target(ids)
+        view = self._context.view()
+        leader = None if view.leader is None else view.node(view.leader)
+        if leader is None:
+            raise Unavailable(f"no leader: {view.health.outage}")
+        if leader.id != view.me:
+            with within_quota(self._forwards, self._holder(request), "requests for other nodes"):
+                return await self._forward(leader, target, authorization)
+        self._context.require_operator(authorization, "PUT", target)
+        step = self._context.request_voters(ids)
+        if step is None or view.voters is None:
+            raise Unavailable("this node has just lost its lease")
+        if step.action is VoterAction.REFUSE:
+            raise HttpProblem(HTTPStatus.CONFLICT, step.description)
+        return line_reply(VoterProgress(step.action is VoterAction.DONE, step.description, view.voters))
+
+    async def _forward(self, leader: NodeView, target: str, authorization: str | None) -> Reply:
+        if self._peers is None:
+            raise Unavailable(f"this node does not lead: ask node {leader.id}, or a gateway")
+        if not leader.http:
+            text = f"leader {leader.id} has no HTTP port: give it one in `members`"
+            raise HttpProblem(HTTPStatus.CONFLICT, text)
+        reply = await self._peers.forward(leader, "PUT", target, authorization)
+        if reply.status == HTTPStatus.NOT_FOUND:
+            text = f"release 0.6.0 and earlier can't change voters: update node {leader.id} first"
+            raise HttpProblem(HTTPStatus.CONFLICT, text)
+        return attrs.evolve(reply, content_type=JSON) if reply.status == HTTPStatus.OK else reply
+
+
+def _read_ids(request: Request) -> frozenset[NodeId] | None:
+    """Return the wanted voters; None for `prepare=1`."""
+    text = argument(request, b"ids")
+    is_preparation = bool(integer(request, b"prepare", 0, 1))
+    if is_preparation and text is None:
+        return None
+    ids = None if is_preparation or text is None else parse_ids(text)
+    if ids is None:
+        raise HttpProblem(HTTPStatus.BAD_REQUEST, "give either different ids, as in ids=1,2,4, or prepare=1")
+    return frozenset(map(NodeId, ids))
