@@ -81,6 +81,7 @@ sim: $(VENV)/.development ## deterministic simulation of clusters with fault inj
 	@$(BIN)/python -m tests.simulation gossip --compiled build/simulation
 	@$(BIN)/python -m tests.simulation links --compiled build/simulation
 	@$(BIN)/python -m tests.simulation overload --compiled build/simulation
+	@$(BIN)/python -m tests.simulation voters --compiled build/simulation --seeds $(or $(SEEDS),2000)
 
 .PHONY: namespaces
 namespaces: system $(VENV)/.development ## partition, pause and kill real nodes in network namespaces (root)

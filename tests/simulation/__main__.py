@@ -1,4 +1,4 @@
-"""`python -m tests.simulation`: sweep, gossip, links, overload, replay, canaries, determinism, compile."""
+"""`python -m tests.simulation`: sweep, gossip, links, overload, voters, replay, canaries, and others."""
 
 from __future__ import annotations
 
@@ -13,7 +13,7 @@ from concurrent.futures import ProcessPoolExecutor
 from contextlib import nullcontext
 from pathlib import Path
 
-from tests.simulation import canaries, compiled, gossip_sweep, link_sweep, overload_sweep
+from tests.simulation import canaries, compiled, gossip_sweep, link_sweep, overload_sweep, voter_sweep
 from tests.simulation.console import print_line
 from tests.simulation.generate import generate
 from tests.simulation.narrate import narrate
@@ -37,6 +37,7 @@ SPECIAL_SWEEPS: dict[str, tuple[str, Callable[[int], str]]] = {
     "gossip": ("gossip alone", gossip_sweep.run_seed),
     "links": ("broken links", link_sweep.run_seed),
     "overload": ("overloads", overload_sweep.run_seed),
+    "voters": ("changes of voters", voter_sweep.run_seed),
 }
 
 
@@ -63,6 +64,8 @@ def main() -> int:
         "overload", help="the same for overloads: retries and ejection do no harm"
     )
     _add_seed_options(overload_parser, 30)
+    voters_parser = parts.add_parser("voters", help="the same while an operator changes the voters")
+    _add_seed_options(voters_parser, 2000)
     replay_parser = parts.add_parser(
         "replay", help="run one seed, or a schedule from a file, and tell what happens"
     )
@@ -87,7 +90,7 @@ def main() -> int:
     determinism_parser.add_argument("--seeds", type=number, default=50, help="how many, from 0 (50)")
     compile_parser = parts.add_parser("compile", help="a copy of cores and simulator compiled: faster sweeps")
     compile_parser.add_argument("directory", type=Path, help="for `sweep --compiled` and `gossip --compiled`")
-    for part in (sweep_parser, gossip_parser, links_parser, overload_parser):
+    for part in (sweep_parser, gossip_parser, links_parser, overload_parser, voters_parser):
         part.add_argument("--compiled", type=Path, help="compiled, which is kept here")
     traces_parser = parts.add_parser(
         "traces", help="print the trace of each seed (what `determinism` compares)"
@@ -138,7 +141,7 @@ def _run_command(arguments: argparse.Namespace) -> int:
     match arguments.part:
         case "sweep":
             return _sweep(arguments)
-        case "gossip" | "links" | "overload":
+        case "gossip" | "links" | "overload" | "voters":
             return _special_sweep(arguments.part, range(arguments.first, arguments.first + arguments.seeds))
         case "replay":
             return _replay(arguments)

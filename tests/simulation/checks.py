@@ -53,6 +53,8 @@ from tests.simulation.gossip_watch import GossipWatch
 from tests.simulation.host import Host, Incarnation
 from tests.simulation.probes import LOGGED
 from tests.simulation.violation import Violation, require
+from tests.simulation.vote_watch import Ballot
+from tests.simulation.voter_watch import VoterWatch
 
 if TYPE_CHECKING:
     from tests.simulation.cluster import Cluster
@@ -103,6 +105,7 @@ class Checks:
         self._boots: dict[int, Boot] = {}
         self._started_in_new_cluster: dict[int, bool] = {}
         self._gossip = GossipWatch()
+        self.voter_watch = VoterWatch(cluster) if cluster.schedule.voter_changes else None
         self._requested_promises: dict[tuple[int, int], tuple[int, int]] = {}
         self._wiped: set[int] = set()
         self._faulted: set[int] = set()
@@ -130,6 +133,8 @@ class Checks:
         untouched = all(other.disk.durable.accepted <= 0 for other in self._cluster.hosts.values())
         self._started_in_new_cluster[host.id] = untouched
         self._gossip.on_start(host.id)
+        if self.voter_watch is not None:
+            self.voter_watch.on_node_started(host, incarnation)
         self.check_durable_record(host)
         self._rounds[host.id] = (incarnation.boot, 0)
 
@@ -147,6 +152,8 @@ class Checks:
         self._on_disk.pop(host.id, None)
         self._last_order.pop(host.id, None)
         self._wiped.add(host.id)
+        if self.voter_watch is not None:
+            self.voter_watch.on_disk_wiped(host)
         # Promises of the node to itself ended with that incarnation. Any other candidate had accepted the
         # epoch before it asked for promises, so this node can't gain its vote as in a new cluster (N5 a).
         own = [key for key, (candidate, _boot) in self.promised.items() if key[0] == candidate == host.id]
@@ -164,6 +171,8 @@ class Checks:
     def on_write_requested(self, host: Host, record: Record) -> None:
         """A core asked for a record to be made durable; this one, or a later one, will be."""
         self._requested_promises[host.id, record.accepted] = record.promised_node, record.promised_boot
+        if self.voter_watch is not None:
+            self.voter_watch.on_write_requested(host, record)
 
     def check_durable_record(self, host: Host) -> None:
         """A record is on disk: nothing in it went back (I3)."""
@@ -199,6 +208,8 @@ class Checks:
         check = self._datagram_checks.get(type(effect.message))
         if check is not None:
             check(host, incarnation, effect.to, effect.message)
+        if self.voter_watch is not None:
+            self.voter_watch.check_datagram(host, incarnation, effect.message)
 
     def _check_promise(self, host: Host, incarnation: Incarnation, to: int, message: Promise) -> None:
         me = host.id
@@ -401,9 +412,13 @@ class Checks:
             if boot != incarnation.boot or election.round < number:
                 raise Violation(f"I9 node {host.id}: round went back")
             self._rounds[host.id] = (incarnation.boot, election.round)
-            mine = (election._compute_rank(), int(host.id)) if election._is_candidate() else None
+            voter_set = consensus.voter_set
+            mine = None
+            if election._is_candidate():
+                mine = (voter_set.stamp, election._compute_rank(), int(host.id))
             now = host.now(self._cluster.now)
-            incarnation.vote_watch.check_vote(host.id, election.round, election.vote, mine, now)
+            ballot = Ballot(host.id, election.round, election.vote, mine, voter_set.hash)
+            incarnation.vote_watch.check_vote(ballot, now)
         if deep:
             now = host.now(self._cluster.now)
             shown = consensus.get_public_state(now)
@@ -419,7 +434,7 @@ class Checks:
             holder == (host.id, incarnation.boot),
             f"I1 epoch {epoch} is led by {holder} and {host.id, incarnation.boot}",
         )
-        voters = cluster.schedule.peer_ids
+        voters = self._get_voters(incarnation)
         promisers = [v for v in voters if self.promised.get((v, epoch)) == (host.id, incarnation.boot)]
         require(len(promisers) > len(voters) // 2, f"I4 epoch {epoch} of {host.id} rests on {promisers}")
         if self.quiet:
@@ -433,6 +448,11 @@ class Checks:
         self._leading[host.id] = (host, incarnation)
         self.probes["leader established"] += 1
 
+    def _get_voters(self, incarnation: Incarnation) -> tuple[int, ...]:
+        """Return the voters in the last record that the node knows to be on its disk."""
+        voter_list = incarnation.core._durable_state.durable.voter_list
+        return self._cluster.voters if voter_list is None else voter_list.voters
+
     def _require_one_leader(self, host: Host, incarnation: Incarnation) -> None:
         """Check that at most one node may act (I6); a node can begin to only at an event of its own."""
         if self._leading[host.id][1] is not incarnation:
@@ -441,7 +461,8 @@ class Checks:
         if not incarnation.core.consensus.may_act(host.now(at)):
             self._lease_lost.add(host.id)
             return
-        incarnation.lease.check_lease(host, self._cluster.voters, self._cluster.timing.lease_s, host.now(at))
+        voters = self._get_voters(incarnation)
+        incarnation.lease.check_lease(host, voters, self._cluster.timing.lease_s, host.now(at))
         if host.id in self._lease_lost:
             self._lease_lost.discard(host.id)
             self.probes["lost lease came back"] += 1

@@ -25,7 +25,8 @@ from cluster.ids import Boot, NodeId, Role, voters_hash
 from cluster.wire.codec import encode_datagram
 from cluster.wire.jobs import Compilation, JobResult, Piece, Stream, Verdict
 from cluster.wire.jobs import Run as ProgramRun
-from cluster.wire.messages import Assign, HeartbeatAck, NodeMetadata, Notification, ProbeReply
+from cluster.wire.messages import Assign, Heartbeat, HeartbeatAck, NodeMetadata, Notification, ProbeReply
+from cluster.wire.voters import VoterList
 from tests.simulation.chance import Chance
 from tests.simulation.channel_network import ChannelNetwork
 from tests.simulation.checks import Checks
@@ -61,6 +62,9 @@ WINDOW_BYTES = 1500
 DROPPED = {"older_boot": "datagram of an older boot dropped", "replayed": "repeated datagram dropped"}
 """Coverage probe for each reason that sealing has to drop a datagram."""
 
+RELOAD_MS = 1500
+"""The longest time after its start until a node with the first `members` gets those with all peers."""
+
 WALL_START_S = 1_700_000_000
 
 
@@ -70,7 +74,8 @@ class Cluster:
     def __init__(self, schedule: Schedule, *, validate_every: int = 1) -> None:
         """`validate_every`: events of the cluster between two checks of a core's own invariants."""
         self.schedule = schedule
-        self.voters = tuple(NodeId(node) for node in schedule.peer_ids)
+        self.voters = tuple(NodeId(node) for node in schedule.first_voters or schedule.peer_ids)
+        self.peers = tuple(NodeId(node) for node in schedule.peer_ids)
         self.chance = Chance(schedule.seed)
         self.network = Network(self.chance, schedule.knobs)
         self.channels = ChannelNetwork(self)
@@ -123,15 +128,25 @@ class Cluster:
     def create_record(self, node: int, *, new: bool) -> Record:
         """Return a record as `init` makes it; unless `new`, a voter has already gained its vote."""
         hashed = voters_hash(NAME, self.voters)
-        return Record(NAME, node, hashed, boot=0, may_vote=not new and node in self.schedule.peer_ids)
+        if new or (node in self.peers and node not in self.voters and not self.schedule.stamped):
+            return Record(NAME, node, voters_hash(NAME, self.peers), boot=0)
+        if node in self.peers and self.schedule.stamped:
+            return Record(NAME, node, hashed, boot=0, may_vote=True, voter_list=VoterList(0, 1, self.voters))
+        return Record(NAME, node, hashed, boot=0, may_vote=node in self.peers)
 
-    def _build_settings(self, node: int) -> NodeSettings:
-        others = tuple(NodeId(n) for n in self.schedule.node_ids if n != node)
+    def _list_configured_peers(self, record: Record) -> tuple[NodeId, ...]:
+        """Return the peers in a starting node's `members`: all, unless its record needs the first voters."""
+        has_first_members = record.voter_list is None and record.voters == voters_hash(NAME, self.voters)
+        return self.voters if has_first_members and not self.schedule.stamped else self.peers
+
+    def _build_settings(self, node: int, peers: tuple[NodeId, ...]) -> NodeSettings:
+        members = (*peers, *self.schedule.worker_ids, *self.schedule.gateway_ids)
+        others = tuple(NodeId(n) for n in members if n != node)
         return NodeSettings(
             cluster=NAME,
             me=NodeId(node),
             role=self.role(node),
-            voters=self.voters,
+            voters=peers,
             members=others,
             workers=tuple(n for n in others if n not in self.schedule.gateway_ids),
             timing=self.timing,
@@ -153,13 +168,20 @@ class Cluster:
             self.call_at(self.now + RESTART_NS, self.start, host)
             return
         host.starts += 1
+        peers = self._list_configured_peers(record)
         metadata = NodeMetadata(host.id, record.boot, 1, host.role)
+        if self.schedule.voter_changes:
+            metadata = msgspec.structs.replace(metadata, peers=voters_hash(NAME, peers))
         rng = random.Random(self.chance.stream("core", host.id, host.starts).bits())
-        core = NodeCore(self._build_settings(host.id), record, metadata, rng, host.now(self.now))
+        core = NodeCore(self._build_settings(host.id, peers), record, metadata, rng, host.now(self.now))
         host.incarnation = incarnation = Incarnation(core, Boot(record.boot))
         self.checks.on_node_started(host, incarnation)
         self.perform(host, incarnation, core.start(host.now(self.now)))
         self._finish_event(host, incarnation)
+        if peers != self.peers:
+            reload = ev.MembersChanged({NodeId(node): self.role(node) for node in self.hosts})
+            delay_ms = self.chance.stream("reload", host.id, host.starts).between(0, RELOAD_MS)
+            self.call_at(self.now + delay_ms * MS, self.deliver, host, incarnation, reload)
         if host.role is not Role.GATEWAY:
             self.call_at(self.now + 40 * MS, self._report_runtimes, host, incarnation)
             self.call_at(self.now + 50 * MS, self.deliver, host, incarnation, ev.CapacityChanged(SLOTS))
@@ -259,6 +281,8 @@ class Cluster:
         if type(event) is ev.DatagramArrived:
             if type(event.message) is HeartbeatAck:
                 incarnation.lease.on_heartbeat_ack(event.sender, event.message)
+            elif type(event.message) is Heartbeat and self.checks.voter_watch is not None:
+                self.checks.voter_watch.on_heartbeat_received(host, event.message)
             elif type(event.message) is ProbeReply:
                 incarnation.rejoin_watch.on_probe_reply(event.sender, event.message, host.now(self.now))
             elif type(event.message) is Notification:

@@ -125,7 +125,9 @@ class Faults:
         self._cluster.checks.record_fault(host.id)
         if host.incarnation is None:
             return
-        self._cluster.kill(host, power=fault.power, wipe=fault.wipe)
+        watch = self._cluster.checks.voter_watch
+        wipe = fault.wipe and (watch is None or watch.has_majority_without(host.id))
+        self._cluster.kill(host, power=fault.power, wipe=wipe)
         host.powered = not fault.power
         self._cluster.call_at(self._cluster.now + fault.down_ms * MS, self.power_on, host)
 

@@ -51,7 +51,7 @@ def generate(seed: int, *, peers: int = 0) -> Schedule:
         new=draw.flip(0.05),
     )
     bounded = not draw.flip(0.1)
-    faults = _draw_faults(chance, bare)
+    faults = draw_faults(chance, bare)
     broken = draw.sample(bare.peer_ids, (peers - 1) // 2) if draw.flip(0.15) else ()
     if broken and draw.flip(0.5):
         broken = (LEADER, *broken[1:])
@@ -62,9 +62,9 @@ def generate(seed: int, *, peers: int = 0) -> Schedule:
         peers=peers,
         workers=bare.workers,
         gateways=bare.gateways,
-        knobs=_draw_knobs(chance.stream("knobs"), len(bare.node_ids), bounded=bounded),
+        knobs=draw_knobs(chance.stream("knobs"), len(bare.node_ids), bounded=bounded),
         faults=faults,
-        requests=_draw_requests(chance.stream("asks"), bare),
+        requests=draw_requests(chance.stream("asks"), bare),
         chaos_ms=CHAOS_MS,
         broken=broken,
         bounded=bounded,
@@ -74,7 +74,7 @@ def generate(seed: int, *, peers: int = 0) -> Schedule:
     return degraded_hosts.mix(chance, mixed)
 
 
-def _draw_knobs(draw: Stream, nodes: int, *, bounded: bool) -> Knobs:
+def draw_knobs(draw: Stream, nodes: int, *, bounded: bool) -> Knobs:
     drift = DRIFT_MAX_PPM if bounded else EXCESSIVE_DRIFT_PPM
     has_no_drift = draw.flip(0.3) and bounded  # seeds without the bound always have drift
     has_slow_events = draw.flip(0.15)
@@ -100,7 +100,7 @@ def _draw_drift(draw: Stream, maximum: int, *, bounded: bool) -> int:
     return draw.between(-maximum, maximum) if bounded else draw.pick((-maximum, maximum))
 
 
-def _draw_requests(draw: Stream, shape: Schedule) -> tuple[ScheduledRequest, ...]:
+def draw_requests(draw: Stream, shape: Schedule) -> tuple[ScheduledRequest, ...]:
     count = draw.between(2, 24)
     return tuple(
         ScheduledRequest(
@@ -114,7 +114,7 @@ def _draw_requests(draw: Stream, shape: Schedule) -> tuple[ScheduledRequest, ...
     )
 
 
-def _draw_faults(chance: Chance, shape: Schedule) -> tuple[Fault, ...]:
+def draw_faults(chance: Chance, shape: Schedule) -> tuple[Fault, ...]:
     draw = chance.stream("swarm")
     faults: list[Fault] = []
     share = SPARSE_SHARE if draw.flip(0.2) else 0.35

@@ -49,7 +49,7 @@ class LeaseWatch:
         if sent_at is not None:
             self._acked_sent_at[voter] = max(sent_at, self._acked_sent_at.get(voter, sent_at))
 
-    def check_lease(self, host: Host, voters: tuple[NodeId, ...], lease_s: float, now: float) -> None:
+    def check_lease(self, host: Host, voters: tuple[int, ...], lease_s: float, now: float) -> None:
         """Check that a quorum, the node included, acknowledged heartbeats that were sent within `lease_s`."""
         fresh = sum(
             now - sent_at < lease_s for voter, sent_at in self._acked_sent_at.items() if voter in voters

@@ -223,6 +223,13 @@ class RuntimeChange(msgspec.Struct, frozen=True, forbid_unknown_fields=True):
     library: bool = False
 
 
+class VoterChange(msgspec.Struct, frozen=True, forbid_unknown_fields=True):
+    """From then on, an operator asks the leader for these voters, even if the last change is unfinished."""
+
+    at_ms: int
+    voters: tuple[int, ...]
+
+
 class LinkRules(msgspec.Struct, frozen=True, forbid_unknown_fields=True):
     """What must hold even while the faults last.
 
@@ -246,6 +253,9 @@ class Schedule(msgspec.Struct, frozen=True, forbid_unknown_fields=True):
         new: the records are fresh; the voters gain their votes by N5 (a).
         old_nodes: nodes of release 0.1.0 among those of this one.
         runtimes: what hosts have; those that are not named, and all where this is empty, have the usual JDK.
+        first_voters: the peers that vote at first; empty: all.
+        stamped: the records have that list, and all peers have passed N5. Otherwise the others are new, and
+            get into the `members` of running nodes by a reload.
     """
 
     seed: int
@@ -263,10 +273,13 @@ class Schedule(msgspec.Struct, frozen=True, forbid_unknown_fields=True):
     runtimes: tuple[RuntimeChange, ...] = ()
     dialogues: tuple[ScheduledDialogue, ...] = ()
     link_rules: LinkRules | None = None
+    first_voters: tuple[int, ...] = ()
+    stamped: bool = False
+    voter_changes: tuple[VoterChange, ...] = ()
 
     @property
     def peer_ids(self) -> tuple[int, ...]:
-        """The voters."""
+        """The peers; they all vote, unless `first_voters` is set."""
         return tuple(range(1, self.peers + 1))
 
     @property
@@ -303,6 +316,9 @@ def load(data: bytes) -> Schedule:
     _check_broken(schedule)
     if unknown_nodes := set(schedule.old_nodes) - {*schedule.peer_ids, *schedule.worker_ids}:
         raise ValueError(f"node {min(unknown_nodes)} is to be old, and there is no such peer or worker")
+    for voters in (schedule.first_voters, *(change.voters for change in schedule.voter_changes)):
+        if unknown_nodes := set(voters) - set(schedule.peer_ids):
+            raise ValueError(f"node {min(unknown_nodes)} is to vote, and there is no such peer")
     known = {LEADER, *schedule.node_ids}
     for fault in schedule.faults:
         named = {getattr(fault, "node", LEADER), *getattr(fault, "pair", ())}

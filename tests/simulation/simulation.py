@@ -17,12 +17,16 @@ from tests.simulation.faults import Faults
 from tests.simulation.runtimes import USUAL
 from tests.simulation.schedule import RuntimeChange, Schedule, ScheduledRequest
 from tests.simulation.violation import Violation, require
+from tests.simulation.voter_operator import VoterOperator
 
 CONVERGE_NS = 5 * SECOND
 """Liveness: a healed majority has one leader within this."""
 
 QUIET_NS = 30 * SECOND
 """Liveness: it keeps that leader for this long."""
+
+VOTER_CHANGE_NS = 20 * SECOND
+"""Liveness: a change of voters ends within this. A new peer alone needs 10 s for its vote (N5)."""
 
 STEP_NS = 20 * MS
 
@@ -78,6 +82,7 @@ class Simulation:
         self.schedule = schedule
         self.cluster = Cluster(schedule, validate_every=validate_every)
         self.faults = Faults(self.cluster)
+        self._operator = VoterOperator(self.cluster)
         self.settled_ms = -1
         self._quiet_ns = quiet_ns
 
@@ -88,6 +93,7 @@ class Simulation:
         try:
             self._run_faults()
             self._converge()
+            self._finish_voter_change()
             self._run_quiet_phase()
         except AssertionError as error:
             violation = str(error) or "an assertion without words"
@@ -116,6 +122,7 @@ class Simulation:
             cluster.call_at(stagger.between(0, 100) * MS, cluster.start, host)
         self.faults.schedule_all()
         link_watch.watch(cluster)
+        self._operator.start()
         for talk in self.schedule.dialogues:
             cluster.call_at(talk.at_ms * MS, cluster.dialogues.begin, talk)
         cluster.run_until(self.schedule.chaos_ms * MS)
@@ -160,6 +167,21 @@ class Simulation:
             )
             cluster.run_until(cluster.now + STEP_NS)
         self.settled_ms = (cluster.now - healed_at) // MS
+
+    def _finish_voter_change(self) -> None:
+        """Check that the last change of voters ends now that the faults have, and all nodes use its list."""
+        if not self.schedule.voter_changes:
+            return
+        cluster = self.cluster
+        began_at = cluster.now
+        while not (self._operator.is_done() and self.is_settled()):
+            require(
+                cluster.now - began_at < VOTER_CHANGE_NS,
+                f"liveness: the change of voters does not end: {self._operator.last_step}; "
+                + self.describe_states(),
+            )
+            self._operator.request_step()
+            cluster.run_until(cluster.now + STEP_NS)
 
     def _run_quiet_phase(self) -> None:
         """Check the quiet phase: the leader stays, pending jobs end, and new jobs go through."""

@@ -7,6 +7,7 @@ import attrs
 from cluster.config import TimingSettings
 from cluster.ids import State
 from cluster.wire.messages import Notification
+from cluster.wire.voters import Stamp, get_stamp
 from tests.simulation.violation import Violation
 
 TIMING = TimingSettings()
@@ -16,8 +17,24 @@ PERIODS = 3
 VALIDITY_MAX_S = PERIODS * TIMING.resend_max_s * 1.2
 """Longest time that a notification counts, whatever period it names; 1.2, as periods vary by 20 % (E3)."""
 
-Rank = tuple[int, int]
-"""The order of votes (E1): the epoch last followed or led, and the node."""
+Rank = tuple[Stamp, int, int]
+"""The order of votes (E1, R3): the stamp of the voters, the epoch last followed or led, and the node."""
+
+
+@attrs.frozen
+class Ballot:
+    """The present vote of a LOOKING voter.
+
+    Attributes:
+        own_rank: the voter's own rank; None while it is no candidate.
+        voters: the hash of its list.
+    """
+
+    voter: int
+    round: int
+    vote: int
+    own_rank: Rank | None
+    voters: str
 
 
 @attrs.define(eq=False)
@@ -54,29 +71,26 @@ class VoteWatch:
         expires_at = now + min(PERIODS * notification.resend_s, VALIDITY_MAX_S)
         self._received[sender] = LastNotification(order, expires_at, notification)
 
-    def check_vote(self, me: int, number: int, vote: int, own_rank: Rank | None, now: float) -> None:
-        """Check the vote of a LOOKING voter in round `number`.
-
-        Within a round a vote moves to a lower rank only if its old candidate may no longer be voted for (E4).
-        `own_rank` is the voter's own rank, None while it is no candidate.
-        """
+    def check_vote(self, ballot: Ballot, now: float) -> None:
+        """Check that a vote moves to a lower rank in a round only if its candidate is none any more (E4)."""
         old_vote = self._vote
-        is_same_round = number == self._round
-        self._round = number
-        self._vote = vote
-        if not is_same_round or old_vote in (vote, -1):
+        is_same_round = ballot.round == self._round
+        self._round = ballot.round
+        self._vote = ballot.vote
+        if not is_same_round or old_vote in (ballot.vote, -1):
             return
-        old_rank = self._find_rank(old_vote, me, own_rank, now)
-        new_rank = self._find_rank(vote, me, own_rank, now)
-        if old_rank is None or (new_rank is None and vote != me):
+        old_rank = self._find_rank(old_vote, ballot, now)
+        new_rank = self._find_rank(ballot.vote, ballot, now)
+        if old_rank is None or (new_rank is None and ballot.vote != ballot.voter):
             return
         if new_rank is None or new_rank < old_rank:
-            raise Violation(f"I9 node {me} takes its vote for {old_vote} back in round {number}: {vote}")
+            taken_back = f"takes its vote for {old_vote} back in round {ballot.round}"
+            raise Violation(f"I9 node {ballot.voter} {taken_back}: {ballot.vote}")
 
-    def _find_rank(self, node: int, me: int, own_rank: Rank | None, now: float) -> Rank | None:
+    def _find_rank(self, node: int, ballot: Ballot, now: float) -> Rank | None:
         """Return a node's rank; None when it may not be voted for, or when that is not certain."""
-        if node == me:
-            return own_rank
+        if node == ballot.voter:
+            return ballot.own_rank
         received = self._received.get(node)
         if received is None or not received.is_certain or received.expires_at <= now:
             return None
@@ -84,4 +98,6 @@ class VoteWatch:
         is_candidate = (
             notification.state is State.LOOKING and notification.hears_quorum and notification.eligible
         )
-        return (notification.last_epoch, node) if is_candidate else None
+        if not is_candidate or notification.voters != ballot.voters:
+            return None
+        return get_stamp(notification.voter_list), notification.last_epoch, node
