@@ -107,6 +107,7 @@ nav:
       - Health: operate/health.md
       - Alerts: operate/alerts.md
       - Maintain hosts: operate/maintenance.md
+      - Add and remove peers: operate/peers.md
       - Reboot and recover hosts: operate/recovery.md
       - Share or replace secrets: operate/secrets.md
       - Back up and restore jobs: operate/backup.md
