@@ -2,13 +2,26 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable
+from collections.abc import Callable, Iterator, Mapping
+from pathlib import PurePosixPath
 
 import click
 
-from cluster.api.schemas import ProgramResult
+from cluster.api.schemas import SOURCE_ENDING, ProgramResult
+from cluster.source.declarations import read_declarations
 from cluster.wire import hints
 from cluster.wire.hints import Hint, quote_code
+from cluster.wire.jobs import Verdict
+
+_LIMITS = {
+    (Verdict.TIME_LIMIT, "wall"): ("needs more time", "wall_s=60"),
+    (Verdict.TIME_LIMIT, "cpu"): ("needs more CPU time", "cpu_s=60"),
+    (Verdict.MEMORY_LIMIT, "heap"): ("needs more memory", "memory_bytes=512m"),
+    (Verdict.OUTPUT_LIMIT, "stdout"): ("has more to print", "output_bytes=8m"),
+    (Verdict.OUTPUT_LIMIT, "stderr"): ("has more to print", "output_bytes=8m"),
+    (Verdict.OUTPUT_LIMIT, "value"): ("returns a longer text", "output_bytes=8m"),
+}
+"""By verdict and detail: why a correct program ends so, and a limit that a default cluster allows."""
 
 
 def print_hints(result: ProgramResult, restore_name: Callable[[str], str] = str, fallback: str = "") -> None:
@@ -31,6 +44,25 @@ def format_hints(result: ProgramResult, fallback: str = "") -> list[str]:
     return [
         quote_code(f"{_format_label(hint)} {hint.message} {_format_remedy(hint)}".rstrip()) for hint in found
     ]
+
+
+def explain_limit(result: ProgramResult) -> Iterator[str]:
+    """Yield a hint with the option that raises the limit at which a program was stopped."""
+    for run in result.runs[:1]:
+        if remedy := _LIMITS.get((run.verdict, run.detail)):
+            need, limit = remedy
+            yield f"hint: if the program {need}, raise its limit, as in --limit {limit}"
+
+
+def explain_file_name(result: ProgramResult, texts: Mapping[str, str]) -> Iterator[str]:
+    """Yield a hint if a stack trace calls the only source after its public class, and the file is not."""
+    if len(texts) != 1:
+        return
+    ((name, text),) = texts.items()
+    compiled = read_declarations(text).public + SOURCE_ENDING
+    is_shown = any(f"({compiled}:" in f"{run.stderr}{run.stack or ''}" for run in result.runs)
+    if is_shown and compiled != PurePosixPath(name).name:
+        yield f"hint: {compiled} in the stack trace is {name}. Name the file after its public class."
 
 
 def read_compiler_text(result: ProgramResult) -> str:

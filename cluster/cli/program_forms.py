@@ -1,8 +1,8 @@
 """The forms in which `javacluster run` sends a program.
 
-The command adds what the named files probably need: further sources, jars and dependencies, and the resources
-of their project. An addition must not break a program that runs without it, so smaller forms are sent if the
-complete one fails.
+The command adds what the named files probably need: further sources, data files, jars and dependencies, and
+the resources of their project. An addition must not break a program that runs without it, so smaller forms
+are sent if the complete one fails.
 """
 
 from __future__ import annotations
@@ -22,6 +22,7 @@ from msgspec.structs import replace
 from cluster.api.requests import encode_base64, encode_files
 from cluster.api.schemas import SOURCE_ENDING, DataAsked, ProgramResult, RunRequest
 from cluster.cli.class_path import build_class_path, select_jars, select_unnamed
+from cluster.cli.data_finder import FoundData, find_data
 from cluster.cli.project_additions import find_project, list_source_roots, resolve_libraries
 from cluster.cli.project_resources import Resources, find_providers, read_resources
 from cluster.cli.source_finder import choose_start, find_sources
@@ -61,12 +62,14 @@ class Form:
         program: the request's fields for its sources, data files and jars.
         start: the request's fields for its entry point.
         jars: the files that `program` names by hash.
+        found: the data files that the program names itself.
     """
 
     texts: Mapping[str, str]
     program: RunRequest
     start: RunRequest
     jars: Mapping[str, LocalJar] = attrs.Factory(dict)
+    found: FoundData = attrs.Factory(FoundData)
 
 
 class ProgramForms:
@@ -86,8 +89,9 @@ class ProgramForms:
         tests: Sequence[Path] = (),
         *,
         main_class: str = "",
+        arguments: Sequence[str] = (),
     ) -> None:
-        """Read the sources; `tests` are left out, and the arguments after `given` are those of the options.
+        """Read the sources; `tests` are left out, `arguments` are the program's, and the rest are options.
 
         Raises:
             JobError: there is no source, or one can't be read.
@@ -104,6 +108,7 @@ class ProgramForms:
         self._jars = jars
         self._coordinates = coordinates
         self._main_class = main_class
+        self._arguments = arguments
         self._tests = set(map(os.path.realpath, tests))
         self.files = [
             file for file in files_of(given, self.project) if os.path.realpath(file) not in self._tests
@@ -119,6 +124,8 @@ class ProgramForms:
             )
         self.sources = sources_of(self.files, given)
         self._texts = read_sources(self.sources, piped)
+        if len(self.sources) == 1 and not any(self._texts.values()):
+            raise JobError(f"{self.sources[0]}: the file is empty: save your program in the editor first")
         self._by_file = dict(zip(self.sources, self._texts.values(), strict=True))
         self._named = {file: text for file, text in self._by_file.items() if file in given}
 
@@ -136,7 +143,7 @@ class ProgramForms:
         form: Form | None = None
         try:
             form = self._build_complete(self.project)
-            result = self._send_complete(form, send)
+            form, result = self._send_complete(form, send)
         except JobError as error:
             is_unfit = not isinstance(error, Rejected) or error.status in _UNFIT
             if is_unfit and (plain := self._try_smaller(form, send, str(error))):
@@ -186,9 +193,18 @@ class ProgramForms:
         if resources.folders:  # first, as the resources of a build precede its dependencies
             resources_jar = DataAsked(base64=encode_base64(resources.create_jar()))
             by_name = {_RESOURCES_JAR: resources_jar, **by_name}
-        program = replace(self._create_program(texts, data, uploads), jars=by_name or UNSET)
+        found_data = self._find_data(texts, data, [*uploads, *resources.list_names()])
+        program = self._create_program(texts, found_data.files | data, uploads)
+        program = replace(program, jars=by_name or UNSET)
         named = self._named or (self._by_file if needed else {})
-        return Form(texts, program, choose_start(named, needed, self._by_file), local)
+        return Form(texts, program, choose_start(named, needed, self._by_file), local, found_data)
+
+    def _find_data(self, texts: Mapping[str, str], data: Mapping[str, bytes], taken: list[str]) -> FoundData:
+        if self._tests:  # somebody else's program must not choose among the files beside protected tests
+            return FoundData()
+        return find_data(
+            texts.values(), self._arguments, [*texts, *data, *taken], sum(map(len, data.values()))
+        )
 
     def _read_providers(
         self, project: Project, found: Mapping[Path, str], roots: Sequence[Path]
@@ -203,17 +219,23 @@ class ProgramForms:
         }
         return providers | find_sources(providers, present, roots) if providers else {}
 
-    def _send_complete(self, form: Form, send: Callable[[Form], ProgramResult]) -> ProgramResult:
-        """Send the complete form. The class path may be larger than the working directory."""
+    def _send_complete(self, form: Form, send: Callable[[Form], ProgramResult]) -> tuple[Form, ProgramResult]:
+        """Send the complete form. If it does not fit, omit the jars' copies, then the found data files."""
         try:
-            return send(form)
+            return form, send(form)
         except Rejected as error:
             files = form.program.files or {}
             unnamed = select_unnamed(select_jars([*map(Path, files)]), form.texts.values())
-            if error.status not in _UNFIT or not unnamed:
+            if error.status not in _UNFIT or not (unnamed or form.found.files):
                 raise
-        kept = {name: content for name, content in files.items() if Path(name) not in unnamed}
-        return send(attrs.evolve(form, program=replace(form.program, files=kept or UNSET)))
+        omitted = {path.as_posix() for path in unnamed}
+        if not omitted:
+            omitted = set(form.found.files)
+            form = attrs.evolve(form, found=form.found.withhold_all())
+        kept = {name: content for name, content in files.items() if name not in omitted}
+        return self._send_complete(
+            attrs.evolve(form, program=replace(form.program, files=kept or UNSET)), send
+        )
 
     def _try_smaller(
         self, failed: Form | None, send: Callable[[Form], ProgramResult], reason: str
@@ -240,9 +262,11 @@ class ProgramForms:
         return None
 
     def _build_plain(self) -> Form:
-        """Return the form with only the named files, and an empty class path."""
-        program = self._create_program(self._texts, read_data(self.files, self.sources), {})
-        return Form(self._texts, program, choose_start(self._named, {}, self._by_file))
+        """Return the form with only the named files and their data, and an empty class path."""
+        data = read_data(self.files, self.sources)
+        found = self._find_data(self._texts, data, [])
+        program = self._create_program(self._texts, found.files | data, {})
+        return Form(self._texts, program, choose_start(self._named, {}, self._by_file), found=found)
 
     def _add_sources(self, needed: Mapping[Path, str]) -> dict[str, str]:
         if not needed:
@@ -260,15 +284,17 @@ class ProgramForms:
     ) -> RunRequest:
         """Return the files for a request; several sources keep their names and folders.
 
-        A single one is sent without its name, as the compiler names it after its public class. Only a compact
-        source file keeps it, because its class is named after the file.
+        A single one is sent without its name, as the compiler names it after its public class. A compact
+        source file keeps it, because its class is named after the file. A file without a public class does
+        too, for its stack traces.
         """
         data = {**encode_files(files), **uploads}
         if len(texts) > 1:
             return RunRequest(files={**texts, **data})
         ((name, text),) = texts.items()
         stem = Path(name).name.removesuffix(SOURCE_ENDING)
-        if self._main_class in {"", stem} and _can_name_compact_class(stem, text):
+        is_compact = self._main_class in {"", stem} and _can_name_compact_class(stem, text)
+        if is_compact or (not self._tests and _needs_own_name(Path(name).name, text)):
             return RunRequest(files={stem + SOURCE_ENDING: text, **data})
         return RunRequest(source=text, files=data or UNSET)
 
@@ -281,6 +307,16 @@ def has_piped_source(given: Sequence[Path]) -> bool:
 def _can_name_compact_class(name: str, text: str) -> bool:
     """Whether a text is a compact source file that compiles under this name as it does under `Main`."""
     return is_class_name(name) and has_top_level_main(text) and name not in find_declared_types(text)
+
+
+def _needs_own_name(file: str, text: str) -> bool:
+    """Whether the compiler might choose another name for a source, and its own one starts the same class."""
+    stem = file.removesuffix(SOURCE_ENDING)
+    declarations = read_declarations(text)
+    types = set(declarations.types)
+    if stem == file or not is_class_name(stem) or declarations.public or declarations.imports_junit:
+        return False
+    return bool(types - {stem}) and not {stem, "Main"} <= types and not has_top_level_main(text)
 
 
 def _has_compiled(result: ProgramResult) -> bool:

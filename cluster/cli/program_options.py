@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import re
 from pathlib import Path
 
 import click
@@ -9,6 +10,8 @@ import click
 from cluster.api.schemas import LimitsAsked
 
 _LIMITS = ", ".join(LimitsAsked.__struct_fields__)
+_SIZE = re.compile(r"(.*\d) ?([kmg])(?:i?b)?", re.IGNORECASE)
+_UNITS = {"k": 2**10, "m": 2**20, "g": 2**30}
 
 
 def _parse_limits(_ctx: click.Context, _option: click.Parameter, texts: tuple[str, ...]) -> dict[str, float]:
@@ -18,10 +21,15 @@ def _parse_limits(_ctx: click.Context, _option: click.Parameter, texts: tuple[st
         name, _equals, number = text.partition("=")
         if name not in LimitsAsked.__struct_fields__:
             raise click.BadParameter(f"`{text}` is not NAME=NUMBER with a name of {_LIMITS}")
+        is_size = name.endswith("_bytes")
+        size = _SIZE.fullmatch(number) if is_size else None
         try:
-            limits[name] = float(number)
-        except ValueError:
-            raise click.BadParameter(f"`{number}` is not a number") from None
+            limits[name] = float(round(float(size[1]) * _UNITS[size[2].lower()])) if size else float(number)
+        except (ValueError, OverflowError):
+            example = (
+                f"{name}=64m, with k, m or g as for `java -Xmx`" if is_size else f"{name}=30, without a unit"
+            )
+            raise click.BadParameter(f"`{number}` is not a number: write one as in {example}") from None
     return limits
 
 
@@ -38,7 +46,7 @@ limit_option = click.option(
     multiple=True,
     callback=_parse_limits,
     metavar="NAME=NUMBER",
-    help=f"Set a limit: {_LIMITS}.",
+    help=f"Set a limit: {_LIMITS}. Sizes may end in k, m or g.",
 )
 version_option = click.option(
     "--java",

@@ -40,6 +40,15 @@ class Resources:
     output: Mapping[str, bytes] = attrs.Factory(dict)
     folders: tuple[str, ...] = ()
 
+    def list_names(self) -> list[str]:
+        """Return the names on the class path, where a data file of the same name would come first."""
+        return [
+            path.removeprefix(folder)
+            for folder in self.folders
+            for path in self.output
+            if path.startswith(folder)
+        ]
+
     def create_jar(self) -> bytes:
         """Return a jar whose manifest adds the folders to the class path."""
         entries = "\n  ".join(_WORKING_DIRECTORY + folder for folder in self.folders)

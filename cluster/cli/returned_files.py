@@ -4,13 +4,13 @@ from __future__ import annotations
 
 import os
 import secrets
-from collections.abc import Sequence
+from collections.abc import Mapping, Sequence
 from pathlib import Path, PureWindowsPath
 
 import click
 
 from cluster.api.returned_files import describe_omission, is_valid_name
-from cluster.api.schemas import ProgramResult, ReturnedFile
+from cluster.api.schemas import ProgramResult
 from cluster.errors import EnvironmentFault
 
 
@@ -23,31 +23,37 @@ def choose_return_files(folder: Path | None, patterns: Sequence[str]) -> bool | 
     return tuple(Path(pattern).as_posix() for pattern in patterns) or True
 
 
-def save_files(result: ProgramResult, folder: Path) -> None:
+def save_files(result: ProgramResult, folder: Path, found: Mapping[str, bytes] | None = None) -> None:
     """Write the returned files, and report each one on standard error.
+
+    `found` are the files that the program got because it names them. It may have written one again with the
+    same content, which a run does not return, so these are saved too.
 
     Raises:
         EnvironmentFault: some files could not be written; the others are saved.
     """
     failures = []
     for run in result.runs:
-        for file in run.files or ():
+        left_out = {omitted.name for omitted in run.files_omitted or ()}
+        files = {name: data for name, data in (found or {}).items() if name not in left_out}
+        files |= {file.name: file.data for file in run.files or ()}
+        for name, data in sorted(files.items()):
             try:
-                click.echo(f"saved {_save(file, folder)}", err=True)
+                click.echo(f"saved {_save(name, data, folder)}", err=True)
             except (OSError, ValueError) as error:
-                failures.append(f"{file.name!r}: {getattr(error, 'strerror', None) or error}")
+                failures.append(f"{name!r}: {getattr(error, 'strerror', None) or error}")
         for omitted in run.files_omitted or ():
             click.echo(f"warning: not saved: {describe_omission(omitted)}", err=True)
-        if not run.files and not run.files_omitted:
+        if not files and not run.files_omitted:
             click.echo("warning: the program left no files to save", err=True)
     if failures:
         raise EnvironmentFault(f"can't save in {folder}: {'; '.join(failures)}")
 
 
-def _save(file: ReturnedFile, folder: Path) -> Path:
+def _save(name: str, data: bytes, folder: Path) -> Path:
     """Write one file; its name is checked again here, because it comes from the network."""
-    parts = file.name.split("/")
-    if not is_valid_name(file.name) or (os.name == "nt" and any(map(_is_reserved, parts))):
+    parts = name.split("/")
+    if not is_valid_name(name) or (os.name == "nt" and any(map(_is_reserved, parts))):
         raise ValueError("this is not a valid name of a file")
     target = folder.joinpath(*parts)
     if not Path(os.path.realpath(target.parent)).is_relative_to(os.path.realpath(folder)):
@@ -56,7 +62,7 @@ def _save(file: ReturnedFile, folder: Path) -> Path:
     temporary = target.with_name(f".{secrets.token_hex(8)}")
     try:
         with temporary.open("xb") as stream:
-            stream.write(file.data)
+            stream.write(data)
         temporary.replace(target)  # replaces a link, instead of writing through it
     finally:
         temporary.unlink(missing_ok=True)

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import base64
+import os
 import re
 import signal
 import sys
@@ -23,6 +24,7 @@ from cluster.api.failure_message import restore_lines
 from cluster.api.protection import list_refusals
 from cluster.api.requests import encode_base64, merge
 from cluster.api.schemas import (
+    SOURCE_ENDING,
     STDIN_MAX,
     JavaAsked,
     LimitsAsked,
@@ -33,8 +35,9 @@ from cluster.api.schemas import (
     RunResult,
 )
 from cluster.cli.class_path import fetch_project_java, run_with_uploads, unread_build_hint
-from cluster.cli.hints import print_hints, read_compiler_text, read_message
+from cluster.cli.hints import explain_file_name, explain_limit, print_hints, read_compiler_text, read_message
 from cluster.cli.interrupt import awaited, interruptible
+from cluster.cli.missing_data import explain_missing_data
 from cluster.cli.options import directory_option, gateway_option, local_cluster
 from cluster.cli.program_forms import Form, ProgramForms, has_piped_source
 from cluster.cli.program_options import (
@@ -47,6 +50,7 @@ from cluster.cli.program_options import (
 )
 from cluster.cli.protected_tests import read_protected_tests
 from cluster.cli.returned_files import choose_return_files, save_files
+from cluster.cli.sources import STANDARD_INPUT
 from cluster.cli.spinner import show_spinner
 from cluster.cli.trace import choose_trace, explain_missing_test, print_trace, trace_options
 from cluster.cli.unit_test_notes import describe_passed, describe_skipped
@@ -70,6 +74,7 @@ class _PassThroughCommand(click.Command):
 
     def parse_args(self, ctx: click.Context, args: list[str]) -> list[str]:
         """Put the arguments after `--` into `ctx.meta`."""
+        ctx.meta["arguments"] = tuple(args)
         if "--" in args:
             at = args.index("--")
             ctx.meta["rest"] = tuple(args[at + 1 :])
@@ -191,11 +196,11 @@ def run(
     Further sources that the named ones use are found as javac finds them. The FILE - reads a source from
     standard input; the program's input then needs --stdin. A single file may be a script that begins with #!.
 
-    Files that are no Java sources are data: the program finds them in its working directory, by their paths
-    from the nearest common folder. From a folder, all files are sent except hidden files and compiled
-    classes. Jars are also on the class path, as are the dependencies of a named pom.xml or Gradle script.
-    Sources in a Maven, Gradle, Eclipse, IntelliJ or BlueJ project get its classes, resources, libraries and
-    Java version.
+    The program gets the files below the current folder that its source or its arguments name. Further FILEs
+    that are no Java sources are data too, by their paths from the nearest common folder. From a folder, all
+    files are sent except hidden files and compiled classes. Jars are also on the class path, as are the
+    dependencies of a named pom.xml or Gradle script. Sources in a Maven, Gradle, Eclipse, IntelliJ or BlueJ
+    project get its classes, resources, libraries and Java version.
 
     Output appears while the program runs. Ctrl-C cancels the program. If the gateway requires a token, set
     $JAVACLUSTER_TOKEN, or name a file that has it in $JAVACLUSTER_TOKEN_FILE.
@@ -207,19 +212,24 @@ def run(
     tests = read_protected_tests(test_paths, allowed, trusted, submitted)
     if has_piped_source(files) and stdin is getattr(sys.stdin, "buffer", False):
         raise click.UsageError("the source uses standard input: give --stdin a file")
-    forms = ProgramForms(files, (*tests.jars, *jars), coordinates, tests.files, main_class=main_class)
+    _check_files_exist(files)
+    arguments = tuple(ctx.meta.get("rest", ()))
+    forms = ProgramForms(
+        files, (*tests.jars, *jars), coordinates, tests.files, main_class=main_class, arguments=arguments
+    )
     tracing = choose_trace(trace_steps, trace_test, trace=trace, last=trace_last)
     if tracing and test_paths:
         raise click.UsageError("a trace would reveal protected tests: name the tests without --protected")
+    program_input = bytearray(_read_stdin(stdin))
     common = RunRequest(
         main_class=main_class,
-        args=tuple(ctx.meta.get("rest", ())),
+        args=arguments,
         limits=LimitsAsked(**limits),
         libraries=libraries,
         return_files=choose_return_files(save_folder, save_patterns),
         unit_tests=tests.unit_tests or bool(trace_test),
         trace=tracing or False,
-        stdin_base64=encode_base64(_read_stdin(stdin)),
+        stdin_base64=encode_base64(bytes(program_input)),
     )
     java["lint"] = [name for text in java["lint"] for name in text.split(",")]
     options = {name: value for name, value in java.items() if value or value == ""}
@@ -228,7 +238,9 @@ def run(
 
     def attempt(where: str, token: str | None, form: Form, request: RunRequest) -> ProgramResult:
         if stdin is None and not as_json and sys.stdin is not None and sys.stdin.isatty():
-            result = _run_interactively(where, request, list(form.texts.values()), fresh=fresh, token=token)
+            result = _run_interactively(
+                where, request, list(form.texts.values()), program_input, fresh=fresh, token=token
+            )
             if result is not None:
                 return result
         if not as_json:
@@ -255,15 +267,29 @@ def run(
         compiler_text = result.compilation.text if result.compilation else ""
         fallback = unread_build_hint(forms.files, files, compiler_text)
         print_hints(result, partial(_restore_file_name, sources=single), fallback)
+        missing = explain_missing_data(result, form, forms.files, ctx.meta["arguments"], bytes(program_input))
+        for hint in (*explain_limit(result), *explain_file_name(result, form.texts), *missing):
+            click.echo(hint, err=True)
         if note := describe_passed(result) or describe_skipped(result, forms.texts):
             click.echo(note, err=True)
         if tracing:
             print_trace(result, form.texts, tracing)
     if save_folder is not None:
-        save_files(result, save_folder)
+        saves_found = not save_patterns and save_folder.resolve() != Path.cwd().resolve()
+        save_files(result, save_folder, form.found.select_local() if saves_found else None)
     if timing:
         click.echo(_format_timing(result), err=True)
     ctx.exit(_exit_status(result))
+
+
+def _check_files_exist(files: tuple[Path, ...]) -> None:
+    """Refuse a missing file after the first, where `java` takes the program's arguments."""
+    for file in files[1:]:
+        if not os.path.lexists(file) and file.suffix != SOURCE_ENDING and file != STANDARD_INPUT:
+            raise JobError(
+                f"{file}: No such file or directory. If this is an argument for the program, put -- before "
+                f"the arguments: javacluster run {files[0]} -- {file} …"
+            )
 
 
 def _complete_request(form: Form, options: RunRequest) -> RunRequest:
@@ -277,7 +303,7 @@ def _complete_request(form: Form, options: RunRequest) -> RunRequest:
 
 
 def _run_interactively(
-    gateway: str, request: RunRequest, sources: list[str], *, fresh: bool, token: str | None
+    gateway: str, request: RunRequest, sources: list[str], typed: bytearray, *, fresh: bool, token: str | None
 ) -> ProgramResult | None:
     """Run a program that reads from the terminal; return None if the cluster does not support that."""
     from cluster.cli.terminal_dialogue import reads_keyboard, run_in_terminal  # only terminals need wsproto
@@ -287,7 +313,7 @@ def _run_interactively(
             click.echo("warning: a traced program gets no typed input: use --stdin, or a pipe", err=True)
         return None
     try:
-        return run_in_terminal(gateway, request, sources, fresh=fresh, token=token)
+        return run_in_terminal(gateway, request, sources, typed, fresh=fresh, token=token)
     except KeyboardInterrupt:
         raise click.exceptions.Exit(EXIT_SIGNALLED + signal.SIGINT) from None
     except client.NotInteractive as error:

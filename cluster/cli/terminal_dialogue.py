@@ -33,9 +33,15 @@ def reads_keyboard(sources: Iterable[str]) -> bool:
 
 
 def run_in_terminal(
-    gateway: str, request: RunRequest, sources: Sequence[str], *, fresh: bool, token: str | None
+    gateway: str,
+    request: RunRequest,
+    sources: Sequence[str],
+    typed: bytearray,
+    *,
+    fresh: bool,
+    token: str | None,
 ) -> ProgramResult:
-    """Run a program with the terminal as its standard input and output.
+    """Run a program with the terminal as its standard input and output; append its input to `typed`.
 
     Raises:
         NotInteractive: the cluster can't; nothing was printed or read.
@@ -44,7 +50,7 @@ def run_in_terminal(
     with explain_errors(gateway):
         dialogue = open_dialogue(call, create_attempts(gateway), PATIENCE_S, time.sleep)
     polls = any(_POLLS.search(strip_code(text)) for text in sources if reads_keyboard([text]))
-    keyboard = _Keyboard(dialogue, eager=polls)
+    keyboard = _Keyboard(dialogue, typed, eager=polls)
     # Tests print nothing until they end. Other programs get no spinner, as it erases text typed ahead.
     has_tests = any(read_declarations(text).imports_junit for text in sources)
     with dialogue, show_spinner(enabled=has_tests) as stop_spinner:
@@ -69,7 +75,8 @@ class _Keyboard:
     shell, and a background job is not stopped. `eager` is for programs that poll, which never wait.
     """
 
-    def __init__(self, dialogue: Dialogue, *, eager: bool) -> None:
+    def __init__(self, dialogue: Dialogue, typed: bytearray, *, eager: bool) -> None:
+        self._typed = typed
         self._dialogue = dialogue
         self._eager = eager
         self._wanted = threading.Event()
@@ -88,6 +95,7 @@ class _Keyboard:
                 line = terminal.read(INPUT_BYTES_MAX)
             except OSError:  # the terminal is gone
                 line = b""
+            self._typed += line or b""
             if not (self._eager and line):
                 self._wanted.clear()
             with contextlib.suppress(JobError):  # the input has ended

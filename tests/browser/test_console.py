@@ -241,3 +241,51 @@ def test_on_a_phone_code_wraps_and_test_results_leave_room_for_it(page: Playgrou
     assert page.script(f"{editor} return clientHeight") >= 22 * 20
     page.run("Test")
     assert page.get("#tests").is_displayed()
+
+
+SHOWN = {
+    "Hello World\rJava": "Javao World",
+    "abc\b\bX": "aXc",
+    "\b\bab\b \b": "a ",
+    "old\n\x1b[H\x1b[Jnew": "new",
+    "old\fnew": "new",
+    "a\nb\n\x1b[1A\x1b[2Kc": "a\nc",
+    "100 %\r\x1b[K5 %": "5 %",
+    "abc\ndef\x1b[Hx": "xbc\ndef",
+    "\x1b[2;3Hx\x1b[Ay": "   y\n  x",
+    "abc\x1b[2D\x1b[1K": "  c",
+    "a\x1b7bc\x1b8X\x1b[5GY": "aXc Y",
+    "a\nb\nc\x1b[2;1H\x1b[J": "a\n",
+    "a\tb": "a\tb",
+    "a\tb\rxy\tz": "xy      z",
+    "😀😀\rx\x07": "x😀",
+    "a\x1b[?25l\x1b[?2J\x1b[6nb": "ab",
+    "x" * 9000 + "\n": "x" * 9000 + "\n",
+    "line\n" * 300 + "\x1b[2Ab": "line\n" * 298 + "bine\nline",
+    "line\n" * 300 + "\x1b[H\x1b[Jnew": "new",
+}
+
+
+def test_the_console_shows_what_a_terminal_shows_however_the_output_is_split(browser, url):
+    browser.get(f"{url}livez")
+    script = """const [texts, done] = arguments;
+        import('/pages/console.js').then(({Console}) => {
+            const show = parts => {
+                const console = new Console(() => null);
+                for (const part of parts) console.write(part, 'stdout');
+                console.draw();
+                return console.element.textContent;
+            };
+            done(texts.map(text => [show([text]), show([...text])]));
+        })"""
+    found = browser.execute_async_script(script, list(SHOWN))
+    assert found == [[text, text] for text in SHOWN.values()]
+
+
+@pytest.mark.exhaustive
+def test_a_program_at_its_limit_is_offered_the_maximum(page: Playground):
+    page.load_main("System.out.print(new byte[300 << 20].length >> 20);")
+    assert page.run() == "Memory limit"
+    page.click("Run again with up to")
+    assert (page.verdict(), page.console()) == ("Finished", "300")
+    assert page.run() == "Finished"

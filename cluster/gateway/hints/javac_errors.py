@@ -327,6 +327,32 @@ _RULES = (
         "These are typographic quotes, as word processors write them. Type straight ones instead.",
         r"'\\u201[89cde]'",
     ),
+    _Rule(
+        "illegal.char",
+        "invisible_character",
+        "This is a special space (U+{point}), as in code that was copied from a web page or a PDF. Replace "
+        "each one by an ordinary space, or type the lines again.",
+        r"'\\u(?P<point>00a0|1680|200[0-9a]|202[89f]|205f|3000)'",
+    ),
+    _Rule(
+        "illegal.char",
+        "invisible_character",
+        "This is an invisible character (U+{point}), as in copied code. Delete it, or type the line again.",
+        r"'\\u(?P<point>00ad|200[b-f]|2060|feff)'",
+    ),
+    _Rule(
+        "illegal.char",
+        "typographic_dash",
+        "This is a typographic dash, as word processors write it. Type the minus sign `-` instead.",
+        r"'\\u(?:201[0-5]|2212)'",
+    ),
+    _Rule(
+        "illegal.char",
+        "foreign_character",
+        "Java allows this character (U+{point}) only in strings and comments. Type its ASCII form, such as "
+        "`*`, `<=` or `;`.",
+        r"'\\u(?P<point>(?!00[0-7])[0-9a-f]{4})'",
+    ),
 )
 
 
@@ -359,6 +385,7 @@ def _derive_words(groups: dict[str, str]) -> dict[str, str]:
     type_name = groups.get("type", "")
     return {
         "capitalized": name.capitalize(),
+        "point": groups.get("point", "").upper(),
         "package": _PACKAGES.get(name, ""),
         "parser": _PARSERS.get(type_name, ""),
         "wrapper": {"int": "Integer", "char": "Character"}.get(type_name, type_name.capitalize()),

@@ -1,4 +1,4 @@
-// ANSI escape sequences in a stream of text: colours and styles are kept, other sequences are dropped.
+// ANSI escape sequences in a stream of text: colours and styles are applied here, the rest by the screen.
 // biome-ignore-all lint/suspicious/noControlCharactersInRegex: escape sequences consist of them
 
 /** @typedef {{classes: string, color: string, background: string}} Style */
@@ -10,6 +10,9 @@ const UNFINISHED = /\x1b(?:\[[0-?]{0,64}[ -/]?|\][^\x07\x1b\n]{0,256}\x1b?|[ -/]
 const FLAGS = { 1: "bold", 2: "faint", 3: "italic", 4: "underline", 7: "inverse", 9: "strike" };
 /** @type {Record<number, number[]>} */
 const RESETS = { 22: [1, 2], 23: [3], 24: [4], 27: [7], 29: [9] };
+/** The older sequences that save and restore the cursor.
+ * @type {Record<string, string>} */
+const CURSOR_MEMORY = { "\x1b7": "s", "\x1b8": "u" };
 
 /** Return a colour of the 256. The first 16 depend on the theme, so that they stay readable.
  * @type {(index: number, use: "ansi" | "ansi-back") => string} */
@@ -35,19 +38,23 @@ export class AnsiParser {
   }
 
   /** Parse the next piece of the stream, which may end inside a sequence.
-   * @type {(piece: string, write: (text: string, style: Style) => void, clear: () => void) => void} */
-  feed(piece, write, clear) {
+   * @type {(piece: string, screen: import("./screen.js").Screen) => void} */
+  feed(piece, screen) {
     const all = this.#rest + piece;
     this.#rest = all.slice(-300).match(UNFINISHED)?.[0] ?? "";
     const text = all.slice(0, all.length - this.#rest.length);
     let at = 0;
     for (const found of text.matchAll(SEQUENCE)) {
-      if (found.index > at) write(text.slice(at, found.index), this.#style);
+      if (found.index > at) screen.write(text.slice(at, found.index), this.#style);
       at = found.index + found[0].length;
-      if (found[2] === "m") this.#select(found[1].split(";").map(Number));
-      else if ((found[2] === "J" && found[1] === "2") || found[0] === "\x1bc") clear();
+      const [sequence, parameters = "", command] = found;
+      const numbers = parameters.split(";").map(Number);
+      if (command === "m") this.#select(numbers);
+      else if (sequence === "\x1bc") screen.clear();
+      else if (sequence in CURSOR_MEMORY) screen.control(CURSOR_MEMORY[sequence], []);
+      else if (command && numbers.every(Number.isInteger)) screen.control(command, numbers);
     }
-    if (at < text.length) write(text.slice(at), this.#style);
+    if (at < text.length) screen.write(text.slice(at), this.#style);
   }
 
   /** @param {number[]} codes */

@@ -1,11 +1,12 @@
 // The console: output in the order of writing, and a field for input at its end.
 //
-// Finished lines are grouped into blocks. A block has its elements only while it is near the view, so the
-// amount of output does not slow the page down.
+// Lines that have left the screen are grouped into blocks. A block has its elements only while it is near the
+// view, so the amount of output does not slow the page down.
 
 import { AnsiParser } from "./ansi.js";
 import { button, el } from "./dom.js";
 import { foldFrames, isFrame } from "./frames.js";
+import { Screen } from "./screen.js";
 
 /** @typedef {import("./ansi.js").Style} Style */
 /** @typedef {{text: string, style: Style, open?: () => void, summary?: string}} Span with a summary, it is folded */
@@ -13,8 +14,6 @@ import { foldFrames, isFrame } from "./frames.js";
 
 const BLOCK_LINES = 250;
 const BLOCK_SIZE = 8192;
-/** A longer line is broken. */
-const LINE_SIZE = 8192;
 const LINKED_LINE_SIZE = 1000;
 /** Up to this many blocks all stay drawn, so that the browser can select and search them. */
 const BLOCKS_KEPT = 8;
@@ -22,9 +21,26 @@ const BLOCKS_KEPT = 8;
 const FRAMES_MAX = 2048;
 const DRAW_DELAY_MS = 25;
 const FLOOD_DRAW_DELAY_MS = 250;
+const EXCEPTION = "stderr exception";
 
 /** @param {Span[]} spans */
 const textOf = (spans) => spans.map(({ text }) => text).join("");
+
+/** @param {Span[]} line */
+function foldableText(line) {
+  const text = textOf(line);
+  return text.length < LINKED_LINE_SIZE ? text : "";
+}
+
+/** Replace the frames that a recursion repeats by one folded span.
+ * @type {(lines: Span[][]) => Span[][]} */
+function foldLines(lines) {
+  return foldFrames(lines.map(foldableText)).flatMap(({ from, to, summary }) =>
+    summary
+      ? [[{ text: textOf(lines.slice(from, to).flat()), style: lines[from][0].style, summary }]]
+      : lines.slice(from, to),
+  );
+}
 
 /** @type {(span: Span) => HTMLElement} */
 function drawSpan({ text, style, open, summary }) {
@@ -64,7 +80,7 @@ function withLink(spans, { from, to, open }) {
 export class Console {
   #findLink;
   #finished = el("div");
-  #pendingFrames = el("div");
+  #recent = el("div");
   #pending = el("span");
   input = el("input", {
     id: "input",
@@ -80,13 +96,7 @@ export class Console {
   element = el(
     "div",
     { id: "console", role: "log", "aria-live": "off", "aria-label": "Console", tabindex: 0 },
-    el(
-      "div",
-      {},
-      this.#finished,
-      this.#pendingFrames,
-      el("div", { class: "last-line" }, this.#pending, this.input),
-    ),
+    el("div", {}, this.#finished, this.#recent, el("div", { class: "last-line" }, this.#pending, this.input)),
   );
   /** @type {Map<string, AnsiParser>} */
   #parsers = new Map();
@@ -98,11 +108,7 @@ export class Console {
   /** The block with the last uncaught exception.
    * @type {Block | null} */
   #exception = null;
-  /** @type {Span[]} */
-  #line = [];
-  #lineSize = 0;
-  /** Whether a carriage return came last, so that the next text replaces the line. */
-  #returned = false;
+  #screen = new Screen({ add: (line) => this.#addToHistory(line), clear: () => this.#clearHistory() });
   #timer = 0;
   /** The number of blocks whose elements are in the page, and complete. */
   #placed = 0;
@@ -131,21 +137,20 @@ export class Console {
   }
 
   get empty() {
-    return !this.#blocks.length && !this.#frames.length && !this.#line.length;
+    return !this.#blocks.length && !this.#frames.length && this.#screen.empty;
   }
 
   /** All output, without escape sequences. */
   get text() {
-    return textOf([...this.#blocks.flatMap(({ spans }) => spans), ...this.#frames.flat(), ...this.#line]);
+    const lines = [...this.#blocks.map(({ spans }) => spans), ...this.#frames, ...this.#screen.listLines()];
+    return textOf(lines.flat());
   }
 
   /** The end of the output, for screen readers. */
   get tail() {
-    const spans = [
-      ...this.#blocks.slice(-2).flatMap((block) => block.spans),
-      ...this.#foldFrames().flat(),
-      ...this.#line,
-    ];
+    const { finished, last } = this.#listRecent();
+    /** @type {Span[]} */
+    const spans = [...this.#blocks.slice(-2).flatMap((block) => block.spans), ...finished, ...last];
     const typed = spans.findLastIndex(({ style }) => style.classes === "stdin");
     return spans
       .slice(typed + 1)
@@ -156,7 +161,7 @@ export class Console {
 
   reset() {
     this.#parsers.clear();
-    this.#clear();
+    this.#screen.clear();
     this.draw();
     this.element.scrollTop = 0;
   }
@@ -165,18 +170,15 @@ export class Console {
   write(text, kind) {
     const parser = this.#parsers.get(kind) ?? new AnsiParser(kind);
     this.#parsers.set(kind, parser);
-    parser.feed(
-      text,
-      (plain, style) => this.#append(plain, style),
-      () => this.#clear(),
-    );
+    parser.feed(text, this.#screen);
     this.#timer ||= setTimeout(() => this.draw(), this.#flooded ? FLOOD_DRAW_DELAY_MS : DRAW_DELAY_MS);
   }
 
   /** Write lines of their own.
    * @type {(text: string, kind?: "stdout" | "stderr" | "note" | "compiler") => void} */
   writeLines(text, kind = "note") {
-    this.write(`${this.#line.length ? "\n" : ""}${text.replace(/\n$/, "")}\n`, kind);
+    this.#screen.moveBelow();
+    this.write(`${text.replace(/\n$/, "")}\n`, kind);
   }
 
   draw() {
@@ -189,15 +191,18 @@ export class Console {
       if (block !== this.#blocks.at(-1)) this.#observer.observe(block.element);
     }
     this.#placed = Math.max(0, this.#blocks.length - 1);
-    this.#pendingFrames.replaceChildren(...this.#foldFrames().flat().map(drawSpan));
-    this.#pending.replaceChildren(...this.#line.map(drawSpan));
+    const { finished, last } = this.#listRecent();
+    /** @type {Span[]} */
+    const merged = [];
+    for (const span of finished) appendSpan(merged, { ...span });
+    this.#recent.replaceChildren(...merged.map(drawSpan));
+    this.#pending.replaceChildren(...last.map(drawSpan));
   }
 
   /** Scroll back to the last uncaught exception, if its frames or later output have pushed it out of view. */
   revealException() {
-    if (!this.#exception) return;
-    this.#drawBlock(this.#exception);
-    const line = [...this.#exception.element.querySelectorAll(".exception")].at(-1);
+    if (this.#exception) this.#drawBlock(this.#exception);
+    const line = [...this.element.querySelectorAll(".exception")].at(-1);
     const above = this.element.getBoundingClientRect().top - (line?.getBoundingClientRect().top ?? Infinity);
     if (above > 0) this.element.scrollTop -= above + 6;
   }
@@ -216,60 +221,44 @@ export class Console {
     block.drawn = 0;
   }
 
-  #clear() {
+  #clearHistory() {
     this.#observer.disconnect();
     this.#finished.replaceChildren();
     this.#blocks = [];
     this.#frames = [];
     this.#exception = null;
     this.#placed = 0;
-    this.#startLine();
   }
 
-  #startLine() {
-    this.#line = [];
-    this.#lineSize = 0;
-    this.#returned = false;
+  /** Mark a line's link, and an uncaught exception.
+   * @type {(line: Span[]) => Span[]} */
+  #decorate(line) {
+    const text = textOf(line);
+    const link = text.length < LINKED_LINE_SIZE && text.includes(".java:") && this.#findLink(text);
+    return (link ? withLink(line, link) : line).map((span) =>
+      span.style.classes === "stderr" && span.text.startsWith('Exception in thread "')
+        ? { ...span, style: { ...span.style, classes: EXCEPTION } }
+        : span,
+    );
   }
 
-  /** @type {(text: string, style: Style) => void} */
-  #append(text, style) {
-    for (const [part] of text.matchAll(/[\n\r\b]|[^\n\r\b]{1,1024}/gu)) {
-      if (part === "\r") this.#returned = true;
-      else if (part === "\b") {
-        const last = this.#line.findLast((span) => span.text);
-        if (last) last.text = last.text.slice(0, -1);
-      } else {
-        if (this.#returned && part !== "\n") this.#startLine();
-        appendSpan(this.#line, { text: part, style });
-        this.#lineSize += part.length;
-        if (part === "\n" || this.#lineSize >= LINE_SIZE) this.#finishLine();
-      }
-    }
-  }
-
-  #finishLine() {
-    const text = this.#lineSize < LINKED_LINE_SIZE ? textOf(this.#line) : "";
-    const link = text.includes(".java:") && this.#findLink(text);
-    const spans = link ? withLink(this.#line, link) : this.#line;
-    const frame = isFrame(text);
+  /** @param {Span[]} line that has left the screen */
+  #addToHistory(line) {
+    const frame = isFrame(foldableText(line));
     if (!frame || this.#frames.length >= FRAMES_MAX) {
-      for (const line of this.#foldFrames()) this.#store(line);
+      for (const folded of foldLines(this.#frames)) this.#store(folded);
       this.#frames = [];
     }
-    if (frame) this.#frames.push(spans);
-    else this.#store(spans);
-    this.#startLine();
+    if (frame) this.#frames.push(this.#decorate(line));
+    else this.#store(this.#decorate(line));
   }
 
-  /** @returns {Span[][]} */
-  #foldFrames() {
-    const texts = this.#frames.map(textOf);
-    return foldFrames(texts).flatMap(({ from, to, summary }) =>
-      summary
-        ? [[{ text: texts.slice(from, to).join(""), style: this.#frames[from][0].style, summary }]]
-        : this.#frames.slice(from, to),
-    );
+  /** Return the spans of the finished lines that are in no block yet, and those of the last line. */
+  #listRecent() {
+    const lines = this.#screen.listLines();
+    const last = lines.pop() ?? [];
+    const finished = foldLines([...this.#frames, ...lines.map((line) => this.#decorate(line))]);
+    return { finished: finished.flat(), last };
   }
 
   /** @param {Span[]} line */
@@ -280,10 +269,7 @@ export class Console {
       this.#blocks.push(block);
     }
     for (const span of line) {
-      if (span.style.classes === "stderr" && span.text.startsWith('Exception in thread "')) {
-        span.style = { ...span.style, classes: "stderr exception" };
-        this.#exception = block;
-      }
+      if (span.style.classes === EXCEPTION) this.#exception = block;
       appendSpan(block.spans, span, block.drawn);
     }
     const size = line[0].summary?.length ?? line.reduce((sum, span) => sum + span.text.length, 0);

@@ -14,6 +14,7 @@ import {
   readMessage,
   toDiagnostics,
 } from "./hints.js";
+import { RaisedLimits } from "./limits.js";
 import { findReference, runRequest, testRequest } from "./project.js";
 import { drawFiles, drawTests, outcomeOf } from "./reports.js";
 import { count, formatSize, formatTime, fromBase64, messageOf } from "./text.js";
@@ -74,6 +75,7 @@ export class Runner extends EventTarget {
   /** What the user typed into the project's last run. A trace gets it as its input. */
   #typed = "";
   #offersTraces;
+  #limits;
   /** @type {import("./trace-stepper.js").Stepper | null} */
   #stepper = null;
   /** By line of output: a loop may print the same stack trace thousands of times.
@@ -106,6 +108,7 @@ export class Runner extends EventTarget {
     super();
     this.#offersTraces = offersTraces;
     this.#gateway = gateway;
+    this.#limits = new RaisedLimits(gateway);
     this.#workspace = workspace;
     this.#console = new Console((line) => {
       if (!this.#references.has(line))
@@ -197,10 +200,13 @@ export class Runner extends EventTarget {
     this.#title.textContent = { run: "Console", test: "Tests", trace: "Steps" }[action];
     this.#setStatus("Compiling", "busy");
     this.dispatchEvent(new Event("state"));
+    const limits = this.#limits.fieldFor(project);
     const running =
       action === "run"
-        ? connection.run(runRequest(project))
-        : connection.post(action === "test" ? testRequest(project) : traceRequest(project, choice, typed));
+        ? connection.run({ ...runRequest(project), ...limits })
+        : connection.post(
+            action === "test" ? testRequest(project) : { ...traceRequest(project, choice, typed), ...limits },
+          );
     const display = action === "trace" ? this.#loadStepper() : null;
     const end = await running.catch(() => null);
     const module = await display;
@@ -469,6 +475,15 @@ export class Runner extends EventTarget {
     const traces = this.#offersTraces && mayTraceTests(this.#workspace.project);
     if (tests.length) this.#report.append(drawTests(folded, this.#workspace, traces ? traceTest : undefined));
     else if (run) this.#showRun(run, compilation?.entry === "run");
+    if (run && action !== "test") this.#offerLimit(run, () => this.start(action, choice));
+  }
+
+  /** @type {(run: RunResult, rerun: () => void) => Promise<void>} */
+  async #offerLimit(run, rerun) {
+    const message = this.#message.firstChild;
+    const offer = await this.#limits.drawOffer(run, this.#workspace.project, rerun);
+    // Another run may have replaced the message meanwhile.
+    if (offer && message?.isConnected) this.#message.append(" ", offer);
   }
 
   /** @type {(run: RunResult, hasValue: boolean) => void} */

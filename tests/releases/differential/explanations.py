@@ -6,4 +6,18 @@ product. Make `features` and `line` as narrow as the difference allows: a wide r
 
 from tests.releases.differential.comparison import Explanation
 
-EXPLANATIONS: tuple[Explanation, ...] = ()
+EXPLANATIONS: tuple[Explanation, ...] = (
+    Explanation(
+        "run+flat",
+        r"^run stdout: [-+] (.* has: )?(resource|by its name|by its path|folder|log): ",
+        "A program finds the files of the current folder that it names, as with `java`.",
+    ),
+    Explanation(
+        "run+resource-path",
+        r"^run stdout: [-+] (.* has: )?by its path: ",
+        "A program finds a file by its path from the current folder, as with `java`.",
+    ),
+    Explanation(
+        "run+output-limit", r"^run stderr: \+ hint: .* --limit output_bytes=", "A hint names the option."
+    ),
+)

@@ -382,3 +382,50 @@ def test_an_unusable_source_on_standard_input_is_refused(
     ran = invoke("run", "--gateway", gateway, *arguments, stdin=stdin)
     assert ran.exit_code != 0
     assert message in ran.stderr
+
+
+@pytest.mark.parametrize(("size", "sent"), [("1g", 2**30), ("512M", 2**29), ("1.5 MiB", 3 * 2**19)])
+def test_a_size_may_have_a_unit(gateway, program, monkeypatch, size, sent):
+    set_response(monkeypatch, 200, _result())
+    invoke("run", "--gateway", gateway, "--limit", f"memory_bytes={size}", program)
+    assert json.loads(Gateway.asked[0][1])["limits"] == {"memory_bytes": sent}
+
+
+@pytest.mark.parametrize(
+    ("text", "arguments", "remedy"),
+    [
+        ("class A {}", ["3", "4"], "javacluster run A.java -- 3"),
+        ("class A {}", ["--limit", "wall_s=1m"], "wall_s=30, without a unit"),
+        ("", [], "A.java: the file is empty"),
+    ],
+)
+def test_a_refused_command_line_names_its_remedy(gateway, tmp_path, monkeypatch, text, arguments, remedy):
+    monkeypatch.chdir(tmp_path)
+    (tmp_path / "A.java").write_text(text)
+    assert remedy in invoke("run", "--gateway", gateway, "A.java", *arguments).stderr
+    assert not Gateway.asked
+
+
+@pytest.mark.parametrize(
+    ("verdict", "detail", "limit"),
+    [
+        ("time_limit", "wall", "wall_s"),
+        ("time_limit", "cpu", "cpu_s"),
+        ("memory_limit", "heap", "memory_bytes"),
+    ],
+)
+def test_a_reached_limit_names_its_option(gateway, program, monkeypatch, verdict, detail, limit):
+    set_response(monkeypatch, 200, _result(verdict, detail=detail))
+    assert f"--limit {limit}=" in invoke("run", "--gateway", gateway, program).stderr
+
+
+def test_stack_traces_have_the_files_name_or_a_hint(gateway, tmp_path, monkeypatch):
+    monkeypatch.chdir(tmp_path)
+    set_response(monkeypatch, 200, _result("runtime_error", stderr="\tat Game.main(Game.java:1)\n"))
+    (tmp_path / "Quiz.java").write_text("class Game {}")
+    invoke("run", "--gateway", gateway, "Quiz.java")
+    assert json.loads(Gateway.asked[0][1])["files"] == {"Quiz.java": "class Game {}"}
+    (tmp_path / "Quiz.java").write_text("public class Game {}")
+    assert (
+        "Game.java in the stack trace is Quiz.java" in invoke("run", "--gateway", gateway, "Quiz.java").stderr
+    )

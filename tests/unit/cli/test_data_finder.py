@@ -1,0 +1,138 @@
+"""The data files that `javacluster run` finds for a program, and its hints for the others."""
+
+import json
+import os
+from pathlib import Path
+
+import pytest
+
+from cluster.cli import data_finder
+from cluster.cli.data_finder import find_data
+from tests.support.cli import Gateway, invoke, set_response
+
+FILES = ("a.txt", "day1.txt", "day2.txt", "data/b.csv", "data/deep/c.csv", "p/words.txt", "größe 1.txt")
+NEVER_SENT = (".env", ".ssh/key", "data/.hidden", "data/B.class", "Other.java", "../outside.txt")
+
+
+@pytest.fixture(autouse=True)
+def folder(tmp_path, monkeypatch):
+    here = tmp_path / "here"
+    for name in (*FILES, *NEVER_SENT):
+        (here / name).parent.mkdir(parents=True, exist_ok=True)
+        (here / name).write_text(name, encoding="utf-8")
+    (here / "out").mkdir()
+    monkeypatch.chdir(here)
+
+
+def find(code, arguments=(), taken=(), used=0):
+    return find_data([code], arguments, taken, used)
+
+
+def run(gateway, monkeypatch, code, *arguments, stdin=b"", source="A.java", **outcome):
+    Path(source).write_text(f"public class A {{ {code} }}", encoding="utf-8")
+    result = {"job": "j", "verdict": "ok", "runs": [{"verdict": "ok", **outcome}]}
+    set_response(monkeypatch, 200, json.dumps(result))
+    return invoke("run", "--gateway", gateway, source, *arguments, stdin=stdin)
+
+
+@pytest.mark.parametrize(
+    ("code", "sent"),
+    [
+        ('new In("a.txt")', ["a.txt"]),
+        ('new File("./data/../a.txt")', ["a.txt"]),
+        ('new File("größe 1.txt")', ["größe 1.txt"]),
+        ('new File("data/b.csv")', ["data/b.csv"]),
+        ('new File(home + "/data/b.csv")', ["data/b.csv"]),
+        ('package p; getResource("words.txt")', ["p/words.txt"]),
+        ('new File("data/" + name)', ["data/b.csv", "data/deep/c.csv"]),
+        ('new File("day" + (n + 1) + ".txt")', ["day1.txt", "day2.txt"]),
+        ('Path.of("day%d.txt".formatted(n))', ["day1.txt", "day2.txt"]),
+        ('new FileWriter("out/new.txt")', ["out/.keep"]),
+        ('new File(name + ".txt"); new File("./" + name + ".txt")', []),
+        ('new File("."); new File("/"); new File(""); new File("..")', []),
+        ('println("data")', []),
+        ('File file; // "a.txt"', []),
+    ],
+)
+def test_a_program_gets_the_files_that_it_names(code, sent):
+    found = find(code)
+    assert (sorted(found.files), found.withheld) == (sent, ())
+
+
+def test_an_argument_names_a_file():
+    assert find("", ["-v", "a.txt", "\0"]).files == {"a.txt": b"a.txt"}
+
+
+@pytest.mark.parametrize("name", [*NEVER_SENT, ".ssh", "../here/.env"])
+def test_hidden_files_code_and_files_outside_are_never_sent(name):
+    assert not set(find(f'new File("{name}")', [name, os.path.abspath(name)]).select_local())
+
+
+@pytest.mark.parametrize("target", ["../outside.txt", ".env", "..", ".ssh"])
+def test_links_do_not_lead_to_hidden_files_or_outside(target):
+    Path("link").symlink_to(target)
+    Path("out/link").symlink_to(f"../{target}")
+    code = 'new File("link", "link/key", "link/outside.txt", "out", "link/" + n + ".txt")'
+    assert find(code).select_local() == {}
+
+
+def test_a_folder_beyond_a_limit_is_withheld_whole_but_its_named_files_are_sent(monkeypatch):
+    monkeypatch.setattr(data_finder, "FILES_MAX", 1)
+    assert find('new File("data")') == data_finder.FoundData({}, ("data",))
+    assert list(find('new File("data", "b.csv")').files) == ["data/b.csv"]
+
+
+def test_files_of_the_command_line_count_towards_the_size_and_keep_their_paths():
+    assert find('File "a.txt"', used=data_finder.FOUND_BYTES_MAX - 4).withheld == ("a.txt",)
+    assert find('File "a.txt" "data/b.csv" "day1.txt"', taken=["a.txt", "data", "day1.txt/x"]).files == {}
+
+
+def test_run_sends_named_files_from_the_current_folder(gateway, monkeypatch):
+    ran = run(gateway, monkeypatch, 'File f = new File("a.txt");', source="p/A.java")
+    assert (json.loads(Gateway.asked[0][1])["files"], ran.stderr) == ({"a.txt": "a.txt"}, "")
+
+
+def test_a_found_file_is_saved_although_the_run_does_not_return_it(gateway, monkeypatch):
+    run(gateway, monkeypatch, 'File f = new File("a.txt", "out/b.txt");', "--save-files", "saved")
+    assert os.listdir("saved") == ["a.txt"]
+
+
+def test_protected_tests_get_no_files_that_the_program_names(gateway, monkeypatch):
+    Path("ATest.java").write_text("import org.junit.jupiter.api.*; class ATest { }")
+    run(gateway, monkeypatch, 'File f = new File("a.txt");', "--protected", "ATest.java")
+    assert "a.txt" not in json.loads(Gateway.asked[0][1]).get("files", {})
+
+
+@pytest.mark.parametrize(
+    ("code", "options", "addition"),
+    [
+        ("", {"stderr": "java.io.FileNotFoundException: a.txt (No such file or directory)\n"}, "a.txt"),
+        ("", {"stdout": "Name? größe 1.txt (No such file or directory)\n"}, "'größe 1.txt'"),
+        ("", {"stderr": "java.nio.file.NoSuchFileException: ./data/b.csv\n"}, "data/b.csv"),
+        ("File f;", {"stdin": b"3\na.txt\n"}, "a.txt"),
+        ('File f = new File(".env");', {}, ".env"),
+        ("", {"source": "p/A.java", "stderr": "words.txt (No such file or directory)"}, "p/words.txt"),
+    ],
+)
+def test_a_missed_file_that_exists_here_gets_its_command(gateway, monkeypatch, code, options, addition):
+    ran = run(gateway, monkeypatch, code, "--", "x y", **options)
+    source = options.get("source", "A.java")
+    assert ran.stderr.endswith(f"use:\n  javacluster run --gateway {gateway} {source} {addition} -- 'x y'\n")
+    assert ", and use" not in ran.stderr
+
+
+def test_a_file_that_is_missing_here_too_or_was_sent_gets_no_hint(gateway, monkeypatch):
+    output = "none.txt (No such file or directory)\n"
+    assert run(gateway, monkeypatch, "File f;", "a.txt", stdin=b"a.txt\n", stdout=output).stderr == ""
+
+
+def test_a_file_outside_gets_the_advice_to_copy_it(gateway, monkeypatch):
+    ran = run(gateway, monkeypatch, 'File f = new File("../outside.txt");')
+    assert 'Copy the file to the current folder, and open it as "outside.txt"' in ran.stderr
+
+
+def test_a_program_is_sent_again_without_found_files_that_the_gateway_refuses(gateway, monkeypatch):
+    Path("A.java").write_text('class A { File f = new File("a.txt"); }')
+    set_response(monkeypatch, 413, "{}")
+    assert invoke("run", "--gateway", gateway, "A.java").exit_code == 65
+    assert ["files" in json.loads(body) for _kind, body in Gateway.asked] == [True, False]
