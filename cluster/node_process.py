@@ -75,7 +75,7 @@ from cluster.net.udp.addresses import Addresses, is_ip_address
 from cluster.net.udp.flood_guard import FloodGuard
 from cluster.net.udp.socket import DatagramPort
 from cluster.node_parts.http_server import SOCKET_NAME, HttpServer
-from cluster.node_parts.member_reload import list_other_changes, merge_members
+from cluster.node_parts.member_reload import explain_risk, list_other_changes, merge_members
 from cluster.node_parts.run_adapters import JavaRunAdapter, NoRunAdapter
 from cluster.self_checks import SelfChecks
 from cluster.telemetry.logs import RECEIVED, SENT, LogObserver, NodeLogs
@@ -459,6 +459,8 @@ class Node:
             self._log(f"the changes of {', '.join(sections)} in {file} take effect at the next restart")
         if config.members == self._config.members:
             return
+        if warning := explain_risk(config, snapshot.voter_set, has_vote=snapshot.rejoin is None):
+            self._log(f"WARNING: {warning}")
         self._config = config
         self._addresses.set_hosts(_collect_hosts(config))
         self._datagrams.set_members(_collect_udp_ports(config))

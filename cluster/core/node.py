@@ -79,7 +79,7 @@ class NodeCore:
         self.consensus = Consensus(
             timing=settings.timing,
             me=me,
-            voter_set=VoterSet.of(settings.cluster, settings.voters),
+            voter_set=VoterSet.of(settings.cluster, settings.peers),
             durable_state=self._durable_state,
             heartbeat_receivers=settings.members,
             rng=rng,
@@ -268,8 +268,8 @@ class NodeCore:
         self._duplicate_ids.set_members(settings)
         self._link_monitor.set_members(settings)
         self.consensus.leadership.heartbeat_receivers = (*settings.members, *self._list_joined_workers())
-        published = self.membership.update_metadata(now, peers=voters_hash(settings.cluster, settings.voters))
-        return (*published, *self.consensus.set_peers(settings.voters, now))
+        published = self.membership.update_metadata(now, peers=voters_hash(settings.cluster, settings.peers))
+        return (*published, *self.consensus.set_peers(settings.peers, now))
 
     def _on_datagram(self, event: events.DatagramArrived, now: float) -> Steps:
         message = event.message
@@ -478,10 +478,10 @@ class NodeCore:
 
     def _list_nodes_with_other_peers(self) -> frozenset[NodeId]:
         """Return the live members that might not know a peer, and so could not follow it as the leader."""
-        own_peers = voters_hash(self._settings.cluster, self._settings.voters)
+        own_peers = voters_hash(self._settings.cluster, self._settings.peers)
         return frozenset(
             node
-            for node in self._settings.members
+            for node in (*self._settings.members, *self._list_joined_workers())
             if self.membership.status(node) is Status.ALIVE
             and (metadata := self.membership.metadata(node)) is not None
             and isinstance(metadata.peers, str)

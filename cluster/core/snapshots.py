@@ -33,7 +33,7 @@ class NodeSettings:
     """The part of the configuration that the core needs.
 
     Attributes:
-        voters: the configured peers. They all vote, unless the record has a list (R1).
+        peers: the configured ones. They all vote, unless the record has a list (R1).
         members: every configured node but this one.
         workers: those of them that work: all but the gateways.
         timing_digest: digest of the intervals that must be equal in the whole cluster (G7).
@@ -44,7 +44,7 @@ class NodeSettings:
     cluster: str
     me: NodeId
     role: Role
-    voters: tuple[NodeId, ...]
+    peers: tuple[NodeId, ...]
     members: tuple[NodeId, ...]
     workers: tuple[NodeId, ...]
     timing: TimingSettings
@@ -66,7 +66,7 @@ class NodeSettings:
         others = sorted(roles.keys() - {self.me})
         return attrs.evolve(
             self,
-            voters=tuple(node for node in sorted(roles) if roles[node] is Role.PEER),
+            peers=tuple(node for node in sorted(roles) if roles[node] is Role.PEER),
             members=tuple(others),
             workers=tuple(node for node in others if roles[node] is not Role.GATEWAY),
         )
@@ -80,7 +80,7 @@ class NodeSettings:
             cluster=config.cluster,
             me=NodeId(config.node),
             role=config.me.role,
-            voters=config.voters,
+            peers=config.voters,
             members=tuple(NodeId(member.id) for member in others),
             workers=tuple(NodeId(member.id) for member in others if member.role is not Role.GATEWAY),
             timing=config.timing,

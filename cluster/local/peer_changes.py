@@ -55,7 +55,7 @@ def change_peers(
     if added:
         change_voters(url, key, None, wait_s=wait_s, report=report)
         cluster.set_peers(present | set(ids))
-    _reload_members(cluster)
+    _reload_members(cluster, leaving=removed)
     future_voters = set(ids) - set(fetch_voters(url).ids)
     for peer in cluster.start(*sorted(future_voters)) if future_voters else ():
         report(f"started peer {peer}")
@@ -80,12 +80,18 @@ def _list_running(cluster: LocalCluster) -> list[int]:
     return [process.id for process in cluster.processes() if process.pid]
 
 
-def _reload_members(cluster: LocalCluster) -> None:
-    """Let the running nodes use the layout's peers, and prepare the stopped ones for them."""
+def _reload_members(cluster: LocalCluster, leaving: Collection[int] = ()) -> None:
+    """Let the running nodes use the layout's peers, and prepare the stopped ones for them.
+
+    A peer that is `leaving` may be hung, so nothing waits for it.
+    """
     running = _list_running(cluster)
     for node in cluster.layout.ids():
         if node not in running:
-            rejoin_if_outdated(load(cluster.config_file(node)))
+            if cluster.config_file(node).exists():
+                rejoin_if_outdated(load(cluster.config_file(node)))
+        elif node in leaving:
+            cluster.kill(node, signal.SIGHUP)
         elif not wait_until(partial(_has_reloaded, cluster, node), RELOAD_S, RELOAD_RETRY_S):
             raise Unavailable(f"node {node} has not taken the new peers: `javacluster logs {node}` says why")
 

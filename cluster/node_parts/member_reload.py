@@ -8,6 +8,7 @@ import msgspec
 
 from cluster.config import NodeConfig
 from cluster.core.consensus.voter_plan import format_ids
+from cluster.core.quorum import VoterSet
 from cluster.errors import ConfigError
 
 
@@ -26,6 +27,17 @@ def merge_members(running: NodeConfig, edited: NodeConfig, needed_voters: Collec
             "`javacluster voters set` has removed it"
         )
     return msgspec.structs.replace(running, members=edited.members)
+
+
+def explain_risk(config: NodeConfig, voter_set: VoterSet, *, has_vote: bool) -> str:
+    """Return a warning about accepted `members`; empty if there is none."""
+    if not has_vote:
+        return ""  # this peer does not know the voters yet
+    if voter_set.stamped is None and config.voters != voter_set.voters:
+        return "the peers have changed: run `javacluster voters prepare` before any node restarts"
+    if missing := set(voter_set.voters) - set(config.voters):
+        return f"`members` lacks peer {format_ids(missing)}, which this node knows as a voter"
+    return ""
 
 
 def list_other_changes(running: NodeConfig, edited: NodeConfig) -> list[str]:

@@ -20,7 +20,7 @@ from cluster.moved_modules import forward_renamed_names
 from cluster.wire.dialogues import DialogueState, FeedAction, Offset
 from cluster.wire.jobs import Compilation, Features, Job, JobResult, LiveResults, Piece, Refusal, Retries
 from cluster.wire.runtimes import Offer
-from cluster.wire.voters import NO_STAMP, Stamp, VoterList
+from cluster.wire.voters import Stamp, VoterList
 
 BootNumber = Annotated[int, msgspec.Meta(ge=0, le=MAX_BOOT)]
 """A node's boot; bounded, so that no message can make all real boots of a node look outdated (X1)."""
@@ -126,13 +126,13 @@ class HeartbeatAck(Message, tag="H", frozen=True, omit_defaults=True):
 
     Attributes:
         priority: the sender's priority as a successor (L8); 0 is the normal and highest one.
-        stamp: that of the voter list on the sender's disk (R2).
+        stamp: that of the voter list on the sender's disk, if it has one (R2).
     """
 
     epoch: int
     seq: int
     priority: int = 0
-    stamp: Stamp = NO_STAMP
+    stamp: Stamp | None = None
 
 
 class Resign(Message, tag="q", frozen=True):

@@ -56,7 +56,7 @@ class _Mind:
             cluster=CLUSTER,
             me=ME,
             role=role,
-            voters=voters,
+            peers=voters,
             members=members,
             workers=tuple(v for v in voters if v != ME),
             timing=TimingSettings(),

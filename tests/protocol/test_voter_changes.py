@@ -8,7 +8,7 @@ import pytest
 from cluster.core import events as ev
 from cluster.core.consensus.voter_plan import VoterAction
 from cluster.ids import NodeId
-from cluster.wire.health import Condition
+from cluster.wire.health import Cause, Condition
 from cluster.wire.jobs import JobResult, Verdict
 from cluster.wire.messages import Notification, Promise, Propose, Refuse
 from cluster.wire.voters import VoterList
@@ -149,6 +149,18 @@ def test_r1_a_connected_node_of_an_earlier_release_prevents_a_stamp(monkeypatch)
     step = ChangingWorld(3).set_voters(None)
     assert step.action is VoterAction.REFUSE
     assert "update node 1, 2, 100" in step.description
+
+
+def test_r2_a_voter_of_an_earlier_release_that_missed_the_stamp_counts_for_no_tolerance(monkeypatch):
+    world = ChangingWorld(3)
+    world.crash(1)
+    world.set_voters(None)
+    monkeypatch.setattr("cluster.core.jobs.handshake.FEATURES", ())
+    world.start(NodeId(1))
+    world.run(3)
+    health = world.snapshot().health
+    assert health.nodes[1].causes == {Cause.NO_VOTE}
+    assert health.tolerated_failures == 0
 
 
 def test_r2_a_peer_that_missed_two_changes_takes_the_list_and_votes_again():

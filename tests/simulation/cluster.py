@@ -146,7 +146,7 @@ class Cluster:
             cluster=NAME,
             me=NodeId(node),
             role=self.role(node),
-            voters=peers,
+            peers=peers,
             members=others,
             workers=tuple(n for n in others if n not in self.schedule.gateway_ids),
             timing=self.timing,

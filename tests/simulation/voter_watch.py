@@ -113,10 +113,11 @@ class VoterWatch:
 
     def _check_ack(self, host: Host, incarnation: Incarnation, message: HeartbeatAck, on_disk: Stamp) -> None:
         now = self._cluster.now
-        require(message.stamp <= on_disk, f"I2 node {host.id} confirms {message.stamp}, on disk {on_disk}")
-        epoch, _version = message.stamp
+        stamp = message.stamp or NO_STAMP
+        require(stamp <= on_disk, f"I2 node {host.id} confirms {stamp}, on disk {on_disk}")
+        epoch, _version = stamp
         if epoch == message.epoch:
-            self._acknowledged[message.stamp].add(host.id)
+            self._acknowledged[stamp].add(host.id)
         if self._last_heartbeat.get(host.id) == (now, message.epoch, message.seq):
             guard_s = incarnation.core.consensus.follower.guard_until - host.now(now)
             require(guard_s > self._cluster.timing.lease_s, f"R6 node {host.id} acknowledges without a guard")

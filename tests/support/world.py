@@ -159,7 +159,7 @@ class World:
             cluster=self.cluster,
             me=node,
             role=self.role(node),
-            voters=tuple(self.peers),
+            peers=tuple(self.peers),
             members=tuple(n for n in everybody if n != node),
             workers=tuple(n for n in self.peers if n != node),
             timing=self.timing,

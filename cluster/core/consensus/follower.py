@@ -97,7 +97,7 @@ class Follower:
 
     @property
     def may_vote(self) -> bool:
-        """Whether this node is a peer and its record on disk lets it vote (N5)."""
+        """Whether this node is a peer and has passed N5. Its vote counts only while it is a voter (R6)."""
         return self._is_peer and self._durable_state.durable.may_vote
 
     @property
@@ -129,7 +129,8 @@ class Follower:
             return ()
         ack: Effects = ()
         if self.may_vote:
-            stamp = get_stamp(self._durable_state.durable.voter_list)
+            stored = self._durable_state.durable.voter_list
+            stamp = None if stored is None else get_stamp(stored)
             ack = (SendDatagram(sender, HeartbeatAck(message.epoch, message.seq, priority, stamp)),)
             self._extend_guard(sender, message, now)
         self.leader_boot = boot

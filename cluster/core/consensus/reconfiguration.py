@@ -56,7 +56,7 @@ class Reconfiguration:
         record = self._durable_state.record
         if not record.may_vote or get_stamp(voter_list) <= get_stamp(record.voter_list):
             return False
-        # After `init --voters`, a peer that missed that command must not bring the former voters back.
+        # `init --voters` raises the fence, so that a peer which missed it brings no former voters back.
         is_of_former_cluster = record.voter_list is None and voter_list.epoch < record.fence_epoch
         return not is_of_former_cluster or self._hash(voter_list.voters) == record.voters
 
@@ -81,7 +81,7 @@ class Reconfiguration:
     def on_heartbeat_ack(self, peer: NodeId, ack: HeartbeatAck) -> None:
         """Count a peer that has the present list on disk, and says so in the epoch of its stamp (R4)."""
         epoch, _version = self.voter_set.stamp
-        if ack.stamp == self.voter_set.stamp and ack.epoch == epoch:
+        if ack.stamp is not None and ack.stamp == self.voter_set.stamp and ack.epoch == epoch:
             self._confirmations.add(peer)
 
     def get_list_state(self, epoch: Epoch) -> ListState:

@@ -1,4 +1,4 @@
-"""How a peer with a new record gains its vote (N5).
+"""How a peer gains its vote with a new record, or after `init --rejoin` (N5).
 
 A record made by `init` is either the first of a new cluster, or replaces one on a lost disk; the node can't
 know which. If it voted at once, it could promise an epoch that it had already promised to another candidate.

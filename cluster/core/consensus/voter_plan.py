@@ -56,7 +56,7 @@ class LeaderView:
     Attributes:
         peers: the peers in the leader's `members`.
         acknowledging: the peers whose acknowledgements would give a lease now, and the leader.
-        silent: the peers that have acknowledged nothing for long, such as dead ones and those without a vote.
+        silent: the voters that have acknowledged nothing for long, as they are dead or have lost their disk.
         outdated: the connected nodes whose release can't follow a change.
         with_other_peers: the live nodes whose `members` has other peers than the leader's.
     """

@@ -23,6 +23,7 @@ from cluster.core.membership.membership import Membership
 from cluster.core.membership.snapshot import MemberView
 from cluster.core.snapshots import NodeSettings
 from cluster.ids import NodeId, Role, State, Status
+from cluster.wire.features import VOTER_CHANGES
 from cluster.wire.health import Cause
 from cluster.wire.jobs import Refusal, RefusalReason
 
@@ -64,7 +65,7 @@ class HealthMonitor:
         self._grace_s = LINK_GRACE_ROUNDS * settings.gossip.interval_s
         self._channel_ok_at = now
         self._heartbeats_ok_at = now
-        self._following_since = dict.fromkeys(settings.voters, now)
+        self._following_since = dict.fromkeys(settings.peers, now)
         self._runner_slots = 0
         self._is_withdrawn = False
         self._cached_health: ClusterHealth | None = None
@@ -78,7 +79,7 @@ class HealthMonitor:
         """Use a reloaded `members`."""
         self._settings = settings
         self._roles = _collect_roles(settings)
-        self._following_since = {peer: self._following_since.get(peer, now) for peer in settings.voters}
+        self._following_since = {peer: self._following_since.get(peer, now) for peer in settings.peers}
 
     def tick(self, now: float) -> Steps:
         """Update this node's faults, and a gateway's reason for a 503 (W11), once in each gossip round."""
@@ -89,12 +90,13 @@ class HealthMonitor:
         steps += self._reporter.set_fault(Cause.NO_HEARTBEATS, self._check_heartbeats(now))
         steps += self.update_slots(now)
         self._reporter.set_observed_faults(Cause.NO_HEARTBEATS, self._find_silent_voters(now))
+        self._reporter.set_observed_faults(Cause.NO_VOTE, self._find_outdated_voters())
         self._publish_leader_state(now)
         if self._layout is not None:
             self._check_address(now)
         requests = self._work.client_requests
         if requests is not None and not self._is_connected():
-            voters = self._membership.views((self._settings.me, *self._settings.voters), now)
+            voters = self._membership.views((self._settings.me, *self._settings.peers), now)
             requests.set_no_leader_reason(
                 RefusalReason.NO_LEADER, explain_missing_leader(self._observe(voters, now))
             )
@@ -155,7 +157,7 @@ class HealthMonitor:
         """Return this leader's followers whose acknowledgements have been missing for too long."""
         leadership = self._consensus.leadership
         silent = {}
-        for voter in self._settings.voters:
+        for voter in self._settings.peers:
             metadata = self._membership.metadata(voter)
             is_follower = (
                 metadata and metadata.state is State.FOLLOWING and metadata.leader == self._settings.me
@@ -166,6 +168,15 @@ class HealthMonitor:
             elif now - max(self._following_since[voter], leadership.acknowledged_at(voter)) >= self._grace_s:
                 silent[voter] = "the leader gets no datagrams (UDP) from it"
         return silent
+
+    def _find_outdated_voters(self) -> dict[NodeId, str]:
+        """Return this leader's voters whose release stores no list, as they were away when it was stamped."""
+        voter_set = self._consensus.voter_set
+        if voter_set.stamped is None:
+            return {}
+        outdated = sorted(self._work.list_without_feature(VOTER_CHANGES))
+        detail = "its release can't store the list of voters, so it may fail an election: update it"
+        return {node: detail for node in outdated if node in voter_set}
 
     def _publish_leader_state(self, now: float) -> None:
         """Publish the workers that this leader has ejected (W17), and how many own slots it uses (W3)."""
@@ -197,7 +208,7 @@ class HealthMonitor:
         """Return the leader that this node follows, or else one that gossip reports."""
         if self._consensus.follower.leader is not None:
             return self._consensus.follower.leader
-        for voter in self._settings.voters:
+        for voter in self._settings.peers:
             metadata = self._membership.metadata(voter)
             if (
                 metadata
@@ -258,6 +269,6 @@ def _collect_roles(settings: NodeSettings) -> dict[NodeId, Role]:
     return (
         dict.fromkeys(settings.members, Role.GATEWAY)
         | dict.fromkeys(settings.workers, Role.WORKER)
-        | dict.fromkeys(settings.voters, Role.PEER)
+        | dict.fromkeys(settings.peers, Role.PEER)
         | {settings.me: settings.role}
     )

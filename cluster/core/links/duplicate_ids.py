@@ -58,7 +58,7 @@ class DuplicateIdDetector:
 
     def __init__(self, settings: NodeSettings, membership: Membership, reporter: HealthReporter) -> None:
         self._me = settings.me
-        self._peers_and_gateways = frozenset((*settings.voters, *settings.gateways))
+        self._peers_and_gateways = frozenset((*settings.peers, *settings.gateways))
         self._is_worker = settings.role is Role.WORKER
         self._gossip = settings.gossip
         self._membership = membership
@@ -69,7 +69,7 @@ class DuplicateIdDetector:
 
     def set_members(self, settings: NodeSettings) -> None:
         """Use a reloaded `members`."""
-        self._peers_and_gateways = frozenset((*settings.voters, *settings.gateways))
+        self._peers_and_gateways = frozenset((*settings.peers, *settings.gateways))
 
     def is_claim(self, node: NodeId, boot: Boot, source: Address, now: float) -> bool:
         """Whether a datagram uses the id of a live worker at another address. Changes nothing."""

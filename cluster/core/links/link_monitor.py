@@ -77,7 +77,7 @@ class LinkMonitor:
         self, settings: NodeSettings, membership: Membership, reporter: HealthReporter, now: float
     ) -> None:
         self._me = settings.me
-        self._peers = settings.voters
+        self._peers = settings.peers
         self._membership = membership
         self._reporter = reporter
         self._ping_s = settings.work.ping_s
@@ -94,7 +94,7 @@ class LinkMonitor:
 
     def set_members(self, settings: NodeSettings) -> None:
         """Use a reloaded `members`; a check in progress may concern former peers, so it is dropped."""
-        self._peers = settings.voters
+        self._peers = settings.peers
         self._check = None
 
     def on_leader_frame(self, channel: ChannelId, peer: NodeId, frame: Frame, now: float) -> Steps:

@@ -69,6 +69,10 @@ INIT_ADVICE = "run `javacluster init --record-only`, or `site.yml` if Ansible in
 """How a node gets a new state file."""
 RESET_ADVICE = f"move it away, then {INIT_ADVICE}: the node votes again after it has followed a leader (N5)"
 
+FORMER_EPOCHS = 1000
+"""`init --voters` raises the fence by this when it removes a stamp. The peer then ignores the former
+cluster's lists, also those of leaders that it has missed."""
+
 
 class StoredRecord(msgspec.Struct, frozen=True, forbid_unknown_fields=True):
     """The file's content: a record as it was encoded, and the SHA-256 of exactly these bytes."""
@@ -194,6 +198,11 @@ class RecordStore:
         stored = self._read(cluster, node, None)
         may_vote = stored.may_vote and keeps_vote
         record = msgspec.structs.replace(stored, voters=voters, voter_list=None, may_vote=may_vote)
+        if keeps_vote and stored.voter_list is not None:
+            fence = stored.accepted + FORMER_EPOCHS
+            record = msgspec.structs.replace(
+                record, accepted=fence, promised_node=-1, promised_boot=0, fence_epoch=fence, fence_leader=-1
+            )
         self._latest = record  # only an operator may take a stamp back
         self._replace(record)
         return record
@@ -353,8 +362,9 @@ class RecordStore:
         if _has_other_voters(record, voters):
             raise EnvironmentFault(
                 f"{self._path}: written under another list of peers; stop every peer of the old and the new "
-                "list, then run `javacluster init --voters` on each (N1). If the other peers run and have a "
-                "leader, run `javacluster init --rejoin` here instead"
+                "list, then run `javacluster init --voters` on each (N1). To change peers online, restore "
+                "`members` and run `javacluster voters prepare` first. If this peer has only missed that "
+                "command, run `javacluster init --rejoin`"
             )
         return msgspec.structs.replace(record, voters=voters)
 

@@ -134,7 +134,7 @@ class SimulatedWorker:
         self.facts = NodeMetadata(
             node=self.me, boot=self.boot, version=1, role=Role.WORKER, slots=self._slots, java="stand-in"
         )
-        voter_set = VoterSet.of(config.cluster, settings.voters)
+        voter_set = VoterSet.of(config.cluster, settings.peers)
         self._terms = Handshake(config.cluster, self.me, Role.WORKER, settings.timing_digest, voter_set)
         self._epoch = NO_EPOCH
         self._datagrams = self._make_datagrams(reactor)

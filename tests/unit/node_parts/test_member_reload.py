@@ -3,9 +3,11 @@
 import pytest
 
 from cluster.config import config_of
+from cluster.core.quorum import VoterSet
 from cluster.errors import ConfigError
 from cluster.local.cluster import Layout
-from cluster.node_parts.member_reload import list_other_changes, merge_members
+from cluster.node_parts.member_reload import explain_risk, list_other_changes, merge_members
+from cluster.wire.voters import VoterList
 
 RUNNING = config_of(Layout().document(2))
 VOTERS = (1, 2, 3)
@@ -33,3 +35,12 @@ def test_a_voter_cannot_leave_members_before_it_is_removed():
 def test_a_change_of_the_nodes_own_address_needs_a_restart():
     with pytest.raises(ConfigError, match="restart"):
         merge_members(RUNNING, edit(base_port=9000), VOTERS)
+
+
+def test_other_peers_without_a_stamp_cause_a_warning():
+    unstamped = VoterSet.of("local", VOTERS)
+    stamped = unstamped.with_list("local", VoterList(1, 0, VOTERS))
+    grown = edit(changed_peers=(1, 2, 3, 4))
+    assert "voters prepare" in explain_risk(grown, unstamped, has_vote=True)
+    assert not explain_risk(grown, stamped, has_vote=True)
+    assert not explain_risk(RUNNING, unstamped, has_vote=True)

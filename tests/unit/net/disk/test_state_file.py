@@ -586,11 +586,18 @@ def test_r1_a_record_without_a_vote_takes_the_configured_voters(directory: Path)
     assert store_in(directory).load("c", 1, "0000", UTC).voters == "0000"
 
 
-@pytest.mark.parametrize(("command", "may_vote"), [("change_voters", True), ("give_up_vote", False)])
-def test_r1_an_operator_removes_the_stamp_and_keeps_the_epochs(directory: Path, command, may_vote) -> None:
+def test_r1_init_voters_removes_the_stamp_and_fences_its_epoch(directory: Path) -> None:
+    rewrite(directory, may_vote=True, accepted=3, fence_epoch=3, voter_list=VOTER_LIST)
+    record = store_in(directory).change_voters("c", 1, "0000")
+    assert record.may_vote
+    assert record.accepted == record.fence_epoch > VOTER_LIST.epoch
+    assert "voter_list" not in read_fields(directory)
+
+
+def test_r7_init_rejoin_removes_vote_and_stamp_and_keeps_the_epochs(directory: Path) -> None:
     rewrite(directory, may_vote=True, accepted=3, voter_list=VOTER_LIST)
-    getattr(store_in(directory), command)("c", 1, "0000")
-    assert read_fields(directory).items() >= {"voters": "0000", "may_vote": may_vote, "accepted": 3}.items()
+    store_in(directory).give_up_vote("c", 1, "0000")
+    assert read_fields(directory).items() >= {"voters": "0000", "may_vote": False, "accepted": 3}.items()
     assert "voter_list" not in read_fields(directory)
 
 
