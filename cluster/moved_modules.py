@@ -70,6 +70,8 @@ MOVED_MODULES: Mapping[str, tuple[str, ...]] = {
     "cluster.grading.scoring.grades": _GRADES,
     "cluster.grading.steps.result_cache": ("cluster.assessment.tasks.result_cache",),
     "cluster.grading.submissions": _SUBMISSIONS,
+    "cluster.java.judging.comparison": ("cluster.api.output_comparison",),
+    "cluster.java.judging.wording": ("cluster.api.output_wording",),
     **EXERCISE_MODULES,
 }
 """Each earlier module, with the modules that have its names now."""

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import click
 
-from cluster.assessment.model.assignment import Assignment
+from cluster.assessment.model.assignment import Assignment, OutputFile
 from cluster.assessment.scoring.call_outcomes import Outcome
 from cluster.assessment.scoring.case_inputs import describe_input, label_text
 from cluster.assessment.scoring.case_review import decode_output
@@ -26,9 +26,19 @@ def print_outputs(assignment: Assignment) -> None:
             outcome = Outcome.read(decode_output(case.expected or b""))
             lines += label_text("output", outcome.printed.encode()) if outcome.printed else []
             lines += [shorten(outcome.line)] if outcome.line != "returns" else []
-        else:
+        elif not case.ignores_stdout:
             lines += label_text("output", case.expected) if case.expected else ["no output"]
+        for file in case.output_files:
+            lines += _describe_file(file)
         click.echo(shown("\n".join([f"  {case.name}", *(f"    {line}" for line in lines)])))
     prompts = {tuple(split_prompts(assignment, case)[0]) for case in cases if not case.call}
     if len(prompts) == 1 and (common := prompts.pop()):
         click.echo(shown(f"If students may word prompts differently, {describe_setting(common)}"))
+
+
+def _describe_file(file: OutputFile) -> list[str]:
+    if not file.expected:
+        return [f"no {file.path}" if file.may_be_missing else f"{file.path} is empty"]
+    if b"\0" in file.expected:
+        return [f"{file.path}: {len(file.expected)} bytes"]
+    return label_text(file.path, file.expected)

@@ -6,6 +6,7 @@ import difflib
 import re
 from collections import Counter
 from collections.abc import Collection, Iterable, Iterator, Sequence
+from functools import partial
 from pathlib import Path
 
 import attrs
@@ -36,11 +37,12 @@ from cluster.assessment.scoring.source_roles import infer_role
 from cluster.config.yaml import with_lines
 from cluster.errors import ConfigError
 from cluster.formatting import abbreviate
-from cluster.grading.cases import CaseReader, list_calls
+from cluster.grading.cases import CaseReader, list_calls, list_input_words
 from cluster.grading.classroom.autograding import Classroom
 from cluster.grading.classroom.graders import read_graders
 from cluster.grading.packages.reader import is_package, read_package
 from cluster.grading.statement_files import separate_statement_files
+from cluster.projects.case_files import Pair, is_expected_file
 from cluster.projects.data_files import NamedPaths, is_document, is_source_backup
 from cluster.projects.layout import PLAIN, TEST_FRAMEWORK_JAR, Layout
 from cluster.projects.recognition import read_layout
@@ -71,6 +73,7 @@ _RESERVED_FOLDERS = (
 """Folders, in lower case, that are not part of the tests. Packages and resources may have these names."""
 
 _SETTING = "assignment.yml"
+_DOCUMENT = "a document or build file"
 
 
 def read_assignment(
@@ -419,10 +422,10 @@ class _Reader:
                 self._take(path, Role.IGNORED, INVALID_PATH)
             elif reason and not is_data and inner not in literals:
                 self._take(path, Role.IGNORED, reason)
-            elif is_asked_for:
+            elif is_asked_for or is_expected_file(path, self._settings.output_paths):
                 continue
             elif is_document(path) and not named.has(inner):
-                self._take(path, Role.IGNORED, "a document or build file")
+                self._take(path, Role.IGNORED, _DOCUMENT)
             elif is_source_backup(path) and not named.has(inner):
                 self._take(path, Role.IGNORED, "a backup of a source")
 
@@ -452,7 +455,9 @@ class _Reader:
     ) -> tuple[Case, ...]:
         """Take the input/output tests. Files that unit tests read are fixtures, whatever their names."""
         listed = {path for path in self._remaining if matches_pattern(path, self._settings.inputs)}
-        paths = [path for path in self._remaining if not is_document(path) and path not in listed]
+        written = self._settings.output_paths
+        paths = [path for path in self._remaining if not is_document(path) or is_expected_file(path, written)]
+        paths = [path for path in paths if path not in listed]
         if has_tests:
             named = {part for literal in literals for part in literal.split("/")} - {""}
             paths = [
@@ -463,15 +468,22 @@ class _Reader:
                 and not named.intersection(path.split("/"))
                 and not matches_pattern(path, self._settings.files or ())
             ]
-        reader = CaseReader(self._settings, self._list_solution_literals(literals))
-        cases = []
-        for pair in reader.find_pairs([*paths, *sorted(listed)], has_other_tests=has_other_tests):
-            given = json_of(self._take(pair.input, Role.CASE, f"input of {pair.name}").read())
-            output = self._take(pair.output, Role.CASE, f"output of {pair.name}") if pair.output else None
-            cases.append(reader.create_case(pair, given, json_of(output.read()) if output else None))
+        known = self._list_solution_literals(literals)
+        reader = CaseReader(self._settings, known)
+        pairs = reader.find_pairs([*paths, *sorted(listed)], has_other_tests=has_other_tests)
+        cases = [reader.create_case(pair, partial(self._take_case_file, pair)) for pair in pairs]
         completed = reader.complete(cases)
+        documents = [file.path for file in self._roles if file.reason == _DOCUMENT]
+        others = [path for path in paths if path in self._remaining]
+        reader.report_unused(
+            pairs, [*others, *documents], {*(known or literals), *list_input_words(completed)}
+        )
         self._warnings += reader.warnings
         return completed
+
+    def _take_case_file(self, pair: Pair, path: str) -> bytes:
+        kind = "input" if path == pair.input else "output"
+        return json_of(self._take(path, Role.CASE, f"{kind} of {pair.name}").read())
 
     def _list_solution_literals(self, others: Collection[str]) -> set[str] | None:
         """Return the strings of the solution and of the other sources; None if there is no solution."""

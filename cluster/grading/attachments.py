@@ -155,7 +155,7 @@ def _list_samples(rubric: Rubric) -> set[bytes | None]:
     """Return the inputs and outputs of visible tests that no hidden test has."""
     contents: dict[bool, set[bytes | None]] = {False: set(), True: set()}
     for case, is_hidden in _list_cases(rubric):
-        contents[is_hidden] |= {case.stdin, case.expected}
+        contents[is_hidden] |= {case.stdin, *case.expected_outputs}
     return contents[False] - contents[True]
 
 

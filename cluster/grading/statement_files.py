@@ -73,7 +73,7 @@ def separate_statement_files(assignment: Assignment, folder: Path, shown: Sequen
         return assignment
     named = NamedPaths(_list_names(assignment), {file.paths[-1] for file in assignment.data})
     texts = [rendering.text.encode(), *(file.content for file in assignment.data if _is_list(file))]
-    texts += [text for case in assignment.cases for text in (case.stdin, case.expected or b"")]
+    texts += [text or b"" for case in assignment.cases for text in (case.stdin, *case.expected_outputs)]
     separated = {
         path
         for path in linked

@@ -3,11 +3,12 @@
 `1.in` and `1.out` or `1.ans`, `input1.txt` and `output1.txt`, `in/1.txt` and `out/1.txt`, `01` and `01.a`,
 `input/input0.txt` and `output/output0.txt`: what they share is a word that tells input from output. Two files
 belong together if their names are the same without that word. If the extension is such a word, it alone
-decides, so `big_answer.in` is an input.
+decides, so `big_answer.in` is an input. `1.plan.txt` has the file `plan.txt` that a program must write.
 """
 
 from __future__ import annotations
 
+import posixpath
 import re
 from collections import defaultdict
 from collections.abc import Collection, Iterable, Sequence
@@ -36,6 +37,9 @@ _OUTPUT = frozenset(
         "a",
     }
 )
+RARE_EXTENSIONS = ("exp", "expect", "correct", "gold", "golden")
+"""These mark an output only beside an input such as `1.in` that has no other."""
+
 _SOLUTION = frozenset({"ans", "answer", "answers", "solution", "sol"})
 _PROGRAMS = (
     ".py",
@@ -72,11 +76,18 @@ class Pair:
     Attributes:
         name: what is special about their names, such as `1` or `secret/03-large`.
         output: the name of the file with the right output; empty if there is none.
+        files: the paths that a program must write, each with the name of the file that has the right text.
     """
 
     name: str
     input: str
     output: str
+    files: tuple[tuple[str, str], ...] = ()
+
+    @property
+    def paths(self) -> list[str]:
+        """The names of all its files."""
+        return [self.input, *filter(None, [self.output]), *(name for _path, name in self.files)]
 
 
 @attrs.define
@@ -86,17 +97,25 @@ class _Files:
     others: list[str] = attrs.field(factory=list)
 
 
-def pairs_of(files: Sequence[str], *, judged: bool, inputs: Collection[str] = ()) -> list[Pair]:
+def pairs_of(
+    files: Sequence[str], *, judged: bool, inputs: Collection[str] = (), written: Sequence[str] = ()
+) -> list[Pair]:
     """Return the tests among files, in the order of their names.
 
     Args:
         files: their names, with slashes.
         judged: a checker, an interactor or a solution decides, so that an input needs no output.
         inputs: the files that are inputs even without an output, besides those such as `1.in`.
+        written: the paths of the files that programs must write.
 
     Raises:
         ConfigError: an input has no output, or several.
     """
+    expected = _find_expected_files(files, inputs, written)
+    inputs = {*inputs, *expected}
+    taken = {name for found in expected.values() for _path, name in found}
+    files = [file for file in files if file not in taken]
+    names = set(files)
     grouped: dict[str, _Files] = defaultdict(_Files)
     by_extension = set(map(_split_extension, files))
     for file in files:
@@ -113,19 +132,68 @@ def pairs_of(files: Sequence[str], *, judged: bool, inputs: Collection[str] = ()
         if len(given) == 1 and len(group.outputs) == 1:
             found.append((stem, given[0], group.outputs[0]))
         elif (len(given) > 1 and group.outputs) or (len(group.outputs) > 1 and given):
-            names = ", ".join(sorted([*given, *group.outputs]))
-            raise ConfigError(f"{names}: can't match inputs and outputs: name them as 1.in and 1.out")
+            listed = ", ".join(sorted([*given, *group.outputs]))
+            raise ConfigError(f"{listed}: can't match inputs and outputs: name them as 1.in and 1.out")
         else:
             for each in (*group.inputs, *group.others, *group.outputs):
                 if _INPUT_EXTENSION.search(each):
-                    unpaired.append((_split_extension(each)[0], each, ""))
+                    own_stem = _split_extension(each)[0]
+                    rare = (f"{own_stem}.{extension}" for extension in RARE_EXTENSIONS)
+                    unpaired.append((own_stem, each, next(filter(names.__contains__, rare), "")))
                 elif each in inputs:
                     unpaired.append((stem, each, ""))
-    if unpaired and not judged:
-        names = ", ".join(sorted(each[1] for each in unpaired)[:5])
-        example = f"{unpaired[0][1].rpartition('.')[0] or unpaired[0][1]}.out"
-        raise ConfigError(f"{names}: the expected output is missing, such as {example}")
-    return _named(sorted([*found, *unpaired], key=lambda each: natural_key(each[0])))
+    lacking = [given for _stem, given, output in unpaired if not output and given not in expected]
+    if lacking and not judged:
+        listed = ", ".join(sorted(lacking)[:5])
+        raise ConfigError(
+            f"{listed}: the expected output is missing, such as {remove_extension(lacking[0])}.out"
+        )
+    pairs = _named(sorted([*found, *unpaired], key=lambda each: natural_key(each[0])))
+    return [attrs.evolve(pair, files=expected.get(pair.input, ())) for pair in pairs]
+
+
+def remove_extension(name: str) -> str:
+    """Return a path without the extension of its file."""
+    return posixpath.splitext(name)[0]
+
+
+def name_expected_file(given: str, path: str) -> str:
+    """Return the name of the file that has the right text of a written file for an input."""
+    return f"{remove_extension(given)}.{path.replace('/', '.')}"
+
+
+def is_expected_file(name: str, written: Iterable[str]) -> bool:
+    """Whether a name has the form of `name_expected_file`, even if it is that of a document."""
+    return name.endswith(tuple(name_expected_file("", path) for path in written))
+
+
+def _find_expected_files(
+    files: Sequence[str], inputs: Collection[str], written: Sequence[str]
+) -> dict[str, tuple[tuple[str, str], ...]]:
+    """Return `Pair.files` of each input that has some."""
+    names = set(files)
+    found = {}
+    for given in files if written else ():
+        if given in inputs or has_input_name(given):
+            wanted = ((path, name_expected_file(given, path)) for path in written)
+            found[given] = tuple((path, name) for path, name in wanted if name in names)
+    return {given: each for given, each in found.items() if each}
+
+
+def find_relatives(pairs: Iterable[Pair], files: Iterable[str]) -> list[str]:
+    """Return the files that are named after one of these tests, as `1.args`, `1_b.txt` and `b/1.txt` are."""
+    stems = {posixpath.basename(remove_extension(pair.input)) for pair in pairs}
+    stems.update(posixpath.basename(pair.name) for pair in pairs)
+    found = []
+    for file in files:
+        name = posixpath.basename(file)
+        stem = remove_extension(name)
+        starts = {name[: gap.start()] for gap in re.finditer(f"[{_EDGES}]", name)}
+        # After a word, as in `want1.txt`, only a number is the name of a test.
+        ends = {stem[word.start() :] for word in _WORDS.finditer(stem) if word[0].isdecimal()}
+        if not stems.isdisjoint({name, *starts, *ends}):
+            found.append(file)
+    return found
 
 
 def has_input_name(name: str) -> bool:

@@ -62,6 +62,7 @@ matches no file is an error, except in `leave_out`. See
             "calls",
             "inputs",
             "input_file",
+            "output_file",
             "main_class",
             "expected",
             "compare",

@@ -21,6 +21,9 @@ IN_TEST_FOLDER = "in the folder of the tests"
 STARTER_TEST = "students write their tests in it"
 """The reason for the role of a test class that students complete."""
 
+ANY_FILE = ""
+"""The path of an `OutputFile` with which a run of the solution returns every file that it writes."""
+
 
 class Role(StrEnum):
     """The purpose of a file in an assignment."""
@@ -92,6 +95,20 @@ class Call:
 
 
 @attrs.frozen
+class OutputFile:
+    """A file that a program must write.
+
+    Attributes:
+        expected: None if any content is accepted, or if the solution has yet to define it.
+        may_be_missing: the solution does not write it in this test, so it must be missing or empty.
+    """
+
+    path: str
+    expected: bytes | None = None
+    may_be_missing: bool = False
+
+
+@attrs.frozen
 class Case:
     """An input/output test.
 
@@ -107,7 +124,8 @@ class Case:
         input_path: the file in which the program finds `stdin`, in place of standard input.
         prompts: the start and the end of each prompt among the characters of `expected`.
         contains: the output may have further text. Release 0.5.0 would not refuse this mode in the settings.
-        is_derived: `expected` is the solution's output.
+        is_derived: the solution defines its expected output, or one of its files.
+        ignores_stdout: only `output_files` are compared, so `expected` is None.
     """
 
     name: str
@@ -125,11 +143,19 @@ class Case:
     prompts: tuple[tuple[int, int], ...] = ()
     contains: bool = False
     is_derived: bool = attrs.field(default=False, metadata={IGNORABLE: True})
+    output_files: tuple[OutputFile, ...] = ()
+    ignores_stdout: bool = False
+
+    @property
+    def expected_outputs(self) -> tuple[bytes | None, ...]:
+        """The expected contents of all that is compared: standard output, and then the files."""
+        files = tuple(file.expected for file in self.output_files)
+        return files if self.ignores_stdout else (self.expected, *files)
 
     @property
     def awaits_solution(self) -> bool:
         """Whether the solution has yet to define its output."""
-        return self.is_derived and self.expected is None
+        return self.is_derived and None in self.expected_outputs
 
     @property
     def needs_review(self) -> bool:
@@ -139,7 +165,8 @@ class Case:
     @property
     def is_plain(self) -> bool:
         """Whether a worker can run and judge it with the settings that all tests share."""
-        return not (self.needs_review or self.main_class or self.input_path or self.awaits_solution)
+        uses_files = bool(self.input_path or self.output_files)
+        return not (self.needs_review or self.main_class or uses_files or self.awaits_solution)
 
 
 @attrs.frozen

@@ -23,9 +23,17 @@ _FILE_NAME = re.compile(r"assignment\.ya?ml(?:\.txt)?", re.IGNORECASE)
 """Windows and macOS ignore the case of names, and their editors may append a hidden `.txt`."""
 
 ARGUMENT = "argument"
-"""The value of `input_file` with which a program gets the path of its input."""
+"""The value of `input_file` and `output_file` with which a program gets the file's path."""
 
-_INPUT_NAME = re.compile(r"(?:[\w-]+/)*[\w.-]*\w\.(?!java\Z)\w+")
+ARGUMENT_FILE = "output.txt"
+"""The path that `output_file: argument` passes. Further ones are `output2.txt` and so on."""
+
+STDOUT = "stdout"
+"""The entry of `output_file` that stands for standard output."""
+
+OUTPUT_FILES_MAX = 20
+
+_DATA_NAME = re.compile(r"(?:[\w-]+/)*[\w.-]*\w\.(?!java\Z)\w+")
 _CONTROL = re.compile(r"[\x00-\x1f\x7f]")
 
 _UNREPEATABLE = re.compile(
@@ -242,6 +250,9 @@ class Settings(Section, frozen=True):
         inputs: further input files, whose names do not show that they are inputs.
         input_file: `argument` passes the path of each input file to `main`. With a name such as `input.txt`,
             the program finds its input in that file. Default: the input is standard input.
+        output_file: the file that is compared instead of standard output. `argument` passes its path to
+            `main`, after the other arguments. A list names several files, and `stdout` in it keeps standard
+            output. Default: only standard output is compared.
         expected: `solution` gives the solution's output to `tests` without `expected`, and to inputs that a
             checker judges. `any` confirms that such `tests` accept any output. Default: `any`, with a
             warning.
@@ -329,6 +340,26 @@ class Settings(Section, frozen=True):
     input_file: str = ""
     expected: Literal["solution", "any"] | UnsetType = UNSET
     prompts: Names = ()
+    output_file: str | Names = ""
+
+    @property
+    def outputs(self) -> tuple[str, ...]:
+        """The entries of `output_file`."""
+        return (
+            tuple(filter(None, [self.output_file])) if isinstance(self.output_file, str) else self.output_file
+        )
+
+    @property
+    def output_arguments(self) -> tuple[str, ...]:
+        """The paths that `output_file` passes to `main`."""
+        further = (f"output{number}.txt" for number in range(2, self.outputs.count(ARGUMENT) + 1))
+        return (ARGUMENT_FILE, *further) if ARGUMENT in self.outputs else ()
+
+    @property
+    def output_paths(self) -> tuple[str, ...]:
+        """The files that are compared, in the order of `output_file`."""
+        arguments = iter(self.output_arguments)
+        return tuple(next(arguments) if each == ARGUMENT else each for each in self.outputs if each != STDOUT)
 
     @property
     def comparison(self) -> CompareSettings:
@@ -365,7 +396,7 @@ class Settings(Section, frozen=True):
                 for key, names in (("forbid", rule.forbid), ("allow", rule.allow))
                 if isinstance(names, str) and not re.fullmatch(r"\S+", names)
             )
-        return [*found, *self._check_cases()]
+        return [*found, *self._check_cases(), *self._check_outputs()]
 
     def _check_cases(self) -> Iterator[str]:
         """Yield the contradictions among the keys of input/output tests."""
@@ -379,11 +410,31 @@ class Settings(Section, frozen=True):
             yield "$.expected: an interactor has no expected output: leave out one of them"
         if self.interactor and self.input_file:
             yield "$.input_file: only the interactor gets the input: leave out one of them"
-        if self.input_file not in {"", ARGUMENT} and not _INPUT_NAME.fullmatch(self.input_file):
+        if self.input_file not in {"", ARGUMENT} and not is_file_name(self.input_file):
             yield f"$.input_file: write `{ARGUMENT}`, or a name with an extension, such as `input.txt`"
         for number, test in enumerate(self.tests):
             if test.call and (test.args or test.main_class or test.expected is not UNSET):
                 yield f"$.tests[{number}].call: leave out `args`, `expected` and `main_class`"
+
+    def _check_outputs(self) -> Iterator[str]:
+        """Yield the problems of `output_file`."""
+        paths = self.output_paths
+        if paths and (self.checker or self.interactor):
+            yield "$.output_file: a checker or an interactor gets only standard output: leave out one of them"
+        if paths and self.prompts and STDOUT not in self.outputs:
+            yield f"$.prompts: they apply to standard output: add `{STDOUT}` to `output_file`, or remove them"
+        if not all(map(is_file_name, paths)):
+            yield (
+                f"$.output_file: write `{ARGUMENT}`, a name with an extension such as `plan.txt`, or a list "
+                f"such as `[plan.txt, {STDOUT}]`"
+            )
+        if len(set(paths)) < len(paths) or len(paths) > OUTPUT_FILES_MAX:
+            yield f"$.output_file: name each file once, and at most {OUTPUT_FILES_MAX} files"
+
+
+def is_file_name(text: str) -> bool:
+    """Whether `input_file` and `output_file` accept a text as the path of a file."""
+    return _DATA_NAME.fullmatch(text) is not None
 
 
 def find_settings_file(paths: Iterable[str]) -> str:

@@ -15,6 +15,7 @@ STORED_CLASSES: Mapping[str, type] = {
     "assignment.FileRole": assignment.FileRole,
     "assignment.SourceFile": assignment.SourceFile,
     "assignment.Call": assignment.Call,
+    "assignment.OutputFile": assignment.OutputFile,
     "assignment.Case": assignment.Case,
     "assignment.DataFile": assignment.DataFile,
     "assignment.ProvidedFiles": assignment.ProvidedFiles,

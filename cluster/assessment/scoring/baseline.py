@@ -21,6 +21,7 @@ from cluster.assessment.scoring.grades import (
     score,
     split_messages,
 )
+from cluster.assessment.scoring.missing_packages import describe_missing_packages
 from cluster.assessment.scoring.overloads import check_overloads
 from cluster.assessment.scoring.protection import Policy, describe_allowance, sort_reasons
 from cluster.assessment.scoring.responses import Reason, RunResult
@@ -108,9 +109,16 @@ def check_environment(assignment: Assignment, environment: Environment, baseline
 
 
 def check_libraries(
-    assignment: Assignment, missing: dict[str, set[str]], survey: Survey, environment: Environment
+    assignment: Assignment,
+    missing: dict[str, set[str]],
+    survey: Survey,
+    environment: Environment,
+    solution: Collection[str] = (),
 ) -> list[str]:
     """Verify that each missing package is one that submissions declare, and return warnings.
+
+    Args:
+        solution: the texts of the solution's sources.
 
     Raises:
         ConfigError: a library is missing.
@@ -118,11 +126,7 @@ def check_libraries(
     unknown = [name for name, classes in missing.items() if not survey.names & {name, *classes}]
     if not unknown:
         return []
-    problem = (
-        f"the assignment needs the package {', '.join(unknown)}, which no library and no submission "
-        "has: put the library's jar into the folder `lib`, or list it under `dependencies` in "
-        "assignment.yml. If students write this package, add your solution in the folder `solution`"
-    )
+    problem = describe_missing_packages(assignment, unknown, solution)
     # Without submissions there is no evidence, and release 0.4.0 published such exercises.
     if not assignment.solution and not survey.names and _may_be_students(unknown, assignment, environment):
         return [problem]

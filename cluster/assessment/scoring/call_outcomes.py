@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import re
-from collections.abc import Iterable
 from itertools import zip_longest
 
 import attrs
@@ -20,7 +19,6 @@ _BEFORE_DIFFERENCE = 30
 """Characters of two long values that a message shows before their first difference."""
 
 _LAST_LINE = re.compile(r"(?:returns|throws)(?: .*)?")
-_MISSING_FILE = re.compile(r'throws (?:FileNotFound|NoSuchFile)Exception "(.+?)(?: \([^()]*\))?"')
 _TOKEN = re.compile(
     r""""(?:[^"\\]|\\.)*+"?|'(?:[^'\\]|\\.)*+'?"""
     r"|(?P<number>-?\d++(?P<fraction>\.\d++(?:E-?\d++)?+(?P<float>f)?+)?+)"
@@ -50,14 +48,6 @@ class Outcome:
     def is_empty(self) -> bool:
         """Whether a method without a body has the same outcome."""
         return self.line == "returns" and not self.printed.strip()
-
-    def find_misplaced_file(self, paths: Iterable[str]) -> tuple[str, str] | None:
-        """Return the path that the call could not open, and the one among `paths` with that file name."""
-        missing = _MISSING_FILE.fullmatch(self.line)
-        if missing is None:
-            return None
-        name = missing[1].rpartition("/")[2]
-        return next(((missing[1], path) for path in paths if path.rpartition("/")[2] == name), None)
 
     def find_opaque_class(self) -> str | None:
         """Return the class of an object in the value that cannot be compared."""

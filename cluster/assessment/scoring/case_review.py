@@ -1,4 +1,4 @@
-"""Judges the wrong answers of a worker again, by the comparisons that it does not know."""
+"""Completes a worker's verdict by the comparisons that it does not know, and by those of files."""
 
 from __future__ import annotations
 
@@ -9,6 +9,7 @@ from msgspec.structs import replace
 from cluster.assessment.model.assignment import Case
 from cluster.assessment.model.settings import CompareSettings
 from cluster.assessment.scoring.call_outcomes import Outcome, compare_endings
+from cluster.assessment.scoring.output_files import compare_files
 from cluster.assessment.scoring.outputs import PromptComparison, compare_contained
 from cluster.assessment.scoring.responses import CaseResult
 
@@ -27,6 +28,18 @@ class CaseReview:
 
     def judge(self, case: Case, run: CaseResult) -> CaseResult:
         """Return a run with its final verdict."""
+        run = self._judge_output(case, run)
+        if run.verdict not in {"ok", "wrong_answer"} or not case.output_files:
+            return run
+        if message := self.compare_files(case, run):
+            return replace(run, verdict="wrong_answer", message=message, points=0.0)
+        return run if run.verdict == "ok" else replace(run, message=f"standard output: {run.message}")
+
+    def compare_files(self, case: Case, run: CaseResult) -> str:
+        """Return the first difference from the expected files; empty if there is none."""
+        return compare_files(case.output_files, run.written, run.files_omitted, self._compare)
+
+    def _judge_output(self, case: Case, run: CaseResult) -> CaseResult:
         if (
             run.verdict != "wrong_answer"
             or not case.needs_review

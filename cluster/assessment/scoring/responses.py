@@ -9,7 +9,7 @@ from functools import reduce
 import msgspec
 
 from cluster.wire.hints import Hint, quote_code
-from cluster.wire.jobs import IGNORED_TEST_CODE, MOVED_PACKAGE_CODE, SourceLine
+from cluster.wire.jobs import IGNORED_TEST_CODE, MOVED_PACKAGE_CODE, OmittedFile, SourceLine
 from cluster.wire.uses import UseReport
 
 OUTPUT_MAX = 4000
@@ -86,6 +86,13 @@ class Reason(msgspec.Struct, frozen=True, omit_defaults=True):
         return f"{self.file}:{self.line}: {self.message}"
 
 
+class WrittenFile(msgspec.Struct, frozen=True):
+    """A file that a run has returned."""
+
+    name: str
+    base64: str
+
+
 class CaseResult(msgspec.Struct, frozen=True, omit_defaults=True):
     """The result of one input/output test.
 
@@ -108,6 +115,13 @@ class CaseResult(msgspec.Struct, frozen=True, omit_defaults=True):
     stdout_truncated: bool = False
     value: str | None = None
     main_class: str = ""
+    files: tuple[WrittenFile, ...] = ()
+    files_omitted: tuple[OmittedFile, ...] = ()
+
+    @property
+    def written(self) -> dict[str, bytes]:
+        """The contents of `files` by name."""
+        return {file.name: base64.b64decode(file.base64) for file in self.files}
 
     @property
     def output(self) -> bytes:
@@ -296,6 +310,8 @@ def truncate(result: RunResult, *, keeps_output: bool = False) -> RunResult:
                 stderr=run.stderr[:OUTPUT_MAX],
                 stdout_base64="",
                 value=None,
+                files=(),
+                files_omitted=(),
             )
             for run in result.runs
         ),

@@ -134,7 +134,9 @@ def resolve_roles(assignment: Assignment, survey: Survey) -> Assignment:
             f"{changed} change it and {missing} lack it"
             for (changed, missing), names in paths.items()
         )
-        raise ConfigError(*counts, describe_settings(ambiguous))
+        written = [each for each in ambiguous if survey.changed[each.path] > survey.missing[each.path]]
+        provided = [each for each in ambiguous if each not in written]
+        raise ConfigError(*counts, describe_settings(written, provided))
     sources = (
         attrs.evolve(source, role=role) if role else source
         for source, role in zip(assignment.sources, roles, strict=True)
@@ -162,13 +164,19 @@ def resolve_roles(assignment: Assignment, survey: Survey) -> Assignment:
     return attrs.evolve(assignment, sources=tuple(sources), warnings=(*assignment.warnings, *warnings))
 
 
-def describe_settings(sources: Sequence[SourceFile]) -> str:
-    """Return the remedy for sources whose roles are ambiguous."""
-    paths = ", ".join(source.path for source in sources)
-    return (
-        f"write `student_files: [{paths}]` in assignment.yml, but list those that students must not change "
-        "under `provided_files`"
+def describe_settings(written: Sequence[SourceFile], provided: Sequence[SourceFile] = ()) -> str:
+    """Return the remedy for ambiguous sources, given those that students seem to write, and the others."""
+    keys = " and ".join(
+        f"`{key}: [{', '.join(source.path for source in sources)}]`"
+        for key, sources in (("student_files", written), ("provided_files", provided))
+        if sources
     )
+    if written:
+        return (
+            f"write {keys} in assignment.yml, but list those that students must not change under "
+            "`provided_files`"
+        )
+    return f"write {keys} in assignment.yml, but list those that students write under `student_files`"
 
 
 def _resolve(source: SourceFile, survey: Survey, *, is_plain: bool) -> Role | None:

@@ -10,6 +10,7 @@ from typing import NamedTuple
 
 from cluster.assessment.model.assignment import Assignment, Case, Role
 from cluster.assessment.model.paths import normalize_path
+from cluster.assessment.model.settings import is_file_name
 from cluster.assessment.scoring.grades import Grade, Test
 from cluster.assessment.scoring.missing_classes import MissingClasses
 from cluster.assessment.scoring.protection import describe_allowance
@@ -28,6 +29,12 @@ USE_CALLS = "To test methods without `main`, list them under `calls` in assignme
 _FAILURE_MAX = 200
 _ARGUMENTS = re.compile(r"\bmain\s*+\(\s*+(?:final\s++)?String\b[\s\[\].]*+([\w$]++)")
 _STANDARD_INPUT = re.compile(r"\bSystem\s*+\.\s*+(?:in|console)\b|\b(?:readln|StdIn)\b")
+_WRITERS = (
+    r"\bnew\s+(?:[\w.]+\.)?(?:FileWriter|FileOutputStream|PrintWriter|PrintStream|Formatter)\s*\("
+    r"|\bFiles\s*\.\s*(?:write\w*|newBufferedWriter|newOutputStream)\s*\("
+)
+_WRITER = re.compile(rf"(?:{_WRITERS})(?!\s*(?:System\b|new\s+(?:Buffered|OutputStream)))")
+_WRITTEN_NAME = re.compile(rf'(?:{_WRITERS})\s*(?:(?:new\s+File|Path\.of|Paths\.get)\s*\(\s*)?"([^"]+)"')
 _PROMPT = re.compile(r"[^\n:?]*[^\W\d_][:?]\s")
 _FILE_ERROR = re.compile(
     r"java\.(?:io\.FileNotFound|nio\.file\.(?:NoSuchFile|AccessDenied|FileSystem))Exception: ([^\n:(]+)"
@@ -75,7 +82,7 @@ def diagnose(grade: Grade, sources: Collection[str]) -> Diagnosis:
     test = failed[failures.index(failure)]
     for cause, remedy in _find_faults(grade, grade.rubric, test, sources):
         return Diagnosis(cause, failure, remedy)
-    return Diagnosis(Cause.OTHER, failure, next(_suggest(grade, grade.rubric, test), ""))
+    return Diagnosis(Cause.OTHER, failure, next(_suggest(grade, grade.rubric, test, sources), ""))
 
 
 def summarize(diagnoses: Sequence[Diagnosis]) -> Diagnosis:
@@ -119,16 +126,12 @@ def _find_faults(
     assignment = rubric.assignment
     yield from find_start_faults(assignment, grade.hint_codes, sources)
     if _starts_program(assignment, test) and _lacks_arguments(assignment, sources):
-        yield (
-            Cause.NO_ARGUMENTS,
-            "The program reads `args`, and no test has arguments: to pass the input's path, write "
-            "`input_file: argument` in assignment.yml, or give each of `tests` its `args`",
-        )
+        yield Cause.NO_ARGUMENTS, _describe_arguments(sources)
     if _starts_program(assignment, test) and _needs_second_argument(assignment, test, sources):
         yield (
             Cause.NO_ARGUMENTS,
-            "The program reads a second argument, but `input_file` passes only the input's path. If that "
-            "is for an output file, let programs print the results: only standard output is compared",
+            "The program reads a second argument, but gets only the input's path: to pass that of an output "
+            "file too, write `output_file: argument` in assignment.yml",
         )
     if path := _find_failed_path(test):
         yield from _find_data_faults(rubric, path)
@@ -167,11 +170,48 @@ def _needs_second_argument(assignment: Assignment, test: Test, sources: Collecti
     case = _find_case(assignment, test)
     if case is None or case.args != (case.input_path,) or test.verdict != "runtime_error":
         return False
+    return _reads_second_argument(sources)
+
+
+def _reads_second_argument(sources: Collection[str]) -> bool:
     return any(
         re.search(rf"(?<![\w$.]){re.escape(name)}\s*\[\s*1\s*\]", code)
         for code in map(strip_code, sources)
         for name in _ARGUMENTS.findall(code)
     )
+
+
+def _describe_arguments(sources: Collection[str]) -> str:
+    remedy = "the input's path, write `input_file: argument`"
+    if _reads_second_argument(sources) and any(_WRITER.search(strip_code(text)) for text in sources):
+        remedy = "the paths of input and output, write `input_file: argument` and `output_file: argument`"
+    return (
+        f"The program reads `args`, and no test has arguments: to pass {remedy} in assignment.yml, or give "
+        "each of `tests` its `args`"
+    )
+
+
+def _suggest_files(assignment: Assignment, test: Test, sources: Collection[str]) -> Iterator[str]:
+    """Yield the settings for a program that seems to use files in place of standard input and output."""
+    case = _find_case(assignment, test)
+    if case is None or case.call or test.verdict not in {"wrong_answer", "runtime_error"}:
+        return
+    codes = [strip_code(text) for text in sources]
+    supplied = {case.input_path, *(path for file in assignment.data for path in file.paths)}
+    literals = {normalize_path(each) for text in sources for each in find_literals(text)}
+    names = sorted(filter(is_file_name, literals - supplied - set(assignment.settings.output_paths)))
+    written = {normalize_path(name) for text in sources for name in _WRITTEN_NAME.findall(text)} & set(names)
+    read = [name for name in names if name not in written]
+    keys = []
+    if case.stdin and not case.input_path and read and not any(map(_STANDARD_INPUT.search, codes)):
+        missed = _find_failed_path(test)
+        given = missed if missed in read else min(read, key=lambda name: "out" in name.lower())
+        keys.append(f"`input_file: {given}`")
+        read.remove(given)
+    if not case.output_files and any(map(_WRITER.search, codes)) and len(outputs := [*written] or read) == 1:
+        keys.append(f"`output_file: {outputs[0]}`")
+    if keys and (test.verdict == "wrong_answer" or keys[0].startswith("`input_file")):
+        yield f"If programs are to use files as this one does, write {' and '.join(keys)} in assignment.yml"
 
 
 def _find_failed_path(test: Test) -> str:
@@ -207,7 +247,7 @@ def _list_unnamed_files(assignment: Assignment) -> Iterable[str]:
     return (path for path in paths if path not in data and not named.find_folder(path))
 
 
-def _suggest(grade: Grade, rubric: Rubric, test: Test) -> Iterator[str]:
+def _suggest(grade: Grade, rubric: Rubric, test: Test, sources: Collection[str]) -> Iterator[str]:
     """Yield the settings that would help if the program is right, the most likely first."""
     if rubric.policy.is_protected and (reasons := [each for each in grade.unverified if not each.allowed]):
         allowance = describe_allowance(rubric.policy, reasons)
@@ -216,6 +256,7 @@ def _suggest(grade: Grade, rubric: Rubric, test: Test) -> Iterator[str]:
         yield RAISE_LIMITS
     if NO_ENTRY_POINT in grade.hint_codes:
         yield USE_CALLS
+    yield from _suggest_files(rubric.assignment, test, sources)
     if path := _find_failed_path(test):
         yield f"If programs are to read {path}, add it to the assignment's folder"
     case = _find_case(rubric.assignment, test)

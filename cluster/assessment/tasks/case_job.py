@@ -1,4 +1,4 @@
-"""The job of input/output tests that differ from a plain one: calls, own main classes, input files.
+"""The job of input/output tests that differ from a plain one: calls, own main classes, files.
 
 A compile error fails only the tests that reach its source. The others run again without that source.
 """

@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterator, Mapping, Sequence, Set
 from itertools import groupby
 
+import attrs
 from msgspec import UNSET, UnsetType
 from msgspec.structs import replace
 
@@ -18,7 +19,8 @@ from cluster.api.requests import (
     merge,
 )
 from cluster.api.schemas import TESTS_MAX, CompareAsked, HelperAsked, JavaAsked, RunRequest
-from cluster.assessment.model.assignment import Assignment, Case, Environment, ProvidedFiles, Role
+from cluster.assessment.model.assignment import ANY_FILE, Assignment, Case, Environment, ProvidedFiles, Role
+from cluster.assessment.scoring.output_files import can_share_job
 from cluster.assessment.scoring.rubric import list_hidden_cases, may_share_jvm
 from cluster.assessment.scoring.source_roles import find_reachable
 from cluster.assessment.tasks.call_sources import find_class
@@ -69,6 +71,9 @@ class CaseTasks:
         """Yield the tasks of a submission, in the order of the tests."""
         programs: dict[frozenset[str], Program] = {}
         identity = self._environment.identity
+        # A file that a run at home has left in a submission must not pass for the program's output.
+        outputs = self._assignment.settings.output_paths
+        own = {name: each for name, each in own.items() if name not in outputs}
         secret = frozenset(self._hidden_drivers.values())
         for batch in self._batches:
             withheld = frozenset() if batch[0].case.main_class in self._hidden_drivers else secret
@@ -116,6 +121,8 @@ class CaseTasks:
             options = replace(options, checker=UNSET, interactor=UNSET, compare=UNSET)
         elif self._has_own_jobs and case.expected is None:
             options = replace(options, compare=UNSET)  # the gateway refuses it if there is nothing to compare
+        if paths := tuple(file.path for file in case.output_files):
+            options = replace(options, return_files=ANY_FILE in paths or paths)
         return options
 
     def _create_judging_options(self) -> RunRequest:
@@ -148,6 +155,8 @@ class CaseTasks:
             comparison = self._assignment.settings.comparison
             tolerances = [comparison.mode or "", comparison.relative, comparison.absolute]
             key = hash_json([key, case.call and case.call.text, case.prompts, case.contains, tolerances])
+        if case.output_files:
+            key = hash_json([key, [attrs.astuple(file) for file in case.output_files]])
         return PreparedCase(case, test, key, {case.input_path: given} if case.input_path else {})
 
 
@@ -188,6 +197,7 @@ def _divide(assignment: Assignment) -> Iterator[Sequence[Case]]:
             case.call is None,
             has_secret_file,
             is_compared,
+            [file.path for file in case.output_files],
         )
 
     for _job, tests in groupby(
@@ -204,6 +214,8 @@ def _divide(assignment: Assignment) -> Iterator[Sequence[Case]]:
 
 def _fits(batch: Sequence[Case], case: Case) -> bool:
     if len(batch) == TESTS_MAX:
+        return False
+    if case.output_files and not can_share_job([each.output_files for each in (*batch, case)]):
         return False
     if not case.input_path:
         return True

@@ -2,17 +2,23 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Mapping, Sequence
+from collections.abc import Callable, Iterator, Mapping, Sequence
+from pathlib import Path
 
 import attrs
 from msgspec import UNSET
+from msgspec.structs import replace
 
-from cluster.api.requests import encode_base64
-from cluster.api.schemas import TEST_NAME_CHARACTERS_MAX, RunResult, TestInput, UnitTestResult
+from cluster.api.requests import Content, encode_base64, encode_files
+from cluster.api.schemas import TEST_NAME_CHARACTERS_MAX, RunRequest, RunResult, TestInput, UnitTestResult
+from cluster.assessment.model.assignment import Case
+from cluster.assessment.model.settings import FILE, CompareSettings, Settings, read_settings
+from cluster.assessment.scoring.output_files import can_share_job, compare_files
 from cluster.cli.sources import read_files, read_source
-from cluster.errors import ConfigError
+from cluster.errors import ConfigError, JobError
+from cluster.grading.cases import CaseReader
 from cluster.limits import MIB
-from cluster.projects.case_files import pairs_of
+from cluster.projects.case_files import Pair, is_expected_file, pairs_of
 from cluster.projects.data_files import NamedPaths, is_document
 from cluster.projects.layout import PLAIN
 from cluster.projects.model import Module, Project
@@ -34,16 +40,25 @@ _VERDICTS = {
 }
 
 
-@attrs.frozen
-class Case:
-    """A test, by the paths of its files in the project."""
+def read_file_settings(folder: Path, warn: Callable[[str], None]) -> Settings:
+    """Return `input_file` and `output_file` of a project's assignment.yml, and warn of the rest."""
+    path = folder / FILE
+    if not path.exists():
+        return Settings()
+    try:
+        settings = read_settings(read_files({FILE: path})[FILE])
+    except (ConfigError, JobError) as error:
+        warn(f"{FILE} is ignored: {error}")
+        return Settings()
+    used = Settings(input_file=settings.input_file, output_file=settings.output_file)
+    if used != settings:
+        warn(
+            f"{FILE} is ignored, except `input_file` and `output_file`: only javacluster grade reads the rest"
+        )
+    return used
 
-    name: str
-    input: str
-    output: str
 
-
-def find_cases(project: Project, module: Module) -> list[Case]:
+def find_cases(project: Project, module: Module, settings: Settings) -> list[Pair]:
     """Return a module's input/output tests. Files that its sources open are data, as are a build's resources.
 
     Raises:
@@ -51,24 +66,27 @@ def find_cases(project: Project, module: Module) -> list[Case]:
     """
     resources = (*module.resources.values(), *module.test_resources.values())
     is_loose = project.layout.name == PLAIN or not module.tests
-    paths = [path for path in (*module.data, *(resources if is_loose else ())) if not is_document(path)]
+    written = settings.output_paths
+    paths = [*module.data, *(resources if is_loose else ())]
+    paths = [path for path in paths if not is_document(path) or is_expected_file(path, written)]
     if not paths or not module.sources:
         return []
     texts = (read_source(project.folder / path) for path in (*module.sources, *module.tests))
     names = {path: path.removeprefix(module.folder) for path in paths}
     named = NamedPaths({literal for text in texts for literal in find_literals(text)}, set(names.values()))
+    paths = [path for path in paths if not named.has(names[path])]
     try:
-        pairs = pairs_of([path for path in paths if not named.has(names[path])], judged=bool(module.tests))
+        pairs = pairs_of(paths, judged=bool(module.tests), written=written)
     except ConfigError:
         if module.tests:  # beside unit tests, such files need not be tests
             return []
         raise
-    return [Case(pair.name, pair.input, pair.output) for pair in pairs if pair.output]
+    return [pair for pair in pairs if pair.output or pair.files]
 
 
-def remove_cases(module: Module, cases: Sequence[Case]) -> Module:
+def remove_cases(module: Module, cases: Sequence[Pair]) -> Module:
     """Return a module without the files of these tests, which its program does not get."""
-    paths = {path for case in cases for path in (case.input, case.output)}
+    paths = {path for case in cases for path in case.paths}
 
     def keep(resources: Mapping[str, str]) -> dict[str, str]:
         return {name: path for name, path in resources.items() if path not in paths}
@@ -85,16 +103,26 @@ def remove_cases(module: Module, cases: Sequence[Case]) -> Module:
 class LoadedCase:
     """A test with the contents of its files."""
 
-    name: str
-    stdin: bytes
-    expected: bytes
+    case: Case
+
+    @property
+    def name(self) -> str:
+        """The test's name."""
+        return self.case.name
+
+    @property
+    def size(self) -> int:
+        """Bytes of its input and outputs."""
+        return len(self.case.stdin) + sum(len(each or b"") for each in self.case.expected_outputs)
 
     def encode(self) -> TestInput:
         """Return the test for a request."""
+        case = self.case
         return TestInput(
-            name=self.name[:TEST_NAME_CHARACTERS_MAX],
-            stdin_base64=encode_base64(self.stdin),
-            expected_base64=encode_base64(self.expected),
+            name=case.name[:TEST_NAME_CHARACTERS_MAX],
+            args=case.args,
+            stdin_base64=encode_base64(b"" if case.input_path else case.stdin),
+            expected_base64=UNSET if case.expected is None else encode_base64(case.expected),
         )
 
     def describe(self, run: RunResult) -> UnitTestResult:
@@ -102,14 +130,14 @@ class LoadedCase:
         verdict = _VERDICTS.get(run.verdict, TestVerdict.ERROR)
         differs = verdict is TestVerdict.FAILED
         remarks = run.stderr.partition("Exception in thread ")[0]
-        return UnitTestResult(
+        result = UnitTestResult(
             test_class=GROUP,
             name=self.name,
             display_name=self.name,
             tags=(),
             verdict=verdict,
             message="" if verdict is TestVerdict.PASSED else run.message,
-            expected=self.expected.decode(errors="replace") if differs else None,
+            expected=(self.case.expected or b"").decode(errors="replace") if differs else None,
             actual=(run.stdout or run.value or "") if differs else None,
             trace=run.stderr.removeprefix(remarks),
             stdout="" if differs or verdict is TestVerdict.PASSED else run.stdout + remarks,
@@ -119,18 +147,48 @@ class LoadedCase:
             stderr=(remarks or UNSET) if differs else UNSET,
             stack=run.stack,
         )
+        if verdict is not TestVerdict.PASSED:
+            return result
+        written = {file.name: file.data for file in run.files or ()}
+        message = compare_files(self.case.output_files, written, run.files_omitted or (), CompareSettings())
+        if not message:
+            return result
+        return replace(result, verdict=TestVerdict.FAILED, message=message, stdout=run.stdout + remarks)
 
 
-def load_batches(project: Project, cases: Sequence[Case]) -> Iterator[list[LoadedCase]]:
-    """Read the tests, one request at a time; raise JobError if a file can't be read."""
+def prepare_request(cases: Sequence[LoadedCase], files: Mapping[str, Content]) -> RunRequest:
+    """Return the request of some tests. A file from an earlier run must not pass for their output."""
+    outputs = tuple(file.path for file in cases[0].case.output_files)
+    inputs = {each.case.input_path: each.case.stdin for each in cases if each.case.input_path}
+    return RunRequest(
+        files={**{name: each for name, each in files.items() if name not in outputs}, **encode_files(inputs)},
+        tests=tuple(map(LoadedCase.encode, cases)),
+        return_files=outputs or False,
+    )
+
+
+def load_batches(project: Project, pairs: Sequence[Pair], settings: Settings) -> Iterator[list[LoadedCase]]:
+    """Read the tests, one request at a time.
+
+    Raises:
+        JobError: a file can't be read.
+        ConfigError: an entry of `output_file` has no expected text.
+    """
+    reader = CaseReader(settings, None)
     batch: list[LoadedCase] = []
-    for case in cases:
-        files = read_files({path: project.folder / path for path in (case.input, case.output)})
-        loaded = LoadedCase(case.name, files[case.input], files[case.output])
-        size = sum(len(each.stdin) + len(each.expected) for each in (*batch, loaded))
-        if batch and (len(batch) == BATCH_TESTS or size > BATCH_BYTES):
+    for pair in pairs:
+        files = read_files({path: project.folder / path for path in pair.paths})
+        loaded = LoadedCase(reader.create_case(pair, files.__getitem__))
+        if batch and not _fits([*batch, loaded]):
             yield batch
             batch = []
         batch.append(loaded)
     if batch:
         yield batch
+
+
+def _fits(batch: Sequence[LoadedCase]) -> bool:
+    inputs = [each.case.input_path for each in batch if each.case.input_path]
+    outputs = [each.case.output_files for each in batch]
+    is_small = len(batch) <= BATCH_TESTS and sum(each.size for each in batch) <= BATCH_BYTES
+    return is_small and len(set(inputs)) == len(inputs) and can_share_job(outputs)

@@ -14,6 +14,7 @@ from cluster import client
 from cluster.api.compile_only import ADDED_BYTES
 from cluster.api.requests import drop_unsupported
 from cluster.api.schemas import SOURCE_ENDING, JavaAsked, LimitsAsked, RunRequest, Runtimes
+from cluster.assessment.model.settings import Settings
 from cluster.cli.class_path import build_class_path
 from cluster.cli.interrupt import awaited
 from cluster.cli.project_tests import ModuleFiles, read_module_files
@@ -22,7 +23,7 @@ from cluster.cli.sources import read_source
 from cluster.cli.testing.class_runs import ClassRuns
 from cluster.cli.testing.console import Console
 from cluster.cli.testing.fields import choose_java, choose_limits
-from cluster.cli.testing.io_tests import GROUP, Case, find_cases, load_batches, remove_cases
+from cluster.cli.testing.io_tests import GROUP, find_cases, load_batches, read_file_settings, remove_cases
 from cluster.cli.testing.partition import Partition
 from cluster.cli.testing.report import Sources, count_tests
 from cluster.cli.testing.schedule import BATCHES, Schedule
@@ -34,6 +35,7 @@ from cluster.client.encoding import build_headers
 from cluster.errors import JobError
 from cluster.formatting import abbreviate
 from cluster.projects.build import read_build_settings
+from cluster.projects.case_files import Pair
 from cluster.projects.layout import PLAIN
 from cluster.projects.model import Module, find_project_folder, read_project
 from cluster.projects.plan import plan_java
@@ -90,6 +92,7 @@ class ProjectRun:
         self._project = read_project(find_folder(options.path))
         self._place = self._project.path_of(options.path) or "."
         self._declared: set[str] = set()
+        self._settings = Settings()
 
     def run(self) -> None:
         """Run the tests, and give their results to the console.
@@ -100,12 +103,11 @@ class ProjectRun:
         project = self._project
         console = self._console
         patterns = self._options.patterns
-        if (project.folder / "assignment.yml").exists():
-            console.note("warning: assignment.yml is ignored: only javacluster grade reads it")
+        self._settings = read_file_settings(project.folder, lambda text: console.note(f"warning: {text}"))
         if self._options.compile_only:
             self._compile()
             return
-        found = [(module, find_cases(project, module)) for module in project.modules]
+        found = [(module, find_cases(project, module, self._settings)) for module in project.modules]
         paths = [path for module, cases in found for path in (*module.tests, *_list_files(cases))]
         wanted = set(filter(self._is_named, paths))
         if not wanted and (strays := describe_stray_tests(project, self._is_named)):
@@ -163,7 +165,7 @@ class ProjectRun:
             tests=tuple(path for path in module.tests if path in needed),
         )
 
-    def _run_module(self, module: Module, cases: Sequence[Case], wanted: set[str]) -> None:
+    def _run_module(self, module: Module, cases: Sequence[Pair], wanted: set[str]) -> None:
         project = self._project
         options = self._options
         console = self._console
@@ -195,7 +197,7 @@ class ProjectRun:
             )
 
     def _run_schedule(
-        self, schedule: Schedule, cases: Sequence[Case], files: ModuleFiles, build: BuildSettings
+        self, schedule: Schedule, cases: Sequence[Pair], files: ModuleFiles, build: BuildSettings
     ) -> None:
         project = self._project
         options = self._options
@@ -217,7 +219,7 @@ class ProjectRun:
             return
         if missing := schedule.list_missing():
             console.errors.append(f"JUnit ignored all tests of {abbreviate(missing)}")
-        for loaded in load_batches(project, cases):
+        for loaded in load_batches(project, cases, self._settings):
             progress = f"{done} of {count_tests(total)}, running input {loaded[0].name}"
             if not console.collect(progress, suite.run_cases(loaded, options.main_class), sources, bool):
                 return
@@ -258,5 +260,5 @@ class ProjectRun:
         return awaited(lambda: send_to(self._find_gateway(), call, PATIENCE_S))
 
 
-def _list_files(cases: Sequence[Case]) -> list[str]:
-    return [path for case in cases for path in (case.input, case.output)]
+def _list_files(cases: Sequence[Pair]) -> list[str]:
+    return [path for case in cases for path in case.paths]

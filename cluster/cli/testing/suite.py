@@ -19,7 +19,7 @@ from cluster.api.schemas import ProgramResult, RunRequest, UnitTestResult, UnitT
 from cluster.cli.class_path import run_with_uploads
 from cluster.cli.interrupt import interruptible
 from cluster.cli.project_tests import ModuleFiles
-from cluster.cli.testing.io_tests import LoadedCase
+from cluster.cli.testing.io_tests import LoadedCase, prepare_request
 from cluster.client.cli_requests import Event, follow_events
 from cluster.client.errors import Unfinished
 from cluster.client.jars import LocalJar, hash_jars
@@ -70,9 +70,7 @@ class Suite:
         """Run input/output tests, with results as for unit tests; those after a deadline get another job."""
         files = {**self.files.sources, **encode_files(self.files.data)}
         while cases:
-            request = RunRequest(
-                files=files, main_class=main_class, tests=tuple(map(LoadedCase.encode, cases))
-            )
+            request = msgspec.structs.replace(prepare_request(cases, files), main_class=main_class)
             try:
                 result = self._send(request)
                 runs = result.runs

@@ -49,7 +49,8 @@ from cluster.grading.assignment import read_assignment
 from cluster.grading.steps.environment import prepare_environment
 from cluster.grading.steps.junit_options import probe_options
 from cluster.grading.steps.read_only_data import check_read_only_data
-from cluster.grading.steps.solution_outputs import SolutionUnfinished, complete_cases
+from cluster.grading.steps.solution_outputs import complete_cases
+from cluster.grading.steps.solution_runs import SolutionUnfinished
 from cluster.grading.steps.strict_settings import Proposal, propose_settings
 from cluster.grading.steps.trusted_jars import review_trusted_jars
 from cluster.grading.steps.trusted_sources import describe_reflecting_sources
@@ -210,7 +211,7 @@ def _verify(
     baseline.check_environment(assignment, environment, runs)
     if missing := baseline.find_missing_packages(assignment, runs):
         survey = Survey() if assignment.solution else (yield Work(lambda: _survey(assignment, submissions)))
-        doubts = baseline.check_libraries(assignment, missing, survey, environment)
+        doubts = baseline.check_libraries(assignment, missing, survey, environment, solution)
         assignment = attrs.evolve(assignment, warnings=(*assignment.warnings, *doubts))
     rubric: Rubric = yield Work(lambda: baseline.build_rubric(assignment, runs, policy))
     if assignment.tests:

@@ -12,26 +12,34 @@ from collections.abc import Iterator, Sequence
 import attrs
 import msgspec
 
-from cluster.assessment.files.contents import contents_of
-from cluster.assessment.model.assignment import Assignment, Case, Environment, Role, SourceFile
+from cluster.api.returned_files import describe_omission
+from cluster.assessment.model.assignment import Assignment, Case, Environment, OutputFile, Role, SourceFile
 from cluster.assessment.model.paths import normalize_path
 from cluster.assessment.model.settings import FILE
 from cluster.assessment.model.settings_errors import SettingError
 from cluster.assessment.scoring.call_outcomes import Outcome
 from cluster.assessment.scoring.case_review import CaseReview, decode_output
-from cluster.assessment.scoring.grades import INCONCLUSIVE, split_messages
+from cluster.assessment.scoring.grades import split_messages
 from cluster.assessment.scoring.outputs import OUTPUT_MAX, find_prompts, shorten
-from cluster.assessment.scoring.responses import CaseResult, RunResult
 from cluster.assessment.scoring.source_roles import BY_SUBMISSIONS
 from cluster.assessment.scoring.zeros import LIMIT_VERDICTS, RAISE_LIMITS
-from cluster.assessment.tasks.modules import ModuleRequests
 from cluster.assessment.tasks.rounds import Rounds
-from cluster.errors import ConfigError, DetailedConfigError, JobError, Unavailable
+from cluster.errors import ConfigError, DetailedConfigError
 from cluster.formatting import abbreviate
+from cluster.grading.steps.file_settings import (
+    OBSERVED_MAX,
+    describe_uncompared,
+    find_remedy,
+    format_setting,
+    list_written,
+    observe_files,
+)
+from cluster.grading.steps.leftover_outputs import refuse_leftovers, remove_leftovers
+from cluster.grading.steps.misplaced_files import check_files_found
+from cluster.grading.steps.solution_runs import Solution, SolutionRun, check_finished, clear_expected
 from cluster.source.declarations import find_declared_types, find_identifiers, has_entry_point, list_classes
-from cluster.source.java_text import find_literals, find_main_classes, fingerprint
+from cluster.source.java_text import find_main_classes, fingerprint
 from cluster.source.lexer import strip_code
-from cluster.wire.jobs import HostFault
 
 RUNS = 2
 RUNS_WITH_CHANCE = 12
@@ -50,31 +58,11 @@ _CHANCE = frozenset(
     | {"shuffle", "currentTimeMillis", "nanoTime", "Thread", "Executors", "parallel", "parallelStream"}
 )
 _TODAY = re.compile(r"\.\s*now\s*\(")
-_WRITES_FILE = re.compile(
-    r"\bnew\s+(?:[\w.]+\.)?File(?:Writer|OutputStream)\s*\((?!\s*[\w.]*FileDescriptor)"
-    r"|\bnew\s+(?:[\w.]+\.)?Print(?:Writer|Stream)\s*\(\s*(?:[,)]|args\b|new\s+File\s*\()"
-    r"|\bFiles\s*\.\s*(?:write|newBufferedWriter|newOutputStream)"
-)
-"""Matches code without its literals."""
-
 _IDENTITY = re.compile(r"(\[+[A-Z]|;|[\w$]+)@[0-9a-f]{5,8}\b")
 """The end of `Object.toString`, for an array or with the simple name of a class."""
 
 _FAILURES_MAX = 5
 _COMPILER_LINES = 12
-_INPUT_FILE = (
-    f"If it reads its input from a file, write `input_file: argument` or `input_file: NAME` in {FILE}"
-)
-
-
-class SolutionUnfinished(Unavailable):
-    """The cluster did not finish a program that verifies the assignment."""
-
-    def __init__(self, problem: str, result: RunResult) -> None:
-        is_damaged = result.host_fault == HostFault.DAMAGED  # its message has the operator's remedy
-        super().__init__(
-            problem if is_damaged else f"{problem}: repeat the command, or raise `limits` in {FILE}"
-        )
 
 
 def complete_cases(assignment: Assignment, environment: Environment) -> Rounds[Assignment]:
@@ -86,69 +74,21 @@ def complete_cases(assignment: Assignment, environment: Environment) -> Rounds[A
     """
     assignment = _name_fallback_driver(assignment)
     if assignment.solution and assignment.cases:
-        solution = _Solution(assignment, environment)
+        solution = Solution(assignment, environment)
         assignment = yield from _fix_driver(assignment, solution)
+        assignment = yield from remove_leftovers(assignment, solution)
         if any(case.awaits_solution for case in assignment.cases):
             assignment = yield from _take_outputs(assignment, solution)
-    elif warning := _describe_unfixed_driver(assignment):
+        warning = yield from _describe_files(assignment, solution)
+    else:
+        refuse_leftovers(assignment)
+        warning = _describe_unfixed_driver(assignment)
+    if warning:
         assignment = attrs.evolve(assignment, warnings=(*assignment.warnings, warning))
     return _locate_prompts(assignment)
 
 
-@attrs.frozen
-class _Run:
-    """The solution's run of a test, and the result of its job."""
-
-    case: Case
-    result: CaseResult
-    job: RunResult
-
-    @property
-    def output(self) -> bytes:
-        return self.result.output
-
-    @property
-    def label(self) -> str:
-        return (
-            f"`{shorten(' '.join(self.case.call.text.split()))}`"
-            if self.case.call
-            else f"test {self.case.name}"
-        )
-
-
-class _Solution:
-    """Runs the solution with tests that expect nothing."""
-
-    def __init__(self, assignment: Assignment, environment: Environment) -> None:
-        self._environment = environment
-        try:
-            self.contents = contents_of(assignment.solution, modules=dict.fromkeys(assignment.modules, ()))
-        except JobError as error:
-            raise ConfigError(f"the solution cannot be run: {error}") from error
-        self.sources = list(self.contents.sources.values())
-
-    def run(self, assignment: Assignment, cases: Sequence[Case], repeat: int = 0) -> Rounds[list[_Run]]:
-        """Run some tests. Each value of `repeat` has its own entries in the result cache."""
-        probes = tuple(attrs.evolve(case, expected=None, is_derived=True) for case in cases)
-        environment = attrs.evolve(
-            self._environment, identity=[self._environment.identity, "outputs", repeat]
-        )
-        settings = msgspec.structs.replace(assignment.settings, hidden=())
-        requests = ModuleRequests(attrs.evolve(assignment, cases=probes, settings=settings), environment)
-        try:
-            tasks, _notes = requests.tasks(self.contents)
-        except JobError as error:
-            raise ConfigError(f"the solution cannot be run: {error}") from error
-        jobs = yield from requests.run([task for task in tasks if task.tests])
-        results = [(result, job) for job in jobs for result in job.runs]
-        runs = [_Run(case, *each) for case, each in zip(cases, results, strict=True)]
-        for at, run in enumerate(runs):
-            if run.result.stdout_truncated and len(runs) > 1:  # the tests of a job share the room for outputs
-                (runs[at],) = yield from self.run(assignment, [run.case], repeat)
-        return runs
-
-
-def _fix_driver(assignment: Assignment, solution: _Solution) -> Rounds[Assignment]:
+def _fix_driver(assignment: Assignment, solution: Solution) -> Rounds[Assignment]:
     """If the solution's run starts a class of the assignment, make every submission's run start it."""
     cases = _select_without_main_class(assignment)
     drivers = list(_list_drivers(assignment, solution))
@@ -160,7 +100,7 @@ def _fix_driver(assignment: Assignment, solution: _Solution) -> Rounds[Assignmen
         probe = attrs.evolve(probe, main_class=fallback[0])  # a job has a fallback only if something names it
     (run,) = yield from solution.run(assignment, [probe])
     if run.result.verdict != "compile_error":
-        _check_finished([run])
+        check_finished([run])
     started = run.result.main_class
     driver = next((each for each in drivers if started.partition("$")[0] in list_classes([each.text])), None)
     if driver is None:
@@ -215,7 +155,7 @@ def _describe_unfixed_driver(assignment: Assignment) -> str:
     )
 
 
-def _list_drivers(assignment: Assignment, solution: _Solution) -> Iterator[SourceFile]:
+def _list_drivers(assignment: Assignment, solution: Solution) -> Iterator[SourceFile]:
     """Yield the sources with an entry point that are not the students' work."""
     given = {fingerprint(source.text) for source in assignment.sources}
     has_own_work = not given.issuperset(map(fingerprint, solution.sources))
@@ -225,31 +165,61 @@ def _list_drivers(assignment: Assignment, solution: _Solution) -> Iterator[Sourc
             yield source
 
 
-def _take_outputs(assignment: Assignment, solution: _Solution) -> Rounds[Assignment]:
-    texts = [*solution.sources, *(each.text for each in assignment.select(Role.PROVIDED, Role.FALLBACK))]
-    classes = sorted(list_classes(texts))
+def _take_outputs(assignment: Assignment, solution: Solution) -> Rounds[Assignment]:
+    classes = sorted(list_classes(solution.texts))
     cases = [_name_classes(case, classes) for case in assignment.cases if case.awaits_solution]
     runs = yield from solution.run(assignment, cases)
     runs = yield from _retry_as_void(assignment, solution, runs)
-    _check_success(runs)
-    _check_files_found(assignment, runs)
-    _check_comparable(runs, set().union(*map(find_declared_types, texts)))
-    writes_files = any(_WRITES_FILE.search(strip_code(text)) for text in texts)
-    words = set().union(*map(find_identifiers, [*texts, *(case.call.text for case in cases if case.call)]))
-    for repeat in range(1, RUNS if _CHANCE.isdisjoint(words) else RUNS_WITH_CHANCE):
+    check_finished(runs)
+    yield from check_files_found(assignment, solution, runs)
+    yield from _check_success(assignment, solution, runs)
+    yield from _check_written(assignment, solution, runs)
+    _check_comparable(runs, set().union(*map(find_declared_types, solution.texts)))
+    for repeat in range(1, RUNS if _CHANCE.isdisjoint(solution.words) else RUNS_WITH_CHANCE):
         again = yield from solution.run(assignment, [run.case for run in runs], repeat)
-        _check_success(again)
+        yield from _check_success(assignment, solution, again)
         _check_same(assignment, runs, again)
-    completed = {run.case.name: attrs.evolve(run.case, expected=run.output) for run in runs}
+    completed = {run.case.name: _complete(run) for run in runs}
     assignment = attrs.evolve(
         assignment, cases=tuple(completed.get(each.name, each) for each in assignment.cases)
     )
-    yield from _check_input_matters(assignment, solution, writes_files=writes_files)
-    warnings = list(_describe_risks(assignment, solution, texts, writes_files=writes_files))
+    yield from _check_input_matters(assignment, solution)
+    warnings = list(_describe_risks(assignment, solution))
     return _prefer_started_class(attrs.evolve(assignment, warnings=(*assignment.warnings, *warnings)), runs)
 
 
-def _prefer_started_class(assignment: Assignment, runs: Sequence[_Run]) -> Assignment:
+def _complete(run: SolutionRun) -> Case:
+    """Return a test with the solution's results in place of the expected ones that it lacks."""
+    case = run.case
+    written = run.result.written
+    files = tuple(
+        OutputFile(file.path, written.get(file.path, b""), file.path not in written)
+        if file.expected is None
+        else file
+        for file in case.output_files
+    )
+    # Without any file, as after an invalid input, only the message tells a program from an empty one.
+    if case.ignores_stdout and not all(file.may_be_missing for file in files):
+        return attrs.evolve(case, output_files=files)
+    expected = run.output if case.expected is None else case.expected
+    return attrs.evolve(case, expected=expected, output_files=files, ignores_stdout=False)
+
+
+def _describe_files(assignment: Assignment, solution: Solution) -> Rounds[str]:
+    """Return a warning if the tests miss files that the solution reads or writes."""
+    runs = yield from observe_files(assignment, solution)
+    review = CaseReview(assignment.settings.comparison)
+    if runs and not assignment.settings.outputs and not any(run.case.is_derived for run in runs):
+        passed = (
+            run.result.verdict == "ok" and not review.find_difference(run.case, decode_output(run.output))
+            for run in runs
+        )
+        if not any(passed) and not list_written(runs):
+            return (yield from find_remedy(assignment, solution, [run.case for run in runs]))
+    return describe_uncompared(assignment, runs)
+
+
+def _prefer_started_class(assignment: Assignment, runs: Sequence[SolutionRun]) -> Assignment:
     """Start the solution's class in each submission that has it, although an IDE may have added a `Main`."""
     cases = _select_without_main_class(assignment)
     names = {case.name for case in cases}
@@ -265,17 +235,19 @@ def _prefer_started_class(assignment: Assignment, runs: Sequence[_Run]) -> Assig
     return attrs.evolve(assignment, cases=tuple(changed))
 
 
-def _describe_risks(
-    assignment: Assignment, solution: _Solution, texts: Sequence[str], *, writes_files: bool
-) -> Iterator[str]:
+def _describe_risks(assignment: Assignment, solution: Solution) -> Iterator[str]:
     """Yield a warning for each thing that the solution does, and that its outputs do not capture."""
-    if any(_TODAY.search(strip_code(text)) for text in texts):
+    if any(_TODAY.search(strip_code(text)) for text in solution.texts):
         yield "the solution reads the date: if its outputs depend on it, give the date in the input"
-    if writes_files:
-        yield "the solution writes files, which are not compared: only standard output is"
+    if bare := [case.name for case in assignment.cases if any(f.may_be_missing for f in case.output_files)]:
+        yield (
+            f"in {abbreviate(bare)}, the solution does not write each file of `output_file`, so submissions "
+            "must not either. In a test without any file, standard output is compared"
+        )
     supplied = {path for file in assignment.data for path in file.paths}
     supplied |= {case.input_path for case in assignment.cases}
-    literals = {normalize_path(literal) for text in texts for literal in find_literals(text)}
+    supplied.update(assignment.settings.output_paths)
+    literals = set(map(normalize_path, solution.literals))
     if private := sorted(literals.intersection(solution.contents.data) - supplied):
         yield f"only the solution has {abbreviate(private)}: if students need it, move it beside the inputs"
 
@@ -294,7 +266,9 @@ def _name_classes(case: Case, classes: Sequence[str]) -> Case:
     return attrs.evolve(case, call=attrs.evolve(case.call, classes=tuple(ordered)))
 
 
-def _retry_as_void(assignment: Assignment, solution: _Solution, runs: Sequence[_Run]) -> Rounds[list[_Run]]:
+def _retry_as_void(
+    assignment: Assignment, solution: Solution, runs: Sequence[SolutionRun]
+) -> Rounds[list[SolutionRun]]:
     """Run the calls that do not compile as values again, as statements."""
     cases = [
         attrs.evolve(run.case, call=attrs.evolve(run.case.call, is_void=True))
@@ -306,24 +280,12 @@ def _retry_as_void(assignment: Assignment, solution: _Solution, runs: Sequence[_
     return [compiled.get(run.case.name, run) for run in runs]
 
 
-def _check_finished(runs: Sequence[_Run]) -> None:
-    for run in runs:
-        if run.result.verdict == "refused":
-            raise ConfigError(f"the gateway refuses the assignment: {run.job.message}")
-        if run.result.verdict in INCONCLUSIVE:
-            problem = f"the solution has no result: {run.job.message or run.result.message}"
-            raise SolutionUnfinished(problem, run.job)
-
-
-def _check_success(runs: Sequence[_Run]) -> None:
-    _check_finished(runs)
-    failed = [run for run in runs if run.result.verdict != "ok" or run.result.stdout_truncated]
+def _check_success(assignment: Assignment, solution: Solution, runs: Sequence[SolutionRun]) -> Rounds[None]:
+    check_finished(runs)
+    failed = [run for run in runs if run.result.verdict != "ok" or run.is_cut]
     if not failed:
         return
-    lines = [
-        f"{run.label}: {run.result.message or run.job.message or 'its output is too long'}"
-        for run in failed[:_FAILURES_MAX]
-    ]
+    lines = [f"{run.label}: {_describe_failure(run)}" for run in failed[:_FAILURES_MAX]]
     if len(failed) > _FAILURES_MAX:
         lines.append(f"and {len(failed) - _FAILURES_MAX} more")
     text = failed[0].job.compilation.text if failed[0].job.compilation else ""
@@ -338,30 +300,28 @@ def _check_success(runs: Sequence[_Run]) -> None:
     if any(run.result.verdict in LIMIT_VERDICTS for run in failed):
         lines.append(RAISE_LIMITS)
     if "runtime_error" in programs:
-        lines.append("It must end with the exit status 0, and gets the assignment's other files as data")
-        lines += [] if failed[0].case.input_path else [_INPUT_FILE]
+        remedy = yield from find_remedy(assignment, solution, [run.case for run in failed])
+        lines.append(
+            remedy or "It must end with the exit status 0, and gets the assignment's other files as data"
+        )
     raise DetailedConfigError("the solution fails, so its outputs cannot be the expected ones:", *lines)
 
 
-def _check_files_found(assignment: Assignment, runs: Sequence[_Run]) -> None:
-    """Refuse a call that misses a file of the assignment: any method that opens it would pass."""
-    paths = [file.path for file in assignment.other_files if file.role in {Role.DATA, Role.IGNORED}]
-    for run in runs:
-        if run.case.call and (found := Outcome.read(decode_output(run.output)).find_misplaced_file(paths)):
-            wanted, path = found
-            remedy = f"list it under `files` in {FILE}" if normalize_path(wanted) == path else "move it there"
-            raise ConfigError(
-                f"{run.label}: the solution does not find {wanted}, but the assignment has {path}: {remedy}"
-            )
+def _describe_failure(run: SolutionRun) -> str:
+    if run.result.verdict == "ok" and run.result.files_omitted:
+        return describe_omission(run.result.files_omitted[0])
+    return run.result.message or run.job.message or "its output is too long"
 
 
-def _check_comparable(runs: Sequence[_Run], declared: set[str]) -> None:
+def _check_comparable(runs: Sequence[SolutionRun], declared: set[str]) -> None:
     """Refuse outputs that a right program would not have, or that an empty method has too."""
     problems = []
     for run in runs:
         output = decode_output(run.output)
         outcome = Outcome.read(output)
         compared = outcome.printed if run.case.call and outcome.line.startswith("throws") else output
+        files = map(decode_output, run.result.written.values())
+        compared = "\n".join(files if run.case.ignores_stdout else (compared, *files))
         identities = (each for each in _IDENTITY.finditer(compared) if _is_class(each[1], declared))
         if identity := next(identities, None):
             problems.append(
@@ -390,55 +350,86 @@ def _is_class(name: str, declared: set[str]) -> bool:
     return name[0] in "[;" or name == "Object" or "$" in name or name in declared
 
 
-def _check_same(assignment: Assignment, first: Sequence[_Run], second: Sequence[_Run]) -> None:
+def _check_same(assignment: Assignment, first: Sequence[SolutionRun], second: Sequence[SolutionRun]) -> None:
     review = CaseReview(assignment.settings.comparison)
     for one, other in zip(first, second, strict=True):
-        if one.output == other.output:
+        if one.outcome == other.outcome:
             continue
-        case = attrs.evolve(one.case, expected=one.output)
-        if difference := review.find_difference(case, decode_output(other.output)):
+        case = _complete(attrs.evolve(one, case=clear_expected(one.case)))
+        difference = review.compare_files(case, other.result)
+        if not difference and not case.ignores_stdout and one.output != other.output:
+            difference = review.find_difference(case, decode_output(other.output))
+        if difference:
+            checker = "" if case.output_files else ", or judge with a `checker`"
             raise ConfigError(
                 f"the solution's output for {one.label} varies between runs ({difference}), so it cannot "
-                "be the expected one: seed random numbers and print no times, or judge with a `checker`"
+                f"be the expected one: seed random numbers and print no times{checker}"
             )
 
 
-def _check_input_matters(assignment: Assignment, solution: _Solution, *, writes_files: bool) -> Rounds[None]:
-    """Refuse a solution that prints nothing, or the same as without any input, such as its usage."""
+def _check_written(assignment: Assignment, solution: Solution, runs: Sequence[SolutionRun]) -> Rounds[None]:
+    """Refuse an entry of `output_file` that no test has."""
+    known = {name for run in runs for name in run.result.written}
+    known.update(
+        each.path for case in assignment.cases for each in case.output_files if each.expected is not None
+    )
+    if unwritten := [path for path in assignment.settings.output_paths if path not in known]:
+        remedy = yield from find_remedy(assignment, solution, [run.case for run in runs])
+        problem = f"the solution writes {abbreviate(unwritten)} in no test"
+        raise SettingError(
+            "output_file", f"{problem}. {remedy}" if remedy else f"{problem}: correct the name"
+        )
+
+
+def _strip_outputs(case: Case) -> tuple[bytes, ...]:
+    return tuple((each or b"").strip() for each in case.expected_outputs)
+
+
+def _check_input_matters(assignment: Assignment, solution: Solution) -> Rounds[None]:
+    """Refuse a solution that has no output, or the same as without any input, such as its usage."""
     if assignment.checker:
         return
     by_program: dict[str, list[Case]] = defaultdict(list)
     for case in assignment.cases:
-        if not case.call and case.expected is not None:
+        if not case.call and None not in case.expected_outputs:
             by_program[case.main_class].append(case)
     for cases in by_program.values():
         derived = [case for case in cases if case.is_derived]
-        outputs = {(case.expected or b"").strip() for case in cases}
-        if not derived or len(outputs) > 1:
+        if not derived or len(set(map(_strip_outputs, cases))) > 1:
             continue
-        names = abbreviate([case.name for case in derived])
-        remedy = [] if derived[0].input_path else [_INPUT_FILE]
-        if outputs == {b""}:
-            raise ConfigError(
-                f"the solution prints nothing for {names}, so an empty program would pass: only standard "
-                "output is compared",
-                *remedy,
+        if problem := (yield from _explain_constant(assignment, solution, cases, derived)):
+            text, advice = problem
+            remedy = yield from find_remedy(assignment, solution, derived)
+            raise ConfigError(f"{text}. {remedy}" if remedy else f"{text}: {advice}")
+
+
+def _explain_constant(
+    assignment: Assignment, solution: Solution, cases: Sequence[Case], derived: Sequence[Case]
+) -> Rounds[tuple[str, str] | None]:
+    """Return why tests with equal outputs cannot judge a program, and a general remedy; None if they can."""
+    names = abbreviate([case.name for case in derived])
+    outputs = _strip_outputs(derived[0])
+    verb = "writes" if derived[0].output_files else "prints"
+    if not any(outputs):
+        return f"the solution {verb} nothing for {names}, so an empty program would pass", "print the results"
+    if solution.may_use_files and len({case.stdin for case in cases}) > 1:
+        observed = yield from solution.observe(assignment, derived[:OBSERVED_MAX])
+        if any(run.result.written != observed[0].result.written for run in observed):
+            files = list_written(observed)
+            return (
+                f"the solution {verb} the same for {names}, and no test compares the files that differ",
+                f"write {format_setting(files)} in {FILE}" if files else "print the results",
             )
-        if writes_files and len({case.stdin for case in cases}) > 1:
-            raise ConfigError(
-                f"the solution writes files, and prints the same for {names}: only standard output is "
-                "compared, so print the results, or check the files with JUnit"
+    if given := next((case for case in derived if case.stdin.strip()), None):
+        (control,) = yield from solution.run(assignment, [clear_expected(attrs.evolve(given, stdin=b""))])
+        check_finished([control])
+        if control.result.verdict == "ok" and _strip_outputs(_complete(control)) == outputs:
+            start = shorten(" ".join(decode_output(b" ".join(outputs)).split()))
+            return (
+                f"the solution {verb} the same for {names} as without any input ({start})",
+                "add an input that changes its output, or empty the inputs if it reads none",
             )
-        if given := next((case for case in derived if case.stdin.strip()), None):
-            (control,) = yield from solution.run(assignment, [attrs.evolve(given, stdin=b"")])
-            _check_finished([control])
-            if control.result.verdict == "ok" and control.output.strip() in outputs:
-                start = shorten(" ".join(decode_output(control.output).split()))
-                raise ConfigError(
-                    f"the solution prints the same for {names} as without any input ({start}): add an input "
-                    "that changes its output, or empty the inputs if it reads none",
-                    *remedy,
-                )
+    return None
 
 
 def _locate_prompts(assignment: Assignment) -> Assignment:

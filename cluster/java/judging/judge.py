@@ -11,9 +11,9 @@ import msgspec
 
 from twisted.internet.defer import Deferred, inlineCallbacks
 
+from cluster.api.output_comparison import difference
 from cluster.java.execution.compiled_program import CompiledProgram
 from cluster.java.execution.job_run import JobRun
-from cluster.java.judging.comparison import difference
 from cluster.java.judging.helper_verdict import Judgement
 from cluster.java.judging.helpers import ANSWER, INPUT, OUTPUT, HelperProgram, prepare
 from cluster.java.judging.interaction import interact

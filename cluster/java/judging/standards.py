@@ -19,14 +19,14 @@ from typing import Any
 import attrs
 
 from cluster.api.comparisons import CMS, ICPC, TESTLIB, IcpcFlags, parse_icpc_flags
-from cluster.java.judging.comparison import (
+from cluster.api.output_comparison import (
     NO_OUTPUT,
     describe_mismatch,
     find_token_difference,
     find_tokens,
     strip_bom,
 )
-from cluster.java.judging.wording import shown
+from cluster.api.output_wording import shown
 
 _DECIMAL = re.compile(rb"[+-]?+(?:\d++\.?+\d*+|\.\d++)(?:[eE][+-]?+\d++)?+")
 _HEXADECIMAL = re.compile(rb"(?i)[+-]?+0x(?:[\da-f]++\.?+[\da-f]*+|\.[\da-f]++)(?:p[+-]?+\d++)?+")

@@ -13,6 +13,7 @@ from cluster.assessment.tasks.requests import Requests
 from cluster.client import Client
 from cluster.errors import ConfigError
 from cluster.grading.assignment import read_assignment
+from cluster.grading.steps.leftover_outputs import refuse_leftovers
 from tests.support.grading_files import made
 
 SOLUTION = {"solution/Kiln.java": 'class Kiln { String file = "table.in"; }'}
@@ -171,3 +172,105 @@ def test_a_provided_main_without_a_solution_gets_a_warning(url, tmp_path):
     student = made(tmp_path / "ida", **{"A.java": "class A { } // prints 30"})
     (result,) = Client(url).grade(made(tmp_path / "task", **files), [student])
     assert "`main_class: Driver`" in result.rubric.warnings[0]
+
+
+@pytest.mark.parametrize(
+    ("files", "setting", "args", "expected"),
+    [
+        (PAIR, "plan.txt", (), (b"30",)),
+        (PAIR, "argument\ninput_file: argument", ("1.in", "output.txt"), (b"30",)),
+        ({**PAIR, "1.plan.txt": "p"}, "[plan.txt, stdout]", (), (b"30", b"p")),
+        (
+            {**PAIR, "1.output2.txt": "p"},
+            "[argument, argument]",
+            ("output.txt", "output2.txt"),
+            (b"30", b"p"),
+        ),
+        ({"1.in": "20", "1.out.plan.html": "p"}, "out/plan.html", (), (b"p",)),
+        ({"input1.txt": "20", "input1.plan.txt": "p"}, "plan.txt", (), (b"p",)),
+        ({**PAIR, **SOLUTION}, "[stdout, plan.txt]", (), (b"30", None)),
+        ({}, "argument\ntests: [{args: [a], expected: b}]", ("a", "output.txt"), (b"b",)),
+        (PAIR, "[stdout]", (), (b"30",)),
+    ],
+)
+def test_output_file_gives_each_output_its_expected_text(read_task, files, setting, args, expected):
+    assignment = read_task(files, f"output_file: {setting}")
+    (case,) = assignment.cases
+    assert (case.args, case.expected_outputs) == (args, expected)
+    assert case.awaits_solution == (None in expected)
+    assert not assignment.data
+    assert not assignment.warnings
+
+
+@pytest.mark.parametrize(
+    ("files", "setting", "problem"),
+    [
+        (PAIR, "[plan.txt, stdout]", "add 1.plan.txt, or put your solution"),
+        ({**PAIR, "1.plan.txt": "p"}, "plan.txt", "both 1.out and 1.plan.txt"),
+        (PAIR, "../plan.txt", "a name with an extension"),
+        (PAIR, "'*.txt'", "a name with an extension"),
+        (PAIR, "[plan.txt, plan.txt]", "name each file once"),
+        (PAIR, "plan.txt\nchecker: Check.java", "gets only standard output"),
+        (PAIR, "plan.txt\nprompts: [a]", "add `stdout`"),
+        (SOLUTION, "plan.txt\ncalls: [f()]", "no test starts the program"),
+    ],
+)
+def test_an_output_file_that_cannot_be_compared_is_refused(read_task, files, setting, problem):
+    with pytest.raises(ConfigError, match=problem):
+        read_task(files, f"output_file: {setting}")
+
+
+def test_a_submitted_file_does_not_pass_for_the_output_file(read_task):
+    assignment = read_task(PAIR, "output_file: plan.txt")
+    requests = Requests(assignment, Environment(JavaSettings(), "", 100))
+    (task,), _notes = requests.tasks(
+        Contents({"Kiln.java": "class Kiln { }"}, {"plan.txt": b"30", "a.txt": b""}, ())
+    )
+    assert sorted(task.request.files) == ["Kiln.java", "a.txt"]
+    assert task.request.return_files == ("plan.txt",)
+
+
+def test_without_a_solution_a_data_file_that_would_pass_a_test_is_refused(read_task):
+    with pytest.raises(ConfigError, match=r"`leave_out: \[plan.txt\]`"):
+        refuse_leftovers(read_task({**PAIR, "plan.txt": "30"}, "output_file: plan.txt"))
+    refuse_leftovers(read_task({**PAIR, "plan.txt": "30"}, "output_file: plan.txt\nfiles: [plan.txt]"))
+    refuse_leftovers(read_task({**PAIR, "plan.txt": "20"}, "output_file: plan.txt"))
+
+
+def test_a_corrected_output_file_is_not_taken_from_the_result_cache(read_task):
+    def find_keys(expected):
+        assignment = read_task({**PAIR, "1.out": expected}, "output_file: plan.txt")
+        requests = Requests(assignment, Environment(JavaSettings(), "", 100))
+        return requests.tasks(Contents({"Kiln.java": "class Kiln { }"}, {}, ()))[0][0].keys
+
+    assert find_keys("30") != find_keys("31")
+
+
+@pytest.mark.parametrize("solution", [SOLUTION, {}])
+@pytest.mark.parametrize("name", ["1.exp", "1.correct"])
+def test_an_output_with_a_rare_extension_is_the_expected_one(read_task, solution, name):
+    assignment = read_task({"1.in": "20", name: "30", **solution})
+    assert assignment.cases[0].expected == b"30"
+    assert not assignment.data
+
+
+@pytest.mark.parametrize("name", ["1.soll", "1.txt", "1_want.txt", "want1.txt", "want/1.txt", "1.html"])
+@pytest.mark.parametrize("output", [{}, {"1.out": "30"}])
+def test_an_unused_file_with_the_stem_of_an_input_is_named_in_a_warning(read_task, name, output):
+    (warning,) = read_task({"1.in": "20", name: "30", **output, **SOLUTION}).warnings
+    assert warning.startswith(f"{name} is named after a test")
+
+
+@pytest.mark.parametrize(
+    ("files", "settings"),
+    [
+        ({"1.in": "1.dat", "1.dat": ""}, ""),
+        ({"1.in": "1", "1.exp": "", "solution/Kiln.java": 'class Kiln { String end = ".exp"; }'}, ""),
+        ({"1.in": "1", "1.dat": ""}, "files: [1.dat]"),
+        ({"1.in": "1", "11.dat": "", "table.txt": ""}, ""),
+    ],
+)
+def test_a_data_file_gets_no_warning(read_task, files, settings):
+    assignment = read_task(SOLUTION | files, settings)
+    assert assignment.cases[0].awaits_solution
+    assert not assignment.warnings

@@ -4,6 +4,9 @@ from __future__ import annotations
 
 import pytest
 
+from cluster.assessment.model.assignment import Assignment, Role, SourceFile
+from cluster.assessment.model.settings import Settings
+from cluster.assessment.scoring.source_roles import Survey, resolve_roles
 from cluster.errors import ConfigError
 from tests.support.grading_course import FULL, HALF, STUB, TESTS
 from tests.support.grading_files import made
@@ -64,3 +67,17 @@ def test_a_replaced_class_is_reported_beside_a_failure(command, tmp_path):
     made(tmp_path / "class/ann", **{"Bank.java": HALF, "Audit.java": "interface Audit { void owes(); }"})
     made(tmp_path / "class/bo", **{"Bank.java": FULL})
     assert "ann: Audit.java ignored: the assignment provides" in command("task", "class").stdout
+
+
+@pytest.mark.parametrize(
+    ("changed", "missing", "key"),
+    [(0, 2, "provided_files"), (1, 2, "provided_files"), (2, 0, "student_files")],
+)
+def test_the_offered_setting_follows_the_submissions(changed, missing, key):
+    role = {0: Role.STUDENT, 1: Role.UNDECIDED, 2: Role.PROVIDED}[changed]
+    source = SourceFile("Audit.java", "Audit.java", "", frozenset({"Audit"}), role, "", inferred=True)
+    survey = Survey(total=3)
+    survey.changed[source.path] = changed
+    survey.missing[source.path] = missing
+    with pytest.raises(ConfigError, match=rf"write `{key}: \[Audit.java\]`"):
+        resolve_roles(Assignment("", Settings(), "plain", sources=(source,)), survey)

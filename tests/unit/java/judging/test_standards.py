@@ -3,7 +3,7 @@
 import pytest
 
 from cluster.api.comparisons import parse_icpc_flags
-from cluster.java.judging.comparison import difference
+from cluster.api.output_comparison import difference
 from cluster.java.judging.standards import MalformedAnswer, find_difference
 from cluster.wire.jobs import Comparison
 

@@ -23,7 +23,7 @@ from functools import partial
 from io import BytesIO
 from itertools import zip_longest
 
-from cluster.java.judging.wording import alike, apart, shown
+from cluster.api.output_wording import alike, apart, shown
 from cluster.wire.jobs import Comparison
 
 NO_OUTPUT = "no output"

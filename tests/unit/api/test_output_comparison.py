@@ -9,8 +9,8 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
-from cluster.java.judging import comparison
-from cluster.java.judging.comparison import difference
+from cluster.api import output_comparison as comparison
+from cluster.api.output_comparison import difference
 from cluster.wire.jobs import Comparison
 
 TEXTS = st.lists(st.sampled_from([b"a", b"1", b".", b" ", b"\t", b"\n", b"\r\n", b"\xc3\xa9", b"\xff"])).map(

@@ -1,0 +1,146 @@
+"""Runs the solution with input/output tests that expect nothing, to see what it prints and writes."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping, Sequence
+
+import attrs
+import msgspec
+
+from cluster.assessment.files.contents import contents_of
+from cluster.assessment.model.assignment import ANY_FILE, Assignment, Case, Environment, OutputFile, Role
+from cluster.assessment.model.settings import FILE
+from cluster.assessment.scoring.grades import INCONCLUSIVE
+from cluster.assessment.scoring.outputs import shorten
+from cluster.assessment.scoring.responses import CaseResult, RunResult
+from cluster.assessment.tasks.modules import ModuleRequests
+from cluster.assessment.tasks.rounds import Rounds
+from cluster.errors import ConfigError, JobError, Unavailable
+from cluster.source.declarations import find_identifiers
+from cluster.source.java_text import find_literals
+from cluster.wire.jobs import HostFault
+
+_FILE_CLASSES = ("File", "Path", "RandomAccessFile", "PrintWriter", "PrintStream", "Formatter", "getResource")
+"""A program can open a file only through a name that begins with one of these, or through a library."""
+
+
+class SolutionUnfinished(Unavailable):
+    """The cluster did not finish a program that verifies the assignment."""
+
+    def __init__(self, problem: str, result: RunResult) -> None:
+        is_damaged = result.host_fault == HostFault.DAMAGED  # its message has the operator's remedy
+        super().__init__(
+            problem if is_damaged else f"{problem}: repeat the command, or raise `limits` in {FILE}"
+        )
+
+
+@attrs.frozen
+class SolutionRun:
+    """The solution's run of a test, and the result of its job."""
+
+    case: Case
+    result: CaseResult
+    job: RunResult
+
+    @property
+    def output(self) -> bytes:
+        """What it printed."""
+        return self.result.output
+
+    @property
+    def outcome(self) -> tuple[str, bytes, Mapping[str, bytes]]:
+        """The verdict, the output and the files, for a comparison with another run."""
+        return self.result.verdict, self.output, self.result.written
+
+    @property
+    def is_cut(self) -> bool:
+        """Whether a part of its output or one of its files was not returned."""
+        is_long = self.result.stdout_truncated and not self.case.ignores_stdout
+        return is_long or bool(self.result.files_omitted)
+
+    @property
+    def label(self) -> str:
+        """The test's name in messages."""
+        if self.case.call:
+            return f"`{shorten(' '.join(self.case.call.text.split()))}`"
+        return f"test {self.case.name}"
+
+
+class Solution:
+    """The solution's files.
+
+    Attributes:
+        sources: its own sources.
+        texts: those with the sources that the assignment supplies.
+        literals: the strings in `texts`.
+        words: the identifiers in `texts` and in the calls.
+        may_use_files: false if it certainly opens no file.
+    """
+
+    def __init__(self, assignment: Assignment, environment: Environment) -> None:
+        self.environment = environment
+        try:
+            self.contents = contents_of(assignment.solution, modules=dict.fromkeys(assignment.modules, ()))
+        except JobError as error:
+            raise ConfigError(f"the solution cannot be run: {error}") from error
+        self.sources = list(self.contents.sources.values())
+        self.texts = [*self.sources, *(each.text for each in assignment.select(Role.PROVIDED, Role.FALLBACK))]
+        self.literals = {literal for text in self.texts for literal in find_literals(text)}
+        calls = (case.call.text for case in assignment.cases if case.call)
+        self.words = set().union(*map(find_identifiers, [*self.texts, *calls]))
+        has_library = bool(assignment.jars or assignment.settings.libraries) or bool(
+            {"In", "Out"} & self.words
+        )
+        self.may_use_files = has_library or any(word.startswith(_FILE_CLASSES) for word in self.words)
+
+    def run(
+        self, assignment: Assignment, cases: Sequence[Case], repeat: int = 0
+    ) -> Rounds[list[SolutionRun]]:
+        """Run some tests. Each value of `repeat` has its own entries in the result cache."""
+        runs = yield from self._run_together(assignment, cases, repeat)
+        for at, run in enumerate(runs):
+            if run.is_cut and len(runs) > 1:  # the tests of a job share the room for outputs
+                (runs[at],) = yield from self._run_together(assignment, [run.case], repeat)
+        return runs
+
+    def observe(self, assignment: Assignment, cases: Sequence[Case]) -> Rounds[list[SolutionRun]]:
+        """Run some tests, and return each run with all files that it has created or changed."""
+        watched = [attrs.evolve(case, output_files=(OutputFile(ANY_FILE),)) for case in cases]
+        runs = yield from self._run_together(assignment, watched, 0)
+        return [attrs.evolve(run, case=case) for run, case in zip(runs, cases, strict=True)]
+
+    def _run_together(
+        self, assignment: Assignment, cases: Sequence[Case], repeat: int
+    ) -> Rounds[list[SolutionRun]]:
+        environment = attrs.evolve(self.environment, identity=[self.environment.identity, "outputs", repeat])
+        settings = msgspec.structs.replace(assignment.settings, hidden=())
+        probes = attrs.evolve(assignment, cases=tuple(map(clear_expected, cases)), settings=settings)
+        requests = ModuleRequests(probes, environment)
+        try:
+            tasks, _notes = requests.tasks(self.contents)
+        except JobError as error:
+            raise ConfigError(f"the solution cannot be run: {error}") from error
+        jobs = yield from requests.run([task for task in tasks if task.tests])
+        results = [(result, job) for job in jobs for result in job.runs]
+        return [SolutionRun(case, *each) for case, each in zip(cases, results, strict=True)]
+
+
+def check_finished(runs: Sequence[SolutionRun]) -> None:
+    """Verify that each run has a result.
+
+    Raises:
+        ConfigError: the gateway refuses the assignment.
+        SolutionUnfinished: the cluster did not finish a run.
+    """
+    for run in runs:
+        if run.result.verdict == "refused":
+            raise ConfigError(f"the gateway refuses the assignment: {run.job.message}")
+        if run.result.verdict in INCONCLUSIVE:
+            problem = f"the solution has no result: {run.job.message or run.result.message}"
+            raise SolutionUnfinished(problem, run.job)
+
+
+def clear_expected(case: Case) -> Case:
+    """Return a test for which the solution has yet to define every output."""
+    files = tuple(OutputFile(file.path) for file in case.output_files)
+    return attrs.evolve(case, expected=None, output_files=files, is_derived=True)
