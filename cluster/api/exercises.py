@@ -323,6 +323,7 @@ class Student(msgspec.Struct, frozen=True):
         submitted: the time of the last attempt.
         delivery: of the grade to the platform; `none` without a grade or a platform.
         unsubmitted: the time of a draft with new work since the last attempt; absent if there is none.
+        extension_overtaken: present if the deadline of `adjustments` has given way to the class's later one.
     """
 
     number: int
@@ -345,6 +346,12 @@ class Student(msgspec.Struct, frozen=True):
     submitted: datetime | None = None
     delivery: Literal["none", "waiting", "delivered", "failed"] = "none"
     unsubmitted: datetime | UnsetType = UNSET
+    extension_overtaken: bool | UnsetType = UNSET
+
+    @property
+    def own_deadline(self) -> datetime | None:
+        """The student's own deadline, if it is the one that applies."""
+        return None if self.extension_overtaken else self.adjustments.deadline
 
     @property
     def remark(self) -> str:

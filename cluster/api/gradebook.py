@@ -233,9 +233,11 @@ class CourseChange(Asked, frozen=True):
     Attributes:
         archived: see `Course`. Unarchiving keeps the versions, the rules and the grades, and reopens the
             exercises that archiving has closed.
+        dry_run: respond as for the change, but store nothing.
     """
 
     archived: bool
+    dry_run: bool | UnsetType = UNSET
 
 
 class CourseCopyAsked(Asked, frozen=True):
@@ -261,6 +263,8 @@ class Course(msgspec.Struct, frozen=True):
         platform: the learning platform; empty for a class list.
         id_column: the column of the class list that has the students' ids; empty if it is not known.
         archived: its exercises are closed, and nothing changes its versions, rules or grades.
+        warnings: the regrades, drafts and extensions that archiving leaves unfinished; present only in the
+            response to archiving, if there are any.
     """
 
     id: str
@@ -270,6 +274,7 @@ class Course(msgspec.Struct, frozen=True):
     exercises: int
     id_column: str = ""
     archived: bool = False
+    warnings: tuple[str, ...] | UnsetType = UNSET
 
 
 class CourseList(msgspec.Struct, frozen=True):
@@ -370,11 +375,16 @@ class CourseView(msgspec.Struct, frozen=True):
 
 
 class TeacherLinkAsked(Asked, frozen=True):
-    """A link to the teacher's page, for an exercise, for a course, or for an exercise in one course."""
+    """A link to the teacher's page, for an exercise, for a course, or for an exercise in one course.
+
+    Attributes:
+        assistant: the link can't change the course itself: its students, its exercises, or its archiving.
+    """
 
     exercise: Id | UnsetType = UNSET
     course: Id | UnsetType = UNSET
     valid_s: Annotated[int, Meta(ge=1, le=LINK_MAX_S)] = LINK_S
+    assistant: bool | UnsetType = UNSET
 
 
 class TeacherLink(msgspec.Struct, frozen=True):
@@ -390,6 +400,7 @@ class TeacherView(msgspec.Struct, frozen=True):
     Attributes:
         course: null unless the link is limited to one.
         exercise: the id of the exercise to which the link is limited; empty if it opens the whole course.
+        assistant: see `TeacherLinkAsked`; present if it is true.
     """
 
     course: Course | None
@@ -397,3 +408,4 @@ class TeacherView(msgspec.Struct, frozen=True):
     exercises: tuple[Exercise, ...]
     expires: datetime
     now: datetime
+    assistant: bool | UnsetType = UNSET

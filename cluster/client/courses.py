@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Iterable
 from http import HTTPStatus
+from typing import TypeVar
 
 from msgspec import UNSET
 
@@ -11,6 +12,7 @@ from cluster.api.class_changes import Action, ClassChange, ExerciseRemoval, Stud
 from cluster.api.exercises import Enrolment, Enrolments
 from cluster.api.gradebook import (
     COURSES,
+    LINK_MAX_S,
     LINK_S,
     TEACHER_LINKS,
     Course,
@@ -25,6 +27,8 @@ from cluster.api.gradebook import (
 )
 from cluster.client.teacher_calls import OutdatedGateway, TeacherCalls, check_id
 from cluster.errors import Rejected
+
+T = TypeVar("T")
 
 _FEATURE = "courses"
 
@@ -57,6 +61,12 @@ class Courses(TeacherCalls):
         """Freeze the versions, rules and grades of a course, or with `archived=False` release them."""
         return self._call("PATCH", _locate(course), Course, CourseChange(archived), needs=_FEATURE)
 
+    def list_unfinished(self, course: str) -> tuple[str, ...]:
+        """Return the regrades, drafts and extensions that `archive` would leave unfinished, in words."""
+        asked = CourseChange(archived=True, dry_run=True)
+        previewed = self._call_with_new_field("PATCH", _locate(course), Course, asked, "list unfinished work")
+        return previewed.warnings or ()
+
     def copy(self, course: str, name: str, *, days: int, zone: str, dry_run: bool = False) -> CourseCopy:
         """Create a course with another's exercises and shifted times; see `CourseCopyAsked`."""
         asked = CourseCopyAsked(name, days, zone, dry_run or UNSET)
@@ -84,10 +94,22 @@ class Courses(TeacherCalls):
         """Delete a course with its students and their attempts. Its exercises stay."""
         return self._call("DELETE", _locate(course), Course, needs=_FEATURE)
 
-    def open(self, course: str, *, valid_s: int = LINK_S) -> TeacherLink:
-        """Return an expiring credential for the teacher's page of a course."""
-        asked = TeacherLinkAsked(course=course, valid_s=valid_s)
+    def open(self, course: str, *, valid_s: int = LINK_S, assistant: bool = False) -> TeacherLink:
+        """Return an expiring credential for the teacher's page of a course; see `TeacherLinkAsked`."""
+        asked = TeacherLinkAsked(course=course, valid_s=valid_s, assistant=assistant or UNSET)
+        if assistant and 1 <= valid_s <= LINK_MAX_S:
+            return self._call_with_new_field("POST", TEACHER_LINKS, TeacherLink, asked, "limit a link")
         return self._call("POST", TEACHER_LINKS, TeacherLink, asked, needs=_FEATURE)
+
+    def _call_with_new_field(self, method: str, path: str, kind: type[T], body: object, action: str) -> T:
+        """Send a valid request with a field that gateways up to release 0.6.0 refuse."""
+        try:
+            return self._call(method, path, kind, body, needs=_FEATURE)
+        except Rejected as error:
+            if error.status != HTTPStatus.UNPROCESSABLE_ENTITY:
+                raise
+            detail = f"the gateway runs release 0.6.0 or older, which can't {action}: update the gateway"
+            raise OutdatedGateway(error.status, detail) from error
 
 
 def _locate(course: str) -> str:

@@ -84,7 +84,7 @@ class Exercises(Extension):
             GradebookRoutes(context, self._teachers, self.students),
             RegradeRoutes(context, self._teachers, self.queue),
             CourseRoutes(context, self._teachers, self.students),
-            TermRoutes(self._teachers),
+            TermRoutes(context, self._teachers),
             ClassRoutes(context, self._teachers),
             AcceptanceRoutes(context, self._teachers, self.queue),
             LinkRoutes(context, self._teachers, self.students),

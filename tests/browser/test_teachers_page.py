@@ -12,7 +12,7 @@ import attrs
 import pytest
 from selenium.webdriver.common.keys import Keys
 
-from cluster.api.exercises import Enrolment, RulesAsked
+from cluster.api.exercises import Enrolment, RulesAsked, RulesChange
 from cluster.api.gradebook import AdjustmentsAsked
 from cluster.client import Client
 from cluster.client.exercises import Link, StudentClient
@@ -244,7 +244,11 @@ def test_the_term_table_is_paged_searched_and_leads_to_a_student(browser, url, d
     page.click("CSV with commas")
     rows = read_csv(downloads())
     assert (len(rows), list(rows[76].values())) == (120, ["s77", "Zoë 77", group.name, "1.5", "", "1.5"])
+    group.client.exercises.change(group.exercise, RulesChange(deadline=datetime(2098, 1, 1, tzinfo=UTC)))
+    extension = AdjustmentsAsked(deadline=datetime(2099, 1, 1, tzinfo=UTC))
+    group.client.exercises.adjust(group.exercise, group.students["s1"].number, extension)
     page.click("Archive")
+    page.wait_for("dialog", "the running extension of 1 student (s1)")
     page.click("Archive the course")
     page.wait_for("#toolbar h2", "archived")
     assert group.client.courses.table(group.course).course.archived
@@ -256,6 +260,14 @@ def test_the_term_table_is_paged_searched_and_leads_to_a_student(browser, url, d
     page.get("#tiles")
     page.choose(".controls select", "With manual points (1)")
     assert page.column("Student") == ["Zoë 77 s77"]
+
+
+def test_an_assistants_page_has_the_grades_and_no_changes_to_the_class(browser, url):
+    group = Class.create(url)
+    page = TeacherPage.open(browser, url, group.client.courses.open(group.course, assistant=True).credential)
+    page.wait_for("#toolbar", "Grades of the term")
+    assert "Archive" not in page.text("#toolbar")
+    assert "Class" not in page.text("#toolbar")
 
 
 def test_an_instructor_sees_one_course_in_a_frame_without_storage(strict_browser, sites, url, platform):

@@ -34,8 +34,8 @@ def list_remarks(student: Student) -> str:
         remarks.append(f"{number(grade.penalty)} deducted for late work")
     if grade and grade.kept:
         remarks.append("kept in a regrade")
-    if own.deadline:
-        remarks.append(f"own deadline {format_time(own.deadline)}")
+    if student.own_deadline:
+        remarks.append(f"own deadline {format_time(student.own_deadline)}")
     if own.attempts is not None:
         remarks.append(f"own limit of attempts: {own.attempts}")
     return ", ".join(filter(None, (*remarks, student.remark)))
@@ -61,7 +61,7 @@ _COLUMNS: Mapping[str, Callable[[Student], Cell]] = {
     "Remarks": list_remarks,
     "Comment": lambda student: student.adjustments.comment,
     "Submitted": lambda student: _encode_time(student.submitted),
-    "Own deadline": lambda student: _encode_time(student.adjustments.deadline),
+    "Own deadline": lambda student: _encode_time(student.own_deadline),
     "Platform": _describe_delivery,
 }
 _ALIASES = {"Maximum": "Out of", "Remark": "Remarks"}

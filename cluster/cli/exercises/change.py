@@ -76,7 +76,14 @@ def change(
         require_previews(target.exercise, "--dry-run" if dry_run else "--author")
     for_student = [each for each in changes if each in _STUDENT_ONLY]
     for_class = [each for each in changes if each not in (*_STUDENT_ONLY, *_OWN_RULES)]
-    if student is not None or (target.is_personal and (for_student or (changes and not for_class))):
+    for_either = [each for each in changes if each in _OWN_RULES]
+    if student is None and target.is_personal and for_class and (for_student or for_either):
+        raise click.UsageError(
+            f"With one student's link, {name_option([*for_student, *for_either][0])} is for that student, "
+            f"but {name_option(for_class[0])} is for the whole class. Use two commands, or pass the "
+            "exercise's name to change the class."
+        )
+    if student is not None or (target.is_personal and (for_student or for_either)):
         _refuse(for_class, "cannot be set for one student")
         _change_student(target, target.find_student(student, course), changes, is_dry_run=dry_run)
         return

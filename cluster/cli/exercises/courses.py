@@ -2,11 +2,14 @@
 
 from __future__ import annotations
 
+import sys
 from collections.abc import Sequence
 from pathlib import Path
 from typing import Any
 
 import click
+from msgspec import UNSET
+from msgspec.structs import replace
 
 from cluster.api.exercises import Enrolment
 from cluster.api.gradebook import (
@@ -14,10 +17,12 @@ from cluster.api.gradebook import (
     SHIFT_DAYS_MAX,
     CourseRulesAsked,
     CourseStudent,
+    CourseTable,
 )
 from cluster.assessment.gradebook.change_warnings import explain_twins
 from cluster.assessment.gradebook.course_labels import SHORT_ID
 from cluster.assessment.gradebook.grade_tables import tabulate_term
+from cluster.assessment.gradebook.student_identity import fold_id
 from cluster.cli.csv_files import decimal_option, output_option, select_dialect, write_csv
 from cluster.cli.exercises.class_changes import COURSE_COMMANDS
 from cluster.cli.exercises.course_targets import CourseTarget, course_argument
@@ -35,9 +40,16 @@ from cluster.cli.exercises.teacher_links import hours_option, print_teacher_link
 from cluster.cli.exercises.time_parser import parse_zone
 from cluster.cli.grade_output import print_table, print_warnings
 from cluster.cli.options import directory_option, gateway_option, local_cluster
+from cluster.client.teacher_calls import OutdatedGateway
 from cluster.errors import ConfigError
 from cluster.formatting import abbreviate, number, pluralize, shown
 from cluster.grading.reports.csv_output import Cell
+
+_COURSE_RIGHTS = (
+    "It can also erase, drop and enrol students, remove exercises with their attempts, and archive the "
+    "course. A link with --assistant can't."
+)
+_ASSISTANT_RIGHTS = "It can't erase, drop or enrol students, remove exercises, or archive the course."
 
 
 @click.group(commands=COURSE_COMMANDS)
@@ -92,7 +104,7 @@ def links(target: CourseTarget, **options: Any) -> None:
     """Print each student's link for all exercises of a course, as CSV.
 
     The class list is read as by `exercises links`. Students keep their links if you repeat this; a revoked
-    one is replaced.
+    one is replaced. An archived course only prints the links that it has.
     """
     target.refuse_personal("`links`")
     course = target.table.course
@@ -100,6 +112,8 @@ def links(target: CourseTarget, **options: Any) -> None:
         raise ConfigError(shown(f"the students of {course.name} come from its platform, and need no links"))
 
     def enrol(enrolments: Sequence[Enrolment], id_column: str) -> list[CourseStudent]:
+        if course.archived and (found := _find_known(target.table, enrolments)):
+            return found
         table = target.cluster.courses.enrol(course.id, enrolments, id_column=id_column)
         by_id = {each.id: each for each in table.students}
         if readmitted := [each.id for each in target.table.dropped if each.id in by_id]:
@@ -111,6 +125,22 @@ def links(target: CourseTarget, **options: Any) -> None:
     known = {each.id: each for each in (*target.table.students, *target.table.dropped)}
     page = f"{target.gateway.rstrip('/')}{COURSE_PAGE}/{course.id}"
     give_links(Roster("course", page, course.id_column, known, enrol), **options)
+
+
+def _find_known(table: CourseTable, enrolments: Sequence[Enrolment]) -> list[CourseStudent]:
+    """Return the student of each enrolment, without changing any; none if one of them is new."""
+    known = [*table.students, *(replace(each, credential=UNSET) for each in table.dropped)]
+    by_number = {each.number: each for each in known}
+    by_id = {fold_id(each.id): each for each in known} | {each.id: each for each in known}
+    candidates = (
+        by_number.get(each.number) or by_id.get(each.id) or by_id.get(fold_id(each.id)) for each in enrolments
+    )
+    found = [each for each in candidates if each is not None]
+    if len({each.number for each in found}) < len(enrolments):
+        return []
+    if locked_out := [each.id for each in found if not each.credential]:
+        print_warnings([f"The course is archived, so {abbreviate(locked_out)} gets no new link"])
+    return found
 
 
 @courses.command()
@@ -139,12 +169,23 @@ def _format_cell(cell: Cell) -> str:
 
 @courses.command()
 @course_argument
-def archive(target: CourseTarget) -> None:
+@click.option("--yes", is_flag=True, help="Do not ask for confirmation.")
+def archive(target: CourseTarget, *, yes: bool) -> None:
     """Freeze the grades of a finished course, and close its exercises.
 
     No later publication, change of rules or regrade reaches it. Students still read their attempts.
+
+    The command first lists unfinished regrades, unsubmitted drafts and running extensions. If there are any,
+    it asks in a terminal.
     """
     target.refuse_personal("`archive`")
+    try:
+        unfinished = target.cluster.courses.list_unfinished(target.table.course.id)
+    except OutdatedGateway:
+        unfinished = ("This gateway is too old to list unfinished regrades, drafts and extensions",)
+    print_warnings(unfinished)
+    if unfinished and not yes and sys.stdin.isatty():
+        click.confirm(shown(f"Archive {target.table.course.name} anyway?"), abort=True)
     course = target.cluster.courses.archive(target.table.course.id)
     click.echo(shown(f"Archived {course.name}: its exercises are closed, and its grades stay as they are"))
 
@@ -200,11 +241,16 @@ def copy(target: CourseTarget, name: str, days: int, zone: str, *, dry_run: bool
 @courses.command("open")
 @course_argument
 @hours_option
-def open_page(target: CourseTarget, hours: int) -> None:
+@click.option(
+    "--assistant",
+    is_flag=True,
+    help="The link grades, but can't erase or otherwise change the class, remove exercises, or archive.",
+)
+def open_page(target: CourseTarget, hours: int, *, assistant: bool) -> None:
     """Print an expiring link to the teacher's page of a course."""
     target.refuse_personal("the teacher's page")
-    link = target.cluster.courses.open(target.table.course.id, valid_s=hours * 3600)
-    print_teacher_link(target.gateway, link)
+    link = target.cluster.courses.open(target.table.course.id, valid_s=hours * 3600, assistant=assistant)
+    print_teacher_link(target.gateway, link, _ASSISTANT_RIGHTS if assistant else _COURSE_RIGHTS)
 
 
 @courses.command()

@@ -120,7 +120,7 @@ def give_links(
     students = roster.enrol([*decided.values()], listed.label_column(listed.id_column)) if decided else []
     rows = [[each.id, each.name, ""] for each in plan.enrolments]
     for at, each in zip(decided, students, strict=True):
-        rows[at] = [each.id, each.name, f"{roster.page}#{each.credential}"]
+        rows[at] = [each.id, each.name, f"{roster.page}#{each.credential}" if each.credential else ""]
     if output:
         _write_list(output, listed, {row: rows[at][-1] for row, at in plan.rows.items()})
     else:

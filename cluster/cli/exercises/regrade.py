@@ -2,13 +2,16 @@
 
 from __future__ import annotations
 
+import shlex
 import sys
 from collections.abc import Sequence
 from time import monotonic, sleep
 
 import click
 
+from cluster.api.exercises import Exercise
 from cluster.api.gradebook import Regrade, RegradeConfirmation, RegradedStudent
+from cluster.assessment.gradebook.course_labels import label_courses
 from cluster.assessment.gradebook.grades import compare_grades
 from cluster.cli.exercises.tables import format_points, print_student_table
 from cluster.cli.exercises.targets import Target, course_option, exercise_argument
@@ -66,6 +69,7 @@ def regrade(
         cluster.discard_regrade(exercise, course_id)
         click.echo("Discarded the results that were not yet stored")
         return
+    print_warnings(_list_older_versions(target.exercise))
     if (earlier := cluster.get_regrade(exercise, course_id)).state == "applying":
         click.echo("Waiting for a regrade that was confirmed earlier, with its own options", err=True)
         _wait(target, course_id, earlier)
@@ -97,6 +101,25 @@ def regrade(
         click.echo("They are sent to the platform: `exercises students` shows any that have not arrived")
     if failed := sum(bool(each.failure) for each in preview.students):
         raise Unavailable(f"{pluralize(failed, 'student')} could not be regraded: see above, and repeat this")
+
+
+def _list_older_versions(exercise: Exercise) -> list[str]:
+    """Name the students whom a regrade does not bring to the newest tests."""
+    labels = label_courses(exercise.courses)
+    newest = f"not the newest, {exercise.version}"
+    warnings = [
+        f"The course {labels[each.id]} has the tests of version {each.version}, {newest}, and a regrade "
+        f"keeps them. To update it, publish with --course {shlex.quote(labels[each.id])}, and regrade again"
+        for each in exercise.courses
+        if 0 < each.version < exercise.version and not each.archived
+    ]
+    has_others = exercise.students > sum(each.students for each in exercise.courses)
+    if has_others and 0 < exercise.default_version < exercise.version:
+        warnings.append(
+            f"The students in no course have the tests of version {exercise.default_version}, {newest}, and "
+            "a regrade keeps them. To update all students, publish without --course, and regrade again"
+        )
+    return warnings
 
 
 def _name_versions(target: Target, course: str, regrade: Regrade) -> str:

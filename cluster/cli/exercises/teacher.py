@@ -60,10 +60,9 @@ def delete(target: Target, *, yes: bool) -> None:
     target.warn_of_personal()
     exercise = target.exercise
     if not yes:
-        click.confirm(
-            shown(f"Delete {exercise.name} and its {exercise.attempts} attempts? This can't be undone."),
-            abort=True,
-        )
+        whom = f"the whole class ({pluralize(exercise.students, 'student')})"
+        question = f"Delete {exercise.name} and its {exercise.attempts} attempts for {whom}?"
+        click.confirm(shown(f"{question} This can't be undone."), abort=True)
     click.echo(shown(f"deleted {target.exercises.delete(exercise.id).name}"))
 
 

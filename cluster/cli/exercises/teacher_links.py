@@ -7,6 +7,8 @@ import click
 from cluster.api.gradebook import LINK_MAX_S, LINK_S, TEACHER_PAGE, TeacherLink
 from cluster.api.times import format_time
 
+_RIGHTS = "The link shows students' code and hidden tests, changes deadlines and other rules, and regrades."
+
 hours_option = click.option(
     "--hours",
     type=click.IntRange(1, LINK_MAX_S // 3600),
@@ -16,8 +18,9 @@ hours_option = click.option(
 )
 
 
-def print_teacher_link(gateway: str, link: TeacherLink) -> None:
-    """Print the link alone to standard output, and its powers to standard error."""
+def print_teacher_link(gateway: str, link: TeacherLink, rights: str = "") -> None:
+    """Print the link alone to standard output, and its powers with any further `rights` to standard error."""
+    click.echo(" ".join(filter(None, [_RIGHTS, rights])), err=True)
     click.echo(
         f"Until {format_time(link.expires)}, whoever has this link can read and change grades:", err=True
     )

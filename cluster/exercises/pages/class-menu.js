@@ -19,8 +19,8 @@ function drawField(label, control) {
   return el("div", { class: "field" }, el("label", { for: control.id }, label), control);
 }
 
-/** @param {ClassChange} change */
-function drawPreview({ description, warnings, changed_grades: grades }) {
+/** @param {Pick<ClassChange, "description" | "warnings" | "changed_grades">} change */
+export function drawPreview({ description, warnings, changed_grades: grades }) {
   const lines = [
     ...warnings.map((text) => el("li", {}, ...drawText(text))),
     ...grades.map((one) =>
@@ -87,7 +87,7 @@ export class ClassMenu {
    * @template T
    * @param {{title: string, content: (Node | string)[], action: string, send: () => T | Promise<T>}} form
    * @returns {Promise<T | null>} */
-  async #ask({ title, content, action, send }) {
+  async ask({ title, content, action, send }) {
     const error = el("p", { class: "bad", role: "alert" });
     const submit = el("button", { class: "primary" }, action);
     const cancel = button({}, () => dialog.close(), "Cancel");
@@ -121,7 +121,7 @@ export class ClassMenu {
   #choose(title, label, choices) {
     const options = choices.map(({ id, text }) => el("option", { value: id }, text));
     const select = el("select", { required: true }, el("option", { value: "" }, "Choose…"), ...options);
-    return this.#ask({
+    return this.ask({
       title,
       content: [drawField(label, select)],
       action: "Continue",
@@ -151,7 +151,7 @@ export class ClassMenu {
     try {
       const content = drawPreview(await this.#call("PATCH", route, { ...body, dry_run: true }));
       const send = () => this.#call("PATCH", route, body);
-      if (!(await this.#ask({ title: `${action}?`, content, action, send }))) return;
+      if (!(await this.ask({ title: `${action}?`, content, action, send }))) return;
       await this.#page.refresh();
       this.#notice.show("The class was changed.");
     } catch (error) {
@@ -172,7 +172,7 @@ export class ClassMenu {
     const column = this.#term?.course.id_column;
     const hint = column ? `Take the ID from the column “${column}” of the class list.` : "";
     /** @type {CourseTable | null} */
-    const term = await this.#ask({
+    const term = await this.ask({
       title: "Enrol a student",
       content: [hint && el("p", { class: "muted" }, hint), drawField("ID", id), drawField("Name", name)],
       action: "Enrol",

@@ -17,7 +17,8 @@ const OUTCOMES = {
 const DELIVERY = { none: "", waiting: "Being sent", delivered: "Delivered", failed: "Not delivered" };
 
 /** @param {Student} student */
-const hasExtension = ({ adjustments }) => adjustments.deadline !== null || adjustments.attempts !== null;
+const hasExtension = ({ adjustments, extension_overtaken }) =>
+  (adjustments.deadline !== null && !extension_overtaken) || adjustments.attempts !== null;
 
 /** @satisfies {Record<string, Filter>} */
 export const FILTERS = {

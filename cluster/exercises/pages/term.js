@@ -1,8 +1,8 @@
 // A course on the teacher's page: its exercises, and the grades of the term.
 
-import { ClassMenu } from "./class-menu.js";
+import { ClassMenu, drawPreview } from "./class-menu.js";
 import { exportMenu } from "./csv.js";
-import { confirm, Notice } from "./dialogs.js";
+import { Notice } from "./dialogs.js";
 import { button, el, keepFocus } from "./dom.js";
 import { drawTag, formatDate, formatError, formatPoints, formatShare } from "./grade-notes.js";
 import { drawBar } from "./grades.js";
@@ -72,6 +72,9 @@ export class TermScreen {
     this.#rows = term.students;
     this.#showArchiving(term.course);
     this.#class.show(term);
+    if (this.#page.view.assistant) {
+      for (const control of [this.#archive, this.#class.element, this.#class.banner]) control.remove();
+    }
     const filters = exercises.map(({ title }, index) => ({
       name: `No grade in ${index + 1}: ${title}`,
       accepts: (/** @type {Row} */ { scores }) => !scores[index],
@@ -154,10 +157,14 @@ export class TermScreen {
       ? "Its exercises close, and nothing changes its grades until you unarchive it. Students still read their attempts."
       : "Its exercises follow their times again, and its grades can change.";
     this.#notice.clear();
-    if (!(await confirm(this.#page.root, `${action} ${this.title}?`, text, `${action} the course`))) return;
     try {
-      await this.#call("PATCH", "", { archived });
-      await this.#page.refresh();
+      /** @type {Course} */
+      const { warnings = [] } = await this.#call("PATCH", "", { archived, dry_run: true });
+      const content = drawPreview({ description: text, warnings, changed_grades: [] });
+      const send = () => this.#call("PATCH", "", { archived });
+      const title = `${action} ${this.title}?`;
+      if (await this.#class.ask({ title, content, action: `${action} the course`, send }))
+        await this.#page.refresh();
     } catch (error) {
       this.#notice.show(formatError(error), { error: true });
     }

@@ -20,10 +20,14 @@ _STUDENTS = f"{EXERCISES}/{{exercise}}/students"
 def extend_paths(paths: dict[str, Any]) -> dict[str, Any]:
     """Add the operations to the paths of the gradebook."""
     change = describe_guarded(
-        "changeStudents", "Adopt, drop, readmit or erase students.", ClassChange, StudentsChange, (404, 409)
+        "changeStudents",
+        "Adopt, drop, readmit or erase students.",
+        ClassChange,
+        StudentsChange,
+        (403, 404, 409),
     )
     remove = describe_guarded(
-        "removeExercise", "Remove an exercise from the course.", ClassChange, ExerciseRemoval, (404, 409)
+        "removeExercise", "Remove an exercise from the course.", ClassChange, ExerciseRemoval, (403, 404, 409)
     )
     show = describe_guarded("getDraft", "Show a student's draft.", ReviewedDraft)
     accept = describe_guarded(

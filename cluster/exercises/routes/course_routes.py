@@ -97,7 +97,7 @@ class CourseRoutes:
         """Return the grades of the term."""
         teacher = self._teachers.authenticate(request, links=True)
         tabulate = partial(self._tabulate, teacher, with_export=wants_export(request))
-        rendering = await self._teachers.on_course(teacher, course, tabulate)
+        rendering = await self._teachers.on_course(teacher, course, tabulate, is_reading=True)
         return await self._context.offload(request, *rendering)
 
     async def delete(self, request: Request, course: str) -> Reply:

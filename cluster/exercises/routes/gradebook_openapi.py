@@ -178,7 +178,7 @@ def _describe_courses() -> dict[str, Any]:
                 "getCourse", "Show the grades of all its exercises.", api.CourseTable, problems=(400, 404)
             ),
             "patch": describe_guarded(
-                "changeCourse", "Archive or unarchive it.", api.Course, api.CourseChange, (404, 409)
+                "changeCourse", "Archive or unarchive it.", api.Course, api.CourseChange, (403, 404, 409)
             ),
             "delete": describe_guarded("deleteCourse", "Delete it with its students' attempts.", api.Course),
         },
@@ -199,7 +199,7 @@ def _describe_courses() -> dict[str, Any]:
                 "Give students links for the course.",
                 api.CourseTable,
                 Enrolments,
-                (404, 409),
+                (403, 404, 409),
             ),
         },
         f"{one}/students/{{student}}": {

@@ -6,6 +6,8 @@ from collections.abc import Iterable
 from datetime import UTC, datetime
 from http import HTTPStatus
 
+from msgspec import UNSET
+
 from twisted.web.server import Request
 
 from cluster.api.gradebook import TEACHER, TEACHER_LINKS, TeacherLink, TeacherLinkAsked, TeacherView
@@ -42,7 +44,9 @@ class LinkRoutes:
             await self._teachers.on_course(teacher, course, lambda _engine, _course: None)
         else:
             raise invalid("$.exercise", "name an exercise, a course, or both")
-        link = TeacherCredential(exercise, course, int(self._jobs.now()) + asked.valid_s)
+        link = TeacherCredential(
+            exercise, course, int(self._jobs.now()) + asked.valid_s, bool(asked.assistant)
+        )
         return line_reply(TeacherLink(self._students.sign(link), datetime.fromtimestamp(link.expires, UTC)))
 
     async def show(self, request: Request) -> Reply:
@@ -63,6 +67,7 @@ class LinkRoutes:
                 tuple(each.describe(self._students.sign) for each in scopes),
                 datetime.fromtimestamp(link.expires, UTC),
                 datetime.fromtimestamp(round(now, 3), UTC),
+                link.is_assistant or UNSET,
             )
 
         try:

@@ -6,6 +6,8 @@ from collections.abc import Iterable
 from zoneinfo import ZoneInfo, ZoneInfoNotFoundError
 
 import attrs
+from msgspec import UNSET
+from msgspec.structs import replace
 
 from twisted.web.server import Request
 
@@ -15,8 +17,10 @@ from cluster.exercises.service import terms
 from cluster.exercises.service.documents import read_course
 from cluster.exercises.service.preview import savepoint
 from cluster.exercises.service.teachers import Teachers
+from cluster.exercises.service.unfinished import list_unfinished
 from cluster.exercises.store.courses import CourseRecord
 from cluster.gateway.problems import Reply, invalid, line_reply
+from cluster.gateway.routes.context import RouteContext
 from cluster.gateway.routes.endpoint import Endpoint
 from cluster.gateway.store.engine import Engine
 
@@ -24,20 +28,27 @@ from cluster.gateway.store.engine import Engine
 class TermRoutes:
     """The endpoints."""
 
-    def __init__(self, teachers: Teachers) -> None:
+    def __init__(self, context: RouteContext, teachers: Teachers) -> None:
+        self._jobs = context.jobs
         self._teachers = teachers
 
     def endpoints(self) -> Iterable[tuple[str, str, Endpoint]]:
         return ((COURSE, "PATCH", self.change), (f"{COURSE}/copies", "POST", self.copy))
 
     async def change(self, request: Request, course: str) -> Reply:
-        """Archive or unarchive a course."""
+        """Archive or unarchive a course. A dry run makes the change and rolls it back."""
         teacher, asked = await self._teachers.read(request, CourseChange, links=True)
+        local = self._jobs.now()
 
         def change(engine: Engine, record: CourseRecord) -> Course:
+            execute = engine.execute
+            is_archiving = asked.archived and not record.is_archived
+            warnings = list_unfinished(execute, record, engine.now(local)) if is_archiving else ()
             if asked.archived != record.is_archived:
-                (terms.archive if asked.archived else terms.unarchive)(engine.execute, record)
-            return read_course(engine.execute, attrs.evolve(record, is_archived=asked.archived))
+                with savepoint(execute, is_dry_run=bool(asked.dry_run)):
+                    (terms.archive if asked.archived else terms.unarchive)(execute, record)
+            changed = read_course(execute, attrs.evolve(record, is_archived=asked.archived))
+            return replace(changed, warnings=warnings or UNSET)
 
         return line_reply(await self._teachers.on_course(teacher, course, change))
 

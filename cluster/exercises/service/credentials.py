@@ -81,23 +81,26 @@ class TeacherCredential:
     Attributes:
         exercise, course: at most one of them is empty.
         expires: Unix time.
+        is_assistant: it can't change the course itself. Gateways up to release 0.6.0 refuse such a link.
     """
 
     exercise: str
     course: str
     expires: int
+    is_assistant: bool = False
 
     def sign(self, key: bytes) -> str:
         """Return the text that a teacher holds."""
-        return _sign(key, "teacher", f"{TEACHER_PREFIX}{self.exercise}.{self.course}.{self.expires}")
+        kind = "assistant" if self.is_assistant else "teacher"
+        return _sign(key, kind, f"{TEACHER_PREFIX}{self.exercise}.{self.course}.{self.expires}")
 
     @classmethod
     def verify(cls, text: str, key: bytes) -> TeacherCredential | None:
         """Return what a text grants, even if it has expired; None unless this key signed it."""
         if (found := _TEACHER_FORM.fullmatch(text)) is None or not (found[1] or found[2]):
             return None
-        credential = cls(found[1], found[2], int(found[3]))
-        return credential if hmac.compare_digest(credential.sign(key), text) else None
+        candidates = (cls(found[1], found[2], int(found[3]), is_assistant) for is_assistant in (False, True))
+        return next((each for each in candidates if hmac.compare_digest(each.sign(key), text)), None)
 
 
 AnyCredential = Credential | CourseCredential | TeacherCredential

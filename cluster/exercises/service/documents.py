@@ -212,6 +212,7 @@ def describe_student(
         submitted=last.created if last else None,
         delivery=state,
         unsubmitted=unsubmitted or UNSET,
+        extension_overtaken=record.adjustments.deadline not in {None, standing.rules.deadline} or UNSET,
     )
 
 

@@ -48,6 +48,7 @@ QUOTA_FULL = (
 
 _ID = re.compile(rf"[0-9a-f]{{{ID_DIGITS}}}")
 _INVALID = "this link is not valid, or not any more: get a new one with `javacluster exercises open`"
+_ONLY_GRADES = "an assistant's link can't change the course's students or exercises, or archive it"
 _EXPIRED = (
     "this link has expired: open the activity again in your course, or run `javacluster exercises open`"
 )
@@ -224,13 +225,26 @@ class Teachers:
 
         return await self._repeat(attempt)
 
-    async def on_course(self, teacher: Teacher, course: str, work: Callable[[Engine, CourseRecord], T]) -> T:
-        """Do work on a whole course whose recorded grades are up to date; see `on_exercise`."""
+    async def on_course(
+        self,
+        teacher: Teacher,
+        course: str,
+        work: Callable[[Engine, CourseRecord], T],
+        *,
+        is_reading: bool = False,
+    ) -> T:
+        """Do work on a whole course whose recorded grades are up to date; see `on_exercise`.
+
+        Raises:
+            HttpProblem: 403, an assistant's link does more than reading.
+        """
 
         def attempt(engine: Engine, now: float) -> tuple[T] | None:
             if teacher.link and teacher.link.exercise:
                 raise HttpProblem(HTTPStatus.NOT_FOUND, "there is no such course")
             record = self.find_course(engine, teacher, course)
+            if teacher.link and teacher.link.is_assistant and not is_reading:
+                raise HttpProblem(HTTPStatus.FORBIDDEN, _ONLY_GRADES)
             for each in courses.list_of_course(engine.execute, record):
                 if record_stale(engine.execute, Selection(each.exercise, record.key), now):
                     return None

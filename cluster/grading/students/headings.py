@@ -69,7 +69,7 @@ def may_be_id_heading(heading: str) -> bool:
 
 
 def find_name_columns(header: Sequence[str]) -> tuple[int, ...]:
-    """Return the columns that together are a student's name."""
+    """Return the columns that together are a student's name, the given name first."""
     keys = [normalize_heading(each) for each in header]
     keys = ["fullname" if key == "student" else _QUALIFIERS.sub("", key) for key in keys]
 
@@ -80,10 +80,10 @@ def find_name_columns(header: Sequence[str]) -> tuple[int, ...]:
     family = find(_FAMILY_NAME)
     full = find(_FULL_NAME)
     if given and family:
-        return tuple(sorted(given + find(_MIDDLE_NAME) + family))
+        return (*given, *find(_MIDDLE_NAME), *family)
     plain = find(_NAME)
     if plain and (given or family):
-        return tuple(sorted(plain + given + family))
+        return (*given, *plain, *family)
     return tuple(plain or full or given or family)
 
 

@@ -47,7 +47,8 @@ def separate_export(tree: Tree) -> tuple[list[Submission], Tree] | None:
     if exported[0].student.platform == "canvas":  # its reader has counted the other names
         return exported, []
     plain = [name for name, files in entries.items() if not any(map(_is_exported, files))]
-    is_stray = len(plain) == 1 and (len(exported) > 1 or is_source(plain[0]))
+    is_certain = len(exported) > 1 or any(is_export(name) for name in entries if name not in plain)
+    is_stray = len(plain) == 1 and (is_certain or is_source(plain[0]))
     if 2 * len(plain) < len(entries) or is_stray:
         return exported, []
     exports = {name for name, files in entries.items() if name not in plain and _is_export(name, files)}
@@ -102,7 +103,7 @@ def _group(tree: Tree) -> dict[str, list[Entry]]:
 
 
 def _is_export(name: str, files: Tree) -> bool:
-    return locate_export(name) is not None or len(read_export(files)) > 1
+    return locate_export(name) is not None or is_export(name) or len(read_export(files)) > 1
 
 
 def _is_work(file: Entry) -> bool:

@@ -40,7 +40,7 @@ from cluster.grading.students.folder_names import (
     is_collection,
     is_project_part,
 )
-from cluster.grading.students.lms_exports import authored, is_superseded, read_export
+from cluster.grading.students.lms_exports import authored, is_superseded, locate_export, read_export
 from cluster.grading.students.nested_exports import Origin, check_origins, list_origins, separate_export
 from cluster.limits import MIB
 from cluster.projects.layout import BUILD_FOLDERS
@@ -99,6 +99,7 @@ def find_submissions(
             prefixes += [prefix] if prefix else []
             warnings += _report_unassigned(path, tree, submissions)
             warnings += _report_packages(path, submissions)
+            warnings += _report_possible_exports(path, submissions)
             wrapped += _find_wrapped(path, tree, submissions)
             origins += list_origins(path, tree, submissions)
         elif is_other_archive(path.name):
@@ -124,6 +125,19 @@ def _report_unassigned(path: Path, tree: Tree, submissions: Iterable[Submission]
     ]
     more = f" and {len(names) - _UNASSIGNED_MAX} more" if len(names) > _UNASSIGNED_MAX else ""
     return [f"{path}: in no submission: {', '.join(names[:_UNASSIGNED_MAX])}{more}"] if names else []
+
+
+def _report_possible_exports(path: Path, submissions: Sequence[Submission]) -> Iterator[str]:
+    """Warn of a student's folder that has nothing but one submission with a platform's name."""
+    for each in submissions:
+        is_wrapper = not each.student.platform and all(
+            locate_export(file.name) is not None for file in each.files
+        )
+        if is_wrapper and (inner := read_export(each.files)):
+            yield (
+                f"{path}: {each.student.name} was taken for a student, although it has the submission of "
+                f"{inner[0].student.name}. If it is an export, name it in the command"
+            )
 
 
 def _find_wrapped(

@@ -39,3 +39,17 @@ def test_terms_table_has_the_points_of_its_export():
         ["a", "", "winter", 1.67, 1.67],
     ]
     assert table["students"][0]["points"] == [1.67]
+
+
+def test_extension_is_shown_only_until_the_class_has_a_later_deadline():
+    world = GradebookWorld()
+
+    def read_cells():
+        header, row, *_others = world.ask("GET", "/gradebook?export=1")["export"]
+        return [row[header.index(name)] for name in ("Remark", "Own deadline")]
+
+    world.ask("PATCH", "", {"deadline": world.format_time(100)})
+    world.adjust(world.first, deadline=world.format_time(200))
+    assert all(read_cells())
+    world.ask("PATCH", "", {"deadline": world.format_time(300)})
+    assert not any(read_cells())

@@ -122,3 +122,45 @@ def test_new_course_is_told_which_times_it_inherits(teacher):
     assert "can read the task at once" in ran.stderr
     assert "may have seen" not in ran.stderr
     assert "are revealed while" not in ran.stderr
+
+
+def save_draft(teacher, link):
+    credential = open_link(teacher, link)[1]["exercises"][0]["credential"]
+    draft = {"draft": {"revision": "r1", "files": {"Main.java": "class Main { int unfinished; }"}}}
+    assert teacher.world.call("POST", "/v1/student/draft", credential, draft)[0] < 300
+
+
+def test_archive_warns_a_script_of_unfinished_work(teacher, links):
+    save_draft(teacher, links["ida"])
+    assert "unsubmitted draft of 1 student (ida)" in teacher.command("courses", "archive", "winter").stderr
+    assert teacher.courses.list()[0].archived
+
+
+def test_archive_asks_about_unfinished_work_in_a_terminal(teacher, links):
+    teacher.use_terminal()
+    save_draft(teacher, links["ida"])
+    assert (
+        "Archive winter anyway?"
+        in teacher.command("courses", "archive", "winter", answers="n\n", status=1).output
+    )
+    assert not teacher.courses.list()[0].archived
+    teacher.command("courses", "archive", "winter", "--yes")
+    assert teacher.courses.list()[0].archived
+
+
+def test_archived_course_prints_its_links_and_makes_no_new_ones(teacher, links):
+    teacher.command("courses", "archive", "winter")
+    assert give_links(teacher) == links
+    teacher.command("courses", "revoke", "winter", "jon")
+    assert give_links(teacher) == {**links, "jon": ""}
+    Path("class.csv").write_text("Login,Name\nkai,Kai Lund\n")
+    assert "is archived" in teacher.command("courses", "links", "winter", "class.csv", status=65).stderr
+
+
+@pytest.mark.usefixtures("links")
+@pytest.mark.parametrize(("options", "rights"), [((), "can also erase"), (("--assistant",), "can't erase")])
+def test_link_for_a_course_says_whether_it_erases(teacher, options, rights):
+    ran = teacher.command("courses", "open", "winter", *options)
+    assert f"It {rights}" in ran.stderr
+    view = teacher.world.call("GET", "/v1/teacher", ran.stdout.strip().partition("#")[2])[1]
+    assert view.get("assistant", False) == bool(options)

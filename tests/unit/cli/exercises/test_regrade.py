@@ -93,3 +93,14 @@ def test_forgotten_keep_higher_is_applied_afterwards(teacher):
         "1 grade changed" in teacher.command("exercises", "regrade", "twice", "--keep-higher", "--yes").stdout
     )
     assert teacher.list_students()[0].points == 2
+
+
+def test_regrade_names_the_students_who_keep_older_tests(teacher):
+    teacher.exercises.publish("twice", build_version(), course="winter")
+    teacher.exercises.publish("twice", build_version(secret_output=b"1"), course="summer")
+    warnings = teacher.command("exercises", "regrade", "twice", "--yes").stderr
+    assert "The course winter has the tests of version" in warnings
+    assert "The students in no course have the tests of version" in warnings
+    assert "summer" not in warnings
+    teacher.exercises.publish("twice", build_version(secret_output=b"2"))
+    assert "warning" not in teacher.command("exercises", "regrade", "twice", "--yes").stderr

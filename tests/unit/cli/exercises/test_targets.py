@@ -38,11 +38,18 @@ def test_personal_link_names_its_exercise_with_a_warning(teacher, command):
     assert "one student's link, but the command applies to the whole exercise" in ran.stderr
 
 
-def test_personal_link_with_a_rule_of_the_class_changes_all_rules_for_the_class(teacher):
+@pytest.mark.parametrize("own", ["--attempts 2", "--deadline none", "--points 1"])
+def test_personal_link_with_options_for_the_student_and_the_class_is_refused(teacher, own):
     link = f"{teacher.link}#{teacher.world.first}"
-    teacher.command("exercises", "change", link, "--attempts", "2", "--counts", "last")
-    assert teacher.exercises.find("twice").rules == Rules(attempts=2, counts="last")
-    teacher.command("exercises", "change", link, "--points", "1", "--counts", "best", status=2)
+    ran = teacher.command("exercises", "change", link, *own.split(), "--counts", "last", status=2)
+    assert "is for that student, but --counts is for the whole class" in ran.stderr
+    assert teacher.exercises.find("twice").rules == Rules()
+
+
+def test_question_before_a_deletion_names_the_whole_class(teacher):
+    link = f"{teacher.link}#{teacher.world.first}"
+    ran = teacher.command("exercises", "delete", link, answers="n\n", status=1)
+    assert "for the whole class (2 students)?" in ran.output
 
 
 def test_practice_link_stands_for_the_whole_exercise(teacher):

@@ -141,3 +141,52 @@ def test_publication_takes_only_the_id_of_a_course_that_has_the_exercise(world, 
     for token, changes in (("bob", {}), ("ann", {"name": "other"}), ("ann", {"course": "winter"})):
         assert world.call("POST", "/v1/exercises", token, publication | changes)[0] == 422
     assert world.ask("POST", "/v1/exercises", publication)["default_version"] == 2
+
+
+def preview_archiving(course):
+    return course.world.ask("PATCH", course.path, {"archived": True, "dry_run": True}).get("warnings", [])
+
+
+def test_dry_run_of_archiving_lists_a_regrade_and_keeps_it(world, winter):
+    assert preview_archiving(winter) == []
+    world.publish()
+    assert preview_archiving(winter) == [
+        "twice: archiving keeps the points that older tests gave to 1 attempt"
+    ]
+    world.ask("POST", "/regrade")
+    world.work()
+    assert preview_archiving(winter) == ["twice: archiving discards the unconfirmed regrade of 1 student (a)"]
+    assert not winter.read_table()["course"]["archived"]
+    assert world.ask("GET", "/regrade")["state"] == "ready"
+
+
+@pytest.mark.parametrize(("days", "is_running"), [(1, True), (-1, False)])
+def test_archiving_lists_only_an_extension_that_still_runs(world, winter, days, is_running):
+    winter.change(deadline=world.format_time(-2 * DAY))
+    world.adjust(winter.credentials[1], deadline=world.format_time(days * DAY))
+    expected = ["twice: archiving ends the running extension of 1 student (b)"] if is_running else []
+    assert winter.archive().get("warnings", []) == expected
+
+
+@pytest.mark.parametrize(
+    ("method", "route", "body"),
+    [
+        ("PATCH", "/students", {"action": "erase", "students": ["a"]}),
+        ("PATCH", "/students", {"action": "drop", "students": ["a"]}),
+        ("POST", "/students", {"students": [{"id": "c"}]}),
+        ("PATCH", "/exercises", None),
+        ("PATCH", "", {"archived": True}),
+    ],
+)
+def test_assistants_link_grades_and_only_a_teachers_link_changes_the_course(
+    world, winter, method, route, body
+):
+    def open_link(**fields):
+        return world.ask("POST", "/v1/teacher/links", {"course": winter.id, **fields})["credential"]
+
+    assistant = open_link(assistant=True)
+    body = body or {"remove": world.id}
+    assert world.call(method, winter.path + route, assistant, body)[0] == 403
+    world.ask("PATCH", f"/students/{winter.credentials[0].split('.')[1]}", {"points": 1}, assistant)
+    assert world.ask("GET", winter.path, token=assistant)["students"][0]["total"] == 1
+    assert world.call(method, winter.path + route, open_link(), body)[0] == 200

@@ -80,3 +80,16 @@ def test_name_of_one_folder_displaces_no_classmate(tmp_path, wrapper, names, stu
 )
 def test_source_folder_with_copies_is_one_submission_unless_it_is_in_a_class(tmp_path, top, others, students):
     assert list_students(tmp_path, [f"{top}/{name}" for name in ("src/Bank.java", *others)], top) == students
+
+
+def test_export_with_one_student_keeps_her_beside_another_folder(tmp_path):
+    folder(tmp_path, dict.fromkeys([f"export/{ANN}", "mine/Bank.java"], BANK))
+    (found,), (warning,) = find_submissions([tmp_path])
+    assert (found.student.name, found.student.number) == ("Ann Lee", "101")
+    assert "in no submission: mine/Bank.java" in warning
+
+
+def test_students_folder_that_may_be_an_export_gets_a_warning(tmp_path):
+    folder(tmp_path, dict.fromkeys([f"week3/{ANN}", "mine/Bank.java"], BANK))
+    _found, (warning,) = find_submissions([tmp_path])
+    assert "week3 was taken for a student, although it has the submission of Ann Lee" in warning
