@@ -6,6 +6,7 @@ from collections import Counter
 from functools import partial
 
 from cluster.core import events as ev
+from cluster.core.effects import ElectionDecided
 from cluster.wire.jobs import Input, Options, Program, Source
 from tests.simulation.clock import MS
 from tests.simulation.cluster import Cluster
@@ -57,6 +58,8 @@ class Faults:
     def schedule_all(self) -> None:
         """Put all faults and clients on the cluster's heap."""
         schedule = self._cluster.schedule
+        for candidacy in schedule.candidacies:
+            self._cluster.call_at(candidacy.at_ms * MS, self._start_handshake, candidacy.node)
         for fault in schedule.faults:
             self._cluster.call_at(fault.at_ms * MS, self._inject, fault)
         for change in schedule.runtimes:
@@ -114,6 +117,18 @@ class Faults:
                 cluster.degraded.degrade(self._resolve_host(fault.node), fault)
             case WallStep():
                 self._resolve_host(fault.node).wall_offset_s += fault.by_s
+
+    def _start_handshake(self, node: int) -> None:
+        cluster = self._cluster
+        host = cluster.hosts[node]
+        incarnation = host.incarnation
+        if incarnation is None or cluster.now < incarnation.stalled_until:
+            return
+        election = incarnation.core.consensus.election
+        if election.looking and election.is_eligible():
+            effects = incarnation.core._process_steps((ElectionDecided(host.id),), host.now(cluster.now))
+            cluster.perform(host, incarnation, effects)
+            cluster._finish_event(host, incarnation)
 
     def _freeze(self, host: Host, fault: Freeze) -> None:
         self._cluster.checks.record_fault(host.id)

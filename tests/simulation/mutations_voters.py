@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+from msgspec.structs import replace
+
 from cluster.core.consensus import voter_plan
 from cluster.core.consensus.consensus import Consensus
 from cluster.core.consensus.follower import Follower
@@ -12,6 +14,7 @@ from cluster.core.durable_state import DurableState
 from cluster.wire.voters import get_stamp
 
 _real_set_voters = Leadership.set_voters
+_real_on_propose = Follower.on_propose
 _real_extend_guard = Follower._extend_guard
 _real_gain_vote = DurableState.gain_vote
 _real_list_state = Reconfiguration.get_list_state
@@ -42,6 +45,11 @@ def _all_removals_at_once(view, removals):
 
 def _no_list_is_older(_self, _message):
     return False
+
+
+def _any_list_is_promised(self, sender, boot, message, now):
+    own_list = replace(message, voters=self._durable_state.record.voters)
+    return _real_on_propose(self, sender, boot, own_list if message.voter_list else message, now)
 
 
 def _lease_of_old_list(self, voter_set):
@@ -85,7 +93,10 @@ MUTATIONS = {
         ),
     ),
     "two voters at once": ("R5", ((voter_plan, "_plan_removal", _all_removals_at_once),)),
-    "promise to an older list": ("R3", ((Follower, "has_newer_list", _no_list_is_older),)),
+    "promise to an older list": (
+        "R3",
+        ((Follower, "has_newer_list", _no_list_is_older), (Follower, "on_propose", _any_list_is_promised)),
+    ),
     "lease of the old list": (
         "R6",
         (

@@ -230,6 +230,13 @@ class VoterChange(msgspec.Struct, frozen=True, forbid_unknown_fields=True):
     voters: tuple[int, ...]
 
 
+class Candidacy(msgspec.Struct, frozen=True, forbid_unknown_fields=True):
+    """A LOOKING peer starts a handshake as if it had won the election, on which safety must not depend."""
+
+    at_ms: int
+    node: int
+
+
 class LinkRules(msgspec.Struct, frozen=True, forbid_unknown_fields=True):
     """What must hold even while the faults last.
 
@@ -276,6 +283,7 @@ class Schedule(msgspec.Struct, frozen=True, forbid_unknown_fields=True):
     first_voters: tuple[int, ...] = ()
     stamped: bool = False
     voter_changes: tuple[VoterChange, ...] = ()
+    candidacies: tuple[Candidacy, ...] = ()
 
     @property
     def peer_ids(self) -> tuple[int, ...]:

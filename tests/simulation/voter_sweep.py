@@ -7,11 +7,14 @@ from msgspec.structs import replace
 from tests.simulation.chance import Chance
 from tests.simulation.clock import SECOND
 from tests.simulation.generate import CHAOS_MS, draw_faults, draw_knobs, draw_requests
-from tests.simulation.schedule import Crash, Schedule, VoterChange
+from tests.simulation.schedule import LEADER, Candidacy, Crash, Cut, Schedule, VoterChange
 from tests.simulation.simulation import Simulation
 
 NEW_PEERS_SHARE = 0.25
 """Share of the seeds without a stamp. Their new peers need 10 s for a vote, so most faults come later."""
+
+STALE_CANDIDATE_SHARE = 0.2
+"""Share of the seeds in which a peer hears no news, and keeps proposing itself with its old list."""
 
 REJOIN_MS = 11_500
 
@@ -40,6 +43,13 @@ def generate(seed: int) -> Schedule:
         faults.append(
             Crash(draw.between(200, 1500), draw.pick(shape.peer_ids), chaos_ms)
         )  # misses all changes
+    candidacies = []
+    if draw.flip(STALE_CANDIDATE_SHARE):
+        stale = draw.pick(shape.peer_ids)
+        inbound = tuple((node, stale) for node in shape.node_ids if node != stale)
+        faults.append(Cut(delay_ms + 400, draw.between(2000, CHAOS_MS), inbound))
+        faults.append(Crash(delay_ms + draw.between(1500, CHAOS_MS - 2000), LEADER, 1000))
+        candidacies = [Candidacy(at_ms, stale) for at_ms in range(delay_ms + 1000, chaos_ms - 1000, 300)]
     moments = sorted(delay_ms + draw.between(600, CHAOS_MS - 100) for _ in range(draw.between(1, 4)))
     requests = draw_requests(chance.stream("asks"), shape)
     return replace(
@@ -49,6 +59,7 @@ def generate(seed: int) -> Schedule:
         requests=tuple(replace(request, at_ms=delay_ms + request.at_ms) for request in requests),
         chaos_ms=chaos_ms,
         first_voters=draw_voters(),
+        candidacies=tuple(candidacies),
         stamped=not has_new_peers,
         voter_changes=tuple(VoterChange(at_ms, draw_voters()) for at_ms in (500, *moments)),
     )
