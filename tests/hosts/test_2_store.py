@@ -12,6 +12,7 @@ import pytest
 
 from cluster.client import Retry
 from tests.hosts.fleet import HELLO, Fleet, eventually
+from tests.hosts.operations import MaintainedFleet
 from tests.hosts.rolls import changes
 from tests.releases.classroom import Classroom
 
@@ -136,3 +137,36 @@ def test_a_store_moves_to_postgresql_and_is_backed_up_and_restored_there(
     fleet.playbook("restore", *directory)
     assert ask(fleet, "GET", job)[0] == 200
     classroom.check_grades()
+
+
+def test_interrupted_move_can_be_repeated_and_undone(fleet: Fleet, database: str, tmp_path: Path) -> None:
+    gateway = fleet.group("gateways")[0]
+    job = store_job(fleet, "moved and back")
+    directory = ("-e", f"javacluster_backup_directory={tmp_path}")
+    operator = MaintainedFleet()
+
+    operator.variables["javacluster_jobs_database"] = f"{database}-wrong"
+    operator.interrupt("move_store", "Move | Load and verify", 1)
+    assert not fleet.on(gateway).service("javacluster").is_running
+    fleet.playbook("site", "--limit", gateway)
+    assert not fleet.info()["job_store"]["shared"]
+    assert ask(fleet, "GET", job)[0] == 200
+
+    operator.variables["javacluster_jobs_database"] = database
+    operator.interrupt("move_store", "Move | Load and verify", 1)
+    operator.playbook("move_store", "--limit", gateway)
+    assert fleet.info()["job_store"]["shared"]
+    assert ask(fleet, "GET", job)[0] == 200
+
+    operator.playbook("backup", *directory)
+    fleet.playbook("site", "--limit", gateway)
+    assert ask(fleet, "GET", job)[0] == 404
+
+    # The gateway's new, empty store must not displace a backup of the one that has moved.
+    (tmp_path / "database.sqlite").rename(tmp_path / f"{gateway}.sqlite")
+    assert "another job store" in " ".join(fleet.playbook("backup", *directory).split())
+    (kept,) = tmp_path.glob("*.other-store-*")
+
+    fleet.playbook("restore", "--limit", gateway, "-e", f"javacluster_backup_file={kept}")
+    assert not fleet.info()["job_store"]["shared"]
+    assert ask(fleet, "GET", job)[0] == 200
