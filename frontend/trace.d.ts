@@ -33,10 +33,41 @@ interface Box {
   cells?: Slot[];
   /** The fields of a tree's node whose arrows point downward. */
   children?: Slot[];
+  /** The rows of a two-dimensional array. */
+  table?: TableRow[];
   text?: string;
   textChanged?: boolean;
   note?: string;
   created?: boolean;
+}
+
+interface TableRow {
+  /** The array that is this row. */
+  id: number | null;
+  /** Whether another array was this row before. */
+  changed: boolean;
+  cells: Slot[];
+  note: string;
+}
+
+/** The user's choice of how values are drawn. */
+interface TraceView {
+  strings: boolean;
+  boxed: boolean;
+  tables: boolean;
+}
+
+/** A step that a link opens. Its line shows whether the run is the same. */
+interface Bookmark {
+  position: number;
+  line: number;
+  view: TraceView;
+}
+
+interface ClickedLine {
+  file: ProjectFile;
+  line: number;
+  onNumber: boolean;
 }
 
 interface Scene {
@@ -60,10 +91,16 @@ interface MarkedLine {
   file: ProjectFile;
   line: number;
   kind: string;
+  /** The line of the step before, if it is in this file; else 0. */
+  before: number;
 }
 
 /** What a run records: the steps of a unit test instead of `main`, and the last steps instead of the first. */
 interface TraceChoice {
   test?: string;
   last?: boolean;
+  /** With `typed`, it replaces the last run as the one that is repeated. */
+  seed?: number;
+  typed?: string;
+  bookmark?: Bookmark;
 }

@@ -58,6 +58,7 @@ interface Editor {
 
 interface EditorHooks {
   changed(): void;
+  clickLine?(clicked: ClickedLine): void;
   complete(file: ProjectFile, position: Position): Promise<CompletionsResponse | null>;
 }
 

@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+from xml.etree import ElementTree
+
 import pytest
 from selenium.webdriver.common.keys import Keys
 
@@ -88,7 +90,8 @@ def test_typed_input_is_repeated_and_values_stay_text(page: Playground):
     assert page.text("#event") == "Main.java:5 Main.main throws IllegalStateException"
     assert page.texts(".is-map .rows > div") == [f'"{HOSTILE}"9223372036854775807']
     assert f"IllegalStateException: {HOSTILE}" in page.console()
-    page.get("#step-status input").click()
+    page.click("View")
+    page.click("Strings as objects")
     assert page.texts(".is-string .box-text") == [f'"{HOSTILE}"']
     assert not page.all("#output img")
 
@@ -110,3 +113,54 @@ def test_one_unit_test_is_traced_across_files(page: Playground):
     steps.wait_for_line("assertEquals(9")
     steps.go_to("Main.java:3 Main.square returns 6")
     steps.wait_for_line("return n + n;")
+
+
+GRID = """int[][] grid = new int[7][8];
+int[] row = grid[2];
+int[][] twice = {row, row};
+Integer one = 1000, other = 1000;
+for (int i = 0; i < 3; i++) {
+    grid[2][i] = i + 41;
+}
+System.out.println(one == other);"""
+IS_IN_VIEW = """const [box, view] = [arguments[0], '#diagram']
+        .map(one => root.querySelector(one).getBoundingClientRect());
+    return box.top >= view.top && box.bottom <= view.bottom && box.left >= view.left"""
+
+
+def test_a_clicked_step_with_a_table_can_be_linked_and_exported(page: Playground, downloads):
+    resize(page.chrome, 1366, 768)
+    page.load_main(GRID)
+    Steps.open(page)
+    page.get(".cm-line:nth-child(10)").click()
+    assert page.text("#event") == "Main.java:10 runs next"
+    assert page.texts(".box tbody tr:nth-child(3) td") == ["41", "42", "43"] + ["0"] * 5
+    assert len(page.all(".box table")) == 1, "an array with the same row twice keeps its arrows"
+    assert len(page.all(".arrows path")) == 5
+    assert page.script(IS_IN_VIEW, ".box table")
+    page.click("View")
+    page.click("Boxed numbers as objects")
+    assert page.texts(".is-value .box-text") == ["1000", "1000"]
+    page.click("View")
+    page.click("Download as SVG")
+    picture = ElementTree.parse(downloads())
+    assert {"grid", "41", "Integer"} <= {one.text for one in picture.findall("{*}text")}
+    counter = page.text("#counter")
+    loaded = page.chrome.current_url
+    page.click("Share")
+    page.until(lambda: page.chrome.current_url != loaded, "the link has the step")
+    page.reload()
+    page.wait_for("#counter", counter)
+    assert page.texts(".is-value .box-text") == ["1000", "1000"]
+
+
+def test_the_running_frame_stays_in_view_beside_a_distant_change(page: Playground):
+    resize(page.chrome, 1366, 768)
+    page.load_main("".join(f"int[] a{n} = {{{n}}};" for n in range(12)) + "\na11[0] = 7;\nint end = 0;")
+    Steps.open(page).go_to("Main.java:5 runs next")
+    assert page.script(IS_IN_VIEW, ".is-running")
+    assert page.script(IS_IN_VIEW, ".heap .changed")
+    assert not page.script(IS_IN_VIEW, ".heap .box")
+    page.click("Fit")
+    assert page.script(IS_IN_VIEW, ".heap .box")
+    assert page.script(IS_IN_VIEW, ".heap .changed")

@@ -130,7 +130,17 @@ export function createEditor(parent, hooks) {
     if (!marked || marked.file !== shown || marked.line < 1 || marked.line > doc.lines)
       return cm.Decoration.none;
     const decoration = cm.Decoration.line({ class: `step step-${marked.kind}` });
-    return cm.Decoration.set(decoration.range(doc.line(marked.line).from));
+    const ranges = [decoration.range(doc.line(marked.line).from)];
+    if (marked.before > 0 && marked.before <= doc.lines && marked.before !== marked.line)
+      ranges.push(cm.Decoration.line({ class: "step-before" }).range(doc.line(marked.before).from));
+    return cm.Decoration.set(ranges, true);
+  });
+  view.scrollDOM.addEventListener("click", ({ target, clientY }) => {
+    const onNumber = target instanceof Element && target.closest(".cm-gutters") !== null;
+    const { from, bottom } = view.lineBlockAtHeight(clientY - view.documentTop);
+    const selects = !onNumber && !view.state.selection.main.empty;
+    if (shown && !selects && clientY - view.documentTop <= bottom)
+      hooks.clickLine?.({ file: shown, line: view.state.doc.lineAt(from).number, onNumber });
   });
 
   /** Scroll only the editor: CodeMirror's own scrolling would also move a course's page.

@@ -110,8 +110,10 @@ async function dropInput(field, file) {
 }
 
 async function share() {
+  const step = playground.runner.currentStep;
+  const content = `It contains the whole project as it is now${step ? ", and opens this step" : ""}.`;
   try {
-    history.replaceState(null, "", await toFragment(playground.project));
+    history.replaceState(null, "", await toFragment(playground.project, step));
   } catch (error) {
     playground.announce(`This project can't be shared: ${messageOf(error)}. Download it instead.`, {
       error: true,
@@ -120,9 +122,9 @@ async function share() {
   }
   try {
     await navigator.clipboard.writeText(location.href);
-    playground.announce("Link copied. It contains the whole project as it is now.");
+    playground.announce(`Link copied. ${content}`);
   } catch {
-    playground.announce("Copy the link from the address bar. It contains the whole project as it is now.");
+    playground.announce(`Copy the link from the address bar. ${content}`);
   }
 }
 
@@ -130,8 +132,10 @@ async function followLink() {
   const { hash } = location;
   if (!hash.startsWith(PREFIX)) return;
   try {
-    playground.replace(await fromFragment(hash));
+    const { project, step } = await fromFragment(hash);
+    playground.replace(project);
     history.replaceState(null, "", hash); // until the project is changed
+    if (step && !plain) playground.runner.start("trace", step);
   } catch {
     playground.announce("The project in this link can't be read. The link may be incomplete.", {
       error: true,

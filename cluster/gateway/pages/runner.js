@@ -78,6 +78,9 @@ export class Runner extends EventTarget {
   #limits;
   /** @type {import("./trace-stepper.js").Stepper | null} */
   #stepper = null;
+  /** The choice with which the stepper's trace was recorded.
+   * @type {TraceChoice} */
+  #traced = {};
   /** By line of output: a loop may print the same stack trace thousands of times.
    * @type {Map<string, ReturnType<typeof findReference>>} */
   #references = new Map();
@@ -155,6 +158,17 @@ export class Runner extends EventTarget {
     return this.#connection !== null;
   }
 
+  /** The seed and the typed input with which `start` repeats the current run. */
+  get replay() {
+    return { typed: this.#typed };
+  }
+
+  /** The choice with which `start` shows the current step again; null without a step. */
+  get currentStep() {
+    const bookmark = this.#stepper?.bookmark;
+    return bookmark ? { ...this.#traced, ...this.replay, bookmark } : null;
+  }
+
   /** Stop the program, and remove its output. */
   reset() {
     this.stop();
@@ -183,7 +197,7 @@ export class Runner extends EventTarget {
 
   /** @type {(action: Action, choice?: TraceChoice) => Promise<void>} */
   async start(action, choice = {}) {
-    const typed = this.#typed;
+    const typed = choice.typed ?? this.#typed;
     this.reset();
     if (action !== "run") this.#typed = typed;
     this.#workspace.updateNames();
@@ -260,17 +274,19 @@ export class Runner extends EventTarget {
       workspace: this.#workspace,
       revision: this.#revision,
       console: this.#console,
-      traceEnd: hasEnd ? () => this.start("trace", { ...choice, last: true }) : null,
+      traceEnd: hasEnd ? () => this.start("trace", { ...choice, last: true, bookmark: undefined }) : null,
+      input: this.#workspace.project.stdin || this.replay.typed,
     });
     if (stepper.empty) return;
     this.#stepper = stepper;
+    this.#traced = choice;
     this.element.classList.toggle("silent", !stepper.hasOutput);
     this.#saveButton.hidden = true;
     this.#announcement.textContent = `${this.#verdict.textContent}. The arrow keys move through the steps.`;
     this.#console.element.before(stepper.element);
     this.element.dispatchEvent(new Event("widen-output", { bubbles: true }));
     this.#expand(true);
-    stepper.open(this.#mayTakeFocus());
+    stepper.open(this.#mayTakeFocus(), choice.bookmark);
   }
 
   /** Someone who has gone on editing, or is elsewhere on a course page, keeps the focus. */

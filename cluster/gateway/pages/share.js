@@ -20,9 +20,24 @@ async function transform(stream, content) {
   return new Uint8Array(await new Blob(parts).arrayBuffer());
 }
 
-/** @param {Project} project */
-export async function toFragment(project) {
-  const json = new TextEncoder().encode(JSON.stringify(project));
+/** Validate the step of a link.
+ * @type {(value: any) => TraceChoice} */
+function parseStep({ test, last, seed, typed, bookmark: { position, line, view } }) {
+  if (![position, line].every(Number.isSafeInteger)) throw new Error("a step has a position and a line");
+  const { strings, boxed, tables } = view;
+  const choice = {
+    ...(test && { test: String(test) }),
+    ...(Number.isSafeInteger(seed) && { seed }),
+    last: Boolean(last),
+    typed: String(typed ?? ""),
+  };
+  const chosen = { strings: Boolean(strings), boxed: Boolean(boxed), tables: Boolean(tables) };
+  return { ...choice, bookmark: { position, line, view: chosen } };
+}
+
+/** @type {(project: Project, step?: TraceChoice | null) => Promise<string>} */
+export async function toFragment(project, step) {
+  const json = new TextEncoder().encode(JSON.stringify({ ...project, ...(step && { step }) }));
   if (json.length > SHARED_MAX) throw new Error(TOO_LARGE);
   const base64 = toBase64(await transform(new CompressionStream("deflate-raw"), json));
   return PREFIX + base64.replaceAll("+", "-").replaceAll("/", "_").replaceAll("=", "");
@@ -32,5 +47,6 @@ export async function toFragment(project) {
 export async function fromFragment(fragment) {
   const packed = fromBase64(fragment.slice(PREFIX.length).replaceAll("-", "+").replaceAll("_", "/"));
   const json = await transform(new DecompressionStream("deflate-raw"), packed);
-  return parseProject(JSON.parse(new TextDecoder().decode(json)));
+  const value = JSON.parse(new TextDecoder().decode(json));
+  return { project: parseProject(value), step: value.step ? parseStep(value.step) : null };
 }

@@ -29,7 +29,7 @@ const withExtension = (name) => (name && !baseName(name).includes(".") ? `${name
 /** @param {EditorDiagnostic} diagnostic */
 const isError = ({ severity }) => severity === "error";
 
-/** Dispatches `change` after each change of the project, and `select` when another file is shown. */
+/** Dispatches `change` after each change of the project, `select` when another file is shown, and `line-click`. */
 export class Workspace extends EventTarget {
   /** Counts the changes. */
   revision = 0;
@@ -94,6 +94,7 @@ export class Workspace extends EventTarget {
     });
     this.#editor = createEditor(this.#host, {
       changed: () => this.changed(),
+      clickLine: (detail) => this.dispatchEvent(new CustomEvent("line-click", { detail })),
       complete: (file, position) => this.#assistant.complete(this.project, file, position),
     });
     gateway.addEventListener("token", () => this.check());

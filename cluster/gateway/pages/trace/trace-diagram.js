@@ -4,6 +4,7 @@
 import { el, svg } from "./dom.js";
 import { count } from "./text.js";
 import { ENTRY_OFFSET, routeArrows } from "./trace-arrows.js";
+import { exportSvg } from "./trace-export.js";
 import { placeObjects } from "./trace-placement.js";
 import { listSlots } from "./trace-scene.js";
 
@@ -12,10 +13,32 @@ const MARGIN = 28;
 const STACK_GAP = 60;
 /** A diagram shrinks to fit, until its text would become too small; then it scrolls. */
 const SCALE_MIN = 0.75;
+/** For a running frame with many variables, it shrinks further. */
+const FRAME_SCALE_MIN = 0.55;
 const SCALE_MAX = 1.25;
+const ZOOM_MIN = 0.2;
+const ZOOM_MAX = 3;
+/** Room around a box that is scrolled into view. */
+const VIEW_MARGIN = 8;
 const ARROW_KINDS = ["plain", "waiting", "changed"];
 
 /** @typedef {{box: Box, element: HTMLElement, dots: Map<Slot, HTMLElement>}} DrawnBox */
+
+/** @param {TableRow[]} rows */
+function drawTable(rows) {
+  const columns = Math.max(...rows.map(({ cells }) => cells.length));
+  const head = Array.from({ length: columns }, (_, index) => el("th", { scope: "col" }, String(index)));
+  const body = rows.map(({ changed, cells, note }, index) =>
+    el(
+      "tr",
+      {},
+      el("th", { scope: "row", class: changed && "changed" }, String(index)),
+      ...cells.map((cell) => el("td", { class: cell.changed && "changed" }, cell.text)),
+      note && el("td", { class: "box-note", colspan: Math.max(1, columns - cells.length) }, note),
+    ),
+  );
+  return el("table", {}, el("thead", {}, el("tr", {}, el("td"), ...head)), el("tbody", {}, ...body));
+}
 
 /** @type {(box: Box) => DrawnBox} */
 function drawBox(box) {
@@ -47,6 +70,7 @@ function drawBox(box) {
     el("div", { class: "box-title" }, el("b", {}, title), " ", el("span", {}, detail)),
     text ? el("p", { class: box.textChanged ? "box-text changed" : "box-text" }, text) : "",
     ...lists,
+    box.table?.length ? drawTable(box.table) : "",
     note ? el("p", { class: "box-note" }, note) : "",
   );
   return { box, element, dots };
@@ -65,10 +89,10 @@ function findCentre(element, origin) {
   return { x: x + width / 2, y: y + height / 2 };
 }
 
-/** @type {(drawn: DrawnBox) => import("./trace-placement.js").Shape} */
-function measureShape({ box, element }) {
-  const children = (box.children ?? []).map(({ target }) => target);
-  const others = box.rows.map(({ target }) => target).filter((target) => target !== null);
+/** @type {(drawn: DrawnBox, findBox: (id: number) => number) => import("./trace-placement.js").Shape} */
+function measureShape({ box, element }, findBox) {
+  const children = (box.children ?? []).map(({ target }) => (target === null ? null : findBox(target)));
+  const others = box.rows.flatMap(({ target }) => (target === null ? [] : [findBox(target)]));
   return {
     width: element.offsetWidth,
     height: element.offsetHeight,
@@ -107,6 +131,12 @@ export class Diagram {
   #size = { width: 0, height: 0 };
   /** It only shrinks from step to step, so that the boxes do not pulsate. */
   #scale = SCALE_MAX;
+  /** The user's choice: a scale, or that all is visible. Without one, the text stays readable.
+   * @type {number | "all" | null} */
+  #zoom = null;
+  /** The table and the index of each array that is drawn as a row.
+   * @type {Map<number | null, {table: number, index: number}>} */
+  #rows = new Map();
   #observer = new ResizeObserver(() => {
     this.#scale = SCALE_MAX;
     this.#fit();
@@ -121,8 +151,52 @@ export class Diagram {
     this.#observer.disconnect();
   }
 
+  /** @param {number} factor */
+  zoomBy(factor) {
+    this.#zoom = Math.max(ZOOM_MIN, Math.min(ZOOM_MAX, this.#scale * factor));
+  }
+
+  /** Switch between the whole diagram and the readable size; return whether all is shown. */
+  toggleOverview() {
+    this.#zoom = this.#zoom === "all" ? null : "all";
+    this.#scale = SCALE_MAX;
+    return this.#zoom === "all";
+  }
+
+  /** Return the whole diagram of a scene as the text of an SVG file. The caller must draw again.
+   * @type {(scene: Scene, title: string) => string} */
+  exportSvg(scene, title) {
+    const { places, objects } = this.#layOut(scene);
+    this.#canvas.append(this.#drawArrows(places, objects));
+    return exportSvg(this.#canvas, this.#size, title);
+  }
+
   /** @param {Scene} scene */
   draw(scene) {
+    const { frames, places, objects, stack } = this.#layOut(scene);
+    const running = this.#canvas.querySelector(".is-running");
+    const changed = this.#canvas.querySelector(".heap :is(.changed, .created)");
+    if (running && changed) {
+      // The frames move down along with the view, so that both the running one and the change are in it.
+      const room = (this.element.clientHeight - 2 * VIEW_MARGIN) / this.#chooseScale();
+      const { y, height } = measure(changed, this.#canvas);
+      const shift = Math.max(0, y + Math.min(height - room, 0) - measure(running, this.#canvas).y);
+      stack.style.marginTop = `${shift}px`;
+      for (const frame of frames) places.set(frame, measure(frame.element, this.#canvas));
+      this.#size.height = Math.max(this.#size.height, shift + stack.offsetHeight + 2 * MARGIN);
+    }
+    this.#canvas.append(this.#drawArrows(places, objects));
+    this.#fit();
+    this.#reveal(changed);
+    this.#reveal(running);
+  }
+
+  /** Draw the boxes, unscaled.
+   * @param {Scene} scene */
+  #layOut(scene) {
+    this.#rows.clear();
+    for (const [table, box] of scene.objects)
+      for (const [index, { id }] of (box.table ?? []).entries()) this.#rows.set(id, { table, index });
     const frames = scene.stack.map(drawBox);
     const objects = new Map([...scene.objects].map(([id, box]) => [id, drawBox(box)]));
     const outer = scene.outerFrames
@@ -135,27 +209,29 @@ export class Diagram {
     this.#canvas.style.scale = "";
     this.#canvas.replaceChildren(stack, heap);
     const places = this.#place(frames, objects, stack.offsetWidth + STACK_GAP);
-    this.#canvas.append(this.#drawArrows(places, objects));
     const boxes = [measure(stack, this.#canvas), ...places.values()];
     this.#size = {
       width: Math.max(...boxes.map(({ x, width }) => x + width)) + 1.5 * MARGIN,
       height: Math.max(...boxes.map(({ y, height }) => y + height)) + 2 * MARGIN,
     };
-    this.#fit();
-    this.#reveal(this.#canvas.querySelector(".is-running"));
-    this.#reveal(this.#canvas.querySelector(".heap :is(.changed, .created)"));
+    return { frames, places, objects, stack };
   }
 
   /** Position the objects, and return where all boxes are.
    * @type {(frames: DrawnBox[], objects: Map<number, DrawnBox>, left: number) => Map<DrawnBox, Rectangle>} */
   #place(frames, objects, left) {
     const places = new Map(frames.map((frame) => [frame, measure(frame.element, this.#canvas)]));
+    /** @param {number} id */
+    const findBox = (id) => this.#rows.get(id)?.table ?? id;
     const roots = frames
       .flatMap(({ dots }) => [...dots])
-      .map(([slot, dot]) => ({ id: Number(slot.target), y: findCentre(dot, this.#canvas).y - ENTRY_OFFSET }));
+      .map(([slot, dot]) => ({
+        id: findBox(Number(slot.target)),
+        y: findCentre(dot, this.#canvas).y - ENTRY_OFFSET,
+      }));
     // No slot refers to an exception that a handler is about to store.
     roots.push(...[...objects.keys()].map((id) => ({ id, y: 0 })));
-    const shapes = new Map([...objects].map(([id, drawn]) => [id, measureShape(drawn)]));
+    const shapes = new Map([...objects].map(([id, drawn]) => [id, measureShape(drawn, findBox)]));
     for (const [id, place] of placeObjects(shapes, roots, left)) {
       const drawn = /** @type {DrawnBox} */ (objects.get(id));
       drawn.element.style.left = `${place.x}px`;
@@ -167,11 +243,16 @@ export class Diagram {
 
   /** @type {(places: Map<DrawnBox, Rectangle>, objects: Map<number, DrawnBox>) => SVGElement} */
   #drawArrows(places, objects) {
+    const targets = new Map([...objects].map(([id, drawn]) => [id, places.get(drawn)]));
+    for (const [id, { table, index }] of this.#rows) {
+      const row = objects.get(table)?.element.querySelectorAll("tbody tr")[index];
+      const box = targets.get(table);
+      if (id !== null && row && box) targets.set(id, { ...measure(row, this.#canvas), x: box.x });
+    }
     const arrows = [...places].flatMap(([{ box, dots }, source]) =>
       listSlots(box).flatMap((slot) => {
         const dot = dots.get(slot);
-        const object = objects.get(Number(slot.target));
-        const target = object && places.get(object);
+        const target = targets.get(Number(slot.target));
         if (!dot || !target) return [];
         const kind = slot.changed ? "changed" : box.kind === "waiting" ? "waiting" : "plain";
         const downward = Boolean(box.children?.includes(slot));
@@ -185,10 +266,19 @@ export class Diagram {
     return svg("svg", { class: "arrows", "aria-hidden": "true" }, ...drawArrowheads(), ...paths);
   }
 
+  #chooseScale() {
+    if (typeof this.#zoom === "number") return this.#zoom;
+    const { offsetWidth, offsetHeight } = this.element;
+    const fitting = Math.min(this.#scale, offsetWidth / this.#size.width, offsetHeight / this.#size.height);
+    const running = /** @type {HTMLElement | null} */ (this.#canvas.querySelector(".is-running"));
+    const forFrame = (offsetHeight - 4 * VIEW_MARGIN) / (running?.offsetHeight ?? 1);
+    const lowest = this.#zoom === "all" ? 0 : Math.max(FRAME_SCALE_MIN, Math.min(SCALE_MIN, forFrame));
+    return Math.max(lowest, fitting);
+  }
+
   #fit() {
     const { width, height } = this.#size;
-    const { offsetWidth, offsetHeight } = this.element;
-    const scale = Math.max(SCALE_MIN, Math.min(this.#scale, offsetWidth / width, offsetHeight / height));
+    const scale = this.#chooseScale();
     this.#scale = scale;
     this.#canvas.style.scale = String(scale);
     this.#extent.style.width = `${Math.floor(width * scale)}px`;
@@ -201,7 +291,8 @@ export class Diagram {
     if (!element) return;
     const { x, y, width, height } = measure(element, this.element);
     /** @type {(start: number, size: number, room: number) => number} */
-    const distance = (start, size, room) => Math.min(start - 8, Math.max(0, start + size + 8 - room));
+    const distance = (start, size, room) =>
+      Math.min(start - VIEW_MARGIN, Math.max(0, start + size + VIEW_MARGIN - room));
     const { clientWidth, clientHeight } = this.element;
     this.element.scrollBy(distance(x, width, clientWidth), distance(y, height, clientHeight));
   }

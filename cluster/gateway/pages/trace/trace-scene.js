@@ -5,8 +5,12 @@ import { count } from "./text.js";
 /** More would be unreadable, and slow to lay out. Those nearest to the running method are drawn. */
 const OBJECTS_DRAWN = 120;
 const STRING = "java.lang.String";
+const BOXED = /^java\.lang\.(?:Boolean|Byte|Character|Double|Float|Integer|Long|Short)$/;
+const TABLE_CELLS_MAX = 2500;
+/** @type {TraceView} */
+export const DEFAULT_VIEW = { strings: false, boxed: false, tables: true };
 
-/** @typedef {{strings: boolean, childFields: Map<string, string[]>, shows: (frame: TraceFrame) => boolean}} SceneOptions */
+/** @typedef {TraceView & {childFields: Map<string, string[]>, shows: (frame: TraceFrame) => boolean}} SceneOptions */
 
 /** Remove the packages from a type's name.
  * @param {string} type */
@@ -27,10 +31,11 @@ function formatText({ kind, text = "", omitted }) {
 }
 
 /** Return the text of an object that needs no box, or null.
- * @type {(object: TraceObject, strings: boolean) => string | null} */
-function formatInline(object, strings) {
+ * @type {(object: TraceObject, view: TraceView) => string | null} */
+function formatInline(object, { strings, boxed }) {
   const { kind, type, fields, elements, omitted } = object;
   if (type === STRING) return strings ? null : formatText(object);
+  if (boxed && BOXED.test(type)) return null;
   if (kind === "value" && !fields) return formatText(object);
   // Nearly every `main` has such `args`.
   return type === `${STRING}[]` && !elements?.length && !omitted ? "{}" : null;
@@ -42,7 +47,7 @@ export function formatValue(value, { objects }) {
   if (typeof value !== "number") return value ?? "null";
   const object = objects.get(value);
   if (!object) return `#${value}`;
-  return formatInline(object, false) ?? `${shortenType(object.type)} #${value}`;
+  return formatInline(object, DEFAULT_VIEW) ?? `${shortenType(object.type)} #${value}`;
 }
 
 /** @type {(object: TraceObject) => TraceValue[]} */
@@ -58,6 +63,11 @@ class SceneBuilder {
   #options;
   /** @type {Set<number>} */
   #drawn = new Set();
+  /** The arrays that are drawn as tables, and their rows, which have no boxes of their own.
+   * @type {Set<number>} */
+  #tables = new Set();
+  /** @type {Set<number>} */
+  #tableRows = new Set();
   #crowded = false;
 
   /**
@@ -82,7 +92,9 @@ class SceneBuilder {
         ...[...statics].map(([type, fields]) => this.#buildStatics(type, fields)),
         ...frames.map((frame) => this.#buildFrame(frame)),
       ],
-      objects: new Map([...this.#drawn].map((id) => [id, this.#buildObject(id)])),
+      objects: new Map(
+        [...this.#drawn].filter((id) => !this.#tableRows.has(id)).map((id) => [id, this.#buildObject(id)]),
+      ),
       outerFrames: step.depth - this.#state.frames.length,
       crowded: this.#crowded,
     };
@@ -93,14 +105,61 @@ class SceneBuilder {
     for (const value of values) {
       if (typeof value !== "number" || this.#drawn.has(value)) continue;
       const object = this.#state.objects.get(value);
-      if (!object || formatInline(object, this.#options.strings) !== null) continue;
-      if (this.#drawn.size === OBJECTS_DRAWN) {
+      if (!object || formatInline(object, this.#options) !== null) continue;
+      if (this.#drawn.size - this.#tableRows.size >= OBJECTS_DRAWN) {
         this.#crowded = true;
         return;
       }
       this.#drawn.add(value);
-      values.push(...listValues(object));
+      if (!this.#fitsTable(object)) {
+        values.push(...listValues(object));
+        continue;
+      }
+      this.#tables.add(value);
+      for (const row of object.elements?.filter((one) => typeof one === "number") ?? []) {
+        this.#drawn.add(row);
+        this.#tableRows.add(row);
+      }
     }
+  }
+
+  /** A table would hide that a row occurs twice, and has no room for the arrows of its cells.
+   * @param {TraceObject} object */
+  #fitsTable({ kind, elements = [] }) {
+    const { objects } = this.#state;
+    const rows = elements.filter((row) => row !== null);
+    if (!this.#options.tables || kind !== "array" || !rows.length) return false;
+    if (new Set(rows).size < rows.length) return false;
+    const cells = [];
+    for (const id of rows) {
+      if (typeof id !== "number" || this.#tableRows.has(id) || this.#tables.has(id)) return false;
+      const row = objects.get(id);
+      if (row?.kind !== "array") return false;
+      cells.push(...(row.elements ?? []));
+    }
+    /** @param {TraceValue} cell */
+    const isInline = (cell) => {
+      const object = typeof cell === "number" && objects.get(cell);
+      return !object || formatInline(object, this.#options) !== null;
+    };
+    return cells.length <= TABLE_CELLS_MAX && cells.every(isInline);
+  }
+
+  /** @type {(id: number, rows: TraceValue[], before: TraceValue[]) => TableRow[]} */
+  #buildTable(id, rows, before) {
+    return rows.map((value, index) => {
+      const changed = this.#previous?.objects.has(id) === true && before[index] !== value;
+      if (typeof value !== "number") return { id: null, changed, cells: [], note: "null" };
+      const { elements = [], omitted } = /** @type {TraceObject} */ (this.#state.objects.get(value));
+      const earlier = this.#previous?.objects.get(value)?.elements ?? elements;
+      const cells = elements.map((cell, at) => this.#buildSlot(`[${index}][${at}]`, cell, earlier[at]));
+      return {
+        id: value,
+        changed,
+        cells,
+        note: omitted ? `and ${omitted} more` : cells.length ? "" : "empty",
+      };
+    });
   }
 
   /** @param {TraceValue} value */
@@ -159,7 +218,8 @@ class SceneBuilder {
     const named = this.#buildSlots(fields, before.fields);
     const childFields = this.#options.childFields.get(type) ?? [];
     const rows = named.filter(({ label }) => !childFields.includes(label));
-    const indexed = elements.map((value, index) => {
+    const table = this.#tables.has(id) ? this.#buildTable(id, elements, before.elements ?? []) : [];
+    const indexed = (table.length ? [] : elements).map((value, index) => {
       if (kind !== "set") return this.#buildSlot(String(index), value, before.elements?.[index]);
       return this.#buildSlot("", value, before.elements?.includes(value) ? value : undefined);
     });
@@ -180,6 +240,7 @@ class SceneBuilder {
       textChanged: object.text !== before.text,
       rows: [...rows, ...(inColumn ? indexed : []), ...this.#buildEntries(entries, before.entries ?? [])],
       cells: inColumn ? [] : indexed,
+      table,
       children: named.filter(({ label }) => childFields.includes(label)),
       note: notes.filter(Boolean).join(", "),
     };
@@ -204,4 +265,9 @@ class SceneBuilder {
 export const buildScene = (state, previous, options) => new SceneBuilder(state, previous, options).build();
 
 /** @type {(box: Box) => Slot[]} */
-export const listSlots = ({ rows, cells = [], children = [] }) => [...rows, ...cells, ...children];
+export const listSlots = ({ rows, cells = [], children = [], table = [] }) => [
+  ...rows,
+  ...cells,
+  ...children,
+  ...table.flatMap((row) => row.cells),
+];

@@ -1,14 +1,23 @@
 // Steps through a trace: the controls, the marked line, the diagram and the output so far.
 // The playground loads this module, and with it the layout library, for its first trace.
 
-import { button, el, icon } from "./dom.js";
+import { menu } from "./dialogs.js";
+import { button, download, el, icon } from "./dom.js";
 import { baseName, findSource, isVisible } from "./project.js";
 import { count, fromBase64 } from "./text.js";
 import { Diagram } from "./trace-diagram.js";
+import { drawInput, findEchoEnd } from "./trace-input.js";
 import { Replay } from "./trace-replay.js";
-import { buildScene, formatValue, listSlots, nameFrame, shortenType } from "./trace-scene.js";
+import { buildScene, DEFAULT_VIEW, formatValue, listSlots, nameFrame, shortenType } from "./trace-scene.js";
 
 const CHANGES_ANNOUNCED = 5;
+const ZOOM_FACTOR = 1.25;
+/** @type {[keyof TraceView, string][]} */
+const VIEW_LABELS = [
+  ["strings", "Strings as objects"],
+  ["boxed", "Boxed numbers as objects"],
+  ["tables", "2D arrays as tables"],
+];
 /** @type {Record<string, string>} */
 const CUTS = {
   objects: "Some steps have too many objects to record them all.",
@@ -40,6 +49,12 @@ function readStream({ runs, unit_tests: tests }, stream) {
   return exact ? fromBase64(exact) : new TextEncoder().encode((tests?.at(0) ?? runs.at(0))?.[stream] ?? "");
 }
 
+/** @param {{line: number, ends_scope?: boolean}} step */
+const endsScope = (step) => Boolean(step.ends_scope);
+
+/** @param {{line: number, stdin?: number}} step */
+const countRead = (step) => step.stdin ?? 0;
+
 /** @param {TraceState} state */
 function describeStep(state) {
   const { event, value } = state.step;
@@ -52,7 +67,7 @@ function describeStep(state) {
   if (event === "catch") return `${name} catches ${exception}`;
   if (event === "return")
     return `${name} returns${value === undefined ? "" : ` ${formatValue(value, state)}`}`;
-  return "runs next";
+  return endsScope(state.step) ? "has run; its variables end here" : "runs next";
 }
 
 /** Return the changed values, for screen readers.
@@ -83,7 +98,17 @@ export class Stepper {
   #counter = el("span", { id: "counter" });
   #event = el("span", { id: "event" });
   #changes = el("span", { class: "hidden" });
-  #strings = el("input", { type: "checkbox" });
+  #view = { ...DEFAULT_VIEW };
+  #input;
+  #inputLine = el("p", { id: "step-input" });
+  #overview = button(
+    { class: "plain", "aria-pressed": "false", title: "Show the whole diagram" },
+    () => {
+      this.#overview.ariaPressed = String(this.#diagram.toggleOverview());
+      this.#onChange();
+    },
+    "Fit",
+  );
   #notes = el("p", { id: "trace-notes" });
   #stepNote = el("span");
   #backward = [
@@ -96,6 +121,8 @@ export class Stepper {
     this.#drawButton("last", "Last step", "End", () => Infinity),
   ];
   #onChange = () => this.#show(this.#position);
+  /** @param {Event} event */
+  #onLineClick = (event) => this.#goToLine(/** @type {CustomEvent<ClickedLine>} */ (event).detail);
 
   /**
    * @param {object} parts
@@ -105,8 +132,11 @@ export class Stepper {
    * @param {number} parts.revision of the project that was traced
    * @param {import("./console.js").Console} parts.console
    * @param {(() => void) | null} parts.traceEnd runs the program again, and keeps its last steps
+   * @param {string} parts.input the program's standard input
    */
-  constructor({ result, trace, workspace, revision, console, traceEnd }) {
+  constructor({ result, trace, workspace, revision, console, traceEnd, input }) {
+    this.#input = new TextEncoder().encode(input);
+    this.#inputLine.hidden = !trace.steps.some(countRead);
     this.#trace = trace;
     this.#replay = new Replay(trace.steps);
     this.#workspace = workspace;
@@ -127,13 +157,20 @@ export class Stepper {
         "div",
         { id: "step-status" },
         el("span", { role: "status" }, this.#event, this.#changes),
-        el("label", {}, this.#strings, "Strings as objects"),
+        el(
+          "div",
+          { id: "step-tools" },
+          this.#drawZoomButton("−", "Zoom out", 1 / ZOOM_FACTOR),
+          this.#drawZoomButton("+", "Zoom in", ZOOM_FACTOR),
+          this.#overview,
+          menu("View", () => this.#listViewItems()),
+        ),
       ),
       this.#notes,
       this.#diagram.element,
+      this.#inputLine,
     );
     this.#slider.addEventListener("input", () => this.#show(this.#slider.valueAsNumber - 1));
-    this.#strings.addEventListener("change", this.#onChange);
     this.element.addEventListener("keydown", (event) => this.#handleKey(event));
   }
 
@@ -143,19 +180,36 @@ export class Stepper {
   }
 
   get hasOutput() {
-    return this.#output.stdout.length + this.#output.stderr.length > 0;
+    return this.#output.stdout.length + this.#output.stderr.length > 0 || !this.#inputLine.hidden;
   }
 
-  /** Show the first step, or the last one of a trace of the end. The element must be in the page.
-   * @param {boolean} takesFocus */
-  open(takesFocus) {
+  /** The current step, for a link; null if the code has changed since the trace.
+   * @returns {Bookmark | null} */
+  get bookmark() {
+    if (this.#outdated) return null;
+    return { position: this.#position, line: this.#stepAt(this.#position).line, view: this.#view };
+  }
+
+  get #outdated() {
+    return this.#workspace.revision !== this.#revision;
+  }
+
+  /** Show the bookmark's step, or else the first one, or the last one of a trace of the end. The element must be
+   * in the page.
+   * @type {(takesFocus: boolean, bookmark?: Bookmark) => void} */
+  open(takesFocus, bookmark) {
+    this.#view = { ...this.#view, ...bookmark?.view };
+    this.#workspace.addEventListener("line-click", this.#onLineClick);
     this.#workspace.addEventListener("change", this.#onChange, { once: true });
-    this.#show(this.#trace.skipped ? Infinity : 0);
+    const differs = bookmark && this.#stepAt(bookmark.position)?.line !== bookmark.line;
+    const note = differs ? "This run differs from the one in the link, so this is another step." : "";
+    this.#show(bookmark?.position ?? (this.#trace.skipped ? Infinity : 0), note);
     if (takesFocus) this.#slider.focus({ preventScroll: true });
   }
 
   close() {
     this.#workspace.removeEventListener("change", this.#onChange);
+    this.#workspace.removeEventListener("line-click", this.#onLineClick);
     this.#workspace.markLine(null);
     this.#diagram.close();
     this.element.remove();
@@ -171,6 +225,58 @@ export class Stepper {
   #drawButton(name, label, key, find) {
     const attributes = { class: "square", "aria-label": label, title: `${label} (${key})` };
     return button(attributes, () => this.#show(find()), icon(name));
+  }
+
+  /** @type {(sign: string, label: string, factor: number) => HTMLElement} */
+  #drawZoomButton(sign, label, factor) {
+    const zoom = () => {
+      this.#diagram.zoomBy(factor);
+      this.#overview.ariaPressed = "false";
+      this.#onChange();
+    };
+    return button({ class: "plain", "aria-label": label, title: label }, zoom, sign);
+  }
+
+  /** @returns {[string, () => unknown][]} */
+  #listViewItems() {
+    /** @type {[string, () => unknown][]} */
+    const items = VIEW_LABELS.map(([name, label]) => [
+      this.#view[name] ? `${label} ✓` : label,
+      () => {
+        this.#view[name] = !this.#view[name];
+        this.#onChange();
+      },
+    ]);
+    return [...items, ["Download as SVG", () => this.#download()]];
+  }
+
+  #download() {
+    const picture = this.#diagram.exportSvg(this.#buildScene().scene, this.#event.textContent ?? "");
+    download(`step-${this.#position + 1}.svg`, picture);
+    this.#onChange();
+  }
+
+  /** @param {number} position */
+  #stepAt(position) {
+    return this.#trace.steps[this.#indices[position]];
+  }
+
+  /** Go to the next visit of a line, or after its last visit to the first.
+   * @param {ClickedLine} clicked */
+  #goToLine({ file, line, onNumber }) {
+    if (this.#outdated) return;
+    /** @param {number} position */
+    const isVisit = (position) => {
+      const step = this.#stepAt(position);
+      if (step.line !== line || endsScope(step)) return false;
+      return this.#findFile(this.#replay.stateAt(this.#indices[position])) === file;
+    };
+    const positions = [...this.#indices.keys()];
+    const next = this.#position + 1;
+    const found = [...positions.slice(next), ...positions.slice(0, next)].find(isVisit);
+    if (found !== undefined) this.#show(found);
+    else if (onNumber) this.#show(this.#position, `No recorded step is on line ${line}.`);
+    if (onNumber) this.#slider.focus({ preventScroll: true });
   }
 
   /** @param {(() => void) | null} traceEnd */
@@ -218,19 +324,25 @@ export class Stepper {
     this.#show(position);
   }
 
-  /** @param {number} wanted */
-  #show(wanted) {
-    const last = this.#indices.length - 1;
-    const position = Math.max(0, Math.min(last, wanted));
-    this.#position = position;
+  #buildScene() {
+    const position = this.#position;
     const state = this.#replay.stateAt(this.#indices[position]);
     const previous = position ? this.#replay.stateAt(this.#indices[position - 1]) : null;
     const scene = buildScene(state, previous, {
-      strings: this.#strings.checked,
+      ...this.#view,
       childFields: this.#replay.childFields,
       shows: ({ file }) => !this.#isHidden(file),
     });
-    const outdated = this.#workspace.revision !== this.#revision;
+    return { state, previous, scene };
+  }
+
+  /** @type {(wanted: number, note?: string) => void} */
+  #show(wanted, note = "") {
+    const last = this.#indices.length - 1;
+    const position = Math.max(0, Math.min(last, wanted));
+    this.#position = position;
+    const { state, previous, scene } = this.#buildScene();
+    const outdated = this.#outdated;
     this.#slider.value = String(position + 1);
     this.#counter.textContent = `${position + 1} of ${last + 1}`;
     this.#slider.ariaValueText = this.#counter.textContent;
@@ -242,6 +354,7 @@ export class Stepper {
     this.#event.className = event;
     this.#changes.textContent = `. ${describeChanges(scene)}`;
     this.#stepNote.textContent = [
+      note,
       scene.crowded ? `Only the ${scene.objects.size} objects nearest to the running method are drawn.` : "",
       outdated ? "The code has changed since. Press Step to trace it again." : "",
     ]
@@ -249,7 +362,8 @@ export class Stepper {
       .trim();
     this.#notes.hidden = !this.#notes.textContent;
     const source = outdated ? undefined : this.#findFile(state);
-    this.#workspace.markLine(source ? { file: source, line, kind: event } : null);
+    const before = previous && this.#findFile(previous) === source ? previous.step.line : 0;
+    this.#workspace.markLine(source ? { file: source, line, kind: event, before } : null);
     this.#showOutput(this.#indices[position]);
     this.#diagram.draw(scene);
   }
@@ -267,19 +381,26 @@ export class Stepper {
   #showOutput(index) {
     const { steps, cut } = this.#trace;
     const { depth, event } = steps[index];
-    /** @type {{stdout?: number, stderr?: number}[]} */
-    const positions = steps.slice(0, index + 1);
+    const read = Math.max(...steps.slice(0, index + 1).map(countRead));
+    this.#inputLine.replaceChildren(...drawInput(this.#input, read));
+    /** @type {{stdin?: number, stdout?: number, stderr?: number}[]} */
+    const positions = steps.slice(0, index + 1).map((step) => ({
+      stdin: findEchoEnd(this.#input, countRead(step)),
+      stdout: step.stdout,
+      stderr: step.stderr,
+    }));
+    const streams = { stdin: this.#input, ...this.#output };
     // An uncaught exception is printed after the last step.
     const whole = !cut.includes("interrupted") && index === steps.length - 1;
     if (whole && depth === 1 && event === "exception") positions.push({ stderr: this.#output.stderr.length });
-    const written = { stdout: 0, stderr: 0 };
-    const decoders = { stdout: new TextDecoder(), stderr: new TextDecoder() };
+    const written = { stdin: 0, stdout: 0, stderr: 0 };
+    const decoders = { stdin: new TextDecoder(), stdout: new TextDecoder(), stderr: new TextDecoder() };
     this.#console.reset();
     for (const position of positions) {
-      for (const stream of /** @type {const} */ (["stdout", "stderr"])) {
+      for (const stream of /** @type {const} */ (["stdin", "stdout", "stderr"])) {
         const end = position[stream] ?? 0;
         if (end <= written[stream]) continue;
-        const bytes = this.#output[stream].subarray(written[stream], end);
+        const bytes = streams[stream].subarray(written[stream], end);
         this.#console.write(decoders[stream].decode(bytes, { stream: true }), stream);
         written[stream] = end;
       }
