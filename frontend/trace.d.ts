@@ -99,7 +99,7 @@ interface MarkedLine {
 interface TraceChoice {
   test?: string;
   last?: boolean;
-  /** With `typed`, it replaces the last run as the one that is repeated. */
+  /** With `typed`, these two replace the last run as the one that is repeated. */
   seed?: number;
   typed?: string;
   bookmark?: Bookmark;

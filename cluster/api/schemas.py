@@ -22,6 +22,7 @@ from cluster.limits import INPUT_MAX, LIBRARIES_MAX, MIB
 from cluster.wire.hints import Hint
 from cluster.wire.jobs import (
     LINTS,
+    SEED_MAX,
     Comparison,
     Diagnostic,
     OmittedFile,
@@ -463,7 +464,13 @@ def _omits_trace(rest: Sequence[object]) -> bool:
     return len(rest) > 1 and isinstance(rest[1], str)
 
 
-class RunRequest(Asked, frozen=True, metaclass=ReleasedOrders):
+class _RunKeywords(Asked, frozen=True, kw_only=True):
+    """Fields of `RunRequest` that follow those of its subclasses, whose positions therefore stay."""
+
+    seed: Annotated[float, Meta(ge=0, le=SEED_MAX, multiple_of=1)] | UnsetType = UNSET
+
+
+class RunRequest(_RunKeywords, frozen=True, metaclass=ReleasedOrders):
     """A program with its input and its limits.
 
     Attributes:
@@ -491,6 +498,8 @@ class RunRequest(Asked, frozen=True, metaclass=ReleasedOrders):
             ones, or paths with the wildcards `*`, `?` and `**`.
         uses: APIs whose uses the result lists.
         trace: return the run's steps, with variables and objects. A traced run has no points.
+        seed: fixes the numbers of `Random`, `Math.random`, `ThreadLocalRandom` and `Collections.shuffle`, so
+            that a run can be repeated.
         progress: send the job's events while it runs, not at its end.
         tenant: name of the client, if the gateway has no tokens. Queuing is fair between tenants.
     """

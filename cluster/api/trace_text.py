@@ -11,9 +11,10 @@ import attrs
 from msgspec import UnsetType
 
 from cluster.api.schemas import ProgramResult
+from cluster.api.trace_changes import list_changes
 from cluster.api.trace_values import (
+    VALUES_SHOWN,
     format_value,
-    list_changes,
     list_statics,
     list_variables,
     name_frame,
@@ -30,12 +31,16 @@ from cluster.wire.traces import (
     TraceEvent,
     TraceFrame,
     TraceStep,
+    Value,
 )
 
 CODE_WIDTH = 44
 CODE_CHARACTERS_MAX = 100
 INDENT_LEVELS_MAX = 10
+VARIABLES_CHARACTERS_MAX = 480
+"""Variables that are listed have more than `VALUES_SHOWN` elements each if they fit into this."""
 
+_VALUES_TRIED = (240, 100)
 _LEAVING = frozenset({TraceEvent.RETURN, TraceEvent.EXCEPTION})
 _VERBS = {TraceEvent.RETURN: "returns", TraceEvent.EXCEPTION: "throws", TraceEvent.CATCH: "catches"}
 _CUTS = {
@@ -99,7 +104,10 @@ class TraceFormatter:
         }
 
     def format_changes(self) -> Iterator[str]:
-        """Yield the rows of each step: its event, and its line with what that changed and printed."""
+        """Yield the rows of each step: its event, and its line with what that changed and printed.
+
+        The text is empty for a step that only ends a scope.
+        """
         steps = self._trace.steps
         place_width = max((len(_format_place(step.file, step.line)) for step in steps), default=0)
         outermost = min((step.depth for step in steps), default=0)
@@ -115,6 +123,9 @@ class TraceFormatter:
                 if step.event is TraceEvent.LINE
                 else [_Row(step, step.depth, _describe_event(state), carried)]
             )
+            if step.ends_scope and not effects and not carried:
+                yield ""  # the previous row has this line, with its changes
+                continue
             if step.event not in _LEAVING:
                 code = self._find_code(step.file, step.line)
                 rows.append(_Row(step, step.depth, code, effects if rows else carried + effects))
@@ -132,7 +143,7 @@ class TraceFormatter:
             step = state.step
             variables = state.frames[-1].variables if state.frames else {}
             text = _describe_event(state) if step.event in _LEAVING else self._find_code(step.file, step.line)
-            values = list_variables(variables | list_statics(state), state)
+            values = _list_fitting(variables | list_statics(state), state)
             yield _format_row(_format_place(step.file, step.line), text, values)
 
     def format_stack(self, state: TraceState, frames_max: int) -> Iterator[str]:
@@ -160,6 +171,14 @@ class TraceFormatter:
         code = lines[line - 1] if 0 < line <= len(lines) else ""
         code = code.strip().replace("\t", " ")
         return code if len(code) <= CODE_CHARACTERS_MAX else f"{code[:CODE_CHARACTERS_MAX]}..."
+
+
+def _list_fitting(variables: Mapping[str, Value], state: TraceState) -> list[str]:
+    for values_max in _VALUES_TRIED:
+        texts = list_variables(variables, state, values_max)
+        if sum(map(len, texts)) <= VARIABLES_CHARACTERS_MAX:
+            return texts
+    return list_variables(variables, state, VALUES_SHOWN)
 
 
 def _find_passed_caller(state: TraceState, following: TraceState) -> TraceFrame | None:

@@ -1,22 +1,19 @@
-"""Formats the values of a trace as short texts, and finds what changed between two steps."""
+"""Formats the values of a trace as short texts."""
 
 from __future__ import annotations
 
 import json
 import re
-from collections import deque
-from collections.abc import Iterator, Mapping
-from itertools import islice
+from collections import Counter
+from collections.abc import Collection, Iterator, Mapping
 
 from cluster.api.traces import TraceState
-from cluster.wire.traces import ObjectKind, TraceEvent, TraceFrame, TraceObject, Value
+from cluster.wire.traces import ObjectKind, TraceFrame, TraceObject, Value
 
 VALUES_SHOWN = 30
 """Fields and elements in the text of one value, including those of nested objects."""
 DEPTH_SHOWN = 3
 CHARACTERS_SHOWN = 80
-ELEMENT_CHANGES_MAX = 3
-"""With more changed elements, the whole array or collection is shown."""
 
 _PACKAGES = re.compile(r"^(?:[a-z][^.]*\.)+")
 
@@ -44,16 +41,48 @@ def quote(text: str, *, is_cut: bool = False) -> str:
 
 def format_value(value: Value, state: TraceState) -> str:
     """Return a value as `42`, `"text"`, `[1, 2]`, `{"key": 1}` or `Node#3{next=null}`; `...` marks a cut."""
-    return _ValueFormatter(state.objects).format(value, DEPTH_SHOWN)
+    return _format_together([value], state, VALUES_SHOWN)[0]
+
+
+def format_key(key: Value, state: TraceState) -> str:
+    """Return a value without its contents."""
+    return _ValueFormatter(state.objects, VALUES_SHOWN).format(key, 0)
+
+
+def is_shown_whole(value: Value, state: TraceState) -> bool:
+    """Return whether `format_value` has room for all fields and elements."""
+    formatter = _ValueFormatter(state.objects, VALUES_SHOWN)
+    formatter.format(value, DEPTH_SHOWN)
+    return not formatter.has_cut
+
+
+def _format_together(values: Collection[Value], state: TraceState, values_max: int) -> list[str]:
+    """Format values; an array or a collection has its number if it occurs more than once among them."""
+    counts: Counter[int] = Counter()
+    texts = []
+    for value in values:
+        formatter = _ValueFormatter(state.objects, values_max)
+        texts.append(formatter.format(value, DEPTH_SHOWN))
+        counts += formatter.counts
+    if shared := {number for number, count in counts.items() if count > 1}:
+        return [
+            _ValueFormatter(state.objects, values_max, shared).format(each, DEPTH_SHOWN) for each in values
+        ]
+    return texts
 
 
 class _ValueFormatter:
-    """Formats one value within `VALUES_SHOWN`. An object that occurs again has only its number."""
+    """Formats one value within a number of values. An object that occurs again has only its number."""
 
-    def __init__(self, objects: Mapping[int, TraceObject]) -> None:
+    def __init__(
+        self, objects: Mapping[int, TraceObject], values_max: int, shared: Collection[int] = ()
+    ) -> None:
         self._objects = objects
-        self._remaining = VALUES_SHOWN
+        self._remaining = values_max
+        self._shared = shared
         self._seen: set[int] = set()
+        self.counts: Counter[int] = Counter()
+        self.has_cut = False
 
     def format(self, value: Value, depth: int) -> str:
         if not isinstance(value, int):
@@ -67,10 +96,12 @@ class _ValueFormatter:
             text = found.text or ""
             return f"{text[:CHARACTERS_SHOWN]}..." if len(text) > CHARACTERS_SHOWN else text
         name = f"{shorten_type(found.type)}#{value}"
+        self.counts[value] += 1
         if depth == 0 or value in self._seen or found.kind is ObjectKind.OPAQUE:
             return name
         self._seen.add(value)
-        return self._format_contents(found, name, depth - 1)
+        contents = self._format_contents(found, name, depth - 1)
+        return name + contents if value in self._shared and found.kind is not ObjectKind.OBJECT else contents
 
     def _format_contents(self, found: TraceObject, name: str, depth: int) -> str:
         if found.kind is ObjectKind.OBJECT:
@@ -91,20 +122,29 @@ class _ValueFormatter:
             self._remaining -= 1
             shown.append(part)
         if len(shown) < total:
+            self.has_cut = True
             shown.append(f"... {total - len(shown)} more")
         return ", ".join(shown)
 
 
-def list_variables(variables: Mapping[str, Value], state: TraceState) -> list[str]:
+def has_identity(found: TraceObject) -> bool:
+    """Return whether it matters that two references share the object, as it does not for a `String`."""
+    return found.kind is not ObjectKind.VALUE and found.type != "java.lang.String"
+
+
+def list_variables(
+    variables: Mapping[str, Value], state: TraceState, values_max: int = VALUES_SHOWN
+) -> list[str]:
     """Return `name = value` for each variable. A second reference to an object names the first one."""
     owners: dict[Value, str] = {}
-    texts = []
+    aliases = {}
     for name, value in variables.items():
         found = state.objects.get(value) if isinstance(value, int) else None
-        has_identity = found is not None and found.kind not in {ObjectKind.STRING, ObjectKind.VALUE}
-        owner = owners.setdefault(value, name) if has_identity else name
-        texts.append(f"{name} = {format_value(value, state) if owner == name else f'(same as {owner})'}")
-    return texts
+        if found is not None and has_identity(found) and owners.setdefault(value, name) != name:
+            aliases[name] = f"(same as {owners[value]})"
+    own = {name: value for name, value in variables.items() if name not in aliases}
+    texts = aliases | dict(zip(own, _format_together(own.values(), state, values_max), strict=True))
+    return [f"{name} = {texts[name]}" for name in variables]
 
 
 def list_statics(state: TraceState) -> dict[str, Value]:
@@ -114,79 +154,3 @@ def list_statics(state: TraceState) -> dict[str, Value]:
         for owner, fields in state.statics.items()
         for name, value in fields.items()
     }
-
-
-def list_changes(before: TraceState, after: TraceState) -> list[str]:
-    """Return what differs in the next state, as assignments such as `sum = 3` or `list.head.next = null`.
-
-    The parameters of a method that starts are no change.
-    """
-    earlier = {frame.level: frame.variables for frame in before.frames}
-    if after.step.event is TraceEvent.CALL:
-        earlier.pop(after.step.depth - 1, None)
-    compared = [(earlier[each.level], each.variables) for each in after.frames if each.level in earlier]
-    compared.append((list_statics(before), list_statics(after)))
-    changes = [
-        (name, value)
-        for old, new in compared
-        for name, value in new.items()
-        if name not in old or old[name] != value
-    ]
-    changed = {
-        number for number, found in after.step.objects.items() if before.objects.get(number, found) != found
-    }
-    for number, path in islice(_find_paths(after, changed), len(changed)):
-        changes += _compare_objects(path, number, before, after)
-    return [f"{name} = {format_value(value, after)}" for name, value in changes]
-
-
-def _list_parts(found: TraceObject, state: TraceState) -> dict[str, Value]:
-    """Return an object's values by the suffixes that select them, such as `.next` or `[2]`."""
-    parts = {f".{name}": value for name, value in found.fields.items()}
-    parts |= {f"[{index}]": value for index, value in enumerate(found.elements)}
-    for index, (key, value) in enumerate(found.entries):
-        suffix = f"[{_ValueFormatter(state.objects).format(key, 0)}]"
-        parts[f"[entry {index}]" if suffix in parts else suffix] = value  # long keys may look alike
-    return parts
-
-
-def _find_paths(state: TraceState, wanted: set[int]) -> Iterator[tuple[int, str]]:
-    """Yield the wanted objects with their shortest expressions, preferably in the innermost frame."""
-    scopes = [{**frame.variables} for frame in state.frames[-1:]] or [{}]
-    scopes[0] |= list_statics(state)
-    scopes += [
-        {f"({name_frame(frame)}) {name}": value for name, value in frame.variables.items()}
-        for frame in reversed(state.frames[:-1])
-    ]
-    seen: set[int] = set()
-    for scope in scopes:
-        waiting = deque(scope.items())
-        while waiting:
-            path, value = waiting.popleft()
-            if not isinstance(value, int) or value in seen or value not in state.objects:
-                continue
-            seen.add(value)
-            if value in wanted:
-                yield value, path
-            parts = _list_parts(state.objects[value], state)
-            waiting.extend((path + suffix, part) for suffix, part in parts.items() if isinstance(part, int))
-    for number in sorted(wanted - seen):  # such as the key of a map
-        yield number, f"{shorten_type(state.objects[number].type)}#{number}"
-
-
-def _compare_objects(
-    path: str, number: int, before: TraceState, after: TraceState
-) -> list[tuple[str, Value]]:
-    """Return the changed parts of an object, or the object itself if they would not tell the whole change."""
-    found = after.objects[number]
-    old = _list_parts(before.objects[number], before)
-    new = _list_parts(found, after)
-    parts = [
-        (path + suffix, part) for suffix, part in new.items() if suffix not in old or old[suffix] != part
-    ]
-    if found.kind is ObjectKind.OBJECT and parts:
-        return parts
-    # The indices of a set mean nothing, and a short list is easier to read whole.
-    is_short_list = found.kind is ObjectKind.LIST and len(new) <= VALUES_SHOWN
-    is_selectable = found.kind is not ObjectKind.SET and not is_short_list and old.keys() <= new.keys()
-    return parts if is_selectable and 0 < len(parts) <= ELEMENT_CHANGES_MAX else [(path, number)]

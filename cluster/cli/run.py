@@ -188,6 +188,7 @@ def run(
     trace_steps: int | None,
     trace_last: bool,
     trace_test: str,
+    seed: int | None,
     **java: Any,
 ) -> None:
     """Compile and run Java source files on the cluster.
@@ -229,6 +230,7 @@ def run(
         return_files=choose_return_files(save_folder, save_patterns),
         unit_tests=tests.unit_tests or bool(trace_test),
         trace=tracing or False,
+        seed=UNSET if seed is None else seed,
         stdin_base64=encode_base64(bytes(program_input)),
     )
     java["lint"] = [name for text in java["lint"] for name in text.split(",")]

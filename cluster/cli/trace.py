@@ -11,6 +11,7 @@ import click
 from cluster.api.schemas import ProgramResult, TraceAsked
 from cluster.api.trace_text import TraceFormatter, lacks_end, list_notes
 from cluster.errors import JobError, Rejected
+from cluster.wire.jobs import SEED_MAX
 from cluster.wire.traces import STEPS_DEFAULT, STEPS_MAX, TraceCut
 
 F = TypeVar("F", bound=Callable[..., Any])
@@ -29,11 +30,17 @@ _OPTIONS = (
     ),
     click.option("--trace-last", is_flag=True, help="Trace the last steps instead of the first."),
     click.option("--trace-test", default="", metavar="CLASS.METHOD", help="Run and trace this unit test."),
+    click.option(
+        "--seed",
+        type=click.IntRange(0, SEED_MAX),
+        metavar="NUMBER",
+        help="Fix the program's random numbers, so that a run or a trace can be repeated.",
+    ),
 )
 
 
 def trace_options(command: F) -> F:
-    """Add the options that `choose_trace` reads."""
+    """Add the options that `choose_trace` reads, and `--seed`."""
     for option in reversed(_OPTIONS):
         command = option(command)
     return command
@@ -66,7 +73,7 @@ def print_trace(result: ProgramResult, sources: Mapping[str, str], requested: Tr
     if not (trace := result.trace):
         return
     click.echo(f"\ntrace, after {trace.skipped} earlier steps:" if trace.skipped else "\ntrace:", err=True)
-    for row in TraceFormatter(result, sources).format_changes():
+    for row in filter(None, TraceFormatter(result, sources).format_changes()):
         click.echo(row, err=True)
     if lacks_end(trace):
         remedies = [] if requested.keep == "last" else ["--trace-last shows the end"]

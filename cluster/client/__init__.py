@@ -31,7 +31,8 @@ from cluster.api.schemas import (
     Uploaded,
     UsesAsked,
 )
-from cluster.api.trace_values import format_value, list_changes
+from cluster.api.trace_changes import list_changes
+from cluster.api.trace_values import format_value
 from cluster.api.traces import TraceState, expand_steps
 from cluster.client.calls import PATIENCE_S
 from cluster.client.cli_requests import (
@@ -59,7 +60,16 @@ from cluster.client.errors import NotInteractive, Refused, Rejected, Unfinished
 from cluster.client.retry import Retry
 from cluster.client.session import Client
 from cluster.wire.jobs import Diagnostic, Verdict
-from cluster.wire.traces import ObjectKind, Trace, TraceCut, TraceEvent, TraceFrame, TraceObject, TraceStep
+from cluster.wire.traces import (
+    ObjectKind,
+    Trace,
+    TraceChange,
+    TraceCut,
+    TraceEvent,
+    TraceFrame,
+    TraceObject,
+    TraceStep,
+)
 
 __all__ = (
     "ANSWER_MAX",
@@ -96,6 +106,7 @@ __all__ = (
     "TestInput",
     "Trace",
     "TraceAsked",
+    "TraceChange",
     "TraceCut",
     "TraceEvent",
     "TraceFrame",

@@ -140,6 +140,7 @@ class ProgramParts(TypedDict, total=False):
     uses: UsesAsked
     progress: bool
     trace: bool | TraceAsked
+    seed: int
     tenant: str
     label: str
     callback: str

@@ -324,6 +324,9 @@ class JavaRunner:
             work = self._begin(job, remaining_s)
         except WorkerUnavailable:
             return succeed(None)
+        if job.program.options.seed is not None and not work.can_seed:
+            message = "a seed needs a worker with a sandbox, and a JDK with `jlink`: leave out `seed`"
+            return succeed(JobResult(Verdict.INTERNAL_ERROR, message, request_fault=True))
         self._works[job.id] = work
         pool = _started(self._pool)
         pool.begin()

@@ -77,6 +77,9 @@ STRICT_TESTS = "strict-tests"
 TRACES = "traces"
 """Support for `Program.options.trace`."""
 
+SEEDS = "seeds"
+"""Support for `Program.options.seed`."""
+
 LINK_CHECKS = "link-checks"
 """A leader keeps a gateway's channel when that gateway connects again without HELLO (L9)."""
 
@@ -108,6 +111,7 @@ FEATURES = (
     LINK_CHECKS,
     VOTER_CHANGES,
     TRACES,
+    SEEDS,
 )
 """All features of this release."""
 
@@ -147,6 +151,7 @@ def list_needs(program: Program, default_java: int = 0) -> tuple[str, ...]:
         FORBIDDEN_STUBS: tests is not None and tests.stubs_forbidden,
         STRICT_TESTS: tests is not None and tests.strict,
         TRACES: options.trace is not None,
+        SEEDS: options.seed is not None,
         WERROR: any(asked.werror for asked in all_options),
         PROPERTIES: any(asked.properties for asked in all_options),
         RUNTIMES: any(asked.libraries or asked.java not in {0, default_java} for asked in all_options),

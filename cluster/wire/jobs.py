@@ -70,6 +70,10 @@ LINTS = frozenset({"all", "none", *_WARNINGS.split(), *(f"-{name}" for name in _
 before it, which leaves it out of `all`. A name that a worker's JDK does not know has no effect there."""
 
 
+SEED_MAX = 2**53 - 1
+"""The largest integer that JavaScript keeps exact."""
+
+
 class Options(msgspec.Struct, frozen=True, omit_defaults=True):
     """The JDK and the libraries of a program, and options of its compiler and its JVM.
 
@@ -93,6 +97,7 @@ class Options(msgspec.Struct, frozen=True, omit_defaults=True):
         statements: bare statements run as the body of `main`. It needs no feature: an old node reports the
             compile errors of its release.
         trace: the steps that the run records.
+        seed: fixes the random numbers of each run; from 0 to `SEED_MAX`.
     """
 
     assertions: bool = False
@@ -111,6 +116,7 @@ class Options(msgspec.Struct, frozen=True, omit_defaults=True):
     uses: UseSearch | None = None
     statements: bool = False
     trace: Tracing | None = None
+    seed: int | None = None
 
 
 DEFAULT_OPTIONS = Options()
@@ -359,6 +365,7 @@ def allows_sharing(program: Program) -> bool:
         len(program.inputs) >= SHARED_TESTS_MIN
         and program.sharing is not Sharing.OFF
         and program.return_files is None
+        and program.options.seed is None
         and not (has_interactor or program.options.libraries)
     )
 

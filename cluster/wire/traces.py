@@ -56,7 +56,8 @@ class TraceEvent(enum.StrEnum):
     """The event of a step.
 
     `call`: a method starts, before its first line. `line`: the line is about to run, or to continue after a
-    call. `return`: the method returns. `exception`: an exception ends the method. `catch`: a handler starts.
+    call; with `ends_scope`, it has run. `return`: the method returns. `exception`: an exception ends the
+    method. `catch`: a handler starts.
     """
 
     CALL = "call"
@@ -108,8 +109,9 @@ class TraceObject(msgspec.Struct, frozen=True, omit_defaults=True):
     Attributes:
         kind: which of the other fields it has.
         type: its class, such as `java.util.ArrayList`, `Tree.Node` or `int[][]`.
-        text: the characters of a string, the text of a value, or the message of an exception.
-        fields: the fields that the program's classes declare, by name.
+        text: the characters of a string, the text of a value, the message of an exception, or the unread
+            rest of a `Scanner`'s line.
+        fields: the fields that the program's classes declare, public fields, and parts such as `cause`.
         elements: in the order of iteration.
         entries: pairs of key and value, in the order of iteration.
         omitted: the number of further elements, entries or characters.
@@ -122,6 +124,26 @@ class TraceObject(msgspec.Struct, frozen=True, omit_defaults=True):
     elements: tuple[Value, ...] = ()
     entries: tuple[tuple[Value, Value], ...] = ()
     omitted: int = 0
+
+
+class TraceChange(msgspec.Struct, frozen=True, omit_defaults=True):
+    """What a step has changed in an object with `omitted` parts.
+
+    Attributes:
+        indices: the position of each of `values` in an array or a list, or that of `text`.
+        values: the new or changed elements, or values of a map.
+        keys: the key of each of these values.
+        removed: the elements or keys that a collection has lost.
+        text: the characters around the first change; for a new string, its end.
+        is_partial: whether more has changed than these 10 values.
+    """
+
+    indices: tuple[int, ...] = ()
+    values: tuple[Value, ...] = ()
+    keys: tuple[Value, ...] = ()
+    removed: tuple[Value, ...] = ()
+    text: str | None = None
+    is_partial: bool = False
 
 
 class TraceFrame(msgspec.Struct, frozen=True, rename={"class_name": "class"}):
@@ -156,6 +178,10 @@ class TraceStep(msgspec.Struct, frozen=True, omit_defaults=True):
         statics: for each class with a new or changed static field, all its static fields.
         objects: the new and changed objects, by number.
         gone: the numbers of the objects that are no longer shown.
+        stdin: the number of bytes of standard input consumed so far. Input that a reachable `Scanner` or
+            reader has only buffered does not count.
+        ends_scope: the line has run, and a variable that it assigned ends after this step.
+        changes: the changes of objects that are too large to be shown whole, by number.
     """
 
     event: TraceEvent
@@ -169,6 +195,9 @@ class TraceStep(msgspec.Struct, frozen=True, omit_defaults=True):
     statics: dict[str, dict[str, Value]] = {}
     objects: dict[int, TraceObject] = {}
     gone: tuple[int, ...] = ()
+    stdin: int = 0
+    ends_scope: bool = False
+    changes: dict[int, TraceChange] = {}
 
 
 class Trace(msgspec.Struct, frozen=True):

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import re
 from xml.etree import ElementTree
 
 import pytest
@@ -94,6 +95,32 @@ def test_typed_input_is_repeated_and_values_stay_text(page: Playground):
     page.click("Strings as objects")
     assert page.texts(".is-string .box-text") == [f'"{HOSTILE}"']
     assert not page.all("#output img")
+
+
+def test_step_repeats_the_guessing_game_that_was_just_won(page: Playground):
+    page.example("Guessing game")
+    page.click("Run")
+    candidates = range(1, 101)
+    guesses = []
+    while "Correct!" not in page.console():
+        guesses.append(candidates[len(candidates) // 2])
+        page.answer(str(guesses[-1]))
+        page.until(lambda: len(re.findall("Too |Correct", page.console())) == len(guesses), "a reply")
+        is_low = re.findall("Too low|Too high|Correct", page.console())[-1] == "Too low"
+        candidates = [each for each in candidates if each != guesses[-1] and (each > guesses[-1]) == is_low]
+    assert page.verdict() == "Finished"
+    Steps.open(page)
+    page.press(Keys.END)
+    assert page.console().endswith(f"Correct! Tries: {len(guesses)}\n")
+    assert f"secret{guesses[-1]}" in page.text(".stack").replace("\n", "")
+    assert page.text("#message") == ""
+
+
+def test_step_says_that_its_run_differs(page: Playground):
+    page.load_main("System.out.println(System.nanoTime());")
+    assert page.run() == "Finished"
+    Steps.open(page)
+    assert "These steps differ from your last run" in page.text("#message")
 
 
 def test_a_long_run_says_what_is_missing_and_offers_its_last_steps(page: Playground):

@@ -9,15 +9,9 @@ from cluster.java.host.libraries import install_advice
 from cluster.limits import Limits
 from cluster.wire.jobs import Options, ReturnFiles, Source, TestVerdict, UnitTests, Verdict
 from cluster.wire.traces import BYTES_MAX, FRAMES_MAX, OBJECTS_MAX, TraceCut, TracedLine
-from tests.support.traced_runs import create_traced, read_states, read_trace, read_variables, resolve
+from tests.support.traced_runs import create_traced, read_states, read_trace, read_variables, resolve, wrap
 
 pytestmark = pytest.mark.exhaustive
-
-
-def wrap(body, members=""):
-    """Return a program whose `main` has this body from line 2 on."""
-    head = "import java.util.*; public class Main { public static void main(String[] args) throws Exception {"
-    return f"{head}\n{body}\n}} {members} }}"
 
 
 def list_events(outcome):
@@ -77,10 +71,10 @@ def test_collections_and_values_show_their_contents(java):
         "big": "1" + "0" * 20,
         "child": {"Main.Parent.size": "1", "size": "2"},
         "point": {"x": "-0.0", "y": "'x'"},
-        "input": "java.util.Scanner",
+        "input": {},
         "small": "-1",
         "nan": "NaN",
-        "task": {"arg$1": "-1"},
+        "task": {"small": "-1"},
     }
     assert last.frames[0].variables["same"] == last.frames[0].variables["list"]
 
@@ -167,9 +161,9 @@ HOT = wrap(
 
 
 def test_last_steps_of_a_long_run_have_the_values_of_dead_variables(java):
-    outcome = java.outcome(create_traced(HOT, steps=6, keeps_last=True))
+    outcome = java.outcome(create_traced(HOT, steps=7, keeps_last=True))
     states = read_states(outcome)
-    assert list_events(outcome) == ["call 7", "line 8", "return 8", "line 4", "line 3", "line 6"]
+    assert list_events(outcome) == ["call 7", "line 8", "return 8", "line 4", "line 3", "line 3", "line 6"]
     assert read_variables(states[1]) == {"n": "199999", "dead": "7"}
     assert read_variables(states[-1])["unused"] == "42"
     assert read_trace(outcome).skipped == 6 * 200_000 - 3
@@ -214,6 +208,31 @@ def test_class_with_too_large_a_method_runs_untraced(java):
     assert read_variables(read_states(outcome)[-1])["n"] == "5000"
     assert read_trace(outcome).untraced_classes == ("Main$Large",)
     assert read_trace(outcome).cut == (TraceCut.CLASSES,)
+
+
+def test_variable_has_a_last_step_only_if_its_assignment_would_be_lost(java):
+    body = """for (int x : new int[] {1}) {
+        x = x * 10;
+        }
+        for (int x : new int[] {1}) {
+        System.out.print(x);
+        }
+        { int[] cells = new int[1];
+        cells[0] = 5; }"""
+    states = read_states(java.outcome(create_traced(wrap(body))))
+    ends = [(state.step.line, read_variables(state)) for state in states if state.step.ends_scope]
+    assert ends == [(3, {"args": [], "x": "10"}), (9, {"args": [], "cells": ["5"]})]
+    assert list_events(java.outcome(create_traced(wrap(body), lines=(TracedLine(3),)))) == ["line 3"]
+
+
+def test_value_with_branches_is_assigned_on_the_line_that_chose_one(java):
+    sign = "int sign = args.length == 0\n? 1\n: -1;"
+    assert list_events(java.outcome(create_traced(wrap(sign))))[:4] == [
+        "call 2",
+        "line 3",
+        "line 2",
+        "line 5",
+    ]
 
 
 def test_generated_code_has_no_steps(java):

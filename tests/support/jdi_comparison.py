@@ -2,6 +2,7 @@
 
 Two steps are equal if they have the same frames, lines, variables, static fields and graph of objects. Of the
 JDK's objects that the debugger does not read, such as views and `BigInteger`, only type and identity count.
+It reads neither the causes of exceptions nor the names of captured variables.
 """
 
 from __future__ import annotations
@@ -23,6 +24,14 @@ from cluster.wire.traces import ObjectKind, TraceFrame, TraceObject, Value
 
 _IDENTITY_HASH = re.compile(r"(?<=[\w;]@)[0-9a-f]{5,8}\b")
 _TIMEOUT_S = 600
+_SOURCE_NAMES = {
+    r".* \(lambda\)|.*\$\$Lambda.*": "lambda",
+    r".* \(anonymous\)|(?!java\.).*\$\d+": "anonymous",
+    r"java\.util\.\w+\$(Node|Entry)": "java.util.Map.Entry",
+    r"java\.util\.(Arrays\$ArrayList|ImmutableCollections\$List(N|12))": "java.util.List",
+    r"java\.util\.(\w+\$.*|Collection|Iterator|ListIterator|Map|(Navigable|Regular)?(Enum)?Set)": "view",
+}
+"""Patterns for the debugger's and the trace's names of classes that no source names."""
 
 
 class JdiState(msgspec.Struct):
@@ -144,11 +153,14 @@ class _Normalizer:
             text = self._normalize_value(text) if is_character else _IDENTITY_HASH.sub("", text)
         elements = tuple(map(self._normalize_value, found.elements))
         entries = tuple(tuple(map(self._normalize_value, entry)) for entry in found.entries)
+        fields = {key: value for key, value in found.fields.items() if key != "cause"}
+        if name == "lambda" and self._is_escaped:
+            fields = {f"arg${number}": value for number, value in enumerate(fields.values(), 1)}
         return (
             name,
             found.kind.value,
             text,
-            self._normalize_fields(found.fields),
+            self._normalize_fields(fields),
             elements,
             entries,
             found.omitted,
@@ -173,6 +185,5 @@ class _Normalizer:
 
 
 def _normalize_type(name):
-    if name.endswith("(lambda)") or ("$$Lambda" in name and not name.startswith("java.")):
-        return "lambda"
-    return name.partition("$$Lambda")[0].replace("$", ".")
+    matches = (common for pattern, common in _SOURCE_NAMES.items() if re.fullmatch(pattern, name))
+    return next(matches, re.sub(r".*\$\d+", "", name).replace("$", "."))

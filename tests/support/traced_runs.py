@@ -12,6 +12,12 @@ from cluster.wire.traces import ObjectKind, Trace, Tracing
 LIMITS = Limits(wall_s=30.0, cpu_s=5.0)
 
 
+def wrap(body, members=""):
+    """Return a program whose `main` has this body from line 2 on."""
+    head = "import java.util.*; public class Main { public static void main(String[] args) throws Exception {"
+    return f"{head}\n{body}\n}} {members} }}"
+
+
 def create_traced(files, *, stdin=b"", limits=LIMITS, options=Options(), unit_tests=None, **tracing):  # noqa: B008 - frozen
     """Return a traced program of one text, or of texts by name."""
     named = {"Main.java": files} if isinstance(files, str) else files

@@ -97,7 +97,7 @@ def format_trace(result: ProgramResult, sources: Mapping[str, str], requested: T
     shown = (
         _fit(reversed(rows), STEPS_CHARACTERS_MAX)[::-1] if keeps_last else _fit(rows, STEPS_CHARACTERS_MAX)
     )
-    parts = [_introduce(trace, requested, len(shown), keeps_last=keeps_last), *shown]
+    parts = [_introduce(trace, requested, len(shown), keeps_last=keeps_last), *filter(None, shown)]
     if trace.steps and not requested.lines:
         states = list(expand_steps(trace))
         thrown = _find_throw(states)

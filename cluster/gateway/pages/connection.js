@@ -34,10 +34,11 @@ export class Connection {
   }
 
   /** Run a program. Rejects if it is stopped or the connection is lost.
-   * @type {(request: {stdin?: string}) => Promise<RunEnd>} */
+   * @type {(request: {stdin?: string, seed?: number}) => Promise<RunEnd>} */
   async run(request) {
     const withFiles = { ...request, return_files: true };
     const end = await this.#connect(withFiles);
+    if (end && this.#mayLackSeeds(request, end)) return this.run({ ...request, seed: undefined });
     const oldWorkers = end?.type === "error" && end.problem.verdict === "no_worker" && !this.#started;
     if (end && !oldWorkers) return end;
     this.#socket = null;
@@ -48,6 +49,20 @@ export class Connection {
   /** Run a program without typed input.
    * @type {(body: object) => Promise<RunEnd>} */
   async post(body) {
+    const end = await this.#fetch(body);
+    return this.#mayLackSeeds(body, end) ? this.#fetch({ ...body, seed: undefined }) : end;
+  }
+
+  /** Some workers refuse a seed. The program then runs without one, and Step says if its run differs.
+   * @type {(request: {seed?: number}, end: RunEnd) => boolean} */
+  #mayLackSeeds({ seed }, end) {
+    const isRefused =
+      end.type === "error" && ["no_worker", "internal_error"].includes(end.problem.verdict ?? "");
+    return seed !== undefined && isRefused && !this.#started;
+  }
+
+  /** @type {(body: object) => Promise<RunEnd>} */
+  async #fetch(body) {
     const response = await this.#gateway.fetch(`${this.#gateway.api}run`, {
       body: this.#gateway.adapt(body),
       accept: "text/event-stream",
@@ -69,6 +84,7 @@ export class Connection {
     }
     for await (const event of readEvents(response.body)) {
       if (event.type === "verdict") return { ...event, type: event.result ? "result" : "error" };
+      if (event.type === "compiled") this.#started = true;
       this.#listener(event);
     }
     throw new Error("the stream ended without a result");

@@ -18,7 +18,7 @@ import { RaisedLimits } from "./limits.js";
 import { findReference, runRequest, testRequest } from "./project.js";
 import { drawFiles, drawTests, outcomeOf } from "./reports.js";
 import { count, formatSize, formatTime, fromBase64, messageOf } from "./text.js";
-import { mayTraceTests, nameTest, traceRequest } from "./trace-request.js";
+import { mayTraceTests, nameTest, Replay, traceRequest } from "./trace-request.js";
 
 /** @typedef {"run" | "test" | "trace"} Action */
 
@@ -72,8 +72,8 @@ export class Runner extends EventTarget {
   /** Whether the program reads its input from the console. */
   #typing = false;
   #inputUnavailable = false;
-  /** What the user typed into the project's last run. A trace gets it as its input. */
-  #typed = "";
+  /** The project's last run, which a trace repeats. */
+  #replay = new Replay();
   #offersTraces;
   #limits;
   /** @type {import("./trace-stepper.js").Stepper | null} */
@@ -160,7 +160,7 @@ export class Runner extends EventTarget {
 
   /** The seed and the typed input with which `start` repeats the current run. */
   get replay() {
-    return { typed: this.#typed };
+    return { seed: this.#replay.seed, typed: this.#replay.typed };
   }
 
   /** The choice with which `start` shows the current step again; null without a step. */
@@ -175,7 +175,7 @@ export class Runner extends EventTarget {
     this.#connection = null;
     this.#stepper?.close();
     this.#stepper = null;
-    this.#typed = "";
+    this.#replay = new Replay();
     this.#showInput(false);
     this.#console.reset();
     this.#references.clear();
@@ -197,11 +197,13 @@ export class Runner extends EventTarget {
 
   /** @type {(action: Action, choice?: TraceChoice) => Promise<void>} */
   async start(action, choice = {}) {
-    const typed = choice.typed ?? this.#typed;
+    const { seed = this.#replay.seed, typed } = choice;
+    const earlier = typed === undefined ? this.#replay : Object.assign(new Replay(), { seed, typed });
     this.reset();
-    if (action !== "run") this.#typed = typed;
     this.#workspace.updateNames();
     const { project, revision } = this.#workspace;
+    const replay = action === "run" ? new Replay(project) : earlier;
+    this.#replay = replay;
     const connection = new Connection(this.#gateway, (event) => {
       if (this.#connection === connection) this.#handleEvent(event);
     });
@@ -217,9 +219,15 @@ export class Runner extends EventTarget {
     const limits = this.#limits.fieldFor(project);
     const running =
       action === "run"
-        ? connection.run({ ...runRequest(project), ...limits })
+        ? connection.run({
+            ...runRequest(project),
+            ...limits,
+            ...(this.#offersTraces && replay.seedField(project)),
+          })
         : connection.post(
-            action === "test" ? testRequest(project) : { ...traceRequest(project, choice, typed), ...limits },
+            action === "test"
+              ? testRequest(project)
+              : { ...traceRequest(project, choice, replay), ...limits },
           );
     const display = action === "trace" ? this.#loadStepper() : null;
     const end = await running.catch(() => null);
@@ -227,6 +235,7 @@ export class Runner extends EventTarget {
     if (this.#connection !== connection) return;
     this.#connection = null;
     this.#showInput(false);
+    if (end?.type === "result" && action === "run") replay.verdict = end.result.verdict;
     if (end?.type === "result") this.#showResult(end.result, action, choice);
     else if (end) this.#showProblem(end.problem, end.retry_after_s);
     else if (connection.stopped) this.#setStatus("Stopped", "warn");
@@ -316,10 +325,9 @@ export class Runner extends EventTarget {
       this.#showInput(true);
     } else if (event.type === "output") {
       const { stream, text, base64 = "" } = event;
-      this.#console.write(
-        text ?? this.#decoders[stream].decode(fromBase64(base64), { stream: true }),
-        stream,
-      );
+      const decoded = text ?? this.#decoders[stream].decode(fromBase64(base64), { stream: true });
+      this.#console.write(decoded, stream);
+      if (stream === "stdout" && this.element.classList.contains("run")) this.#replay.stdout += decoded;
     } else if (event.type === "waiting" && this.#typing) {
       this.#setStatus("Waiting for input", "waiting");
       this.#expand(true);
@@ -330,7 +338,7 @@ export class Runner extends EventTarget {
       if (this.#mayTakeFocus()) this.#console.input.focus();
     } else if (event.type === "restarted") {
       this.#console.writeLines(capitalize(event.reason ?? "A worker failed, so the program starts again."));
-      if (this.element.classList.contains("run")) this.#typed = "";
+      if (this.element.classList.contains("run")) Object.assign(this.#replay, { typed: "", stdout: "" });
       this.#typing = this.element.classList.contains("run") && !this.#workspace.project.stdin;
       this.#setStatus("Running", "busy");
       this.#showInput(true);
@@ -352,7 +360,7 @@ export class Runner extends EventTarget {
     this.#console.draw();
     this.#console.element.scrollTop = 0;
     this.#connection?.write(text);
-    this.#typed += text;
+    this.#replay.typed += text;
     this.#setStatus("Running", "busy");
   }
 
@@ -458,7 +466,10 @@ export class Runner extends EventTarget {
       (verdict === "runtime_error" && run?.stderr) ||
       (!broken && tests.some((test) => outcomeOf(test) === "failed"));
     const lacksInput = verdict !== "ok" && /NoSuchElement|readLine/.test(run?.stderr ?? "");
+    const differs = action === "trace" && this.#replay.differsFrom(this.#workspace.project, result);
     this.#showMessage([
+      differs &&
+        "These steps differ from your last run. Step repeats its input and its random numbers, but not the time, identity hash codes or the order of threads.",
       evident ? "" : readMessage(result),
       ...(tests.length ? listIgnoredTests(diagnostics) : []),
       ...hints.map((hint) => drawHint(hint, this.#workspace, () => this.start(action, choice))),
@@ -468,6 +479,7 @@ export class Runner extends EventTarget {
         this.#inputUnavailable &&
         "Typing into a running program is not available here. Use “Arguments and input”.",
       lacksInput &&
+        !differs &&
         action === "trace" &&
         "If the program needs input, press Run and type it: Step then repeats it. Or use “Arguments and input”.",
       action === "trace" &&

@@ -249,6 +249,10 @@ class AddedConstants:
         """Return the index of an `int`."""
         return self._add(struct.pack(">Bi", 3, value))
 
+    def add_string(self, text: bytes) -> int:
+        """Return the index of a `String`."""
+        return self._add(struct.pack(">BH", 8, self.add_text(text)))
+
     def add_class(self, name: bytes) -> int:
         """Return the index of a class, whose name has slashes."""
         return self._add(struct.pack(">BH", 7, self.add_text(name)))
@@ -313,6 +317,37 @@ def _list_distances(instruction: bytes, offset: int) -> list[tuple[str, int]]:
     return [(">i", at) for at in (default, *cases)]
 
 
+def read_frames(table: Reader, count: int) -> Iterator[tuple[int, int]]:
+    """Yield the offset of each frame of a `StackMapTable`, and the number of values on its stack."""
+    offset = -1
+    for _ in range(count):
+        kind, distance = _read_frame_head(table)
+        offset += distance + 1
+        if kind == _FULL:
+            _skip_types(table, table.u2())
+            stack_size = table.u2()
+        else:
+            _skip_types(table, kind - _SAME_EXTENDED)
+            stack_size = int(kind == _SAME_WITH_ITEM_EXTENDED)
+        _skip_types(table, stack_size)
+        yield offset, stack_size
+
+
+def _read_frame_head(table: Reader) -> tuple[int, int]:
+    """Return a frame's kind, in the form that has room for any distance, and its distance."""
+    kind = table.u1()
+    if kind < _SAME_WITH_ITEM:
+        return _SAME_EXTENDED, kind
+    if kind < 2 * _SAME_WITH_ITEM:
+        return _SAME_WITH_ITEM_EXTENDED, kind - _SAME_WITH_ITEM
+    return kind, table.u2()
+
+
+def _skip_types(table: Reader, count: int) -> None:
+    for _ in range(count):
+        table.take(2 if table.u1() in {_OBJECT, _UNINITIALIZED} else 0)
+
+
 @attrs.frozen
 class Layout:
     """Translates offsets in a method's code to those in the code with hooks.
@@ -357,15 +392,7 @@ class Layout:
         """
         offset = previous = -1
         for _ in range(count):
-            kind = table.u1()
-            if kind < _SAME_WITH_ITEM:
-                distance = kind
-                kind = _SAME_EXTENDED
-            elif kind < 2 * _SAME_WITH_ITEM:
-                distance = kind - _SAME_WITH_ITEM
-                kind = _SAME_WITH_ITEM_EXTENDED
-            else:
-                distance = table.u2()
+            kind, distance = _read_frame_head(table)
             offset += distance + 1
             yield struct.pack(">BH", kind, self.move(offset) - previous - 1)
             previous = self.move(offset)

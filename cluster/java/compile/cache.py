@@ -188,6 +188,7 @@ def key_of(sources: Sequence[Source], options: Options = DEFAULT_OPTIONS) -> byt
         thread_stack_bytes=0,
         properties=(),
         expected_class="",
+        seed=None,
         trace=None if options.trace is None else Tracing(),
     )
     if isinstance(options, CompilerOptions) and isinstance(options.support, SupportWithJars):

@@ -145,6 +145,7 @@ class Pool:
         self.members: dict[int, tuple[int, int]] = {}
         self.handles: dict[int, int] = {}
         self.call_sites: dict[int, int] = {}
+        self.call_signatures: dict[int, int] = {}
         self.signatures: dict[int, tuple[int, int]] = {}
         self._decoded: dict[int, str] = {}
         self._names: dict[int, str] = {}
@@ -166,7 +167,7 @@ class Pool:
                 elif tag == _METHOD_HANDLE:
                     self.handles[index] = struct.unpack(">xH", body)[0]
                 elif tag == _INVOKE_DYNAMIC:
-                    self.call_sites[index] = struct.unpack(">H2x", body)[0]
+                    self.call_sites[index], self.call_signatures[index] = struct.unpack(">HH", body)
                 elif tag == _NAME_AND_TYPE:
                     self.signatures[index] = struct.unpack(">HH", body)
             else:

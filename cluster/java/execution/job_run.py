@@ -172,6 +172,11 @@ class JobRun:
         return self._toolchain.sandbox.jar_cache
 
     @property
+    def can_seed(self) -> bool:
+        """Whether the job's JDK has the patches for `Options.seed`."""
+        return self._toolchain.sandbox.launch.has_image
+
+    @property
     def entry_finder(self) -> EntryFinder:
         """Finds the class to start among those that were compiled."""
         return self._context.entry_finder

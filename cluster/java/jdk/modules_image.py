@@ -43,11 +43,12 @@ from cluster.java.jdk.compilation import (
 from cluster.java.jdk.find import Jdk
 from cluster.java.jdk.harness import classes_of, jar_of
 from cluster.java.jdk.hash_patches import CALLERS, patch_callers
+from cluster.java.jdk.seed_patches import GENERATORS, patch_generators
 from cluster.java.jdk.shutdown_patch import SHUTDOWN_CLASS, patch_shutdown
 
 LAUNCHER = frozenset(
     {"Constants", "Launcher", "Libraries", "Link", "Streams", "SystemProperties", "UnitTests", "Warmup"}
-    | {"Guards", "HaltReport", "IdentityHashes", "LineReader", "Redirects", "SharedJvm"}
+    | {"Guards", "HaltReport", "IdentityHashes", "LineReader", "Redirects", "Seeds", "SharedJvm"}
 )
 """Classes of the harness that become part of `java.base`."""
 
@@ -55,7 +56,7 @@ MAKE_S = 300.0
 """Time limit for each step: ten times what a slow machine needs."""
 
 _KIND = "image"
-_FORM = 5
+_FORM = 6
 """Raised when an image of the same parts is made in another way, so that no kept image is of the old form."""
 
 _TOOLS_QUICK = tuple(f"-J{flag}" for flag in QUICK)
@@ -98,16 +99,18 @@ def _make(jdk: Jdk, image: Path) -> bool:
 
 
 def _patch_classes(jdk: Jdk, directory: Path) -> dict[str, bytes]:
-    """Return the patched classes of the JDK, by path. The image starts programs without either patch."""
+    """Return the patched classes of the JDK, by path. The image starts programs without these patches."""
     try:
-        classes = _extract(jdk, rf"{CALLERS}|/java\.base/{re.escape(SHUTDOWN_CLASS)}", directory)
+        classes = _extract(jdk, rf"{CALLERS}|{GENERATORS}|/java\.base/{re.escape(SHUTDOWN_CLASS)}", directory)
     except (OSError, subprocess.CalledProcessError):
         return {}
     patched = {}
     with suppress(KeyError, CannotInsert):  # then a kill during the shutdown looks like `System.exit(137)`
         patched[SHUTDOWN_CLASS] = patch_shutdown(classes.pop(SHUTDOWN_CLASS))
+    with suppress(CannotInsert):  # then a program with a seed fails, and says why
+        patched |= patch_generators(classes)
     with suppress(CannotInsert):  # then no JVM is shared
-        patched |= patch_callers(classes)
+        patched |= patch_callers({path: patched.get(path, data) for path, data in classes.items()})
     return patched
 
 

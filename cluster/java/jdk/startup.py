@@ -69,6 +69,11 @@ class Launch:
             return compiler_archive.hold(self._jar, made_of)
         return None
 
+    @property
+    def has_image(self) -> bool:
+        """Whether programs run on the image of the JDK's modules, and so with its patches."""
+        return self._image is not None
+
     def mounted_files(self, *, for_program: bool, tested_with: Collection[str] = ()) -> dict[str, str]:
         """Return which of our files the sandbox mounts, and the path of each inside.
 

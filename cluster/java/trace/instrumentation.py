@@ -1,14 +1,15 @@
 """Adds the calls of `harness/trace/Hooks.java` to a class file.
 
-Hooks are at the start of each method, wherever the line may change, and before each return. For each segment,
-a handler reports an exception that leaves the method, and throws it again. One handler for the whole method
-would lose the line and the variables.
+Hooks are at the start of each method, wherever the line may change, where a changed variable ends, and before
+each return. For each segment, a handler reports an exception that leaves the method, and throws it again. One
+handler for the whole method would lose the line and the variables.
 """
 
 from __future__ import annotations
 
 import struct
-from collections.abc import Callable, Sequence
+from collections import defaultdict
+from collections.abc import Container, Sequence
 
 import attrs
 
@@ -22,33 +23,45 @@ from cluster.java.compile.bytecode import (
     Member,
 )
 from cluster.java.compile.classfile import MalformedClass, Pool, Reader, beginning, read_attributes, run_steps
+from cluster.java.trace.lambdas import find_captures
 from cluster.java.trace.methods import (
+    ATHROW,
+    GOTOS,
     RETURNS,
+    SWITCHES,
     MethodCode,
     Segment,
     Variable,
     find_body_start,
-    find_line_sites,
-    find_single_line_loops,
     is_generated,
-    list_segments,
     read_method,
 )
+from cluster.java.trace.scopes import find_scope_ends
+from cluster.java.trace.steps import Steps, find_steps, list_segments
 
 _HOOKS = b"javacluster/trace/Hooks"
 _THROWABLE = "Ljava/lang/Throwable;"
+_OBJECT = "Ljava/lang/Object;"
 _SELECTED = 1 << 16
 _LOOP = 1 << 17
 """Flags of a site, beside its line."""
+_COMPARISON_SHIFT = 18
+_BRANCHES = {
+    **{0x99 + comparison: ("I", comparison) for comparison in range(6)},
+    **{0x9F + comparison: ("II", comparison) for comparison in range(6)},
+    **{0xA5 + comparison: (2 * _OBJECT, comparison) for comparison in range(2)},
+    **{0xC6 + comparison: (_OBJECT, comparison) for comparison in range(2)},
+}
+"""The operands of each conditional jump, and its comparison: `==`, `!=`, `<`, `>=`, `>` or `<=`."""
+_TWO_SLOTS = frozenset({"J", "D", "II", 2 * _OBJECT})
 _LDC_W = 0x13
 _DUP2 = 0x5C
-_ATHROW = 0xBF
 _HOOK_STACK = 3
 """Slots for a copy of a `long` and the site."""
 _CODE_BYTES_MAX = 65535
 _PROLOGUE = -1
 """The offset of the hook at a method's start: no jump to the first instruction repeats it."""
-_RETURNED = {"V": "", "B": "I", "S": "I", "L": "Ljava/lang/Object;", "[": "Ljava/lang/Object;"}
+_RETURNED = {"V": "", "B": "I", "S": "I", "L": _OBJECT, "[": _OBJECT}
 """The hook's parameter for each return type that it does not take as it is."""
 
 
@@ -62,20 +75,32 @@ class TracedMethod:
     segments: tuple[Segment, ...]
 
 
-def instrument(data: bytes, is_selected: Callable[[int], bool]) -> tuple[bytes, list[TracedMethod]]:
+@attrs.frozen
+class _Hooks:
+    """The code before and after the instruction at each offset. A jump skips what follows its predecessor."""
+
+    before: defaultdict[int, bytes] = attrs.field(factory=lambda: defaultdict(bytes))
+    after: defaultdict[int, bytes] = attrs.field(factory=lambda: defaultdict(bytes))
+
+    def list_offsets(self) -> list[int]:
+        added = (*self.before.items(), *self.after.items())
+        return sorted(at for at, code in added for _ in range(len(code) // HOOK_BYTES))
+
+
+def instrument(data: bytes, selected: Container[int] | None) -> tuple[bytes, list[TracedMethod]]:
     """Return a class file with hooks, and its methods that have them.
 
     The names of local variables are dropped, so a `NullPointerException` has the message of an ordinary run.
 
     Args:
         data: a class file, compiled with `-g`.
-        is_selected: whether the steps at a line are recorded.
+        selected: the lines whose steps are recorded; None for all.
 
     Raises:
         CannotInsert: the class file is malformed, or would exceed a limit of the format.
     """
     try:
-        return _Instrumenter(data, is_selected).edit()
+        return _Instrumenter(data, selected).edit()
     except (MalformedClass, LookupError, struct.error) as error:
         raise CannotInsert(str(error)) from None
 
@@ -83,9 +108,9 @@ def instrument(data: bytes, is_selected: Callable[[int], bool]) -> tuple[bytes, 
 class _Instrumenter:
     """Copies a class file, with new code for its methods."""
 
-    def __init__(self, data: bytes, is_selected: Callable[[int], bool]) -> None:
+    def __init__(self, data: bytes, selected: Container[int] | None) -> None:
         self._data = data
-        self._is_selected = is_selected
+        self._selected = selected
         self._reader = Reader(data)
         self._pool = Pool()
         run_steps(beginning(self._reader, self._pool))
@@ -123,18 +148,22 @@ class _Instrumenter:
         return copy
 
     def _edit_code(self, method: MethodCode) -> bytes:
-        hooks = self._choose_hooks(method)
-        layout = Layout([at for at in sorted(hooks) for _ in range(len(hooks[at]) // HOOK_BYTES)])
-        code = bytearray(hooks[_PROLOGUE])
+        steps = find_steps(method)
+        body_start = find_body_start(method, self._pool)
+        original = list_segments(method, steps, body_start)
+        hooks = self._choose_hooks(method, steps)
+        if self._selected is None:  # the end of a scope is no further visit of a chosen line
+            self._add_scope_ends(hooks, method, steps, original)
+        layout = Layout(hooks.list_offsets())
+        code = bytearray(hooks.before[_PROLOGUE])
         for at, instruction in method.instructions.items():
-            code += hooks.get(at, b"")
+            code += hooks.before.get(at, b"")
             code += layout.move_branches(instruction, at, len(code))
+            code += hooks.after.get(at, b"")
         handlers = [
             (layout.move(each.start), layout.move(each.end), layout.move(each.at), each.exception)
             for each in method.handlers
         ]
-        body_start = find_body_start(method, self._pool)
-        original = list_segments(method, body_start)
         segments = [attrs.evolve(original[0], start=0)]
         segments += (attrs.evolve(each, start=layout.move(each.start)) for each in original)
         exits = []
@@ -142,47 +171,77 @@ class _Instrumenter:
             if segment.start >= body_start:
                 handlers.append((layout.move(segment.start), layout.move(end), len(code), 0))
                 exits.append(attrs.evolve(segment, start=len(code)))
-                code += self._encode_hook("onException", segment.line, _THROWABLE) + bytes([_ATHROW])
+                code += self._encode_hook("onException", segment.line, _THROWABLE) + bytes([ATHROW])
         if len(code) > _CODE_BYTES_MAX:
             raise CannotInsert("the method is too large")
         segments += exits
         self._traced.append(TracedMethod(method.name, method.descriptor, method.variables, tuple(segments)))
+        tables = [self._encode_lines(method, layout, exits), self._encode_frames(method, layout, exits)]
         return b"".join(
             (
                 struct.pack(">HHI", method.stack_max + _HOOK_STACK, method.locals_max, len(code)),
                 code,
                 _encode_table([struct.pack(">4H", *row) for row in handlers]),
-                _encode_table([self._encode_lines(segments), self._encode_frames(method, layout, exits)]),
+                _encode_table(tables),
             )
         )
 
-    def _choose_hooks(self, method: MethodCode) -> dict[int, bytes]:
-        """Return the code that comes before the instruction at each offset."""
-        hooks = {_PROLOGUE: self._encode_hook("onCall", method.find_line(0))}
-        loops = find_single_line_loops(method)
+    def _choose_hooks(self, method: MethodCode, steps: Steps) -> _Hooks:
+        hooks = _Hooks()
+        hooks.before[_PROLOGUE] = self._encode_hook("onCall", steps.lines[0])
         catches = {handler.at for handler in method.handlers if handler.exception}
-        for at in find_line_sites(method):
-            line = method.find_line(at)
+        for at in steps.sites:
+            line = steps.lines[at]
             if at in catches:
-                hooks[at] = self._encode_hook("onCatch", line, _THROWABLE)
+                hooks.before[at] = self._encode_hook("onCatch", line, _THROWABLE)
             else:
-                hooks[at] = self._encode_hook("onLine", line, flags=_LOOP if at in loops else 0)
+                hooks.before[at] = self._encode_hook("onLine", line, flags=_LOOP if at in steps.loops else 0)
+        for at, names in find_captures(method, self._pool):
+            text = self._constants.add_string(_encode_names(names))
+            hooks.after[at] = self._encode_call("onLambda", _OBJECT, text, "Ljava/lang/String;")
+        for at in steps.resumptions:
+            hooks.after[at] += self._encode_hook("onLine", steps.lines[at])
         result = method.descriptor.rpartition(")")[2][:1]
         for at, instruction in method.instructions.items():
             if instruction[0] in RETURNS:
-                hook = self._encode_hook("onReturn", method.find_line(at), _RETURNED.get(result, result))
-                hooks[at] = hooks.get(at, b"") + hook
+                hooks.before[at] += self._encode_hook(
+                    "onReturn", steps.lines[at], _RETURNED.get(result, result)
+                )
         return hooks
 
-    def _encode_hook(self, name: str, line: int, parameter: str = "", flags: int = 0) -> bytes:
-        """Return a call with the site, and with a copy of the top of the stack if it has a `parameter`."""
-        copy = _DUP2 if parameter in {"J", "D"} else DUP if parameter else NOP
-        site = self._constants.add_integer(line | flags | (_SELECTED if self._is_selected(line) else 0))
-        call = self._constants.encode_call(Member(_HOOKS, f"{name}:({parameter}I)V".encode()))
-        return struct.pack(">BBH", copy, _LDC_W, site) + call + bytes([NOP])
+    def _add_scope_ends(
+        self, hooks: _Hooks, method: MethodCode, steps: Steps, segments: Sequence[Segment]
+    ) -> None:
+        for at, successor in sorted(find_scope_ends(method, steps, segments, self._pool)):
+            instruction = method.instructions[at]
+            line = steps.lines[at]
+            if instruction[0] in GOTOS or instruction[0] in SWITCHES:
+                hooks.before[at] += self._encode_hook("onScopeEnd", line)
+            elif successor == at + len(instruction):
+                hooks.after[at] += self._encode_hook("onScopeEnd", line)
+            else:
+                operands, comparison = _BRANCHES[instruction[0]]
+                hooks.before[at] += self._encode_hook(
+                    "onBranch", line, operands, comparison << _COMPARISON_SHIFT
+                )
 
-    def _encode_lines(self, segments: Sequence[Segment]) -> bytes:
-        rows = [struct.pack(">HH", segment.start, segment.line) for segment in segments]
+    def _encode_hook(self, name: str, line: int, parameters: str = "", flags: int = 0) -> bytes:
+        """Return a call with the site, after copies of the `parameters` on top of the stack."""
+        is_selected = self._selected is None or line in self._selected
+        site = self._constants.add_integer(line | flags | (_SELECTED if is_selected else 0))
+        return self._encode_call(name, parameters, site, "I")
+
+    def _encode_call(self, name: str, parameters: str, constant: int, constant_type: str) -> bytes:
+        copy = _DUP2 if parameters in _TWO_SLOTS else DUP if parameters else NOP
+        call = self._constants.encode_call(Member(_HOOKS, f"{name}:({parameters}{constant_type})V".encode()))
+        return struct.pack(">BBH", copy, _LDC_W, constant) + call + bytes([NOP])
+
+    def _encode_lines(self, method: MethodCode, layout: Layout, exits: Sequence[Segment]) -> bytes:
+        """Return javac's lines, not those of the steps: stack traces are those of an ordinary run."""
+        lines = [(0, method.find_line(0))]
+        lines += ((layout.move(start), line) for start, line in method.lines)
+        lines += ((each.start, each.line) for each in exits)
+        rows = [struct.pack(">HH", start, line) for start, line in lines]
         return self._encode_attribute(b"LineNumberTable", _encode_table(rows))
 
     def _encode_frames(self, method: MethodCode, layout: Layout, exits: Sequence[Segment]) -> bytes:
@@ -199,3 +258,9 @@ class _Instrumenter:
 
 def _encode_table(rows: Sequence[bytes]) -> bytes:
     return struct.pack(">H", len(rows)) + b"".join(rows)
+
+
+def _encode_names(names: Sequence[str]) -> bytes:
+    """Join names in the JVM's modified UTF-8, which encodes each half of a surrogate pair."""
+    data = ";".join(names).encode("utf-16-be", "surrogatepass")
+    return "".join(chr(unit) for (unit,) in struct.iter_unpack(">H", data)).encode(errors="surrogatepass")

@@ -1,22 +1,34 @@
-"""Reads the methods of a class file with their debug information, and finds where their steps are."""
+"""Reads the methods of a class file with their debug information."""
 
 from __future__ import annotations
 
 import struct
 from bisect import bisect_right
-from collections.abc import Iterator
+from collections.abc import Container, Iterator
 
 import attrs
 
-from cluster.java.compile.bytecode import list_targets, split_code
+from cluster.java.compile.bytecode import read_frames, split_code
 from cluster.java.compile.classfile import Pool, Reader, read_attributes, run_steps
 
 SYNTHETIC = 0x1000
 _ENUM = 0x4000
 
 RETURNS = range(0xAC, 0xB2)
+INVOKES = range(0xB6, 0xBB)
+INVOKEDYNAMIC = 0xBA
+GOTOS = (0xA7, 0xC8)
+SWITCHES = (0xAA, 0xAB)
+ATHROW = 0xBF
+NO_FALL_THROUGH = frozenset({*GOTOS, *SWITCHES, *RETURNS, ATHROW})
+_LOAD = 0x15
+_SHORT_LOAD = 0x1A
+_STORE = 0x36
+_SHORT_STORE = 0x3B
+"""The first of five instructions with a slot as operand, and of twenty for the slots 0 to 3."""
+_IINC = 0x84
+_WIDE = 0xC4
 _PUTSTATIC = 0xB3
-_INVOKES = range(0xB6, 0xBB)
 _INVOKESPECIAL = 0xB7
 _NEW = 0xBB
 _GENERATED_STATICS = (b"$VALUES", b"$assertionsDisabled")
@@ -84,6 +96,23 @@ class MethodCode:
         """Return the line of the instruction at an offset."""
         return self.lines[max(bisect_right(self.lines, offset, key=lambda row: row[0]) - 1, 0)][1]
 
+    def find_loaded_slot(self, offset: int) -> int | None:
+        """Return the slot that the instruction at an offset reads, if it is a load."""
+        return _find_slot(self.instructions[offset], range(_LOAD, _SHORT_LOAD), _SHORT_LOAD)
+
+    def find_stored_slot(self, offset: int) -> int | None:
+        """Return the slot that the instruction at an offset changes, if any."""
+        return _find_slot(self.instructions[offset], (*range(_STORE, _SHORT_STORE), _IINC), _SHORT_STORE)
+
+
+def _find_slot(instruction: bytes, opcodes: Container[int], first_short: int) -> int | None:
+    if instruction[0] == _WIDE:
+        return int.from_bytes(instruction[2:4]) if instruction[1] in opcodes else None
+    if instruction[0] in opcodes:
+        return instruction[1]
+    short = instruction[0] - first_short
+    return short % 4 if short in range(20) else None
+
 
 def read_method(flags: int, name: str, descriptor: str, body: Reader, pool: Pool) -> MethodCode:
     """Parse a `Code` attribute."""
@@ -132,7 +161,7 @@ def is_generated(method: MethodCode, class_flags: int, pool: Pool) -> bool:
         return not method.name.startswith("lambda$")
     if method.name == "<clinit>":
         last = list(method.instructions.values())[-2:][0]
-        return last[0] == _PUTSTATIC and _get_member_name(last, pool) in _GENERATED_STATICS
+        return last[0] == _PUTSTATIC and get_member_name(last, pool) in _GENERATED_STATICS
     if not class_flags & _ENUM:
         return False
     if method.name == "<init>":
@@ -143,7 +172,8 @@ def is_generated(method: MethodCode, class_flags: int, pool: Pool) -> bool:
     }
 
 
-def _get_member_name(instruction: bytes, pool: Pool) -> bytes:
+def get_member_name(instruction: bytes, pool: Pool) -> bytes:
+    """Return the name of the field or method that an instruction uses."""
     _owner, signature = pool.members[int.from_bytes(instruction[1:3])]
     return pool.texts[pool.signatures[signature][0]]
 
@@ -159,50 +189,14 @@ def find_body_start(method: MethodCode, pool: Pool) -> int:
     for at, instruction in method.instructions.items():
         if instruction[0] == _NEW:
             uninitialized += 1
-        elif instruction[0] == _INVOKESPECIAL and _get_member_name(instruction, pool) == b"<init>":
+        elif instruction[0] == _INVOKESPECIAL and get_member_name(instruction, pool) == b"<init>":
             uninitialized -= 1
             if not uninitialized:
                 return at + len(instruction)
     return method.size
 
 
-def list_segments(method: MethodCode, body_start: int) -> list[Segment]:
-    """Divide a method's code wherever the line or the variables change, and at `body_start`."""
-    bounds = {0, body_start, *(start for start, _line in method.lines)}
-    bounds.update(bound for variable in method.variables for bound in (variable.start, variable.end))
-    return [
-        Segment(
-            start,
-            method.find_line(start),
-            tuple(index for index, each in enumerate(method.variables) if each.start <= start < each.end),
-        )
-        for start in sorted(bounds & method.instructions.keys())
-    ]
-
-
-def find_line_sites(method: MethodCode) -> set[int]:
-    """Return the offsets at which execution may arrive from another line or another method."""
-    sites = {start for start, _line in method.lines}
-    sites.update(handler.at for handler in method.handlers)
-    for at, instruction in method.instructions.items():
-        sites.update(list_targets(instruction, at))
-        if instruction[0] in _INVOKES:
-            sites.add(at + len(instruction))
-    for handler in method.handlers:
-        # javac lets the handlers of `finally` and `synchronized` cover their own start. A stack overflow in
-        # a hook there would be an endless loop.
-        if handler.start <= handler.at < handler.end:
-            sites.difference_update(range(handler.at, handler.end))
-            sites.add(handler.end)
-    return sites & method.instructions.keys()
-
-
-def find_single_line_loops(method: MethodCode) -> set[int]:
-    """Return the offsets at which the loops start that never leave their line."""
-    return {
-        target
-        for at, instruction in method.instructions.items()
-        for target in list_targets(instruction, at)
-        if target <= at
-        and all(line == method.find_line(target) for start, line in method.lines if target < start <= at)
-    }
+def list_value_offsets(method: MethodCode) -> set[int]:
+    """Return the targets of jumps at which the operand stack has a value."""
+    table = Reader(method.frames)
+    return {offset for offset, stack_size in read_frames(table, table.u2()) if stack_size}

@@ -4,7 +4,6 @@ from __future__ import annotations
 
 import struct
 from collections.abc import Iterable, Mapping, Sequence
-from functools import partial
 
 import attrs
 
@@ -65,7 +64,7 @@ def prepare_program(
             continue
         try:
             file = _find_source(name, parse(data).source, source_names)
-            edited[name], methods = instrument(data, partial(_is_selected, lines, file))
+            edited[name], methods = instrument(data, _select_lines(lines, file))
         except (CannotInsert, MalformedClass):
             untraced.append(name.replace("/", "."))
             file = ""
@@ -81,10 +80,8 @@ def is_named(file: str, wanted: str) -> bool:
     return f"/{file}".endswith(f"/{wanted}")
 
 
-def _is_selected(lines: Sequence[TracedLine], file: str, line: int) -> bool:
-    return not lines or any(
-        each.line == line and (not each.file or is_named(file, each.file)) for each in lines
-    )
+def _select_lines(lines: Sequence[TracedLine], file: str) -> set[int] | None:
+    return {each.line for each in lines if not each.file or is_named(file, each.file)} if lines else None
 
 
 def _find_source(class_name: str, base_name: str, source_names: Iterable[str]) -> str:

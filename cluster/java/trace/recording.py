@@ -95,6 +95,7 @@ def _is_plausible(step: TraceStep) -> bool:
     return (
         0 < step.depth <= _NUMBER_MAX
         and min(step.line, step.stdout, step.stderr) >= 0
+        and 0 <= step.stdin <= _NUMBER_MAX
         and len(step.objects) <= OBJECTS_MAX
         and all(frame.level in levels for frame in step.frames)
     )

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import secrets
 from collections.abc import Callable, Generator, Mapping
 from functools import cache
 from importlib import resources
@@ -17,7 +18,7 @@ from cluster.java.trace.plan import TracedProgram, is_named, prepare_program
 from cluster.java.trace.recording import Recorded, Recording
 from cluster.java.vm.one_shot import JvmTask
 from cluster.java.vm.protocol import SUCCEEDED, describe_first_error
-from cluster.wire.jobs import JobResult, Options, Source, TestVerdict, Verdict
+from cluster.wire.jobs import SEED_MAX, JobResult, Options, Source, TestVerdict, Verdict
 from cluster.wire.traces import Trace, TraceCut, Tracing
 
 COMPILE_S = 60.0
@@ -58,6 +59,9 @@ def record(work: JobRun, task: JvmTask, execute: Execute) -> Generator[Deferred[
         if not any(is_named(file, wanted) for file in program.files):
             message = f"`trace.lines` names '{wanted}', which is not among the program's sources"
             return JobResult(Verdict.COMPILE_ERROR, message)
+    if tracing.keeps_last and task.options.seed is None and work.can_seed:  # all runs must take one path
+        options = msgspec.structs.replace(task.options, seed=secrets.randbelow(SEED_MAX))
+        task = attrs.evolve(task, options=options)
     runs = _TracedRuns(work, task, execute, program, answer.classes)
     outcome: JobResult
     outcome, recorded = yield runs.run(tracing, 0)

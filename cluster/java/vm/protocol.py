@@ -444,8 +444,8 @@ def encode_task(
     """Encode a task for a waiting launcher.
 
     `nonces` holds both nonces, `kind` is `run` or `main`, and `files` go to the program's working directory.
-    Of the options, those count that do not depend on how the JVM was started: assertions, libraries and
-    properties. `jars` are those of the files that are on the class path, behind everything else.
+    Of the options, those count that do not depend on how the JVM was started: assertions, libraries,
+    properties and seed. `jars` are those of the files that are on the class path, behind everything else.
 
     `marker` frames `System.err` in the pipe of stdout (`cluster.java.vm.output`); empty: it keeps its own
     pipe. `stdin` becomes a file, which replaces the pipe of standard input; None: the pipe stays.
@@ -460,6 +460,7 @@ def encode_task(
         _encode_texts(options.libraries),
         _encode_texts(jars),
         _encode_texts([text for pair in options.properties for text in pair]),
+        struct.pack(">q", -1 if options.seed is None else options.seed),
         struct.pack(">I", min(value_max, 2**31 - 1)),
         _encode_text(main_class),
         struct.pack(">I", len(arguments)),

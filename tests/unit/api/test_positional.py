@@ -22,6 +22,7 @@ def list_defaults(struct, before):
         (RunRequest, "trace", {"progress": True, "tenant": "a"}),
         (RunRequest, "trace", {"trace": True, "progress": False, "tenant": "a"}),
         (JobAsked, "trace", {"progress": True, "tenant": "a", "label": "b", "callback": "c"}),
+        (JobAsked, "label", {"label": "b", "callback": "c", "callback_method": "POST"}),
         (CourseRulesAsked, "dry_run", {"inherit": ("deadline",)}),
         (CourseRulesAsked, "dry_run", {"dry_run": True}),
     ],

@@ -5,6 +5,7 @@ from __future__ import annotations
 import re
 
 from cluster.api.trace_text import TraceFormatter
+from cluster.wire.traces import ObjectKind, TraceObject
 from tests.support.traces import build_array, build_result, build_step, build_string
 
 
@@ -62,3 +63,17 @@ def test_control_characters_of_code_and_values_are_escaped():
     result = build_result(build_step(1, {"s": 1}, objects={1: build_string("\x1b[2J\x9b\u202e")}))
     (row,) = TraceFormatter(result, {"": "f(); // \x1b[2J"}).format_values()
     assert row == r'Main.java:1  f(); // \u001b[2J  // s = "\u001b[2J\u009b\u202e"'
+
+
+def test_values_show_a_whole_table():
+    rows = {number: build_array(*range(6 * number, 6 * number + 6)) for number in range(2, 8)}
+    table = TraceObject(ObjectKind.ARRAY, "int[][]", elements=tuple(rows))
+    result = build_result(build_step(1, {"table": 1}, objects={1: table, **rows}))
+    (row,) = TraceFormatter(result, {"": "use(table);"}).format_values()
+    assert row.endswith("[42, 43, 44, 45, 46, 47]]")
+
+
+def test_the_end_of_a_scope_does_not_repeat_its_line():
+    steps = (build_step(1, {"x": "1"}), build_step(1, {"x": "10"}, ends_scope=True), build_step(2))
+    rows = TraceFormatter(build_result(*steps), {"": "x *= 10;\nnext();"}).format_changes()
+    assert squeeze(rows) == ["Main.java:1 x *= 10; // x = 10", "", "Main.java:2 next();"]

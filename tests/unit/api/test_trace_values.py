@@ -61,3 +61,72 @@ def test_new_variables_and_static_fields_are_changes():
         build_step(2, {"same": "1", "sum": "2", "fresh": None}, statics={"Main": {"calls": "1"}}),
     )
     assert list_changes(*expand_steps(Trace(steps))) == ["sum = 2", "fresh = null", "Main.calls = 1"]
+
+
+def compare(variables, before, after, later=None):
+    steps = (build_step(1, variables, objects=before), build_step(2, later or variables, objects=after))
+    return list_changes(*expand_steps(Trace(steps)))
+
+
+def build_list(*numbers):
+    return TraceObject(ObjectKind.LIST, "java.util.ArrayList", elements=numbers)
+
+
+def test_a_second_reference_is_no_copy():
+    objects = {1: build_array(1, 2), 2: build_array(1, 2)}
+    assert compare({"a": 1}, objects, {}, {"a": 1, "b": 1, "c": 2}) == [
+        "b = [1, 2] (same as a)",
+        "c = [1, 2]",
+    ]
+
+
+def test_a_change_has_each_name_of_its_object():
+    assert compare({"a": 1, "b": 1}, {1: build_array(1, 2)}, {1: build_array(1, 7)}) == ["a[1] = b[1] = 7"]
+    objects = {1: build_list(), 2: build_list(1, 1)}
+    assert compare({"path": 1, "all": 2}, objects, {1: build_list("5")}) == ["path = all[0] = all[1] = [5]"]
+
+
+def test_a_change_in_a_method_has_the_name_of_the_caller():
+    steps = (
+        build_step(1, {"data": 1}, objects={1: build_array(1)}),
+        build_step(5, {"cells": 1}, event="call", method="fill", depth=2),
+        build_step(6, {"cells": 1}, method="fill", depth=2, objects={1: build_array(2)}),
+    )
+    _, *states = expand_steps(Trace(steps))
+    assert list_changes(*states) == ["cells[0] = (Main.main) data[0] = 2"]
+
+
+def test_a_collection_that_occurs_twice_has_its_number_both_times():
+    objects = {1: build_list(2, 2, 3), 2: build_list(), 3: build_list()}
+    (state,) = expand_steps(Trace((build_step(1, objects=objects),)))
+    assert format_value(1, state) == "[ArrayList#2[], ArrayList#2, []]"
+
+
+@pytest.mark.parametrize(
+    ("before", "after", "changes"),
+    [
+        (build_string("=" * 80), build_string("=" * 80 + "total"), [f'a = ..."{"=" * 20}total"']),
+        (build_string("=" * 300), build_string("=" * 90 + "x" * 210), [f'a = ..."{"=" * 20}{"x" * 60}"...']),
+        (build_array(*range(31), kind="set"), build_array(*range(31), 99, kind="set"), ["a gains 99"]),
+        (build_array(*range(40), kind="set"), build_array(*range(39), kind="set"), ["a loses 39"]),
+        (build_array(*range(40), kind="list"), build_array(7, *range(40), kind="list"), ["a gains 7 at 0"]),
+        (build_array(*range(40), kind="list"), build_array(*range(39), kind="list"), ["a loses 39"]),
+        (
+            build_array(*[0] * 60),
+            build_array(*[0] * 40, *[1] * 20),
+            [*(f"a[{index}] = 1" for index in range(40, 50)), "..."],
+        ),
+        (
+            build_map(*((str(n), "0") for n in range(40))),
+            build_map(*((str(n), "0") for n in range(39))),
+            ["a loses 39"],
+        ),
+        (
+            build_array(1, kind="list", omitted=5),
+            build_array(1, kind="list", omitted=6),
+            ["a has 7 elements"],
+        ),
+    ],
+)
+def test_the_change_of_a_large_value_is_shown_instead_of_its_beginning(before, after, changes):
+    assert compare({"a": 1}, {1: before}, {1: after}) == changes

@@ -47,6 +47,7 @@ def test_support_files_need_a_feature() -> None:
         ({"return_files": ReturnFiles(1, 1)}, "returned-files"),
         ({"options": Options(uses=UseSearch(("java.util",)))}, "uses"),
         ({"options": Options(trace=Tracing())}, "traces"),
+        ({"options": Options(seed=0)}, "seeds"),
         ({"unit_tests": UnitTests(junit=("a.jar",))}, "junit-options"),
         ({"unit_tests": UnitTests(limits_per_invocation=True)}, "junit-options"),
         ({"unit_tests": UnitTests(stubs_forbidden=True)}, "forbidden-stubs"),

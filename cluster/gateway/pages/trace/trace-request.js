@@ -10,9 +10,44 @@ export const mayTraceTests = ({ files }) => files.filter(isTest).every(isVisible
  * @param {ShownTest} test */
 export const nameTest = (test) => `${test.class}.${test.name.split(/[([]/)[0]}`;
 
-/** A traced program can't wait for the keyboard: without prepared input, it gets `typed`.
- * @type {(project: Project, choice: TraceChoice, typed: string) => object} */
-export function traceRequest(project, { test, last }, typed) {
+const USES_CHANCE = /random|shuffle/i;
+
+/** A run that Step can repeat: its seed and its typed input, and what it printed. */
+export class Replay {
+  seed = Math.floor(Math.random() * 2 ** 32);
+  typed = "";
+  stdout = "";
+  /** Empty if the run was stopped, or has not ended. */
+  verdict = "";
+  /** The run's request; the output of another one is no reference. */
+  #request;
+
+  /** @param {Project | null} project null if nothing has run */
+  constructor(project = null) {
+    this.#request = project && JSON.stringify(runRequest(project));
+  }
+
+  /** Return a request's `seed`. A program without random numbers needs none, so its result may be cached.
+   * @param {Project} project */
+  seedField({ files }) {
+    return files.some(({ text }) => USES_CHANCE.test(text)) ? { seed: this.seed } : {};
+  }
+
+  /** Whether a trace of the same program took another course. A stop or a limit only shortens the output.
+   * @type {(project: Project, result: ProgramResult) => boolean} */
+  differsFrom(project, { verdict, runs }) {
+    const traced = runs.at(0)?.stdout;
+    if (traced === undefined || this.#request !== JSON.stringify(runRequest(project))) return false;
+    if ([verdict, this.verdict].every((each) => ["ok", "runtime_error"].includes(each)))
+      return verdict !== this.verdict || traced !== this.stdout;
+    return !traced.startsWith(this.stdout) && !this.stdout.startsWith(traced);
+  }
+}
+
+/** A traced program can't wait for the keyboard: without prepared input, it gets what was typed.
+ * @type {(project: Project, choice: TraceChoice, replay: Replay) => object} */
+export function traceRequest(project, { test, last }, replay) {
   const trace = { keep: last ? "last" : "first", ...(test && { test }) };
-  return test ? { ...testRequest(project), trace } : { stdin: typed, ...runRequest(project), trace };
+  const request = test ? testRequest(project) : { stdin: replay.typed, ...runRequest(project) };
+  return { ...request, ...replay.seedField(project), trace };
 }

@@ -471,6 +471,9 @@ public final class Compiler {
 
         private void begin(Context met, Kind kind) {
             context = met;
+            if (kind.options.variables()) {
+                MultiTaskListener.instance(met).add(new StepPositions(met));
+            }
             if (!roles.search().apis().isEmpty()) {
                 scanner = new UseScanner(roles.search(), roles.own(), sent, met);
                 MultiTaskListener.instance(met).add(scanner);

@@ -70,6 +70,11 @@ final class Host {
         }
     }
 
+    /** Makes the current thread draw a new seed when it next uses {@code ThreadLocalRandom}. */
+    static void resetThreadLocalRandom() {
+        UNSAFE.putInt(Thread.currentThread(), UNSAFE.objectFieldOffset(Thread.class, "threadLocalRandomProbe"), 0);
+    }
+
     /** Sets a static field of the JDK that holds an object. */
     static void setStatic(Field field, Object value) throws ReflectiveOperationException {
         UNSAFE.putReferenceVolatile(UNSAFE.staticFieldBase(field), UNSAFE.staticFieldOffset(field), value);

@@ -81,6 +81,11 @@ final class Host {
         }
     }
 
+    /** Makes the current thread draw a new seed when it next uses {@code ThreadLocalRandom}. */
+    static void resetThreadLocalRandom() {
+        field(Thread.class, "threadLocalRandomProbe", int.class).set(Thread.currentThread(), 0);
+    }
+
     /** Sets a static field of the JDK that holds an object. */
     static void setStatic(Field field, Object value) throws ReflectiveOperationException {
         all(field.getDeclaringClass()).unreflectVarHandle(field).setVolatile(value);

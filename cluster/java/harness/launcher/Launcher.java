@@ -55,6 +55,7 @@ public final class Launcher {
         "javacluster.internal.Constants",
         "javacluster.internal.HaltReport",
         "javacluster.internal.Host",
+        "javacluster.internal.Seeds",
         "javacluster.internal.Streams",
         "javacluster.internal.Streams$Framed",
         "java.io.DataInputStream",
@@ -152,6 +153,9 @@ public final class Launcher {
             }
             if (!task.properties.isEmpty()) {
                 SystemProperties.apply(task.properties);
+            }
+            if (task.seed >= 0) {
+                Seeds.apply(task.seed);
             }
             if (task.assertions) {
                 loader.setDefaultAssertionStatus(true);
@@ -593,6 +597,7 @@ public final class Launcher {
             List<String> libraries,
             List<String> jars,
             List<String> properties,
+            long seed,
             int valueMax,
             String mainClass,
             String[] arguments) {
@@ -608,6 +613,7 @@ public final class Launcher {
             List<String> libraries = texts(in);
             List<String> jars = texts(in);
             List<String> properties = texts(in);
+            long seed = in.readLong();
             int valueMax = in.readInt();
             String mainClass = text(in);
             String[] arguments = new String[in.readInt()];
@@ -644,7 +650,7 @@ public final class Launcher {
             if (in.readBoolean()) {
                 Streams.redirectInput(in, in.readInt(), directory);
             }
-            return new Task(returnsValue, assertions, libraries, jars, properties, valueMax, mainClass, arguments);
+            return new Task(returnsValue, assertions, libraries, jars, properties, seed, valueMax, mainClass, arguments);
         }
 
         String command() {

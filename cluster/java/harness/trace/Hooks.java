@@ -13,6 +13,9 @@ public final class Hooks {
     /** The site starts a loop that has only one line, so each iteration is a step. */
     private static final int LOOP = 1 << 17;
 
+    /** The site of a conditional jump has its comparison here, in the order of the JVM's instructions. */
+    private static final int COMPARISON_SHIFT = 18;
+
     private static final int NO_LINE = -1;
     private static final Recorder RECORDER = Recorder.start();
 
@@ -39,6 +42,45 @@ public final class Hooks {
         if (isTraced() && ((site & LINE) != lastLine || (site & LOOP) != 0)) {
             enterLine("line", Recorder.NO_VALUE, site);
         }
+    }
+
+    /** Precedes the end of a variable. Other paths lead here too, but only the site's line can have assigned it. */
+    public static void onScopeEnd(int site) {
+        if (isTraced() && (site & LINE) == lastLine) {
+            enterLine("line", Recorder.SCOPE_END, site);
+        }
+    }
+
+    /** Precedes a conditional jump that leaves the scope of a variable, with the jump's operands. */
+    public static void onBranch(int left, int right, int site) {
+        boolean jumps = switch (site >>> COMPARISON_SHIFT) {
+            case 0 -> left == right;
+            case 1 -> left != right;
+            case 2 -> left < right;
+            case 3 -> left >= right;
+            case 4 -> left > right;
+            default -> left <= right;
+        };
+        if (jumps) {
+            onScopeEnd(site);
+        }
+    }
+
+    public static void onBranch(int value, int site) {
+        onBranch(value, 0, site);
+    }
+
+    public static void onBranch(Object left, Object right, int site) {
+        onBranch(left == right ? 0 : 1, site);
+    }
+
+    public static void onBranch(Object value, int site) {
+        onBranch(value, null, site);
+    }
+
+    /** Follows the creation of a lambda, with the names of its captured variables between semicolons. */
+    public static void onLambda(Object lambda, String names) {
+        Shape.nameCaptures(lambda.getClass(), names);
     }
 
     public static void onCatch(Throwable exception, int site) {

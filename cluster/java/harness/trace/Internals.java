@@ -6,6 +6,8 @@ import java.lang.reflect.AccessibleObject;
 import java.lang.reflect.Constructor;
 import java.lang.reflect.Field;
 import java.lang.reflect.Method;
+import java.util.HashMap;
+import java.util.Map;
 
 /**
  * Gives the tracer the JDK's private members, without a flag that would open them to the program too.
@@ -14,6 +16,7 @@ import java.lang.reflect.Method;
  */
 final class Internals {
     private final Method setAccessible;
+    private final Map<String, Field> fields = new HashMap<>();
 
     Internals() throws Throwable {
         Class<?> factoryType = Class.forName("sun.reflect.ReflectionFactory");
@@ -35,11 +38,20 @@ final class Internals {
         return open(Class.forName(owner).getDeclaredField(name));
     }
 
+    /** Returns the value of a field that the class {@code owner} declares. */
+    Object read(Object object, String owner, String name) throws ReflectiveOperationException {
+        String key = owner.concat(".").concat(name);
+        if (!fields.containsKey(key)) {
+            fields.put(key, findField(owner, name));
+        }
+        return fields.get(key).get(object);
+    }
+
     Method findMethod(String owner, String name, Class<?>... parameters) throws ReflectiveOperationException {
         return open(Class.forName(owner).getDeclaredMethod(name, parameters));
     }
 
-    private <T extends AccessibleObject> T open(T member) throws ReflectiveOperationException {
+    <T extends AccessibleObject> T open(T member) throws ReflectiveOperationException {
         setAccessible.invoke(member, true);
         return member;
     }

@@ -20,6 +20,10 @@ final class ObjectTable {
         /** The last step that shows the object. */
         int shownAt;
 
+        /** For {@link LargeObjects}: the contents at that step, or null, and the length of a text. */
+        Object copy;
+        int length;
+
         Entry(Object object, int number, Entry next) {
             super(object);
             this.number = number;

@@ -13,6 +13,9 @@ final class Recorder implements Runnable {
     /** Stands for the result of a {@code void} method, and for a variable without a value. */
     static final Object NO_VALUE = new Object();
 
+    /** Marks the step before a variable ends, in place of a value. */
+    static final Object SCOPE_END = new Object();
+
     private static final Reentry REENTRY = new Reentry();
 
     /** Not a constant: resolving one may need memory or stack when there is none. */
@@ -23,6 +26,7 @@ final class Recorder implements Runnable {
     private final CallStack stack;
     private final Heap heap;
     private final StaticFields statics;
+    private final InputCounter stdin;
     private final OutputCounter stdout;
     private final OutputCounter stderr;
     private final Set<String> otherThreads = new HashSet<>();
@@ -51,7 +55,8 @@ final class Recorder implements Runnable {
         Internals internals = new Internals();
         channel = new Channel(internals);
         stack = new CallStack(plan, internals);
-        heap = new Heap(plan, channel, internals);
+        stdin = new InputCounter(internals);
+        heap = new Heap(plan, channel, internals, stdin);
         statics = new StaticFields(plan, heap, internals);
         stdout = OutputCounter.insert(System.out, internals);
         stderr = OutputCounter.insert(System.err, internals);
@@ -168,12 +173,15 @@ final class Recorder implements Runnable {
         StringBuilder json = new StringBuilder("{\"event\":\"").append(event).append('"');
         appendPlace(json, top).append(",\"depth\":").append(depth);
         json.append(",\"stdout\":").append(stdout.count()).append(",\"stderr\":").append(stderr.count());
-        if (value != NO_VALUE) {
+        if (value == SCOPE_END) {
+            json.append(",\"ends_scope\":true");
+        } else if (value != NO_VALUE) {
             heap.appendValue(json.append(",\"value\":"), value);
         }
         appendChangedFrames(json, frames, depth - frames.size());
         statics.appendChanges(json, frames);
         heap.appendChanges(json);
+        json.append(",\"stdin\":").append(stdin.count());
         byte[] line = json.append("}\n").toString().getBytes(StandardCharsets.UTF_8);
         bytes += line.length;
         if (bytes > plan.bytesMax) {
@@ -200,7 +208,7 @@ final class Recorder implements Runnable {
 
     private String describe(CallStack.Frame frame, int level) {
         StringBuilder json = new StringBuilder("{\"level\":").append(level);
-        Json.appendText(json.append(",\"class\":"), heap.findShape(frame.type()).name());
+        Json.appendText(json.append(",\"class\":"), heap.findShape(frame.type()).className());
         Json.appendText(json.append(",\"method\":"), frame.code().name());
         appendPlace(json, frame).append(",\"variables\":{");
         for (int i = 0; i < frame.values().length; i++) {

@@ -69,7 +69,7 @@ final class StaticFields {
             String description = fields.toString();
             if (!description.equals(owner.json)) {
                 owner.json = description;
-                Json.appendKey(json, heap.findShape(owner.type).name()).append(description);
+                Json.appendKey(json, heap.findShape(owner.type).className()).append(description);
             }
         }
         json.append('}');

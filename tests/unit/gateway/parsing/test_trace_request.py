@@ -68,3 +68,18 @@ def test_graded_protected_and_contradictory_traces_are_refused(fields, path):
     assert caught.value.status == 422
     assert caught.value.path == path
     assert not DESCRIBED.is_valid(SOURCE | fields)
+
+
+@pytest.mark.parametrize(
+    ("fields", "seed"), [({}, None), ({"seed": 0}, 0), ({"seed": 2.0**53 - 1}, 2**53 - 1)]
+)
+def test_a_seed_becomes_an_option(fields, seed):
+    assert parse(fields).options.seed == seed
+    assert DESCRIBED.is_valid(SOURCE | fields)
+
+
+@pytest.mark.parametrize("seed", [-1, 0.5, 2**53, "7", True])
+def test_a_seed_that_is_no_exact_integer_is_refused(seed):
+    with pytest.raises(HttpProblem, match="seed"):
+        parse({"seed": seed})
+    assert not DESCRIBED.is_valid(SOURCE | {"seed": seed})

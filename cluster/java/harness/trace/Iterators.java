@@ -1,0 +1,62 @@
+package javacluster.trace;
+
+import java.lang.reflect.Field;
+import java.lang.reflect.Method;
+import java.lang.reflect.Modifier;
+import java.util.Iterator;
+import java.util.Set;
+
+/** Reads the next element of the JDK's iterators from a copy, so that the program's iterator stays where it is. */
+final class Iterators {
+    /** Their iterators have all state in their own fields, and return objects that exist already. */
+    private static final Set<String> SELF_CONTAINED = Set.of(
+            "java.util.ArrayDeque", "java.util.ArrayList", "java.util.Arrays", "java.util.HashMap",
+            "java.util.ImmutableCollections", "java.util.LinkedHashMap", "java.util.LinkedList",
+            "java.util.RegularEnumSet", "java.util.TreeMap", "java.util.Vector");
+
+    /** Iterators of views, which may call the program's code. */
+    private static final Set<String> VIEWS =
+            Set.of("java.util.Collections$UnmodifiableCollection$1", "java.util.Collections$UnmodifiableList$1");
+
+    private static final String UNSAFE = "jdk.internal.misc.Unsafe";
+
+    private final Internals internals;
+    private Method allocate;
+
+    Iterators(Internals internals) {
+        this.internals = internals;
+    }
+
+    static boolean isReadable(Class<?> type, boolean isGuarded) {
+        if (!Iterator.class.isAssignableFrom(type) || type.getName().startsWith("java.util.ImmutableCollections$Map")) {
+            return false;
+        }
+        return SELF_CONTAINED.contains(type.getNestHost().getName()) || isGuarded && VIEWS.contains(type.getName());
+    }
+
+    /** Returns the element that {@code next} would return, or {@link Recorder#NO_VALUE}. */
+    Object peek(Iterator<?> iterator) throws ReflectiveOperationException {
+        Iterator<?> copy = copy(iterator);
+        return copy.hasNext() ? copy.next() : Recorder.NO_VALUE;
+    }
+
+    private Iterator<?> copy(Iterator<?> iterator) throws ReflectiveOperationException {
+        if (!isReadable(iterator.getClass(), true)) {
+            throw new UnsupportedOperationException("a copy would share its state");
+        }
+        if (allocate == null) {
+            allocate = internals.findMethod(UNSAFE, "allocateInstance", Class.class);
+        }
+        Object copy = allocate.invoke(internals.read(null, UNSAFE, "theUnsafe"), iterator.getClass());
+        for (Class<?> type = iterator.getClass(); type != null; type = type.getSuperclass()) {
+            for (Field field : type.getDeclaredFields()) {
+                if (!Modifier.isStatic(field.getModifiers())) {
+                    Object value = internals.open(field).get(iterator);
+                    boolean isDelegate = Iterator.class.isAssignableFrom(field.getType());
+                    field.set(copy, isDelegate ? copy((Iterator<?>) value) : value);
+                }
+            }
+        }
+        return (Iterator<?>) copy;
+    }
+}

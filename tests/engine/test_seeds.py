@@ -1,0 +1,67 @@
+"""A seed fixes the random numbers of real programs."""
+
+from __future__ import annotations
+
+import msgspec
+import pytest
+
+from cluster.java.host.libraries import install_advice
+from cluster.wire.jobs import SEED_MAX, Input, Options, Program, Sharing, Source, UnitTests
+from tests.support.traced_runs import LIMITS, create_traced, read_trace
+
+pytestmark = pytest.mark.exhaustive
+
+DRAWS = """
+    java.util.function.Supplier<Random> factory = Random::new;
+    List<Integer> deck = new ArrayList<>(java.util.stream.IntStream.range(0, 30).boxed().toList());
+    Collections.shuffle(deck);
+    Object[] draws = {new Random().nextLong(), new Random().nextLong(), factory.get().nextLong(),
+        new Random() { }.nextLong(), Math.random(), StrictMath.random(), deck.hashCode(),
+        ThreadLocalRandom.current().nextLong(), new SplittableRandom().nextLong(),
+        CompletableFuture.supplyAsync(() -> ThreadLocalRandom.current().nextLong()).get(),
+        new Random(42).nextInt()};
+    for (Object each : draws) System.out.println(each);"""
+IMPORTS = "import java.util.*; import java.util.concurrent.*;"
+MAIN = f"{IMPORTS} public class Main {{ public static void main(String[] a) throws Exception {{{DRAWS}}} }}"
+
+
+def draw(java, seed, **fields):
+    program = Program((Source("Main.java", MAIN),), limits=LIMITS, options=Options(seed=seed))
+    return [run.stdout.split() for run in java.outcome(msgspec.structs.replace(program, **fields)).runs]
+
+
+def list_common(one, other):
+    return [draw for draw, second in zip(one, other, strict=True) if draw == second]
+
+
+def test_seed_fixes_each_generator_in_each_run_and_in_a_trace(java):
+    runs = draw(java, 0, inputs=(Input(),) * 4, sharing=Sharing.ON)
+    assert len(set(runs[0])) == 11
+    assert runs == [runs[0]] * 4
+    assert java.outcome(create_traced(MAIN, options=Options(seed=0))).runs[0].stdout.split() == runs[0]
+    assert list_common(runs[0], *draw(java, SEED_MAX)) == [b"-1170105035"]
+
+
+def test_runs_without_a_seed_share_only_the_numbers_of_their_own_seeds(java):
+    assert list_common(*draw(java, None, inputs=(Input(),) * 2)) == [b"-1170105035"]
+
+
+def test_seed_fixes_the_numbers_of_unit_tests(java):
+    if advice := install_advice():
+        pytest.skip(advice)
+    method = f"@org.junit.jupiter.api.Test void draws() throws Exception {{{DRAWS}}}"
+    text = f"{IMPORTS} class DrawTest {{ {method} }}"
+    tests = UnitTests((Source("DrawTest.java", text),))
+    options = Options(libraries=("junit5",), seed=7)
+    program = Program((Source("Main.java", MAIN),), limits=LIMITS, options=options, unit_tests=tests)
+    first, second = (java.outcome(program).unit_tests[0].stdout.split() for _ in range(2))
+    assert len(list_common(first, second)) == 11
+
+
+def test_last_steps_of_a_random_program_reach_its_end(java):
+    source = """public class Main { public static void main(String[] args) {
+        for (int n = 50 + new java.util.Random().nextInt(20000); n > 0; n--)
+            args = null;
+        throw new Error(); } }"""
+    trace = read_trace(java.outcome(create_traced(source, steps=10, keeps_last=True)))
+    assert (trace.steps[-1].event, trace.cut) == ("exception", ())
