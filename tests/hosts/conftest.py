@@ -85,8 +85,15 @@ def pytest_runtest_makereport(item: pytest.Item, call: pytest.CallInfo[None]) ->
     report = yield
     if report.failed and call.when == "call" and "fleet" in getattr(item, "fixturenames", ()):
         for host in _fleet.all:
-            done = _fleet.on(host).run(
-                f"journalctl --no-pager -o short-precise -u javacluster -n {JOURNAL_LINES}"
-            )
-            report.sections.append((f"journal of {host}", done.stdout + done.stderr))
+            report.sections.append((f"journal of {host}", _read_journal(host)))
     return report
+
+
+def _read_journal(host: str) -> str:
+    try:
+        done = _fleet.on(host).run(
+            f"journalctl --no-pager -o short-precise -u javacluster -n {JOURNAL_LINES}"
+        )
+    except RuntimeError as error:  # the host is unreachable; an error in this hook would hide the test's own
+        return str(error)
+    return done.stdout + done.stderr
