@@ -21,7 +21,7 @@ sandbox:
   appArmorProfile: Unconfined
 
 peers:
-  replicas: 3  # can't be changed after the installation
+  replicas: 3  # 1, 3, 5 or 7; `helm upgrade` changes it while the cluster serves
   storage: {size: 1Gi, className: ""}
   resources:
     requests: {cpu: "1", memory: 2Gi}  # two slots at the default `limits`

@@ -3,19 +3,32 @@
 from __future__ import annotations
 
 import os
+from functools import partial
 from pathlib import Path
+from threading import Thread
 
 import click
 
+from cluster import cli
 from cluster.kubernetes.api import SecretsApi
-from cluster.kubernetes.pod import prepare_pod
+from cluster.kubernetes.peer_count import read_peer_count
+from cluster.kubernetes.pod import Pod, watch_members
 from cluster.kubernetes.release import parse_release
-from cluster.kubernetes.secrets import update_secrets
+from cluster.kubernetes.scaling import Scaling
+from cluster.kubernetes.secrets import require_same_peers, update_secrets
 
+_DIRECTORY = click.Path(path_type=Path, exists=True, file_okay=False)
 _release_option = click.option(
     "--release", envvar="JAVACLUSTER_RELEASE", required=True, help="The chart's description of the release."
 )
-_DIRECTORY = click.Path(path_type=Path, exists=True, file_okay=False)
+_name_option = click.option("--name", required=True, help="The pod's name.")
+_address_option = click.option("--address", required=True, help="The pod's IP address.")
+_output_option = click.option(
+    "--output", type=_DIRECTORY, required=True, help="Directory for node.yml and the keys."
+)
+_members_option = partial(
+    click.option, "--members", type=_DIRECTORY, help="Where the Secret with the number of peers is mounted."
+)
 
 
 @click.group()
@@ -28,21 +41,56 @@ def kubernetes() -> None:
 
 @kubernetes.command()
 @_release_option
-def secrets(release: str) -> None:
+@click.option("--scale", is_flag=True, help="Begin a change of the number of peers, instead of refusing it.")
+def secrets(release: str, *, scale: bool) -> None:
     """Check the settings, and create or renew the Secrets."""
-    for line in update_secrets(SecretsApi(os.environ), parse_release(release)):
+    api = SecretsApi(os.environ)
+    wanted = parse_release(release)
+    if not scale:
+        require_same_peers(api, wanted)
+    for line in update_secrets(api, wanted):
         click.echo(line)
+    if scale:
+        Scaling(api, wanted, click.echo).begin()
 
 
 @kubernetes.command()
 @_release_option
-@click.option("--name", required=True, help="The pod's name.")
-@click.option("--address", required=True, help="The pod's IP address.")
+def voters(release: str) -> None:
+    """Complete a change of the number of peers."""
+    Scaling(SecretsApi(os.environ), parse_release(release), click.echo).finish()
+
+
+@kubernetes.command()
+@_release_option
+@_name_option
+@_address_option
 @click.option("--secret", type=_DIRECTORY, required=True, help="Where the Secret of its role is mounted.")
-@click.option("--output", type=_DIRECTORY, required=True, help="Directory for node.yml and the keys.")
-def pod(release: str, name: str, address: str, secret: Path, output: Path) -> None:
+@_output_option
+@_members_option()
+def pod(release: str, name: str, address: str, secret: Path, output: Path, members: Path | None) -> None:
     """Write the settings, keys and state file of one pod."""
-    click.echo(prepare_pod(parse_release(release), name, address, secret, output))
+    click.echo(_describe_pod(release, name, address, output, members).prepare(secret))
+
+
+@kubernetes.command()
+@_release_option
+@_name_option
+@_address_option
+@_output_option
+@_members_option(required=True)
+@click.pass_context
+def node(ctx: click.Context, release: str, name: str, address: str, output: Path, members: Path) -> None:
+    """Run the node of one pod, and let it follow changes of the peers."""
+    own = _describe_pod(release, name, address, output, members)
+    written = own.configure()  # a restarted container runs without the init container
+    Thread(target=watch_members, args=(own, written, click.echo), name="members", daemon=True).start()
+    ctx.invoke(cli.node, config=own.settings_file)
+
+
+def _describe_pod(release: str, name: str, address: str, output: Path, members: Path | None) -> Pod:
+    peers = None if members is None else read_peer_count(members).listed
+    return Pod(parse_release(release, peers), name, address, output, members)
 
 
 COMMANDS = (kubernetes,)

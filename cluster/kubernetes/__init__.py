@@ -1,1 +1,1 @@
-"""Support for the Helm chart: node identities in Secrets, and the files of a pod."""
+"""Support for the Helm chart: node identities in Secrets, the files of a pod, and the scaling of peers."""

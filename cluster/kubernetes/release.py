@@ -16,11 +16,16 @@ WORKERS_MAX = 500
 """Number of worker identities. They fill half of a Secret, which has at most 1 MiB."""
 
 CLUSTER_KEY = "cluster.key"
+HTTP_PORT = 8888
 
 _FIRST_ID = {Role.PEER: 1, Role.GATEWAY: 100, Role.WORKER: 1000}
 _UDP_PORT = 8000
 _TCP_PORT = 8002
-_HTTP_PORT = 8888
+_REMEDIES = {
+    Role.PEER: "change `peers.replicas` with helm",
+    Role.GATEWAY: "change `gateway.replicas` with helm",
+    Role.WORKER: "scale down",
+}
 
 
 class Release(msgspec.Struct, frozen=True, forbid_unknown_fields=True):
@@ -43,6 +48,10 @@ class Release(msgspec.Struct, frozen=True, forbid_unknown_fields=True):
         count = {Role.PEER: self.peers, Role.GATEWAY: self.gateways, Role.WORKER: WORKERS_MAX}[role]
         return [NodeId(_FIRST_ID[role] + ordinal) for ordinal in range(count)]
 
+    def name_host(self, role: Role, ordinal: int) -> str:
+        """Return the DNS name of a pod."""
+        return f"{self.name}-{role}-{ordinal}.{self.domain}"
+
     def identify(self, pod: str) -> tuple[Role, NodeId]:
         """Return the role and node id of the pod with this name.
 
@@ -55,7 +64,7 @@ class Release(msgspec.Struct, frozen=True, forbid_unknown_fields=True):
             raise ConfigError(f"{pod} is not a pod of the release {self.name}")
         ids = self.list_ids(role)
         if int(ordinal) >= len(ids):
-            remedy = "change `gateway.replicas` with helm" if role is Role.GATEWAY else "scale down"
+            remedy = _REMEDIES[role]
             raise ConfigError(f"{pod} has no identity: the release has at most {len(ids)} {role}s; {remedy}")
         return role, ids[int(ordinal)]
 
@@ -66,7 +75,7 @@ class Release(msgspec.Struct, frozen=True, forbid_unknown_fields=True):
             ConfigError: the settings are invalid, or contain a key that the chart sets.
         """
         members = [
-            _describe(each, member, f"{self.name}-{each}-{ordinal}.{self.domain}")
+            _describe(each, member, self.name_host(each, ordinal))
             for each in (Role.PEER, Role.GATEWAY)
             for ordinal, member in enumerate(self.list_ids(each))
         ]
@@ -93,18 +102,26 @@ class Release(msgspec.Struct, frozen=True, forbid_unknown_fields=True):
         return document
 
 
-def parse_release(text: str) -> Release:
+def list_peer_ids(count: int) -> list[NodeId]:
+    """Return the ids of a release's peers if it has this many."""
+    return [NodeId(_FIRST_ID[Role.PEER] + ordinal) for ordinal in range(count)]
+
+
+def parse_release(text: str, peers: int | None = None) -> Release:
     """Decode the chart's description of a release.
+
+    That of a node's pod lacks `peers`, because Kubernetes replaces a pod whose description changes.
 
     Raises:
         ConfigError: it is invalid.
     """
     try:
-        return msgspec.json.decode(text, type=Release)
+        fields = msgspec.json.decode(text, type=dict[str, Any])
+        return msgspec.convert(fields if peers is None else fields | {"peers": peers}, Release)
     except msgspec.DecodeError as error:
         raise ConfigError(f"invalid release: {error}; use the chart of the image's version") from error
 
 
 def _describe(role: Role, node: NodeId, host: str) -> dict[str, Any]:
     tcp = _TCP_PORT if role is Role.PEER else 0
-    return {"id": node, "role": role.value, "host": host, "udp": _UDP_PORT, "tcp": tcp, "http": _HTTP_PORT}
+    return {"id": node, "role": role.value, "host": host, "udp": _UDP_PORT, "tcp": tcp, "http": HTTP_PORT}

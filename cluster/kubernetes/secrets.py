@@ -15,6 +15,7 @@ from cluster.config import tokens
 from cluster.errors import ConfigError
 from cluster.ids import Role
 from cluster.kubernetes.api import Secret, SecretsApi
+from cluster.kubernetes.peer_count import PEERS, PeerCount, decode_peer_count
 from cluster.kubernetes.release import CLUSTER_KEY, Release
 from cluster.net.disk.atomic_write import SECRET_MODE, make_directory
 from cluster.net.tls import ca
@@ -22,7 +23,6 @@ from cluster.net.tls import ca
 CALLBACK_KEY = "callback.key"
 FIRST_TENANT = "admin"
 
-_PEERS = "peers"
 _KINDS = ("authority", *Role, "tokens")
 """The suffixes of the Secrets' names. The CA is written first, so that no certificate exists without it."""
 
@@ -40,14 +40,34 @@ def update_secrets(api: SecretsApi, release: Release) -> Iterator[str]:
     wanted = plan_secrets(release, {kind: secret.data for kind, secret in found.items()})
     for kind in _KINDS:
         name = f"{release.name}-{kind}"
-        before = found.get(
-            kind, Secret({"name": name, "labels": {"app.kubernetes.io/part-of": release.name}})
-        )
+        before = found.get(kind, describe_secret(release, kind))
         if before.data == wanted[kind]:
             yield f"kept {name}"
         else:
             api.write(Secret(before.metadata, dict(wanted[kind])))
             yield f"{'updated' if kind in found else 'created'} {name}"
+
+
+def describe_secret(release: Release, kind: str) -> Secret:
+    """Return an empty Secret of the release that does not exist yet."""
+    return Secret({"name": f"{release.name}-{kind}", "labels": {"app.kubernetes.io/part-of": release.name}})
+
+
+def require_same_peers(api: SecretsApi, release: Release) -> None:
+    """Refuse another number of peers, for the chart 0.6.0, which has no Jobs that change the voters.
+
+    Raises:
+        ConfigError: the number differs, or a change is unfinished.
+    """
+    authority = api.read(f"{release.name}-authority")
+    if authority is None:
+        return
+    count = decode_peer_count(authority.data)
+    if count.listed != release.peers or count.target is not None:
+        raise ConfigError(
+            f"peers.replicas: the cluster has {count.listed} peers, and this chart can't change their "
+            "number or complete a change: use the chart of the image's version"
+        )
 
 
 def plan_secrets(
@@ -56,18 +76,19 @@ def plan_secrets(
     """Return the content of each Secret by its kind, given those that exist.
 
     Raises:
-        ConfigError: the release's settings are invalid, or the update would split the running cluster.
+        ConfigError: the release's settings are invalid, or new keys would split the running cluster.
     """
     for role in Role:
         release.configure(role, release.list_ids(role)[0], "127.0.0.1")
-    _refuse_unsafe_change(release, found)
+    _require_authority(release, found)
     with tempfile.TemporaryDirectory() as name:
         authority = Path(name, "authority")
         _write_files(authority, found.get("authority", {}))
         ca.create_authority(authority, release.name, at=at)
         ca.create_key_file(authority / CLUSTER_KEY)
         own = {file.name: file.read_bytes() for file in authority.iterdir()}
-        own[_PEERS] = str(release.peers).encode()
+        if PEERS not in own:
+            own |= PeerCount(release.peers).encode()
         own.setdefault(CALLBACK_KEY, secrets.token_hex(32).encode())
         wanted: dict[str, Files] = {"authority": own, "tokens": found.get("tokens") or _create_tokens()}
         for role in Role:
@@ -77,26 +98,18 @@ def plan_secrets(
     return wanted
 
 
-def _refuse_unsafe_change(release: Release, found: Mapping[str, Files]) -> None:
-    if "authority" not in found:
-        if any(role in found for role in Role):
-            raise ConfigError(
-                f"the Secret {release.name}-authority is missing, and new keys would split the cluster: "
-                "restore it, or uninstall the release and delete its other Secrets"
-            )
-        return
-    peers = found["authority"].get(_PEERS, b"").decode()
-    if peers != str(release.peers):
+def _require_authority(release: Release, found: Mapping[str, Files]) -> None:
+    if "authority" not in found and any(role in found for role in Role):
         raise ConfigError(
-            f"peers.replicas: the cluster has {peers} peers, and their number can't change in place "
-            f"(N1): keep {peers}, or install another release"
+            f"the Secret {release.name}-authority is missing, and new keys would split the cluster: "
+            "restore it, or uninstall the release and delete its other Secrets"
         )
 
 
 def _issue_identities(
     release: Release, role: Role, found: Files, authority: Path, at: datetime | None
 ) -> dict[str, bytes]:
-    issued = dict(found)  # gateways that are being removed may still restart
+    issued = dict(found)  # peers and gateways that are being removed may still restart
     for node in release.list_ids(role):
         directory = authority.with_name(str(node))
         entries = {file: name_entry(node, file) for file in (ca.NODE, ca.NODE_KEY)}

@@ -21,6 +21,7 @@ pytestmark = pytest.mark.skipif(
 
 CHART = "charts/javacluster"
 IMAGE = "image.repository=registry.example/javacluster"
+JOBS = ("setup", "voters")
 EVERYTHING = (
     "gateway.replicas=2,gateway.databaseSecret=database,gateway.tlsSecret=https,peers.replicas=5",
     "peers.storage.className=fast,image.pullSecrets={pull},sandbox.seccompProfile=javacluster.json",
@@ -48,9 +49,9 @@ def find_pod(rendered, name, kind="StatefulSet"):
 
 
 def find_release(container):
-    return parse_release(
-        next(each["value"] for each in container["env"] if each["name"] == "JAVACLUSTER_RELEASE")
-    )
+    text = next(each["value"] for each in container["env"] if each["name"] == "JAVACLUSTER_RELEASE")
+    reads_members = "--members=/secrets/members" in container.get("args", ())
+    return parse_release(text, 3 if reads_members else None)
 
 
 @pytest.mark.parametrize("values", [(), EVERYTHING])
@@ -71,7 +72,7 @@ def test_the_chart_passes_lint_and_its_settings_are_valid(values):
 def test_no_container_is_privileged_and_only_nodes_with_a_sandbox_leave_the_default_profiles():
     rendered = render()
     pods = {role: find_pod(rendered, f"jc-{role}") for role in Role} | {
-        "setup": find_pod(rendered, "jc-setup", "Job")
+        job: find_pod(rendered, f"jc-{job}", "Job") for job in JOBS
     }
     relaxed = set()
     for name, pod in pods.items():
@@ -108,7 +109,7 @@ def test_an_upgrade_does_not_set_the_number_of_workers():
 def test_a_setting_of_one_role_restarts_no_other_and_large_numbers_stay_integers(tmp_path):
     (tmp_path / "values.yaml").write_text("workers: {settings: {limits_max: {memory_bytes: 4294967296}}}")
     before, after = render(), render(options=(f"--values={tmp_path}/values.yaml",))
-    assert {key[1] for key in before if before[key] != after[key]} == {"jc-worker", "jc-setup"}
+    assert {key[1] for key in before if before[key] != after[key]} == {"jc-worker", "jc-setup", "jc-voters"}
     release = find_release(find_pod(after, "jc-worker")["initContainers"][0])
     assert release.configure(Role.WORKER, 1000, "10.0.0.5")["limits_max"] == {"memory_bytes": 2**32}
 
@@ -135,12 +136,39 @@ def test_a_release_name_that_kubernetes_would_reject_is_refused_before_the_insta
     assert "the release's name" in helm("template", name, values=(IMAGE,)).stderr
 
 
-def test_the_setup_job_also_checks_rollbacks_and_its_resources_can_be_selected():
-    hooks = [each["metadata"] for (_, name), each in render().items() if name == "jc-setup"]
-    assert len(hooks) == 4
-    for hook in hooks:
-        assert hook["annotations"]["helm.sh/hook"] == "pre-install,pre-upgrade,pre-rollback"
+def test_the_jobs_also_run_for_rollbacks_and_their_resources_can_be_selected():
+    before = "pre-install,pre-upgrade,pre-rollback"
+    after = "post-install,post-upgrade,post-rollback"
+    hooks = {key: each["metadata"] for key, each in render().items() if key[1] in {"jc-setup", "jc-voters"}}
+    assert {key: hook["annotations"]["helm.sh/hook"] for key, hook in hooks.items()} == {
+        ("Job", "jc-setup"): before,
+        ("Job", "jc-voters"): after,
+        ("ServiceAccount", "jc-setup"): f"{before},{after}",
+        ("Role", "jc-setup"): f"{before},{after}",
+        ("RoleBinding", "jc-setup"): f"{before},{after}",
+    }
+    for hook in hooks.values():
         assert hook["labels"] == {"app.kubernetes.io/part-of": "jc"}
+
+
+def test_another_number_of_peers_replaces_no_pod():
+    before = render()
+    after = render("peers.replicas=5")
+    assert after["StatefulSet", "jc-peer"]["spec"]["replicas"] == 5
+    after["StatefulSet", "jc-peer"]["spec"]["replicas"] = 3
+    assert {key for key in before if before[key] != after[key]} == {("Job", "jc-setup"), ("Job", "jc-voters")}
+    for job in JOBS:
+        assert find_release(find_pod(after, f"jc-{job}", "Job")["containers"][0]).peers == 5
+
+
+def test_the_jobs_may_reach_the_nodes_and_are_not_selected_as_nodes():
+    rendered = render()
+    http = rendered["NetworkPolicy", "jc-nodes"]["spec"]["ingress"][1]
+    assert http["ports"] == [{"port": 8888}]
+    for job in JOBS:
+        labels = rendered["Job", f"jc-{job}"]["spec"]["template"]["metadata"]["labels"]
+        assert {"podSelector": {"matchLabels": labels}} in http["from"]
+        assert labels.keys().isdisjoint(rendered["Service", "jc-nodes"]["spec"]["selector"])
 
 
 @pytest.mark.parametrize("role", [Role.PEER, Role.WORKER])

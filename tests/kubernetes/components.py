@@ -17,7 +17,7 @@ HOST = "10.213.90.1"
 """The node's address; the API server, DNS and PostgreSQL listen on it."""
 PODS = "10.213.91.0/24"
 SERVICES = "10.213.92.0/24"
-VOLUMES = 8
+VOLUMES = 12
 START_S = 300.0
 
 
@@ -48,6 +48,7 @@ class Kubernetes:
         self.processes = []
         self.kubeconfig = work / "kubeconfig"
         self.socket = work / "containerd.sock"
+        self._ctr = ("ctr", "--address", self.socket, "--namespace", "k8s.io")
 
     def start(self):
         routes = call("ip", "route").strip()
@@ -91,10 +92,12 @@ class Kubernetes:
             cni = {{bin_dir = "{self.cache}/debian/usr/lib/cni", conf_dir = "{self.work}/cni"}}
         """
         self._spawn("containerd", "--config", self._write("containerd.toml", config))
-        ctr = ("ctr", "--address", self.socket, "--namespace", "k8s.io")
-        self._await("containerd", *ctr, "version")
+        self._await("containerd", *self._ctr, "version")
         for image in sorted((self.cache / "images").glob("*.tar")):
-            call(*ctr, "images", "import", image)
+            self.import_image(image)
+
+    def import_image(self, archive):
+        call(*self._ctr, "images", "import", archive)
 
     def _start_control_plane(self):
         token, signing = secrets.token_hex(16), self.work / "accounts.key"

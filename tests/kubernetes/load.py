@@ -1,4 +1,4 @@
-"""Submits stored jobs continuously, and checks that each accepted one has its own result."""
+"""Sends programs continuously, and checks that each one gets its own result."""
 
 from __future__ import annotations
 
@@ -14,12 +14,18 @@ LIMITS = LimitsAsked(wall_s=30, cpu_s=10, compile_s=30)
 _numbers = itertools.count()
 
 
-def submit(client: Client, sleep_s: float):
-    """Return the id of a new job, and the output that it must have."""
+def create_program(sleep_s: float):
+    """Return a new program, and the output that it must have."""
     number = next(_numbers)
     body = f"Thread.sleep({int(sleep_s * 1000)}); System.out.print({number});"
     source = f"public class Main {{ public static void main(String[] a) throws Exception {{ {body} }} }}"
-    return client.submit(source, key=new_key(), limits=LIMITS).job, str(number)
+    return source, str(number)
+
+
+def submit(client: Client, sleep_s: float):
+    """Return the id of a new job, and the output that it must have."""
+    source, output = create_program(sleep_s)
+    return client.submit(source, key=new_key(), limits=LIMITS).job, output
 
 
 def await_results(client: Client, accepted):
@@ -29,26 +35,47 @@ def await_results(client: Client, accepted):
 
 
 @contextmanager
-def under_load(connect, interval_s=1.0):
-    """Submit a job at each interval until the block ends; then no job may be refused or lost."""
-    accepted, errors, stop = [], [], threading.Event()
+def _repeating(send, interval_s):
+    """Yield the list of the responses of `send`, which must not fail until the block ends."""
+    responses, errors, stop = [], [], threading.Event()
 
-    def submit_jobs():
-        client = connect()
+    def repeat():
         while not stop.wait(interval_s):
             try:
-                accepted.append(submit(client, sleep_s=0.5))
+                responses.append(send())
             except Exception as error:
                 errors.append(error)
 
-    thread = threading.Thread(target=submit_jobs)
+    thread = threading.Thread(target=repeat)
     thread.start()
     try:
-        yield
+        yield responses
     finally:
         stop.set()
         thread.join()
-    assert accepted
     assert errors == []
+    assert responses
+
+
+@contextmanager
+def under_load(connect, interval_s=1.0):
+    """Submit a job at each interval until the block ends; then no job may be refused or lost."""
+    client = connect()
+    with _repeating(lambda: submit(client, sleep_s=0.5), interval_s) as accepted:
+        yield
     await_results(connect(), accepted)
     print(f"{len(accepted)} jobs were accepted, and each has its result")
+
+
+@contextmanager
+def running_programs(client: Client):
+    """Keep one synchronous request open until the block ends; each must get its program's output."""
+
+    def run():
+        source, output = create_program(sleep_s=4)
+        result = client.run(source, limits=LIMITS)
+        assert (result.verdict, result.runs[0].stdout) == ("ok", output)
+
+    with _repeating(run, interval_s=0.05) as responses:
+        yield
+    print(f"{len(responses)} requests got their results")

@@ -2,52 +2,25 @@
 
 from __future__ import annotations
 
-import base64
 import json
-import os
 import subprocess
-from pathlib import Path
 from urllib.request import urlopen
 
 import pytest
 
-from cluster.client import Client, Retry
+from cluster.client import Retry
 from cluster.errors import ClusterError
 from cluster.local.processes import wait_until
-from tests.kubernetes.components import HOST, Kubernetes, call, get, kubectl
-from tests.kubernetes.load import PATIENT, await_results, submit, under_load
+from tests.kubernetes.chart import CHART, READY_S, ROLES, await_rollout, connect, read_secret
+from tests.kubernetes.components import HOST, call, get, kubectl
+from tests.kubernetes.load import await_results, submit, under_load
 from tests.support import postgres
 
-CHART = ("charts/javacluster", "--values=tests/kubernetes/values.yaml")
-ROLES = ("peer", "worker", "gateway")
 FIRST_WORKER = 1000
-READY_S = 900
-
-
-def await_rollout(release="jc"):
-    for role in ROLES:
-        kubectl("rollout", "status", f"statefulset/{release}-{role}", f"--timeout={READY_S}s")
-    kubectl(
-        "wait",
-        "pod",
-        "--for=condition=Ready",
-        f"--selector=app.kubernetes.io/instance={release}",
-        "--timeout=10m",
-    )
 
 
 def scale(workers):
     kubectl("scale", "statefulset/jc-worker", f"--replicas={workers}")
-
-
-def read_secret(name):
-    return {key: base64.b64decode(value) for key, value in get("secret", name)["data"].items()}
-
-
-def connect(release="jc", scheme="http", **options):
-    address = get("service", f"{release}-gateway")["spec"]["clusterIP"]
-    options = {"token": read_secret(f"{release}-tokens")["admin"].decode(), "retry": PATIENT} | options
-    return Client(f"{scheme}://{address}:8888", **options)
 
 
 def read_lti_keys():
@@ -63,13 +36,6 @@ def list_addresses():
 
 def list_workers(client):
     return [node for node in client.cluster().nodes if node.role == "worker" and node.status == "ALIVE"]
-
-
-@pytest.fixture(scope="module")
-def kubernetes():
-    cluster = Kubernetes(Path(os.environ["WORK_OF_KUBERNETES"]), Path(os.environ["KUBERNETES_CACHE"]))
-    cluster.start()
-    return cluster
 
 
 @pytest.fixture(scope="class")
@@ -95,7 +61,8 @@ class TestRelease:
 
     def test_a_worker_has_no_private_key_but_its_own(self):
         spec = get("pod", "jc-worker-0")["spec"]
-        assert [each["secret"]["secretName"] for each in spec["volumes"] if "secret" in each] == ["jc-worker"]
+        mounted = [each["secret"]["secretName"] for each in spec["volumes"] if "secret" in each]
+        assert mounted == ["jc-worker", "jc-members"]
         assert not any("projected" in each for each in spec["volumes"]), "no token for the Kubernetes API"
         others = (read_secret(f"jc-{kind}") for kind in ("authority", "peer", "gateway"))
         keys = {value for secret in others for value in secret.values() if b"PRIVATE KEY" in value}
@@ -152,7 +119,6 @@ class TestRelease:
     @pytest.mark.parametrize(
         ("value", "message"),
         [
-            ("peers.replicas=5", "the cluster has 3 peers"),
             ("workers.settings.work.slot=1", "$.work.slot"),
             ("settings.sandbox.mode=none", "the chart sets this"),
         ],

@@ -6,10 +6,16 @@
 {{ .Release.Name }}
 {{- end }}
 
-{{/* Selects the nodes of the release, and not its setup Job. */}}
+{{/* Selects the nodes of the release, and not its Jobs. */}}
 {{- define "javacluster.selector" -}}
 app.kubernetes.io/name: javacluster
 app.kubernetes.io/instance: {{ .Release.Name | quote }}
+{{- end }}
+
+{{/* Selects the pods of the release's Jobs. */}}
+{{- define "javacluster.jobSelector" -}}
+app.kubernetes.io/part-of: {{ .Release.Name | quote }}
+app.kubernetes.io/component: setup
 {{- end }}
 
 {{- define "javacluster.labels" -}}
@@ -63,19 +69,22 @@ securityContext:
   seccompProfile: {type: Unconfined}
   {{- end }}
   {{- end }}
-{{- if .roles }}
 {{- $settings := dict }}
 {{- range .roles }}
   {{- $_ := set $settings . (include "javacluster.settings" (dict "root" $.root "role" .) | fromJson) }}
 {{- end }}
 {{- /* The final dot saves the lookups in the search domains. */}}
 {{- $domain := printf "%s-nodes.%s.svc.%s." $name .root.Release.Namespace $values.clusterDomain }}
+{{- $release := dict "name" $name "domain" $domain "gateways" $values.gateway.replicas "settings" $settings }}
+{{- /* Nodes read the number of peers from a Secret, so that a change replaces no pod. */}}
+{{- if .isJob }}
+  {{- $_ := set $release "peers" $values.peers.replicas }}
+{{- end }}
 env:
   - name: JAVACLUSTER_RELEASE
-    value: {{ dict "name" $name "domain" $domain "peers" $values.peers.replicas "gateways" $values.gateway.replicas "settings" $settings | toJson | quote }}
+    value: {{ toJson $release | quote }}
   - {name: POD_NAME, valueFrom: {fieldRef: {fieldPath: metadata.name}}}
   - {name: POD_IP, valueFrom: {fieldRef: {fieldPath: status.podIP}}}
-{{- end }}
 {{- end }}
 
 {{/* The fields that all pods share. */}}

@@ -14,12 +14,15 @@ spec:
   ingress:
     - from: [{{ toJson $nodes }}]
       ports: [{port: 8000, protocol: UDP}, {port: 8002}]
-    # Peers and workers serve their logs without a token; gateways pass them on.
+    # Peers and workers serve their logs without a token; gateways pass them on. The Jobs change the voters.
     - from:
         - podSelector:
             matchLabels:
               {{- include "javacluster.selector" . | nindent 14 }}
               app.kubernetes.io/component: gateway
+        - podSelector:
+            matchLabels:
+              {{- include "javacluster.jobSelector" . | nindent 14 }}
         {{- range .Values.networkPolicy.monitoring }}
         - {{ toJson . }}
         {{- end }}

@@ -47,16 +47,18 @@ spec:
         - name: identity
           {{- include "javacluster.container" (dict "root" $ "roles" (list $role)) | nindent 10 }}
           command: [javacluster, kubernetes, pod]
-          args: ["--name=$(POD_NAME)", "--address=$(POD_IP)", --secret=/secrets/role, --output=/etc/javacluster]
+          args: ["--name=$(POD_NAME)", "--address=$(POD_IP)", --secret=/secrets/role, --output=/etc/javacluster, --members=/secrets/members]
           resources: {{ toJson $own.resources }}
           volumeMounts:
             - {name: role, mountPath: /secrets/role, readOnly: true}
+            - {name: members, mountPath: /secrets/members, readOnly: true}
             - {name: settings, mountPath: /etc/javacluster}
             - {name: state, mountPath: /var/lib/javacluster}
       containers:
         - name: node
-          {{- include "javacluster.container" (dict "root" $ "sandbox" (not $isGateway)) | nindent 10 }}
-          command: [javacluster, node, --config=/etc/javacluster/node.yml]
+          {{- include "javacluster.container" (dict "root" $ "roles" (list $role) "sandbox" (not $isGateway)) | nindent 10 }}
+          command: [javacluster, kubernetes, node]
+          args: ["--name=$(POD_NAME)", "--address=$(POD_IP)", --output=/etc/javacluster, --members=/secrets/members]
           resources: {{ toJson $own.resources }}
           ports:
             - {name: http, containerPort: 8888}
@@ -75,7 +77,8 @@ spec:
             preStop: {exec: {command: [sleep, "5"]}}  # until the Service sends no more connections
           {{- end }}
           volumeMounts:
-            - {name: settings, mountPath: /etc/javacluster, readOnly: true}
+            - {name: members, mountPath: /secrets/members, readOnly: true}
+            - {name: settings, mountPath: /etc/javacluster}
             - {name: state, mountPath: /var/lib/javacluster}
             - {name: tmp, mountPath: /tmp}
             {{- if $isGateway }}
@@ -89,6 +92,7 @@ spec:
             {{- end }}
       volumes:
         - {name: role, secret: {secretName: {{ $name }}-{{ $role }}, defaultMode: 0440}}
+        - {name: members, secret: {secretName: {{ $name }}-members, defaultMode: 0440}}
         - {name: settings, emptyDir: {medium: Memory}}
         - {name: tmp, emptyDir: {}}
         {{- if eq $role "worker" }}

@@ -1,12 +1,15 @@
-{{- /* Helm does not own the Secrets that this Job creates, so upgrades and rollbacks leave them alone. */}}
+{{- /* Helm does not own the Secrets that the Jobs write, so upgrades and rollbacks leave them alone. */}}
 {{- $name := include "javacluster.name" . }}
+{{- /* A rollback may return to a revision that the setup Job has refused. */}}
+{{- $before := "pre-install,pre-upgrade,pre-rollback" }}
+{{- $after := "post-install,post-upgrade,post-rollback" }}
+{{- $both := printf "%s,%s" $before $after }}
 {{- define "javacluster.hook" -}}
-name: {{ include "javacluster.name" .root }}-setup
+name: {{ include "javacluster.name" .root }}-{{ default "setup" .job }}
 labels:
   app.kubernetes.io/part-of: {{ .root.Release.Name | quote }}  # `helm uninstall` leaves a failed hook behind
 annotations:
-  # A rollback may return to a revision that this Job has refused.
-  helm.sh/hook: pre-install,pre-upgrade,pre-rollback
+  helm.sh/hook: {{ .events }}
   helm.sh/hook-weight: {{ quote .weight }}
   helm.sh/hook-delete-policy: before-hook-creation,hook-succeeded
 {{- end }}
@@ -14,12 +17,12 @@ annotations:
 apiVersion: v1
 kind: ServiceAccount
 metadata:
-  {{- include "javacluster.hook" (dict "root" . "weight" 0) | nindent 2 }}
+  {{- include "javacluster.hook" (dict "root" . "events" $both "weight" 0) | nindent 2 }}
 ---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: Role
 metadata:
-  {{- include "javacluster.hook" (dict "root" . "weight" 0) | nindent 2 }}
+  {{- include "javacluster.hook" (dict "root" . "events" $both "weight" 0) | nindent 2 }}
 rules:
   - apiGroups: [""]
     resources: [secrets]
@@ -28,38 +31,45 @@ rules:
     resources: [secrets]
     verbs: [get, update]
     resourceNames:
-      {{- range list "authority" "peer" "worker" "gateway" "tokens" }}
+      {{- range list "authority" "peer" "worker" "gateway" "tokens" "members" }}
       - {{ $name }}-{{ . }}
       {{- end }}
 ---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: RoleBinding
 metadata:
-  {{- include "javacluster.hook" (dict "root" . "weight" 1) | nindent 2 }}
+  {{- include "javacluster.hook" (dict "root" . "events" $both "weight" 1) | nindent 2 }}
 roleRef: {apiGroup: rbac.authorization.k8s.io, kind: Role, name: {{ $name }}-setup}
 subjects:
   - {kind: ServiceAccount, name: {{ $name }}-setup, namespace: {{ quote .Release.Namespace }}}
+{{- $setup := dict "job" "setup" "events" $before "command" (list "secrets" "--scale") }}
+{{- $voters := dict "job" "voters" "events" $after "command" (list "voters") }}
+{{- range list $setup $voters }}
 ---
 apiVersion: batch/v1
 kind: Job
 metadata:
-  {{- include "javacluster.hook" (dict "root" . "weight" 2) | nindent 2 }}
+  {{- include "javacluster.hook" (dict "root" $ "job" .job "events" .events "weight" 2) | nindent 2 }}
 spec:
   backoffLimit: 2
   podFailurePolicy:
     rules:
-      - {action: FailJob, onExitCodes: {operator: In, values: [78]}}  # invalid settings
+      - {action: FailJob, onExitCodes: {operator: In, values: [78]}}  # invalid settings, or a refused change
   template:
+    metadata:
+      labels:
+        {{- include "javacluster.jobSelector" $ | nindent 8 }}
     spec:
-      {{- include "javacluster.pod" . | nindent 6 }}
+      {{- include "javacluster.pod" $ | nindent 6 }}
+      terminationGracePeriodSeconds: 1  # the Job of an interrupted upgrade must not run beside its successor
       serviceAccountName: {{ $name }}-setup
       restartPolicy: Never
-      nodeSelector: {{ toJson .Values.peers.nodeSelector }}
-      tolerations: {{ toJson .Values.peers.tolerations }}
+      nodeSelector: {{ toJson $.Values.peers.nodeSelector }}
+      tolerations: {{ toJson $.Values.peers.tolerations }}
       containers:
-        - name: setup
-          {{- include "javacluster.container" (dict "root" . "roles" (list "peer" "worker" "gateway")) | nindent 10 }}
-          command: [javacluster, kubernetes, secrets]
+        - name: {{ .job }}
+          {{- include "javacluster.container" (dict "root" $ "isJob" true "roles" (list "peer" "worker" "gateway")) | nindent 10 }}
+          command: {{ concat (list "javacluster" "kubernetes") .command | toJson }}
           resources:
             requests: {cpu: 100m, memory: 256Mi}
             limits: {memory: 256Mi}
@@ -67,3 +77,4 @@ spec:
             - {name: tmp, mountPath: /tmp}
       volumes:
         - {name: tmp, emptyDir: {medium: Memory}}
+{{- end }}

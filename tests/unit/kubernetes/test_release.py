@@ -11,7 +11,7 @@ from cluster.config import load, tokens
 from cluster.errors import ConfigError
 from cluster.ids import Role
 from cluster.kubernetes import release as releases
-from cluster.kubernetes.pod import prepare_pod
+from cluster.kubernetes.pod import Pod
 from cluster.kubernetes.release import Release, parse_release
 from cluster.kubernetes.secrets import plan_secrets
 from cluster.net.clock import utc
@@ -66,10 +66,17 @@ def test_an_upgrade_renews_certificates_that_expire_soon():
     assert private_keys(later["worker"]).isdisjoint(private_keys(first["worker"]))
 
 
+def test_new_peers_get_identities_and_removed_peers_keep_theirs():
+    first = plan_secrets(RELEASE, {})
+    more = plan_secrets(msgspec.structs.replace(RELEASE, peers=5), first)
+    assert len(private_keys(more["peer"])) == 5
+    assert more["peer"].items() > first["peer"].items()
+    assert more["authority"] == first["authority"]
+    assert plan_secrets(RELEASE, more) == more
+
+
 def test_an_upgrade_that_would_split_the_cluster_is_refused():
     first = plan_secrets(RELEASE, {})
-    with pytest.raises(ConfigError, match="has 3 peers"):
-        plan_secrets(msgspec.structs.replace(RELEASE, peers=5), first)
     del first["authority"]
     with pytest.raises(ConfigError, match="jc-authority is missing"):
         plan_secrets(RELEASE, first)
@@ -112,7 +119,7 @@ def test_a_pod_gets_its_own_identity_and_can_restart_at_another_address(role, or
     for name, data in plan_secrets(RELEASE, {})[role].items():
         (secret / name).write_bytes(data)
     for address in ("10.0.0.5", "10.0.0.6"):
-        prepare_pod(RELEASE, f"jc-{role}-{ordinal}", address, secret, directory)
+        Pod(RELEASE, f"jc-{role}-{ordinal}", address, directory).prepare(secret)
 
     config = load(directory / "node.yml")
     assert config.me.host == (address if role == "worker" else f"jc-{role}-{ordinal}.{RELEASE.domain}")
