@@ -64,7 +64,7 @@ def change_voters(
     last_step = ""
     while True:
         try:
-            progress = _request_step(url, key, ids)
+            progress = request_step(url, key, ids)
         except Unavailable as error:
             step = f"waiting: {error}"
         else:
@@ -79,7 +79,8 @@ def change_voters(
         sleep(POLL_S)
 
 
-def _request_step(url: str, key: EllipticCurvePrivateKey, ids: Collection[int] | None) -> VoterProgress:
+def request_step(url: str, key: EllipticCurvePrivateKey, ids: Collection[int] | None) -> VoterProgress:
+    """Ask the leader for one step. The errors are those of `change_voters`."""
     response = send_signed(_find_endpoint(url), key, "PUT", build_voters_target(ids))
     if response.status == HTTPStatus.CONFLICT:
         raise ConfigError(error_detail(response))
