@@ -9,7 +9,7 @@ from __future__ import annotations
 
 from collections.abc import Callable
 from functools import partial
-from time import sleep
+from time import monotonic, sleep  # noqa: TID251 (a Job waits on real time)
 
 import attrs
 from cryptography.hazmat.primitives.asymmetric.ec import EllipticCurvePrivateKey
@@ -21,7 +21,6 @@ from cluster.kubernetes.nodes import Nodes
 from cluster.kubernetes.peer_count import PEERS, TARGET, PeerCount, decode_peer_count
 from cluster.kubernetes.release import Release, list_peer_ids
 from cluster.kubernetes.secrets import describe_secret
-from cluster.net.clock import now
 from cluster.net.tls.ca import AUTHORITY_KEY
 
 POLL_S = 1.0
@@ -106,20 +105,20 @@ class Scaling:
 
     def _wait(self, attempt: Callable[[], str], outage_s: float | None = None) -> None:
         """Repeat `attempt` until it returns no text. With `outage_s`, it may fail only for that long."""
-        started = last_response = now()
+        started = last_response = monotonic()
         reported = ""
         while True:
             self._read_unchanged_authority()
             try:
                 pending = attempt()
-                last_response = now()
+                last_response = monotonic()
             except Unavailable as error:
                 pending = str(error)
-                if outage_s is not None and now() - last_response >= outage_s:
+                if outage_s is not None and monotonic() - last_response >= outage_s:
                     raise self._explain_outage(pending) from error
             if not pending:
                 return
-            if now() - started >= WAIT_S:
+            if monotonic() - started >= WAIT_S:
                 raise Unavailable(f"{pending}: gave up after {WAIT_S:.0f} s; the next upgrade continues")
             if pending != reported:
                 self._report(pending)

@@ -48,7 +48,7 @@ class Model:
         self.changes_left = None
         self.now = 0.0
         monkeypatch.setattr(scaling, "Nodes", lambda *_: self)
-        monkeypatch.setattr(scaling, "now", lambda: self.now)
+        monkeypatch.setattr(scaling, "monotonic", lambda: self.now)
         monkeypatch.setattr(scaling, "sleep", self.sleep)
 
     def create_job(self, peers):
