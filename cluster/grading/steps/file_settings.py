@@ -12,6 +12,7 @@ from cluster.assessment.model.settings import ARGUMENT, ARGUMENT_FILE, FILE, STD
 from cluster.assessment.scoring.output_files import compare_content
 from cluster.assessment.tasks.rounds import Rounds
 from cluster.formatting import abbreviate
+from cluster.grading.cases import list_input_words
 from cluster.grading.steps.solution_runs import Solution, SolutionRun
 
 OBSERVED_MAX = 10
@@ -82,11 +83,34 @@ def find_remedy(assignment: Assignment, solution: Solution, cases: Sequence[Case
                 continue
             if not written and not case.stdin.strip():  # nothing shows that this run is better
                 continue
+            if written and len(programs) > 1:  # each input may name its own file
+                others = [
+                    _connect(assignment, each, input_file, passes_output=passes_output)
+                    for each in programs[:OBSERVED_MAX]
+                ]
+                written = list_written([run, *(yield from solution.observe(assignment, others))])
             outputs = [ARGUMENT if passes_output and name == ARGUMENT_FILE else name for name in written]
             if outputs and _expects_stdout(assignment, run, case):
                 outputs.append(STDOUT)
             return _describe_change(assignment, input_file, outputs)
     return ""
+
+
+def find_uncompared_results(assignment: Assignment, solution: Solution, case: Case) -> Rounds[list[str]]:
+    """Return the written files if only they change with the data files that a test names."""
+    words = list_input_words([case])
+    named = [file for file in assignment.data if not words.isdisjoint(file.paths)]
+    if not named or case.output_files or not solution.may_use_files:
+        return []
+    (run,) = yield from solution.observe(assignment, [case])
+    written = list_written([run])
+    inputs = [file for file in named if set(written).isdisjoint(file.paths)]
+    if not written or not inputs:
+        return []
+    data = tuple(attrs.evolve(file, content=b"") if file in inputs else file for file in assignment.data)
+    (control,) = yield from solution.observe(attrs.evolve(assignment, data=data), [case])
+    is_same_output = control.result.verdict == "ok" and control.output == run.output
+    return written if is_same_output and control.result.written != run.result.written else []
 
 
 def format_setting(names: Sequence[str]) -> str:

@@ -30,6 +30,7 @@ from cluster.grading.steps.file_settings import (
     OBSERVED_MAX,
     describe_uncompared,
     find_remedy,
+    find_uncompared_results,
     format_setting,
     list_written,
     observe_files,
@@ -420,6 +421,12 @@ def _explain_constant(
                 f"the solution {verb} the same for {names}, and no test compares the files that differ",
                 f"write {format_setting(files)} in {FILE}" if files else "print the results",
             )
+    if files := (yield from find_uncompared_results(assignment, solution, derived[0])):
+        return (
+            f"the solution prints the same for {names} if its data files are empty, and no test compares "
+            "the files that differ",
+            f"write {format_setting(files)} in {FILE}",
+        )
     if given := next((case for case in derived if case.stdin.strip()), None):
         (control,) = yield from solution.run(assignment, [clear_expected(attrs.evolve(given, stdin=b""))])
         check_finished([control])

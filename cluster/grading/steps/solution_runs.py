@@ -2,26 +2,43 @@
 
 from __future__ import annotations
 
+import base64
+import re
 from collections.abc import Mapping, Sequence
 
 import attrs
 import msgspec
 
 from cluster.assessment.files.contents import contents_of
-from cluster.assessment.model.assignment import ANY_FILE, Assignment, Case, Environment, OutputFile, Role
+from cluster.assessment.model.assignment import (
+    ANY_FILE,
+    Assignment,
+    Case,
+    DataFile,
+    Environment,
+    OutputFile,
+    Role,
+)
 from cluster.assessment.model.settings import FILE
 from cluster.assessment.scoring.grades import INCONCLUSIVE
 from cluster.assessment.scoring.outputs import shorten
-from cluster.assessment.scoring.responses import CaseResult, RunResult
+from cluster.assessment.scoring.responses import CaseResult, RunResult, WrittenFile
 from cluster.assessment.tasks.modules import ModuleRequests
-from cluster.assessment.tasks.rounds import Rounds
+from cluster.assessment.tasks.rounds import Rounds, gather
 from cluster.errors import ConfigError, JobError, Unavailable
+from cluster.grading.cases import list_input_words
 from cluster.source.declarations import find_identifiers
 from cluster.source.java_text import find_literals
 from cluster.wire.jobs import HostFault
 
 _FILE_CLASSES = ("File", "Path", "RandomAccessFile", "PrintWriter", "PrintStream", "Formatter", "getResource")
 """A program can open a file only through a name that begins with one of these, or through a library."""
+
+_WRITING = re.compile(r"[Ww]rite|OutputStream|PrintStream|Formatter|^(?:Out|copy|move)$")
+"""Matches a name that a program needs to write a file."""
+
+_SUSPECTS_MAX = 20
+"""Data files that are tested for being the solution's own output."""
 
 
 class SolutionUnfinished(Unavailable):
@@ -65,6 +82,12 @@ class SolutionRun:
             return f"`{shorten(' '.join(self.case.call.text.split()))}`"
         return f"test {self.case.name}"
 
+    def add_written(self, files: Mapping[str, bytes]) -> SolutionRun:
+        """Return this run with further files."""
+        added = (WrittenFile(path, base64.b64encode(content).decode()) for path, content in files.items())
+        result = msgspec.structs.replace(self.result, files=(*self.result.files, *added))
+        return attrs.evolve(self, result=result)
+
 
 class Solution:
     """The solution's files.
@@ -92,6 +115,7 @@ class Solution:
             {"In", "Out"} & self.words
         )
         self.may_use_files = has_library or any(word.startswith(_FILE_CLASSES) for word in self.words)
+        self._may_write = any(map(_WRITING.search, self.words))
 
     def run(
         self, assignment: Assignment, cases: Sequence[Case], repeat: int = 0
@@ -104,7 +128,44 @@ class Solution:
         return runs
 
     def observe(self, assignment: Assignment, cases: Sequence[Case]) -> Rounds[list[SolutionRun]]:
-        """Run some tests, and return each run with all files that it has created or changed."""
+        """Run some tests, and return each run with all files that it has written."""
+        runs = yield from self._watch(assignment, cases)
+        if not self._may_write:
+            return runs
+        # Workers omit a data file that still has its content, as the result of an earlier run has.
+        suspects = self._list_suspects(assignment, runs)
+        probes = [self._find_rewritten(assignment, runs[at].case, file) for file, at in suspects]
+        for (_file, at), rewritten in zip(suspects, (yield from gather(probes)), strict=True):
+            runs[at] = runs[at].add_written(rewritten)
+        return runs
+
+    def _find_rewritten(self, assignment: Assignment, case: Case, file: DataFile) -> Rounds[dict[str, bytes]]:
+        """Return the paths at which a test without a data file creates it."""
+        data = tuple(each for each in assignment.data if each is not file)
+        (run,) = yield from self._watch(attrs.evolve(assignment, data=data), [case])
+        return {path: file.content for path in file.paths if run.result.written.get(path) == file.content}
+
+    def _list_suspects(
+        self, assignment: Assignment, runs: Sequence[SolutionRun]
+    ) -> list[tuple[DataFile, int]]:
+        """Return the data files that may be outputs, named ones first, each with the index of a run."""
+        words = {
+            at: list_input_words([run.case]) for at, run in enumerate(runs) if run.result.verdict == "ok"
+        }
+        written = {path for run in runs for path in run.result.written}
+        named = []
+        others = []
+        for file in assignment.data if words else ():
+            if not written.isdisjoint(file.paths):
+                continue
+            naming = [at for at in words if not words[at].isdisjoint(file.paths)]
+            if naming or not self.literals.isdisjoint(file.paths):
+                named.append((file, min(naming or words)))
+            else:
+                others.append((file, min(words)))
+        return [*named, *others][:_SUSPECTS_MAX]
+
+    def _watch(self, assignment: Assignment, cases: Sequence[Case]) -> Rounds[list[SolutionRun]]:
         watched = [attrs.evolve(case, output_files=(OutputFile(ANY_FILE),)) for case in cases]
         runs = yield from self._run_together(assignment, watched, 0)
         return [attrs.evolve(run, case=case) for run, case in zip(runs, cases, strict=True)]
