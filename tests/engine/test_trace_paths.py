@@ -20,7 +20,7 @@ from tests.support.traced_runs import create_traced, read_trace
 pytestmark = pytest.mark.exhaustive
 
 
-@pytest.mark.parametrize("seed", range(1, 1 + int(os.environ.get("TRACED_PATHS", "2"))))
+@pytest.mark.parametrize("seed", range(int(os.environ.get("TRACED_PATHS", "3"))))
 def test_steps_are_on_the_recorded_path_and_show_each_assignment(java, seed):
     program = PathProgram(seed, 30, has_patterns=feature_release(find("").version) >= 21)
     outcome = java.outcome(create_traced(program.source, steps=STEPS_MAX))
