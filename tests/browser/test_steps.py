@@ -9,7 +9,7 @@ import pytest
 from selenium.webdriver.common.keys import Keys
 
 from tests.browser import lecture_programs
-from tests.browser.pages import Playground, resize
+from tests.browser.pages import Playground, clear_storage, resize
 from tests.browser.stepping import Steps
 
 pytestmark = [pytest.mark.integration, pytest.mark.exhaustive]
@@ -114,6 +114,33 @@ def test_step_repeats_the_guessing_game_that_was_just_won(page: Playground):
     assert page.console().endswith(f"Correct! Tries: {len(guesses)}\n")
     assert f"secret{guesses[-1]}" in page.text(".stack").replace("\n", "")
     assert page.text("#message") == ""
+
+
+def test_a_link_repeats_the_random_numbers_and_the_input_so_far(page: Playground, url: str):
+    page.load_main("""var in = new java.util.Scanner(System.in);
+        System.out.println(Math.random());
+        String name = in.next();
+        String rest = in.nextLine();
+        String town = in.nextLine();""")
+    page.click("Run")
+    page.answer("Zoë 42")
+    page.answer("Rome")
+    assert page.verdict() == "Finished"
+    number = page.console().split()[0]
+    Steps.open(page).go_to("Main.java:6 runs next")
+    loaded = page.chrome.current_url
+    page.click("Share")
+    page.until(lambda: page.chrome.current_url != loaded, "the link has the step")
+    link = page.chrome.current_url
+
+    page.chrome.get("about:blank")
+    clear_storage(page.chrome, url)
+    page.chrome.get(link)
+    page.wait_for("#event", "Main.java:6 runs next")
+    assert page.texts("#step-input code") == ["Zoë", " 42↵Rome↵"]
+    assert page.console() == f"{number}\nZoë 42\n"
+    page.click("Last step")
+    assert page.texts("#step-input code") == ["Zoë 42↵Rome↵", ""]
 
 
 def test_step_says_that_its_run_differs(page: Playground):
