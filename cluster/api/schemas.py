@@ -444,12 +444,14 @@ class TraceAsked(Asked, frozen=True):
         keep: which steps of a longer run are returned. With `last`, the program may run twice.
         lines: record only the steps at these lines.
         test: the one unit test to run, as `BankTest.refusesOverdraft`; required with `unit_tests`.
+        typed_input: deliver the input line by line, as a terminal does. Several `Scanner`s can then share it.
     """
 
     steps: Annotated[Amount, Meta(le=STEPS_MAX)] = STEPS_DEFAULT
     keep: Literal["first", "last"] = "first"
     lines: Annotated[tuple[LineAsked, ...], Meta(max_length=LINES_MAX)] = ()
     test: Annotated[str, Meta(max_length=1000)] = ""
+    typed_input: bool = False
 
 
 def _omits_share_jvm(rest: Sequence[object]) -> bool:

@@ -80,6 +80,9 @@ TRACES = "traces"
 SEEDS = "seeds"
 """Support for `Program.options.seed`."""
 
+TYPED_INPUT = "typed-input"
+"""Support for `Tracing.typed_input`."""
+
 LINK_CHECKS = "link-checks"
 """A leader keeps a gateway's channel when that gateway connects again without HELLO (L9)."""
 
@@ -112,6 +115,7 @@ FEATURES = (
     VOTER_CHANGES,
     TRACES,
     SEEDS,
+    TYPED_INPUT,
 )
 """All features of this release."""
 
@@ -152,6 +156,7 @@ def list_needs(program: Program, default_java: int = 0) -> tuple[str, ...]:
         STRICT_TESTS: tests is not None and tests.strict,
         TRACES: options.trace is not None,
         SEEDS: options.seed is not None,
+        TYPED_INPUT: options.trace is not None and options.trace.typed_input,
         WERROR: any(asked.werror for asked in all_options),
         PROPERTIES: any(asked.properties for asked in all_options),
         RUNTIMES: any(asked.libraries or asked.java not in {0, default_java} for asked in all_options),

@@ -44,12 +44,14 @@ class Tracing(msgspec.Struct, frozen=True, omit_defaults=True):
         keeps_last: the last steps are kept instead of the first.
         lines: only the steps at these lines count; empty: all.
         test: the unit test that runs, as `Class.method`.
+        typed_input: a read of standard input gets at most one line.
     """
 
     steps: int = STEPS_DEFAULT
     keeps_last: bool = False
     lines: tuple[TracedLine, ...] = ()
     test: str = ""
+    typed_input: bool = False
 
 
 class TraceEvent(enum.StrEnum):

@@ -121,7 +121,7 @@ def test_a_link_repeats_the_random_numbers_and_the_input_so_far(page: Playground
         System.out.println(Math.random());
         String name = in.next();
         String rest = in.nextLine();
-        String town = in.nextLine();""")
+        String town = new java.util.Scanner(System.in).nextLine();""")
     page.click("Run")
     page.answer("Zoë 42")
     page.answer("Rome")
@@ -141,6 +141,7 @@ def test_a_link_repeats_the_random_numbers_and_the_input_so_far(page: Playground
     assert page.console() == f"{number}\nZoë 42\n"
     page.click("Last step")
     assert page.texts("#step-input code") == ["Zoë 42↵Rome↵", ""]
+    assert 'town"Rome"' in page.text(".stack"), "the first Scanner has left the second line"
 
 
 def test_step_says_that_its_run_differs(page: Playground):

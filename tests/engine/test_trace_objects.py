@@ -109,6 +109,21 @@ def test_steps_count_the_input_without_what_a_reader_has_buffered(java, reader, 
     assert unread == ("\n" if "Scanner" in reader else None)
 
 
+@pytest.mark.parametrize(
+    ("is_typed", "stdout", "counts"), [(True, b"42 rest", [3, 4, 7, 11]), (False, b"42 null", [11] * 4)]
+)
+def test_only_typed_input_leaves_lines_for_later_readers(java, is_typed, stdout, counts):
+    body = """int number = new Scanner(System.in).nextInt();
+        System.in.read();
+        while (System.in.available() > 0) System.in.read();
+        String last = new java.io.BufferedReader(new java.io.InputStreamReader(System.in)).readLine();
+        System.out.print(number + " " + last);"""
+    outcome = java.outcome(create_traced(wrap(body), stdin="42\nAé\nrest".encode(), typed_input=is_typed))
+    assert outcome.runs[0].stdout == stdout
+    steps = read_states(outcome)
+    assert [next(each.step.stdin for each in steps if each.step.line == at) for at in range(3, 7)] == counts
+
+
 def test_changes_beyond_the_limits_of_an_object_are_reported(java):
     changes = {
         "numbers[4321] = 7;": ["numbers[4321] = 7"],

@@ -6,6 +6,15 @@ import { toBase64 } from "./text.js";
 
 const MESSAGE_BYTES = 32 * 1024;
 
+/** @typedef {{seed?: number, trace?: {typed_input?: boolean}}} ReplayFields */
+
+/** @type {(request: ReplayFields) => object} */
+const omitReplay = (request) => ({
+  ...request,
+  seed: undefined,
+  trace: request.trace && { ...request.trace, typed_input: undefined },
+});
+
 export class Connection {
   #gateway;
   #listener;
@@ -38,7 +47,7 @@ export class Connection {
   async run(request) {
     const withFiles = { ...request, return_files: true };
     const end = await this.#connect(withFiles);
-    if (end && this.#mayLackSeeds(request, end)) return this.run({ ...request, seed: undefined });
+    if (end && this.#mayLackReplays(request, end)) return this.run(omitReplay(request));
     const oldWorkers = end?.type === "error" && end.problem.verdict === "no_worker" && !this.#started;
     if (end && !oldWorkers) return end;
     this.#socket = null;
@@ -50,15 +59,15 @@ export class Connection {
    * @type {(body: object) => Promise<RunEnd>} */
   async post(body) {
     const end = await this.#fetch(body);
-    return this.#mayLackSeeds(body, end) ? this.#fetch({ ...body, seed: undefined }) : end;
+    return this.#mayLackReplays(body, end) ? this.#fetch(omitReplay(body)) : end;
   }
 
-  /** Some workers refuse a seed. The program then runs without one, and Step says if its run differs.
-   * @type {(request: {seed?: number}, end: RunEnd) => boolean} */
-  #mayLackSeeds({ seed }, end) {
+  /** Some workers refuse a seed or `typed_input`. The program then runs without, and Step says if its run differs.
+   * @type {(request: ReplayFields, end: RunEnd) => boolean} */
+  #mayLackReplays({ seed, trace }, end) {
     const isRefused =
       end.type === "error" && ["no_worker", "internal_error"].includes(end.problem.verdict ?? "");
-    return seed !== undefined && isRefused && !this.#started;
+    return (seed !== undefined || Boolean(trace?.typed_input)) && isRefused && !this.#started;
   }
 
   /** @type {(body: object) => Promise<RunEnd>} */

@@ -29,7 +29,9 @@ def add_tracing(program: Program, request: RunRequest) -> Program:
     if program.unit_tests is None and requested.test:
         raise invalid("$.trace.test", "the request runs no unit tests: add `unit_tests`, or leave it out")
     lines = tuple(TracedLine(int(each.line), each.file) for each in requested.lines)
-    tracing = Tracing(int(requested.steps), requested.keep == "last", lines, requested.test)
+    tracing = Tracing(
+        int(requested.steps), requested.keep == "last", lines, requested.test, requested.typed_input
+    )
     return msgspec.structs.replace(program, options=msgspec.structs.replace(program.options, trace=tracing))
 
 

@@ -47,7 +47,8 @@ class TracedProgram:
             traces.THREADS_MAX,
         )
         is_guarded = not has_jars and not self.untraced_classes
-        head = struct.pack(">q7i???", skipped, *limits, tracing.keeps_last, bool(tracing.test), is_guarded)
+        flags = (tracing.keeps_last, bool(tracing.test), tracing.typed_input, is_guarded)
+        head = struct.pack(">q7i4?", skipped, *limits, *flags)
         return DataFile(PLAN_FILE, head + self.tables)
 
 

@@ -62,3 +62,8 @@ def test_a_field_that_old_workers_would_ignore_needs_a_feature(fields, feature):
 def test_protected_tests_need_a_feature(fields):
     assert "protected-tests" in list_needs(Program((), unit_tests=UnitTests(**fields)))
     assert "protected-tests" not in list_needs(Program((), unit_tests=UnitTests()))
+
+
+def test_typed_input_needs_more_than_traces() -> None:
+    program = Program((Source("A.java", ""),), options=Options(trace=Tracing(typed_input=True)))
+    assert set(list_needs(program)) == {"traces", "typed-input"}

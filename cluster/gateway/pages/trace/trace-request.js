@@ -47,7 +47,12 @@ export class Replay {
 /** A traced program can't wait for the keyboard: without prepared input, it gets what was typed.
  * @type {(project: Project, choice: TraceChoice, replay: Replay) => object} */
 export function traceRequest(project, { test, last }, replay) {
-  const trace = { keep: last ? "last" : "first", ...(test && { test }) };
+  const isTyped = !test && !project.stdin && replay.typed !== "";
+  const trace = {
+    keep: last ? "last" : "first",
+    ...(test && { test }),
+    ...(isTyped && { typed_input: true }),
+  };
   const request = test ? testRequest(project) : { stdin: replay.typed, ...runRequest(project) };
   return { ...request, ...replay.seedField(project), trace };
 }

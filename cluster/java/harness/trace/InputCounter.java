@@ -19,6 +19,7 @@ final class InputCounter {
 
     private final Internals internals;
     private final InputStream input = System.in;
+    private final InputStream programInput;
     private final int size;
 
     /** The buffered bytes of each reader of standard input that the current step reaches. */
@@ -26,9 +27,13 @@ final class InputCounter {
 
     private int consumed;
 
-    InputCounter(Internals internals) throws IOException {
+    InputCounter(Internals internals, boolean isTyped) throws IOException {
         this.internals = internals;
         size = input.getClass() == BufferedInputStream.class ? input.available() : 0;
+        programInput = isTyped ? new BufferedInputStream(new TypedLines(input)) : input;
+        if (isTyped) {
+            System.setIn(programInput);
+        }
     }
 
     /** Notes an object of the current step. */
@@ -44,6 +49,7 @@ final class InputCounter {
 
     /** Returns the count for the step whose objects were observed. */
     int count() {
+        observe(programInput);
         try {
             int unread = size > 0 ? input.available() : 0;
             for (int bytes : buffered.values()) {
@@ -74,6 +80,9 @@ final class InputCounter {
     private boolean addBuffers(Object reader) throws ReflectiveOperationException {
         if (reader == null || reader == input) {
             return reader == input;
+        }
+        if (reader instanceof TypedLines lines) {
+            return lines.source == input;
         }
         String type = reader.getClass().getName();
         Object source = switch (type) {

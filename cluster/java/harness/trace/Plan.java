@@ -27,6 +27,7 @@ final class Plan {
     final int threadsMax;
     final boolean reportsTotal;
     final boolean isUnitTest;
+    final boolean isInputTyped;
 
     /** Whether each of the program's methods starts with a hook, which can refuse a call by the tracer. */
     final boolean isGuarded;
@@ -59,6 +60,7 @@ final class Plan {
         threadsMax = in.readInt();
         reportsTotal = in.readBoolean();
         isUnitTest = in.readBoolean();
+        isInputTyped = in.readBoolean();
         isGuarded = in.readBoolean();
         for (int count = in.readInt(); count > 0; count--) {
             classes.put(readText(in), readMethods(in));

@@ -55,7 +55,7 @@ final class Recorder implements Runnable {
         Internals internals = new Internals();
         channel = new Channel(internals);
         stack = new CallStack(plan, internals);
-        stdin = new InputCounter(internals);
+        stdin = new InputCounter(internals, plan.isInputTyped);
         heap = new Heap(plan, channel, internals, stdin);
         statics = new StaticFields(plan, heap, internals);
         stdout = OutputCounter.insert(System.out, internals);

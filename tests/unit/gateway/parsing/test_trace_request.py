@@ -39,6 +39,7 @@ def parse(fields):
             {"trace": {"steps": 5.0, "keep": "last", "lines": [{"line": 7, "file": "A.java"}]}},
             Tracing(5, keeps_last=True, lines=(TracedLine(7, "A.java"),)),
         ),
+        ({"trace": {"typed_input": True}}, Tracing(typed_input=True)),
         ({"trace": ONE_TEST, "unit_tests": TESTS}, Tracing(test="ATest.adds")),
     ],
 )
