@@ -27,6 +27,8 @@ NAMES = {
     "cluster.grading.scoring.grades": "Grade Test",
     "cluster.grading.steps.result_cache": "InMemory Kept Store",
     "cluster.grading.submissions": "Student Submission submissions_in",
+    "cluster.java.judging.comparison": "difference find_tokens strip_bom",
+    "cluster.java.judging.wording": "alike apart shown",
 }
 
 

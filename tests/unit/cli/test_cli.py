@@ -77,7 +77,8 @@ from cluster.cli import main
 from cluster.local.cluster import Layout, LocalCluster
 from cluster.errors import ConfigError, EnvironmentFault
 
-async def start(config, reactor, kept):
+async def start(config, reactor, kept, config_file):
+    assert str(config_file) == sys.argv[1]
     from twisted.internet import reactor as installed
     assert reactor is installed
     assert kept == {{"http": 3}}, "taken before Twisted takes it out of the environment"

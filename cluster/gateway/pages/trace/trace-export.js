@@ -101,7 +101,7 @@ export function exportSvg(canvas, { width, height }, title) {
     svg("title", {}, title.replace(/[\p{Cc}\p{Cs}]/gu, " ")),
     svg("rect", { ...area, fill: background }),
   );
-  picture.setAttributeNS("http://www.w3.org/XML/1998/namespace", "xml:space", "preserve");
+  picture.setAttribute("xml:space", "preserve");
   for (const part of canvas.children) {
     if (part instanceof HTMLElement) for (const shape of copyElement(part, origin)) picture.append(shape);
     else picture.append(copyArrows(part));
