@@ -59,6 +59,11 @@ LEAST_OUTPUT = 24 * 2**20 // 3 // 100
 JUDGED = ("compare", "checker", "interactor", "unit_tests")
 """Fields of a program that exclude one another in so many ways that hardly any random request is valid."""
 
+TRACE_WITHOUT_TESTS = {
+    "anyOf": [{"properties": {"trace": {"const": False}}}, {"not": {"required": ["tests"]}}]
+}
+"""The part of the schema's rule for `trace` that still applies without the fields of `JUDGED`."""
+
 OTHER_SYSTEMS = ("jobe", "piston", "judge0", "sandboxfusion")
 OWN = tuple(part for name in (*OTHER_SYSTEMS, "mcp") for part in ("--exclude-tag", name))
 
@@ -134,12 +139,14 @@ def _run(
             del told["components"]["schemas"][schema]["properties"][name]
     told["components"]["schemas"]["Uploaded"] = {"not": {}}  # no file was uploaded
     told["components"]["schemas"]["LimitsAsked"]["properties"]["output_bytes"]["maximum"] = LEAST_OUTPUT
+    del told["components"]["schemas"]["TraceAsked"]["properties"]["test"]  # valid only with `unit_tests`
     for schema in ("RunRequest", "JobAsked", "BatchedJob"):
         request = told["components"]["schemas"][schema]
         del request["properties"]["jars"]  # a schema cannot say that bytes must be a zip archive
         for name in JUDGED:
             del request["properties"][name]
         request["allOf"] = [rule for rule in request["allOf"] if not _names_any(rule, JUDGED)]
+        request["allOf"].append(TRACE_WITHOUT_TESTS)
     (place / "openapi.json").write_text(json.dumps(told))
     for scope in scopes:
         command = [
