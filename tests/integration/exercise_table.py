@@ -132,6 +132,15 @@ EXERCISES = [
     Row("/v1/teacher", AS_ANN, 401, (PROBLEM,)),
     Row(IN_COURSE, (*present("teacher"), *PATCH, *JSON, *data('{"attempts": 8}')), 200, (), '"attempts":8'),
     Row(ONE, (*present("teacher"), *PATCH, *JSON, *data("{}")), 403, (PROBLEM,)),
+    *(
+        Row(path, (*present("assistant"), *method, *JSON, *data(body)), 403, (PROBLEM,), "assistant")
+        for path, method, body in (
+            (COURSE, PATCH, '{"archived": true}'),
+            (f"{COURSE}/students", (), ENROL),
+            (f"{COURSE}/students", PATCH, '{"action": "erase", "students": ["m1"]}'),
+            (f"{COURSE}/exercises", PATCH, REMOVAL),
+        )
+    ),
     Row(LINKS, (*present("teacher"), *JSON, *data("{}")), 401, (PROBLEM,)),
     Row("/v1/student/course", present("member"), 200, (), '"student":"m1"'),
     Row("/v1/student/course", AS_STUDENT, 401, (PROBLEM,)),

@@ -164,6 +164,7 @@ def places(cluster: Live) -> dict[str, str]:
         **{"course": course, "spare_course": spare_course},
         **{"member": members[0]["credential"], "revoked_member": str(members[1]["number"])},
         "teacher": post("/v1/teacher/links", {"course": course})["credential"],
+        "assistant": post("/v1/teacher/links", {"course": course, "assistant": True})["credential"],
         **{"exercise": first.id, "closed": closed.id, "spare": spare.id},
         **{"student": str(student.number), "revoked_student": str(revoked.number)},
         **{
