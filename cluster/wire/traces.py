@@ -129,7 +129,7 @@ class TraceObject(msgspec.Struct, frozen=True, omit_defaults=True):
 
 
 class TraceChange(msgspec.Struct, frozen=True, omit_defaults=True):
-    """What a step has changed in an object with `omitted` parts.
+    """The changes that a step has made to an object with `omitted` parts.
 
     Attributes:
         indices: the position of each of `values` in an array or a list, or that of `text`.

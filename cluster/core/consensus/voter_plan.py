@@ -17,7 +17,7 @@ from cluster.wire.voters import VOTERS_MAX
 
 
 class VoterAction(enum.Enum):
-    """What the leader does for an operator's request."""
+    """The leader's action for an operator's request."""
 
     DONE = enum.auto()
     STAMP = enum.auto()

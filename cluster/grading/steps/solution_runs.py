@@ -61,7 +61,7 @@ class SolutionRun:
 
     @property
     def output(self) -> bytes:
-        """What it printed."""
+        """The standard output of this run."""
         return self.result.output
 
     @property
