@@ -105,12 +105,11 @@ def prepare_new_machine(machine)
 end
 
 # vagrant-lxc can't start a machine twice: run by root, it appends its settings to the container's configuration
-# each time, and the second start then fails.
-def remove_appended_lxc_settings(name)
-  id = File.join(STATE, "machines", name, "lxc", "id")
-  return unless File.exist?(id)
+# each time, and the second start then fails. The settings include the address, so call this only before a start.
+def remove_appended_lxc_settings(machine)
+  return unless machine.provider_name == :lxc && machine.id
 
-  config = File.join("/var/lib/lxc", File.read(id), "config")
+  config = File.expand_path(File.join(machine.id, "config"), "/var/lib/lxc")
   return unless File.writable?(config)
 
   File.write(config, File.read(config).gsub(/^# VAGRANT-BEGIN$.*^# VAGRANT-END\n/m, ""))
@@ -192,8 +191,13 @@ Vagrant.configure("2") do |config|
         $stderr.puts e.message # Vagrant silences `warn`
         exit!(1)
       end
-      remove_appended_lxc_settings(machine.name.to_s) if machine.provider_name == :lxc
     end
+  end
+  config.trigger.before :up do |trigger|
+    trigger.ruby { |_, machine| remove_appended_lxc_settings(machine) unless machine.state.id == :running }
+  end
+  config.trigger.before :reload do |trigger|
+    trigger.ruby { |_, machine| remove_appended_lxc_settings(machine) }
   end
   config.trigger.after :destroy do |trigger|
     trigger.ruby { |_, _| FileUtils.rm_f(CURRENT) if Dir[File.join(STATE, "machines", "*", "*", "id")].empty? }

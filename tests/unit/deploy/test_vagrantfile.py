@@ -29,11 +29,21 @@ module Vagrant
   end
 end
 def Gem.win_platform? = ENV.key?("WINDOWS")
-load "./Vagrantfile"
+"""
+# Runs the triggers that precede ACTION, for a container in STATE whose directory is the project.
+RUN_TRIGGERS = """
+Machine = Struct.new(:name, :provider_name, :id, :state)
+Trigger = Struct.new(:machine) { def ruby = yield(nil, machine) }
+class Settings
+  def before(*actions)
+    machine = Machine.new(:gateway, :lxc, Dir.pwd, Struct.new(:id).new(ENV["STATE"].to_sym))
+    yield Trigger.new(machine) if actions.include?(ENV["ACTION"].to_sym)
+  end
+end
 """
 
 
-def load(project, remembered=None, **variables):
+def load(project, remembered=None, script="", **variables):
     """Return the output. With `remembered`, the variables in current.yml, the project has a machine."""
     for name in ("boxes", "inventory/vagrant"):
         shutil.copytree(ROOT / name, project / name, ignore=shutil.ignore_patterns("current.yml"))
@@ -43,9 +53,8 @@ def load(project, remembered=None, **variables):
         (project / ".vagrant/machines/gateway/lxc").mkdir(parents=True)
         (project / ".vagrant/machines/gateway/lxc/id").touch()
     environment = {"PATH": os.environ["PATH"], **variables}
-    done = subprocess.run(
-        ["ruby", "-e", STAND_IN], cwd=project, env=environment, capture_output=True, text=True
-    )
+    command = ["ruby", "-e", STAND_IN, "-e", script, "-e", 'load "./Vagrantfile"']
+    done = subprocess.run(command, cwd=project, env=environment, capture_output=True, text=True)
     return done.stdout + done.stderr
 
 
@@ -89,6 +98,19 @@ def test_ha_adds_one_gateway(tmp_path, remembered, variables, added):
 )
 def test_unusable_ha_is_refused(tmp_path, remembered, variables, error):
     assert load(tmp_path, remembered, **variables).startswith(error)
+
+
+@pytest.mark.parametrize(
+    ("action", "state", "will_start"),
+    [("up", "running", False), ("up", "stopped", True), ("reload", "running", True)],
+)
+def test_lxc_settings_are_removed_only_before_a_start_that_appends_them(tmp_path, action, state, will_start):
+    own = "lxc.uts.name = gateway\n"
+    appended = "# VAGRANT-BEGIN\nlxc.net.0.ipv4.address=10.0.3.10/24\n# VAGRANT-END\n"
+    (tmp_path / "config").write_text(own + appended)
+    output = load(tmp_path, {}, RUN_TRIGGERS, ACTION=action, STATE=state)
+    assert "starts gateway" in output
+    assert (tmp_path / "config").read_text() == (own if will_start else own + appended)
 
 
 def test_libvirt_uses_the_system_connection_unless_the_user_names_one(tmp_path):
