@@ -313,7 +313,7 @@ def check_pending_traces(cluster):
     """Today's worker gives each pending request the trace that the release stored for the same request."""
     jobs = traces.wait_for_traces(cluster)
     for name in traces.REQUESTS:
-        stored = traces.read_trace(jobs[f"finished {name}"])
+        stored = traces.correct_type_names(traces.read_trace(jobs[f"finished {name}"]))
         assert stored["steps"], name
         assert select_recorded(traces.read_trace(jobs[f"pending {name}"]), stored) == stored, name
 

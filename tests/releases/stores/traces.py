@@ -1,5 +1,7 @@
 """Jobs with traces, as releases since 0.6.0 store them. Each request is stored finished and pending."""
 
+import json
+
 from tests.integration.live import eventually
 from tests.releases.stores.calls import GRADING_S, ask
 
@@ -58,3 +60,9 @@ def wait_for_traces(cluster):
 
 def read_trace(job):
     return job["result"]["trace"]
+
+
+def correct_type_names(trace):
+    """Return a stored trace with the source's name for `List.of`, for which 0.6.0 named an internal class."""
+    text = json.dumps(trace).replace('"java.util.ImmutableCollections.List12"', '"java.util.List"')
+    return json.loads(text)
