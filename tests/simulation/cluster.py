@@ -545,7 +545,7 @@ class Cluster:
         incarnation.running[effect.job.id] = run = Run(text)
         self.dialogues.check_slots(host, incarnation)
         self.degraded.on_run_started(host, incarnation, effect.job)
-        length = self.degraded.stretch(host, int(text.split()[1])) * MS
+        length = self.degraded.stretch(host, effect.job) * MS
         if effect.job.progress:
             for part in range(PROGRESS_PARTS):
                 moment = self.now + length * part // PROGRESS_PARTS

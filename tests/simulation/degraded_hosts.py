@@ -84,6 +84,7 @@ class DegradedHosts:
         self._failing_until: dict[int, int] = {}
         self._starvation_decks: list[tuple[RandomStarvation, list[bool]]] = []
         self._starvation_draws = cluster.chance.stream("random starvation")
+        self._start_positions: dict[str, int] = {}
         self.probe_jobs: set[str] = set()
 
     def degrade(self, host: Host, fault: Starve | DamagedJdk) -> None:
@@ -140,10 +141,19 @@ class DegradedHosts:
         self._cluster.call_at(moment, self._end, host, incarnation, job.id, run, outcome)
         return True
 
-    def stretch(self, host: Host, length_ms: int) -> int:
-        """Return how long a program takes on this host."""
+    def stretch(self, host: Host, job: Job) -> int:
+        """Return how many milliseconds a program takes on this host."""
         fault = self._faults.get(host.id)
+        length_ms = self._assign_length_ms(job)
         return length_ms * fault.factor if isinstance(fault, Starve) else length_ms
+
+    def _assign_length_ms(self, job: Job) -> int:
+        """Return how long a program takes on a healthy host."""
+        schedule = self._cluster.schedule
+        if not schedule.lengths_by_start:
+            return int(job.program.sources[0].text.split()[1])
+        position = self._start_positions.setdefault(job.id, len(self._start_positions))
+        return schedule.requests[position].run_ms
 
     def on_run_started(self, host: Host, incarnation: Incarnation, job: Job) -> None:
         """Fail a run that has just started if its host is degraded, unless it ends before the time limit."""
@@ -160,7 +170,7 @@ class DegradedHosts:
             outcome = DISK_FULL
             self._ever_degraded.add(host.id)
         elif not job.interactive and (words[0] == STARVING or self._draw_starvation()):
-            delay_ms = int(words[1]) - 1
+            delay_ms = self._assign_length_ms(job) - 1
             outcome = STARVED
         else:
             return

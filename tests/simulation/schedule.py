@@ -263,6 +263,8 @@ class Schedule(msgspec.Struct, frozen=True, forbid_unknown_fields=True):
         first_voters: the peers that vote at first; empty: all.
         stamped: the records have that list, and all peers have passed N5. Otherwise the others are new, and
             get into the `members` of running nodes by a reload.
+        lengths_by_start: the n-th job that starts takes the `run_ms` of the n-th request, in each of its
+            runs. Two simulations that refuse different requests then still run the same programs.
     """
 
     seed: int
@@ -284,6 +286,7 @@ class Schedule(msgspec.Struct, frozen=True, forbid_unknown_fields=True):
     stamped: bool = False
     voter_changes: tuple[VoterChange, ...] = ()
     candidacies: tuple[Candidacy, ...] = ()
+    lengths_by_start: bool = False
 
     @property
     def peer_ids(self) -> tuple[int, ...]:
