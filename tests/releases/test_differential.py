@@ -17,7 +17,7 @@ ROW = Explanation("run+maven", r"^run stdout: [-+] [23]$", "1 + 1 gave 3")
 @pytest.mark.integration
 @pytest.mark.exhaustive
 @pytest.mark.parametrize(
-    "step", [pytest.param(5, id="sample"), pytest.param(1, id="all", marks=pytest.mark.lengthy)]
+    "step", [pytest.param(15, id="sample"), pytest.param(1, id="all", marks=pytest.mark.lengthy)]
 )
 def test_each_difference_from_the_last_release_is_explained(step):
     cases = list_cases(LAST, TODAY)[::step]

@@ -18,6 +18,9 @@ pytestmark = [pytest.mark.integration, pytest.mark.exhaustive]
 CALLBACK_KEY = b"a key of sixteen bytes at least"
 """The key with which the releases' tests verify callbacks."""
 
+MAIN_TEACHING_PAGES = frozenset({"docs/teach/assignments.md", "docs/teach/exercises.md"})
+"""The other pages for teachers use the same routes, and each takes half a minute."""
+
 
 @pytest.fixture(scope="module")
 def cluster(tmp_path_factory):
@@ -57,10 +60,16 @@ def clear_gateway(cluster):
 
 def list_cases(select):
     return [
-        pytest.param(version, case, marks=select_marks(version))
+        pytest.param(version, page, marks=select_page_marks(version, page))
         for version in RELEASES
-        for case in select(version)
+        for page in select(version)
     ]
+
+
+def select_page_marks(version, page):
+    if page.startswith("docs/teach/") and page not in MAIN_TEACHING_PAGES:
+        return [pytest.mark.lengthy]
+    return select_marks(version)
 
 
 def check(version, cases, failures, output, *, several_jdks=False):
