@@ -124,7 +124,7 @@ def test_shrinking_removes_the_leader_without_a_failed_request_or_a_restart():
 
 def test_a_rollback_to_0_6_0_is_refused_and_the_documented_return_keeps_the_jobs():
     accepted = [submit(connect(NAME), 0)]
-    with pytest.raises(AssertionError, match="pre-rollback"):
+    with pytest.raises(AssertionError, match=f"{NAME}-setup"):
         call("helm", "rollback", NAME, "1")
     assert "1 (scaled)" in kubectl("logs", f"job/{NAME}-setup")
 
