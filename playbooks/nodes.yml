@@ -7,8 +7,8 @@
   ansible.builtin.import_playbook: address.yml
 
 # This play changes nothing that a running node reads: if a host can't install the release or refuses its
-# settings, no node restarts. The later plays follow its plan, which
-# roles/javacluster/filter_plugins/restart_plan.py decides; under --check they have no hosts.
+# settings, no node restarts. The later plays follow its plans, which the filters in
+# roles/javacluster/filter_plugins decide; under --check they have no hosts.
 - name: Prepare the nodes, and plan their restarts
   hosts: cluster:&reachable:!retired
   gather_facts: false
@@ -16,17 +16,44 @@
   any_errors_fatal: true
   tags: [pki, javacluster]
   vars:
-    nodes_steps: "{{ ['held'] if ansible_check_mode else ['stop', 'together', 'in_turn', 'held'] }}"
+    nodes_steps:
+      stop: "{{ __javacluster_plan.stop }}"
+      peers: "{{ __javacluster_peers.hosts }}"
+      move: "{{ __javacluster_peers.moves | list }}"
+      together: "{{ __javacluster_plan.together }}"
+      in_turn: "{{ __javacluster_plan.in_turn }}"
+      held: "{{ __javacluster_plan.held }}"
     nodes_leaving: >-
-      {{ groups['retired'] | default([]) | map('extract', hostvars)
-         | selectattr('javacluster_found', 'defined')
-         | selectattr('javacluster_found.running', 'true') }}
+      {%- set nodes = [] -%}
+      {%- for host in groups['retired'] | default([]) | map('extract', hostvars)
+          if host.javacluster_found.running | default(false) -%}
+      {%- set _ = nodes.append({
+            'host': host.inventory_hostname, 'id': host.javacluster_id | int, 'role': host.javacluster_role,
+            'members': (host.javacluster_found.config | from_yaml or {}).members | default([]),
+            'is_current': host.javacluster_found.changes_voters}) -%}
+      {%- endfor -%}
+      {{ nodes }}
+    nodes_run:
+      members: "{{ javacluster_members }}"
+      unreachable: >-
+        {{ groups['unreachable'] | default([]) | intersect(groups['cluster'])
+           | difference(groups['retired'] | default([]))
+           | map('extract', hostvars, 'javacluster_id') | map('int') }}
+      is_rolling: "{{ javacluster_rolling | bool or nodes_only_in_turn | default(false) }}"
+      is_recovery: "{{ nodes_is_recovery | default(false) }}"
+      allows_outage: "{{ javacluster_allow_outage | bool }}"
+    nodes_refusal: "{{ __javacluster_peers.refusal or __javacluster_plan.refusal }}"
   tasks:
     - name: Ask which packages there are
       ansible.builtin.include_role:
         name: base
         tasks_from: packages
       when: __base_packages_there is not defined # provision.yml has asked
+
+    - name: Note that a plan orders the changes # noqa run-once[task]
+      ansible.builtin.set_fact:
+        __javacluster_is_planned: true
+      run_once: true
 
     - name: Issue the certificates
       ansible.builtin.import_role:
@@ -37,30 +64,29 @@
         name: javacluster
         tasks_from: prepare
 
+    - name: Plan the change of the peers # noqa run-once[task]
+      ansible.builtin.set_fact:
+        __javacluster_peers: >-
+          {{ ansible_play_hosts | map('extract', hostvars, '__javacluster_planned')
+             | javacluster_plan_peers(retired=nodes_leaving, **nodes_run) }}
+      run_once: true
+
     - name: Plan the restarts # noqa run-once[task]
       ansible.builtin.set_fact:
         __javacluster_plan: >-
-          {{ ansible_play_hosts | map('extract', hostvars, '__javacluster_planned')
-             | javacluster_plan_restarts(
-               members=javacluster_members,
-               unreachable=groups['unreachable'] | default([]) | intersect(groups['cluster'])
-                 | map('extract', hostvars, 'javacluster_id') | map('int'),
-               leaving=dict(nodes_leaving | map(attribute='inventory_hostname')
-                 | zip(nodes_leaving | map(attribute='javacluster_role'))),
-               is_rolling=javacluster_rolling | bool or nodes_only_in_turn | default(false),
-               is_recovery=nodes_is_recovery | default(false),
-               allows_outage=javacluster_allow_outage | bool) }}
+          {{ __javacluster_peers.nodes
+             | javacluster_plan_restarts(leaving=nodes_leaving | items2dict('host', 'role'), **nodes_run) }}
       run_once: true
 
     - name: Refuse an unsafe plan # noqa run-once[task]
       ansible.builtin.fail:
-        msg: "{{ __javacluster_plan.refusal }}. No node was changed."
+        msg: "{{ nodes_refusal }}. No node was changed."
       run_once: true
-      when: __javacluster_plan.refusal | length > 0
+      when: nodes_refusal | length > 0
 
     - name: Show the plan # noqa run-once[task]
       ansible.builtin.debug:
-        msg: "{{ __javacluster_plan.summary or 'no node changes' }}"
+        msg: "{{ (__javacluster_peers.summary + __javacluster_plan.summary) or 'no node changes' }}"
       run_once: true
 
     - name: Sort the hosts into the plan's steps
@@ -68,7 +94,8 @@
         name: "{{ item[1] }}"
         groups: plan_{{ item[0].key }}
       loop: >-
-        {{ __javacluster_plan | dict2items | selectattr('key', 'in', nodes_steps) | subelements('value') }}
+        {{ ({'held': nodes_steps.held} if ansible_check_mode else nodes_steps) | dict2items
+           | subelements('value') }}
       loop_control:
         label: "{{ item[1] }}: {{ item[0].key }}"
       changed_when: false
@@ -84,6 +111,38 @@
       ansible.builtin.import_role:
         name: javacluster
         tasks_from: stop
+
+- name: Change the peers while the cluster serves
+  hosts: "{{ groups['plan_peers'] | default('!all') }}"
+  gather_facts: false
+  become: true
+  any_errors_fatal: true
+  tags: [pki, javacluster]
+  tasks:
+    - name: Give the plan to retired hosts too
+      ansible.builtin.set_fact:
+        __javacluster_peers: >-
+          {{ ansible_play_hosts | map('extract', hostvars) | selectattr('__javacluster_peers', 'defined')
+             | map(attribute='__javacluster_peers') | first }}
+      when: "'retired' in group_names"
+
+    - name: Change the peers
+      ansible.builtin.import_role:
+        name: javacluster
+        tasks_from: change_peers
+
+- name: Move one peer after the other to its new address
+  hosts: "{{ groups['plan_move'] | default('!all') }}"
+  gather_facts: false
+  become: true
+  serial: 1
+  any_errors_fatal: true
+  tags: [pki, javacluster]
+  tasks:
+    - name: Move the peer
+      ansible.builtin.import_role:
+        name: javacluster
+        tasks_from: move_peer
 
 - name: Change the nodes that need no restart, serve nobody, or need a common restart
   hosts: "{{ groups['plan_together'] | default('!all') }}"

@@ -18,9 +18,13 @@
          | reject('in', groups['unreachable'] | default([])) }}
     # A former member is admitted until the nodes run without it, as their plan may still be refused.
     # retire.yml then closes the firewalls.
+    # A new host admits the same ones as an installed host.
+    provision_config: >-
+      {{ javacluster_found.config | default('')
+         or ansible_play_hosts | map('extract', hostvars)
+            | map(attribute='javacluster_found.config', default='') | select | first | default('') }}
     provision_listed: >-
-      {{ (javacluster_found.config | default('') | from_yaml or {}).members | default([])
-         | map(attribute='host') }}
+      {{ (provision_config | from_yaml or {}).members | default([]) | map(attribute='host') }}
     provision_retired: >-
       {{ groups['retired'] | default([]) | map('extract', hostvars)
          | selectattr('javacluster_found', 'defined')

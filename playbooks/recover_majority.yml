@@ -14,9 +14,12 @@
       {{ (javacluster_peer_hosts + groups['gateways'] | default([]))
          | difference(ansible_play_hosts) | sort }}
     recover_found: "{{ ansible_play_hosts | map('extract', hostvars, 'javacluster_found') }}"
+    recover_stamped: >-
+      {{ recover_found | map(attribute='record') | select | map(attribute='voter_list') | select }}
     recover_voters: >-
-      {{ (recover_found | map(attribute='config') | select | first | default('') | from_yaml).members
-         | default([]) | selectattr('role', 'equalto', 'peer') | map(attribute='id') | map('int') }}
+      {{ (recover_stamped | max)[2] if recover_stamped
+         else (recover_found | map(attribute='config') | select | first | default('') | from_yaml).members
+              | default([]) | selectattr('role', 'equalto', 'peer') | map(attribute='id') | map('int') }}
     recover_votes: >-
       {{ ansible_play_hosts | map('extract', hostvars)
          | selectattr('javacluster_found.record') | selectattr('javacluster_found.record.may_vote')

@@ -4,9 +4,10 @@
 - name: Find the job stores
   ansible.builtin.import_playbook: stores.yml
 
-- name: Check the choice of gateways
+- name: Check the choice of gateways, and verify all backups
   hosts: gateways:&reachable:!retired
   gather_facts: false
+  become: true
   any_errors_fatal: true
   vars:
     restore_stores: "{{ groups['store_own'] | default([]) + (groups['store_shared'] | default([]))[:1] }}"
@@ -16,6 +17,12 @@
         msg: "javacluster_backup_file is for one store: select one of {{ restore_stores }} with --limit"
       run_once: true
       when: javacluster_backup_file | default('') | length > 0 and restore_stores | length > 1
+
+    - name: Verify the backup
+      ansible.builtin.include_role:
+        name: javacluster
+        tasks_from: verify_backup
+      when: inventory_hostname in restore_stores
 
 - name: Restore each gateway's own store
   hosts: "{{ groups['store_own'] | default('!all') }}"

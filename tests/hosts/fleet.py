@@ -102,6 +102,7 @@ class Fleet:
     def __init__(self) -> None:
         """Make a directory for the sockets by which ssh shares a connection; it is removed at the end."""
         self._sockets = tempfile.TemporaryDirectory(prefix="ssh-")
+        self.inventory_path = INVENTORY
 
     @cached_property
     def inventory(self) -> dict[str, Any]:
@@ -152,7 +153,10 @@ class Fleet:
     def playbook(self, name: str, *arguments: str, extra: str = "", fails: bool = False) -> str:
         """Run a playbook as `ansible` runs a command; `extra` is the text of a further inventory."""
         if not extra:
-            return ansible("ansible-playbook", f"playbooks/{name}.yml", *arguments, fails=fails)
+            inventories = (self.inventory_path,)
+            return ansible(
+                "ansible-playbook", f"playbooks/{name}.yml", *arguments, inventories=inventories, fails=fails
+            )
         with tempfile.TemporaryDirectory() as directory:
             path = Path(directory) / "extra.yml"
             path.write_text(extra)
@@ -160,7 +164,7 @@ class Fleet:
                 "ansible-playbook",
                 f"playbooks/{name}.yml",
                 *arguments,
-                inventories=(INVENTORY, str(path)),
+                inventories=(self.inventory_path, str(path)),
                 fails=fails,
             )
 

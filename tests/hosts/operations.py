@@ -16,7 +16,7 @@ from http.client import HTTPSConnection
 from pathlib import Path
 from typing import Any
 
-from tests.hosts.fleet import ANSWER_S, CLIENTS, HEALTHY_S, HELLO, INVENTORY, ROOT, Answer, Fleet, eventually
+from tests.hosts.fleet import ANSWER_S, CLIENTS, HEALTHY_S, HELLO, ROOT, Answer, Fleet, eventually
 
 BIN = Path(sys.executable).parent
 JAVA = {"compiler_warmup_rounds": 1, "default": "{{ default_java | default(0) }}"}
@@ -59,7 +59,7 @@ class MaintainedFleet(Fleet):
 
     def interrupt(self, name: str, task: str, occurrence: int) -> None:
         """Start a playbook, and press Ctrl-C a second after the task has begun for this time."""
-        command = [BIN / "ansible-playbook", "-i", INVENTORY, f"playbooks/{name}.yml"]
+        command = [BIN / "ansible-playbook", "-i", self.inventory_path, f"playbooks/{name}.yml"]
         lines: list[str] = []
         with subprocess.Popen(
             [*command, "-e", json.dumps(self.variables)],

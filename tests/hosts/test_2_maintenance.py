@@ -214,14 +214,14 @@ def test_a_token_is_added_and_revoked_and_its_tenant_is_purged(cluster, tmp_path
     assert changes(output) == []
 
 
-def test_a_peer_is_removed_and_added_with_a_common_restart(cluster):
+def test_a_peer_is_removed_and_added_while_the_cluster_serves(cluster):
     peer = cluster.peers[-1]
-    with cluster.measure("remove a peer: a common restart", is_outage=True):
+    with cluster.measure("remove a peer"):
         output = cluster.playbook("site", extra=overlay(retired={peer: None}))
-    assert "COMMON RESTART" in output
+    assert "COMMON RESTART" not in output
     assert not cluster.on(peer).file("/opt/javacluster").exists
     assert cluster.status(peer) == "GONE"
-    with cluster.measure("add a peer: a common restart", is_outage=True):
+    with cluster.measure("add a peer"):
         cluster.playbook("site")
     cluster.healthy()
     assert cluster.role(peer) == "peer"
@@ -243,7 +243,7 @@ def test_a_worker_is_retired_without_a_restart_of_the_others(cluster):
     assert cluster.lives(worker) == lives
 
 
-def test_a_gateway_is_added_and_removed_in_turn(cluster):
+def test_a_gateway_is_added_and_removed_while_the_cluster_serves(cluster):
     """A worker's machine is the second gateway for a while."""
     spare = [host for host in cluster.group("workers") if host in cluster.live]
     if not spare:

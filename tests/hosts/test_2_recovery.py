@@ -60,7 +60,7 @@ def test_lost_peers_that_return_get_no_gateway_and_no_worker(cluster):
         cluster.playbook("site", extra=retired)
     assert not any(cluster.on(peer).file("/opt/javacluster").exists for peer in lost)
 
-    with cluster.measure("one peer grows to three: a common restart", is_outage=True):
+    with cluster.measure("one peer grows to three"):
         cluster.playbook("site")
     cluster.healthy()
 

@@ -196,10 +196,7 @@ def test_a_host_that_lost_its_disk_is_replaced(fleet: Fleet) -> None:
 
 @pytest.mark.by_hand
 def test_a_peer_leaves_and_another_joins(fleet: Fleet) -> None:
-    """The list of peers may change only while all peers are stopped; `site.yml` stops them (N1).
-
-    In between, the same machine is a worker for a while: adding or removing a worker restarts no other node.
-    """
+    """In between, the machine is a worker for a while: adding or removing one restarts no other node."""
     machine = fleet.peers[-1]
     retired = f"retired:\n  hosts:\n    {machine}:\n"
     worker = f"workers:\n  hosts:\n    {machine}:\n"

@@ -2,14 +2,15 @@
 
 Standard input: `{"document": ..., "installed": ..., "newer": ["java.x", ...]}`. The output has the `document`
 without the newer settings that the release does not know, their names as `left_out`, the release's `problems`
-with it, and `has_other_timings`. Every other unknown key stays, so that it is a problem. Only in `limits` do
-nodes accept unknown keys: these are `ignored`.
+with it, `has_other_timings`, and whether it `changes_voters` online. Every other unknown key stays, so that
+it is a problem. Only in `limits` do nodes accept unknown keys: these are `ignored`.
 """
 
 from __future__ import annotations
 
 import json
 import sys
+from importlib.resources import files
 from typing import Any
 
 import msgspec
@@ -67,6 +68,7 @@ result = {
     "document": given["document"],
     "left_out": leave_out(given["document"], given["newer"]),
     "problems": [],
+    "changes_voters": files("cluster").joinpath("client/voters.py").is_file(),
 }
 try:
     wanted = parse(yaml.safe_dump(given["document"]))

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import hashlib
 from collections.abc import Callable, Iterable, Mapping, Sequence
-from dataclasses import asdict, dataclass, field
+from dataclasses import asdict, dataclass, field, fields, replace
 from typing import Any
 
 Member = Mapping[str, Any]
@@ -13,6 +13,7 @@ Member = Mapping[str, Any]
 ROLE_ORDER = ("gateway", "worker", "peer")
 """The order of a rolling restart; among the peers, the leader is last."""
 ALLOW_OUTAGE = "`-e javacluster_allow_outage=true`"
+WITHOUT_RESTART = frozenset({"none", "update", "reload"})
 EPOCH_MARGIN = 1000
 """A granted vote begins this far above all known epochs: a dead worker may have followed a later leader."""
 
@@ -27,6 +28,8 @@ class Node:
         duty: what it does now: none (stopped, or without a leader), impaired, member or leader.
         members: those of its installed node.yml; empty on a new host.
         has_other_voters: whether its record was written under another list of peers (N1).
+        voters: the ids in its record, if a leader has stamped them; otherwise the peers of `members` vote.
+        reloads_peers: whether peer_change.py changes its peers online.
         has_other_timings: whether its `timing` or `gossip` settings change (G7).
         has_other_secrets: whether its authority or key is no longer the cluster's.
         may_vote: whether its record lets it vote (N5).
@@ -45,6 +48,8 @@ class Node:
     changes: Sequence[str] = ()
     members: Sequence[Member] = ()
     has_other_voters: bool = False
+    voters: Sequence[int] = ()
+    reloads_peers: bool = False
     has_other_timings: bool = False
     has_other_secrets: bool = False
     may_vote: bool = False
@@ -59,6 +64,11 @@ class Node:
         """Whether a restart may affect clients."""
         return self.duty != "none"
 
+    @property
+    def old_voters(self) -> set[int]:
+        """The ids of the peers whose votes it counts now."""
+        return set(self.voters) or _ids(self.members, "peer")
+
 
 @dataclass
 class Plan:
@@ -72,6 +82,8 @@ class Plan:
         in_turn: restart one after the other.
         held: stay unchanged, because the quorum needs them.
         unknown: gateways that can't be ready before the peers have restarted, and so are not awaited.
+        restart: restart, although a reload would read their changed files.
+        accept_voters: get the new list of peers into their records.
         grant_epoch: each peer gets its vote before it starts, for the epochs above this; 0 if none does.
     """
 
@@ -82,6 +94,8 @@ class Plan:
     in_turn: list[str] = field(default_factory=list)
     held: list[str] = field(default_factory=list)
     unknown: list[str] = field(default_factory=list)
+    restart: list[str] = field(default_factory=list)
+    accept_voters: list[str] = field(default_factory=list)
     grant_epoch: int = 0
 
 
@@ -134,7 +148,7 @@ def _find_conflicts(node: Node, run: Run) -> list[str]:
         run.members, "peer"
     )
     conflicts = {
-        "the list of peers": node.has_other_voters or has_other_peers,
+        "the list of peers": node.has_other_voters or (has_other_peers and not node.reloads_peers),
         "the timings": node.has_other_timings,
         "the keys": node.has_other_secrets,
     }
@@ -164,8 +178,7 @@ def _needs_granted_votes(nodes: Sequence[Node], run: Run) -> bool:
 
     def has_old_majority(node: Node) -> bool:
         """An interrupted run may have stopped the peers; a lost majority needs a recovery instead."""
-        old = _ids(node.members, "peer")
-        return node.is_serving or 2 * len(old & voting) > len(old)
+        return node.is_serving or 2 * len(node.old_voters & voting) > len(node.old_voters)
 
     return (
         {node.id for node in peers} == _ids(run.members, "peer")
@@ -195,7 +208,7 @@ def _warn_of_second_cluster(nodes: Sequence[Node], run: Run) -> list[str]:
     """Return a warning if a majority of an old list of peers is not stopped by this run (N1)."""
     leaving = list(run.leaving.values()).count("peer")
     for node in nodes:
-        old = _ids(node.members, "peer")
+        old = node.old_voters
         absent = old - {each.id for each in nodes}
         if node.has_other_voters and len(absent) - leaving > len(old) // 2:
             return [
@@ -241,17 +254,26 @@ def make_plan(nodes: Sequence[Node], run: Run) -> Plan:
     """Order the changes so that a serving cluster keeps serving, unless they need a common restart."""
     plan = Plan()
     conflicts = {node.host: _find_conflicts(node, run) for node in nodes}
+    plan.restart = _hosts(node for node in nodes if conflicts[node.host] and node.action in WITHOUT_RESTART)
+    plan.accept_voters = _hosts(node for node in nodes if node.has_other_voters)
+    nodes = [
+        replace(node, action="restart", changes=node.changes or conflicts[node.host])
+        if node.host in plan.restart
+        else node
+        for node in nodes
+    ]
     interrupted = [node for node in nodes if conflicts[node.host] and _needs_the_others(node, nodes, run)]
     if interrupted:
         cause = " and ".join(conflicts[interrupted[0].host])
         plan.refusal = _refuse_common_restart(nodes, run, cause)
-        plan.summary.append(f"COMMON RESTART for a change of {cause}: requests fail for some seconds.")
+        plan.summary.append(f"COMMON RESTART for a change of {cause}: clients wait, and some may get 503.")
     if any(node.role == "peer" and node.has_other_voters for node in nodes):
         if _find_left_out(nodes, run, "peer"):
             plan.refusal = (
                 "a change of the list of peers needs all of them: run playbooks/site.yml on every host"
             )
-        plan.stop = _hosts(node for node in nodes if node.has_other_voters)
+        # A gateway has no vote. It only restarts, so that its port stays open.
+        plan.stop = _hosts(node for node in nodes if node.has_other_voters and node.role != "gateway")
         plan.stop += [host for host, role in run.leaving.items() if role == "peer"]
         plan.summary += [] if run.is_recovery else _warn_of_second_cluster(nodes, run)
     plan.summary += _warn_of_other_store(nodes)
@@ -286,7 +308,9 @@ def make_plan(nodes: Sequence[Node], run: Run) -> Plan:
 
 def plan_restarts(nodes: Sequence[Mapping[str, Any]], **run: Any) -> dict[str, Any]:
     """`make_plan` for plain data."""
-    return asdict(make_plan([Node(**node) for node in nodes], Run(**run)))
+    known = {each.name for each in fields(Node)}  # the others are for peer_change.py
+    loaded = [Node(**{name: node[name] for name in known.intersection(node)}) for node in nodes]
+    return asdict(make_plan(loaded, Run(**run)))
 
 
 class FilterModule:

@@ -21,9 +21,9 @@ options:
   state:
     description: >-
       C(ready) if the node serves, C(dispensable) if the cluster keeps its quorum without it, C(idle) if it
-      has no job and has handed over leadership.
+      has no job and has handed over leadership, C(led) if it knows a leader.
     type: str
-    choices: [ready, dispensable, idle]
+    choices: [ready, dispensable, idle, led]
     required: true
   member: {description: This node's entry of C(members)., type: dict, required: true}
   members: {description: The cluster's members., type: list, elements: dict, default: []}
@@ -34,7 +34,7 @@ options:
 """
 
 ARGUMENTS = {
-    "state": {"type": "str", "choices": ["ready", "dispensable", "idle"], "required": True},
+    "state": {"type": "str", "choices": ["ready", "dispensable", "idle", "led"], "required": True},
     "member": {"type": "dict", "required": True},
     "members": {"type": "list", "elements": "dict", "default": []},
     "alive": {"type": "list", "elements": "int", "default": []},
@@ -82,12 +82,19 @@ def check_idle(params: dict[str, Any]) -> dict[str, Any]:
     return {}
 
 
+def check_led(params: dict[str, Any]) -> dict[str, Any]:
+    """Return the leader that the node knows."""
+    leader = probes.read_cluster(params["member"])["leader"]
+    if leader is None:
+        raise probes.ProbeError("no leader is known")
+    return {"leader": leader}
+
+
 def main() -> None:
     """Run the module."""
     module = AnsibleModule(ARGUMENTS, supports_check_mode=True)
-    check = {"ready": check_ready, "dispensable": check_dispensable, "idle": check_idle}[
-        module.params["state"]
-    ]
+    checks = {"ready": check_ready, "dispensable": check_dispensable, "idle": check_idle, "led": check_led}
+    check = checks[module.params["state"]]
     deadline = time.monotonic() + module.params["timeout_s"]  # noqa: TID251
     while True:
         try:

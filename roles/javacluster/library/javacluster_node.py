@@ -8,8 +8,8 @@ one.
 from __future__ import annotations
 
 import grp
-import os
 import pwd
+import shlex
 import shutil
 import stat
 import tempfile
@@ -20,7 +20,8 @@ from typing import Any
 
 from ansible.module_utils import javacluster_probes as probes
 from ansible.module_utils.basic import AnsibleModule
-from ansible.module_utils.javacluster_records import grant_vote
+from ansible.module_utils.javacluster_files import MARKER, set_attributes, write
+from ansible.module_utils.javacluster_records import grant_vote, is_stamped
 
 DOCUMENTATION = """
 module: javacluster_node
@@ -51,6 +52,7 @@ options:
   member: {description: The running node's entry of C(members)., type: dict, required: true}
   members: {description: The running node's members., type: list, elements: dict, required: true}
   accept_voters: {description: Whether the record gets the new list of peers., type: bool, default: false}
+  rejoin: {description: Whether the record gives up its vote and its list., type: bool, default: false}
   record: {description: The path of the durable record., type: path, required: true}
   grant_epoch: {description: A peer that is stopped gets its vote above this epoch., type: int, default: 0}
   restart: {description: Whether to restart an unchanged node., type: bool, default: false}
@@ -83,12 +85,12 @@ ARGUMENTS = {
     "member": {"type": "dict", "required": True},
     "members": {"type": "list", "elements": "dict", "required": True},
     "accept_voters": {"type": "bool", "default": False},
+    "rejoin": {"type": "bool", "default": False},
     "record": {"type": "path", "required": True},
     "grant_epoch": {"type": "int", "default": 0},
     "restart": {"type": "bool", "default": False},
 }
-MARKER = Path("/run/javacluster.pending")
-"""Names the action that changed files still need. A reboot removes it, and restarts the node too."""
+DROP_IN = Path("/run/systemd/system/javacluster.service.d/accept-voters.conf")
 ELECTION_S = 8.0
 """A node that knows no leader for this long is not merely in an election."""
 POLL_S = 0.5
@@ -118,25 +120,6 @@ def has_attributes(path: Path, user: str, group: str, mode: str) -> bool:
     except (FileNotFoundError, KeyError):
         return False
     return (status.st_uid, status.st_gid, stat.S_IMODE(status.st_mode)) == wanted
-
-
-def set_attributes(path: Path, user: str, group: str, mode: str) -> None:
-    """Set owner, group and mode."""
-    shutil.chown(path, user, group)
-    path.chmod(int(mode, 8))
-
-
-def write(file: dict[str, Any]) -> None:
-    """Replace a file atomically and durably."""
-    path = Path(file["path"])
-    partial = path.with_name(f".{path.name}.partial")
-    partial.touch(mode=0o600)
-    with partial.open("wb") as stream:
-        stream.write(encode(file))
-        stream.flush()
-        os.fsync(stream.fileno())
-    set_attributes(partial, "root", file["group"], file["mode"])
-    partial.replace(path)
 
 
 class NodeUpdate:
@@ -197,7 +180,7 @@ class NodeUpdate:
             self._add(Action.UPDATE, "start at boot")
         if MARKER.exists():
             self._add(Action.RELOAD if MARKER.read_text() == "RELOAD" else Action.RESTART, "interrupted run")
-        if self._params["accept_voters"]:
+        if self._params["accept_voters"] or self._params["rejoin"]:
             self._add(Action.RESTART, "list of peers")
         if self._params["restart"]:
             self._add(Action.RESTART, "javacluster_restart")
@@ -231,7 +214,7 @@ class NodeUpdate:
         if self.action >= Action.RELOAD:
             MARKER.write_text(self.action.name)
         for file in self._files:
-            write(file)
+            write(Path(file["path"]), encode(file), file["group"], file["mode"])
         user = self._params["user"]
         for directory, mode in self._params["directories"].items():
             Path(directory).mkdir(parents=True, exist_ok=True)
@@ -246,34 +229,42 @@ class NodeUpdate:
             (release / "bin/javacluster").unlink(missing_ok=True)  # first, as it marks a complete release
             shutil.rmtree(release)
 
+    def _list_init(self, option: str) -> list[str]:
+        return [str(self._current / "bin/javacluster"), "init", "--config", self._params["config"], option]
+
+    def _init(self, option: str) -> None:
+        self._run("systemctl", "stop", probes.SERVICE)  # also ends systemd's own attempts to start it
+        self._run("runuser", "-u", self._params["user"], "--", *self._list_init(option))
+
     def _restart(self) -> None:
+        record = Path(self._params["record"])
+        if self._params["accept_voters"] and is_stamped(record):
+            self._init("--voters")  # by the installed release, as an earlier one can't read this record
         link = self._current.with_name("current.partial")
         link.unlink(missing_ok=True)
         link.symlink_to(Path("releases", self._release.name))
         link.replace(self._current)
+        # A stop would release a gateway's port, which systemd keeps open only during a restart.
+        keeps_port = self._params["member"]["role"] == "gateway" and self.action is Action.RESTART
+        DROP_IN.unlink(missing_ok=True)
+        if self._params["accept_voters"] and keeps_port:
+            DROP_IN.parent.mkdir(parents=True, exist_ok=True)
+            DROP_IN.write_text(f"[Service]\nExecStartPre={shlex.join(self._list_init('--voters'))}\n")
         self._run("systemctl", "daemon-reload")
-        program = str(self._current / "bin/javacluster")
-        init = (
-            "runuser",
-            "-u",
-            self._params["user"],
-            "--",
-            program,
-            "init",
-            "--config",
-            self._params["config"],
-        )
-        if self._params["accept_voters"]:
-            self._run("systemctl", "stop", probes.SERVICE)
-            self._run(*init, "--voters")
+        if self._params["rejoin"]:
+            self._init("--rejoin")
+        elif self._params["accept_voters"] and not keeps_port:
+            self._init("--voters")
         elif self.action is Action.START:
-            self._run("systemctl", "stop", probes.SERVICE)  # ends systemd's own attempts to start it
-            self._run(*init, "--record-only")
+            self._init("--record-only")
         if self._params["grant_epoch"] and not probes.is_running():
-            grant_vote(Path(self._params["record"]), self._params["grant_epoch"])
+            grant_vote(record, self._params["grant_epoch"])
         # systemd does not start a service that has failed too often. The command fails for an unloaded unit.
         self._module.run_command(["systemctl", "reset-failed", probes.SERVICE])
         self._run("systemctl", "restart", probes.SERVICE)
+        if DROP_IN.exists():
+            DROP_IN.unlink()
+            self._run("systemctl", "daemon-reload")
 
 
 def is_leaderless(member: probes.Member) -> bool:
@@ -302,6 +293,18 @@ def describe_duty(member: probes.Member, members: list[probes.Member]) -> dict[s
     return {"duty": duty, "required_votes": required, "other_votes": votes}
 
 
+def read_view(member: probes.Member) -> dict[str, Any]:
+    """Return the leader, the voters and the live nodes that the node knows; nothing without a leader."""
+    try:
+        info = probes.read_cluster(member)
+    except probes.ProbeError:
+        return {}
+    if info["leader"] is None:
+        return {}
+    alive = [row["id"] for row in info["nodes"] if row["status"] == "ALIVE"]
+    return {"leader": info["leader"], "voters": info.get("voters"), "alive": alive}
+
+
 def main() -> None:
     """Run the module."""
     module = AnsibleModule(ARGUMENTS, supports_check_mode=True)
@@ -309,10 +312,11 @@ def main() -> None:
     result: dict[str, Any] = {"action": update.action.name.lower(), "changes": update.changes}
     if module.check_mode:
         update.validate()
-        if update.action is Action.RESTART:
+        if update.action in {Action.RELOAD, Action.RESTART}:
             result |= describe_duty(module.params["member"], module.params["members"])
         else:
             result["duty"] = "none" if update.action is Action.START else "member"
+        result["view"] = {} if result["duty"] == "none" else read_view(module.params["member"])
     elif update.action is not Action.NONE:
         update.apply()
     module.exit_json(changed=update.action is not Action.NONE, diff=update.diffs, **result)

@@ -3,13 +3,13 @@
 from __future__ import annotations
 
 import hashlib
-import json
 import ssl
 from pathlib import Path
 from typing import Any
 
 from ansible.module_utils.basic import AnsibleModule
 from ansible.module_utils.javacluster_probes import is_running
+from ansible.module_utils.javacluster_records import read_record
 
 DOCUMENTATION = """
 module: javacluster_survey
@@ -22,19 +22,13 @@ options:
   prefix: {description: The directory of the releases., type: path, required: true}
 """
 
+VOTERS_MODULE = "cluster/client/voters.py"
+"""Releases with this file change voters and reload members. A stopped node could not be asked."""
+
 
 def read_text(path: Path) -> str:
     """Return a file's text; empty if it does not exist."""
     return path.read_text(encoding="utf-8") if path.exists() else ""
-
-
-def read_record(path: Path) -> dict[str, Any]:
-    """Return the voter list's hash, the right to vote and the epoch; nothing without a sound record."""
-    try:
-        record = json.loads(path.read_bytes())["record"]
-        return {name: record[name] for name in ("voters", "may_vote", "accepted")}
-    except (OSError, ValueError, KeyError, TypeError):
-        return {}  # `javacluster init` makes a missing record, and explains a damaged one
 
 
 def read_certificate(directory: Path) -> str:
@@ -75,6 +69,7 @@ def main() -> None:
         "record": read_record(Path(module.params["state_directory"]) / "record.json"),
         "release": current.readlink().name if current.is_symlink() else "",
         "releases": sorted(path.parents[1].name for path in prefix.glob("releases/*/bin/javacluster")),
+        "changes_voters": any(current.glob(f"lib/python*/site-packages/{VOTERS_MODULE}")),
         "running": is_running(),
     }
     # Not among `ansible_facts`, which a fact cache would keep for later runs.

@@ -1,4 +1,4 @@
-"""Edits the durable record of a stopped node (N3). Its format is the same in all releases."""
+"""Reads and edits the durable record of a node (N3). All releases wrap its fields in the same way."""
 
 from __future__ import annotations
 
@@ -6,6 +6,22 @@ import hashlib
 import json
 import os
 from pathlib import Path
+from typing import Any
+
+
+def read_record(path: Path) -> dict[str, Any]:
+    """Return the voters, the right to vote and the epoch; nothing without a sound record."""
+    try:
+        record = json.loads(path.read_bytes())["record"]
+        found = {name: record[name] for name in ("voters", "may_vote", "accepted")}
+        return found | {"voter_list": record.get("voter_list") or []}
+    except (OSError, ValueError, KeyError, TypeError):
+        return {}  # `javacluster init` makes a missing record, and explains a damaged one
+
+
+def is_stamped(path: Path) -> bool:
+    """Whether the record has a list of voters from a leader."""
+    return bool(read_record(path).get("voter_list"))
 
 
 def grant_vote(path: Path, epoch: int) -> None:

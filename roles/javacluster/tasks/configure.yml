@@ -5,6 +5,8 @@
       {{ lookup('ansible.builtin.template', 'node.yml.j2',
                 template_vars={'document': __javacluster_document}) }}
     __javacluster_has_other_timings: false
+    __javacluster_changes_voters: "{{ javacluster_found.changes_voters }}"
+    __javacluster_reloads_members: false
 
 - name: Configure | Have the release validate it
   ansible.builtin.include_tasks: validate.yml
@@ -31,6 +33,10 @@
       members: "{{ __javacluster_installed.members | default([]) }}"
       may_vote: "{{ javacluster_found.record.may_vote | default(false) }}"
       accepted: "{{ javacluster_found.record.accepted | default(0) }}"
+      voter_list: "{{ javacluster_found.record.voter_list | default([]) }}"
+      view: "{{ __javacluster_pending.view }}"
+      is_current: "{{ javacluster_found.changes_voters }}"
+      stays_current: "{{ __javacluster_changes_voters }}"
       has_other_voters: "{{ __javacluster_has_other_voters }}"
       has_other_timings: "{{ __javacluster_has_other_timings }}"
       has_other_secrets: "{{ __pki_outdated | default(false) }}"

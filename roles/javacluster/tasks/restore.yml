@@ -1,14 +1,6 @@
 ---
-# The hosts of the play's batch share one store. All stop, and the first one loads the backup.
-- name: Restore | Check that the backup is there
-  ansible.builtin.assert:
-    that: __javacluster_restored_file is abs and __javacluster_restored_file is file
-    fail_msg: >-
-      name the directory on the controller that has {{ __javacluster_backup | basename }} with
-      `-e javacluster_backup_directory=/ABSOLUTE/PATH`, or a file with
-      `-e javacluster_backup_file=/ABSOLUTE/PATH`
-    quiet: true
-
+# The hosts of the play's batch share one store. All stop, and the first one loads the backup, which
+# verify_backup.yml has accepted.
 - name: Restore | Name the backup
   ansible.builtin.debug:
     msg: "{{ __javacluster_restored_file }} replaces the job store"
@@ -19,33 +11,14 @@
   vars:
     __javacluster_loads: "{{ inventory_hostname == ansible_play_batch[0] and not ansible_check_mode }}"
   block:
-    - name: Restore | Make a temporary directory
-      ansible.builtin.tempfile:
-        state: directory
-        path: /var/tmp
-        prefix: javacluster-restore-
-      register: __javacluster_staging
-      when: __javacluster_loads
-
-    - name: Restore | Give it to the gateway's user
-      ansible.builtin.file:
-        path: "{{ __javacluster_staging.path }}"
-        owner: "{{ javacluster_user }}"
-      when: __javacluster_loads
-
     - name: Restore | Copy the backup to the host
-      ansible.builtin.copy:
-        src: "{{ __javacluster_restored_file }}"
-        dest: "{{ __javacluster_staging.path }}/jobs.sqlite"
-        owner: "{{ javacluster_user }}"
-        mode: "0600"
-      diff: false
+      ansible.builtin.import_tasks: stage_backup.yml
       when: __javacluster_loads
 
     - name: Restore | Stop the gateway
       ansible.builtin.import_tasks: stop.yml
 
-    - name: Restore | Verify and install the backup
+    - name: Restore | Install the backup
       ansible.builtin.command:
         argv: >-
           {{ __javacluster_as_user + [__javacluster_current ~ '/bin/javacluster', 'restore', '--config',

@@ -11,10 +11,14 @@
     directories: "{{ {javacluster_state_directory: '0700', javacluster_log_directory: '0750'} }}"
     member: "{{ __javacluster_running_me }}"
     members: "{{ __javacluster_running_members }}"
-    accept_voters: "{{ __javacluster_has_other_voters }}"
+    accept_voters: >-
+      {{ inventory_hostname in __javacluster_plan.accept_voters | default([])
+         if __javacluster_is_planned | default(false) else __javacluster_has_other_voters }}
+    rejoin: "{{ inventory_hostname in __javacluster_peers.rejoin | default([]) }}"
     record: "{{ javacluster_state_directory }}/record.json"
     grant_epoch: "{{ __javacluster_plan.grant_epoch | default(0) if javacluster_role == 'peer' else 0 }}"
-    restart: "{{ javacluster_restart }}"
+    restart: >-
+      {{ javacluster_restart | bool or inventory_hostname in __javacluster_plan.restart | default([]) }}
   check_mode: "{{ __javacluster_compares | default(false) or ansible_check_mode }}"
   diff: "{{ ansible_diff_mode and __javacluster_compares | default(false) }}"
   register: __javacluster_pending

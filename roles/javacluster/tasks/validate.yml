@@ -45,3 +45,8 @@
           {{ lookup('ansible.builtin.template', 'node.yml.j2',
                     template_vars={'document': __javacluster_fitted.document}) }}
         __javacluster_has_other_timings: "{{ __javacluster_fitted.has_other_timings }}"
+        __javacluster_changes_voters: "{{ __javacluster_fitted.changes_voters }}"
+        # Without a plan, nothing would order the steps of a change of the peers.
+        __javacluster_reloads_members: >-
+          {{ __javacluster_is_planned | default(false) and javacluster_found.changes_voters
+             and __javacluster_installed | javacluster_is_reloadable(__javacluster_fitted.document) }}

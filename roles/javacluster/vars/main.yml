@@ -39,16 +39,28 @@ __javacluster_me:
   http: "{{ javacluster_http | int }}"
 # The node.yml on the host, by which a running node is reached and counts its peers.
 __javacluster_installed: "{{ javacluster_found.config | default('') | from_yaml or {} }}"
-__javacluster_running_members: "{{ __javacluster_installed.members | default(javacluster_members) }}"
+__javacluster_running_members: >-
+  {{ __javacluster_peers.before_restart[inventory_hostname] | default(__javacluster_installed.members)
+     | default(javacluster_members) }}
 __javacluster_running_me: >-
   {{ __javacluster_running_members | selectattr('id', 'equalto', __javacluster_installed.node | default(none))
      | first | default(__javacluster_me) }}
 # Under --check a new release is not on the host.
 __javacluster_has_release: >-
   {{ not ansible_check_mode or __javacluster_wanted in javacluster_found.releases }}
+# Only releases up to 0.6.0 compare the record of a gateway or worker with its members.
 __javacluster_has_other_voters: >-
   {{ javacluster_found.record | length > 0
+     and (javacluster_role == 'peer' or javacluster_found.record.may_vote or not __javacluster_changes_voters)
      and javacluster_found.record.voters != javacluster_members | javacluster_hash_voters(javacluster_name) }}
+# For a step of a change of the peers: node.yml, and its section, with `__javacluster_step_members`.
+__javacluster_step_text: >-
+  {{ lookup('ansible.builtin.template', 'node.yml.j2', template_vars={
+       'document': __javacluster_text | from_yaml | combine({'members': __javacluster_step_members})}) }}
+__javacluster_step_section: >-
+  {{ {'members': __javacluster_step_members} | to_nice_yaml(indent=2, sort_keys=false, width=110) }}
+# How many requests a change of the voters may take in one run.
+__javacluster_requests_max: 50
 # Whom node.yml lists: peers, gateways, and the node itself. Other workers join by gossip, so that one more or
 # one less changes nothing on the others and restarts nobody.
 __javacluster_workers: "{{ javacluster_members | selectattr('role', 'equalto', 'worker') | list }}"
@@ -129,7 +141,8 @@ __javacluster_document: >-
 # may lack. Such a file is then left alone: the operator may have put it there by hand.
 __javacluster_files:
   - path: "{{ __javacluster_config }}"
-    text: "{{ __javacluster_text }}"
+    text: "{{ __javacluster_step_text if __javacluster_step_members is defined else __javacluster_text }}"
+    effect: "{{ 'reload' if __javacluster_reloads_members else 'restart' }}"
     group: "{{ javacluster_user }}"
     mode: "0640"
   - path: /etc/systemd/system/javacluster.service

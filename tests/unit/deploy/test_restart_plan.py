@@ -150,7 +150,19 @@ def test_a_moved_peer_needs_a_common_restart():
 
 def test_all_old_peers_stop_before_one_accepts_a_new_list():
     result = plan(nodes("g0 p1 p2", has_other_voters=True), "g0 p1 p2", leaving={"p3": "peer"})
-    assert result["stop"] == ["g0", "p1", "p2", "p3"]
+    assert result["stop"] == ["p1", "p2", "p3"]
+
+
+def test_a_gateway_accepts_a_new_list_without_a_stop_that_would_close_its_port():
+    result = plan(nodes("g0 p1 p2", has_other_voters=True), "g0 p1 p2")
+    assert "g0" not in result["stop"]
+    assert result["accept_voters"] == ["g0", "p1", "p2"]
+
+
+def test_a_common_restart_includes_the_nodes_that_could_reload_their_members():
+    result = plan(nodes("g0 p1 p2", action="reload"), "g0 p1 p2")
+    assert result["restart"] == ["g0", "p1", "p2"]
+    assert result["summary"][0].startswith("COMMON RESTART")
 
 
 def test_a_stopped_peer_accepts_no_new_list_while_the_limit_excludes_others():

@@ -1,0 +1,79 @@
+"""Ansible module: give a running node other members, and leave the rest of its node.yml alone."""
+
+from __future__ import annotations
+
+import time
+from pathlib import Path
+
+from ansible.module_utils import javacluster_probes as probes
+from ansible.module_utils.basic import AnsibleModule
+from ansible.module_utils.javacluster_files import MARKER, replace_members, write
+
+DOCUMENTATION = """
+module: javacluster_reload
+short_description: Reload the node's members
+description: Fails unless the node then reports these peers.
+author: javacluster
+options:
+  config: {description: The path of node.yml., type: path, required: true}
+  node: {description: The node's id., type: int, required: true}
+  members: {description: The new members., type: list, elements: dict, required: true}
+  section: {description: The same as YAML with the key C(members)., type: str, required: true}
+"""
+
+ARGUMENTS = {
+    "config": {"type": "path", "required": True},
+    "node": {"type": "int", "required": True},
+    "members": {"type": "list", "elements": "dict", "required": True},
+    "section": {"type": "str", "required": True},
+}
+RELOAD_S = 30.0
+POLL_S = 0.2
+
+
+def await_peers(node: int, members: list[probes.Member]) -> None:
+    """Wait until the node has the peers of these members: it only logs a refusal of the file."""
+    (me,) = (member for member in members if int(member["id"]) == node)
+    wanted = {int(member["id"]) for member in members if member["role"] == "peer"}
+    deadline = time.monotonic() + RELOAD_S  # noqa: TID251
+    while True:
+        try:
+            rows = probes.read_cluster(me)["nodes"]
+            found = {row["id"] for row in rows if row["configured"] and row["role"] == "peer"}
+            if found != wanted:
+                raise probes.ProbeError(f"it has the peers {sorted(found)} instead of {sorted(wanted)}")
+        except probes.ProbeError:
+            if time.monotonic() > deadline:  # noqa: TID251
+                raise
+            time.sleep(POLL_S)
+        else:
+            return
+
+
+def main() -> None:
+    """Run the module."""
+    module = AnsibleModule(ARGUMENTS)
+    config = Path(module.params["config"])
+    installed = config.read_text(encoding="utf-8")
+    try:
+        text = replace_members(installed, module.params["section"])
+    except ValueError as error:
+        module.fail_json(msg=f"{config}: {error}")
+    owns_marker = not MARKER.exists()
+    if owns_marker:
+        MARKER.write_text("RELOAD")
+    if text != installed:
+        write(config, text.encode(), config.group(), "0640")
+    if probes.is_running():  # a retired gateway has stopped by now
+        module.run_command(["systemctl", "reload", probes.SERVICE], check_rc=True)
+        try:
+            await_peers(module.params["node"], module.params["members"])
+        except probes.ProbeError as error:
+            module.fail_json(msg=f"the node did not reload its members: {error}. Its journal says why")
+    if owns_marker:
+        MARKER.unlink()
+    module.exit_json(changed=text != installed)
+
+
+if __name__ == "__main__":
+    main()
