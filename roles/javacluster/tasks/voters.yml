@@ -14,13 +14,12 @@
     name: pki
     tasks_from: operator_request
   vars:
-    __javacluster_leader: >-
+    __pki_leader: >-
       {{ __javacluster_peers.widen[inventory_hostname]
          | selectattr('id', 'in', [__javacluster_led.leader, __javacluster_led.leader | string]) | first }}
     __pki_call:
       url: >-
-        http://{{ __javacluster_leader.host | regex_replace('^(.*:.*)$', '[\\1]') }}:{{
-        __javacluster_leader.http }}
+        http://{{ __pki_leader.host | regex_replace('^(.*:.*)$', '[\\1]') }}:{{ __pki_leader.http }}
       method: PUT
       target: /v1/voters?{{ __javacluster_query }}
       statuses: [200, 409, 503, -1] # the last two: another peer leads by now
