@@ -6,6 +6,7 @@ then orders the remaining changes; a change of the peers that can't be made onli
 
 from __future__ import annotations
 
+import json
 from collections.abc import Callable, Iterable, Mapping, Sequence
 from dataclasses import asdict, dataclass, field, fields
 from typing import Any
@@ -133,7 +134,9 @@ class Cluster:
         self.nodes = nodes
         self.run = run
         self.wanted = _peers(run.members)
-        self.view = max((node.view for node in nodes if node.view), key=self._rank, default={})
+        # Lost peers that return after a recovery have a leader of their own, and the earlier key.
+        views = [node.view for node in nodes if node.view and not node.has_other_secrets]
+        self.view = max(views, key=self._rank, default={})
         if self.view:
             reported = self.view["voters"] or {"ids": [], "stamped": False}
             self.voters = set(reported["ids"])
@@ -144,7 +147,7 @@ class Cluster:
             self.is_stamped = bool(newest)
         self.target = set(self.wanted) - (set(run.unreachable) - self.voters)
         self.joining = [node for node in nodes if self._is_joining(node)]
-        running = [node for node in nodes if node.duty != "none" and node.entry]
+        running = [node for node in nodes if node.entry and not self._is_cut_off(node)]
         self.serving = [node for node in running if node not in self.joining]
         moving = [node for node in self.serving if self._has_moved(node)]
         self.moving = sorted(moving, key=lambda node: node.id == self.view.get("leader"))
@@ -157,11 +160,14 @@ class Cluster:
         is_peer = node.was_peer and node.id in self.wanted
         return is_peer and _endpoint(node.entry) != _endpoint(self.wanted[node.id])
 
+    def _is_cut_off(self, node: Node) -> bool:
+        return node.duty == "none" or (node.has_other_secrets and bool(self.view))
+
     def _is_joining(self, node: Node) -> bool:
         """Whether a wanted peer does no work as one: it is new, stopped, cut off, or has lost its address."""
         if node.role != "peer":
             return False
-        return node.duty == "none" or not node.was_peer or (self._has_moved(node) and not node.view)
+        return self._is_cut_off(node) or not node.was_peer or (self._has_moved(node) and not node.view)
 
     def has_wanted_peers(self, node: Node) -> bool:
         """Whether the node's installed members have the inventory's peers."""
@@ -204,8 +210,8 @@ class Cluster:
         if older or not self.view["voters"]:
             return f"{_join(older) or 'the leader'}: release 0.6.0 or older"
         listed = [node for node in self.serving if node.role != "worker"]
-        if any(node.has_other_timings or node.has_other_secrets for node in listed):
-            return "the timings or the keys change too"
+        if any(node.has_other_timings for node in listed):
+            return "the timings change too"
         if any(node.id in self.wanted for node in former):
             return "a retired node that runs has the id of a peer"
         live = len(self.target - set(self.run.unreachable))
@@ -372,6 +378,7 @@ def plan_peers(
     nodes: Sequence[Mapping[str, Any]], retired: Sequence[Mapping[str, Any]] = (), **run: Any
 ) -> dict[str, Any]:
     """`make_plan` for plain data. The result's `nodes` are the input of restart_plan.py."""
+    nodes, retired, run = json.loads(json.dumps([nodes, retired, run]))  # `asdict` can't copy Ansible's types
     plan = asdict(make_plan(list(map(_load, nodes)), Run(retired=list(map(_load, retired)), **run)))
     overrides = plan.pop("overrides")
     return plan | {"nodes": [{**node, **overrides[node["host"]]} for node in nodes]}

@@ -28,24 +28,30 @@ ARGUMENTS = {
     "section": {"type": "str", "required": True},
 }
 RELOAD_S = 30.0
-POLL_S = 0.2
+POLL_S = 0.5
 
 
-def await_peers(node: int, members: list[probes.Member]) -> None:
-    """Wait until the node has the peers of these members: it only logs a refusal of the file."""
+def require_peers(node: int, members: list[probes.Member]) -> None:
+    """Raise `ProbeError` unless the node has the peers of these members: it only logs a refused file."""
     (me,) = (member for member in members if int(member["id"]) == node)
     wanted = {int(member["id"]) for member in members if member["role"] == "peer"}
+    rows = probes.read_cluster(me)["nodes"]
+    found = {row["id"] for row in rows if row["configured"] and row["role"] == "peer"}
+    if found != wanted:
+        raise probes.ProbeError(f"it has the peers {sorted(found)} instead of {sorted(wanted)}")
+
+
+def reload(module: AnsibleModule) -> None:
+    """Repeat the reload until it takes effect: a node keeps a voter until it has heard of its removal."""
     deadline = time.monotonic() + RELOAD_S  # noqa: TID251
     while True:
+        module.run_command(["systemctl", "reload", probes.SERVICE], check_rc=True)
+        time.sleep(POLL_S)
         try:
-            rows = probes.read_cluster(me)["nodes"]
-            found = {row["id"] for row in rows if row["configured"] and row["role"] == "peer"}
-            if found != wanted:
-                raise probes.ProbeError(f"it has the peers {sorted(found)} instead of {sorted(wanted)}")
-        except probes.ProbeError:
+            require_peers(module.params["node"], module.params["members"])
+        except probes.ProbeError as error:
             if time.monotonic() > deadline:  # noqa: TID251
-                raise
-            time.sleep(POLL_S)
+                module.fail_json(msg=f"the node did not reload its members: {error}. Its journal says why")
         else:
             return
 
@@ -65,11 +71,7 @@ def main() -> None:
     if text != installed:
         write(config, text.encode(), config.group(), "0640")
     if probes.is_running():  # a retired gateway has stopped by now
-        module.run_command(["systemctl", "reload", probes.SERVICE], check_rc=True)
-        try:
-            await_peers(module.params["node"], module.params["members"])
-        except probes.ProbeError as error:
-            module.fail_json(msg=f"the node did not reload its members: {error}. Its journal says why")
+        reload(module)
     if owns_marker:
         MARKER.unlink()
     module.exit_json(changed=text != installed)

@@ -22,7 +22,7 @@
         http://{{ __pki_leader.host | regex_replace('^(.*:.*)$', '[\\1]') }}:{{ __pki_leader.http }}
       method: PUT
       target: /v1/voters?{{ __javacluster_query }}
-      statuses: [200, 409, 503, -1] # the last two: another peer leads by now
+      statuses: [200, 409, 401, 503, -1] # the last three: another peer leads by now
 
 - name: Use the response
   vars:
@@ -33,11 +33,14 @@
     - name: Voters | Note the step
       ansible.builtin.set_fact:
         __javacluster_requests: "{{ __javacluster_requests | default(0) + 1 }}"
-      changed_when: __javacluster_response.status == 200
+      changed_when: __javacluster_response.status == 200 and not __javacluster_is_done
 
     - name: Voters | Show the step
       ansible.builtin.debug:
-        msg: "{{ __javacluster_step.step | default(__javacluster_step or __javacluster_response.msg) }}"
+        msg: >-
+          {{ 'voters: ' ~ __javacluster_step.voters.ids | join(', ') if __javacluster_is_done
+             else __javacluster_step.step | default(__javacluster_step.detail)
+                  | default(__javacluster_response.msg) }}
       failed_when: >-
         __javacluster_response.status == 409
         or (__javacluster_requests >= __javacluster_requests_max and not __javacluster_is_done)

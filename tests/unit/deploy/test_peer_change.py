@@ -221,6 +221,20 @@ def test_a_stamped_peer_forgets_its_list_if_the_others_have_given_it_up():
     assert peers["rejoin"] == ["p3"]
 
 
+def test_lost_peers_with_a_leader_of_their_own_rejoin_a_recovered_cluster():
+    lost = serving("p2 p3", version=9, action="restart", has_other_secrets=True)
+    peers, _ = plan_online(serving("g0 p1", "g0 p1") + lost, THREE)
+    assert peers["summary"][1] == "1. stamp the voters 1"
+    assert peers["rejoin"] == list(peers["join"]) == ["p2", "p3"]
+
+
+def test_replaced_secrets_leave_a_stamped_list_alone():
+    peers, restarts = plan(serving(THREE, version=3, action="restart", has_other_secrets=True), THREE)
+    assert restarts["summary"][0].startswith("COMMON RESTART for a change of the keys")
+    assert not peers["rejoin"]
+    assert not restarts["accept_voters"]
+
+
 def test_a_removed_peer_that_returns_changes_nothing():
     now = "g0 p1 p2 p4"
     peers, _ = plan_online(serving(now, now, version=3, action="none"), now, serving("p3"))
@@ -250,7 +264,7 @@ def test_a_live_peer_that_the_run_does_not_reach_prevents_only_additions():
     [
         ({"is_current": False}, "release 0.6.0 or older"),
         ({"stays_current": False}, "release 0.6.0 or older"),
-        ({"has_other_timings": True}, "the timings or the keys"),
+        ({"has_other_timings": True}, "the timings change too"),
     ],
 )
 @pytest.mark.parametrize("version", [0, 3])
