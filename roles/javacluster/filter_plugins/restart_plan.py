@@ -13,6 +13,7 @@ Member = Mapping[str, Any]
 ROLE_ORDER = ("gateway", "worker", "peer")
 """The order of a rolling restart; among the peers, the leader is last."""
 ALLOW_OUTAGE = "`-e javacluster_allow_outage=true`"
+OTHER_PEERS = "the list of peers"
 WITHOUT_RESTART = frozenset({"none", "update", "reload"})
 EPOCH_MARGIN = 1000
 """A granted vote begins this far above all known epochs: a dead worker may have followed a later leader."""
@@ -148,7 +149,7 @@ def _find_conflicts(node: Node, run: Run) -> list[str]:
         run.members, "peer"
     )
     conflicts = {
-        "the list of peers": node.has_other_voters or (has_other_peers and not node.reloads_peers),
+        OTHER_PEERS: node.has_other_voters or (has_other_peers and not node.reloads_peers),
         "the timings": node.has_other_timings,
         "the keys": node.has_other_secrets,
     }
@@ -254,7 +255,8 @@ def make_plan(nodes: Sequence[Node], run: Run) -> Plan:
     """Order the changes so that a serving cluster keeps serving, unless they need a common restart."""
     plan = Plan()
     conflicts = {node.host: _find_conflicts(node, run) for node in nodes}
-    plan.restart = _hosts(node for node in nodes if conflicts[node.host] and node.action in WITHOUT_RESTART)
+    with_other_peers = [node for node in nodes if OTHER_PEERS in conflicts[node.host]]
+    plan.restart = _hosts(node for node in with_other_peers if node.action in WITHOUT_RESTART)
     plan.accept_voters = _hosts(node for node in nodes if node.has_other_voters)
     nodes = [
         replace(node, action="restart", changes=node.changes or conflicts[node.host])
