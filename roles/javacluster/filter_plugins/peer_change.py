@@ -193,12 +193,11 @@ class Cluster:
 
     @property
     def strays(self) -> list[int]:
-        """The live members that keep the leader from adding a voter, as this run can't reload them."""
+        """The live nodes that keep the leader from adding a voter, as this run can't reload them."""
         if not self.target - self.voters:
             return []
         reached = {node.id for node in (*self.nodes, *self.run.retired)}
-        listed = self.voters | {int(each["id"]) for each in self.run.members if each["role"] != "worker"}
-        return sorted(listed.intersection(self.view["alive"]) - reached)
+        return sorted(set(self.view["alive"]) - reached)
 
     def find_obstacle(self) -> str:
         """Return why the peers can't change online; empty if they can."""
@@ -248,7 +247,8 @@ def _plan_voters(cluster: Cluster, plan: Plan, staying: Peers) -> list[Node]:
     former = cluster.find_former_peers()
     wide = {**staying, **former}
     retired = [node for node in cluster.run.retired if node.is_current and node.id not in cluster.wanted]
-    retired = [node for node in retired if node.id in former or node.role == "gateway"]
+    others = set(cluster.view["alive"]) - {node.id for node in retired if node.was_peer}
+    retired = [node for node in retired if node.id in former or node.id in others]
     leaving = [node for node in (*cluster.serving, *retired) if node.id in former]
     remaining = [node for node in (*cluster.serving, *cluster.joining) if node not in leaving]
     plan.agent = min(cluster.serving, key=lambda node: (not node.view, node.role == "worker")).host
@@ -305,7 +305,7 @@ def _refuse_online(cluster: Cluster) -> str:
     if cluster.strays:
         return (
             f"the nodes {cluster.strays} run, but this playbook does not reach them, so they would not learn "
-            "of a new peer. Keep a former peer in the inventory and in `retired`, or stop these nodes"
+            "of a new peer. Include them in the run, a former member in `retired`, or stop them"
         )
     return ""
 

@@ -27,7 +27,9 @@ def is_stamped(path: Path) -> bool:
 def grant_vote(path: Path, epoch: int) -> None:
     """Let a peer vote in epochs above this one. It is safe only if no peer has promised a higher one (N5)."""
     record = json.loads(path.read_bytes())["record"]
-    record.update(may_vote=True, accepted=max(epoch, record["accepted"]), promised_node=-1, promised_boot=0)
+    accepted = max(epoch, record["accepted"])
+    record.update(may_vote=True, accepted=accepted, promised_node=-1, promised_boot=0)
+    record.update(fence_epoch=accepted, fence_leader=-1)  # the peer then ignores former lists of voters
     encoded = json.dumps(record, separators=(",", ":"))
     checksum = hashlib.sha256(encoded.encode()).hexdigest()
     owner = path.stat()

@@ -253,6 +253,13 @@ def test_a_change_is_refused_in_a_rolling_update_and_under_a_limit():
     assert "every host" in plan(serving("g0"), "g0 p1 p2 p3b")[0]["refusal"]
 
 
+def test_an_addition_needs_every_live_worker_reloaded():
+    nodes = serving(THREE, alive=[0, 1, 2, 3, 5]) + new("p4")
+    assert "the nodes [5] run" in plan(nodes, f"{THREE} p4 w5")[0]["refusal"]
+    peers, _ = plan_online(nodes, f"{THREE} p4", serving("w5", f"{THREE} w5"))
+    assert hosts(peers["widen"]["w5"]) == f"{THREE} p4 w5"
+
+
 def test_a_live_peer_that_the_run_does_not_reach_prevents_only_additions():
     nodes = serving("g0 p1 p2", alive=[0, 1, 2, 3])
     assert "the nodes [3] run" in plan(nodes + new("p4"), "g0 p1 p2 p4")[0]["refusal"]

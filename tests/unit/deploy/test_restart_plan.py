@@ -208,7 +208,7 @@ def test_a_node_loads_a_record_with_a_granted_vote(tmp_path):
     with closing(RecordStore(tmp_path)) as store:
         record = store.load("name", 1, "voters")
     assert record.may_vote
-    assert record.accepted == 1007
+    assert record.accepted == record.fence_epoch == 1007
 
 
 def test_dropping_a_majority_of_peers_warns_of_a_second_cluster():
