@@ -305,7 +305,8 @@ class Node:
     def _build_endpoints(self) -> dict[NodeId, IStreamClientEndpoint]:
         peers = [member for member in self._config.members if member.role is Role.PEER]
         find_address = self._addresses.get if self._config.dynamic_addresses else None
-        return build_endpoints(self._reactor, peers, find_address)
+        source = self._config.listen or self._config.me.host
+        return build_endpoints(self._reactor, peers, find_address, source)
 
     def _create_driver(self, store: RecordStore) -> Driver:
         runs: RunAdapter = NoRunAdapter()

@@ -5,6 +5,7 @@ from __future__ import annotations
 import random
 from collections import Counter
 from collections.abc import Callable, Iterable, Mapping
+from ipaddress import ip_address
 from typing import Any, cast
 
 from twisted.internet.defer import CancelledError, Deferred, succeed
@@ -48,6 +49,7 @@ from cluster.net.tls.connection import Channel
 from cluster.net.tls.identity import Identity
 from cluster.net.tls.link_check import LinkCheck
 from cluster.net.tls.refusal import explain_dial_error
+from cluster.net.udp.addresses import is_ip_address
 from cluster.wire.messages import Frame
 
 HALF_OPEN_MAX = 64
@@ -79,27 +81,39 @@ FindAddress = Callable[[NodeId], str | None]
 
 @implementer(IStreamClientEndpoint)
 class _MemberEndpoint:
-    def __init__(self, reactor: IReactorTime, member: Member, find_address: FindAddress | None) -> None:
+    def __init__(
+        self, reactor: IReactorTime, member: Member, find_address: FindAddress | None, source: str
+    ) -> None:
         self._reactor = reactor
         self._member = member
         self._find_address = find_address
+        is_chosen = is_ip_address(source) and not ip_address(source).is_unspecified
+        self._bind_address = (source, 0) if is_chosen else None
 
     def connect(self, factory: IProtocolFactory) -> Deferred[IProtocol]:
         member = self._member
         address = self._find_address(NodeId(member.id)) if self._find_address else None
-        endpoint = HostnameEndpoint(self._reactor, address or member.host, member.tcp, timeout=CONNECT_S)
+        endpoint = HostnameEndpoint(
+            self._reactor, address or member.host, member.tcp, CONNECT_S, self._bind_address
+        )
         return endpoint.connect(factory)
 
 
 def build_endpoints(
-    reactor: IReactorTime, members: Iterable[Member], find_address: FindAddress | None = None
+    reactor: IReactorTime,
+    members: Iterable[Member],
+    find_address: FindAddress | None = None,
+    source: str = "",
 ) -> dict[NodeId, IStreamClientEndpoint]:
     """Return an endpoint for each member that accepts channels.
 
     Each attempt connects to the address that `find_address` returns; without one, it resolves the name.
+    It comes from `source`, like the node's datagrams: firewalls admit no other address of the host.
     """
     return {
-        NodeId(member.id): _MemberEndpoint(reactor, member, find_address) for member in members if member.tcp
+        NodeId(member.id): _MemberEndpoint(reactor, member, find_address, source)
+        for member in members
+        if member.tcp
     }
 
 

@@ -8,8 +8,12 @@ from pathlib import Path
 
 import pytest
 
+from twisted.internet.protocol import Factory, Protocol
 from twisted.internet.ssl import CertificateOptions, TLSVersion
+from twisted.internet.test.test_endpoints import deterministicResolvingReactor
+from twisted.internet.testing import MemoryReactorClock
 
+from cluster.config import Member
 from cluster.core.events import (
     ChannelClosed,
     ChannelOpened,
@@ -581,3 +585,15 @@ def test_g9_surplus_connections_of_a_node_do_not_close_the_channel_in_use(net):
         net.raw_tls(leader, net.certificates.of(2, Role.PEER))
         net.settle()
     assert [event.channel for event in leader.of(ChannelClosed)] == [2]
+
+
+@pytest.mark.parametrize(
+    ("source", "bound"), [("127.0.0.2", ("127.0.0.2", 0)), ("0.0.0.0", None), ("::", None), ("", None)]
+)
+def test_a_channel_comes_from_the_address_that_the_node_listens_on(source, bound):
+    reactor = MemoryReactorClock()
+    peer = Member(id=1, role=Role.PEER, host="127.0.0.1", udp=8011, tcp=8012)
+    resolving = deterministicResolvingReactor(reactor, [peer.host])
+    connections.build_endpoints(resolving, [peer], source=source)[1].connect(Factory.forProtocol(Protocol))
+    ((host, port, _factory, _timeout, bind_address),) = reactor.tcpClients
+    assert (host, port, bind_address) == (peer.host, peer.tcp, bound)
