@@ -196,7 +196,7 @@ def describe_voter_change(voters: VotersInfo) -> str:
     peers = ", ".join(map(str, voters.peers))
     return (
         f"a change of peers is in progress: the voters are {ids}, and `members` has the peers {peers}. "
-        "If it was interrupted, repeat `javacluster voters set`"
+        "If it was interrupted, repeat `site.yml` or `javacluster voters set`"
     )
 
 
