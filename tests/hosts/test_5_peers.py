@@ -115,12 +115,15 @@ def test_a_peer_moves_to_another_address(cluster):
     leader = cluster.leader()
     starts = cluster.read_starts()
     stamp = cluster.read_record(leader)["voter_list"]
-    cluster.add_address(leader, re.sub(r"\d+$", "99", cluster.address(leader)))
+    old_address = cluster.address(leader)
+    cluster.add_address(leader, re.sub(r"\d+$", "99", old_address))
     cluster.edit_inventory(cluster.members)
     with cluster.measure("change the leader's address"):
         cluster.playbook("site")
     cluster.assert_complete()
     assert cluster.find_restarted(starts) == [leader]
+    assert old_address not in cluster.run(cluster.gateway, "nft list table inet javacluster")
+    assert old_address not in cluster.run(leader, "ss --no-header --tcp --numeric 'dport = :8012'")
     assert cluster.read_record(leader)["voter_list"][2] == stamp[2]
 
 
@@ -132,7 +135,7 @@ def test_the_next_run_completes_a_replacement_that_was_interrupted_three_times(c
         assert len(cluster.read_voters()) == 3
         cluster.interrupt("site", "Voters | Show the step", 2)
         print("voters after the second interruption:", cluster.read_voters())
-        cluster.interrupt("site", "Stop | Stop the node", 2)
+        cluster.interrupt("site", "Stop | Stop the node", 1)
         assert cluster.read_voters() == cluster.members
         cluster.playbook("site")
     cluster.assert_complete()

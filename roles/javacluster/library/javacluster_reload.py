@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import time
+from collections.abc import Iterable
 from pathlib import Path
 
 from ansible.module_utils import javacluster_probes as probes
@@ -31,14 +32,19 @@ RELOAD_S = 30.0
 POLL_S = 0.5
 
 
+def list_endpoints(peers: Iterable[probes.Member]) -> list[str]:
+    """Return the id, address and ports of each peer."""
+    return sorted(f"{peer['id']} at {peer['host']}:{peer['udp']}/{peer['tcp']}" for peer in peers)
+
+
 def require_peers(node: int, members: list[probes.Member]) -> None:
     """Raise `ProbeError` unless the node has the peers of these members: it only logs a refused file."""
     (me,) = (member for member in members if int(member["id"]) == node)
-    wanted = {int(member["id"]) for member in members if member["role"] == "peer"}
-    rows = probes.read_cluster(me)["nodes"]
-    found = {row["id"] for row in rows if row["configured"] and row["role"] == "peer"}
+    info = probes.read_cluster(me)
+    wanted = list_endpoints(member for member in members if member["role"] == "peer")
+    found = list_endpoints(row for row in info["nodes"] if row["id"] in info["voters"]["peers"])
     if found != wanted:
-        raise probes.ProbeError(f"it has the peers {sorted(found)} instead of {sorted(wanted)}")
+        raise probes.ProbeError(f"it has the peers {found} instead of {wanted}")
 
 
 def reload(module: AnsibleModule) -> None:
