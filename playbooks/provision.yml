@@ -9,7 +9,7 @@
   become: true
   any_errors_fatal: true
   force_handlers: true # a profile that was written before another host failed is loaded
-  vars:
+  vars: &variables
     # The first role installs what the others need too, because each run of apt takes seconds. Each role still
     # asks for its own packages. The role java installs its own, because it first has to choose the JDK.
     base_packages_ahead: [nftables, python3-cryptography, python3-venv]
@@ -50,3 +50,15 @@
       changed_when: false
       when: firewall_leaving | length > 0
       tags: [firewall]
+
+# A retired node serves, and may lead, until the new members have joined.
+- name: Admit new members on the retired hosts
+  hosts: cluster:&retired:&reachable
+  gather_facts: false
+  become: true
+  any_errors_fatal: true
+  vars: *variables
+  roles:
+    - role: firewall
+      tags: [firewall]
+      when: javacluster_found.running | default(false)

@@ -29,7 +29,8 @@ def cluster(tmp_path_factory):
         pytest.skip("needs `PEERS=5 vagrant up --provider=lxc --no-provision`")
     fleet = ChangingFleet(tmp_path_factory.mktemp("inventory"))
     with suppress(OSError):  # so that a part of the chain can run on an installed cluster
-        rows = [row for row in fleet.info()["nodes"] if row["role"] == "peer"]
+        info = fleet.info()
+        rows = [row for row in info["nodes"] if row["id"] in info["voters"]["ids"]]
         found = {f"peer-{row['id']}": row["host"] for row in rows}
         fleet.moved = {host: address for host, address in found.items() if address != fleet.address(host)}
         fleet.edit_inventory(list(found))
