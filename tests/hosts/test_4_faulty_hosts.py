@@ -303,6 +303,34 @@ def test_failover_works_after_a_package_update(fleet: Fleet, address: Address, c
         eventually(lambda: "restart is due" not in read_status(fleet), "no restart is due")
 
 
+@pytest.mark.usefixtures("address")
+def test_existing_database_gets_the_settings_and_a_time_daemon(fleet: Fleet) -> None:
+    """Release 0.6.0 installed neither. Containers get a time daemon only on request, and can't run it."""
+    hosts = fleet.group("jobs_database")
+    parameters = {
+        "max_slot_wal_keep_size": "1GB",
+        "shared_preload_libraries": "plpgsql,libpqwalreceiver",
+        "jit": "off",
+    }
+    removals = " ".join(f"--pg {name}=null" for name in parameters)
+    wait_until_whole(fleet)
+    fleet.run(
+        hosts[0], f"{PATRONICTL} edit-config --force --quiet --set maximum_lag_on_failover=null {removals}"
+    )
+    eventually(lambda: query(fleet, "SHOW max_slot_wal_keep_size") == ["-1"], "the WAL has no limit")
+    for host in hosts:
+        fleet.run(host, "systemctl mask systemd-timesyncd")
+
+    fleet.playbook("database", "-e", "base_time_package=systemd-timesyncd")
+
+    assert f"maximum_lag_on_failover: {2**50}" in fleet.run(hosts[0], f"{PATRONICTL} show-config")
+    for host in hosts:
+        assert fleet.on(host).package("systemd-timesyncd").is_installed
+        for name, value in parameters.items():
+            assert fleet.run(host, f"{PSQL} -c 'SHOW {name}'").strip() == value
+    assert query(fleet, "SELECT name FROM pg_settings WHERE pending_restart") == []
+
+
 # --- the address ------------------------------------------------------------------------------------------
 
 

@@ -49,6 +49,7 @@ class Address:
         if key:
             headers["Idempotency-Key"] = key
         deadline = time.monotonic() + GIVE_UP_S
+        failures = []
         while True:
             connection = http.client.HTTPConnection(self.host, PORT, timeout=REQUEST_S)
             try:
@@ -65,7 +66,8 @@ class Address:
                 text = repr(error)
             finally:
                 connection.close()
-            assert time.monotonic() < deadline, f"{path}: {text}"
+            failures.append(f"{time.strftime('%X')} {text}")
+            assert time.monotonic() < deadline, "\n".join([path, *failures])
             time.sleep(RETRY_S)
 
     def wait(self, path: str, credential: str = "") -> Any:
