@@ -26,8 +26,8 @@
 - name: Verify | Check that a gateway serves at the virtual address
   ansible.builtin.uri:
     url: >-
-      http://{{ javacluster_virtual_address | regex_replace('^(.*:.*)$', '[\\1]') }}:{{
-      javacluster_http }}/readyz
+      http://{{ '[' ~ javacluster_virtual_address ~ ']' if ':' in javacluster_virtual_address
+                else javacluster_virtual_address }}:{{ javacluster_http }}/readyz
     use_proxy: false
     timeout: 3
   register: __javacluster_virtual_response

@@ -19,7 +19,8 @@
          | selectattr('id', 'in', [__javacluster_led.leader, __javacluster_led.leader | string]) | first }}
     __pki_call:
       url: >-
-        http://{{ __pki_leader.host | regex_replace('^(.*:.*)$', '[\\1]') }}:{{ __pki_leader.http }}
+        http://{{ '[' ~ __pki_leader.host ~ ']' if ':' in __pki_leader.host else __pki_leader.host }}:{{
+        __pki_leader.http }}
       method: PUT
       target: /v1/voters?{{ __javacluster_query }}
       statuses: [200, 409, 401, 503, -1] # the last three: another peer leads by now

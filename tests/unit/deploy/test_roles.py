@@ -73,6 +73,16 @@ def test_a_rehearsal_reads_nothing_that_no_command_has_said(role: Path) -> None:
             assert told, f"{file.name}: {task['name']}"
 
 
+@pytest.mark.parametrize("role", ROLES, ids=lambda role: role.name)
+def test_no_backreference_is_escaped_twice(role: Path) -> None:
+    """Only a double-quoted YAML string needs two backslashes; elsewhere they yield the text `\\1`."""
+    for file in [*role.glob("tasks/*.yml"), *role.glob("vars/*.yml")]:
+        values = [
+            event.value for event in yaml.parse(file.read_text()) if isinstance(event, yaml.ScalarEvent)
+        ]
+        assert [value for value in values if r"\\1" in value] == [], file.name
+
+
 FITTED = ROLES[0].parent / "javacluster" / "files" / "fitted_settings.py"
 
 
