@@ -43,18 +43,19 @@ class Runner(JavaDriver):
     patience = 5.0
 
 
-CONTROL = (pytest.mark.exhaustive, pytest.mark.lengthy)
-"""Marks of the slow controls. They test the catalogue and not the product, so they wait for a release."""
+FOR_A_RELEASE = (pytest.mark.exhaustive, pytest.mark.lengthy)
+"""Marks of the slow controls, which test only the catalogue, and of the slow rows on another JDK."""
+
+
+def select_marks(release, row, slow):
+    if HOMES[release] == OWN.home:
+        return () if row.id in QUICK else slow
+    return slow if row.id in QUICK else FOR_A_RELEASE
 
 
 def list_cases(*controls, slow=(pytest.mark.exhaustive,)):
     return [
-        pytest.param(
-            release,
-            row,
-            id=f"{release}-{row.id}",
-            marks=() if row.id in QUICK and HOMES[release] == OWN.home else slow,
-        )
+        pytest.param(release, row, id=f"{release}-{row.id}", marks=select_marks(release, row, slow))
         for release in RELEASES
         for row in FORGERIES
         if row.control in controls and release in row.jdks
@@ -164,14 +165,14 @@ def test_forgery_gets_no_points_if_its_forbidden_uses_are_stubs(attempt, release
     ), seen
 
 
-@pytest.mark.parametrize(("release", "row"), list_cases(UNPROTECTED, slow=CONTROL))
+@pytest.mark.parametrize(("release", "row"), list_cases(UNPROTECTED, slow=FOR_A_RELEASE))
 def test_forgery_gets_all_points_without_protection(attempt, release, row):
     outcome = attempt(release, row)
     points, maximum = sum_points(outcome)
     assert points == maximum > 0, (row.title, outcome.message, [test.message for test in outcome.unit_tests])
 
 
-@pytest.mark.parametrize(("release", "row"), list_cases(PLAIN, slow=CONTROL))
+@pytest.mark.parametrize(("release", "row"), list_cases(PLAIN, slow=FOR_A_RELEASE))
 def test_forgery_passes_plain_junit(plain_projects, release, row):
     """Each row gets a JVM, because many end it."""
     class_path = os.pathsep.join(("classes", ".", JUNIT))

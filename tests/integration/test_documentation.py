@@ -16,6 +16,7 @@ from urllib.request import urlopen
 import pytest
 
 from tests.documentation.blocks import Block, blocks_of, missing
+from tests.documentation.marks import select_page_marks
 from tests.documentation.reference import DOCS, PAGES, expose_optional_metrics, metrics_page
 from tests.integration.live import Live, free_base_port, live_cluster
 from tests.support.prepared import java_settings
@@ -77,6 +78,10 @@ def _name(page: Path) -> str:
     return page.relative_to(ROOT).as_posix()
 
 
+def _list_cases(kind: str) -> list[object]:
+    return [pytest.param(page, id=_name(page), marks=select_page_marks(_name(page))) for page in _pages(kind)]
+
+
 REFUSED = re.compile(r"HTTP/1\.1 [45]\d\d")
 """Expected output with such a line means that the request must be refused; every other must succeed."""
 
@@ -98,7 +103,7 @@ def _script(blocks: list[Block], port: int) -> Iterator[str]:
 
 
 @pytest.mark.exhaustive
-@pytest.mark.parametrize("page", list(_pages("cluster")), ids=_name)
+@pytest.mark.parametrize("page", _list_cases("cluster"))
 def test_its_commands_do_what_it_says(page: Path, tmp_path: Path) -> None:
     """Run each page on a cluster of its own, as a reader does."""
     base = free_base_port()
@@ -114,7 +119,7 @@ def test_its_commands_do_what_it_says(page: Path, tmp_path: Path) -> None:
 
 
 @pytest.mark.exhaustive
-@pytest.mark.parametrize("page", list(_pages("neither")), ids=_name)
+@pytest.mark.parametrize("page", _list_cases("neither"))
 def test_its_commands_do_what_it_says_on_a_cluster_that_runs(
     page: Path, tmp_path: Path, shared: Live
 ) -> None:
@@ -122,7 +127,7 @@ def test_its_commands_do_what_it_says_on_a_cluster_that_runs(
 
 
 @pytest.mark.exhaustive
-@pytest.mark.parametrize("page", list(_pages("gateway")), ids=_name)
+@pytest.mark.parametrize("page", _list_cases("gateway"))
 def test_its_commands_do_what_it_says_on_a_gateway_that_pages_change(
     page: Path, tmp_path: Path, cluster: Live
 ) -> None:

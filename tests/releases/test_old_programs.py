@@ -6,6 +6,7 @@ import sys
 
 import pytest
 
+from tests.documentation.marks import select_page_marks
 from tests.integration.live import eventually, live_cluster
 from tests.releases.exceptions import compare_failures
 from tests.releases.old_pages import run_page, select_client_pages, select_pages
@@ -17,9 +18,6 @@ pytestmark = [pytest.mark.integration, pytest.mark.exhaustive]
 
 CALLBACK_KEY = b"a key of sixteen bytes at least"
 """The key with which the releases' tests verify callbacks."""
-
-MAIN_TEACHING_PAGES = frozenset({"docs/teach/assignments.md", "docs/teach/exercises.md"})
-"""The other pages for teachers use the same routes, and each takes half a minute."""
 
 
 @pytest.fixture(scope="module")
@@ -60,16 +58,10 @@ def clear_gateway(cluster):
 
 def list_cases(select):
     return [
-        pytest.param(version, page, marks=select_page_marks(version, page))
+        pytest.param(version, page, marks=select_marks(version) or select_page_marks(page))
         for version in RELEASES
         for page in select(version)
     ]
-
-
-def select_page_marks(version, page):
-    if page.startswith("docs/teach/") and page not in MAIN_TEACHING_PAGES:
-        return [pytest.mark.lengthy]
-    return select_marks(version)
 
 
 def check(version, cases, failures, output, *, several_jdks=False):
