@@ -433,12 +433,16 @@ class Membership:
 
     def merge_metadata(self, received: Iterable[NodeMetadata], now: float) -> Steps:
         """Keep the newer metadata of other members, from a datagram or a channel's reply (G5)."""
-        del now
+        steps: list[Step] = []
         for metadata in received:
-            is_of_member = NodeId(metadata.node) in self._table.members and 0 < metadata.boot <= BOOT_MAX
+            node = NodeId(metadata.node)
+            is_of_member = node in self._table.members and 0 < metadata.boot <= BOOT_MAX
             if not (is_of_member and self._metadata.accept(metadata)):
                 self._counters["facts_ignored"] += 1
-        return ()
+            elif self._metadata.lacks(node, metadata.boot, metadata.version):
+                # An earlier release has dropped fields, and may get the request of each further round too.
+                steps += self._request_metadata(node, [node], now)
+        return tuple(steps)
 
     def metadata_newer_than(self, known: Iterable[MetadataVersion]) -> tuple[NodeMetadata, ...]:
         """Respond to a channel's `FactsRequest`: nodes that it does not list are unknown to its sender."""
