@@ -36,6 +36,9 @@ SIMULATOR = (
 )
 """Modules of the simulator that run at every event."""
 
+INTERPRETED = frozenset({"record.py", "timer_keys.py"})
+"""Modules of the core whose Structs mypyc damages: it drops `frozen`, and the types of optional fields."""
+
 PROVEN = "proven.txt"
 """File in a copy that gave the same traces; it names the copy's sources and interpreter."""
 
@@ -106,8 +109,7 @@ def _compile(directory: Path) -> None:
         CannotCompile: mypyc or the compiler refuses it.
     """
     list_sources = sorted((ROOT / "cluster/core").rglob("[a-z]*.py"))
-    # Timer keys are hashed Structs, and mypyc drops the `frozen` that makes them hashable.
-    modules = [str(path.relative_to(ROOT)) for path in list_sources if path.name != "timer_keys.py"]
+    modules = [str(path.relative_to(ROOT)) for path in list_sources if path.name not in INTERPRETED]
     modules += [f"tests/simulation/{name}.py" for name in SIMULATOR]
     print_line(f"compiling {len(modules)} modules: two minutes or so, once for these sources")
     mypyc = [str(Path(sys.executable).with_name("mypyc")), "--ignore-missing-imports"]
