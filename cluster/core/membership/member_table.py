@@ -40,6 +40,7 @@ class Member:
 
     Attributes:
         last_seen_at: local time of the last sign of life (or of creation), plus later local outages.
+        heard_at: local time of the last sign of life, without those outages.
         boot, heartbeat: the highest pair seen; (0, 0) before the first.
         signs_of_life: their number since the member failed, or since a long silence.
         probed_at, probe_answered_at, metadata_sent_at, metadata_requested_at: when this node last did that
@@ -48,6 +49,7 @@ class Member:
 
     node: NodeId
     last_seen_at: float
+    heard_at: float = -math.inf
     boot: int = 0
     heartbeat: int = 0
     status: Status = Status.UNKNOWN
@@ -131,6 +133,7 @@ class MemberTable:
         was_ever_alive = member.was_ever_alive
         member.boot, member.heartbeat = key
         member.last_seen_at = now
+        member.heard_at = now
         member.signs_of_life += 1
         if old_status in (Status.ALIVE, Status.SUSPECT) or member.signs_of_life >= SIGNS_OF_LIFE_MIN:
             self._set_alive(member)
@@ -144,13 +147,11 @@ class MemberTable:
         return boot < member.boot or (boot == member.boot and heartbeat <= member.heartbeat)
 
     def find_newer(self, entries: Iterable[GossipEntry]) -> list[Member]:
-        """Return the members that are newer here than in these entries and have not failed, by node id."""
+        """Return the members that are newer here than in these entries, by node id."""
         found = {}
         for entry in entries:
             member = self.members.get(NodeId(entry.node))
-            if member is None or member.status is Status.FAILED:
-                continue
-            if member.key > (entry.boot, entry.heartbeat):
+            if member is not None and member.key > (entry.boot, entry.heartbeat):
                 found[member.node] = member
         return [found[node] for node in sorted(found)]
 
@@ -164,6 +165,7 @@ class MemberTable:
             self.observe_boot(boot)
         if member is not None and member.boot == boot and member.status is Status.ALIVE:
             member.last_seen_at = now
+            member.heard_at = now
             return STILL_ALIVE
         old_status = member.status if member else None
         if member is None or boot > member.boot:
@@ -182,6 +184,7 @@ class MemberTable:
             member.boot = boot
             member.heartbeat = 0
         member.last_seen_at = now
+        member.heard_at = now
         self._set_alive(member)
         return HeartbeatUpdate(member, old_status, was_ever_alive, is_newer)
 

@@ -213,8 +213,8 @@ class Membership:
         self._forget_crashed(now)
         self._detector.end_round(now)
         live = self._list_live_nodes()
-        yield from self._push_table(live)
-        yield from self._probe_failed_member(live_count=len(live))
+        yield from self._push_table(live, now)
+        yield from self._probe_failed_member(now, live_count=len(live))
 
     def _find_next_round(self, now: float) -> float:
         if self._aligned:
@@ -225,24 +225,25 @@ class Membership:
     def _list_live_nodes(self) -> list[NodeId]:
         return [member.node for member in self._table if member.status is not Status.FAILED]
 
-    def _push_table(self, live: list[NodeId]) -> list[SendDatagram]:
+    def _push_table(self, live: list[NodeId], now: float) -> list[SendDatagram]:
         """Send the table to this round's targets. Until its first contact, this node also asks for theirs."""
         targets = self._targets.draw(self._fanout, live)
-        datagrams = self._build_table_datagrams(ask=not self._had_contact)
+        datagrams = self._build_table_datagrams(now, ask=not self._had_contact)
         sends: list[SendDatagram] = []
         for target in targets:
             sends += _send_all(target, self._push_window.take_next(datagrams, self._datagrams_per_target))
         self._replies_left = ROUND_DATAGRAMS_MAX - len(sends)
         return sends
 
-    def _probe_failed_member(self, *, live_count: int) -> Steps:
+    def _probe_failed_member(self, now: float, *, live_count: int) -> Steps:
         """Sometimes probe a failed member, so that the sides of a healed partition find each other (G1)."""
         failed = [member.node for member in self._table if member.status is Status.FAILED]
         probability = len(failed) / (live_count + 1)
         if not failed or self._rng.random() >= probability:
             return ()
         target = self._rng.choice(failed)
-        return _send_all(target, self._probe_window.take_next(self._build_table_datagrams(ask=True), 1))
+        datagrams = self._build_table_datagrams(now, ask=True)
+        return _send_all(target, self._probe_window.take_next(datagrams, 1))
 
     # --- suspicion and failure ------------------------------------------------------------------------
 
@@ -358,7 +359,7 @@ class Membership:
         if is_suspected or message.ask:
             steps += self._answer_probe(sender, now, is_suspected=is_suspected)
         elif is_large_cluster and not message.reply:
-            steps += self._reply_with_newer_entries(sender, boot, entries)
+            steps += self._reply_with_newer_entries(sender, boot, entries, now)
         if outdated:
             steps += self._request_metadata(sender, outdated, now)
         return tuple(steps)
@@ -384,15 +385,17 @@ class Membership:
             self._heartbeat += 1
             self._counters["refutations"] += 1
             return self._send_own_entry(sender, ask=False)
-        datagrams = self._build_table_datagrams(ask=False)
+        datagrams = self._build_table_datagrams(now, ask=False)
         return _send_all(sender, self._probe_window.take_next(datagrams, self._datagrams_per_target))
 
-    def _reply_with_newer_entries(self, sender: NodeId, boot: Boot, entries: Iterable[GossipEntry]) -> Steps:
+    def _reply_with_newer_entries(
+        self, sender: NodeId, boot: Boot, entries: Iterable[GossipEntry], now: float
+    ) -> Steps:
         """Send one datagram of the entries that are newer here, so that news travels both ways (G1)."""
         member = self._table.members.get(sender)
         if member is None or member.boot != boot or self._replies_left <= 0:
             return ()
-        newer_entries = [self._build_entry(newer) for newer in self._table.find_newer(entries)]
+        newer_entries = self._build_relayed_entries(self._table.find_newer(entries), now)
         if not newer_entries:
             return ()
         self._replies_left -= 1
@@ -481,11 +484,20 @@ class Membership:
     def _send_own_entry(self, to: NodeId, *, ask: bool) -> tuple[SendDatagram, ...]:
         return _send_all(to, self._build_datagrams((), ask=ask))
 
-    def _build_table_datagrams(self, *, ask: bool) -> list[Gossip]:
-        """Build gossip about all members that have been seen and have not failed (G3)."""
-        members = [member for member in self._table if member.boot and member.status is not Status.FAILED]
-        members.sort(key=_by_node)
-        return self._build_datagrams([self._build_entry(member) for member in members], ask=ask)
+    def _build_table_datagrams(self, now: float, *, ask: bool) -> list[Gossip]:
+        members = sorted(self._table, key=_by_node)
+        return self._build_datagrams(self._build_relayed_entries(members, now), ask=ask)
+
+    def _build_relayed_entries(self, members: Iterable[Member], now: float) -> list[GossipEntry]:
+        """Build the entries of those members that have a recent sign of life (G2).
+
+        A local outage keeps a member from failing. Its old entry would look like news to a node that starts.
+        """
+        return [
+            self._build_entry(member)
+            for member in members
+            if member.status is not Status.FAILED and self._detector.is_recent(now - member.heard_at)
+        ]
 
     def _build_datagrams(
         self, entries: Sequence[GossipEntry], *, ask: bool = False, reply: bool = False

@@ -123,6 +123,23 @@ def test_isolated_node_is_declared_failed_and_declares_no_member_failed() -> Non
     assert net.all_alive()
 
 
+@pytest.mark.parametrize("seed", range(4))
+def test_old_entries_of_isolated_nodes_do_not_revive_a_dead_member_g2(seed: int) -> None:
+    net = GossipNet(5, seed=seed)
+    deaf: set[int] = set()
+    net.cut = lambda _sender, to: to in deaf
+    for node in (2, 3):
+        net.run(3.0)
+        deaf.add(node)
+    net.kill(0)
+    net.kill(1)
+    net.run(25.0)
+    net.recovered.clear()
+    net.start(1, boot=2000)
+    net.run(5.0)
+    assert {whom for _, by, whom in net.recovered if by == 1} == {2, 3, 4}
+
+
 def test_lone_survivor_detects_the_failures_late() -> None:
     net = GossipNet(3)
     net.run(10.0)
