@@ -146,3 +146,4 @@ def test_both_views_work_under_a_path_prefix(browser, url, tmp_path):
         dashboard.wait_for("#log", "started as gateway")
         dashboard.click("Playground")
         assert browser.current_url == site + prefix
+        assert Playground(browser).run() == "Finished"  # also keeps the proxy up until the page has loaded
