@@ -419,11 +419,13 @@ class Checks:
             now = host.now(self._cluster.now)
             ballot = Ballot(host.id, election.round, election.vote, mine, voter_set.hash)
             incarnation.vote_watch.check_vote(ballot, now)
+        if deep or self._gossip.is_due(host.id, self._cluster.now):
+            snapshot = incarnation.core.membership.snapshot(host.now(self._cluster.now))
+            self._gossip.check(host.id, snapshot, self._cluster.now)
         if deep:
             now = host.now(self._cluster.now)
             shown = consensus.get_public_state(now)
             require(shown is not State.LEADING or consensus.may_act(now), f"I11 node {host.id} shows LEADING")
-            self._gossip.check(host.id, incarnation.core.membership.snapshot(now), self._cluster.now)
             incarnation.core.validate()
             self._cluster.degraded.check_ejections(incarnation)
 

@@ -12,12 +12,16 @@ from tests.simulation.violation import Violation
 BURIED_NS = 5 * SECOND
 """Time after which no datagram of a dead node is under way any more, whatever the seed."""
 
+CHECK_INTERVAL_NS = SECOND // 2
+"""An observer with few events is checked this often, so that a change is noticed when it happens."""
+
 
 @attrs.define(eq=False)
 class GossipWatch:
     """Checks I12 for all pairs of an observer and another node."""
 
     _died_at: dict[int, int] = attrs.Factory(dict)
+    _checked_at: dict[int, int] = attrs.Factory(dict)
     _last_views: dict[tuple[int, int], tuple[tuple[int, int], Status]] = attrs.Factory(dict)
 
     def on_start(self, node: int) -> None:
@@ -30,8 +34,13 @@ class GossipWatch:
         """A node died, at this true time."""
         self._died_at[node] = now
 
+    def is_due(self, observer: int, now: int) -> bool:
+        """Whether the observer's last check is too long ago."""
+        return now - self._checked_at.get(observer, 0) >= CHECK_INTERVAL_NS
+
     def check(self, observer: int, snapshot: MembershipSnapshot, now: int) -> None:
         """Check what the observer shows at this true time."""
+        self._checked_at[observer] = now
         for view in snapshot.members:
             node = int(view.node)
             if node == observer:
