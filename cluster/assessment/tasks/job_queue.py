@@ -100,6 +100,16 @@ class _Batch:
     has_begun: bool = False
 
 
+@attrs.frozen
+class _End:
+    """The final value of a computation.
+
+    Its `StopIteration` must not be kept instead: the traceback refers to the loop that performs the steps.
+    """
+
+    value: Any
+
+
 @attrs.define
 class _Program:
     """A task of which something is not known yet.
@@ -204,7 +214,7 @@ class JobQueue:
         """Continue with the next round if this one is complete, and yield the grade after the last."""
         while len(results := [each for each in owner.results if each is not None]) == len(owner.results):
             outcome = yield Work(partial(self._begin_round, owner, results))
-            if isinstance(outcome, StopIteration):
+            if isinstance(outcome, _End):
                 if owner.values is not None:
                     owner.values.append(outcome.value)
                 elif outcome.value is not None:
@@ -212,12 +222,12 @@ class JobQueue:
                 return
             self._waiting += outcome
 
-    def _begin_round(self, owner: _Batch, results: list[RunResult]) -> list[_Program] | StopIteration:
+    def _begin_round(self, owner: _Batch, results: list[RunResult]) -> list[_Program] | _End:
         """Return the programs of the next round that are not cached, or the end of the rounds."""
         try:
             tasks = owner.rounds.send(results) if owner.has_begun else next(owner.rounds)
         except StopIteration as end:
-            return end
+            return _End(end.value)
         owner.has_begun = True
         owner.results = [None] * len(tasks)
         return [each for number, task in enumerate(tasks) for each in self._look_up(owner, number, task)]

@@ -2,10 +2,13 @@
 
 from __future__ import annotations
 
+import gc
+import weakref
 from pathlib import Path
 
 import pytest
 
+from cluster.api.steps import StepLoop, Work
 from cluster.assessment.tasks import job_queue
 from cluster.assessment.tasks.result_cache import InMemory
 from cluster.client import Client
@@ -136,3 +139,25 @@ def test_damaged_host_gets_no_advice_about_limits(grade, gateway, monkeypatch, f
     monkeypatch.setattr(gateway, "answer", fail_polls)
     with pytest.raises(Unavailable, match=f"{ending}$"):
         grade({"Checks.java": TESTS}, ann=HALF)
+
+
+def test_steps_that_are_left_after_the_grade_end_without_the_garbage_collector() -> None:
+    """The collector may close an inner generator first, and Python 3.11 then prints a traceback."""
+
+    def grading():
+        yield from ()
+        return "the grade"
+
+    def perform_until_grade():
+        steps = job_queue.JobQueue("", InMemory()).add(grading())
+        loop = StepLoop(steps)
+        while isinstance(step := next(loop), Work):
+            loop.result = step.call()
+        assert step == "the grade"
+        return weakref.ref(steps)
+
+    gc.disable()
+    try:
+        assert perform_until_grade()() is None
+    finally:
+        gc.enable()
