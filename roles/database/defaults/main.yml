@@ -8,5 +8,5 @@ database_clients: >-
 database_restart: false
 # Stop a host's services even if the database needs them.
 database_allow_outage: "{{ javacluster_allow_outage | default(false) }}"
-# How many seconds a host may take to replicate. A new one first copies the whole database.
+# How many seconds a host may take to replicate. A new one gets as long as its copy of the database grows.
 database_ready_s: 300

@@ -141,13 +141,19 @@ def encode_key(key: str) -> str:
     return base64.b64encode(key.encode()).decode()
 
 
-def retry(step: Callable[[], T], seconds: float) -> T:
+def retry(step: Callable[[], T], seconds: float, measure_progress: Callable[[], int] = lambda: 0) -> T:
+    """Repeat a step until it succeeds, or the progress has had no new maximum for `seconds`."""
     deadline = time.clock_gettime(time.CLOCK_MONOTONIC) + seconds
+    maximum = 0
     while True:
         try:
             return step()
         except NotReady:
-            if time.clock_gettime(time.CLOCK_MONOTONIC) >= deadline:
+            now = time.clock_gettime(time.CLOCK_MONOTONIC)
+            if (progress := measure_progress()) > maximum:
+                maximum = progress
+                deadline = now + seconds
+            if now >= deadline:
                 raise
         time.sleep(POLL_S)
 
@@ -302,6 +308,17 @@ def check_settled(database: Database) -> None:
         raise NotReady(f"{replication.primary} has no synchronous standby, so it confirms no commit")
 
 
+def measure_copy() -> int:
+    """Return the bytes that this host has copied from the primary; 0 once its own server runs."""
+    directory = STATE / "postgres"
+    if (directory / "postmaster.pid").exists():
+        return 0
+    try:
+        return sum(path.stat().st_size for path in directory.rglob("*"))
+    except OSError:  # Patroni deletes a copy that has failed
+        return 0
+
+
 def check_dispensable(database: Database, others: set[str], remedy: str) -> None:
     """Raise unless `others` have a majority of etcd and two current copies of the data."""
     voters = {name for name in others if succeeds(database.check_etcd, name)}
@@ -385,7 +402,7 @@ def main() -> None:
         elif arguments.primary:
             retry(database.read_replication, arguments.timeout)
         else:
-            retry(lambda: check_settled(database), arguments.timeout)
+            retry(lambda: check_settled(database), arguments.timeout, measure_copy)
     except NotReady as error:
         sys.exit(f"{error}\nSee `journalctl -u javacluster-database -u javacluster-etcd`, and {MANUAL}.")
 

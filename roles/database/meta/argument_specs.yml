@@ -24,5 +24,5 @@ argument_specs:
         default: '{{ javacluster_allow_outage | default(false) }}'
       database_ready_s:
         type: int
-        description: How many seconds a host may take to replicate.
+        description: How many seconds a host may take to replicate, after its copy has stopped growing.
         default: 300

@@ -63,8 +63,8 @@ javacluster_files_max: 16384
 javacluster_watchdog_s: 20
 # How many seconds it may take to stop: above work.drain_s.
 javacluster_stop_s: 40
-# How many seconds a node may take to be ready, and how many pass between two questions. A first start takes
-# minutes on a busy machine: the node prepares the JDK.
+# How many seconds a playbook waits for a node while no node's start advances, and how many pass between two
+# queries.
 javacluster_ready_s: 300
 javacluster_poll_s: 1
 # How many seconds a playbook waits for hosts that do not respond, such as those that still boot. A first

@@ -1,7 +1,7 @@
 """Ansible module: wait for a state of this host's node.
 
 One process polls until the state is reached: each retry by Ansible would cost half a second of CPU time,
-which a node needs to get ready.
+which a node needs to get ready. The action plugin of the same name repeats the module while nodes advance.
 """
 
 from __future__ import annotations
@@ -15,7 +15,9 @@ from ansible.module_utils.basic import AnsibleModule
 DOCUMENTATION = """
 module: javacluster_await
 short_description: Wait for a state of the node
-description: Fails with the last obstacle if the state is not reached in time.
+description: >-
+  If the state is not reached in time, returns the last C(obstacle), the C(steps) of their starts that nodes
+  have reported meanwhile, and this node's last C(step).
 author: javacluster
 options:
   state:
@@ -42,6 +44,8 @@ ARGUMENTS = {
     "timeout_s": {"type": "float", "required": True},
     "poll_s": {"type": "float", "required": True},
 }
+PREPARING = "preparing: "
+"""Precedes the step of a node's start in its `trouble`."""
 
 
 def check_ready(params: dict[str, Any]) -> dict[str, Any]:
@@ -90,18 +94,33 @@ def check_led(params: dict[str, Any]) -> dict[str, Any]:
     return {"leader": leader}
 
 
+def read_steps(member: probes.Member) -> dict[int, str]:
+    """Return the step of each node that starts, by id, as far as this node knows."""
+    try:
+        rows = probes.read_cluster(member)["nodes"]
+    except probes.ProbeError:
+        return {}
+    steps = {row["id"]: (row.get("trouble") or "").partition(PREPARING)[2] for row in rows}
+    return {node: step for node, step in steps.items() if step}
+
+
 def main() -> None:
     """Run the module."""
     module = AnsibleModule(ARGUMENTS, supports_check_mode=True)
     checks = {"ready": check_ready, "dispensable": check_dispensable, "idle": check_idle, "led": check_led}
     check = checks[module.params["state"]]
+    member = module.params["member"]
     deadline = time.monotonic() + module.params["timeout_s"]  # noqa: TID251
+    seen: set[str] = set()
     while True:
         try:
             module.exit_json(changed=False, **check(module.params))
         except probes.ProbeError as error:
+            steps = read_steps(member)
+            seen.update(f"{node}: {step}" for node, step in steps.items())
             if time.monotonic() > deadline:  # noqa: TID251
-                module.fail_json(msg=f"after {module.params['timeout_s']:g} s: {error}")
+                own_step = steps.get(int(member["id"]), "")
+                module.exit_json(changed=False, obstacle=str(error), steps=sorted(seen), step=own_step)
         time.sleep(module.params["poll_s"])
 
 

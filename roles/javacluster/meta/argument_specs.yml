@@ -158,7 +158,7 @@ argument_specs:
         default: 40
       javacluster_ready_s:
         type: int
-        description: How many seconds a node may take to be ready.
+        description: How many seconds a playbook waits for a node while no node's start advances.
         default: 300
       javacluster_poll_s:
         type: int

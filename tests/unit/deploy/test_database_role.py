@@ -4,6 +4,7 @@ import importlib
 import os
 from contextlib import suppress
 from pathlib import Path
+from types import SimpleNamespace
 
 import pytest
 import yaml
@@ -22,6 +23,31 @@ def command(monkeypatch):
 @pytest.fixture
 def watchdog(command):
     return importlib.import_module("javacluster_database_watchdog")
+
+
+@pytest.mark.parametrize(
+    ("sizes", "is_running", "waited_s"),
+    [([], False, 3), (range(1, 11), False, 12), ([1, 2] * 10, False, 4), (range(1, 11), True, 3)],
+    ids=["no copy", "growing copy", "repeated copy", "running server"],
+)
+def test_wait_continues_only_while_a_copy_grows(command, monkeypatch, tmp_path, sizes, is_running, waited_s):
+    sleeps = []
+    clock = SimpleNamespace(CLOCK_MONOTONIC=0, clock_gettime=lambda _: sum(sleeps), sleep=sleeps.append)
+    monkeypatch.setattr(command, "time", clock)
+    monkeypatch.setattr(command, "STATE", tmp_path)
+    (tmp_path / "postgres").mkdir()
+    if is_running:
+        (tmp_path / "postgres/postmaster.pid").touch()
+    remaining = iter(sizes)
+
+    def check():
+        if size := next(remaining, 0):
+            (tmp_path / "postgres/table").write_bytes(bytes(size))
+        raise command.NotReady
+
+    with pytest.raises(command.NotReady):
+        command.retry(check, 3, command.measure_copy)
+    assert sum(sleeps) == waited_s
 
 
 def test_database_with_all_settings_gets_no_patch(command):

@@ -1,0 +1,71 @@
+"""A playbook waits for a node while its start advances: real Ansible, and stand-ins for the nodes."""
+
+import json
+import re
+import threading
+from contextlib import ExitStack, contextmanager
+from http.server import BaseHTTPRequestHandler, HTTPServer
+from itertools import cycle, repeat
+
+import pytest
+
+from tests.support.playbooks import NEEDS_ANSIBLE, run_playbook
+
+pytestmark = [pytest.mark.exhaustive, NEEDS_ANSIBLE]
+
+PLAYBOOK = """
+- hosts: all
+  gather_facts: false
+  vars:
+    javacluster_id: 1
+    javacluster_role: peer
+    javacluster_address: 127.0.0.1
+    javacluster_members: []
+    javacluster_ready_s: 1
+    javacluster_poll_s: 0.25
+  tasks:
+    - ansible.builtin.import_role: {name: javacluster, tasks_from: settled}
+"""
+
+
+@contextmanager
+def serve_node(steps):
+    """Yield the port of a node that takes one step for each query, and is ready after the last."""
+
+    class Handler(BaseHTTPRequestHandler):
+        trouble = ""
+
+        def do_GET(self):
+            if self.path.startswith("/readyz"):
+                step = next(steps, "")
+                Handler.trouble = step and f"preparing: {step}"
+                self.send_response(503 if step else 200)
+                body = self.trouble
+            else:
+                self.send_response(200)
+                row = {"id": 1, "status": "ALIVE", "trouble": self.trouble}
+                body = json.dumps({"leader": 1, "nodes": [row]})
+            self.end_headers()
+            self.wfile.write(body.encode())
+
+    with HTTPServer(("127.0.0.1", 0), Handler) as server:
+        threading.Thread(target=server.serve_forever, args=(0.05,), daemon=True).start()
+        yield server.server_port
+        server.shutdown()
+
+
+def test_wait_outlasts_its_limit_only_while_the_node_reports_new_steps(tmp_path):
+    nodes = {
+        "advancing": (f"making an image (part {number})" for number in range(12)),
+        "stalled": repeat("copying the JDK"),
+        "looping": cycle(["copying the JDK", "compiling the harness"]),
+    }
+    with ExitStack() as stack:
+        ports = {name: stack.enter_context(serve_node(steps)) for name, steps in nodes.items()}
+        hosts = {name: {"javacluster_http": port} for name, port in ports.items()}
+        output = run_playbook(tmp_path, hosts, PLAYBOOK).stdout
+    failures = dict(re.findall(r"(?m)^(\w+) +: ok=.* failed=(\d)", output))
+    assert failures == {"advancing": "0", "stalled": "1", "looping": "1"}, output
+    assert "advancing: making an image (part " in output
+    assert "stalled has made no progress for 1 s at the step `copying the JDK`" in output
+    assert "`journalctl -u javacluster` on stalled" in output
