@@ -27,6 +27,8 @@ WORKERS = (ENV["WORKERS"] || REMEMBERED["vagrant_workers"] || 0).to_i
 HA = ENV.key?("HA") ? ENV["HA"] == "1" : REMEMBERED["vagrant_ha"] == true
 # Otherwise commands for all machines would ask another provider about those that do not exist.
 ENV["VAGRANT_DEFAULT_PROVIDER"] ||= REMEMBERED["vagrant_provider"]
+# Vagrant passes Ansible the deprecated option --inventory-file, which no user can change.
+ENV["ANSIBLE_DEPRECATION_WARNINGS"] ||= "false"
 WANTED = LISTED["hosts"].select do |_, machine|
   number = machine["number"]
   { "gateway" => number == 10 || HA, "peer" => number - 10 <= PEERS, "worker" => number - 20 <= WORKERS }[machine["kind"]]

@@ -24,3 +24,12 @@
 
 - name: Name what was skipped
   ansible.builtin.import_playbook: report.yml
+
+- name: The cluster serves
+  hosts: gateways:&reachable:!retired
+  gather_facts: false
+  tasks:
+    - name: Show the address and the next commands
+      ansible.builtin.import_role:
+        name: javacluster
+        tasks_from: show_address

@@ -25,6 +25,8 @@ from cluster.errors import ClusterError
 
 ROOT = Path(__file__).resolve().parents[2]
 INVENTORY = str(ROOT / os.environ.get("HOSTS_INVENTORY", "inventory/vagrant"))
+FULL_OUTPUT = {"ANSIBLE_NOCOLOR": "1", "ANSIBLE_FORCE_COLOR": "0", "ANSIBLE_STDOUT_CALLBACK": "default"}
+"""The tests read each task's result, which the project's brief output omits."""
 PLAYBOOK_S = 1200.0
 ANSWER_S = 90.0
 HEALTHY_S = 300.0
@@ -84,7 +86,7 @@ def ansible(
             *arguments,
         ],
         cwd=checkout,
-        env={**os.environ, "ANSIBLE_NOCOLOR": "1", "ANSIBLE_FORCE_COLOR": "0"},
+        env=os.environ | FULL_OUTPUT,
         capture_output=True,
         text=True,
         timeout=PLAYBOOK_S,

@@ -16,7 +16,7 @@ from http.client import HTTPSConnection
 from pathlib import Path
 from typing import Any
 
-from tests.hosts.fleet import ANSWER_S, CLIENTS, HEALTHY_S, HELLO, ROOT, Answer, Fleet, eventually
+from tests.hosts.fleet import ANSWER_S, CLIENTS, FULL_OUTPUT, HEALTHY_S, HELLO, ROOT, Answer, Fleet, eventually
 
 BIN = Path(sys.executable).parent
 JAVA = {"compiler_warmup_rounds": 1, "default": "{{ default_java | default(0) }}"}
@@ -65,7 +65,7 @@ class MaintainedFleet(Fleet):
             [*command, "-e", json.dumps(self.variables)],
             cwd=ROOT,
             # While skipped hosts are hidden, Ansible prints a task's name only with its first result.
-            env={**os.environ, "ANSIBLE_NOCOLOR": "1", "ANSIBLE_DISPLAY_SKIPPED_HOSTS": "1"},
+            env=os.environ | FULL_OUTPUT | {"ANSIBLE_DISPLAY_SKIPPED_HOSTS": "1"},
             stdin=subprocess.DEVNULL,
             stdout=subprocess.PIPE,
             stderr=subprocess.STDOUT,

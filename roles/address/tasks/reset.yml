@@ -31,6 +31,7 @@
         path: "{{ item }}"
         state: absent
       loop: ["{{ __address_unit }}", "{{ __address_directory }}"]
+      diff: false # it would list each file of a folder
 
     - name: Reset | Have systemd forget the unit
       ansible.builtin.systemd_service:

@@ -24,5 +24,7 @@
 
     - name: Reset | Remove its home
       ansible.builtin.file:
-        path: "{{ __backup_receiver_home }}"
+        path: "{{ item }}"
         state: absent
+      loop: ["{{ __backup_receiver_home }}"]
+      diff: false # it would list each file of a folder

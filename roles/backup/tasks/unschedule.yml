@@ -27,6 +27,7 @@
     - /etc/systemd/system/javacluster-backup.timer
     - /etc/systemd/system/javacluster-backup.service
     - /var/lib/systemd/timers/stamp-javacluster-backup.timer
+  diff: false # it would list each file of a folder
 
 - name: Unschedule | Have systemd forget the units
   ansible.builtin.systemd_service:

@@ -9,7 +9,7 @@
 - name: Ask which packages there are
   ansible.builtin.import_tasks: packages.yml
 
-- name: Install what every host needs
+- name: Install the basic packages
   ansible.builtin.apt:
     name: "{{ __base_wanted }}"
     install_recommends: false
@@ -22,13 +22,13 @@
   ansible.builtin.include_tasks: packages.yml
   when: __base_installed is changed and not ansible_check_mode
 
-- name: Make the group
+- name: Make the service's group
   ansible.builtin.group:
     name: "{{ base_user }}"
     system: true
   register: __base_group
 
-- name: Make the user
+- name: Make the service's user
   ansible.builtin.user:
     name: "{{ base_user }}"
     group: "{{ base_user }}"
@@ -44,3 +44,11 @@
     owner: root
     group: "{{ omit if ansible_check_mode and __base_group is changed else base_user }}"
     mode: "0750"
+
+# Otherwise the first module that needs it makes it, with a warning.
+- name: Make Ansible's temporary directory
+  ansible.builtin.file:
+    path: ~/.ansible/tmp
+    state: directory
+    mode: "0700"
+  when: __base_group is changed and not ansible_check_mode

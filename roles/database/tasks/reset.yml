@@ -26,6 +26,7 @@
     - /etc/systemd/system/javacluster-database-health.service
     - /etc/systemd/system/javacluster-database-watchdog.service
     - /etc/systemd/system/javacluster-etcd.service
+  diff: false # it would list each file of a folder
 
 - name: Reset | Have systemd forget the units
   ansible.builtin.systemd_service:

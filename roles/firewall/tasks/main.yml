@@ -8,7 +8,7 @@
   register: __firewall_package
   when: "'nftables' not in __base_packages_there | default([])"
 
-- name: Make the directory of rules
+- name: Make the directory of the firewall's rules
   ansible.builtin.file:
     path: /etc/nftables.d
     state: directory
@@ -17,7 +17,7 @@
     mode: "0755"
 
 # Loading them is their validation. A handler would be lost if the run were interrupted.
-- name: Load and store the rules
+- name: Load and store the firewall's rules
   ansible.builtin.template:
     src: javacluster.nft.j2
     dest: /etc/nftables.d/javacluster.nft
@@ -26,13 +26,13 @@
     mode: "0644"
     validate: nft --file %s
 
-- name: Include them in the host's
+- name: Include the rules in nftables.conf
   ansible.builtin.lineinfile:
     path: /etc/nftables.conf
     line: include "/etc/nftables.d/javacluster.nft"
   when: not ansible_check_mode or __firewall_package is not changed
 
-- name: Enable them
+- name: Load the rules at boot
   ansible.builtin.systemd_service:
     name: nftables
     enabled: true

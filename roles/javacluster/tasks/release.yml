@@ -7,7 +7,7 @@
 - name: Install the release
   when: not ansible_check_mode # the comparison of the node's files shows it
   block:
-    - name: Release | Copy it
+    - name: Release | Copy the archive
       ansible.builtin.copy:
         src: >-
           {{ javacluster_wheel_directory }}/{{ __javacluster_wanted }}-py{{ __javacluster_python }}-{{
@@ -20,7 +20,7 @@
       register: __javacluster_copied
       diff: false
 
-    - name: Release | Make its virtual environment
+    - name: Release | Make the virtual environment
       ansible.builtin.script:
         cmd: >-
           install-release {{ __javacluster_path | quote }} python{{ __javacluster_python }}

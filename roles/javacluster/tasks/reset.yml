@@ -22,6 +22,7 @@
     - "{{ javacluster_log_directory }}"
     - "{{ javacluster_prefix }}"
     - /run/javacluster.pending
+  diff: false # it would list each file of a folder
 
 - name: Reset | Have systemd forget the unit
   ansible.builtin.systemd_service:

@@ -4,7 +4,7 @@
     __javacluster_fits: ["{{ __javacluster_python }}", "{{ ansible_facts['machine'] }}"]
 
 # Once for each kind of host, so that all get the same release while somebody edits the source.
-- name: Wheels | Build them
+- name: Wheels | Build the release on the controller
   ansible.builtin.command:
     argv:
       - "{{ role_path }}/files/build-wheels"

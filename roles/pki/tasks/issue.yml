@@ -13,7 +13,7 @@
   when: >-
     not ansible_check_mode or (__pki_packages is not changed and javacluster_found.certificate | length > 0)
   block:
-    - name: Issue | Make its key
+    - name: Issue | Make the node's key
       community.crypto.openssl_privatekey:
         path: "{{ pki_directory }}/node.key"
         type: ECC

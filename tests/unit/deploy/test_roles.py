@@ -83,6 +83,14 @@ def test_no_backreference_is_escaped_twice(role: Path) -> None:
         assert [value for value in values if r"\\1" in value] == [], file.name
 
 
+@pytest.mark.parametrize("role", ROLES, ids=lambda role: role.name)
+def test_a_preview_lists_deleted_paths_without_their_contents(role: Path) -> None:
+    for file in (role / "tasks").glob("*.yml"):
+        for task in flat(yaml.safe_load(file.read_text())):
+            if task.get("ansible.builtin.file", {}).get("state") == "absent" and "loop" in task:
+                assert task.get("diff") is False, f"{file.name}: {task['name']}"
+
+
 FITTED = ROLES[0].parent / "javacluster" / "files" / "fitted_settings.py"
 
 

@@ -1,0 +1,15 @@
+---
+- name: Show the address and the next commands
+  ansible.builtin.debug:
+    msg: |-
+      Open {{ __javacluster_url }}/ for the playground, or /dashboard. Next{{
+      ', with a token in $JAVACLUSTER_TOKEN' if javacluster_tokens_file else '' }}:
+        javacluster run examples/Hello.java --gateway {{ __javacluster_url }}
+        javacluster status --gateway {{ __javacluster_url }}
+  vars:
+    __javacluster_url: >-
+      {{ 'https' if __javacluster_has_tls else 'http' }}://{{
+      (__javacluster_public_host or javacluster_address) | regex_replace('^(.*:.*)$', '[\\1]') }}:{{
+      javacluster_http }}
+  run_once: true
+  when: not ansible_check_mode

@@ -1,0 +1,61 @@
+"""The output of ansible-playbook with the project's ansible.cfg."""
+
+import re
+
+import pytest
+
+from tests.support.playbooks import NEEDS_ANSIBLE, run_playbook
+
+pytestmark = [pytest.mark.exhaustive, NEEDS_ANSIBLE]
+
+HOSTS = {"a": {}, "b": {}}
+PLAYBOOK = """
+- name: Without hosts
+  hosts: "!all"
+- name: All skipped
+  hosts: all
+  gather_facts: false
+  tasks:
+    - {name: Skipped, debug: {msg: never}, when: false}
+- name: Work
+  hosts: all
+  gather_facts: false
+  tasks:
+    - {name: Unchanged, set_fact: {x: 1}}
+    - {name: Changed, set_fact: {x: 1}, changed_when: true}
+    - {name: Loop, set_fact: {x: 1}, loop: [old, new], changed_when: item == 'new'}
+    - {name: Secret, debug: {msg: "{{ item }}"}, loop: [password], no_log: true}
+    - {name: Warning, debug: {msg: "WARNING: mind b"}, when: inventory_hostname == 'b'}
+    - {name: Plan, debug: {msg: [first, second]}, run_once: true}
+    - {name: Broken, fail: {msg: the reason}, when: inventory_hostname == 'a'}
+"""
+SLOW = "- {name: Work, hosts: a, gather_facts: false, tasks: [{name: Slow, raw: sleep 1}]}"
+
+
+def test_output_has_changes_messages_failures_and_the_recap(tmp_path):
+    output = run_playbook(tmp_path, HOSTS, PLAYBOOK, JAVACLUSTER_QUIET_S="600").stdout
+    assert output.splitlines()[:6] == [
+        "Work",
+        "  changed: Changed [a, b]",
+        "  changed: Loop (new) [a, b]",
+        "  WARNING: mind b [b]",
+        "  first",
+        "  second",
+    ]
+    assert re.search(r"TASK \[Broken\].*fatal: \[a\].*the reason.*PLAY RECAP", output, re.DOTALL)
+    assert re.search(r"(?m)^b +: ok=\d+ +changed=2 ", output)
+    assert "password" not in output
+
+
+@pytest.mark.lengthy
+def test_verbose_output_is_that_of_the_default_callback(tmp_path):
+    options = ("-v", "--forks=1", "--limit=b")
+    default = run_playbook(tmp_path, HOSTS, PLAYBOOK, *options, ANSIBLE_STDOUT_CALLBACK="default").stdout
+    assert "TASK [Unchanged]" in default
+    assert run_playbook(tmp_path, HOSTS, PLAYBOOK, *options).stdout == default
+
+
+@pytest.mark.lengthy
+def test_long_task_is_named_while_it_runs(tmp_path):
+    output = run_playbook(tmp_path, HOSTS, SLOW, JAVACLUSTER_QUIET_S="0.2").stdout
+    assert re.match(r"Work\n  running for \d+ s: Slow \[a\]\n", output), output
