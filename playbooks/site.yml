@@ -4,6 +4,16 @@
 - name: Check the inventory and the hosts
   ansible.builtin.import_playbook: preflight.yml
 
+- name: Start the controller's build
+  hosts: cluster:&reachable:!retired
+  gather_facts: false
+  tags: [javacluster]
+  tasks:
+    - name: Build the release while new hosts are prepared
+      ansible.builtin.import_role:
+        name: javacluster
+        tasks_from: start_build
+
 - name: Prepare the hosts
   ansible.builtin.import_playbook: provision.yml
 

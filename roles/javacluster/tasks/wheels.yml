@@ -1,20 +1,9 @@
 ---
-- name: Wheels | Say what they must fit
-  ansible.builtin.set_fact:
-    __javacluster_fits: ["{{ __javacluster_python }}", "{{ ansible_facts['machine'] }}"]
-
 # Once for each kind of host, so that all get the same release while somebody edits the source.
 - name: Wheels | Build the release on the controller
   ansible.builtin.command:
-    argv:
-      - "{{ role_path }}/files/build-wheels"
-      - "{{ ansible_playbook_python }} -m pip"
-      - "{{ javacluster_source }}"
-      - "{{ javacluster_wheel_directory }}"
-      - "{{ item[0] }}"
-      - "{{ item[1] }}"
-      - "{{ '--dry-run' if ansible_check_mode else '' }}"
-  loop: "{{ ansible_play_hosts | map('extract', hostvars, '__javacluster_fits') | unique }}"
+    argv: "{{ __javacluster_build + item + (['--dry-run'] if ansible_check_mode else []) }}"
+  loop: "{{ __javacluster_platforms }}"
   loop_control:
     label: "Python {{ item | join(' on ') }}"
   delegate_to: localhost

@@ -10,6 +10,16 @@ __javacluster_python: "{{ __javacluster_pythons[ansible_facts['distribution_rele
 __javacluster_packages: >-
   {{ ['python3.11', 'python3.11-venv'] if ansible_facts['distribution_release'] == 'jammy'
      else ['python3', 'python3-venv'] }}
+# The Python version and the processor of each kind of host in the play, and the command that builds for one.
+__javacluster_platforms: >-
+  {%- set facts = ansible_play_hosts | map('extract', hostvars, 'ansible_facts') | list -%}
+  {{ facts | map(attribute='distribution_release') | map('extract', __javacluster_pythons)
+     | zip(facts | map(attribute='machine')) | map('list') | unique }}
+__javacluster_build:
+  - "{{ role_path }}/files/build-wheels"
+  - "{{ ansible_playbook_python }} -m pip"
+  - "{{ javacluster_source }}"
+  - "{{ javacluster_wheel_directory }}"
 __javacluster_current: "{{ javacluster_prefix }}/current"
 __javacluster_path: "{{ javacluster_prefix }}/releases/{{ __javacluster_wanted }}"
 __javacluster_config: "{{ javacluster_directory }}/node.yml"

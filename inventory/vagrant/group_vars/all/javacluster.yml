@@ -14,4 +14,4 @@ javacluster_members: >-
   {{ groups['cluster'] | difference(groups['retired'] | default([]))
      | map('extract', hostvars, 'javacluster_member') }}
 javacluster_settings:
-  java: {default: "{{ default_java }}"}
+  java: {default: "{{ default_java }}", serve_early: true}
