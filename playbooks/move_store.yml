@@ -3,6 +3,8 @@
 # that database to all gateways (docs/operate/backup.md). If the move fails, the gateway keeps its file.
 - name: Check the inventory and the hosts
   ansible.builtin.import_playbook: preflight.yml
+  vars:
+    __javacluster_moves_store: true
 
 - name: Find the job stores
   ansible.builtin.import_playbook: stores.yml

@@ -48,7 +48,7 @@
              | difference(groups['reachable'] + groups['unreachable'] | default([]))
              | difference(groups['retired'] | default([])) }}
 
-    - name: Compare the gateways' use of tokens
+    - name: Protect the gateways' tokens and stores
       ansible.builtin.import_role:
         name: javacluster
         tasks_from: keep_tokens

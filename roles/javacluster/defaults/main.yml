@@ -37,6 +37,9 @@ javacluster_backup_file: ""
 # For move_store.yml: the gateway whose store moves if several have one, and whether it may replace data.
 javacluster_move_from: ""
 javacluster_move_replaces: false
+# Stops a run that would switch a gateway from its own file to a database without move_store.yml. Otherwise
+# such a run only warns.
+javacluster_require_move: false
 
 # The source tree that the wheel is built from, on the controller.
 javacluster_source: "{{ playbook_dir | dirname }}"

@@ -100,6 +100,10 @@ argument_specs:
         type: bool
         description: Whether move_store.yml may replace the data of a database that is not empty.
         default: false
+      javacluster_require_move:
+        type: bool
+        description: Whether only move_store.yml may switch a gateway from its own file to a database.
+        default: false
       javacluster_source:
         type: str
         description: The source tree that the wheel is built from, on the controller.

@@ -9,3 +9,15 @@
     - javacluster_role == 'gateway' and not javacluster_remove_tokens | bool
     - __javacluster_installed.gateway.tokens_file | default('') | length > 0
     - __javacluster_document.gateway.tokens_file | default('') | length == 0
+
+- name: Store | Stop if the gateway would leave its jobs and grades behind
+  ansible.builtin.fail:
+    msg: >-
+      {{ inventory_hostname }} has its jobs and grades in its own file, and the inventory now has a database.
+      Nothing was changed. Move them and complete this run with
+      `ansible-playbook playbooks/move_store.yml`
+  when:
+    - javacluster_role == 'gateway' and javacluster_require_move | bool
+    - not __javacluster_moves_store | default(false)
+    - javacluster_found.config | length > 0 and not __javacluster_uses_database
+    - __javacluster_document.gateway.jobs_store_file | default('', true) | length > 0

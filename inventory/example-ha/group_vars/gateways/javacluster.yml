@@ -16,3 +16,5 @@ javacluster_tls_key_file: "{{ inventory_dir }}/secrets/privkey.pem"
 javacluster_role_settings:
   gateway:
     lti: {url: "https://{{ javacluster_virtual_name }}:{{ javacluster_http }}"}
+# A gateway that has a store of its own gets the database only from playbooks/move_store.yml.
+javacluster_require_move: true
