@@ -12,7 +12,8 @@ from collections.abc import Callable
 from functools import wraps
 from typing import Any
 
-from ansible import constants, context
+import ansible.context
+from ansible.constants import COLOR_CHANGED, COLOR_WARN
 from ansible.plugins.callback.default import CallbackModule as DefaultCallback
 
 DOCUMENTATION = """
@@ -90,8 +91,8 @@ class CallbackModule(DefaultCallback):
         self._show_title()
         self._handle_warnings_and_exception(result)
         if result.result.get("changed"):
-            verb = "would change" if context.CLIARGS.get("check") else "changed"
-            self._collect(result, f"{verb}: {self._task_name}{label}", constants.COLOR_CHANGED)
+            verb = "would change" if ansible.context.CLIARGS.get("check") else "changed"
+            self._collect(result, f"{verb}: {self._task_name}{label}", COLOR_CHANGED)
         if self._run_is_verbose(result) and "msg" in result.result:
             message = result.result["msg"]
             self._collect(result, "\n".join(map(str, message)) if isinstance(message, list) else str(message))
@@ -171,7 +172,7 @@ class CallbackModule(DefaultCallback):
     def v2_runner_on_unreachable(self, result: Any) -> None:
         self._end_host(result)
         if result.task.ignore_unreachable:
-            self._collect(result, f"no response: {self._task_name}", constants.COLOR_WARN)
+            self._collect(result, f"no response: {self._task_name}", COLOR_WARN)
         else:
             self._show_title()
             super().v2_runner_on_unreachable(result)

@@ -16,7 +16,17 @@ from http.client import HTTPSConnection
 from pathlib import Path
 from typing import Any
 
-from tests.hosts.fleet import ANSWER_S, CLIENTS, FULL_OUTPUT, HEALTHY_S, HELLO, ROOT, Answer, Fleet, eventually
+from tests.hosts.fleet import (
+    ANSWER_S,
+    CLIENTS,
+    FULL_OUTPUT,
+    HEALTHY_S,
+    HELLO,
+    ROOT,
+    Answer,
+    Fleet,
+    eventually,
+)
 
 BIN = Path(sys.executable).parent
 JAVA = {"compiler_warmup_rounds": 1, "default": "{{ default_java | default(0) }}"}

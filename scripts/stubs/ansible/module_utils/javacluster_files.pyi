@@ -1,0 +1,1 @@
+from roles.javacluster.module_utils.javacluster_files import *  # noqa: F403

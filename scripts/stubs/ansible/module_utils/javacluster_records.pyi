@@ -1,0 +1,1 @@
+from roles.javacluster.module_utils.javacluster_records import *  # noqa: F403
