@@ -3,7 +3,9 @@
   ansible.builtin.uri:
     url: "{{ __javacluster_http }}/compileandrun"
     method: POST
-    headers: "{{ __javacluster_headers }}"
+    headers: >-
+      {{ {'Content-Type': 'text/x-java-source', 'Cache-Control': 'no-cache'}
+         | combine({'Authorization': 'Bearer ' ~ javacluster_token} if javacluster_token else {}) }}
     body: >-
       public class Verify { public String run() { return "verified {{ inventory_hostname }}"; } }
     return_content: true

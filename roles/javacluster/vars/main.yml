@@ -32,15 +32,9 @@ __javacluster_backup: >-
 __javacluster_restored_file: "{{ javacluster_backup_file or __javacluster_backup }}"
 # A database may recognise the gateway by its user.
 __javacluster_as_user: [runuser, -u, "{{ javacluster_user }}", --]
-__javacluster_host: >-
-  {{ '[' ~ javacluster_address ~ ']' if ':' in javacluster_address else javacluster_address }}
-__javacluster_http: "http://{{ __javacluster_host }}:{{ javacluster_http }}"
-__javacluster_voters: >-
-  {{ javacluster_members | selectattr('role', 'equalto', 'peer') | map(attribute='id') | map('int') | sort }}
-# Of the program that verify.yml and drill.yml send.
-__javacluster_headers: >-
-  {{ {'Content-Type': 'text/x-java-source', 'Cache-Control': 'no-cache'}
-     | combine({'Authorization': 'Bearer ' ~ javacluster_token} if javacluster_token else {}) }}
+__javacluster_http: >-
+  http://{{ '[' ~ javacluster_address ~ ']' if ':' in javacluster_address else javacluster_address }}:{{
+  javacluster_http }}
 __javacluster_ids: "{{ javacluster_members | map(attribute='id') | map('int') | list }}"
 __javacluster_me:
   id: "{{ javacluster_id | int }}"
@@ -71,82 +65,81 @@ __javacluster_step_section: >-
   {{ {'members': __javacluster_step_members} | to_nice_yaml(indent=2, sort_keys=false, width=110) }}
 # How many requests a change of the voters may take in one run.
 __javacluster_requests_max: 50
-# Whom node.yml lists: peers, gateways, and the node itself. Other workers join by gossip, so that one more or
-# one less changes nothing on the others and restarts nobody.
-__javacluster_workers: "{{ javacluster_members | selectattr('role', 'equalto', 'worker') | list }}"
-__javacluster_listed: >-
-  {{ (javacluster_members | difference(__javacluster_workers))
-     + (__javacluster_workers | selectattr('id', 'equalto', javacluster_id | int) | list) }}
-# The whole of node.yml.
-__javacluster_node:
-  cluster: "{{ javacluster_name }}"
-  node: "{{ javacluster_id | int }}"
-  members: "{{ __javacluster_listed | sort(attribute='id') }}"
-  key_file: "{{ javacluster_directory }}/cluster.key"
-  tls:
-    authority: "{{ javacluster_directory }}/authority.pem"
-    certificate: "{{ javacluster_directory }}/node.pem"
-    key: "{{ javacluster_directory }}/node.key"
-  state_directory: "{{ javacluster_state_directory }}"
-  log:
-    directory: "{{ javacluster_log_directory }}"
-# What is added to it where tokens are asked for.
-__javacluster_tokens:
-  gateway: {tokens_file: "{{ javacluster_directory }}/tokens.yml"}
-# What is added to it where the role java downloads a JDK.
-__javacluster_downloaded_jdk:
-  java:
-    lazy_homes: ["/usr/lib/jvm/javacluster-jdk-{{ java_download | default(0) | int }}"]
 # The connection string of the database of the group `jobs_database`, whose role writes the two files.
 __javacluster_replicated_database: >-
   host={{ javacluster_database_hosts | map('extract', hostvars, 'javacluster_address') | join(',') }}
   dbname=javacluster user=javacluster sslmode=verify-full
   sslrootcert={{ javacluster_directory }}/database-authority.pem
   passfile={{ javacluster_directory }}/database-password
-__javacluster_database: >-
-  {{ __javacluster_replicated_database if javacluster_database_hosts | default([])
-     else javacluster_jobs_database }}
-# What is added to a gateway's node.yml for that database: where each host reports its health.
-__javacluster_has_database_hosts: >-
-  {{ javacluster_role == 'gateway' and javacluster_database_hosts | default([]) | length > 0 }}
-__javacluster_database_hosts:
-  gateway:
-    database_hosts: >-
-      {%- set hosts = [] -%}
-      {%- for name in javacluster_database_hosts | default([]) -%}
-      {%- set _ = hosts.append({'name': name, 'host': hostvars[name].javacluster_address, 'port': 8009}) -%}
-      {%- endfor -%}
-      {{ hosts }}
-# A gateway can't bind the virtual address while another one has it, so it listens on all addresses.
-__javacluster_has_virtual_address: "{{ javacluster_role == 'gateway' and javacluster_virtual_address != '' }}"
-__javacluster_listen:
-  listen: "{{ '::' if ':' in javacluster_virtual_address else '0.0.0.0' }}"
-  gateway: {virtual_address: "{{ javacluster_virtual_address }}"}
-__javacluster_public_host: "{{ (javacluster_virtual_name or javacluster_virtual_address) | lower }}"
 # A gateway's secrets by file name; an empty one is not written.
 __javacluster_secrets:
-  jobs-database: "{{ __javacluster_database if javacluster_role == 'gateway' else '' }}"
+  jobs-database: >-
+    {{ '' if javacluster_role != 'gateway'
+       else __javacluster_replicated_database if javacluster_database_hosts | default([])
+       else javacluster_jobs_database }}
   callback.key: "{{ javacluster_callback_key if javacluster_role == 'gateway' else '' }}"
-__javacluster_jobs_database:
-  gateway: {jobs_store_file: "{{ javacluster_directory }}/jobs-database"}
-__javacluster_callback_key:
-  gateway: {compat: {callback_key_file: "{{ javacluster_directory }}/callback.key"}}
-# Certificate and key share one file on the host, so that they are validated and replaced together.
 __javacluster_has_tls: "{{ javacluster_role == 'gateway' and javacluster_tls_certificate_file | length > 0 }}"
-__javacluster_tls:
-  gateway:
-    tls_certificate_file: "{{ javacluster_directory }}/https.pem"
-    tls_key_file: "{{ javacluster_directory }}/https.pem"
-# The whole of it with the inventory's settings.
+__javacluster_has_virtual_address: "{{ javacluster_role == 'gateway' and javacluster_virtual_address != '' }}"
+__javacluster_public_host: "{{ (javacluster_virtual_name or javacluster_virtual_address) | lower }}"
+# The parts of node.yml that follow from the role's variables. A part applies if its `when` is true.
+__javacluster_parts:
+  - when: true
+    settings:
+      cluster: "{{ javacluster_name }}"
+      node: "{{ javacluster_id | int }}"
+      # Other workers join by gossip, so that one more or one less restarts no node.
+      members: >-
+        {%- set workers = javacluster_members | selectattr('role', 'equalto', 'worker') | list -%}
+        {{ ((javacluster_members | difference(workers))
+            + (workers | selectattr('id', 'equalto', javacluster_id | int) | list)) | sort(attribute='id') }}
+      key_file: "{{ javacluster_directory }}/cluster.key"
+      tls:
+        authority: "{{ javacluster_directory }}/authority.pem"
+        certificate: "{{ javacluster_directory }}/node.pem"
+        key: "{{ javacluster_directory }}/node.key"
+      state_directory: "{{ javacluster_state_directory }}"
+      log:
+        directory: "{{ javacluster_log_directory }}"
+  - when: "{{ javacluster_tokens_file is truthy }}"
+    settings:
+      gateway: {tokens_file: "{{ javacluster_directory }}/tokens.yml"}
+  - when: "{{ __javacluster_secrets['jobs-database'] is truthy }}"
+    settings:
+      gateway: {jobs_store_file: "{{ javacluster_directory }}/jobs-database"}
+  # Where each host of the replicated database reports its health.
+  - when: "{{ javacluster_role == 'gateway' and javacluster_database_hosts | default([]) | length > 0 }}"
+    settings:
+      gateway:
+        database_hosts: >-
+          {%- set hosts = [] -%}
+          {%- for name in javacluster_database_hosts | default([]) -%}
+          {%- set _ = hosts.append({'name': name, 'host': hostvars[name].javacluster_address,
+                                    'port': 8009}) -%}
+          {%- endfor -%}
+          {{ hosts }}
+  - when: "{{ __javacluster_secrets['callback.key'] is truthy }}"
+    settings:
+      gateway: {compat: {callback_key_file: "{{ javacluster_directory }}/callback.key"}}
+  # Certificate and key share one file on the host, so that they are validated and replaced together.
+  - when: "{{ __javacluster_has_tls }}"
+    settings:
+      gateway:
+        tls_certificate_file: "{{ javacluster_directory }}/https.pem"
+        tls_key_file: "{{ javacluster_directory }}/https.pem"
+  # A gateway can't bind the virtual address while another one has it, so it listens on all addresses.
+  - when: "{{ __javacluster_has_virtual_address }}"
+    settings:
+      listen: "{{ '::' if ':' in javacluster_virtual_address else '0.0.0.0' }}"
+      gateway: {virtual_address: "{{ javacluster_virtual_address }}"}
+  # The JDK that the role java downloads.
+  - when: "{{ java_download | default(0) | int > 0 }}"
+    settings:
+      java:
+        lazy_homes: ["/usr/lib/jvm/javacluster-jdk-{{ java_download | default(0) | int }}"]
+# The whole of node.yml, with the inventory's settings.
 __javacluster_document: >-
-  {{ __javacluster_node | combine(__javacluster_tokens if javacluster_tokens_file else {},
-     __javacluster_jobs_database if __javacluster_secrets['jobs-database'] else {},
-     __javacluster_database_hosts if __javacluster_has_database_hosts else {},
-     __javacluster_callback_key if __javacluster_secrets['callback.key'] else {},
-     __javacluster_tls if __javacluster_has_tls else {},
-     __javacluster_listen if __javacluster_has_virtual_address else {},
-     __javacluster_downloaded_jdk if java_download | default(0) | int > 0 else {},
-     javacluster_settings, javacluster_role_settings, recursive=true) }}
+  {{ __javacluster_parts | selectattr('when') | map(attribute='settings') | list
+     | combine(javacluster_settings, javacluster_role_settings, recursive=true) }}
 # The files that the node reads: arguments of library/javacluster_node.py, and `when` for those that a node
 # may lack. Such a file is then left alone: the operator may have put it there by hand.
 __javacluster_files:
