@@ -76,4 +76,4 @@
     - name: Write the gateway's files
       ansible.builtin.import_role:
         name: database
-        tasks_from: client
+        tasks_from: configure_client

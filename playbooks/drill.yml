@@ -12,7 +12,7 @@
     - name: Sort the node into its turn
       ansible.builtin.include_role:
         name: javacluster
-        tasks_from: turn
+        tasks_from: group_by_duty
 
 - name: Stop the leader
   hosts: turn_leader
@@ -23,7 +23,7 @@
     - name: Protect the quorum
       ansible.builtin.include_role:
         name: javacluster
-        tasks_from: quorum
+        tasks_from: protect_quorum
 
     - name: Stop it
       ansible.builtin.systemd_service:
@@ -37,7 +37,7 @@
     - name: Wait for another leader, and run a program without the old one
       ansible.builtin.include_role:
         name: javacluster
-        tasks_from: succession
+        tasks_from: wait_for_successor
         apply:
           ignore_errors: true # whatever comes of it, the node is started again first
       vars:

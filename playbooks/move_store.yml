@@ -18,7 +18,7 @@
     - name: Find the gateway whose store moves
       ansible.builtin.include_role:
         name: javacluster
-        tasks_from: move_source
+        tasks_from: choose_store
       vars:
         __javacluster_absent: >-
           {{ groups['gateways'] | difference(groups['retired'] | default([]))
@@ -58,7 +58,7 @@
     - name: Move the store
       ansible.builtin.include_role:
         name: javacluster
-        tasks_from: move
+        tasks_from: load_store
 
 - name: Give the database to all gateways
   ansible.builtin.import_playbook: site.yml

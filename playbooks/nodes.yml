@@ -47,7 +47,7 @@
     - name: Ask which packages there are
       ansible.builtin.include_role:
         name: base
-        tasks_from: packages
+        tasks_from: list_packages
       when: __base_packages_there is not defined # provision.yml has asked
 
     - name: Note that a plan orders the changes # noqa run-once[task]
@@ -160,7 +160,7 @@
     - name: Wait for the node before any other restarts
       ansible.builtin.import_role:
         name: javacluster
-        tasks_from: settled
+        tasks_from: wait_until_ready
       when: __javacluster_plan.in_turn | length > 0 and inventory_hostname not in __javacluster_plan.unknown
 
 - name: Restart one node after the other

@@ -51,4 +51,4 @@
     - name: Protect the gateways' tokens and stores
       ansible.builtin.import_role:
         name: javacluster
-        tasks_from: keep_tokens
+        tasks_from: protect_gateway

@@ -11,7 +11,7 @@
     - name: Sort the node into its turn
       ansible.builtin.include_role:
         name: javacluster
-        tasks_from: turn
+        tasks_from: group_by_duty
 
 - name: Reboot the hosts
   hosts: >-
@@ -24,7 +24,7 @@
     - name: Ask the node about the cluster
       ansible.builtin.include_role:
         name: javacluster
-        tasks_from: view
+        tasks_from: read_cluster
 
     - name: Skip the only gateway
       when:
@@ -56,7 +56,7 @@
     - name: Take the node out of service
       ansible.builtin.include_role:
         name: javacluster
-        tasks_from: before_reboot
+        tasks_from: take_out_of_service
       when: not ansible_check_mode
 
     - name: Reboot the host
@@ -66,13 +66,13 @@
     - name: Put the node back into service
       ansible.builtin.include_role:
         name: javacluster
-        tasks_from: after_reboot
+        tasks_from: return_to_service
       when: not ansible_check_mode
 
     - name: Wait for the database
       ansible.builtin.include_role:
         name: database
-        tasks_from: settled
+        tasks_from: wait_until_replicating
       when: inventory_hostname in javacluster_database_hosts
 
 - name: Reboot the database's own hosts
@@ -94,7 +94,7 @@
     - name: Wait for the database
       ansible.builtin.import_role:
         name: database
-        tasks_from: settled
+        tasks_from: wait_until_replicating
 
 - name: Check that the cluster serves
   ansible.builtin.import_playbook: serving.yml

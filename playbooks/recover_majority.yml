@@ -35,7 +35,7 @@
     - name: Ask the node who leads
       ansible.builtin.include_role:
         name: javacluster
-        tasks_from: view
+        tasks_from: read_cluster
 
     - name: Stop if a peer leads
       ansible.builtin.fail:

@@ -17,7 +17,7 @@
     - name: Check that the new secrets reach every live node
       ansible.builtin.include_role:
         name: javacluster
-        tasks_from: all_live
+        tasks_from: require_live_nodes
 
     - name: Make new secrets
       ansible.builtin.include_role:

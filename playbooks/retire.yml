@@ -30,7 +30,7 @@
     - name: Protect the quorum
       ansible.builtin.include_role:
         name: javacluster
-        tasks_from: quorum
+        tasks_from: protect_quorum
       when: javacluster_found.running and not retire_is_former_member and not ansible_check_mode
 
     - name: Remove the backup timer

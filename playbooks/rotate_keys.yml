@@ -14,7 +14,7 @@
     - name: Check that the new key reaches every live node
       ansible.builtin.include_role:
         name: javacluster
-        tasks_from: all_live
+        tasks_from: require_live_nodes
 
     - name: Stop at a host that has missed earlier secrets
       ansible.builtin.fail:

@@ -11,7 +11,7 @@
     - name: Verify the host
       ansible.builtin.import_role:
         name: database
-        tasks_from: settled
+        tasks_from: wait_until_replicating
 
 - name: Name what was skipped
   ansible.builtin.import_playbook: report.yml

@@ -9,7 +9,7 @@ from tests.hosts.operations import MaintainedFleet
 pytestmark = pytest.mark.lengthy
 
 CHANGE = "Update | Change the node"
-SETTLED = "Settled | Wait until the node serves"
+SETTLED = "Ready | Wait until the node serves"
 HAS_READ_CONFIG = (
     "test $(stat -c %Y /etc/javacluster/node.yml) -le "
     "$(systemctl show --value --timestamp=unix -p ExecMainStartTimestamp javacluster | tr -d @)"

@@ -26,7 +26,7 @@
 - name: Configure | Admit only the gateways' advertisements
   ansible.builtin.include_role:
     name: firewall
-    tasks_from: service
+    tasks_from: protect_service
   vars:
     firewall_service: address
     firewall_service_rules:

@@ -2,7 +2,7 @@
 - name: Ask which packages there are
   ansible.builtin.include_role:
     name: base
-    tasks_from: packages
+    tasks_from: list_packages
 
 - name: Install keepalived
   ansible.builtin.apt:

@@ -50,7 +50,7 @@
 
 - name: Connect | Prepare each receiver
   ansible.builtin.include_tasks:
-    file: receiver.yml
+    file: prepare_receiver.yml
   loop: "{{ __backup_host_keys.results | selectattr('content', 'defined') }}"
   loop_control:
     loop_var: __backup_host

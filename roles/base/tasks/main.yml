@@ -7,7 +7,7 @@
     quiet: true
 
 - name: Ask which packages there are
-  ansible.builtin.import_tasks: packages.yml
+  ansible.builtin.import_tasks: list_packages.yml
 
 - name: Install the basic packages
   ansible.builtin.apt:
@@ -19,7 +19,7 @@
   when: __base_wanted is not subset(__base_packages_there)
 
 - name: Ask again
-  ansible.builtin.include_tasks: packages.yml
+  ansible.builtin.include_tasks: list_packages.yml
   when: __base_installed is changed and not ansible_check_mode
 
 - name: Make the service's group

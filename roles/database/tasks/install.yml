@@ -2,13 +2,13 @@
 - name: Install | Ask which packages there are
   ansible.builtin.include_role:
     name: base
-    tasks_from: packages
+    tasks_from: list_packages
 
 # The clocks decide when Patroni's keys expire, and whether an attempt is late.
 - name: Install | Keep the clock
   ansible.builtin.include_role:
     name: base
-    tasks_from: clock
+    tasks_from: install_clock
 
 # The packages would start an etcd without TLS, and a PostgreSQL server of their own.
 - name: Install | Mask the service of etcd's package

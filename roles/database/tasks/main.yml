@@ -13,7 +13,7 @@
     - name: Admit only the database's hosts and the gateways
       ansible.builtin.include_role:
         name: firewall
-        tasks_from: service
+        tasks_from: protect_service
       vars:
         firewall_service: database
         firewall_service_rules:
@@ -25,7 +25,7 @@
             sources: "{{ __database_addresses }}"
 
     - name: Write the secrets
-      ansible.builtin.import_tasks: secrets.yml
+      ansible.builtin.import_tasks: write_secrets.yml
 
     - name: Write the configuration
       ansible.builtin.import_tasks: configure.yml
@@ -34,4 +34,4 @@
       ansible.builtin.import_tasks: start.yml
 
     - name: Complete the settings
-      ansible.builtin.import_tasks: settings.yml
+      ansible.builtin.import_tasks: add_settings.yml

@@ -20,4 +20,4 @@
   loop: "{{ __database_units }}"
 
 - name: Restart | Wait for the database
-  ansible.builtin.import_tasks: settled.yml
+  ansible.builtin.import_tasks: wait_until_replicating.yml

@@ -59,4 +59,4 @@
   when: not (ansible_check_mode and __database_rendered_monitors is changed) # systemd may not know them yet
 
 - name: Start | Wait for the database
-  ansible.builtin.import_tasks: settled.yml
+  ansible.builtin.import_tasks: wait_until_replicating.yml

@@ -1,5 +1,5 @@
 ---
-# Removes the table that service.yml made for `firewall_service`.
+# Removes the table that protect_service.yml made for `firewall_service`.
 - name: Reset service | Take its rules out of the host's
   ansible.builtin.lineinfile:
     path: /etc/nftables.conf

@@ -3,7 +3,7 @@
 - name: Survey | Ask which packages there are
   ansible.builtin.import_role:
     name: base
-    tasks_from: packages
+    tasks_from: list_packages
   when: __base_packages_there is not defined # with `--tags java`
 
 # Delegation also reaches the hosts that `--limit` leaves out.

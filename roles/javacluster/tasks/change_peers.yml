@@ -2,7 +2,7 @@
 # Follows `__javacluster_peers`, the plan of filter_plugins/peer_change.py. Each task ends on all hosts of the
 # play before the next begins, and each leaves a serving cluster.
 - name: Peers | Stamp the voters, so that the members may differ from them
-  ansible.builtin.include_tasks: voters.yml
+  ansible.builtin.include_tasks: request_voters.yml
   vars:
     __javacluster_query: prepare=1
   when: inventory_hostname == __javacluster_peers.agent and __javacluster_peers.voters | length > 0
@@ -26,10 +26,10 @@
         __javacluster_step_members: "{{ __javacluster_peers.join[inventory_hostname] }}"
 
     - name: Wait until it can vote and run programs
-      ansible.builtin.import_tasks: settled.yml
+      ansible.builtin.import_tasks: wait_until_ready.yml
 
 - name: Peers | Change the voters
-  ansible.builtin.include_tasks: voters.yml
+  ansible.builtin.include_tasks: request_voters.yml
   vars:
     __javacluster_query: ids={{ __javacluster_peers.voters | join(',') }}
   when: inventory_hostname == __javacluster_peers.agent and __javacluster_peers.voters | length > 0

@@ -3,7 +3,7 @@
 - name: Send the request as an operator
   ansible.builtin.include_role:
     name: pki
-    tasks_from: operator_request
+    tasks_from: send_request
   vars:
     __pki_call:
       url: "{{ __javacluster_http }}"

@@ -8,8 +8,8 @@
   when: __javacluster_packages is not subset(__base_packages_there | default([]))
 
 - name: Install | Build the wheels
-  ansible.builtin.import_tasks: wheels.yml
+  ansible.builtin.import_tasks: build_release.yml
 
 - name: Install | Put the release beside the running one
-  ansible.builtin.include_tasks: release.yml
+  ansible.builtin.include_tasks: install_release.yml
   when: __javacluster_wanted not in javacluster_found.releases

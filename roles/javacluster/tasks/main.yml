@@ -27,5 +27,5 @@
   when: not ansible_check_mode
 
 - name: Wait for the node before the next one's turn
-  ansible.builtin.include_tasks: settled.yml
+  ansible.builtin.include_tasks: wait_until_ready.yml
   when: javacluster_rolling and not ansible_check_mode

@@ -1,7 +1,7 @@
 ---
 # Gives one peer of a serving cluster another address, for a play with `serial: 1`.
 - name: Protect the quorum
-  ansible.builtin.import_tasks: quorum.yml
+  ansible.builtin.import_tasks: protect_quorum.yml
 
 - name: Restart the node at its new address
   ansible.builtin.import_tasks: update.yml
@@ -20,4 +20,4 @@
   loop: "{{ __javacluster_peers.moves[inventory_hostname] | reject('equalto', inventory_hostname) }}"
 
 - name: Wait for the node before the next one's turn
-  ansible.builtin.import_tasks: settled.yml
+  ansible.builtin.import_tasks: wait_until_ready.yml

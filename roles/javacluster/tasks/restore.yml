@@ -36,4 +36,4 @@
       when: __javacluster_staging.path is defined
 
 - name: Restore | Start the gateway, and report the result
-  ansible.builtin.import_tasks: restored.yml
+  ansible.builtin.import_tasks: start_after_restore.yml

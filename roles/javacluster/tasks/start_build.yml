@@ -1,5 +1,5 @@
 ---
-# Lets the controller build while new hosts install their packages. wheels.yml waits for the build, and repeats
+# Lets the controller build while new hosts install their packages. build_release.yml waits for the build, and repeats
 # one that has failed.
 - name: Start to build the release in the background
   ansible.builtin.command:

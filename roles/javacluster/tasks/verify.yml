@@ -1,6 +1,6 @@
 ---
 - name: Wait until the node serves and sees the others
-  ansible.builtin.import_tasks: settled.yml
+  ansible.builtin.import_tasks: wait_until_ready.yml
   vars:
     __javacluster_awaited: "{{ ansible_play_hosts | map('extract', hostvars, 'javacluster_id') }}"
 
@@ -20,7 +20,7 @@
   when: __javacluster_settled.missing | length > 0
 
 - name: Run a program
-  ansible.builtin.import_tasks: program.yml
+  ansible.builtin.import_tasks: run_program.yml
   when: javacluster_role == 'gateway'
 
 - name: Verify | Check that a gateway serves at the virtual address

@@ -11,7 +11,7 @@
       ansible.builtin.include_tasks: compare.yml
 
 - name: Make the authority
-  ansible.builtin.include_tasks: authority.yml
+  ansible.builtin.include_tasks: make_authority.yml
   when: not ansible_check_mode and not __pki_is_complete
 
 - name: Issue the node's certificate
@@ -21,4 +21,4 @@
     | pki_is_valid(__pki_authority_certificate, __pki_identity, pki_renew_days, now())
 
 - name: Hand the files to the role javacluster
-  ansible.builtin.include_tasks: place.yml
+  ansible.builtin.include_tasks: list_node_files.yml

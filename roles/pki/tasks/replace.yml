@@ -35,5 +35,5 @@
       loop: ["{{ __pki_key_path }}", "{{ __pki_pem_path }}", "{{ __pki_ring_path }}"]
 
 - name: Make new secrets
-  ansible.builtin.include_tasks: authority.yml
+  ansible.builtin.include_tasks: make_authority.yml
   when: not ansible_check_mode

@@ -12,7 +12,7 @@ PLAYBOOK = """
 - hosts: all
   gather_facts: false
   tasks:
-    - ansible.builtin.import_role: {name: javacluster, tasks_from: keep_tokens}
+    - ansible.builtin.import_role: {name: javacluster, tasks_from: protect_gateway}
 """
 GROWING = {
     "javacluster_id": 0,

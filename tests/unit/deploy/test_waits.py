@@ -24,7 +24,7 @@ PLAYBOOK = """
     javacluster_ready_s: 1
     javacluster_poll_s: 0.25
   tasks:
-    - ansible.builtin.import_role: {name: javacluster, tasks_from: settled}
+    - ansible.builtin.import_role: {name: javacluster, tasks_from: wait_until_ready}
 """
 
 

@@ -18,5 +18,5 @@
   when: __javacluster_restored.rc is defined
 
 - name: Restored | Wait until the gateway serves
-  ansible.builtin.include_tasks: settled.yml
+  ansible.builtin.include_tasks: wait_until_ready.yml
   when: not ansible_check_mode

@@ -1,6 +1,6 @@
 ---
 # Once for each kind of host, so that all get the same release while somebody edits the source.
-- name: Wheels | Build the release on the controller
+- name: Build | Build the release on the controller
   ansible.builtin.command:
     argv: "{{ __javacluster_build + item + (['--dry-run'] if ansible_check_mode else []) }}"
   loop: "{{ __javacluster_platforms }}"
@@ -16,7 +16,7 @@
   check_mode: false
   when: javacluster_release | length == 0
 
-- name: Wheels | Show the build's warnings
+- name: Build | Show the build's warnings
   ansible.builtin.debug:
     msg: "{{ __javacluster_build_output.splitlines() }}"
   vars:
@@ -24,7 +24,7 @@
   run_once: true
   when: "'warning: the web page' in __javacluster_build_output"
 
-- name: Wheels | Name the release
+- name: Build | Name the release
   run_once: true
   ansible.builtin.set_fact:
     __javacluster_wanted: >-

@@ -1,5 +1,5 @@
 ---
-# For hosts that need nothing else of this role. Needs packages.yml.
+# For hosts that need nothing else of this role. Needs list_packages.yml.
 - name: Clock | Install a time daemon
   ansible.builtin.apt:
     name: "{{ base_time_package }}"

@@ -12,7 +12,7 @@
 - name: Ask the leader for the next step
   ansible.builtin.include_role:
     name: pki
-    tasks_from: operator_request
+    tasks_from: send_request
   vars:
     __pki_leader: >-
       {{ __javacluster_peers.widen[inventory_hostname]
@@ -47,5 +47,5 @@
         or (__javacluster_requests >= __javacluster_requests_max and not __javacluster_is_done)
 
     - name: Voters | Continue
-      ansible.builtin.include_tasks: voters.yml
+      ansible.builtin.include_tasks: request_voters.yml
       when: not __javacluster_is_done

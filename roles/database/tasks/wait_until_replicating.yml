@@ -1,5 +1,5 @@
 ---
-- name: Settled | Wait until the host replicates, and the primary has a synchronous standby
+- name: Ready | Wait until the host replicates, and the primary has a synchronous standby
   ansible.builtin.command:
     argv: ["{{ __database_command }}", wait, --timeout, "{{ database_ready_s }}"]
   changed_when: false

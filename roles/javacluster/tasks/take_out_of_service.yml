@@ -1,7 +1,7 @@
 ---
-# Needs turn.yml. The marker tells this drain from an operator's, also after an interrupted run.
+# Needs group_by_duty.yml. The marker tells this drain from an operator's, also after an interrupted run.
 - name: Protect the quorum
-  ansible.builtin.include_tasks: quorum.yml
+  ansible.builtin.include_tasks: protect_quorum.yml
 
 - name: Reboot | Ask whether the node is drained
   ansible.builtin.stat:

@@ -1,5 +1,5 @@
 ---
-- name: Succession | Wait until another node leads
+- name: Successor | Wait until another node leads
   javacluster_await:
     state: ready
     member: "{{ __javacluster_me }}"
@@ -8,5 +8,5 @@
     poll_s: "{{ javacluster_poll_s }}"
   register: __javacluster_succession
 
-- name: Succession | Run a program
-  ansible.builtin.include_tasks: program.yml
+- name: Successor | Run a program
+  ansible.builtin.include_tasks: run_program.yml

@@ -1,5 +1,5 @@
 ---
-- name: Settled | Wait until the node serves
+- name: Ready | Wait until the node serves
   javacluster_await:
     state: ready
     member: "{{ __javacluster_me }}"

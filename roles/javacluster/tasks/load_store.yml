@@ -40,6 +40,6 @@
   when: inventory_hostname == __javacluster_moved_host and not ansible_check_mode
 
 - name: Move | Start the gateway, and report the result
-  ansible.builtin.import_tasks: restored.yml
+  ansible.builtin.import_tasks: start_after_restore.yml
   vars:
     __javacluster_remedy: (`-e javacluster_move_replaces=true` adds --replace)

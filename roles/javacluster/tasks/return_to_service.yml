@@ -1,6 +1,6 @@
 ---
 - name: Wait for the node while it is drained
-  ansible.builtin.include_tasks: settled.yml
+  ansible.builtin.include_tasks: wait_until_ready.yml
 
 - name: Reboot | Ask who has drained it
   ansible.builtin.stat:
@@ -21,4 +21,4 @@
         state: absent
 
     - name: Wait until the node can run programs
-      ansible.builtin.include_tasks: settled.yml
+      ansible.builtin.include_tasks: wait_until_ready.yml

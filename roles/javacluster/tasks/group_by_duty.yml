@@ -1,5 +1,5 @@
 ---
-- name: Turn | Ask the node who leads
+- name: Duty | Ask the node who leads
   javacluster_await:
     state: ready
     member: "{{ __javacluster_me }}"
@@ -8,7 +8,7 @@
   register: __javacluster_turn
   failed_when: false
 
-- name: Turn | Sort it into its group
+- name: Duty | Sort it into its group
   ansible.builtin.group_by:
     key: >-
       turn_{{ 'broken' if __javacluster_turn.leader is not defined

@@ -1,6 +1,6 @@
 ---
 - name: Ask who is alive
-  ansible.builtin.include_tasks: view.yml
+  ansible.builtin.include_tasks: read_cluster.yml
 
 - name: Live | Stop if the run leaves out a live member
   ansible.builtin.fail:
