@@ -177,6 +177,7 @@ nav:
       - Exercises: internals/exercises.md
       - Sandbox: internals/sandbox.md
       - Attacks: internals/attacks.md
+      - Playbooks and roles: internals/ansible.md
       - Tests and benchmarks:
           - How it is tested: internals/testing.md
           - Recorded results: internals/results.md

@@ -1,4 +1,5 @@
 ---
+# Internal: other playbooks import this one.
 # keepalived on the gateways, if javacluster_virtual_address is set (docs/operate/several-gateways.md). Needs
 # preflight.yml.
 - name: Give the gateways one address

@@ -1,4 +1,5 @@
 ---
+# Internal: other playbooks import this one.
 # Needs preflight.yml.
 - name: Run the gateways' database, before a gateway is switched to it
   ansible.builtin.import_playbook: database.yml

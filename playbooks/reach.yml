@@ -1,4 +1,5 @@
 ---
+# Internal: other playbooks import this one.
 # Finds the dead hosts, once in a run: later plays take the group `reachable`, and report.yml names the group
 # `unreachable`. A dead host costs ssh's timeout of 10 s at most.
 - name: Find the hosts that respond

@@ -1,4 +1,5 @@
 ---
+# Internal: other playbooks import this one.
 # The last play of a playbook that began with reach.yml. It connects to no host.
 - name: Name the hosts that were skipped
   hosts: "{{ 'unreachable' if 'unreachable' in groups else '!all' }}"

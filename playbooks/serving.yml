@@ -1,4 +1,5 @@
 ---
+# Internal: other playbooks import this one.
 # Reads only, but for one program that runs: the nodes of all hosts that respond are ready, see each other and
 # follow one leader.
 - name: Find the hosts that respond

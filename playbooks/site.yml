@@ -1,7 +1,7 @@
 ---
-# The whole cluster, from bare hosts. Doing it again changes nothing. A serving cluster keeps serving, unless
-# a change needs a common restart (nodes.yml).
-- name: Check the inventory and the hosts
+# The whole cluster, from bare hosts. A second run changes nothing. A serving cluster keeps serving, unless a
+# change needs a common restart. docs/internals/ansible.md describes each step.
+- name: Check the inventory, and read what the hosts have
   ansible.builtin.import_playbook: preflight.yml
 
 - name: Start the controller's build
@@ -10,29 +10,27 @@
   tags: [javacluster]
   tasks:
     - name: Build the release while new hosts are prepared
-      ansible.builtin.import_role:
-        name: javacluster
-        tasks_from: start_build
+      ansible.builtin.import_role: {name: javacluster, tasks_from: start_build}
 
-- name: Prepare the hosts
+- name: Prepare the hosts with the roles base, java and firewall
   ansible.builtin.import_playbook: provision.yml
 
-- name: Update the nodes
+- name: Run the roles database, address, pki and javacluster, and restart the nodes in a safe order
   ansible.builtin.import_playbook: nodes.yml
 
-- name: Take away what is to leave
+- name: Reset the retired hosts
   ansible.builtin.import_playbook: retire.yml
 
-- name: Watch the cluster
+- name: Install Prometheus with the role monitoring
   ansible.builtin.import_playbook: monitoring.yml
 
-- name: See that the cluster serves
+- name: Wait for the nodes, and run a program
   ansible.builtin.import_playbook: serving.yml
 
-- name: Schedule the backups
+- name: Schedule the backups with the role backup
   ansible.builtin.import_playbook: schedule_backups.yml
 
-- name: Name what was skipped
+- name: Name the hosts that were skipped
   ansible.builtin.import_playbook: report.yml
 
 - name: The cluster serves
@@ -40,6 +38,4 @@
   gather_facts: false
   tasks:
     - name: Show the address and the next commands
-      ansible.builtin.import_role:
-        name: javacluster
-        tasks_from: show_address
+      ansible.builtin.import_role: {name: javacluster, tasks_from: show_address}

@@ -1,4 +1,5 @@
 ---
+# Internal: other playbooks import this one.
 # Sorts the gateways that respond into `store_own` and `store_shared`, by the node.yml on their hosts.
 - name: Find the hosts that respond
   ansible.builtin.import_playbook: reach.yml

@@ -1,6 +1,6 @@
 ---
-# Lets the controller build while new hosts install their packages. build_release.yml waits for the build, and repeats
-# one that has failed.
+# Lets the controller build while new hosts install their packages. build_release.yml waits for the build,
+# and repeats one that has failed.
 - name: Start to build the release in the background
   ansible.builtin.command:
     argv: "{{ __javacluster_build + item }}"

@@ -1,0 +1,77 @@
+"""The playbooks' references lead to files, and docs/internals/ansible.md describes what is there."""
+
+import re
+
+import yaml
+
+from tests.support.repository import ROOT
+
+PLAYBOOKS = sorted(ROOT.glob("playbooks/*.yml"))
+PAGE = (ROOT / "docs/internals/ansible.md").read_text()
+
+
+def walk(value):
+    """Yield each key of a document's mappings, without `ansible.builtin.`, and its value."""
+    if isinstance(value, list):
+        for item in value:
+            yield from walk(item)
+    elif isinstance(value, dict):
+        for key, item in value.items():
+            yield key.removeprefix("ansible.builtin."), item
+            yield from walk(item)
+
+
+STATEMENTS = [
+    (file, key, value)
+    for file in [ROOT / "site.yml", *PLAYBOOKS, *ROOT.glob("roles/*/tasks/*.yml")]
+    for key, value in walk(yaml.load(file.read_text(), yaml.CSafeLoader))
+]
+ENTRY_POINTS = {
+    (value["name"], value.get("tasks_from", "main"))
+    for _, key, value in STATEMENTS
+    if key in {"import_role", "include_role"}
+}
+TARGETS = {ROOT / f"roles/{role}/tasks/{name}.yml" for role, name in ENTRY_POINTS} | {
+    file.parent / (value if isinstance(value, str) else value["file"])
+    for file, key, value in STATEMENTS
+    if key in {"import_playbook", "import_tasks", "include_tasks"}
+}
+
+
+def test_each_imported_or_included_file_exists():
+    """A syntax check does not follow `include_role` and `include_tasks`."""
+    assert [file for file in TARGETS if not file.is_file()] == []
+
+
+def test_each_task_file_is_used():
+    unused = set(ROOT.glob("roles/*/tasks/*.yml")) - TARGETS
+    assert {file.name for file in unused} <= {"main.yml"}
+
+
+def test_page_lists_exactly_the_entry_points():
+    listed = {
+        (role, name)
+        for role, table in re.findall(r"(?m)^### (\w+)\n\n((?:\|.*\n)+)", PAGE)
+        for cell in re.findall(r"(?m)^\| (`.*?) \|", table)
+        for name in re.findall(r"`(\w+)`", cell)
+    }
+    assert {name for _, name in listed ^ ENTRY_POINTS} <= {"main"}
+
+
+def test_page_names_each_playbook():
+    assert [file.name for file in PLAYBOOKS if f"`{file.name}`" not in PAGE] == []
+
+
+def test_paths_on_the_page_exist():
+    paths = re.findall(r"`(\w+/[\w./-]+)`", PAGE.partition("## Where to change what")[2])
+    assert paths
+    assert [
+        path for path in paths if not (ROOT / path).exists() and not (ROOT / "roles" / path).exists()
+    ] == []
+
+
+def test_readme_lists_each_playbook_once_and_the_internal_ones_say_so():
+    table = (ROOT / "playbooks/README.md").read_text().partition("| for |")[2]
+    assert sorted(re.findall(r"`(\w+\.yml)`", table)) == [file.name for file in PLAYBOOKS]
+    internal = re.findall(r"`(\w+\.yml)`", table.partition("| internal")[2])
+    assert [file.name for file in PLAYBOOKS if "\n# Internal:" in file.read_text()] == internal
