@@ -17,12 +17,12 @@ REPORT_S = 20.0
 """Seconds between two lines of progress."""
 
 
-def describe_stall(host: str, timeout_s: float, result: dict[str, Any]) -> str:
+def describe_stall(timeout_s: float, result: dict[str, Any]) -> str:
     """Return the message for a wait that has failed."""
     step = f" at the step `{result['step']}`" if result["step"] else ""
     return (
-        f"{host} has made no progress for {timeout_s:g} s{step}: {result['obstacle']}\n"
-        f"See `journalctl -u javacluster` on {host}, and docs/operate/incidents.md. "
+        f"No progress for {timeout_s:g} s{step}: {result['obstacle']}\n"
+        "For the cause, see `javacluster status`, `journalctl -u javacluster` and docs/operate/incidents.md. "
         "Then run the playbook again: it continues from here."
     )
 
@@ -51,7 +51,7 @@ class ActionModule(ActionBase):
                 seen.update(result["steps"])
                 deadline = now + timeout_s
             elif now >= deadline:
-                return {"failed": True, "msg": describe_stall(host, timeout_s, result)}
+                return {"failed": True, "msg": describe_stall(timeout_s, result)}
             progress = result["step"] or result["obstacle"]
             if progress != shown:
                 Display().display(f"    {host}: {progress}")

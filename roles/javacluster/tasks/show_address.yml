@@ -7,9 +7,10 @@
         javacluster run examples/Hello.java --gateway {{ __javacluster_url }}
         javacluster status --gateway {{ __javacluster_url }}
   vars:
+    __javacluster_host: "{{ __javacluster_public_host or javacluster_address }}"
     __javacluster_url: >-
       {{ 'https' if __javacluster_has_tls else 'http' }}://{{
-      (__javacluster_public_host or javacluster_address) | regex_replace('^(.*:.*)$', '[\\1]') }}:{{
+      '[' ~ __javacluster_host ~ ']' if ':' in __javacluster_host else __javacluster_host }}:{{
       javacluster_http }}
   run_once: true
   when: not ansible_check_mode

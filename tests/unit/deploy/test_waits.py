@@ -11,7 +11,7 @@ import pytest
 
 from tests.support.playbooks import NEEDS_ANSIBLE, run_playbook
 
-pytestmark = [pytest.mark.exhaustive, NEEDS_ANSIBLE]
+pytestmark = [pytest.mark.exhaustive, pytest.mark.lengthy, NEEDS_ANSIBLE]
 
 PLAYBOOK = """
 - hosts: all
@@ -67,5 +67,5 @@ def test_wait_outlasts_its_limit_only_while_the_node_reports_new_steps(tmp_path)
     failures = dict(re.findall(r"(?m)^(\w+) +: ok=.* failed=(\d)", output))
     assert failures == {"advancing": "0", "stalled": "1", "looping": "1"}, output
     assert "advancing: making an image (part " in output
-    assert "stalled has made no progress for 1 s at the step `copying the JDK`" in output
-    assert "`journalctl -u javacluster` on stalled" in output
+    assert "No progress for 1 s at the step `copying the JDK`" in output
+    assert "`journalctl -u javacluster`" in output
