@@ -180,7 +180,7 @@ def test_a_damaged_backup_stops_no_gateway(cluster, tmp_path):
     assert cluster.find_restarted(starts) == []
     cluster.playbook("restore", *directory)
     assert "Hello world! in the backup" in cluster.get(path).text
-    assert "javacluster-restore" not in cluster.run(cluster.gateway, "ls /var/tmp")
+    assert "javacluster-restore" not in cluster.run(cluster.gateway, "ls /var/tmp /var/lib/javacluster")
 
 
 def test_a_lost_majority_of_stamped_peers_is_recovered(cluster):

@@ -1,5 +1,6 @@
 ---
-# The gateway's own release restores the backup into a temporary directory, while the gateway serves.
+# The gateway's own release restores the backup into a temporary directory, while the gateway serves. That
+# directory is inside the state directory, where the restore itself needs the same space.
 - name: Verify backup | Check that the backup is there
   ansible.builtin.assert:
     that: __javacluster_restored_file is abs and __javacluster_restored_file is file
@@ -16,11 +17,12 @@
       ansible.builtin.import_tasks: stage_backup.yml
 
     - name: Verify backup | Make a temporary state directory
-      ansible.builtin.file:
-        path: "{{ __javacluster_staging.path }}/state"
-        state: directory
-        owner: "{{ javacluster_user }}"
-        mode: "0700"
+      ansible.builtin.command:
+        argv: >-
+          {{ __javacluster_as_user + ['mktemp', '--directory',
+             __javacluster_installed.state_directory ~ '/javacluster-restore.XXXXXX'] }}
+      register: __javacluster_rehearsal
+      changed_when: true
 
     - name: Verify backup | Write a node.yml that names it, and no database
       ansible.builtin.template:
@@ -30,7 +32,7 @@
         mode: "0600"
       vars:
         document: >-
-          {{ __javacluster_installed | combine({'state_directory': __javacluster_staging.path ~ '/state',
+          {{ __javacluster_installed | combine({'state_directory': __javacluster_rehearsal.stdout,
                                                 'gateway': {'allow_anonymous': true}}) }}
       diff: false
 
@@ -43,11 +45,14 @@
       changed_when: false
       failed_when: false
   always:
-    - name: Verify backup | Remove the temporary directory
+    - name: Verify backup | Remove the temporary directories
       ansible.builtin.file:
-        path: "{{ __javacluster_staging.path }}"
+        path: "{{ item }}"
         state: absent
-      when: __javacluster_staging.path is defined
+      loop: >-
+        {{ [__javacluster_staging.path | default(''), __javacluster_rehearsal.stdout | default('')]
+           | select }}
+      diff: false # it would list each file of a folder
 
 - name: Verify backup | Refuse a backup that can't be restored
   ansible.builtin.fail:
