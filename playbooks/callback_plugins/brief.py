@@ -156,7 +156,8 @@ class CallbackModule(DefaultCallback):
 
     @unless_verbose
     def v2_runner_item_on_ok(self, result: Any) -> None:
-        self._collect_success(result, f" ({self._get_item_label(result.result)})")
+        is_secret = result.result.get("_ansible_no_log")
+        self._collect_success(result, "" if is_secret else f" ({self._get_item_label(result.result)})")
 
     @unless_verbose
     def v2_runner_on_skipped(self, result: Any) -> None:

@@ -9,7 +9,7 @@
 - name: Read the key
   when: not (ansible_check_mode and __backup_generated is changed)
   block:
-    - name: Connect | Let the gateway's user read it
+    - name: Connect | Let the gateway's user read the key
       ansible.builtin.file:
         path: "{{ __backup_config }}/id_ed25519"
         group: "{{ __backup_user }}"

@@ -22,7 +22,7 @@
         name: "{{ __backup_receiver }}"
         state: absent
 
-    - name: Reset | Remove its home
+    - name: Reset | Remove the receiver's home
       ansible.builtin.file:
         path: "{{ item }}"
         state: absent

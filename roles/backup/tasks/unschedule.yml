@@ -17,7 +17,7 @@
   vars:
     __backup_owner: "{{ __backup_user }}"
 
-- name: Unschedule | Remove its files
+- name: Unschedule | Remove the timer's files
   ansible.builtin.file:
     path: "{{ item }}"
     state: absent

@@ -57,7 +57,7 @@
     group: postgres
     mode: "0750"
 
-- name: Secrets | Write them
+- name: Secrets | Write the database's secrets
   ansible.builtin.copy:
     content: "{{ __database_contents[item.name] }}"
     dest: "{{ __database_directory }}/{{ item.name }}"

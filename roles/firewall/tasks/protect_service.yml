@@ -19,18 +19,18 @@
     validate: nft --check --file %s
   register: __firewall_service_rules
 
-- name: Service | Include them in the host's
+- name: Service | Include the rules in nftables.conf
   ansible.builtin.lineinfile:
     path: /etc/nftables.conf
     line: include "/etc/nftables.d/javacluster-{{ firewall_service }}.nft"
 
-- name: Service | Enable them
+- name: Service | Load the rules at boot
   ansible.builtin.systemd_service:
     name: nftables
     enabled: true
 
 # In each run, because an interrupted one may have only written them. The table is replaced atomically.
-- name: Service | Load them
+- name: Service | Load the rules
   ansible.builtin.command:
     argv: [nft, --file, "/etc/nftables.d/javacluster-{{ firewall_service }}.nft"]
   changed_when: __firewall_service_rules is changed

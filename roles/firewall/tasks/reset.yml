@@ -12,13 +12,13 @@
         argv: [nft, "table inet javacluster; delete table inet javacluster"]
       changed_when: true
 
-    - name: Reset | Take them out of the host's
+    - name: Reset | Remove the rules from nftables.conf
       ansible.builtin.lineinfile:
         path: /etc/nftables.conf
         line: include "/etc/nftables.d/javacluster.nft"
         state: absent
 
-    - name: Reset | Remove them
+    - name: Reset | Remove the firewall's rules
       ansible.builtin.file:
         path: /etc/nftables.d/javacluster.nft
         state: absent

@@ -23,7 +23,7 @@
 - name: Copy the job store to the controller
   when: not ansible_check_mode
   block:
-    - name: Backup | Give it to the gateway's user
+    - name: Backup | Give the directory to the gateway's user
       ansible.builtin.file:
         path: "{{ __javacluster_staging.path }}"
         owner: "{{ javacluster_user }}"
@@ -45,7 +45,7 @@
       when: not ansible_check_mode
 
     # With `become`, fetch would hold the whole file in memory.
-    - name: Backup | Give it to the login user
+    - name: Backup | Give the backup to the login user
       ansible.builtin.file:
         path: "{{ __javacluster_staging.path }}"
         owner: "{{ __javacluster_staging.uid }}"
@@ -62,7 +62,7 @@
       delegate_to: localhost
       become: false
 
-    - name: Backup | Fetch it
+    - name: Backup | Fetch the backup
       ansible.builtin.fetch:
         src: "{{ __javacluster_staging.path }}/jobs.sqlite"
         dest: "{{ __javacluster_backup }}.partial/jobs.sqlite"
@@ -106,7 +106,7 @@
               WARNING: the previous backup is of another job store, so it stays as
               {{ __javacluster_other_store.stdout }}
 
-    - name: Backup | Make it private, and move it into place
+    - name: Backup | Make the backup private, and move it into place
       ansible.builtin.command:
         argv:
           - sh

@@ -11,7 +11,7 @@
     enabled: false
   when: __javacluster_unit.stat.exists
 
-- name: Reset | Remove its files
+- name: Reset | Remove the node's files
   ansible.builtin.file:
     path: "{{ item }}"
     state: absent

@@ -16,7 +16,7 @@
     ansible_python_interpreter: "{{ ansible_playbook_python }}"
     ansible_connection: local
 
-- name: Key | Copy it to the host
+- name: Key | Copy the key to the host
   ansible.builtin.copy:
     content: "{{ __pki_cluster_key }}"
     dest: "{{ pki_directory }}/cluster.key"

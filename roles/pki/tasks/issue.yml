@@ -22,7 +22,7 @@
         group: "{{ pki_group }}"
         mode: "0640"
 
-    - name: Issue | Make its request
+    - name: Issue | Make the node's request
       community.crypto.openssl_csr_pipe:
         privatekey_path: "{{ pki_directory }}/node.key"
         common_name: "{{ pki_role }} {{ pki_id }}"
@@ -38,7 +38,7 @@
       changed_when: false
       check_mode: false # it writes nothing
 
-    - name: Issue | Sign its certificate
+    - name: Issue | Sign the node's certificate
       community.crypto.x509_certificate_pipe:
         csr_content: "{{ __pki_request.csr }}"
         provider: ownca

@@ -8,13 +8,13 @@
     ansible_python_interpreter: "{{ ansible_playbook_python }}"
     ansible_connection: local
   block:
-    - name: Authority | Make its directory
+    - name: Authority | Make the directory of the secrets
       ansible.builtin.file:
         path: "{{ pki_controller_directory }}"
         state: directory
         mode: "0700"
 
-    - name: Authority | Make its key
+    - name: Authority | Make the authority's key
       community.crypto.openssl_privatekey:
         path: "{{ __pki_key_path }}"
         type: ECC
@@ -26,7 +26,7 @@
       no_log: true
       when: __pki_key_path is not file
 
-    - name: Authority | Make its request
+    - name: Authority | Make the authority's request
       community.crypto.openssl_csr_pipe:
         privatekey_content: "{{ __pki_authority_key }}"
         privatekey_passphrase: "{{ pki_passphrase | ternary(pki_passphrase, omit) }}"
@@ -43,7 +43,7 @@
       changed_when: false
       no_log: true
 
-    - name: Authority | Make its certificate
+    - name: Authority | Make the authority's certificate
       community.crypto.x509_certificate:
         path: "{{ __pki_pem_path }}"
         csr_content: "{{ __pki_authority_request.csr }}"

@@ -11,7 +11,7 @@
       changed_when: false
       when: not ansible_check_mode
 
-    - name: Rotate | Have the node read it
+    - name: Rotate | Have the node read the key
       ansible.builtin.systemd_service:
         name: javacluster
         state: reloaded

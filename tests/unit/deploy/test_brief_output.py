@@ -24,7 +24,7 @@ PLAYBOOK = """
     - {name: Unchanged, set_fact: {x: 1}}
     - {name: Changed, set_fact: {x: 1}, changed_when: true}
     - {name: Loop, set_fact: {x: 1}, loop: [old, new], changed_when: item == 'new'}
-    - {name: Secret, debug: {msg: "{{ item }}"}, loop: [password], no_log: true}
+    - {name: Secret, debug: {msg: "{{ item }}"}, loop: [password], no_log: true, changed_when: true}
     - {name: Warning, debug: {msg: "WARNING: mind b"}, when: inventory_hostname == 'b'}
     - {name: Plan, debug: {msg: [first, second]}, run_once: true}
     - {name: Broken, fail: {msg: the reason}, when: inventory_hostname == 'a'}
@@ -34,16 +34,17 @@ SLOW = "- {name: Work, hosts: a, gather_facts: false, tasks: [{name: Slow, raw: 
 
 def test_output_has_changes_messages_failures_and_the_recap(tmp_path):
     output = run_playbook(tmp_path, HOSTS, PLAYBOOK, JAVACLUSTER_QUIET_S="600").stdout
-    assert output.splitlines()[:6] == [
+    assert output.splitlines()[:7] == [
         "Work",
         "  changed: Changed [a, b]",
         "  changed: Loop (new) [a, b]",
+        "  changed: Secret [a, b]",
         "  WARNING: mind b [b]",
         "  first",
         "  second",
     ]
     assert re.search(r"TASK \[Broken\].*fatal: \[a\].*the reason.*PLAY RECAP", output, re.DOTALL)
-    assert re.search(r"(?m)^b +: ok=\d+ +changed=2 ", output)
+    assert re.search(r"(?m)^b +: ok=\d+ +changed=3 ", output)
     assert "password" not in output
 
 
