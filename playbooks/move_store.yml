@@ -62,3 +62,5 @@
 
 - name: Give the database to all gateways
   ansible.builtin.import_playbook: site.yml
+  vars:
+    __javacluster_moves_store: true

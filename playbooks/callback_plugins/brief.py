@@ -93,9 +93,16 @@ class CallbackModule(DefaultCallback):
         if result.result.get("changed"):
             verb = "would change" if ansible.context.CLIARGS.get("check") else "changed"
             self._collect(result, f"{verb}: {self._task_name}{label}", COLOR_CHANGED)
-        if self._run_is_verbose(result) and "msg" in result.result:
-            message = result.result["msg"]
-            self._collect(result, "\n".join(map(str, message)) if isinstance(message, list) else str(message))
+        if self._run_is_verbose(result):
+            self._collect(result, self._format_message(result))
+
+    def _format_message(self, result: Any) -> str:
+        """Return the text of a task such as `debug`: its message, or else its variable."""
+        message = result.result.get("msg")
+        if message is None:
+            self._clean_results(result.result, result.task.action)
+            message = self._dump_results(result.result).strip()
+        return "\n".join(map(str, message)) if isinstance(message, list) else str(message)
 
     def _report_long_tasks(self) -> None:
         quiet_s = self.get_option("quiet_s")

@@ -23,7 +23,7 @@ def describe_stall(timeout_s: float, result: dict[str, Any]) -> str:
     return (
         f"No progress for {timeout_s:g} s{step}: {result['obstacle']}\n"
         "For the cause, see `javacluster status`, `journalctl -u javacluster` and docs/operate/incidents.md. "
-        "Then run the playbook again: it continues from here."
+        "After the repair, site.yml completes an installation or an update."
     )
 
 

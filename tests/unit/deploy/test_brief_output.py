@@ -27,6 +27,7 @@ PLAYBOOK = """
     - {name: Secret, debug: {msg: "{{ item }}"}, loop: [password], no_log: true, changed_when: true}
     - {name: Warning, debug: {msg: "WARNING: mind b"}, when: inventory_hostname == 'b'}
     - {name: Plan, debug: {msg: [first, second]}, run_once: true}
+    - {name: Variable, debug: {var: x}}
     - {name: Broken, fail: {msg: the reason}, when: inventory_hostname == 'a'}
 """
 SLOW = "- {name: Work, hosts: a, gather_facts: false, tasks: [{name: Slow, raw: sleep 1}]}"
@@ -34,7 +35,7 @@ SLOW = "- {name: Work, hosts: a, gather_facts: false, tasks: [{name: Slow, raw: 
 
 def test_output_has_changes_messages_failures_and_the_recap(tmp_path):
     output = run_playbook(tmp_path, HOSTS, PLAYBOOK, JAVACLUSTER_QUIET_S="600").stdout
-    assert output.splitlines()[:7] == [
+    assert output.splitlines()[:8] == [
         "Work",
         "  changed: Changed [a, b]",
         "  changed: Loop (new) [a, b]",
@@ -42,6 +43,7 @@ def test_output_has_changes_messages_failures_and_the_recap(tmp_path):
         "  WARNING: mind b [b]",
         "  first",
         "  second",
+        "  x: 1 [a, b]",
     ]
     assert re.search(r"TASK \[Broken\].*fatal: \[a\].*the reason.*PLAY RECAP", output, re.DOTALL)
     assert re.search(r"(?m)^b +: ok=\d+ +changed=3 ", output)
