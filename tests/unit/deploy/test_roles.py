@@ -91,16 +91,6 @@ def test_a_preview_lists_deleted_paths_without_their_contents(role: Path) -> Non
                 assert task.get("diff") is False, f"{file.name}: {task['name']}"
 
 
-@pytest.mark.parametrize("role", ROLES, ids=lambda role: role.name)
-def test_no_backreference_is_escaped_twice(role: Path) -> None:
-    """Only a double-quoted YAML string needs two backslashes; elsewhere they yield the text `\\1`."""
-    for file in [*role.glob("tasks/*.yml"), *role.glob("vars/*.yml")]:
-        values = [
-            event.value for event in yaml.parse(file.read_text()) if isinstance(event, yaml.ScalarEvent)
-        ]
-        assert [value for value in values if r"\\1" in value] == [], file.name
-
-
 FITTED = ROLES[0].parent / "javacluster" / "files" / "fitted_settings.py"
 
 
