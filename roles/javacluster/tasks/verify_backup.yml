@@ -23,6 +23,7 @@
              __javacluster_installed.state_directory ~ '/javacluster-restore.XXXXXX'] }}
       register: __javacluster_rehearsal
       changed_when: true
+      when: not ansible_check_mode
 
     - name: Verify backup | Write a node.yml that names it, and no database
       ansible.builtin.template:
