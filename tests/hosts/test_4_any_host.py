@@ -39,6 +39,7 @@ table inet cut {{
   chain output {{ type filter hook output priority -10; ip daddr {{ {0} }} drop; }}
 }}
 END"""
+CHECK_REPLACING = "/etc/javacluster-address/check-gateway replacing"
 HOLD_LOCK = """
 import pathlib, time
 from cluster.gateway.store.postgres_connection import PostgresConnection
@@ -171,6 +172,9 @@ def test_isolated_gateway_loses_nothing_although_it_holds_the_lock(
         with isolated(fleet, active):
             check_recovery(address, "isolation of the active gateway")
             traffic.wait_for_progress()
+            # With the higher priority too, the isolated one would take the address back in some runs.
+            for gateway in find_holders(fleet, address):
+                assert fleet.on(gateway).run(CHECK_REPLACING).succeeded == (gateway != active)
             fleet.run(active, "systemctl stop lock-holder && rm /tmp/holds-lock")
         wait_until_whole(fleet)
     (holder,) = find_holders(fleet, address)
