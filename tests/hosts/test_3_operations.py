@@ -255,7 +255,7 @@ def test_prometheus_watches_and_its_rules_see_a_stopped_node(fleet: Fleet) -> No
 
     eventually(lambda: up() == len(fleet.all), "every node is scraped")
     eventually(lambda: not alerts(), "no alert")
-    loaded = {rule["name"] for group in ask("rules")["groups"] for rule in group["rules"]}
+    loaded = {rule["name"] for group in ask("rules?type=alert")["groups"] for rule in group["rules"]}
     runbook = set(
         re.findall(r"^## (Javacluster\w+)$", (ROOT / "docs/operate/alerts.md").read_text(), re.MULTILINE)
     )
