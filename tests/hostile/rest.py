@@ -7,11 +7,13 @@ import re
 import stat
 import sys
 import time
-from collections import Counter
+from collections import Counter, defaultdict
+from collections.abc import Collection, Mapping
 from contextlib import suppress
 from functools import cache
 from pathlib import Path
-from typing import Any
+
+import attrs
 
 from cluster.java.jdk.artifact_cache import UNFINISHED
 from cluster.java.jdk.cache_directories import FURTHER, SHARED, find_user_cache
@@ -43,6 +45,9 @@ ARTIFACTS = re.compile(
     r"(\.[a-z]+)?(\.sha256)?"
 )
 """Names of the files that a node keeps for its next start."""
+
+_ARTIFACT_DIRECTORIES = re.compile(rf"{UNFINISHED}.*|{FURTHER}\d+")
+"""Names of the directories in which a node builds an artifact, or keeps those of a further JDK."""
 
 PROGRAMS = NOBODY if os.geteuid() == 0 else os.geteuid()
 """User id of programs on the host."""
@@ -92,9 +97,9 @@ def more_than_rest(node: JavaDriver, patience_s: float = ANSWER_S) -> Counter[st
 
 def _state(path: str | os.DirEntry[str]) -> tuple[int, int, int]:
     found = os.lstat(path)
-    # Every starting node opens the lock for writing, and a directory changes when another node adds a file.
-    still = stat.S_ISDIR(found.st_mode) or os.fspath(path).endswith(("/harness-lock", "/junit-lock"))
-    return found.st_mode, 0 if still else found.st_size, 0 if still else found.st_mtime_ns
+    if stat.S_ISDIR(found.st_mode):  # its size and time change when another node adds a file
+        return found.st_mode, 0, 0
+    return found.st_mode, found.st_size, found.st_mtime_ns
 
 
 def _whole(directory: Path) -> dict[str, tuple[int, int, int]]:
@@ -127,77 +132,86 @@ def _jdk() -> Path:
     return find("").home
 
 
-def _is_shared(directory: Path) -> bool:
-    """Whether nodes keep files there together; those of a further JDK have a directory of their own."""
-    if find_user_cache() in {directory, directory.parent}:
-        return True
-    return directory == SHARED or (directory.parent == SHARED and directory.name.startswith(FURTHER))
-
-
-def without_others(before: dict[str, Any], after: dict[str, Any]) -> list[dict[str, Any]]:
-    """Leave out what other nodes have made or removed meanwhile in the directory that all of them share."""
-    changed = before["kept"].keys() ^ after["kept"].keys()
-    others = tuple(
-        f"{path}/"
-        for path in changed
-        if _is_shared(Path(path).parent)
-        and (ARTIFACTS.fullmatch(Path(path).name) or Path(path).name.startswith(FURTHER))
-    )
-    return [
-        {
-            **state,
-            "kept": {
-                path: found for path, found in state["kept"].items() if not f"{path}/".startswith(others)
-            },
-        }
-        for state in (before, after)
-    ]
-
-
-def changes(before: dict[str, Any], after: dict[str, Any]) -> list[str]:
-    """Return a line for each entry that only one of two states of the host has."""
-    found = []
-    for part in before:
-        was, is_now = (
-            Counter(each.items() if isinstance(each, dict) else each) for each in (before[part], after[part])
-        )
-        found += [f"{part}: was {each}" for each in was - is_now]
-        found += [f"{part}: is {each}" for each in is_now - was]
-    return found
-
-
 _OF_OTHERS = re.compile(r"^\S+ (/run/netns|\S*/pytest-of-[^/]+/\S+) | nsfs ")
 """Network namespaces, and disks of other tests, which come and go meanwhile: no program makes them."""
 
 
-_JAR_CACHE = re.compile(r"/jars-[0-9a-f]{16}")
-"""Each node has its own. Those of other nodes change at any time, and no sandbox of this node mounts them."""
-
-
-def _open_jar_caches(pid: int) -> set[str]:
+def _list_open_files(pid: int) -> frozenset[str]:
     found = set()
     for descriptor in Path(f"/proc/{pid}/fd").iterdir():
         with suppress(FileNotFoundError):  # closed meanwhile
-            found.update(_JAR_CACHE.findall(os.readlink(descriptor)))
-    return found
+            found.add(os.readlink(descriptor).removesuffix(" (deleted)"))
+    return frozenset(found)
 
 
-def host(node: JavaDriver, state: Path) -> dict[str, Any]:
-    """Return the state of everything on the host that no program may change.
+def _find_artifact(path: str, directory: Path) -> str | None:
+    """Return the innermost artifact of a cache that a path belongs to; None if no node makes such a path."""
+    while path != str(directory):
+        parent, _, name = path.rpartition("/")
+        if ARTIFACTS.fullmatch(name) or _ARTIFACT_DIRECTORIES.fullmatch(name):
+            return path.removesuffix(".sha256")
+        path = parent
+    return None
 
-    These are the files that a sandbox exposes or the node keeps, those that other software trusts, programs'
+
+@attrs.frozen
+class HostState:
+    """A snapshot of everything on the host that no program may change.
+
+    Attributes:
+        parts: the entries outside the node's caches, by part.
+        cached: the entries of the caches, by the artifact that they belong to.
+        held: the node's open files, among them the artifacts that it holds.
+    """
+
+    parts: Mapping[str, Collection[object]]
+    cached: Mapping[str | None, Collection[object]]
+    held: frozenset[str]
+
+    def count_entries(self, artifacts: Collection[str]) -> dict[str, Counter[object]]:
+        """Return the entries by part, without the cached artifacts that are not named."""
+        found = {part: Counter(entries) for part, entries in self.parts.items()}
+        found["cache"] = Counter(self.cached.get(None, ()))
+        for artifact in artifacts:
+            found["cache"].update(self.cached.get(artifact, ()))
+        return found
+
+
+def read_host(pid: int, state: Path) -> HostState:
+    """Take a snapshot of the host of the node with this process id and state directory.
+
+    It has the files that a sandbox exposes or the node keeps, those that other software trusts, programs'
     files in directories that all users may write to, and the mounts.
     """
-    mounts = Path(f"/proc/{node.pid}/mounts").read_text().splitlines()
-    directories = (state, SHARED, find_user_cache())
-    shown = {path: found for directory in directories for path, found in _whole(directory).items()}
-    own_jars = _open_jar_caches(node.pid)
-    shown = {path: found for path, found in shown.items() if set(_JAR_CACHE.findall(path)) <= own_jars}
-    return {
+    held_at_start = _list_open_files(pid)
+    cached = defaultdict(set)
+    for directory in {state.resolve(), SHARED.resolve(), find_user_cache().resolve()}:
+        for path, found in _whole(directory).items():
+            cached[_find_artifact(path, directory)].add((path, found))
+    mounts = Path(f"/proc/{pid}/mounts").read_text().splitlines()
+    parts = {
         "mounts": [line for line in mounts if not _OF_OTHERS.search(line)],
-        "kept": {path: found for path, found in shown.items() if UNFINISHED not in path},
-        "jdk": _whole(_jdk()),
-        "etc": {entry.path: _state(entry) for entry in os.scandir("/etc")},
-        "top": sorted(path.name for path in Path("/").iterdir()),
+        "jdk": _whole(_jdk()).items(),
+        "etc": [(entry.path, _state(entry)) for entry in os.scandir("/etc")],
+        "top": [path.name for path in Path("/").iterdir()],
         "programs": [found for directory in _ANYBODYS for found in _of_programs(Path(directory))],
     }
+    return HostState(parts, cached, held_at_start & _list_open_files(pid))
+
+
+def find_changes(before: HostState, after: HostState) -> dict[str, list[str]]:
+    """Return the parts that differ, with a line for each entry that only one of the snapshots has.
+
+    An artifact counts only while the node holds it. The nodes of parallel tests share the cache, and create,
+    evict and rebuild the others at any time.
+    """
+    held = before.held & after.held
+    old = before.count_entries(held)
+    new = after.count_entries(held)
+    changes = {}
+    for part in old:
+        lines = [f"was {entry}" for entry in old[part] - new[part]]
+        lines += [f"is {entry}" for entry in new[part] - old[part]]
+        if lines:
+            changes[part] = lines
+    return changes

@@ -25,7 +25,7 @@ from cluster.tools.bench.usage import tree
 from cluster.wire.jobs import Run, Verdict
 from tests.hostile.catalogue import CONNECTION_ROWS, ROWS, holds
 from tests.hostile.listener import open_listener
-from tests.hostile.rest import PROGRAMS, Adopting, host, more_than_rest, without_others
+from tests.hostile.rest import PROGRAMS, Adopting, find_changes, more_than_rest, read_host
 from tests.support.artifacts import lend
 from tests.support.java_driver import ANSWER_S, JavaDriver, main_class
 from tests.support.runner_fixtures import HELLO
@@ -231,13 +231,13 @@ def test_what_a_node_leaves_below_it_is_seen() -> None:
 def test_what_a_program_leaves_on_the_host_is_seen(tmp_path: Path, directory: str) -> None:
     """H-F2; not at the directory's own place, where its files would count as the program's memory."""
     with weakened(f'--chdir) set -- "$@" --bind {directory} /tmp/of-the-host --chdir ;;') as driver:
-        before = host(driver, tmp_path)
+        before = read_host(driver.pid, tmp_path)
         left = Path(directory) / f"mark-{tmp_path.name}-{os.getpid()}"
         run = driver.run(main_class(f'Files.writeString(Path.of("/tmp/of-the-host/{left.name}"), "x");'))
-        before, after = without_others(before, host(driver, tmp_path))
+        changes = find_changes(before, read_host(driver.pid, tmp_path))
         left.unlink()
         assert run.verdict is Verdict.OK, run
-        assert {name for name in after if after[name] != before[name]} == {"programs"}
+        assert changes == {"programs": [f"is {left}"]}
 
 
 @pytest.mark.exhaustive

@@ -13,7 +13,7 @@ from pathlib import Path
 import pytest
 
 from cluster.java.jdk.find import find
-from tests.hostile.rest import ARTIFACTS, Adopting, changes, host, more_than_rest, without_others
+from tests.hostile.rest import ARTIFACTS, Adopting, find_changes, more_than_rest, read_host
 from tests.support.java_driver import JavaDriver
 
 HELLO = 'public class Hello { public String run() { return "hello"; } }'
@@ -104,12 +104,11 @@ def check_no_trace(node: Runner, ignored: Collection[str] = ()) -> Iterator[None
 
     `ignored` names the parts of the host's state that other tests may change meanwhile.
     """
-    before = host(node, node.state)
+    before = read_host(node.pid, node.state)
     yield
     assert node.run(HELLO).value == b"hello"
     assert more_than_rest(node) == Counter()
-    before, after = (
-        {part: entries for part, entries in state.items() if part not in ignored}
-        for state in without_others(before, host(node, node.state))
-    )
-    assert after == before, changes(before, after)
+    changes = find_changes(before, read_host(node.pid, node.state))
+    lines = [f"{part}: {line}" for part in changes if part not in ignored for line in changes[part]]
+    if lines:
+        pytest.fail("the host has changed:\n" + "\n".join(lines))
