@@ -80,8 +80,9 @@ def test_a_wrong_answer_that_a_new_jvm_does_not_repeat_ends_the_sharing(java: Ja
 
 def test_the_peak_memory_of_each_test_is_near_that_in_a_jvm_of_its_own(java: JavaDriver) -> None:
     body = "Arrays.fill(new long[System.in.read() % 2 == 0 ? 2_500_000 : 1], 1);"
-    shared = _program(main_class(body))
-    runs, alone = java.outcome(shared).runs, java.outcome(replace(shared, sharing=Sharing.OFF)).runs
+    runs = java.outcome(_program(main_class(body))).runs
+    # Without a cgroup the peak is sampled, and a busy node can miss a JVM that exits at once.
+    alone = java.outcome(_program(main_class(f"{body} Thread.sleep(500);"), Sharing.OFF)).runs
     assert _describe_sharing(runs) == "ssss"
     expected = pytest.approx([run.peak_memory_bytes for run in alone], abs=8 << 20)
     assert [run.peak_memory_bytes for run in runs] == expected
