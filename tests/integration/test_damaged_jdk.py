@@ -55,6 +55,7 @@ def test_a_missing_file_is_named_instead_of_blaming_the_program(cluster, link):
     assert problem["host_fault"] == "damaged"
     assert "lib/tzdb.dat is missing" in problem["detail"]
     assert run(cluster, "System.out.print(1);")["verdict"] == "ok", "the last worker keeps its slots"
+    eventually(lambda: cluster.info()["health"] != "healthy", "gossip brings the fault to the gateway")
     status = cluster.command("status", "--check", "--json")
     assert status.code == 1
     assert "lib/tzdb.dat is missing" in json.loads(status.out)["remark"]
