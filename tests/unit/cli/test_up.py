@@ -14,7 +14,14 @@ from cluster.java.host.library_advice import JUNIT_URL
 from cluster.java.jdk.find import find
 from cluster.local.cluster import LocalCluster
 from cluster.wire.runtimes import feature_release
+from tests.integration.live import free_base_port
 from tests.support.cli import invoke
+
+
+@pytest.fixture
+def ports(dead_port):
+    """Options with a taken HTTP port, so that no node starts. `make up` may be using the default ports."""
+    return ("--http-port", str(dead_port), "--base-port", str(free_base_port()))
 
 
 @pytest.mark.parametrize("text", ["novalue", "=1", "a..b=1", "a.b=["])
@@ -23,13 +30,12 @@ def test_an_invalid_setting_is_a_usage_error(text: str, tmp_path: Path) -> None:
     assert not (tmp_path / "c").exists()
 
 
-def test_a_new_cluster_keeps_the_java_that_it_was_made_with(dead_port: int, tmp_path: Path) -> None:
+def test_a_new_cluster_keeps_the_java_that_it_was_made_with(ports, dead_port, tmp_path):
     cluster = LocalCluster(tmp_path / "c")
-    port = dead_port  # taken, so that no node starts
 
     def up(*settings: str) -> Result:
-        ran = invoke("up", "--directory", str(cluster.directory), "--http-port", str(port), *settings)
-        assert f"port {port}" in ran.stderr
+        ran = invoke("up", "--directory", str(cluster.directory), *ports, *settings)
+        assert f"port {dead_port}" in ran.stderr
         return ran
 
     here = feature_release(find("").version)
@@ -44,19 +50,18 @@ def test_a_new_cluster_keeps_the_java_that_it_was_made_with(dead_port: int, tmp_
 
 
 def test_missing_libraries_are_reported_with_the_install_command(
-    dead_port: int, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+    ports: tuple[str, ...], tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     monkeypatch.setattr(libraries, "_JARS", tmp_path)
     monkeypatch.setattr(host_packages, "this_release", lambda: {"ID": "debian"})
-    port = dead_port  # taken, so that no node starts
-    up = ("up", "--directory", str(tmp_path / "c"), "--http-port", str(port), "--peers", "1")
+    up = ("up", "--directory", str(tmp_path / "c"), *ports, "--peers", "1")
     ran = invoke(*up, "--set", "java.libraries.junit4=[]")
     assert "apt-get update; apt-get install -y --no-install-recommends junit5 libassertj-core" in ran.stdout
 
 
-def test_a_distribution_without_junit_packages_gets_a_download_command(dead_port, tmp_path, monkeypatch):
+def test_a_distribution_without_junit_packages_gets_a_download_command(ports, tmp_path, monkeypatch):
     monkeypatch.setattr(host_packages, "this_release", lambda: {"ID": "fedora"})
-    up = ("up", "--http-port", str(dead_port), "--peers", "1")  # the port is taken, so that no node starts
+    up = ("up", *ports, "--peers", "1")
     ran = invoke(*up, "--directory", str(tmp_path / "a b"))
     download, start = map(shlex.split, ran.stdout.partition("JUnit is missing")[2].split("\n")[1].split("&&"))
     assert download[-1] == JUNIT_URL
