@@ -159,7 +159,7 @@ class HostState:
     """A snapshot of everything on the host that no program may change.
 
     Attributes:
-        parts: the entries outside the node's caches, by part.
+        parts: the entries outside the shared caches, by part.
         cached: the entries of the caches, by the artifact that they belong to.
         held: the node's open files, among them the artifacts that it holds.
     """
@@ -185,12 +185,13 @@ def read_host(pid: int, state: Path) -> HostState:
     """
     held_at_start = _list_open_files(pid)
     cached = defaultdict(set)
-    for directory in {state.resolve(), SHARED.resolve(), find_user_cache().resolve()}:
+    for directory in {SHARED.resolve(), find_user_cache().resolve()}:
         for path, found in _whole(directory).items():
             cached[_find_artifact(path, directory)].add((path, found))
     mounts = Path(f"/proc/{pid}/mounts").read_text().splitlines()
     parts = {
         "mounts": [line for line in mounts if not _OF_OTHERS.search(line)],
+        "state": [(path, found) for path, found in _whole(state).items() if UNFINISHED not in path],
         "jdk": _whole(_jdk()).items(),
         "etc": [(entry.path, _state(entry)) for entry in os.scandir("/etc")],
         "top": [path.name for path in Path("/").iterdir()],

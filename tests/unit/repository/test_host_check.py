@@ -79,3 +79,9 @@ def test_host_check_reports_the_removal_of_a_held_artifact(cache):
     before = read(cache)
     shutil.rmtree(cache / HELD)
     assert "libc.so.6" in describe_changes(before, cache)
+
+
+def test_host_check_reports_an_unheld_artifact_in_the_state_directory(tmp_path):
+    before = rest.read_host(os.getpid(), tmp_path)
+    write(tmp_path / OTHER_ENTRY, "new")
+    assert "state" in rest.find_changes(before, rest.read_host(os.getpid(), tmp_path))
