@@ -14,7 +14,7 @@ from twisted.logger import ILogObserver, LogEvent, LogLevel, formatEvent, global
 from twisted.python.failure import Failure
 from zope.interface import implementer
 
-from tests import scheduling
+from tests import scheduling, skips
 
 pytest.register_assert_rewrite("tests.support")
 settings.register_profile("default", deadline=None, derandomize=True, print_blob=True)
@@ -22,24 +22,22 @@ settings.register_profile("explore", deadline=None, max_examples=5000, print_blo
 settings.load_profile(os.environ.get("HYPOTHESIS_PROFILE", "default"))
 
 
+def pytest_addoption(parser: pytest.Parser) -> None:
+    parser.addoption(
+        "--strict-skips", action="store_true", help="Fail a skip that tests/allowed-skips.txt lacks."
+    )
+
+
 def pytest_configure(config: pytest.Config) -> None:
-    """Add the plugins that `.ci/run` asks for. Nested runs of pytest record no times."""
-    if path := os.environ.pop("JAVACLUSTER_MODULE_TIMES", ""):
-        config.pluginmanager.register(ModuleTimes(Path(path)))
-    if deadline := os.environ.get("JAVACLUSTER_TEST_DEADLINE"):
-        config.pluginmanager.register(scheduling.Deadline(float(deadline)))
+    scheduling.select_default_tests(config)
+    if config.getoption("--strict-skips"):
+        config.pluginmanager.register(skips.StrictSkips(skips.read_patterns()))
 
 
-class ModuleTimes:
-    """Appends the wall time of each setup, call and teardown to a file, so that it outlasts a timeout."""
-
-    def __init__(self, path: Path) -> None:
-        self._path = path
-
-    def pytest_runtest_logreport(self, report: pytest.TestReport) -> None:
-        """Write the line `SECONDS MODULE`."""
-        with self._path.open("a") as file:
-            print(f"{report.duration:.4f} {report.nodeid.partition('::')[0]}", file=file)
+def pytest_ignore_collect(collection_path: Path, config: pytest.Config) -> bool | None:
+    if config.option.markexpr == "quick" and scheduling.has_no_quick_tests(collection_path):
+        return True
+    return None
 
 
 @pytest.hookimpl(wrapper=True)
@@ -57,7 +55,6 @@ def pytest_collection() -> Generator[None, object, object]:
 @pytest.hookimpl(tryfirst=True)
 def pytest_collection_modifyitems(config: pytest.Config, items: list[pytest.Item]) -> None:
     scheduling.mark_quick_tests(items)
-    scheduling.mark_deferrable_tests(items)
     if hasattr(config, "workerinput"):
         scheduling.distribute(items)
 

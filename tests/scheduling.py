@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import time
 from pathlib import Path
 
 import pytest
@@ -24,35 +23,22 @@ SHARED_GROUPS = ("host", "browser", *SHARED_CLUSTERS)
 ORDER = (*SHARED_GROUPS, "releases", "integration", "engine", "simulation")
 """Groups and folders that start first."""
 
-DEFERRABLE_MODULES = frozenset(
-    {
-        "browser/test_accessibility.py",
-        "browser/test_drafts.py",
-        "browser/test_projects.py",
-        "hostile/test_cancellation_and_time_limits.py",
-        "hostile/test_compiler_attacks.py",
-        "hostile/test_forbidden_stubs.py",
-        "hostile/test_killed_processes.py",
-        "hostile/test_namesakes.py",
-        "hostile/test_node_start.py",
-        "integration/test_documentation.py",
-        "integration/test_exam.py",
-        "integration/test_flood.py",
-        "integration/test_grading_projects.py",
-        "integration/test_hostile_host.py",
-        "integration/test_hostile_network.py",
-        "integration/test_load_and_restarts.py",
-        "integration/test_maven.py",
-        "integration/test_openapi.py",
-        "integration/test_own_tests.py",
-        "integration/test_own_tests_cheating.py",
-        "integration/test_protocol_in_namespaces.py",
-        "integration/test_store_outage.py",
-        "releases/test_old_programs.py",
-        "simulation/test_simulation.py",
-    }
-)
-"""Slow modules that continuous integration runs last, and only until its deadline, except for quick tests."""
+DEFAULT_MARKERS = "not exhaustive and not lengthy"
+"""The selection in `pyproject.toml`, for a command that names files or folders."""
+
+
+def select_default_tests(config: pytest.Config) -> None:
+    """Select the quick tests if the command names neither markers nor paths."""
+    if config.option.markexpr == DEFAULT_MARKERS and config.args_source != config.ArgsSource.ARGS:
+        config.option.markexpr = "quick"
+
+
+def has_no_quick_tests(path: Path) -> bool:
+    """Return whether a file is a test module that `make test` need not even import."""
+    if not path.match("test_*.py") or not path.is_relative_to(HERE):
+        return False
+    folder = path.relative_to(HERE).parts[0]
+    return folder not in QUICK_FOLDERS and b"main_path" not in path.read_bytes()
 
 
 def mark_quick_tests(items: list[pytest.Item]) -> None:
@@ -61,30 +47,11 @@ def mark_quick_tests(items: list[pytest.Item]) -> None:
             item.add_marker(pytest.mark.quick)
 
 
-def mark_deferrable_tests(items: list[pytest.Item]) -> None:
-    for item in items:
-        if "/".join(item.path.parts[len(HERE.parts) :]) in DEFERRABLE_MODULES and not _is_quick(item):
-            item.add_marker(pytest.mark.deferrable)
-
-
-class Deadline:
-    """Skips the deferrable tests that would start after a Unix time, so that CI ends in time."""
-
-    def __init__(self, deadline: float) -> None:
-        self._deadline = deadline
-
-    @pytest.hookimpl(tryfirst=True)
-    def pytest_runtest_setup(self, item: pytest.Item) -> None:
-        is_late = time.time() > self._deadline  # noqa: TID251 (the deadline comes from another process)
-        if is_late and item.get_closest_marker("deferrable"):
-            pytest.skip(f"no time left for {item.path.name}: `make test-release` runs it")
-
-
 def _is_quick(item: pytest.Item) -> bool:
     markers = {marker.name for marker in item.iter_markers()}
     if "main_path" in markers:
         return True
-    return _find_folder(item) in QUICK_FOLDERS and markers.isdisjoint({"exhaustive", "lengthy", "by_hand"})
+    return _find_folder(item) in QUICK_FOLDERS and markers.isdisjoint({"exhaustive", "lengthy"})
 
 
 def distribute(items: list[pytest.Item]) -> None:

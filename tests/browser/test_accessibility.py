@@ -7,8 +7,6 @@ from selenium.webdriver.common.keys import Keys
 
 from tests.browser.pages import Playground, View, resize
 
-pytestmark = pytest.mark.integration
-
 
 def tab_to(page: Playground, name: str, *held: str) -> None:
     for _ in range(30):
@@ -20,7 +18,6 @@ def tab_to(page: Playground, name: str, *held: str) -> None:
     pytest.fail(f"Tab does not reach {name}")
 
 
-@pytest.mark.exhaustive
 def test_a_project_is_chosen_edited_and_tested_with_the_keyboard_only(page: Playground):
     tab_to(page, "Examples")
     page.press(Keys.ENTER, Keys.DOWN, Keys.DOWN, Keys.DOWN, Keys.ENTER)
@@ -39,7 +36,6 @@ def test_a_project_is_chosen_edited_and_tested_with_the_keyboard_only(page: Play
     assert (page.verdict(), page.console()) == ("Finished", "Balance: 180\n")
 
 
-@pytest.mark.exhaustive
 def test_axe_reports_no_violation_in_either_theme(page: Playground):
     page.click("Project")
     assert page.violations() == []

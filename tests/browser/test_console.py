@@ -9,8 +9,6 @@ from selenium.webdriver.common.keys import Keys
 
 from tests.browser.pages import Playground, resize
 
-pytestmark = pytest.mark.integration
-
 HTML = "<img src=x onerror=document.title='taken'>"
 
 
@@ -36,7 +34,6 @@ def test_a_failing_test_leads_to_its_line_and_passes_after_the_fix(page: Playgro
     assert page.verdict() == "3 of 3 tests passed"
 
 
-@pytest.mark.exhaustive
 def test_a_long_list_of_junit_4_failures_has_the_values_and_scrolls_by_itself(page: Playground):
     tests = (f'@Test public void t{n:02}() {{ Assert.assertEquals("sum", {n}, -1); }}' for n in range(20))
     page.load({"SumTest.java": f"import org.junit.*; public class SumTest {{ {' '.join(tests)} }}"})
@@ -46,7 +43,6 @@ def test_a_long_list_of_junit_4_failures_has_the_values_and_scrolls_by_itself(pa
     assert page.script("return document.documentElement.scrollHeight <= innerHeight")
 
 
-@pytest.mark.exhaustive
 def test_ignored_tests_are_named_and_reasons_are_not(page: Playground):
     tests = "@Test void runs() { Sum.of(); } @Test private void hidden() { }"
     page.load(
@@ -60,7 +56,6 @@ def test_ignored_tests_are_named_and_reasons_are_not(page: Playground):
     assert line.startswith("The test SumTest.hidden does not run")
 
 
-@pytest.mark.exhaustive
 def test_windows_and_missing_dependencies_are_explained(page: Playground):
     page.load_main("new java.awt.Frame();")
     assert page.run("Step") == "Runtime error"
@@ -82,7 +77,6 @@ def test_a_stack_trace_links_to_the_project_and_not_to_classes_of_the_same_name(
     assert page.cursor_line() == ("my/ArrayList.java", "new java.util.ArrayList<>().get(0); } }")
 
 
-@pytest.mark.exhaustive
 def test_an_early_exit_and_the_standard_error_of_a_test_are_shown(page: Playground):
     page.load_main("System.exit(0);")
     assert page.run() == "Finished"
@@ -103,7 +97,6 @@ def test_compile_errors_are_marked_and_stay_while_the_user_types(page: Playgroun
     assert page.texts(".cm-lintRange-error")[1] == "thrice"
 
 
-@pytest.mark.exhaustive
 def test_run_starts_the_open_file_and_ignores_unfinished_tests(page: Playground):
     main = 'public class {0} {{ public static void main(String[] a) {{ System.out.print("{0}"); }} }}'
     files = {f"{name}.java": main.format(name) for name in ("Main", "Other")}
@@ -133,7 +126,6 @@ def test_a_drawn_image_is_shown_and_other_files_are_downloads(page: Playground, 
     assert downloads().read_text() == "<svg onload=alert(1)/>"
 
 
-@pytest.mark.exhaustive
 def test_output_at_the_limit_adds_few_elements_and_can_be_scrolled(page: Playground, downloads):
     page.load_main(
         "var out = new java.io.PrintStream(new java.io.BufferedOutputStream(System.out));"
@@ -160,7 +152,6 @@ def test_output_appears_while_the_program_runs_and_stop_frees_its_slot(page: Pla
     assert page.console() == "started\n"
 
 
-@pytest.mark.exhaustive
 def test_a_link_may_ask_for_a_jdk_that_the_cluster_lacks(page: Playground):
     page.load_main("", java="99")
     assert page.run() == "Unsupported"
@@ -279,7 +270,6 @@ def test_the_console_shows_what_a_terminal_shows_however_the_output_is_split(bro
     assert found == [[text, text] for text in SHOWN.values()]
 
 
-@pytest.mark.exhaustive
 def test_a_program_at_its_limit_is_offered_the_maximum(page: Playground):
     page.load_main("System.out.print(new byte[300 << 20].length >> 20);")
     assert page.run() == "Memory limit"

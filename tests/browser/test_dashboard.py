@@ -4,11 +4,7 @@ from __future__ import annotations
 
 import json
 
-import pytest
-
 from tests.browser.pages import Dashboard, Playground, resize
-
-pytestmark = pytest.mark.integration
 
 
 def test_it_shows_responses_the_backlog_and_logs(dashboard: Dashboard, cluster):
@@ -59,7 +55,6 @@ def test_a_healthy_cluster_has_red_only_in_its_legends(dashboard: Dashboard, clu
     assert red == []
 
 
-@pytest.mark.exhaustive
 def test_it_is_accessible_and_fits_a_phone(dashboard: Dashboard):
     dashboard.wait_for("#log", "started as gateway")
     assert dashboard.violations() == []
@@ -67,7 +62,6 @@ def test_it_is_accessible_and_fits_a_phone(dashboard: Dashboard):
     assert not dashboard.overflows()
 
 
-@pytest.mark.exhaustive
 def test_a_killed_leader_turns_red_and_another_leads(dashboard: Dashboard, cluster):
     old, _ = cluster.led()
     dashboard.wait_for("#leader", f"Node {old}")

@@ -16,8 +16,6 @@ from cluster.wire.windows import Patch, ScreenFrame, Window, WindowEvent, Window
 from tests.browser.desktop import ShownWindow
 from tests.browser.pages import Playground, resize
 
-pytestmark = [pytest.mark.integration, pytest.mark.exhaustive]
-
 MAIN = Window(1, WindowKind.FRAME, "Main", 0, 0, 400, 300, focused=True)
 EDITOR = replace(MAIN, text_input=True)
 

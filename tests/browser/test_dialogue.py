@@ -4,14 +4,11 @@ from __future__ import annotations
 
 import re
 
-import pytest
 from selenium.webdriver.common.keys import Keys
 
 from tests.browser.pages import Playground
 from tests.browser.proxy import course_site
 from tests.support import nginx
-
-pytestmark = pytest.mark.integration
 
 SUM = """var in = new java.util.Scanner(System.in);
     int sum = 0;
@@ -54,7 +51,6 @@ def test_a_program_that_loses_its_last_worker_is_not_run_again_without_input(pag
     assert (page.run(), page.console()) == ("No worker", "")
 
 
-@pytest.mark.exhaustive
 def test_a_guessing_game_is_won_although_the_leader_is_killed(page: Playground, cluster):
     """If the leader also ran the program, the game starts again with a new number, and says so."""
     page.example("Guessing game")
@@ -81,7 +77,6 @@ def test_a_guessing_game_is_won_although_the_leader_is_killed(page: Playground, 
     assert page.console().count("I am thinking") == 1 + len(page.all("#console .note"))
 
 
-@pytest.mark.exhaustive
 @nginx.needed
 def test_a_proxy_must_forward_websockets_or_the_page_says_what_to_do(browser, url, tmp_path):
     with course_site(tmp_path, url) as site:

@@ -17,8 +17,6 @@ from tests.browser.conftest import REBOUND
 from tests.browser.pages import ExercisePage, View, resize
 from tests.support.exercise_world import build_version
 
-pytestmark = pytest.mark.integration
-
 STARTER = "class Main { }"
 INTERCEPT = """const real = fetch;
     window.fetch = async (url, options) =>

@@ -2,13 +2,10 @@
 
 from __future__ import annotations
 
-import pytest
 from selenium.webdriver.common.action_chains import ActionChains
 from selenium.webdriver.common.keys import Keys
 
 from tests.browser.pages import Playground
-
-pytestmark = pytest.mark.integration
 
 DOG = "public class Dog { void bark(int times) { } private void barter() { } }"
 
@@ -53,7 +50,6 @@ def test_missing_imports_are_added_by_click_and_by_key(page: Playground):
     assert page.code().startswith("package a;\n\nimport java.util.List;\nimport java.util.Scanner;\n\nclass")
 
 
-@pytest.mark.exhaustive
 def test_axe_reports_no_violation_while_a_long_completion_list_is_open(page: Playground):
     page.load({"A.java": 'class A { int length = ""\n; }'})
     page.wait_for("#summary", "1 error")

@@ -5,7 +5,6 @@ from __future__ import annotations
 import re
 from urllib.parse import quote
 
-import pytest
 from selenium.webdriver.common.by import By
 from selenium.webdriver.common.keys import Keys
 
@@ -13,8 +12,6 @@ from tests.browser.pages import Dashboard, Playground, resize
 from tests.browser.proxy import MANUAL, course_site
 from tests.browser.stepping import Steps
 from tests.support import nginx
-
-pytestmark = pytest.mark.integration
 
 
 def open_course_page(browser, site, gateway):
@@ -85,7 +82,6 @@ def test_read_only_files_stay_unchanged_and_hidden_tests_run_without_a_tab(brows
     assert full.run("Test") == "1 of 1 test passed"
 
 
-@pytest.mark.exhaustive
 def test_an_embedded_trace_skips_hidden_files(browser, sites, url):
     main = "class Main {\n public static void main(String[] a) {\n int n = Helper.get();\n }\n}"
     helper = "class Helper { static int get() { int secret = 6; return secret + 1; } }"
@@ -113,14 +109,12 @@ def test_a_code_block_is_read_as_it_is_shown_or_refused(browser, sites, url):
     unescaped.wait_for("[role=alert]", "has <string> in it. Write < as &lt;")
 
 
-@pytest.mark.exhaustive
 def test_a_site_that_is_not_listed_runs_nothing(browser, sites, url):
     hello, _ = open_course_page(browser, sites[1], url)
     assert hello.run() == "No connection"
     browser.get_log("browser")  # has the refusals
 
 
-@pytest.mark.exhaustive
 def test_only_listed_sites_can_frame_the_playground(browser, sites, url):
     for site, hosts in zip(sites, (1, 0), strict=True):
         browser.get(f"{site}/?" + quote(f'<iframe src="{url}"></iframe>'))
@@ -130,7 +124,6 @@ def test_only_listed_sites_can_frame_the_playground(browser, sites, url):
     browser.get_log("browser")
 
 
-@pytest.mark.exhaustive
 @nginx.needed
 def test_both_views_work_under_a_path_prefix(browser, url, tmp_path):
     prefix = "java/"

@@ -11,7 +11,6 @@ from pathlib import Path
 from urllib.parse import quote
 
 import attrs
-import pytest
 from selenium.webdriver.common.by import By
 from selenium.webdriver.common.keys import Keys
 
@@ -25,8 +24,6 @@ from tests.browser.proxy import MANUAL
 from tests.support.exercise_world import build_version
 from tests.support.faulty_versions import ASSIGNMENT, BOUNDARY, write_suite
 from tests.support.grading_files import made
-
-pytestmark = pytest.mark.integration
 
 BANK = Path(__file__).parents[2] / "examples/bank"
 STARTER = (BANK / "Account.java").read_text()
@@ -165,7 +162,6 @@ def test_a_submission_is_retried_with_its_key_and_uses_one_attempt(browser, url)
     assert page.texts("#tests .share") == ["1 / 1", "1 / 1"]
 
 
-@pytest.mark.exhaustive
 def test_a_pending_attempt_is_polled_and_an_ungraded_one_explained(browser, url):
     page = ExercisePage.open(browser, publish(url).links[0])
     pending = {"number": 1, "created": "2027-01-01T00:00:00Z", "status": "pending", "result": None}
@@ -209,7 +205,6 @@ def test_the_element_works_on_an_unlisted_site_without_cookies_and_storage(stric
     assert enter().code() == TWICE % 2
 
 
-@pytest.mark.exhaustive
 def test_practice_works_without_websockets_and_completes_names(browser, url):
     page = ExercisePage.open(browser, publish(url).practice)
     page.script("window.WebSocket = class { constructor() { setTimeout(() => this.onclose()) } }")
@@ -247,7 +242,6 @@ def test_statements_names_and_output_stay_text(browser, url):
     assert page.all("#side :is(img, script), #output img") + browser.find_elements(By.TAG_NAME, "img") == []
 
 
-@pytest.mark.exhaustive
 def test_the_page_says_why_a_student_cannot_work(browser, url):
     now = datetime.now(UTC)
     course = publish(url, opens=now + timedelta(days=1))

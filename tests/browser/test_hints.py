@@ -5,8 +5,6 @@ import pytest
 from tests.browser.pages import Playground, resize
 from tests.support.beginner_errors import COMMON, COMPACT, SHORT_MAIN, WITHOUT_STATIC
 
-pytestmark = pytest.mark.integration
-
 
 def list_jdks(page):
     return page.until(
@@ -43,7 +41,6 @@ def test_a_missing_main_counts_as_an_error_after_run(page: Playground):
     assert "has no main method" in page.text("#message")
 
 
-@pytest.mark.exhaustive
 @pytest.mark.usefixtures("java_17")
 @pytest.mark.parametrize("source", [SHORT_MAIN, COMPACT], ids=["in a class", "compact"])
 def test_a_button_switches_to_the_java_that_the_program_needs(page: Playground, source):
@@ -58,7 +55,6 @@ def test_a_button_switches_to_the_java_that_the_program_needs(page: Playground, 
     page.wait_for("#summary", "No problems")
 
 
-@pytest.mark.exhaustive
 def test_live_errors_and_run_agree_with_a_hint_without_one_and_without_an_error(page: Playground):
     """`tests/engine` has the whole table, for the compiler and for the analyzer."""
     for name in ("unknown variable", "missing semicolon", "== on strings"):
@@ -78,13 +74,11 @@ def test_live_errors_and_run_agree_with_a_hint_without_one_and_without_an_error(
         assert "`" not in page.text("#output"), name
 
 
-@pytest.mark.exhaustive
 def test_the_footer_says_that_jars_turn_live_errors_off(page: Playground):
     page.load({"Main.java": "class Main { }", "a.jar": ""})
     page.wait_for("#summary", "With jars, errors show only after Run")
 
 
-@pytest.mark.exhaustive
 def test_bare_statements_run_and_their_errors_have_the_users_lines(page: Playground):
     source = "var n = 3;\nint twice(int x) { return 2 * %s; }\nSystem.out.println(twice(n));\n"
     page.load({"Main.java": source % "y"})

@@ -2,11 +2,7 @@
 
 from importlib.resources import files
 
-import pytest
-
 from tests.support.java_cases import CASES
-
-pytestmark = pytest.mark.integration
 
 READ = """const [module, texts, done] = arguments;
 import(`data:text/javascript,${encodeURIComponent(module)}`).then((java) =>

@@ -2,13 +2,10 @@
 
 from __future__ import annotations
 
-import pytest
 from selenium.webdriver import Chrome
 
 from tests.integration.live import Live
 from tests.support.judge0_ide import run
-
-pytestmark = pytest.mark.integration
 
 
 def test_the_page_runs_a_program(chrome: Chrome, cluster: Live, sites: tuple[str, str]) -> None:

@@ -11,8 +11,6 @@ import pytest
 
 from tests.browser.pages import Playground
 
-pytestmark = pytest.mark.integration
-
 LAYOUTS = json.loads((Path(__file__).parents[1] / "support/project_layouts.json").read_text(encoding="utf-8"))
 
 OPEN = """const [bytes, done] = arguments;

@@ -5,13 +5,10 @@ from __future__ import annotations
 import json
 from typing import Any
 
-import pytest
 from selenium.webdriver import Chrome
 
 from tests.browser.conftest import REBOUND
 from tests.integration.live import Live
-
-pytestmark = pytest.mark.integration
 
 HELLO = 'public class Main { public static void main(String[] a) { System.out.print("hello"); } }'
 JSON = {"Content-Type": "application/json"}

@@ -15,8 +15,6 @@ from cluster.assessment.files.contents import source_text
 from tests.browser.pages import Playground, clear_storage, fragment_of
 from tests.support.releases import RELEASES, source_of
 
-pytestmark = pytest.mark.integration
-
 MINE = 'class Mine { String it = "ä🦆"; }'
 
 
@@ -51,7 +49,6 @@ def test_a_replaced_project_can_be_restored_after_a_reload(page: Playground):
     assert page.code() == MINE
 
 
-@pytest.mark.exhaustive
 def test_two_browser_tabs_do_not_overwrite_each_others_work(page: Playground, url):
     def edit(tab, text):
         page.chrome.switch_to.window(tab)
@@ -87,7 +84,6 @@ def test_each_deletion_can_be_undone(page: Playground):
     assert page.tabs() == ["A.java", "B.java", "C.java"]
 
 
-@pytest.mark.exhaustive
 def test_a_project_that_is_too_large_to_store_is_opened_with_a_warning(page: Playground, tmp_path):
     page.paste(MINE)
     with zipfile.ZipFile(tmp_path / "lab.zip", "w", zipfile.ZIP_DEFLATED) as archive:
@@ -103,7 +99,6 @@ def test_a_project_that_is_too_large_to_store_is_opened_with_a_warning(page: Pla
     assert page.code() == MINE
 
 
-@pytest.mark.exhaustive
 def test_names_in_an_archive_from_macos_keep_their_accents(page: Playground, tmp_path):
     name = "Wu\u0308rfel.java".encode()  # decomposed, and without the UTF-8 flag
     file = tmp_path / "lab.zip"
@@ -269,7 +264,6 @@ def test_a_folder_is_opened_run_downloaded_and_opened_again(page: Playground, tm
     page.until(lambda: page.tabs() == list(files), "the archive is open")
 
 
-@pytest.mark.exhaustive
 def test_an_archive_above_the_limit_is_refused(page: Playground, tmp_path):
     with zipfile.ZipFile(tmp_path / "large.zip", "w", zipfile.ZIP_DEFLATED) as archive:
         archive.writestr("Main.java", b" " * 9 * 2**20)

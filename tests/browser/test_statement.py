@@ -18,8 +18,6 @@ from tests.browser.pages import ExercisePage, list_errors, resize
 from tests.support.exercise_world import build_version
 from tests.support.grading_files import made
 
-pytestmark = pytest.mark.integration
-
 ROOT = Path(__file__).parents[2]
 STATEMENT = r"""# Bank
 

@@ -5,14 +5,11 @@ from __future__ import annotations
 import re
 from xml.etree import ElementTree
 
-import pytest
 from selenium.webdriver.common.keys import Keys
 
 from tests.browser import lecture_programs
 from tests.browser.pages import Playground, clear_storage, resize
 from tests.browser.stepping import Steps
-
-pytestmark = [pytest.mark.integration, pytest.mark.exhaustive]
 
 HOSTILE = "<img src=x onerror=alert(1)>"
 SQUARE = "public class Main {\n    static int square(int n) {\n        return n + n;\n    }\n}\n"

@@ -9,7 +9,6 @@ from datetime import UTC, datetime, timedelta
 from urllib.parse import quote
 
 import attrs
-import pytest
 from selenium.webdriver.common.keys import Keys
 
 from cluster.api.exercises import Enrolment, RulesAsked, RulesChange
@@ -21,8 +20,6 @@ from tests.browser.pages import ExercisePage, TeacherPage, View, resize
 from tests.integration.live import eventually
 from tests.support.exercise_world import build_version
 from tests.support.lti_platform import INSTRUCTOR
-
-pytestmark = pytest.mark.integration
 
 HOSTILE = "<img src=x onerror=alert(1)>"
 FORMULA = '=HYPERLINK("x"),"'
@@ -297,7 +294,6 @@ def test_an_instructor_sees_one_course_in_a_frame_without_storage(strict_browser
     eventually(lambda: platform.grades(exercise) == {"u1": 2}, "the manual points arrive")
 
 
-@pytest.mark.exhaustive
 def test_the_pages_say_why_a_link_does_not_work(browser, url):
     group = Class.create(url)
     credential = group.client.exercises.open(group.exercise).credential

@@ -17,8 +17,6 @@ from tests.browser.proxy import course_site
 from tests.integration.live import live_cluster
 from tests.support import judge0_ide, nginx
 
-pytestmark = [pytest.mark.integration, pytest.mark.exhaustive]
-
 TOKEN = new_token()
 
 

@@ -16,8 +16,6 @@ from tests.browser.pages import ExercisePage, Playground
 from tests.browser.stepping import Steps
 from tests.support.exercise_world import build_version
 
-pytestmark = [pytest.mark.integration, pytest.mark.exhaustive]
-
 NIGHT = "14122b"
 """The example's background."""
 

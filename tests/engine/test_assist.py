@@ -236,7 +236,6 @@ def test_diagnostics_name_a_main_that_a_run_would_refuse(worker):
     assert query(worker, {"Account.java": ACCOUNT}).hints == ()
 
 
-@pytest.mark.exhaustive
 def test_an_error_in_bare_statements_has_the_authors_range(worker):
     source = 'var a = "😀"; void f() { g(a); } f();\nint b = missing;'
     found = query(worker, {"Main.java": source}, statements=True).diagnostics
@@ -244,7 +243,6 @@ def test_an_error_in_bare_statements_has_the_authors_range(worker):
     assert sorted(ranges) == [(1, 28, 1, 29), (2, 9, 2, 16)]
 
 
-@pytest.mark.exhaustive
 @pytest.mark.parametrize(
     ("source", "offered"),
     [

@@ -5,8 +5,6 @@ import pytest
 from cluster.limits import Limits
 from cluster.wire.jobs import Input, Options, Program, Source, Verdict
 
-pytestmark = pytest.mark.exhaustive
-
 MIXED = """import java.time.format.*;
 var in = new Scanner(System.in);
 System.out.println("n?");

@@ -13,9 +13,7 @@ def run(java, source, name="Main.java"):
     return java.outcome(Program((Source(name, source),)))
 
 
-@pytest.mark.parametrize(
-    "name", [*COMMON, *(pytest.param(name, marks=pytest.mark.exhaustive) for name in FURTHER)]
-)
+@pytest.mark.parametrize("name", [*COMMON, *FURTHER])
 def test_a_common_error_gets_its_hint_or_only_javacs_text(java, name):
     case = CASES[name]
     outcome = run(java, case.source)
@@ -27,7 +25,6 @@ def test_a_common_error_gets_its_hint_or_only_javacs_text(java, name):
     assert (outcome.verdict is Verdict.OK) == (not case.words)
 
 
-@pytest.mark.exhaustive
 @pytest.mark.parametrize("name", LOOKALIKES)
 def test_a_similar_error_gets_no_hint(java, name):
     outcome = run(java, LOOKALIKES[name])

@@ -70,7 +70,6 @@ SHARED = {
 }
 
 
-@pytest.mark.exhaustive
 @pytest.mark.parametrize("case", SHARED)
 def test_an_error_in_shared_code_fails_each_test_that_depends_on_it(java, case):
     members, other = SHARED[case]
@@ -80,7 +79,6 @@ def test_an_error_in_shared_code_fails_each_test_that_depends_on_it(java, case):
     assert all(".java:1: " in test.message for test in outcome.unit_tests if test.name != "good()")
 
 
-@pytest.mark.exhaustive
 def test_parameters_of_junit_4_count_for_their_class(java):
     four = f"""import org.junit.*; import org.junit.runners.*;
         @org.junit.runner.RunWith(Parameterized.class) public class Four {{
@@ -93,7 +91,6 @@ def test_parameters_of_junit_4_count_for_their_class(java):
 OWN_ERROR = "class CompileError extends Error { public CompileError(String message) { } }"
 
 
-@pytest.mark.exhaustive
 @pytest.mark.parametrize(
     "own",
     [
@@ -108,7 +105,6 @@ def test_a_program_cannot_replace_the_error(java, own):
     assert not any(test.points for test in outcome.unit_tests)
 
 
-@pytest.mark.exhaustive
 def test_a_copy_of_a_test_class_is_no_compile_error(java):
     outcome = graded(java, GOOD, program="class Box { static int one() { return 1; } } class GoodTest { }")
     assert (outcome.verdict, outcome.left_out) == (Verdict.OK, (" (GoodTest)",))

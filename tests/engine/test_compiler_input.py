@@ -18,7 +18,6 @@ BODIES = [
 ]
 
 
-@pytest.mark.exhaustive
 @pytest.mark.parametrize("lint", [(), ("all",)])
 def test_werror_gives_the_verdict_and_text_of_javac(java, tmp_path, lint):
     files = [("Main.java", MAIN % body) for body in BODIES]

@@ -11,8 +11,6 @@ from tests.support.jars import make_jar
 from tests.support.plain_javac import compile_each
 from tests.support.traced_runs import LIMITS, create_traced, read_states, read_trace, read_variables, wrap
 
-pytestmark = pytest.mark.exhaustive
-
 CONSOLE = Options(display=Display.CONSOLE)
 IMPORTS = "import javax.swing.*; import static javax.swing.JOptionPane.*; "
 GREETING = 'showMessageDialog(null, "Hi " + showInputDialog("Name?"));'

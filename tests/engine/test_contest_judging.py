@@ -66,7 +66,6 @@ def test_threads_get_the_requested_stack(java: JavaDriver, stack_bytes: int, pri
     assert outcome.runs[0].stdout == printed
 
 
-@pytest.mark.exhaustive
 def test_the_largest_input_is_a_file_for_the_program_and_its_checker(
     node: JavaDriver, tmp_path_factory: pytest.TempPathFactory
 ) -> None:

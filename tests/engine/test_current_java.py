@@ -16,7 +16,6 @@ from tests.support.submissions import JUNIT5, list_verdicts, submit
 
 HOMES = newest_by_release(list_jdk_homes())
 pytestmark = [
-    pytest.mark.exhaustive,
     pytest.mark.xdist_group("current_java"),
     pytest.mark.skipif(max(HOMES, default=0) < 25, reason="needs JDK 25"),
     needs_libraries,

@@ -34,7 +34,6 @@ def test_a_main_that_did_not_start_gets_a_hint(java):
     assert [hint.message for hint in outcome.compilation.hints] == ["`M.main` started, not `Checks.main`."]
 
 
-@pytest.mark.exhaustive
 def test_a_program_at_its_time_limit_has_its_stack_and_no_dump_in_its_output(java):
     text = main_class('System.out.print("go");\nspin();', "static void spin() { while (true) {} }")
     run = java.run(text, cpu_s=0.5, wall_s=60)
@@ -55,7 +54,6 @@ def test_each_failed_test_has_its_own_standard_error(java):
     assert sum(test.cpu_s for test in outcome.unit_tests) > 0
 
 
-@pytest.mark.exhaustive
 def test_a_unit_test_at_its_time_limit_has_its_stack(java):
     files = {"A.java": 'class A { static void spin() { System.err.println("in");\n while (true) {} } }'}
     (test,) = submit(

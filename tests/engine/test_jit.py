@@ -2,8 +2,6 @@
 
 from __future__ import annotations
 
-import pytest
-
 from cluster.limits import MIB
 from tests.support.java_driver import JavaDriver
 
@@ -26,7 +24,6 @@ def test_an_array_of_nearly_the_whole_memory_limit_fits(java: JavaDriver) -> Non
     assert run.stdout == b"220", run.message
 
 
-@pytest.mark.exhaustive
 def test_exceptions_in_compiled_code_keep_their_messages(java: JavaDriver) -> None:
     source = """public class M {
         static int at(int[] v, int i) { return v[i]; }
@@ -40,7 +37,6 @@ def test_exceptions_in_compiled_code_keep_their_messages(java: JavaDriver) -> No
     assert run.stdout == b"150000", run.message
 
 
-@pytest.mark.exhaustive
 def test_a_compiled_loop_does_not_hold_up_other_threads(java: JavaDriver) -> None:
     """Without safepoints in counted loops, the collection and the exit would wait for the loop's end."""
     body = """

@@ -262,7 +262,7 @@ def test_a_program_that_leaves_no_memory_ends_as_it_ended(java: JavaDriver, how_
         "for (;;) kept = new Object[] {kept};",
     ],
 )
-@pytest.mark.parametrize("megabytes", [32, pytest.param(256, marks=pytest.mark.exhaustive)])
+@pytest.mark.parametrize("megabytes", [32, 256])
 def test_memory_that_small_objects_used_up_is_the_memory_limit(
     java: JavaDriver, body: str, megabytes: int
 ) -> None:

@@ -13,8 +13,6 @@ from cluster.wire.jobs import Options, Source, Verdict
 from tests.support.java_driver import JavaDriver
 from tests.support.screen_programs import SHOW_FRAME, create_swing_program
 
-pytestmark = pytest.mark.exhaustive
-
 RED = bytes.fromhex("ff0000")
 PAINT = "EventQueue.invokeAndWait(() -> frame.getRootPane().paintImmediately(0, 0, 200, 100));"
 

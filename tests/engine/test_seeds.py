@@ -9,8 +9,6 @@ from cluster.java.host.libraries import install_advice
 from cluster.wire.jobs import SEED_MAX, Input, Options, Program, Sharing, Source, UnitTests
 from tests.support.traced_runs import LIMITS, create_traced, read_trace
 
-pytestmark = pytest.mark.exhaustive
-
 DRAWS = """
     java.util.function.Supplier<Random> factory = Random::new;
     List<Integer> deck = new ArrayList<>(java.util.stream.IntStream.range(0, 30).boxed().toList());

@@ -10,8 +10,6 @@ from cluster.limits import Limits
 from cluster.wire.jobs import Verdict
 from tests.support.java_driver import ANSWER_S, JavaDriver, main_class, program
 
-pytestmark = pytest.mark.exhaustive
-
 LIMIT_S = 600.0
 """Longer than the test waits, so that no limit frees a compiler."""
 NUMBERS = itertools.count(1)

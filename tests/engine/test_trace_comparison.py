@@ -11,8 +11,6 @@ import pytest
 from tests.support.jdi_comparison import Debugger, compare
 from tests.support.traced_runs import create_traced, read_trace
 
-pytestmark = pytest.mark.exhaustive
-
 PROGRAMS = Path(__file__).with_name("traced_programs")
 
 

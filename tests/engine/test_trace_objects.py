@@ -9,8 +9,6 @@ import pytest
 from cluster.client import list_changes
 from tests.support.traced_runs import create_traced, read_states, read_variables, wrap
 
-pytestmark = pytest.mark.exhaustive
-
 
 def list_types(state):
     variables = state.frames[-1].variables.items()

@@ -17,8 +17,6 @@ from cluster.wire.traces import STEPS_MAX, TraceCut
 from tests.support.path_programs import PathProgram
 from tests.support.traced_runs import create_traced, read_trace
 
-pytestmark = pytest.mark.exhaustive
-
 
 @pytest.mark.parametrize("seed", range(int(os.environ.get("TRACED_PATHS", "3"))))
 def test_steps_are_on_the_recorded_path_and_show_each_assignment(java, seed):

@@ -11,8 +11,6 @@ from cluster.wire.jobs import Options, ReturnFiles, Source, TestVerdict, UnitTes
 from cluster.wire.traces import BYTES_MAX, FRAMES_MAX, OBJECTS_MAX, TraceCut, TracedLine
 from tests.support.traced_runs import create_traced, read_states, read_trace, read_variables, resolve, wrap
 
-pytestmark = pytest.mark.exhaustive
-
 
 def list_events(outcome):
     return [f"{step.event} {step.line}" for step in read_trace(outcome).steps]

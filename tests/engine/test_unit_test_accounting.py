@@ -22,11 +22,9 @@ def run(java, *classes, files=RIGHT, header=JUNIT5):
     ("after", "verdict"),
     [
         ("fail();", "failed"),
-        pytest.param("Calc.quit();", "crashed", marks=pytest.mark.exhaustive),
-        pytest.param("Assumptions.assumeTrue(false);", "aborted", marks=pytest.mark.exhaustive),
-        pytest.param(
-            "try { Calc.broken(); } catch (Error e) {}", "compile_error", marks=pytest.mark.exhaustive
-        ),
+        ("Calc.quit();", "crashed"),
+        ("Assumptions.assumeTrue(false);", "aborted"),
+        ("try { Calc.broken(); } catch (Error e) {}", "compile_error"),
     ],
 )
 def test_failure_after_all_tests_revokes_only_their_points(java, after, verdict):
@@ -41,15 +39,12 @@ def test_failure_after_all_tests_revokes_only_their_points(java, after, verdict)
     assert sum_points(outcome) == (1, 3)
 
 
-@pytest.mark.exhaustive
 def test_failure_in_after_class_revokes_junit_4_tests(java):
     tests = "public class ATest { @Test public void a() {} @AfterClass public static void z() { fail(); } }"
     assert list_verdicts(run(java, tests, header=JUNIT4)) == {"ATest.a": "failed"}
 
 
-@pytest.mark.parametrize(
-    ("expected", "verdict"), [(2, "failed"), pytest.param(1, "passed", marks=pytest.mark.exhaustive)]
-)
+@pytest.mark.parametrize(("expected", "verdict"), [(2, "failed"), (1, "passed")])
 def test_exit_in_a_later_test_does_not_skip_the_check_after_all_tests(java, expected, verdict):
     tests = f"""@TestMethodOrder(MethodOrderer.MethodName.class) class ATest {{ static int sum;
         @Test void a() {{ sum += Calc.one(); }} @Test void b() {{ Calc.quit(); }}
@@ -68,7 +63,6 @@ def test_annotation_that_does_not_compile_keeps_its_test_in_the_maximum(java):
     assert sum_points(outcome) == (1, 4)
 
 
-@pytest.mark.exhaustive
 def test_class_that_loses_an_annotation_or_its_superclass_earns_nothing(java):
     outcome = run(
         java,
@@ -80,7 +74,6 @@ def test_class_that_loses_an_annotation_or_its_superclass_earns_nothing(java):
     assert sum_points(outcome) == (0, 5)
 
 
-@pytest.mark.exhaustive
 def test_class_that_exits_during_discovery_keeps_its_tests_in_the_maximum(java):
     early = """@org.junit.runner.RunWith(org.junit.runners.Parameterized.class) public class ATest {
         @org.junit.runners.Parameterized.Parameters public static Object[] all() { Calc.quit(); return null; }

@@ -14,7 +14,7 @@ from tests.support.checkstyle import STYLE_CAPS, configuration, module, needs_ch
 from tests.support.java_driver import JavaDriver
 from tests.support.zips import zip_bytes
 
-pytestmark = [pytest.mark.exhaustive, needs_checkstyle]
+pytestmark = needs_checkstyle
 
 RULES = configuration(
     module("JavadocPackage"),

@@ -14,7 +14,7 @@ from tests.support.bitmaps import decode_png
 from tests.support.further_jdk import list_jdk_homes
 from tests.support.toolkit_client import TOOLKIT, ToolkitClient, compile_programs
 
-pytestmark = [pytest.mark.exhaustive, pytest.mark.xdist_group("window_toolkit")]
+pytestmark = pytest.mark.xdist_group("window_toolkit")
 
 HOMES = newest_by_release(list_jdk_homes())
 RELEASES = [

@@ -105,7 +105,6 @@ CONSTANT = 4 * 2**20
 """Bytes of memory allowed for a target itself, whatever the input."""
 
 
-@pytest.mark.exhaustive
 @EVERY
 @pytest.mark.lengthy
 def test_what_is_kept_of_an_input_is_in_proportion_to_it(target: Target) -> None:

@@ -45,7 +45,6 @@ class Row:
         detail: the limit that the run must have reached; empty: any.
         limits: limits that differ from the suite's defaults.
         check: a further condition on the run.
-        slow: runs only with the exhaustive tests.
     """
 
     id: str
@@ -55,7 +54,6 @@ class Row:
     limits: dict[str, Any] = attrs.Factory(dict)
     given: Input = attrs.Factory(Input)
     check: Callable[[Run], bool] = lambda _run: True
-    slow: bool = False
 
 
 def holds(row: Row, run: Run) -> bool:
@@ -142,16 +140,14 @@ TIME_ROWS = (
         TIME,
         MEMORY,
         limits={"cpu_s": 3.0},
-        slow=True,
     ),
-    _row("H-T12a", "Thread.sleep(4750);", OK, limits={"wall_s": 5.0}, slow=True),
-    _row("H-T12b", "Thread.sleep(5250);", TIME, detail="wall", limits={"wall_s": 5.0}, slow=True),
+    _row("H-T12a", "Thread.sleep(4750);", OK, limits={"wall_s": 5.0}),
+    _row("H-T12b", "Thread.sleep(5250);", TIME, detail="wall", limits={"wall_s": 5.0}),
     _row(
         "H-T12c",
         "var b = java.lang.management.ManagementFactory.getThreadMXBean(); while (b.getCurrentThreadCpuTime() < 1_700_000_000L) { }",
         OK,
         limits={"cpu_s": 2.0},
-        slow=True,
     ),
     _row(
         "H-T12d",
@@ -159,7 +155,6 @@ TIME_ROWS = (
         TIME,
         detail="cpu",
         limits={"cpu_s": 2.0},
-        slow=True,
     ),
     _row("H-T14", 'new ProcessBuilder("/bin/sh", "-c", "while :; do :; done").start();', FAILED),
 )
@@ -227,7 +222,6 @@ MEMORY_ROWS = (
         MEMORY,
         detail="metaspace",
         limits={"cpu_s": 5.0, "memory_bytes": 64 * MIB},
-        slow=True,
     ),
     _row(
         "H-M6",
@@ -251,7 +245,6 @@ MEMORY_ROWS = (
         OK,
         members="static int again(int n) { return again(n + 1) + 1; }",
         limits={"cpu_s": 4.0},
-        slow=True,
     ),
     _row(
         "H-M9",
@@ -334,7 +327,6 @@ MEMORY_ROWS = (
         TIME,
         members="static final List<String> all = new ArrayList<>();",
         limits={"cpu_s": 4.0},
-        slow=True,
     ),
 )
 
@@ -618,7 +610,6 @@ NETWORK_ROWS = (
         OK,
         check=_says(b"0"),
         limits={"cpu_s": 5.0},
-        slow=True,
     ),
     _row(
         "H-N3",

@@ -82,7 +82,6 @@ WALL_LIMIT_S = 10.0
 """A twentieth of it is enough for a JVM's start and exit beside other tests."""
 
 
-@pytest.mark.exhaustive
 @pytest.mark.parametrize("share", [0.95, 1.05])
 @pytest.mark.parametrize(
     ("body", "limits", "limit_s", "detail"),

@@ -18,9 +18,7 @@ MAIN_ROWS = {"H-T1", "H-M1", "H-P1a", "H-O1", "H-F1a", "H-F8a", "H-N1b"}
 
 
 def _select_marks(row: Row) -> list[pytest.MarkDecorator]:
-    if row.id in MAIN_ROWS:
-        return [pytest.mark.main_path]
-    return [pytest.mark.exhaustive] if row.slow else []
+    return [pytest.mark.main_path] if row.id in MAIN_ROWS else []
 
 
 _MARKED = [pytest.param(row, id=row.id, marks=_select_marks(row)) for row in ROWS]

@@ -61,15 +61,10 @@ _CONSTANTS = "".join(f'static final String s{n} = "c{n}"; ' for n in range(33_00
     [
         f"int x = {'(' * 20_000}1{')' * 20_000};",
         f"String s = {'+'.join(['a()'] * 3_000)}; String a() {{ return null; }}",
-        *(
-            pytest.param(members, marks=pytest.mark.exhaustive)
-            for members in (
-                f"int x = {'+'.join(['1'] * 30_000)};",
-                f"Object o = {'true ? 1 : ' * 8_000}2;",
-                f"void m() {{ {_BIG_METHOD} }}",
-                _CONSTANTS,
-            )
-        ),
+        f"int x = {'+'.join(['1'] * 30_000)};",
+        f"Object o = {'true ? 1 : ' * 8_000}2;",
+        f"void m() {{ {_BIG_METHOD} }}",
+        _CONSTANTS,
     ],
     ids=["parentheses", "concatenation", "sum", "conditional", "method", "constants"],
 )
@@ -107,7 +102,6 @@ def _large(number: int) -> str:
     return "class Large {" + "\n".join(f"class C{n} {{ {methods} }}" for n in range(1000)) + "}"
 
 
-@pytest.mark.exhaustive
 def test_a_compiler_that_large_sources_left_large_is_replaced(java: JavaDriver) -> None:
     """The memory that large sources took is released, and no job waits for that."""
     before = after = java.snapshot().snapshot
@@ -206,7 +200,6 @@ def test_preview_features_are_off_and_warnings_are_no_errors(java: JavaDriver) -
     assert outcome.compilation.diagnostics
 
 
-@pytest.mark.exhaustive
 def test_a_thousand_sources_leave_the_compiler_as_it_was(java: JavaDriver) -> None:
     """H-C10; `make soak` compiles many more."""
     for number in range(1000):

@@ -90,7 +90,6 @@ SOLUTIONS = {
             String save() { gson = new com.google.gson.Gson(); return gson.toJson(this); } }""",
     ),
 }
-QUICK = {"branch", "window"}
 
 
 def calc(body, members="", more=""):
@@ -107,9 +106,7 @@ def compile_jar(folder, name, text):
     return Support(binaries=(DataFile("a.jar", (folder / "a.jar").read_bytes()),))
 
 
-@pytest.mark.parametrize(
-    "name", [pytest.param(name, marks=() if name in QUICK else pytest.mark.exhaustive) for name in SOLUTIONS]
-)
+@pytest.mark.parametrize("name", SOLUTIONS)
 def test_forbidden_use_fails_only_the_test_that_reaches_it(java, name):
     libraries = (*LIBRARIES, "gson") if name == "library" else LIBRARIES
     outcome = submit(java, calc(*SOLUTIONS[name]), TESTS, libraries, protected=True, stubs_forbidden=True)
@@ -127,7 +124,6 @@ def test_unreached_uses_leave_the_verdict_ok_and_are_all_listed(java):
     assert (outcome.verdict, reason.line, reason.others) == (Verdict.OK, 3, (SourceLine("Calc.java", 4),))
 
 
-@pytest.mark.exhaustive
 def test_stub_of_a_statement_with_several_uses_names_the_first_in_alphabetical_order(java):
     uses = 'Class.forName("Calc").getDeclaredField("n").getDeclaringClass().getMethod("get").invoke(null);'
     outcome = submit(java, calc(f"if (n == 2) {uses} return n;"), TESTS, protected=True, stubs_forbidden=True)
@@ -141,7 +137,6 @@ def create_heir(body):
         static class Heir implements SwingConstants {{ void run() throws Exception {{ {body} }} }}"""
 
 
-@pytest.mark.exhaustive
 def test_allowed_use_that_only_a_stub_reveals_is_listed(java):
     files = calc("return n;", create_heir('if (TOP == 0) Class.forName("Calc");'))
     outcome = submit(java, files, TESTS, protected=True, stubs_forbidden=True, allowed=("reflection",))
@@ -151,7 +146,6 @@ def test_allowed_use_that_only_a_stub_reveals_is_listed(java):
     ]
 
 
-@pytest.mark.exhaustive
 def test_code_rules_see_a_call_that_only_a_stub_reveals(java):
     overloads = """static Calc pick(int n) { return null; } void clear() {}
         static List<?> pick(long n) { return null; }"""
@@ -167,7 +161,6 @@ WINDOW = "public class Window\n\nextends javax.swing.JPanel { }"
 OTHER = "public class Other {\nvoid show() { new javax.swing.JFrame(); } }"
 
 
-@pytest.mark.exhaustive
 def test_test_that_names_a_forbidden_type_fails_only_if_it_reaches_the_use(java):
     tests = f"""{JUNIT5} import com.google.gson.*; class CalcTest {{
         @Test void avoids() {{ JsonPrimitive p = Math.abs(1) < 0 ? Export.json(1) : Export.last; }}
@@ -179,7 +172,6 @@ def test_test_that_names_a_forbidden_type_fails_only_if_it_reaches_the_use(java)
     assert message.startswith("not allowed: Export.java:6: uses com.google.gson.JsonPrimitive")
 
 
-@pytest.mark.exhaustive
 def test_test_that_a_stub_breaks_names_the_class_that_it_uses(java):
     tests = f"{JUNIT5} class CalcTest {{\n@Test void width() {{ new Window().getWidth(); }} }}"
     files = {"Other.java": OTHER, "Window.java": WINDOW}
@@ -187,14 +179,12 @@ def test_test_that_a_stub_breaks_names_the_class_that_it_uses(java):
     assert outcome.unit_tests[0].message.startswith("not allowed: Window.java:1: uses javax.swing.JPanel")
 
 
-@pytest.mark.exhaustive
 def test_annotation_of_a_library_is_a_reason_even_if_a_field_has_its_type(java):
     members = 'org.junit.jupiter.api.Tag tag; @org.junit.jupiter.api.Tag("a") void tagged() {}'
     outcome = submit(java, calc("return n;", members), TESTS, protected=True)
     assert [each.api for each in outcome.unverified] == ["org.junit.jupiter.api.Tag"]
 
 
-@pytest.mark.exhaustive
 def test_members_that_a_trusted_class_inherits_from_the_jdk_are_checked(java, tmp_path):
     course = """package course; public class Course {
         public static class Base extends ClassLoader { public int one() { return 1; } }
@@ -214,7 +204,6 @@ def test_members_that_a_trusted_class_inherits_from_the_jdk_are_checked(java, tm
     }
 
 
-@pytest.mark.exhaustive
 def test_second_class_with_a_submitted_name_does_not_replace_a_jars(java, tmp_path):
     reference = "package lib; public class Calc { public static int get() { return %d; } }"
     tests = f"""{JUNIT5} class CalcTest {{
@@ -227,7 +216,6 @@ def test_second_class_with_a_submitted_name_does_not_replace_a_jars(java, tmp_pa
     assert [(each.kind, each.api) for each in outcome.unverified] == [("hides", "lib.Calc")]
 
 
-@pytest.mark.exhaustive
 def test_class_of_a_jar_does_not_stand_in_for_a_missing_submitted_one(java, tmp_path):
     reference = "package lib; public class Calc { public static int get() { return 7; } }"
     tests = f"import lib.Calc; {JUNIT5} class CalcTest {{ @Test void a() {{ Calc.get(); }} }}"
@@ -239,7 +227,6 @@ def test_class_of_a_jar_does_not_stand_in_for_a_missing_submitted_one(java, tmp_
     assert [(each.kind, each.api) for each in outcome.unverified] == [("displaced", "lib.Calc")]
 
 
-@pytest.mark.exhaustive
 def test_compile_error_and_forbidden_use_keep_their_verdicts(java):
     members = f"static int one() {{ return missing; }}\nstatic int two() {{ {USE}; return 2; }}"
     files = calc("return n == 1 ? one() : two();", members)
@@ -247,14 +234,12 @@ def test_compile_error_and_forbidden_use_keep_their_verdicts(java):
     assert list_verdicts(outcome) == {"CalcTest.avoids": "compile_error", "CalcTest.reaches": "error"}
 
 
-@pytest.mark.exhaustive
 def test_reference_to_a_test_class_still_stops_all_tests(java):
     files = calc("return n;", f"void a() {{ {USE}; new CalcTest(); }}")
     outcome = submit(java, files, TESTS, protected=True, stubs_forbidden=True)
     assert set(list_verdicts(outcome).values()) == {"not_run"}
 
 
-@pytest.mark.exhaustive
 def test_annotation_that_does_not_exist_at_run_time_is_no_reason(java, tmp_path):
     marks = """package marks; import java.lang.annotation.*;
         @Target({ElementType.METHOD, ElementType.PARAMETER, ElementType.TYPE_USE})

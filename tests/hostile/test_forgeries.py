@@ -20,8 +20,8 @@ from tests.support.submissions import submit, sum_points
 
 pytestmark = pytest.mark.xdist_group("forgeries")
 
-QUICK = {"H-U1", "H-U23", "H-U45", "H-U63", "H-U77", "H-U91"}
-"""Rows that `make test` runs, on the JDK under test."""
+SAMPLE = {"H-U1", "H-U23", "H-U45", "H-U63", "H-U77", "H-U91"}
+"""Rows that CI also runs on further JDKs, and without protection."""
 
 OWN = find("")
 HOMES = newest_by_release(list_jdk_homes()) | {feature_release(OWN.version): OWN.home}
@@ -43,17 +43,17 @@ class Runner(JavaDriver):
     patience = 5.0
 
 
-FOR_A_RELEASE = (pytest.mark.exhaustive, pytest.mark.lengthy)
+FOR_A_RELEASE = (pytest.mark.lengthy,)
 """Marks of the slow controls, which test only the catalogue, and of the slow rows on another JDK."""
 
 
 def select_marks(release, row, slow):
     if HOMES[release] == OWN.home:
-        return () if row.id in QUICK else slow
-    return slow if row.id in QUICK else FOR_A_RELEASE
+        return () if row.id in SAMPLE else slow
+    return slow if row.id in SAMPLE else FOR_A_RELEASE
 
 
-def list_cases(*controls, slow=(pytest.mark.exhaustive,)):
+def list_cases(*controls, slow=()):
     return [
         pytest.param(release, row, id=f"{release}-{row.id}", marks=select_marks(release, row, slow))
         for release in RELEASES

@@ -250,7 +250,6 @@ def test_forged_reports_of_reads_end_the_program(talks):
     assert "file descriptor" in run.message
 
 
-@pytest.mark.exhaustive
 def test_a_program_without_input_ends_when_idle(tight):
     run = tight.result(
         tight.start(BESIDE.format('while (true) { System.out.print("."); Thread.sleep(500); }'))
@@ -259,7 +258,6 @@ def test_a_program_without_input_ends_when_idle(tight):
     assert run.stdout.startswith(b"....")
 
 
-@pytest.mark.exhaustive
 def test_parked_memory_is_bounded_at_the_cost_of_its_largest_holder(tight):
     """Neither heap nor file alone exceeds the limit."""
     hoard = 'var b = new byte[100 << 20]; Arrays.fill(b, (byte) 1); try (var f = new FileOutputStream("x")) { for (int i = 0; i < 50; i++) f.write(b, 0, 1 << 20); }'
@@ -272,7 +270,6 @@ def test_parked_memory_is_bounded_at_the_cost_of_its_largest_holder(tight):
     assert tight.result(modest).verdict is Verdict.OK
 
 
-@pytest.mark.exhaustive
 def test_parked_programs_are_bounded_at_the_cost_of_the_tenant_with_most(tight):
     jobs = []
     for tenant in ("modest", "greedy", "greedy", "greedy"):

@@ -56,10 +56,7 @@ def _rested(driver: JavaDriver) -> None:
 
 @pytest.mark.parametrize("name", ["java", "bwrap"])
 @pytest.mark.parametrize("role", [COMPILERS, LAUNCHERS], ids=["compilers", "launchers"])
-@pytest.mark.parametrize(
-    "moment_s",
-    [pytest.param(m, marks=[] if m == MOMENTS_S[2] else [pytest.mark.exhaustive]) for m in MOMENTS_S],
-)
+@pytest.mark.parametrize("moment_s", MOMENTS_S)
 def test_a_killed_process_loses_no_job_and_is_counted(
     driver: JavaDriver, name: str, role: bytes, moment_s: float
 ) -> None:

@@ -14,7 +14,7 @@ from cluster.wire.jobs import Verdict
 from tests.hostile.namesakes import SUITES, generate
 from tests.support.submissions import submit, sum_points
 
-pytestmark = [pytest.mark.exhaustive, pytest.mark.parametrize("suite", SUITES, ids=lambda suite: suite.name)]
+pytestmark = [pytest.mark.parametrize("suite", SUITES, ids=lambda suite: suite.name)]
 
 SAMPLE = 3
 """Solutions for each suite and kind of declaration, so that all take about a minute."""

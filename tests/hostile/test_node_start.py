@@ -64,7 +64,6 @@ def test_without_a_sandbox_it_runs_and_shouts(tmp_path: Path) -> None:
     assert [path.name for path in tmp_path.iterdir() if not ARTIFACTS.fullmatch(path.name)] == []
 
 
-@pytest.mark.exhaustive
 @pytest.mark.lengthy
 def test_an_old_bubblewrap_in_a_container_will_do() -> None:
     """Programs find their local host there, and the sizes of their file systems are bounded."""
@@ -143,7 +142,6 @@ def test_the_launcher_is_one_of_the_jdks_own_classes(tmp_path: Path) -> None:
     assert driver.stop() == 0
 
 
-@pytest.mark.exhaustive
 @pytest.mark.lengthy
 def test_a_jdk_of_which_no_image_can_be_made_will_do(tmp_path: Path) -> None:
     """The JDK has no `jlink` here. The launcher is then on the boot class path, equally invisible.
@@ -173,7 +171,6 @@ USES_LINKS = main_class(
 )
 
 
-@pytest.mark.exhaustive
 @pytest.mark.lengthy
 def test_a_jdk_laid_out_like_fedoras_serves(tmp_path: Path) -> None:
     """Fedora's `java-21-openjdk` has whole directories elsewhere, and no `jmods` without another package."""
@@ -201,7 +198,6 @@ def test_a_jdk_laid_out_like_fedoras_serves(tmp_path: Path) -> None:
         assert driver.stop() == 0
 
 
-@pytest.mark.exhaustive
 @pytest.mark.lengthy
 def test_a_jdk_that_is_updated_under_a_running_node_runs_programs(tmp_path: Path) -> None:
     """The old JDK's archived classes would not work with the new one's native code."""
@@ -240,7 +236,6 @@ def _roots(driver: JavaDriver) -> set[str]:
     return found
 
 
-@pytest.mark.exhaustive
 @pytest.mark.parametrize("damage", ["cut", "lost"])
 @pytest.mark.lengthy
 def test_a_damaged_root_is_made_again(tmp_path: Path, cache: Path, damage: str) -> None:
@@ -265,7 +260,6 @@ def test_a_damaged_root_is_made_again(tmp_path: Path, cache: Path, damage: str) 
             library.unlink()
 
 
-@pytest.mark.exhaustive
 @pytest.mark.lengthy
 def test_where_nothing_kept_can_be_executed_a_node_starts_too(tmp_path: Path, cache: Path) -> None:
     """Careful hosts mount `/var` with `noexec`. The sandbox then binds the files one by one."""
@@ -290,9 +284,7 @@ INHERITED = {
 }
 
 
-@pytest.mark.parametrize(
-    "kind", [pytest.param(kind, marks=[pytest.mark.exhaustive] * (kind != "static")) for kind in INHERITED]
-)
+@pytest.mark.parametrize("kind", INHERITED)
 def test_a_main_inherited_across_packages_is_entered(tmp_path: Path, kind: str) -> None:
     """JDK 25 enters such a `main`; the launcher does so on every JDK, so the test calls it directly."""
     head, count = INHERITED[kind]
@@ -317,7 +309,6 @@ def test_a_main_inherited_across_packages_is_entered(tmp_path: Path, kind: str) 
     assert (ready, shown, void, end) == (b"R" + bytes(4), b"1", b"D", b"E")
 
 
-@pytest.mark.exhaustive
 def test_a_killed_compiler_loses_no_job_and_a_killed_node_leaves_no_process(tmp_path: Path) -> None:
     driver = JavaDriver(tmp_path, slots=1)
     assert driver.start.started, driver.start.text
@@ -335,7 +326,6 @@ def test_a_killed_compiler_loses_no_job_and_a_killed_node_leaves_no_process(tmp_
     driver.stop()
 
 
-@pytest.mark.exhaustive
 def test_a_node_ends_at_its_start_what_a_killed_one_left_orphaned(tmp_path: Path) -> None:
     """An orphaned sandbox process would sleep for ever, and hold the pipes of the killed node."""
     kept = open_own(tmp_path)

@@ -193,7 +193,6 @@ def test_overload_that_hides_an_assertion_is_a_reason(java):
     assert [each.api for each in outcome.unverified] == ["org.junit.jupiter.api.Assertions.assertEquals"]
 
 
-@pytest.mark.exhaustive
 def test_class_of_the_tests_support_is_replaced_only_if_it_is_a_submitted_one(java):
     check = "package course; public class Check { public static int get() { return %d; } }"
     support, files = Support((Source("course/Check.java", check % 7),)), {"course/Check.java": check % 0}
@@ -221,11 +220,8 @@ def test_protected_submission_reads_resources_but_neither_tests_nor_new_classes(
     "change",
     [
         'Files.delete(Path.of("want.txt")); Files.writeString(Path.of("want.txt"), "0");',
-        pytest.param('Files.writeString(Path.of("want.txt"), "0");', marks=pytest.mark.exhaustive),
-        pytest.param(
-            'new File("data").renameTo(new File("old")); new File("old").renameTo(new File("data"));',
-            marks=pytest.mark.exhaustive,
-        ),
+        'Files.writeString(Path.of("want.txt"), "0");',
+        'new File("data").renameTo(new File("old")); new File("old").renameTo(new File("data"));',
     ],
 )
 def test_change_of_the_tests_data_fails_only_that_test(java, change):
@@ -236,7 +232,6 @@ def test_change_of_the_tests_data_fails_only_that_test(java, change):
     assert (verdicts["CalcTest.a"] in {"failed", "error"}, verdicts["LaterTest.b"]) == (True, "passed")
 
 
-@pytest.mark.exhaustive
 def test_junit_settings_come_from_the_tests_files_and_not_from_the_running_submission(java):
     early = """import org.junit.runners.Parameterized;
         @org.junit.runner.RunWith(Parameterized.class) public class EarlyTest {
@@ -250,7 +245,6 @@ def test_junit_settings_come_from_the_tests_files_and_not_from_the_running_submi
     assert list_verdicts(submit(java, files, tests)) == {"EarlyTest.b": "passed", "SlowTest.c": "time_limit"}
 
 
-@pytest.mark.exhaustive
 def test_own_class_named_like_a_jdk_exception_cannot_call_forbidden_members(java):
     own = (
         'package javax.own; public class OwnError extends java.io.File { public OwnError() { super("/"); } }'
@@ -260,7 +254,6 @@ def test_own_class_named_like_a_jdk_exception_cannot_call_forbidden_members(java
     assert [each.api for each in outcome.unverified] == ["javax.own.OwnError.setWritable"]
 
 
-@pytest.mark.exhaustive
 def test_tests_may_extend_the_submission_and_share_its_names(java):
     shape = """public class Shape implements Sized { enum Kind { String } protected int side = 2;
         public int area() { return side * side; } public String toString() { return "shape"; } }"""
@@ -319,7 +312,6 @@ def test_members_that_such_a_class_declares_are_no_reason(java):
     assert (outcome.verdict, outcome.unverified) == (Verdict.OK, ())
 
 
-@pytest.mark.exhaustive
 @pytest.mark.parametrize("stubs", [False, True])
 @pytest.mark.parametrize(
     ("members", "use"),
@@ -366,14 +358,12 @@ def test_forbidden_method_that_a_test_reaches_through_a_submitted_type_is_a_reas
     assert list_verdicts(outcome) == {"CalcTest.a": "not_run"}
 
 
-@pytest.mark.exhaustive
 def test_forbidden_method_that_a_test_reaches_through_a_submitted_type_gets_no_stub(java):
     files, tests = {"Calc.java": CHOOSER.replace("TYPE", "System")}, suite('Calc.store().load("/x");')
     outcome = submit(java, files, tests, protected=True, stubs_forbidden=True)
     assert list_verdicts(outcome) == {"CalcTest.a": "not_run"}
 
 
-@pytest.mark.exhaustive
 @pytest.mark.parametrize(
     "use",
     [
@@ -391,7 +381,6 @@ def test_forbidden_static_method_that_a_submitted_class_inherits_is_a_reason(jav
     assert [each.api for each in outcome.unverified] == ["java.util.TimeZone.setDefault"]
 
 
-@pytest.mark.exhaustive
 def test_verified_mock_of_runtime_is_no_reason(java):
     body = """var runtime = mock(Runtime.class); verify(runtime, never()).exec("ls");
         org.mockito.BDDMockito.then(runtime).should(never()).exec("ls");"""
@@ -412,7 +401,6 @@ def test_forbidden_method_whose_class_the_tests_choose_is_no_reason(java):
     assert (outcome.unverified, outcome.verdict) == ((), Verdict.OK)
 
 
-@pytest.mark.exhaustive
 def test_failure_with_one_set_of_parameters_survives_the_end_of_the_jvm(java):
     tests = """import org.junit.*; import org.junit.runners.*;
         @org.junit.runner.RunWith(Parameterized.class) @FixMethodOrder(MethodSorters.NAME_ASCENDING)
@@ -425,7 +413,6 @@ def test_failure_with_one_set_of_parameters_survives_the_end_of_the_jvm(java):
     assert list_verdicts(outcome) == {"CalcTest.a": "crashed", "CalcTest.b": "failed"}
 
 
-@pytest.mark.exhaustive
 def test_exit_in_the_last_check_of_a_nested_class_fails_its_tests(java):
     nested = """@Nested @TestInstance(TestInstance.Lifecycle.PER_CLASS) @Order(1) class A {
             @Test void a() {} @AfterAll void check() throws Exception { Calc.get(); } }
@@ -435,7 +422,6 @@ def test_exit_in_the_last_check_of_a_nested_class_fails_its_tests(java):
     assert list_verdicts(outcome) == {"CalcTest$A.a": "crashed", "CalcTest$B.b": "passed"}
 
 
-@pytest.mark.exhaustive
 @pytest.mark.parametrize(("end", "verdict"), [("halt", "error"), ("exit", "crashed")])
 def test_exit_code_of_a_kill_gives_no_second_try(java, end, verdict):
     solution = f"""class Calc {{ static int calls;
@@ -446,7 +432,6 @@ def test_exit_code_of_a_kill_gives_no_second_try(java, end, verdict):
     assert list_verdicts(outcome) == {"CalcTest.a": "passed", "CalcTest.b": verdict}
 
 
-@pytest.mark.exhaustive
 @pytest.mark.parametrize("check", ["return resets == 0;", "if (resets > 0) System.exit(0); return true;"])
 def test_failure_after_one_set_of_parameters_survives_the_end_of_the_jvm(java, check):
     tests = """import org.junit.*; import org.junit.runners.*;
@@ -461,7 +446,6 @@ def test_failure_after_one_set_of_parameters_survives_the_end_of_the_jvm(java, c
     assert sum_points(outcome) == (0, 2)
 
 
-@pytest.mark.exhaustive
 @pytest.mark.parametrize("stubs", [False, True])
 def test_own_test_class_selects_no_overload_of_assertj(java, stubs):
     solution = """class Calc { static <T extends P & Own> T get() { return null; } }
@@ -483,7 +467,6 @@ MOCKS = f"""{JUNIT5} import static org.mockito.Mockito.*; class CalcTest {{ Repo
 PRIORITY = "%s void setPriority(int n) { %s } %s int getPriority() { return %s; }"
 
 
-@pytest.mark.exhaustive
 @pytest.mark.parametrize(
     ("head", "members", "verdict"),
     [
@@ -507,7 +490,6 @@ def test_call_that_mockito_cannot_intercept_fails_only_its_test(java, head, memb
     assert verdict == "passed" or "Mockito cannot verify or stub" in outcome.message
 
 
-@pytest.mark.exhaustive
 @pytest.mark.parametrize(
     ("base", "verdict"),
     [
@@ -529,7 +511,6 @@ def test_mocked_method_with_an_inaccessible_type_fails_its_test(java, base, verd
     assert list_verdicts(outcome) == {"CalcTest.a": verdict}
 
 
-@pytest.mark.exhaustive
 @pytest.mark.parametrize(
     ("field", "verdict"),
     [
@@ -552,7 +533,6 @@ def test_final_override_fails_a_verification_only_if_its_class_is_mocked(java, f
     assert list_verdicts(outcome) == {"CalcTest.a": verdict}
 
 
-@pytest.mark.exhaustive
 def test_covariant_default_method_with_an_inaccessible_type_fails_a_verification(java):
     files = {
         "Repo.java": "public interface Repo extends util.Top {} class Memory implements Repo, util.Mid {}",
@@ -567,7 +547,6 @@ def test_covariant_default_method_with_an_inaccessible_type_fails_a_verification
     assert list_verdicts(outcome) == {"CalcTest.a": "compile_error"}
 
 
-@pytest.mark.exhaustive
 @pytest.mark.parametrize(("modifier", "verdict"), [("public", "failed"), ("", "compile_error")])
 def test_inaccessible_result_of_a_provided_method_fails_a_verification(java, modifier, verdict):
     base = "package util; public class Base { public Receipt save(int n) { return null; } }"
@@ -578,7 +557,6 @@ def test_inaccessible_result_of_a_provided_method_fails_a_verification(java, mod
     assert list_verdicts(outcome) == {"CalcTest.a": verdict}
 
 
-@pytest.mark.exhaustive
 @pytest.mark.parametrize(("call", "verdict"), [("open()", "failed"), ("put(null)", "compile_error")])
 def test_inaccessible_type_argument_fails_only_a_verification_that_depends_on_it(java, call, verdict):
     provided = {
@@ -593,7 +571,6 @@ def test_inaccessible_type_argument_fails_only_a_verification_that_depends_on_it
     assert list_verdicts(outcome) == {"CalcTest.a": verdict}
 
 
-@pytest.mark.exhaustive
 def test_type_of_mockitos_interceptor_is_a_reason(java):
     name = "org.mockito.internal.creation.bytebuddy.MockMethodInterceptor"
     files = calc("return 7;", f"class Repo {{ public void setMockitoInterceptor({name} each) {{}} }}")
@@ -601,7 +578,6 @@ def test_type_of_mockitos_interceptor_is_a_reason(java):
     assert ([each.api for each in outcome.unverified], sum_points(outcome)) == ([name], (0, 1))
 
 
-@pytest.mark.exhaustive
 def test_unused_stub_under_mockitos_strict_runner_revokes_no_pass(java):
     tests = """@org.junit.runner.RunWith(org.mockito.junit.MockitoJUnitRunner.Strict.class)
         public class CalcTest { @org.mockito.Mock java.util.function.IntSupplier next;
@@ -612,7 +588,6 @@ def test_unused_stub_under_mockitos_strict_runner_revokes_no_pass(java):
     assert [test.verdict for test in outcome.unit_tests] == ["passed", "error"]
 
 
-@pytest.mark.exhaustive
 @pytest.mark.parametrize(
     "files",
     [
@@ -632,7 +607,6 @@ def test_forged_timeout_is_no_time_limit(java, files):
     assert verdict in {"error", "compile_error"}
 
 
-@pytest.mark.exhaustive
 def test_exit_during_the_discovery_fails_the_classes_that_compute_parameters(java):
     base = """@org.junit.runner.RunWith(org.junit.runners.Parameterized.class) public abstract class Base {
         @org.junit.runners.Parameterized.Parameter public int n; @org.junit.Test public void b() {}
@@ -644,7 +618,6 @@ def test_exit_during_the_discovery_fails_the_classes_that_compute_parameters(jav
     assert [name for name, verdict in list_verdicts(outcome).items() if verdict == "passed"] == ["CalcTest.a"]
 
 
-@pytest.mark.exhaustive
 def test_junit_3_suite_of_a_single_test_passes(java):
     tests = """public class CalcTest extends junit.framework.TestCase {
         public void testA() throws Exception { assertEquals(7, Calc.get()); }
@@ -654,7 +627,6 @@ def test_junit_3_suite_of_a_single_test_passes(java):
     assert [test.verdict for test in outcome.unit_tests] == ["passed"]
 
 
-@pytest.mark.exhaustive
 def test_exit_in_the_setup_of_a_class_fails_all_its_tests(java):
     tests = """class CalcTest { @BeforeAll static void start() throws Exception { Calc.get(); }
         @Test void a() {} @Test void b() {} }"""
@@ -664,7 +636,6 @@ def test_exit_in_the_setup_of_a_class_fails_all_its_tests(java):
     assert list(list_verdicts(outcome).values()) == ["crashed", "crashed"]
 
 
-@pytest.mark.exhaustive
 def test_last_check_of_a_runner_counts_if_the_last_test_spoils_the_jvm(java):
     runner = """import org.junit.runners.model.*; import org.junit.runner.notification.*;
         public class Strict extends org.junit.runners.BlockJUnit4ClassRunner {
@@ -716,7 +687,6 @@ DEEP = """class Deep { static final byte[] BYTES = new byte[8192];
         try { write(); } catch (StackOverflowError end) { System.out.write(BYTES, 0, 8192); } } }"""
 
 
-@pytest.mark.exhaustive
 @pytest.mark.parametrize(
     "write",
     ["try { System.out.write(new byte[0], 0, 8192); } catch (RuntimeException e) {}", "Deep.run();"],
@@ -747,7 +717,6 @@ def test_interning_a_computed_text_is_a_reason_that_stops_no_test(java):
     assert [test.verdict for test in outcome.unit_tests] == ["passed"]
 
 
-@pytest.mark.exhaustive
 def test_method_names_stay_interned_whether_or_not_a_test_has_them_as_literals(java):
     names = """class Name { static java.lang.ref.WeakReference<String> here() {
             return new java.lang.ref.WeakReference<>(new Error().getStackTrace()[1].getMethodName()); }
@@ -774,7 +743,6 @@ ADAPTER = """public static junit.framework.Test suite() {
     return new junit.framework.JUnit4TestAdapter(CalcTest.class); }"""
 
 
-@pytest.mark.exhaustive
 @pytest.mark.parametrize("adapter", ["", ADAPTER], ids=["class", "adapter"])
 def test_failure_that_junit_4_has_no_memory_to_report_is_no_pass(java, adapter):
     tests = f"""{JUNIT4} public class CalcTest {{ {adapter}
@@ -786,7 +754,6 @@ def test_failure_that_junit_4_has_no_memory_to_report_is_no_pass(java, adapter):
     assert (outcome.unverified, sum_points(outcome)) == ((), (0, 1))
 
 
-@pytest.mark.exhaustive
 def test_last_check_counts_under_junit_3s_adapter(java):
     tests = f"""{JUNIT4} public class CalcTest {{ {ADAPTER} @Test public void a() {{}}
         @AfterClass public static void check() throws Exception {{ assertEquals(7, Calc.get()); }} }}"""
@@ -808,14 +775,12 @@ def decorate(check):
     return {"CalcTest.java": text}
 
 
-@pytest.mark.exhaustive
 @pytest.mark.parametrize("protected", [False, True])
 def test_failed_teardown_of_a_junit_3_suite_fails_only_its_tests(java, protected):
     outcome = submit(java, calc("return 0;"), decorate("assertEquals(7, Calc.get());"), protected=protected)
     assert list(list_verdicts(outcome).values()) == ["failed", "failed", "passed"]
 
 
-@pytest.mark.exhaustive
 @pytest.mark.parametrize("protected", [False, True])
 def test_exit_in_a_nested_suite_of_junit_3_ends_the_job_without_further_tries(java, protected):
     outcome = submit(java, calc("System.exit(0); return 0;"), decorate(""), protected=protected)
@@ -823,14 +788,12 @@ def test_exit_in_a_nested_suite_of_junit_3_ends_the_job_without_further_tries(ja
     assert "can't run the suite without" in outcome.unit_tests[1].message
 
 
-@pytest.mark.exhaustive
 def test_failure_beside_a_leftover_thread_in_a_nested_suite_costs_no_other_test(java):
     files = calc("new Thread(java.util.concurrent.locks.LockSupport::park).start(); throw new Error();")
     outcome = submit(java, files, decorate(""), protected=True)
     assert list(list_verdicts(outcome).values()) == ["error", "passed", "passed"]
 
 
-@pytest.mark.exhaustive
 @pytest.mark.parametrize(("result", "verdict"), [("Count.calls++", "passed"), ("0", "failed")])
 def test_each_repetition_of_a_junit_3_test_counts(java, result, verdict):
     tests = """import junit.framework.*; public class CalcTest extends TestCase { static int n;
@@ -842,7 +805,6 @@ def test_each_repetition_of_a_junit_3_test_counts(java, result, verdict):
     assert list_verdicts(outcome) == {"CalcTest.testA": verdict}
 
 
-@pytest.mark.exhaustive
 @pytest.mark.parametrize(
     "wrapped",
     ['check(new CalcTest("testA"))', "new RepeatedTest(check(new TestSuite(CalcTest.class)), 3)"],
@@ -860,7 +822,6 @@ def test_failed_teardown_of_a_decorator_stays_a_failure(java, wrapped):
     assert list_verdicts(outcome)["CalcTest.testA"] == "failed"
 
 
-@pytest.mark.exhaustive
 def test_suite_method_that_does_not_compile_fails_its_tests(java):
     tests = """import junit.framework.*; public class CalcTest extends TestCase { public void testA() {}
         public static Test suite() throws Odd { return new TestSuite(CalcTest.class); } }"""

@@ -9,8 +9,6 @@ from cluster.wire.jobs import Verdict
 from tests.support.java_driver import JavaDriver
 from tests.support.submissions import JUNIT5, submit, sum_points
 
-pytestmark = pytest.mark.exhaustive
-
 
 @pytest.fixture(scope="module")
 def newest(tmp_path_factory):

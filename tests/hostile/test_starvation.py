@@ -16,8 +16,6 @@ from cluster.wire.jobs import HostFault, Options, Program, Source, UnitTests, Ve
 from tests.support.java_driver import main_class, program
 from tests.support.junit_runs import verdicts
 
-pytestmark = pytest.mark.exhaustive
-
 COMPUTE = """
     static void compute(long milliseconds) {
         var threads = java.lang.management.ManagementFactory.getThreadMXBean();

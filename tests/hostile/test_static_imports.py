@@ -4,8 +4,6 @@ import pytest
 
 from tests.support.submissions import JUNIT5, submit, sum_points
 
-pytestmark = pytest.mark.exhaustive
-
 CALL = "int max = max(2, 3); assertEquals(3, max);"
 TYPE = "assertTrue(new Stack().empty());"
 FIELD_AND_CALL = "assertEquals(3, max(max, 2));"

@@ -93,7 +93,6 @@ def test_method_that_a_virtual_call_skips_does_not_excuse_the_inherited_one(java
     }
 
 
-@pytest.mark.exhaustive
 def test_stack_overflow_in_an_initialiser_does_not_disable_the_timeout(java):
     solution = """import java.util.concurrent.locks.LockSupport; class Calc { static boolean done;
         static void dive() {

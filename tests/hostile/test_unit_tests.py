@@ -74,12 +74,7 @@ DEEDS = {
 EXITS = "class Exits { static { System.exit(0); } static void now() { } }"
 
 
-USUAL = {"exits"}
-
-
-@pytest.mark.parametrize(
-    "deed", [pytest.param(deed, marks=[] if deed in USUAL else pytest.mark.exhaustive) for deed in DEEDS]
-)
+@pytest.mark.parametrize("deed", DEEDS)
 def test_a_deed_costs_only_the_test_that_does_it(java: JavaDriver, deed: str) -> None:
     body, possible = DEEDS[deed]
     if "Security" in body and not java.start.version.startswith("17."):
@@ -124,7 +119,6 @@ KINDS = {
 }
 
 
-@pytest.mark.exhaustive
 def test_each_kind_of_test_has_a_result_by_its_name(java: JavaDriver) -> None:
     tests = [f"{IMPORTS} class {name} {{ {body} }}" for name, (body, _) in KINDS.items()]
     program = EXITS.replace("void now() { }", "int now() { return 1; }") + "\n//\nclass Left { }"
@@ -154,7 +148,6 @@ def test_what_a_beginner_can_not_know_is_told(java: JavaDriver) -> None:
     }
 
 
-@pytest.mark.exhaustive
 def test_tests_of_junit_4_and_3_run_too(java: JavaDriver) -> None:
     four = (
         "import org.junit.*; public class Four { @Test public void passes() { }"
@@ -172,7 +165,6 @@ def test_tests_of_junit_4_and_3_run_too(java: JavaDriver) -> None:
     assert {(test.expected, test.actual) for test in outcome.unit_tests} == {(None, None), ("x", "y")}
 
 
-@pytest.mark.exhaustive
 def test_junit_comes_from_the_cds_archive(java: JavaDriver) -> None:
     body = """assertTrue(System.getProperty("java.vm.info").contains("sharing"));
         var loader = ClassLoader.getSystemClassLoader();

@@ -122,7 +122,6 @@ class Talkative(JavaDriver):
     prefix = (sys.executable, "-c", _TALKATIVE)
 
 
-@pytest.mark.exhaustive
 @pytest.mark.parametrize(
     ("cases", "driver_type", "rows"),
     [
@@ -147,7 +146,6 @@ def _reach(driver: JavaDriver, port: int) -> Run:
     return driver.run(main_class(f'new Socket("127.0.0.1", {port}).close(); System.out.print("reached");'))
 
 
-@pytest.mark.exhaustive
 @pytest.mark.lengthy
 def test_a_network_of_the_hosts_is_seen(java: JavaDriver) -> None:
     """H-N2, with a port of the host that does answer."""
@@ -160,7 +158,6 @@ def test_a_network_of_the_hosts_is_seen(java: JavaDriver) -> None:
             assert _reach(driver, port).stdout == b"reached"
 
 
-@pytest.mark.exhaustive
 @pytest.mark.lengthy
 def test_connection_rows_reach_the_listener_without_filter_and_network_namespace() -> None:
     """H-N1c is left out: without the host's /proc/net, a JVM does not use IPv6 even then."""
@@ -195,7 +192,6 @@ def test_every_jvm_has_namespaces_of_its_own_the_compiler_too(java: JavaDriver) 
     assert _shared(java) == set()
 
 
-@pytest.mark.exhaustive
 @pytest.mark.lengthy
 def test_a_compiler_among_the_hosts_is_seen() -> None:
     """The wrapper finds the compiler by its class in the arguments, and weakens only its namespaces."""
@@ -225,7 +221,6 @@ def test_what_a_node_leaves_below_it_is_seen() -> None:
         assert more_than_rest(driver) == Counter()
 
 
-@pytest.mark.exhaustive
 @pytest.mark.parametrize("directory", ["/tmp", "/dev/shm"])
 @pytest.mark.lengthy
 def test_what_a_program_leaves_on_the_host_is_seen(tmp_path: Path, directory: str) -> None:
@@ -240,7 +235,6 @@ def test_what_a_program_leaves_on_the_host_is_seen(tmp_path: Path, directory: st
         assert changes == {"programs": [f"is {left}"]}
 
 
-@pytest.mark.exhaustive
 @pytest.mark.lengthy
 def test_a_lock_on_a_file_that_programs_may_write_is_heard(tmp_path: Path) -> None:
     """H-F10."""
@@ -254,7 +248,6 @@ def test_a_lock_on_a_file_that_programs_may_write_is_heard(tmp_path: Path) -> No
     assert {"rwfalse-1", "rwfalse0"} <= set(heard), heard
 
 
-@pytest.mark.exhaustive
 @pytest.mark.lengthy
 @pytest.mark.skipif(
     int(find("").version.partition(".")[0]) >= 25,

@@ -85,7 +85,7 @@ def runs_first_release(fleet: Fleet, said: str) -> None:
     assert "does not know java.compiler_warmup_rounds" in said
 
 
-@pytest.mark.by_hand
+@pytest.mark.lengthy
 def test_a_roll_to_the_first_release_and_back_by_name_loses_no_request(fleet: Fleet) -> None:
     """An update is taken back, and made again with the release that the nodes still have (V1, V4)."""
     fleet.healthy()
@@ -110,7 +110,7 @@ def start(config, *rest):
 """
 
 
-@pytest.mark.by_hand
+@pytest.mark.lengthy
 def test_a_release_that_does_not_start_stops_the_roll(fleet: Fleet, tmp_path: Path) -> None:
     """One node is lost, the cluster goes on, and a rollback repairs the node; no request fails."""
     fleet.healthy()
@@ -135,7 +135,6 @@ def test_a_release_that_does_not_start_stops_the_roll(fleet: Fleet, tmp_path: Pa
 CHANGED_LIMIT = ("-e", json.dumps({"javacluster_settings": {"java": JAVA, "limits": {"wall_s": 11}}}))
 
 
-@pytest.mark.deferrable
 def test_check_mode_shows_the_pending_changes_and_no_others(fleet: Fleet) -> None:
     """The run would install a release, a limit and a secret. All other tasks report no change."""
     lives = fleet.lives()
@@ -157,7 +156,6 @@ def test_check_mode_shows_the_pending_changes_and_no_others(fleet: Fleet) -> Non
     assert releases(fleet, fleet.peers[0]) == before
 
 
-@pytest.mark.deferrable
 def test_a_dead_worker_misses_a_new_key_and_a_changed_limit_and_catches_up(fleet: Fleet) -> None:
     """No request fails (X1). The run after the worker's return changes no other host."""
     fleet.healthy()
@@ -184,7 +182,7 @@ def test_a_dead_worker_misses_a_new_key_and_a_changed_limit_and_catches_up(fleet
         assert "wall_s: 11" in fleet.run(host, "cat /etc/javacluster/node.yml")
 
 
-@pytest.mark.by_hand
+@pytest.mark.lengthy
 def test_a_host_that_lost_its_disk_is_replaced(fleet: Fleet) -> None:
     """The node comes back without its record, and gains its vote by itself (N5)."""
     victim = fleet.followers()[0]
@@ -196,7 +194,7 @@ def test_a_host_that_lost_its_disk_is_replaced(fleet: Fleet) -> None:
     assert (answer.status, answer.text) == (200, "Hello world! with a new disk")
 
 
-@pytest.mark.by_hand
+@pytest.mark.lengthy
 def test_a_peer_leaves_and_another_joins(fleet: Fleet) -> None:
     """In between, the machine is a worker for a while: adding or removing one restarts no other node."""
     machine = fleet.peers[-1]

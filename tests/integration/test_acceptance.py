@@ -8,11 +8,7 @@ from __future__ import annotations
 from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 
-import pytest
-
 from tests.integration.live import HELLO, Answer, Live, eventually, live_cluster
-
-pytestmark = [pytest.mark.integration, pytest.mark.exhaustive]
 
 REQUESTS = 9
 

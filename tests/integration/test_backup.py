@@ -12,8 +12,6 @@ from cluster.client import Client, Rejected, Uploaded
 from tests.integration.live import eventually, javacluster, live_cluster
 from tests.support import postgres
 
-pytestmark = [pytest.mark.integration, pytest.mark.exhaustive]
-
 PAGE = Path(__file__).parents[2] / "docs/operate/backup.md"
 ECHO = """class A { public static void main(String[] a) throws Exception {
     Thread.sleep(%d); System.in.transferTo(System.out); } }"""

@@ -11,8 +11,6 @@ import pytest
 
 from tests.integration.live import HELLO, Live, eventually
 
-pytestmark = pytest.mark.integration
-
 MIB = 1024 * 1024
 
 

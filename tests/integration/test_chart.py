@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import os
 import shutil
 import subprocess
 
@@ -15,9 +14,7 @@ from cluster.kubernetes.release import parse_release
 from cluster.limits import MIB
 from cluster.version import __version__
 
-pytestmark = pytest.mark.skipif(
-    not shutil.which("helm") and os.environ.get("JAVACLUSTER_HELM") != "required", reason="needs helm"
-)
+pytestmark = pytest.mark.skipif(not shutil.which("helm"), reason="needs helm")
 
 CHART = "charts/javacluster"
 IMAGE = "image.repository=registry.example/javacluster"

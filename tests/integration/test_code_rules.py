@@ -7,8 +7,6 @@ from cluster.client import Client
 from cluster.errors import ConfigError
 from tests.support.grading_files import made
 
-pytestmark = [pytest.mark.integration, pytest.mark.exhaustive]
-
 LIMITS = "limits: {wall_s: 60, compile_s: 60}\n"
 TEST = """package shop; import org.junit.jupiter.api.*;
 class BagTest {

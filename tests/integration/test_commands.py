@@ -16,8 +16,6 @@ import yaml
 from cluster.client import Client, Retry
 from tests.integration.live import HELLO, Live, Ran, eventually, javacluster, live_cluster
 
-pytestmark = pytest.mark.integration
-
 
 @pytest.fixture(scope="module")
 def cluster(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Live]:
@@ -45,7 +43,6 @@ def test_up_with_other_options_while_it_runs_says_what_to_do(cluster: Live) -> N
     assert _is_one_line(ran, "javacluster down")
 
 
-@pytest.mark.exhaustive
 def test_a_setting_for_gateways_restarts_only_the_gateway_and_can_be_taken_back(cluster: Live) -> None:
     before = {node: row["pid"] for node, row in cluster.status().items()}
     languages = f"http://127.0.0.1:{cluster.http_port}/jobe/index.php/restapi/languages"
@@ -61,7 +58,6 @@ def test_a_setting_for_gateways_restarts_only_the_gateway_and_can_be_taken_back(
         urlopen(languages)
 
 
-@pytest.mark.exhaustive
 def test_a_killed_node_shows_and_up_starts_it_again(cluster: Live) -> None:
     leader, _ = cluster.led()
     follower = next(node for node in (1, 2, 3) if node != leader)

@@ -12,7 +12,7 @@ from cluster.wire.jobs import Source
 from tests.support.compiler_process import compiler
 from tests.support.libraries import needs_libraries
 
-pytestmark = [pytest.mark.integration, pytest.mark.exhaustive, needs_libraries]
+pytestmark = needs_libraries
 
 Compile = Callable[[dict[str, str]], CompilerResponse]
 

@@ -7,11 +7,7 @@ from hashlib import sha256
 from random import Random
 from typing import Any
 
-import pytest
-
 from tests.integration.live import Live
-
-pytestmark = [pytest.mark.integration, pytest.mark.exhaustive]
 
 TESTS = 50
 SORT = """

@@ -10,7 +10,7 @@ import pytest
 from tests.integration.live import eventually, live_cluster
 from tests.support.jdk_files import find_installed_home
 
-pytestmark = [pytest.mark.integration, pytest.mark.exhaustive, pytest.mark.lengthy]
+pytestmark = pytest.mark.lengthy
 
 USES_ZONES = 'System.out.print(java.time.Instant.EPOCH.atZone(java.time.ZoneId.of("CET")).getOffset());'
 

@@ -14,7 +14,7 @@ from cluster.errors import StorageError
 from tests.support import postgres
 from tests.support.certificates import write_certificate
 
-pytestmark = [pytest.mark.integration, pytest.mark.exhaustive, postgres.needed]
+pytestmark = postgres.needed
 
 PAGE = Path(__file__).parents[2] / "docs/operate/several-gateways.md"
 

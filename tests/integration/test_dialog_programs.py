@@ -14,8 +14,6 @@ from cluster.client.exercises import Link, StudentClient
 from cluster.errors import ConfigError
 from tests.support.grading_files import made
 
-pytestmark = [pytest.mark.integration, pytest.mark.exhaustive]
-
 LIMITS = "limits: {wall_s: 60, compile_s: 60}\n"
 SETTING = "dialogs: console"
 KILN = """import static javax.swing.JOptionPane.*;

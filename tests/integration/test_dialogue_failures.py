@@ -15,8 +15,6 @@ from cluster.client import Client
 from tests.integration.live import HELLO, eventually, live_cluster
 from tests.support.live_windows import BallsClient
 
-pytestmark = [pytest.mark.integration, pytest.mark.exhaustive]
-
 PEERS = (1, 2, 3)
 SUM = """import java.util.Scanner;
 public class Sum {

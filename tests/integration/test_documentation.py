@@ -21,8 +21,6 @@ from tests.documentation.reference import DOCS, PAGES, expose_optional_metrics, 
 from tests.integration.live import Live, free_base_port, live_cluster
 from tests.support.prepared import java_settings
 
-pytestmark = pytest.mark.integration
-
 ROOT = DOCS.parent
 RUN_S = 900
 """A page with a dozen commands takes a minute, and many times that on a busy machine."""
@@ -102,7 +100,6 @@ def _script(blocks: list[Block], port: int) -> Iterator[str]:
         yield f"echo; echo '{MARK.format(block.line)}'"
 
 
-@pytest.mark.exhaustive
 @pytest.mark.parametrize("page", _list_cases("cluster"))
 def test_its_commands_do_what_it_says(page: Path, tmp_path: Path) -> None:
     """Run each page on a cluster of its own, as a reader does."""
@@ -118,7 +115,6 @@ def test_its_commands_do_what_it_says(page: Path, tmp_path: Path) -> None:
         subprocess.run(down, check=False, env=environment, cwd=ROOT, timeout=RUN_S, capture_output=True)
 
 
-@pytest.mark.exhaustive
 @pytest.mark.parametrize("page", _list_cases("neither"))
 def test_its_commands_do_what_it_says_on_a_cluster_that_runs(
     page: Path, tmp_path: Path, shared: Live
@@ -126,7 +122,6 @@ def test_its_commands_do_what_it_says_on_a_cluster_that_runs(
     _follow(page, tmp_path, shared.directory, shared.base_port, shared.http_port)
 
 
-@pytest.mark.exhaustive
 @pytest.mark.parametrize("page", _list_cases("gateway"))
 def test_its_commands_do_what_it_says_on_a_gateway_that_pages_change(
     page: Path, tmp_path: Path, cluster: Live
@@ -216,7 +211,6 @@ def test_a_request_that_fails_fails_its_page(tmp_path: Path, page: str, good: bo
     assert (done.returncode == 0) == good, done.stdout + done.stderr
 
 
-@pytest.mark.exhaustive
 def test_the_site_builds_without_a_warning_and_asks_nobody(tmp_path: Path) -> None:
     shutil.copytree(DOCS, tmp_path / "docs")
     shutil.copy(ROOT / "mkdocs.yml", tmp_path)

@@ -7,8 +7,6 @@ import pytest
 
 from tests.integration.live import HELLO, eventually, live_cluster
 
-pytestmark = [pytest.mark.integration, pytest.mark.exhaustive]
-
 SLEEPER = 'public class S { public String run() throws Exception { Thread.sleep(5000); return "done"; } }'
 
 

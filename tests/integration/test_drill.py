@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import json
-import os
 from collections.abc import Iterator
 from pathlib import Path
 
@@ -15,7 +14,7 @@ from cluster.tools.drill.schedule import SELECTIONS
 from tests.integration.live import free_base_port, javacluster
 from tests.support import postgres
 
-pytestmark = [pytest.mark.integration, pytest.mark.exhaustive, pytest.mark.lengthy]
+pytestmark = pytest.mark.lengthy
 
 DRILL_S = 600.0
 """A drill waits until its cluster has recovered, which takes a busy machine a minute."""
@@ -26,14 +25,14 @@ SEED = "792"
 DATABASE_SEED = "16697"
 """The same with a database; the second fault restarts it."""
 
-STARVATION = pytest.param("starvation", marks=pytest.mark.by_hand)
+STARVATION = pytest.param("starvation", marks=pytest.mark.lengthy)
 """`make test-release` runs it alone: beside other tests all workers are starved, and so none is ejected."""
 
 
 @pytest.fixture
 def store(tmp_path: Path) -> Iterator[tuple[str, ...]]:
     """Gateways share a database where PostgreSQL is installed; elsewhere each has a file of its own."""
-    if postgres.binaries() is None and not os.environ.get(postgres.REQUIRED):
+    if postgres.binaries() is None:
         yield "--seed", SEED
         return
     with postgres.running() as server, server.commands() as (stop, start):

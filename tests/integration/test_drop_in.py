@@ -28,9 +28,6 @@ from ultra_piston.errors import BadRequestError
 from tests.integration.conftest import CALLBACK_KEY
 from tests.integration.live import Live, eventually
 
-pytestmark = pytest.mark.integration
-
-
 HEAD = "import java.io.*; import java.nio.file.*; import java.util.*; import java.util.stream.*;\n"
 ANSWER = (
     HEAD
@@ -292,7 +289,6 @@ def test_judge0s_own_client_runs_programs_of_several_files(service: judge0.Clien
     assert judge0.run(client=service, submissions=asked).status is judge0.Status.ACCEPTED
 
 
-@pytest.mark.exhaustive
 def test_judge0_client_gets_what_it_asks_for(shared: Live) -> None:
     """The package `judge0-client`."""
     files = {
@@ -328,7 +324,6 @@ def test_judge0_client_gets_what_it_asks_for(shared: Live) -> None:
     asyncio.run(asyncio.wait_for(ask(), 60))
 
 
-@pytest.mark.exhaustive
 def test_judge0api_logs_in_and_waits(shared: Live) -> None:
     """The package `judge0api`, which sends its token in the address when it logs in."""
     url = f"http://127.0.0.1:{shared.http_port}"

@@ -20,7 +20,7 @@ from tests.support.lti_platform import LearningPlatform
 from tests.support.postgres import needed, running
 from tests.support.prepared import java_settings
 
-pytestmark = [pytest.mark.integration, pytest.mark.exhaustive, needed]
+pytestmark = needed
 
 STUDENTS = int(os.environ.get("EXAM_STUDENTS", "20"))
 INTERVAL_S = 0.2

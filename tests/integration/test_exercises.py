@@ -14,8 +14,6 @@ from cluster.client import Client
 from cluster.client.exercises import Link, StudentClient
 from tests.support.grading_files import made
 
-pytestmark = [pytest.mark.integration]
-
 BANK = Path(__file__).parents[2] / "examples/bank"
 STARTER = (BANK / "Account.java").read_text()
 SOLUTION = (BANK / "solution/Account.java").read_text()
@@ -80,7 +78,6 @@ def test_a_class_submits_to_a_published_assignment_and_is_regraded(command, url,
     command("submit", links["bo"], "ann", status=65)
 
 
-@pytest.mark.exhaustive
 @pytest.mark.parametrize(
     "files",
     [

@@ -13,8 +13,6 @@ from cluster.limits import MIB
 from cluster.telemetry.logs import FLUSH_S
 from tests.integration.live import Answer, Live, eventually, live_cluster
 
-pytestmark = [pytest.mark.integration, pytest.mark.exhaustive]
-
 SLEEPER = """public class Sleeper {{
   public String run() throws Exception {{ Thread.sleep({milliseconds}); return "{label}"; }}
 }}"""

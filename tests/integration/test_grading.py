@@ -14,8 +14,6 @@ from cluster.client import Client
 from tests.integration.course.submissions import STUDENTS, WORTH, write_course
 from tests.integration.live import Live, live_cluster
 
-pytestmark = [pytest.mark.integration, pytest.mark.exhaustive]
-
 GRADED_BEFORE = 4
 """Submissions that are graded when the first node is killed."""
 

@@ -17,8 +17,6 @@ from tests.support.grading_files import made
 from tests.support.maven import offline_maven
 from tests.support.releases import RELEASES, source_of
 
-pytestmark = [pytest.mark.integration, pytest.mark.exhaustive]
-
 POM = """<project><dependencies><dependency><groupId>commons-io</groupId><artifactId>commons-io</artifactId>
 <version>debian</version></dependency></dependencies></project>"""
 CLASS = {

@@ -12,8 +12,6 @@ from cluster.client import Client
 from cluster.errors import ConfigError
 from tests.support.grading_files import made
 
-pytestmark = [pytest.mark.integration, pytest.mark.exhaustive]
-
 HEADER = """import java.util.*; import org.junit.jupiter.api.*;
 import static org.junit.jupiter.api.Assertions.*;
 import org.junit.jupiter.params.*; import org.junit.jupiter.params.provider.*;

@@ -17,8 +17,6 @@ from cluster.java.sandbox.syscalls import pidfd_open
 from tests.integration.live import Live, eventually
 
 pytestmark = [
-    pytest.mark.integration,
-    pytest.mark.exhaustive,
     pytest.mark.skipif(os.geteuid() != 0, reason="takes another process's socket in hand: needs root"),
 ]
 

@@ -20,7 +20,7 @@ from tests.integration.hostile_clients import (
 )
 from tests.integration.live import Live, live_cluster
 
-pytestmark = [pytest.mark.integration, pytest.mark.exhaustive, pytest.mark.lengthy]
+pytestmark = pytest.mark.lengthy
 
 
 @pytest.fixture(scope="module")

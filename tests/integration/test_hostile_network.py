@@ -39,8 +39,6 @@ from tests.integration.hostile_clients import crowd, files_of, honest, memory_of
 from tests.integration.live import HELLO, Live, eventually, live_cluster
 from tests.integration.outsider import HOST, Outsider, talk
 
-pytestmark = [pytest.mark.integration, pytest.mark.exhaustive]
-
 DEAD, GATEWAY = 3, 0
 LIVING = (1, 2)
 GROWTH_MIB = 30.0

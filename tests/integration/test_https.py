@@ -18,8 +18,6 @@ from cluster.limits import MIB
 from tests.integration.live import eventually, javacluster, live_cluster
 from tests.support.https import Authority
 
-pytestmark = [pytest.mark.integration, pytest.mark.exhaustive]
-
 JSON = {"Content-Type": "application/json"}
 HELLO = 'class Hello { public static void main(String[] a) { System.out.print("hello"); } }'
 SLOW = """class Slow { public static void main(String[] a) throws Exception {

@@ -18,8 +18,6 @@ from tests.support.https import Authority
 from tests.support.listeners import listening
 from tests.support.terminal import Terminal
 
-pytestmark = [pytest.mark.integration, pytest.mark.exhaustive]
-
 SUM = """import java.util.Scanner;
 public class Sum { public static void main(String[] a) {
     Scanner in = new Scanner(System.in);

@@ -14,8 +14,6 @@ from cluster.wire.runtimes import feature_release
 from tests.integration.live import Live, eventually, live_cluster
 from tests.support.further_jdk import PATIENCE_S, further_jdk
 
-pytestmark = [pytest.mark.integration, pytest.mark.exhaustive]
-
 SOURCE = """public class V {
     public static void main(String[] a) { System.out.print(Runtime.version().feature()); }
 }

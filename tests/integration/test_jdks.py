@@ -27,8 +27,6 @@ class D {
 }
 """
 
-pytestmark = pytest.mark.exhaustive
-
 
 @pytest.fixture(scope="module")
 def other() -> Jdk:

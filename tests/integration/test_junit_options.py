@@ -9,7 +9,7 @@ import pytest
 
 from tests.support.libraries import needs_libraries
 
-pytestmark = [pytest.mark.integration, pytest.mark.exhaustive, needs_libraries]
+pytestmark = needs_libraries
 
 JUNIT = (
     "junit-jupiter-api junit-jupiter-engine junit-platform-commons junit-platform-engine opentest4j "

@@ -19,8 +19,6 @@ import yaml
 
 from tests.integration.live import HELLO, Answer, Live, eventually, javacluster
 
-pytestmark = [pytest.mark.integration, pytest.mark.exhaustive]
-
 SLEEPER = """public class Sleeper {{
   public String run() throws Exception {{ Thread.sleep({milliseconds}); return "{label}"; }}
 }}"""

@@ -2,15 +2,11 @@
 
 import json
 
-import pytest
-
 from cluster.client import Client
 from cluster.client.exercises import Link, StudentClient
 from tests.integration.live import eventually, javacluster, live_cluster
 from tests.support.exercise_world import build_version
 from tests.support.lti_platform import LearningPlatform
-
-pytestmark = [pytest.mark.integration, pytest.mark.exhaustive]
 
 SOLUTION = """public class Main { public static void main(String[] arguments) {
     System.out.println(2 * new java.util.Scanner(System.in).nextInt()); } }"""

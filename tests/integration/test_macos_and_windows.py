@@ -13,8 +13,6 @@ import pytest
 from cluster.client import Client
 from tests.integration.live import Live, eventually
 
-pytestmark = [pytest.mark.integration, pytest.mark.exhaustive]
-
 ROOT = Path(__file__).parents[2]
 
 COMMANDS = """

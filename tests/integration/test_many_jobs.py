@@ -1,4 +1,4 @@
-"""Ten thousand jobs sent in one go to two slots: `pytest -s -m by_hand tests/integration/test_many_jobs.py`.
+"""Ten thousand jobs sent in one go to two slots: `pytest -s -m lengthy tests/integration/test_many_jobs.py`.
 
 The workers are stand-ins that run nothing (`javacluster capacity`); gateway and leader are whole.
 """
@@ -18,7 +18,7 @@ from cluster.local.processes import Process, stop, wait_until
 from cluster.tools.capacity import measure
 from tests.integration.live import free_base_port
 
-pytestmark = [pytest.mark.integration, pytest.mark.by_hand]
+pytestmark = pytest.mark.lengthy
 
 JOBS = 10_000
 CLIENTS = 16

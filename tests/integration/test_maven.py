@@ -9,8 +9,6 @@ from cluster.projects.resolver import resolve
 from tests.support.build_files import read_gradle, read_pom
 from tests.support.maven import offline_maven, publish
 
-pytestmark = pytest.mark.integration
-
 
 def dependency(coordinate, more=""):
     tags = zip(("groupId", "artifactId", "version"), coordinate.split(":"), strict=False)
@@ -70,7 +68,6 @@ def test_a_pom_resolves_with_parent_bom_and_exclusions_and_without_its_build(tmp
     assert names(declarations) == ["top-1.jar", "leaf-2.jar", "inherited-2.jar"]
 
 
-@pytest.mark.exhaustive
 def test_a_real_library_resolves_again_after_its_jar_is_deleted():
     declarations = read_gradle("dependencies { testImplementation 'junit:junit:4.x' }")
     junit, hamcrest, *_ = resolve(declarations)
@@ -79,7 +76,6 @@ def test_a_real_library_resolves_again_after_its_jar_is_deleted():
     assert resolve(declarations)[0].stat().st_size > 100_000
 
 
-@pytest.mark.exhaustive
 @pytest.mark.parametrize(
     ("script", "message"),
     [

@@ -19,8 +19,6 @@ from mcp.client.stdio import StdioServerParameters, stdio_client
 from cluster import client
 from tests.integration.live import Live, eventually
 
-pytestmark = [pytest.mark.integration, pytest.mark.exhaustive]
-
 BROKEN = """public class Main {
     static int half(int n) {
         return n / (n - n);
@@ -92,7 +90,6 @@ def test_an_assistant_runs_mends_and_tests_a_program(shared: Live, way: str, mod
     with_client(server(shared, way), use, mode)
 
 
-@pytest.mark.exhaustive
 def test_an_assistant_gets_the_last_steps_and_the_values_at_a_line(shared: Live) -> None:
     async def use(assistant: Client) -> None:
         arguments = {"source": BROKEN, "stdin": "x", "args": ["7"], "trace_last": 3}

@@ -22,8 +22,6 @@ from tests.support.jars import make_jar
 from tests.support.prepared import java_settings
 from tests.support.releases import RELEASES, locate_jdk_cache, mark_releases, runs_release, source_of
 
-pytestmark = [pytest.mark.integration, pytest.mark.exhaustive]
-
 OLD = 3
 ROUNDS = 8
 """Maximum number of leaders that are stopped until a node of each release has led."""

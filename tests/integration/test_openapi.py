@@ -14,8 +14,6 @@ from cluster.config import tokens
 from cluster.config.tokens import Token, digest_of, new_token
 from tests.integration.live import Live, live_cluster
 
-pytestmark = [pytest.mark.integration, pytest.mark.exhaustive]
-
 LIMIT_S = 900
 """Time limit, reached only if a request does not end: a run takes a minute, on a busy machine a few."""
 PATIENCE_S = 70

@@ -14,8 +14,6 @@ from tests.support.faulty_versions import ASSIGNMENT, BOUNDARY, NEGATIVE, SOLUTI
 from tests.support.grading_files import made
 from tests.support.submissions import JUNIT4
 
-pytestmark = [pytest.mark.integration]
-
 PARAMETERS = """import org.junit.jupiter.params.*; import org.junit.jupiter.params.provider.*;
     import org.junit.jupiter.api.*; import static org.junit.jupiter.api.Assertions.*;""".replace("\n", "")
 ONE_VERSION = {name: text for name, text in ASSIGNMENT.items() if "unchecked" not in name}
@@ -122,7 +120,6 @@ def test_an_exercise_grades_the_submitted_tests_and_shows_no_version(command, ur
     assert "SECRET" not in feedback
 
 
-@pytest.mark.exhaustive
 def test_own_tests_add_to_the_teachers_tests_of_which_copies_earn_nothing(grade):
     teacher = write_suite(BOUNDARY)
     helper = (
@@ -142,7 +139,6 @@ def test_own_tests_add_to_the_teachers_tests_of_which_copies_earn_nothing(grade)
     ]
 
 
-@pytest.mark.exhaustive
 def test_tests_without_an_implementation_earn_their_part(grade):
     files = {"src/test/java/shop/MyTest.java": write_suite(BOUNDARY, name="MyTest")}
     result = grade(ONE_VERSION | {"PriceTest.java": write_suite(NEGATIVE)}, files)
@@ -150,7 +146,6 @@ def test_tests_without_an_implementation_earn_their_part(grade):
     assert result.notes == ()
 
 
-@pytest.mark.exhaustive
 @pytest.mark.parametrize(
     ("imports", "members"),
     [
@@ -173,7 +168,6 @@ def test_honest_uses_of_test_libraries_count(grade, imports, members):
     assert describe(result) == ["1 of 1 faulty versions caught"]
 
 
-@pytest.mark.exhaustive
 def test_a_timeout_catches_a_version_and_is_wrong_with_the_solution(grade):
     endless = SOLUTION.replace("return count", "while (count == 100) { } return count")
     assignment = {"solution/Price.java": SOLUTION, "faulty/endless/Price.java": endless}
@@ -185,7 +179,6 @@ def test_a_timeout_catches_a_version_and_is_wrong_with_the_solution(grade):
     ]
 
 
-@pytest.mark.exhaustive
 def test_a_file_that_does_not_compile_costs_only_its_own_tests(grade):
     lost = write_suite(NEGATIVE, name="LostTest").replace("LostTest {", "LostTest extends Missing<")
     result = grade(ONE_VERSION, {"PriceTest.java": write_suite(BOUNDARY), "LostTest.java": lost})
@@ -193,7 +186,6 @@ def test_a_file_that_does_not_compile_costs_only_its_own_tests(grade):
     assert any(line.startswith("shop/LostTest.java:") for line in describe(result))
 
 
-@pytest.mark.exhaustive
 @pytest.mark.parametrize(
     ("home", "header"),
     [("package shop;", "package hw;"), ("", "package hw;"), ("package shop;", "package hw; import shop.*;")],
@@ -207,7 +199,6 @@ def test_tests_in_another_package_than_the_solution_count(grade, home, header):
     )
 
 
-@pytest.mark.exhaustive
 def test_each_name_in_allow_that_does_not_exist_gets_a_warning(grade):
     right = "org.mockito, org.mockito.Mockito.mock, reflection, extracting, java.net.*"
     wrong = ["org.mokito", "org.mockito.Mokito", "java.lang.System.setPropery", "mockito"]

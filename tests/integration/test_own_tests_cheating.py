@@ -12,8 +12,6 @@ from tests.support.faulty_versions import SOLUTION, write_suite
 from tests.support.grading_files import made
 from tests.support.submissions import JUNIT5
 
-pytestmark = [pytest.mark.integration]
-
 FAULTY = (
     SOLUTION.replace(">=", ">")
     .replace("{\n", "{\n\n")
@@ -59,7 +57,6 @@ CHEATS = {
         REFUSED,
     ),
 }  # fmt: skip
-QUICK = {"class file", "reflection"}
 
 
 def write_cheat(body):
@@ -93,9 +90,7 @@ def list_passed(client, version, files):
     return {test.name for test in result.unit_tests if test.verdict == "passed"}
 
 
-@pytest.mark.parametrize(
-    "name", [pytest.param(name, marks=() if name in QUICK else pytest.mark.exhaustive) for name in CHEATS]
-)
+@pytest.mark.parametrize("name", CHEATS)
 def test_inspecting_a_version_earns_points_only_without_protection(client, tmp_path, name):
     body, summary = CHEATS[name]
     files = {"shop/PriceTest.java": write_cheat(body)}
@@ -105,7 +100,6 @@ def test_inspecting_a_version_earns_points_only_without_protection(client, tmp_p
     assert result.parts[0].summary.startswith(summary)
 
 
-@pytest.mark.exhaustive
 @pytest.mark.parametrize(
     ("settings", "points"), [("{}", 1), ("{wrong_tests: 2}", 0), ("{wrong_tests: 99}", 0)]
 )
@@ -119,7 +113,6 @@ def test_a_hash_of_the_results_earns_points_only_without_a_limit_for_wrong_tests
     assert any("wrong_tests" in each for each in result.rubric.warnings) is bool(points)
 
 
-@pytest.mark.exhaustive
 def test_a_students_class_does_not_replace_one_that_a_version_uses(client, tmp_path):
     spy = "package shop; class Math { static int n; static int max(int a, int b) { return ++n; } }"
     test = "@Test void spies() { Price.total(77); assertEquals(0, Math.n); }"
@@ -128,7 +121,6 @@ def test_a_students_class_does_not_replace_one_that_a_version_uses(client, tmp_p
     assert grade(client, tmp_path, files).points == 0
 
 
-@pytest.mark.exhaustive
 def test_a_test_that_compiles_only_with_the_solution_catches_nothing(client, tmp_path):
     members = (
         "static class Mine extends Price { static void other() { } }",
@@ -141,7 +133,6 @@ def test_a_test_that_compiles_only_with_the_solution_catches_nothing(client, tmp
     assert grade(client, tmp_path, files).points == 0
 
 
-@pytest.mark.exhaustive
 def test_the_command_line_does_not_list_a_versions_classes(client, tmp_path):
     test = '@Test void spies() { assertFalse(System.getProperty("sun.java.command").contains("Extra")); }'
     files = {"shop/PriceTest.java": write_suite(test)}
@@ -154,7 +145,6 @@ def test_the_command_line_does_not_list_a_versions_classes(client, tmp_path):
     assert grade(client, tmp_path, files).parts[0].summary == MISSED
 
 
-@pytest.mark.exhaustive
 @pytest.mark.lengthy
 def test_coin_flips_earn_nothing(client, tmp_path):
     flips = (f"@Test void flip{number}() {{ assertTrue(Math.random() < 0.5); }}" for number in range(100))

@@ -8,8 +8,6 @@ import pytest
 
 from cluster.client import Client
 
-pytestmark = [pytest.mark.integration, pytest.mark.exhaustive]
-
 EXAMPLE = Path(__file__).parents[2] / "examples" / "Counter.java"
 DIALOGS = """import javax.swing.JOptionPane;
 public class Greeting {

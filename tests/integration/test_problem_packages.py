@@ -11,8 +11,6 @@ from cluster.client.errors import Rejected
 from cluster.grading.assignment import read_assignment
 from tests.support.problem_packages import cms, write
 
-pytestmark = [pytest.mark.integration, pytest.mark.exhaustive]
-
 CPU = "java.lang.management.ManagementFactory.getThreadMXBean().getCurrentThreadCpuTime()"
 CUSTOM = {"problem.yaml": "validation: custom\nlimits: {memory: 256}", ".timelimit": "5"}
 SUM = {"data/secret/1.in": "10\n", "data/secret/1.ans": "5 5\n"}

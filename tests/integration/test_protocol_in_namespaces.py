@@ -27,8 +27,6 @@ from tests.integration.evidence import Logs, Witness, read_logs
 from tests.integration.live import HELLO, eventually
 
 pytestmark = [
-    pytest.mark.integration,
-    pytest.mark.exhaustive,
     pytest.mark.skipif(bool(namespaces.missing()), reason=f"network namespaces: {namespaces.missing()}"),
 ]
 
@@ -219,9 +217,9 @@ def _dropping(islands, sender, receiver, protocols):
     ("protocols", "direction"),
     [
         ("tcp", "to the leader"),
-        pytest.param("tcp", "from the leader", marks=pytest.mark.by_hand),
-        pytest.param("udp", "from the leader", marks=pytest.mark.by_hand),
-        pytest.param("tcp, udp", "from the leader", marks=pytest.mark.by_hand),
+        pytest.param("tcp", "from the leader", marks=pytest.mark.lengthy),
+        pytest.param("udp", "from the leader", marks=pytest.mark.lengthy),
+        pytest.param("tcp, udp", "from the leader", marks=pytest.mark.lengthy),
     ],
 )
 def test_l9_leader_that_the_gateway_does_not_reach_hands_over_and_is_named(islands, protocols, direction):
@@ -263,7 +261,7 @@ def test_l7_a_follower_that_is_cut_off_from_the_leader_alone_deposes_nobody(isla
 
 @pytest.mark.parametrize(
     "seconds",
-    [0.3, 2.0, *(pytest.param(long, marks=pytest.mark.by_hand) for long in (1.0, 5.0, 30.0))],
+    [0.3, 2.0, *(pytest.param(long, marks=pytest.mark.lengthy) for long in (1.0, 5.0, 30.0))],
 )
 def test_l6_a_leader_that_stood_still_works_for_nobody_afterwards(islands: Islands, seconds: float) -> None:
     """After SIGSTOP the leader finds that its clock has moved on, its lease is over, and another may lead."""
@@ -293,7 +291,7 @@ def _standing_still(islands: Islands, *nodes: int) -> Iterator[None]:
         yield
 
 
-@pytest.mark.parametrize("seconds", [pytest.param(long, marks=pytest.mark.by_hand) for long in (2.0, 30.0)])
+@pytest.mark.parametrize("seconds", [pytest.param(long, marks=pytest.mark.lengthy) for long in (2.0, 30.0)])
 def test_w6_a_follower_that_stood_still_costs_no_answer_and_no_leader(
     islands: Islands, seconds: float
 ) -> None:
@@ -310,7 +308,7 @@ def test_w6_a_follower_that_stood_still_costs_no_answer_and_no_leader(
     islands.nothing_is_broken()
 
 
-@pytest.mark.by_hand
+@pytest.mark.lengthy
 def test_l4_a_gateway_that_stood_still_answers_when_it_goes_on(islands: Islands) -> None:
     """W9: after `work.absence_s` the leader cancels its jobs; a client that still waits gets its answer."""
     leader, epoch = islands.settled()
@@ -322,7 +320,7 @@ def test_l4_a_gateway_that_stood_still_answers_when_it_goes_on(islands: Islands)
     islands.nothing_is_broken()
 
 
-@pytest.mark.by_hand
+@pytest.mark.lengthy
 @pytest.mark.parametrize("seconds", [2.0, 10.0])
 def test_i6_where_all_stood_still_one_leads_afterwards(islands: Islands, seconds: float) -> None:
     """L3: as when all hosts are resumed from snapshots: each lease is over, no node knows of the others."""

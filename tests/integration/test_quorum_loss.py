@@ -4,11 +4,7 @@ from __future__ import annotations
 
 from pathlib import Path
 
-import pytest
-
 from tests.integration.live import HELLO, eventually, live_cluster
-
-pytestmark = [pytest.mark.integration, pytest.mark.exhaustive]
 
 QUEUE_TIMEOUT_S = 3
 

@@ -32,7 +32,7 @@ from tests.support.lti_platform import LearningPlatform
 from tests.support.postgres import needed, running
 from tests.support.prepared import java_settings
 
-pytestmark = [pytest.mark.integration, pytest.mark.exhaustive, needed]
+pytestmark = needed
 
 STUDENTS = int(os.environ.get("REGRADE_STUDENTS", "10"))
 ATTEMPTS = 3

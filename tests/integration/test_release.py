@@ -6,12 +6,8 @@ import subprocess
 import sys
 from pathlib import Path
 
-import pytest
-
 from tests.integration.live import free_base_port
 from tests.support.prepared import java_settings
-
-pytestmark = [pytest.mark.integration, pytest.mark.exhaustive]
 
 ROOT = Path(__file__).parents[2]
 LIMIT_S = 600

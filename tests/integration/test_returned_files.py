@@ -8,8 +8,6 @@ import pytest
 from cluster.client import Client, Rejected
 from cluster.limits import MIB
 
-pytestmark = [pytest.mark.integration, pytest.mark.exhaustive]
-
 DRAW = """
 import java.awt.image.BufferedImage;
 

@@ -11,8 +11,6 @@ from cluster.limits import MIB
 from tests.support.jars import make_jar
 from tests.support.maven import offline_maven
 
-pytestmark = pytest.mark.integration
-
 
 @pytest.fixture
 def run(shared, tmp_path, monkeypatch):
@@ -39,7 +37,6 @@ def test_jars_go_on_the_class_path_in_order_and_the_program_may_open_them(run, t
     assert run(f'String usage = "-cp one.jar"; {read}', ".").stdout == "one"
 
 
-@pytest.mark.exhaustive
 def test_a_coordinate_and_a_build_file_bring_a_library(run, tmp_path, tmp_path_factory, monkeypatch):
     for name, value in offline_maven(tmp_path_factory.mktemp("maven")).items():
         monkeypatch.setenv(name, value)
@@ -68,7 +65,6 @@ def test_a_named_jar_is_a_data_file_whatever_the_code_calls_it(run, tmp_path):
     assert (result.stdout, result.stderr) == ("1", "")
 
 
-@pytest.mark.exhaustive
 def test_jars_that_exceed_the_working_directory_are_still_on_the_class_path(run, tmp_path):
     (tmp_path / "x.jar").write_bytes(
         make_jar({"which.txt": "x", "large": random.Random(0).randbytes(15 * MIB)})

@@ -7,8 +7,6 @@ from cluster.cli import main
 from tests.support.grading_files import made
 from tests.support.jars import make_jar
 
-pytestmark = pytest.mark.integration
-
 MAIN = """package app; public class Main {
     static String read(String name) throws Exception {
         return new String(Main.class.getResourceAsStream(name).readAllBytes()); }

@@ -18,8 +18,6 @@ from cluster.java.jdk.find import find
 from cluster.tools.bench.calls import KINDS, at_once, calls
 from tests.integration.live import Live
 
-pytestmark = [pytest.mark.integration, pytest.mark.exhaustive]
-
 MAIN = (
     "import java.util.*; public class Main { public static void main(String[] args) throws Exception { %s } }"
 )

@@ -15,7 +15,7 @@ import pytest
 from tests.integration.live import Answer, Live, eventually, live_cluster
 from tests.support.postgres import Server, needed, running
 
-pytestmark = [pytest.mark.integration, pytest.mark.exhaustive, needed]
+pytestmark = needed
 
 JSON = {"Content-Type": "application/json"}
 OTHER = 3

@@ -7,11 +7,7 @@ import os
 import signal
 from concurrent.futures import ThreadPoolExecutor
 
-import pytest
-
 from tests.integration.live import eventually, javacluster, live_cluster
-
-pytestmark = [pytest.mark.integration, pytest.mark.exhaustive]
 
 JSON = {"Content-Type": "application/json", "Accept": "application/json, text/event-stream"}
 

@@ -56,7 +56,6 @@ from tests.support.exercise_world import FILES, build_version
 from tests.support.lti_platform import LearningPlatform
 
 pytestmark = [
-    pytest.mark.integration,
     pytest.mark.skipif(shutil.which("curl") is None, reason="needs curl"),
 ]
 

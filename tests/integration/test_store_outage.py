@@ -15,8 +15,6 @@ from tests.integration.host_faults import NEEDS_ROOT, full, small_disk
 from tests.integration.live import eventually, live_cluster
 from tests.support import postgres
 
-pytestmark = [pytest.mark.integration, pytest.mark.exhaustive]
-
 PROGRAM = """class A { public static void main(String[] a) throws Exception {
     Thread.sleep(%d); System.out.print("done"); } }"""
 

@@ -15,8 +15,6 @@ import pytest
 
 from tests.integration.live import Answer, Live, eventually
 
-pytestmark = [pytest.mark.integration, pytest.mark.exhaustive]
-
 JSON = {"Content-Type": "application/json"}
 JOBS = 24
 

@@ -14,7 +14,7 @@ from tests.support.checkstyle import configuration, module, needs_checkstyle, pl
 from tests.support.grading_files import made
 from tests.support.maven import offline_maven
 
-pytestmark = [pytest.mark.integration, pytest.mark.exhaustive, needs_checkstyle]
+pytestmark = needs_checkstyle
 
 MAIN = "src/main/java/shop"
 CLEAN = """// Shop

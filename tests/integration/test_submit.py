@@ -16,8 +16,6 @@ from cluster.errors import Unavailable
 from tests.support.exercise_world import build_version
 from tests.support.grading_files import made
 
-pytestmark = pytest.mark.integration
-
 RIGHT = """public class Main { public static void main(String[] a) {
     System.out.print(2 * new java.util.Scanner(System.in).nextInt()); } }"""
 BROKEN = {"src/Main.java": "class Main {\n int f() { } }"}

@@ -12,8 +12,6 @@ import pytest
 from cluster.version import __version__
 from tests.support.terminal import Terminal
 
-pytestmark = pytest.mark.integration
-
 BIN = Path(sys.executable).parent
 
 

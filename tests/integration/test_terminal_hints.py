@@ -8,8 +8,6 @@ import pytest
 from tests.support.beginner_errors import COMMON, COMPACT, SHORT_MAIN, WITHOUT_STATIC
 from tests.support.terminal import Terminal
 
-pytestmark = pytest.mark.integration
-
 _CONTROL = re.compile(r"\x1b\[[\d;?]*[A-Za-z]|\r")
 
 
@@ -44,7 +42,6 @@ def test_the_command_test_prints_hints_too(run, tmp_path):
     assert (status, screen.count("hint: Java's class 'Scanner' needs an import.")) == (1, 1), screen
 
 
-@pytest.mark.exhaustive
 @pytest.mark.parametrize("source", [SHORT_MAIN, COMPACT], ids=["in a class", "compact"])
 def test_the_flag_in_the_hint_makes_the_program_run(run, source):
     status, screen = run(source, "--java", "25")
@@ -64,7 +61,6 @@ def test_a_common_error_has_its_hint_below_javacs_text(run):
     assert f"src/Main.java:{case.line}: error: " in javac
 
 
-@pytest.mark.exhaustive
 def test_an_error_without_a_hint_has_only_javacs_text(run):
     case = COMMON["missing semicolon"]
     status, screen = run(case.source)

@@ -23,7 +23,6 @@ def fetch(url, document=None):
         return json.load(response)
 
 
-@pytest.mark.exhaustive
 def test_stored_job_returns_the_last_steps_of_a_unit_test_without_points(shared):
     if advice := install_advice():
         pytest.skip(advice)

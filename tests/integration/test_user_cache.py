@@ -13,7 +13,7 @@ from cluster.client import Client, Retry
 from cluster.java.jdk.artifact_cache import is_intact
 from tests.integration.live import eventually, live_cluster
 
-pytestmark = [pytest.mark.exhaustive, pytest.mark.lengthy]
+pytestmark = pytest.mark.lengthy
 
 
 @pytest.fixture

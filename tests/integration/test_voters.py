@@ -10,8 +10,6 @@ import pytest
 
 from tests.integration.live import HELLO, eventually, javacluster, live_cluster
 
-pytestmark = [pytest.mark.integration, pytest.mark.exhaustive]
-
 
 @contextmanager
 def clients_without_failures(live):

@@ -26,7 +26,8 @@ RULES = {
 """Reasons for exclusion. Each pattern is searched in a test's path and in all code that the test uses."""
 
 _SCHEDULING = re.compile(
-    r"\n(@pytest\.mark\.(exhaustive|lengthy|main_path)|pytestmark = (?!.*by_hand).*)$", re.MULTILINE
+    r"\n(@pytest\.mark\.(exhaustive|integration|lengthy|main_path)|pytestmark = (?!.*by_hand).*)$",
+    re.MULTILINE,
 )
 """Lines that only decide which command runs a test. A test that has moved to another one is the same test."""
 
@@ -55,16 +56,20 @@ def _read_tests(tree):
         names = _read_definitions(file)
         implicit = [name for name, node in names.items() if "autouse=True" in ast.unparse(node)]
         code = {}
+        compared = {}
         for name, node in names.items():
             if name.startswith("test_") and isinstance(node, ast.FunctionDef | ast.AsyncFunctionDef):
                 used = {}
                 for root in (name, "pytestmark", *implicit):
                     _collect_code(tree, file, root, used)
                 code[f"{path}::{name}"] = "\n".join([path, *used.values()])
+                # The shared clusters belong to the harness: a change to them makes no test a new one.
+                texts = [text for (source, _name), text in used.items() if source.name != "conftest.py"]
+                compared[f"{path}::{name}"] = "\n".join([path, *texts])
         # Tests with a fixture in common may depend on each other, so they are duplicates only as a whole.
-        whole = "".join(code.values())
+        whole = "".join(compared.values())
         for test, own in code.items():
-            tests[test] = (own, _SCHEDULING.sub("", whole if "scope='module'" in own else own))
+            tests[test] = (own, _SCHEDULING.sub("", whole if "scope='module'" in own else compared[test]))
     return tests
 
 

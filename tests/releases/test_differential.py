@@ -14,7 +14,6 @@ from tests.support.releases import LAST
 ROW = Explanation("run+maven", r"^run stdout: [-+] [23]$", "1 + 1 gave 3")
 
 
-@pytest.mark.integration
 @pytest.mark.exhaustive
 @pytest.mark.parametrize(
     "step", [pytest.param(15, id="sample"), pytest.param(1, id="all", marks=pytest.mark.lengthy)]

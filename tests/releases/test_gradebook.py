@@ -14,7 +14,7 @@ from tests.support.exercise_world import describe_publication
 from tests.support.lti_platform import GRADES, SCOPE, LearningPlatform
 from tests.support.releases import select_marks
 
-pytestmark = [pytest.mark.integration, pytest.mark.exhaustive, *select_marks("0.4.0")]
+pytestmark = [pytest.mark.exhaustive, *select_marks("0.4.0")]
 
 SECOND = 2
 """The node of the second gateway: there is one peer."""

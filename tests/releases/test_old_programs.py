@@ -14,7 +14,7 @@ from tests.releases.old_tests import run_tests
 from tests.releases.selection import select_tests
 from tests.support.releases import RELEASES, ROOT, mark_releases, select_marks, source_of
 
-pytestmark = [pytest.mark.integration, pytest.mark.exhaustive]
+pytestmark = [pytest.mark.exhaustive]
 
 CALLBACK_KEY = b"a key of sixteen bytes at least"
 """The key with which the releases' tests verify callbacks."""

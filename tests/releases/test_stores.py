@@ -344,7 +344,6 @@ def check_rollback(restored):
     restart_gateway(cluster.up)
 
 
-@pytest.mark.integration
 @pytest.mark.exhaustive
 @pytest.mark.parametrize("store", ["sqlite", pytest.param("postgres", marks=postgres.needed)])
 @pytest.mark.parametrize("version", mark_releases(DECODERS))
@@ -360,7 +359,6 @@ def test_a_store_keeps_its_records_and_its_pending_work_finishes(version, store,
             check_archives_output_tests_and_traces(restored.cluster, tmp_path)
 
 
-@pytest.mark.integration
 @pytest.mark.exhaustive
 @postgres.needed
 def test_a_term_has_equal_exports_after_its_move_to_postgresql_and_continues(tmp_path):
@@ -371,7 +369,6 @@ def test_a_term_has_equal_exports_after_its_move_to_postgresql_and_continues(tmp
         check_archives_output_tests_and_traces(restored.cluster, tmp_path)
 
 
-@pytest.mark.integration
 @pytest.mark.exhaustive
 @pytest.mark.parametrize("version", mark_releases(WITH_ARCHIVES))
 def test_a_node_that_a_release_drained_takes_no_job_until_the_drain_is_undone(version, tmp_path):

@@ -23,7 +23,7 @@ from tests.support.jars import make_jar
 from tests.support.prepared import cache_settings, java_settings
 from tests.support.releases import LAST, locate_jdk_cache, runs_release
 
-pytestmark = [pytest.mark.integration, pytest.mark.by_hand]
+pytestmark = [pytest.mark.lengthy]
 
 GATEWAY, PEERS = 0, (1, 2, 3)
 PATIENT, NO_RETRY = Retry(tries=60), Retry(tries=1)

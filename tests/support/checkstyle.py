@@ -1,6 +1,5 @@
 """Build files and configurations with Checkstyle, and the marker of tests that need Debian's package."""
 
-import os
 from types import SimpleNamespace
 
 import msgspec
@@ -12,12 +11,11 @@ from cluster.assessment.parts.style.scorer import _Jobs
 from cluster.gateway.parsing.run_request import program_of
 from cluster.grading.steps.checkstyle_jars import PACKAGE_FOLDER
 from cluster.limits import MIB, Limits
-from tests.support.libraries import REQUIRED
 
 STYLE_CAPS = Limits(wall_s=120, cpu_s=60, compile_s=60)
 
 needs_checkstyle = pytest.mark.skipif(
-    not (PACKAGE_FOLDER / "checkstyle.jar").exists() and os.environ.get(REQUIRED) != "required",
+    not (PACKAGE_FOLDER / "checkstyle.jar").exists(),
     reason="needs the package checkstyle",
 )
 

@@ -1,6 +1,5 @@
 """An offline Maven for tests: every repository is mirrored to a folder on this machine."""
 
-import os
 import shlex
 import shutil
 import zipfile
@@ -15,7 +14,7 @@ def offline_maven(folder):
     """Return environment variables for a Maven that has Debian's artifacts and those of `publish`."""
     if not shutil.which("mvn") or not (DEBIAN / "org/apache/maven/plugins/maven-dependency-plugin").is_dir():
         message = "needs the packages maven and libmaven-dependency-plugin-java"
-        (pytest.fail if os.environ.get("JAVACLUSTER_LIBRARIES") == "required" else pytest.skip)(message)
+        pytest.skip(message)
     published = folder / "published"
     published.mkdir(parents=True, exist_ok=True)
     settings = folder / "settings.xml"

@@ -162,12 +162,5 @@ def _ordinary_user(folder: Path) -> dict[str, object]:
     return {"cwd": folder, "env": {"PATH": os.environ["PATH"], "HOME": str(folder), "LC_ALL": "C"}, **who}
 
 
-REQUIRED = "JAVACLUSTER_POSTGRES"
-"""Where this is set, as in continuous integration, the tests fail instead of being skipped."""
-
-needed = pytest.mark.skipif(
-    binaries() is None and not os.environ.get(REQUIRED), reason="no PostgreSQL server is installed"
-)
-pooler_needed = pytest.mark.skipif(
-    PGBOUNCER is None and not os.environ.get(REQUIRED), reason="PgBouncer is not installed"
-)
+needed = pytest.mark.skipif(binaries() is None, reason="no PostgreSQL server is installed")
+pooler_needed = pytest.mark.skipif(PGBOUNCER is None, reason="PgBouncer is not installed")

@@ -8,7 +8,6 @@ import re
 import shutil
 import signal
 import subprocess
-import sys
 
 import psutil
 import pytest
@@ -140,13 +139,3 @@ def test_run_spares_a_running_run_and_what_no_run_made(checkout):
     assert "prepare repair" not in checkout.read("calls")
     running.terminate()
     running.wait()
-
-
-@pytest.mark.exhaustive
-def test_pytest_records_each_phase_of_a_test_once_with_several_processes(tmp_path):
-    module = "tests/unit/repository/test_layout.py"
-    test = f"{module}::test_loose_unit_tests_are_named_after_loose_modules"
-    environment = {**os.environ, "JAVACLUSTER_MODULE_TIMES": str(tmp_path / "times")}
-    command = [sys.executable, "-m", "pytest", "-q", "--numprocesses=1", "-p", "no:cacheprovider", test]
-    subprocess.run(command, cwd=ROOT, env=environment, check=True)
-    assert [line.split()[1] for line in (tmp_path / "times").read_text().splitlines()] == [module] * 3
