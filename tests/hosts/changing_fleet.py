@@ -13,6 +13,9 @@ import yaml
 from tests.hosts.fleet import INVENTORY, eventually
 from tests.hosts.operations import MaintainedFleet
 
+MACHINES = 5
+ONLINE = "The peers change while the cluster serves"
+
 
 class ChangingFleet(MaintainedFleet):
     """A fleet in which `peers` are all machines for peers, and `members` those in the cluster."""
@@ -76,3 +79,22 @@ class ChangingFleet(MaintainedFleet):
 
     def wait_until_running(self, host: str) -> None:
         eventually(lambda: self.on(host).service("javacluster").is_running, f"{host} runs")
+
+
+def change(cluster, task, members):
+    """Run site.yml for these peers. No request may fail, and no node that stays may restart."""
+    retired = [host for host in cluster.members if host not in members]
+    starts = cluster.read_starts()
+    cluster.edit_inventory(members, retired)
+    with cluster.measure(task):
+        output = cluster.playbook("site")
+    assert ONLINE in output
+    cluster.assert_complete()
+    assert all(starts.get(host, start) == start for host, start in cluster.read_starts().items())
+    for host in set(retired) - set(cluster.dead):
+        assert not cluster.on(host).file("/opt/javacluster").exists
+
+
+def choose_follower(cluster):
+    """Return a follower whose address survives a reboot."""
+    return max(set(cluster.members) - {cluster.leader(), *cluster.moved})

@@ -12,8 +12,11 @@ import pytest
 
 from cluster.api.exercises import Enrolment, RulesAsked
 from cluster.client import Client
+from tests.hosts.changing_fleet import MACHINES, ChangingFleet
 from tests.hosts.fleet import HELLO, Fleet
+from tests.hosts.operations import MaintainedFleet
 from tests.hosts.replicated import Clients, query, wait_until_whole
+from tests.hosts.rolls import releases
 from tests.hosts.traffic import POINTS, PORT, SOLUTION, Address, Traffic, sending
 
 JOURNAL_LINES = 40
@@ -25,6 +28,34 @@ _fleet = Fleet()
 def fleet() -> Fleet:
     """The hosts of HOSTS_INVENTORY."""
     return _fleet
+
+
+@pytest.fixture(scope="module")
+def fleet_with_dead_worker() -> Iterator[MaintainedFleet]:
+    """At the end, the worker returns and must catch up with the release and the keys."""
+    fleet = MaintainedFleet()
+    fleet.healthy()
+    fleet.dead = fleet.group("workers")[:1]
+    assert fleet.dead, "the inventory needs a worker"
+    with fleet.powered_off(*fleet.dead):
+        yield fleet
+    fleet.dead = []
+    fleet.variables = {"javacluster_remove_tokens": True}
+    fleet.playbook("site")
+    fleet.healthy()
+    assert len(set(fleet.read_file("cluster.key").values())) == 1
+    assert len({releases(fleet, host) for host in fleet.all}) == 1
+
+
+@pytest.fixture(scope="module")
+def changing_fleet(fleet: Fleet, tmp_path_factory: pytest.TempPathFactory) -> ChangingFleet:
+    """A new cluster on three of the five machines for peers."""
+    if len(fleet.peers) != MACHINES or fleet.variable(fleet.peers[0], "vagrant_provider") != "lxc":
+        pytest.skip("needs `PEERS=5 vagrant up --provider=lxc --no-provision`")
+    cluster = ChangingFleet(tmp_path_factory.mktemp("inventory"))
+    cluster.edit_inventory(cluster.peers[:3])
+    cluster.playbook("site")
+    return cluster
 
 
 @pytest.fixture(scope="module")

@@ -27,9 +27,28 @@ from tests.hosts.fleet import (
     Fleet,
     eventually,
 )
+from tests.support.releases import source_of
 
 BIN = Path(sys.executable).parent
 JAVA = {"compiler_warmup_rounds": 1, "default": "{{ default_java | default(0) }}"}
+CHANGED_LIMIT = ("-e", json.dumps({"javacluster_settings": {"java": JAVA, "limits": {"wall_s": 11}}}))
+STATE = "/var/lib/javacluster"
+INSTALL = "DEBIAN_FRONTEND=noninteractive apt-get -q install -y --no-install-recommends"
+
+
+def select_source(commit: str) -> tuple[str, str]:
+    """Return the options with which today's playbooks install an earlier release."""
+    return "-e", f"javacluster_source={source_of(commit)}"
+
+
+def javas(fleet: Fleet) -> dict[str, int]:
+    """Return the feature release of each host's JDK."""
+    hosts = [*fleet.peers, *fleet.group("workers")]
+    return {host: int(fleet.run(host, "javac -version").split()[1].split(".")[0]) for host in hosts}
+
+
+def overlay(**groups):
+    return json.dumps({group: {"hosts": hosts} for group, hosts in groups.items()})
 
 
 def javacluster(*arguments: object) -> str:

@@ -3,13 +3,13 @@
 from __future__ import annotations
 
 import itertools
-import json
 from concurrent.futures import ThreadPoolExecutor
 from typing import Any
 
 import pytest
 
-from tests.hosts.fleet import Fleet, ansible, eventually
+from tests.hosts.fleet import Fleet, eventually
+from tests.hosts.operations import javas
 from tests.support import default_libraries
 
 PROGRAMS = 12
@@ -55,12 +55,6 @@ public class Shapes {
 """
 
 
-def javas(fleet: Fleet) -> dict[str, int]:
-    """Return the feature release of each host's JDK."""
-    hosts = [*fleet.peers, *fleet.group("workers")]
-    return {host: int(fleet.run(host, "javac -version").split()[1].split(".")[0]) for host in hosts}
-
-
 def test_the_default_libraries_work_on_each_debian_release(fleet):
     """Each release has its own JDK, and its own version of Mockito."""
     fleet.healthy()
@@ -100,36 +94,3 @@ def test_each_program_runs_on_the_java_that_it_asks_for_while_a_worker_dies(flee
         answers = [each.result() for each in sent]
     assert [got for got, _ in answers] == [wanted for _, wanted in answers]
     fleet.healthy()
-
-
-DOWNLOAD = """
-- hosts: {}
-  become: true
-  tasks:
-    - ansible.builtin.include_role: {{name: java, tasks_from: download}}
-"""
-
-
-def test_java_download_installs_a_verified_archive_once(fleet: Fleet, tmp_path) -> None:
-    """The archive is a copy of the host's own JDK, reduced to the compiler."""
-    host, playbook = fleet.peers[0], tmp_path / "download.yml"
-    playbook.write_text(DOWNLOAD.format(host))
-    release = javas(fleet)[host]
-    home, work = f"/usr/lib/jvm/javacluster-jdk-{release}", "/var/tmp/download"
-    link = f"jlink --add-modules jdk.compiler --output {work}/jdk"
-    fleet.run(host, f"{link} && tar -c -C {work} jdk | gzip -1 >{work}/jdk.tar.gz")
-    sha256 = fleet.run(host, f"sha256sum {work}/jdk.tar.gz").split()[0]
-    archive = {"java_download": release, "java_download_url": f"file://{work}/jdk.tar.gz"}
-
-    def download(checksum, **expected):
-        variables = json.dumps(archive | {"java_download_sha256": checksum})
-        return ansible("ansible-playbook", str(playbook), "-e", variables, **expected)
-
-    try:
-        assert f"has the SHA-256 {sha256}" in download("f" * 64, fails=True)
-        assert not fleet.on(host).file(home).exists
-        assert "changed=0" not in download(sha256)
-        assert f"javac {release}" in fleet.run(host, f"runuser -u javacluster -- {home}/bin/javac -version")
-        assert "changed=0" in download(sha256)
-    finally:
-        fleet.run(host, f"rm -rf {home} {work}")

@@ -82,7 +82,7 @@ def test_logs_are_in_the_journal_and_in_files(fleet: Fleet, machine: str) -> Non
     assert "started as" in fleet.run(machine, "cat /var/log/javacluster/summary.log*")
 
 
-def test_strangers_are_dropped_by_the_firewall(fleet: Fleet, machine: str) -> None:
+def test_the_firewall_has_a_rule_for_members(fleet: Fleet, machine: str) -> None:
     rules = fleet.run(machine, "nft list table inet javacluster")
     assert fleet.address(fleet.all[0]) in rules
 

@@ -11,14 +11,11 @@ from typing import Any
 import pytest
 
 from cluster.client import Retry
-from tests.hosts.fleet import HELLO, Fleet, eventually
-from tests.hosts.operations import MaintainedFleet
+from tests.hosts.fleet import HELLO, Fleet, ansible, eventually
+from tests.hosts.operations import INSTALL, STATE, MaintainedFleet
 from tests.hosts.rolls import changes
 from tests.releases.classroom import Classroom
 
-pytestmark = pytest.mark.lengthy
-
-STATE = "/var/lib/javacluster"
 PSQL = "runuser -u postgres -- psql --no-align --tuples-only"
 PASSWORD = "password-of-the-moved-store"
 
@@ -170,3 +167,38 @@ def test_interrupted_move_can_be_repeated_and_undone(fleet: Fleet, database: str
     fleet.playbook("restore", "--limit", gateway, "-e", f"javacluster_backup_file={kept}")
     assert not fleet.info()["job_store"]["shared"]
     assert ask(fleet, "GET", job)[0] == 200
+
+
+def test_gateways_get_the_job_database_and_the_callback_key_from_the_vault(
+    fleet: Fleet, tmp_path: Path
+) -> None:
+    """A gateway with `callback_allow` starts only if it can use the key. No output shows a secret."""
+    gateway, peer = fleet.group("gateways")[0], fleet.peers[0]
+    database_password, key = "password-of-the-database", "the-key-that-signs-callbacks"
+    secrets = {
+        "javacluster_jobs_database": f"host=127.0.0.1 dbname=jobs user=jobs password={database_password}",
+        "javacluster_callback_key": key,
+    }
+    vault, password = tmp_path / "vault.yml", tmp_path / "password"
+    vault.write_text(json.dumps(secrets))
+    password.write_text("of the vault")
+    ansible("ansible-vault", "encrypt", f"--vault-password-file={password}", str(vault), inventories=())
+    psql = "runuser -u postgres -- psql --no-align --tuples-only"
+    fleet.run(gateway, f"{INSTALL} postgresql && systemctl start postgresql")
+    create = f"CREATE USER jobs PASSWORD '{database_password}'"
+    fleet.run(gateway, f"{psql} -c \"{create}\" -c 'CREATE DATABASE jobs OWNER jobs'")
+
+    settings = {"gateway": {"allow_anonymous": True, "compat": {"callback_allow": ["grader.example.org"]}}}
+    extra = json.dumps({"all": {"hosts": {gateway: {"javacluster_role_settings": settings}}}})
+    options = (f"--vault-password-file={password}", "-e", f"@{vault}", "--diff", "-v")
+    output = fleet.playbook("deploy", "--limit", f"{gateway},{peer}", *options, extra=extra)
+    assert database_password not in output
+    assert key not in output
+    for name, secret in zip(("jobs-database", "callback.key"), secrets.values(), strict=True):
+        file = fleet.on(gateway).file(f"/etc/javacluster/{name}")
+        assert (file.user, file.group, file.mode) == ("root", "javacluster", 0o640)
+        assert file.content_string == secret
+        assert not fleet.on(peer).file(f"/etc/javacluster/{name}").exists
+    fleet.healthy()
+    tables = f"{psql} jobs -c \"SELECT tablename FROM pg_tables WHERE tableowner = 'jobs'\""
+    eventually(lambda: fleet.run(gateway, tables).strip(), "the gateway creates its tables")

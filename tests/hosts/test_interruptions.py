@@ -6,8 +6,6 @@ import pytest
 
 from tests.hosts.operations import MaintainedFleet
 
-pytestmark = pytest.mark.lengthy
-
 CHANGE = "Update | Change the node"
 SETTLED = "Ready | Wait until the node serves"
 HAS_READ_CONFIG = (

@@ -14,8 +14,6 @@ from tests.hosts.traffic import PORT
 from tests.releases.classroom import Classroom
 from tests.support.releases import LAST, RELEASES, source_of
 
-pytestmark = pytest.mark.lengthy
-
 
 @pytest.fixture(scope="module", autouse=True)
 def last_release(fleet):

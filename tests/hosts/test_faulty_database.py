@@ -1,60 +1,33 @@
-"""Hosts of the replicated layout that are half broken, or have run for months.
-
-Each test causes one fault under load. Nothing acknowledged may be lost, `status` must name the host in words
-that incidents.md explains, and the service must be back soon after the cause has ended.
-"""
+"""Hosts of the replicated database that are half broken, or have run for months."""
 
 from __future__ import annotations
 
-import json
-import os
 import re
 import shlex
-import subprocess
-import time
-from collections.abc import Callable, Iterator
+from collections.abc import Iterator
 from concurrent.futures import ThreadPoolExecutor
-from contextlib import closing, contextmanager, suppress
-from http import HTTPStatus
-from http.client import HTTPConnection
+from contextlib import contextmanager
 
 import pytest
-from click.testing import CliRunner
 
-from cluster.cli import main
-from tests.hosts.fleet import ROOT, Fleet, eventually
+from tests.hosts.faults import DROP, FAILOVER_S, INCIDENTS, Stopwatch, expect_recovery, read_status
+from tests.hosts.fleet import Fleet, eventually
 from tests.hosts.replicated import (
     ISOLATE,
     PATRONICTL,
     PSQL,
     Clients,
-    find_holders,
     find_primary,
     find_roles,
     isolated,
     query,
     wait_until_whole,
 )
-from tests.hosts.traffic import GIVE_UP_S, PORT, Address
+from tests.hosts.traffic import Address
 
-pytestmark = pytest.mark.lengthy
-
-LIMIT_S = 30
-"""For `status` to name a fault, and for the service to return after its end."""
-FAILOVER_S = 45
-"""For the service to return while the fault lasts: Patroni's lease alone takes 20 s."""
-PREEMPTION_S = 15
-"""After this time, keepalived would have moved the address."""
 MIB = 2**20
 DATA = "/var/lib/javacluster-database"
 SERVICES = "javacluster-database javacluster-etcd"
-INCIDENTS = (ROOT / "docs/operate/incidents.md").read_text()
-DROP = """nft -f - <<'END'
-table inet cut {{
-  chain input {{ type filter hook input priority -10; {0} drop; }}
-  chain output {{ type filter hook output priority -10; {0} drop; }}
-}}
-END"""
 # Stops only the main thread, as a step back of the clock does. Patroni's REST API still responds.
 STOP_MAIN_THREAD = """
 import ctypes, os, sys
@@ -69,42 +42,6 @@ while os.WIFSTOPPED(os.waitpid(pid, 0)[1]):
 """
 
 
-class Stopwatch:
-    """Checks how long after its creation things happen, and prints each time with the load average."""
-
-    def __init__(self, event: str) -> None:
-        self._event = event
-        self._since = time.monotonic()
-
-    def expect(self, what: str, step: Callable[[], object], limit_s: float = LIMIT_S) -> None:
-        step()
-        seconds = time.monotonic() - self._since
-        print(f"{self._event}: {what} after {seconds:.1f} s (load {os.getloadavg()[0]:.0f})")
-        assert seconds < limit_s, f"{self._event}: {what}"
-
-    def expect_status(self, fleet: Fleet, pattern: str, gateway: str = "") -> None:
-        def is_shown() -> object:
-            return re.search(pattern, read_status(fleet, gateway), re.MULTILINE)
-
-        self.expect(f"status has /{pattern}/", lambda: eventually(is_shown, pattern, GIVE_UP_S))
-
-    def expect_database_fault(self, fleet: Fleet, host: str, cause: str) -> None:
-        assert f"| `{cause}` |" in INCIDENTS.partition("## A host of the database has a fault")[2]
-        self.expect_status(fleet, f"^database host {host}: {cause}: ")
-
-
-def read_status(fleet: Fleet, gateway: str = "") -> str:
-    url = f"http://{fleet.address(gateway or fleet.group('gateways')[0])}:{PORT}"
-    return CliRunner().invoke(main, ["status", "--gateway", url]).output
-
-
-def expect_recovery(fleet: Fleet, address: Address, event: str) -> None:
-    """Call this when the cause of a fault has ended."""
-    Stopwatch(event).expect("a stored job has run", address.run_stored_job)
-    for gateway in fleet.group("gateways"):
-        eventually(lambda gateway=gateway: "\nhealthy: " in read_status(fleet, gateway), "status is healthy")
-
-
 def expect_failover(address: Address, event: str) -> None:
     Stopwatch(event).expect("a stored job has run", address.run_stored_job, FAILOVER_S)
 
@@ -113,23 +50,9 @@ def find_host(fleet: Fleet, role: str) -> str:
     return next(host for host, found in find_roles(fleet).items() if found == role)
 
 
-def find_other_gateway(fleet: Fleet, gateway: str) -> str:
-    return next(host for host in fleet.group("gateways") if host != gateway)
-
-
 def switch_over(fleet: Fleet) -> None:
     fleet.run(find_primary(fleet), "javacluster-database hand-over")
     wait_until_whole(fleet)
-
-
-def assert_address_stays(fleet: Fleet, address: Address, holder: str) -> None:
-    deadline = time.monotonic() + PREEMPTION_S
-    while time.monotonic() < deadline:
-        assert find_holders(fleet, address) == [holder]
-        time.sleep(0.5)
-
-
-# --- the database -----------------------------------------------------------------------------------------
 
 
 def test_status_tolerates_no_failure_while_a_standby_is_missing(
@@ -329,123 +252,3 @@ def test_existing_database_gets_the_settings_and_a_time_daemon(fleet: Fleet) -> 
         for name, value in parameters.items():
             assert fleet.run(host, f"{PSQL} -c 'SHOW {name}'").strip() == value
     assert query(fleet, "SELECT name FROM pg_settings WHERE pending_restart") == []
-
-
-# --- the address ------------------------------------------------------------------------------------------
-
-
-def test_address_leaves_a_gateway_whose_store_fails(fleet: Fleet, address: Address, clients: Clients) -> None:
-    (active,) = find_holders(fleet, address)
-    other = find_other_gateway(fleet, active)
-    with clients() as traffic:
-        with isolated(fleet, active, DROP.format("tcp dport 5432")):
-            fault = Stopwatch("the active gateway loses the database")
-            fault.expect_status(fleet, f"^gateway {fleet.node_id(active)}: store: ", other)
-            fault.expect("a stored job has run", address.run_stored_job, FAILOVER_S)
-            traffic.wait_for_progress()
-        expect_recovery(fleet, Address(fleet.address(active)), "the gateway reaches the database")
-        assert_address_stays(fleet, address, other)
-
-
-def test_address_stays_while_all_stores_fail(fleet: Fleet, address: Address, clients: Clients) -> None:
-    (active,) = find_holders(fleet, address)
-    other = find_other_gateway(fleet, active)
-    cut = DROP.format("tcp dport 5432")
-    with clients():
-        with isolated(fleet, active, cut), isolated(fleet, other, cut):
-            Stopwatch("all gateways lose the database").expect_status(fleet, "the job store fails")
-            assert_address_stays(fleet, address, active)
-        expect_recovery(fleet, address, "the gateways reach the database")
-        assert_address_stays(fleet, address, active)
-
-
-def test_thawed_gateway_does_not_take_the_address_back(
-    fleet: Fleet, address: Address, clients: Clients
-) -> None:
-    frozen = max(fleet.group("gateways"), key=fleet.address)  # VRRP prefers it among equals
-    other = find_other_gateway(fleet, frozen)
-    fleet.run(other, "systemctl stop javacluster-address")
-    eventually(lambda: find_holders(fleet, address) == [frozen], f"{frozen} has the address")
-    fleet.run(other, "systemctl start javacluster-address")
-    node = fleet.node_id(frozen)
-    container = fleet.find_container(frozen)
-    count_moves = "journalctl -u javacluster-address | grep -c 'Entering BACKUP STATE'"
-    with clients() as traffic:
-        moves = fleet.run(other, count_moves)
-        subprocess.run(["lxc-freeze", "--name", container], check=True)
-        try:
-            fault = Stopwatch("the active gateway freezes")
-            fault.expect_status(fleet, rf"^{node} +gateway .* FAILED", other)
-            traffic.wait_for_progress()
-            time.sleep(PREEMPTION_S)
-        finally:
-            subprocess.run(["lxc-unfreeze", "--name", container], check=True)
-        expect_recovery(fleet, address, "the gateway thaws")
-        assert_address_stays(fleet, address, other)
-        assert fleet.run(other, count_moves) == moves
-
-
-def test_status_reports_two_holders(fleet: Fleet, address: Address, clients: Clients) -> None:
-    assert "| `duplicate_address` |" in INCIDENTS
-    with clients():
-        with isolated(fleet, fleet.group("gateways")[0], DROP.format("meta l4proto 112")):
-            Stopwatch("VRRP is cut").expect_status(fleet, r"^gateway \d+: duplicate_address: ")
-            assert find_holders(fleet, address) == fleet.group("gateways")
-        expect_recovery(fleet, address, "VRRP passes")
-    assert len(find_holders(fleet, address)) == 1
-
-
-def test_address_gives_the_reason_if_no_gateway_has_been_ready(fleet: Fleet, address: Address) -> None:
-    """As after a power cut, while too few peers have started."""
-    gateways = fleet.group("gateways")
-
-    def read_reason() -> str:
-        with suppress(OSError), closing(HTTPConnection(address.host, PORT, timeout=2)) as connection:
-            connection.request("GET", "/readyz")
-            response = connection.getresponse()
-            if response.status == HTTPStatus.SERVICE_UNAVAILABLE:
-                return response.read().decode()
-        return ""
-
-    wait_until_whole(fleet)
-    try:
-        for peer in fleet.peers[1:]:
-            fleet.run(peer, "systemctl stop javacluster")
-        eventually(read_reason, "the cluster has no leader")
-        for gateway in gateways:
-            fleet.run(gateway, "systemctl stop javacluster-address")
-        for gateway in gateways:
-            fleet.run(gateway, "systemctl start javacluster-address")
-        start = Stopwatch("keepalived starts without a quorum")
-        start.expect("the address responds", lambda: eventually(lambda: "quorum" in read_reason(), "a 503"))
-    finally:
-        for peer in fleet.peers[1:]:
-            fleet.run(peer, "systemctl start javacluster")
-    wait_until_whole(fleet)
-
-
-# --- backups ----------------------------------------------------------------------------------------------
-
-
-@pytest.mark.usefixtures("address")
-def test_retired_host_gets_no_backup_and_its_copies_are_named(fleet: Fleet) -> None:
-    gateway = fleet.group("gateways")[0]
-    leaving = fleet.peers[0]
-    staying = fleet.peers[1]
-    variables = json.dumps({"backup_schedule": "weekly", "backup_copy_hosts": [leaving, staying]})
-    options = ("--limit", gateway, "-e", variables)
-    retired = f"retired: {{hosts: {{{leaving}: {{}}}}}}"
-
-    def list_copies(host: str) -> list[str]:
-        return fleet.run(host, f"ls /var/backups/javacluster/{gateway}/*").split()
-
-    fleet.playbook("schedule_backups", *options)
-    copies = list_copies(leaving)
-    assert f"{leaving} is retired" in fleet.playbook("schedule_backups", *options, extra=retired)
-    assert list_copies(leaving) == copies
-    assert list_copies(staying)[-1] > copies[-1]
-    assert copies[-1] in fleet.playbook("retire", "--check", extra=retired)
-
-    fleet.playbook("schedule_backups", "--limit", gateway, "-e", "backup_schedule=never")
-    for host in (gateway, leaving, staying):
-        fleet.run(host, "rm -r /var/backups/javacluster")

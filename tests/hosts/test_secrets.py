@@ -1,40 +1,26 @@
-"""A second checkout changes nothing without the cluster's secrets, and works with encrypted copies."""
+"""The secrets of a cluster: encrypted copies, previews, and a rotation that a host misses."""
 
 from __future__ import annotations
 
+import re
 import shutil
+from contextlib import ExitStack
 from pathlib import Path
 
-import pytest
-
-from tests.hosts.fleet import INVENTORY, ansible
-from tests.hosts.operations import MaintainedFleet, javacluster
-from tests.hosts.rolls import changes
+from tests.hosts.fleet import INVENTORY, Fleet, ansible
+from tests.hosts.operations import CHANGED_LIMIT, MaintainedFleet, javacluster
+from tests.hosts.rolls import changes, in_turn
 
 SECRETS = Path(INVENTORY, "secrets")
 FILES = ("authority.key", "authority.pem", "cluster.key")
 
 
-def test_a_second_checkout_stops_before_any_change(fleet, tmp_path):
-    """The command is that for tokens; the checkout lacks what Git ignores."""
-    inventory = shutil.copytree(INVENTORY, tmp_path / "inventory", ignore=shutil.ignore_patterns("secrets"))
-    arguments = ("site.yml", "--limit", "gateways")
-    output = ansible("ansible-playbook", *arguments, inventories=(str(inventory),), fails=True)
-    assert "replace_secrets.yml" in output
-    assert changes(output) == []
-    assert not (inventory / "secrets").exists()
-    installed = fleet.on(fleet.group("gateways")[0]).file("/etc/javacluster/authority.pem")
-    assert installed.content_string == (SECRETS / "authority.pem").read_text()
-
-
-@pytest.mark.lengthy
 def test_another_cluster_name_stops_the_run(fleet):
     output = fleet.playbook("rolling_update", "-e", "javacluster_name=other", fails=True)
     assert "`other`" in output
     assert changes(output) == []
 
 
-@pytest.mark.lengthy
 def test_a_team_uses_encrypted_secrets_and_an_old_checkout_is_refused(tmp_path):
     fleet = MaintainedFleet()
     shared = shutil.copytree(SECRETS, tmp_path / "secrets")
@@ -56,7 +42,6 @@ def test_a_team_uses_encrypted_secrets_and_an_old_checkout_is_refused(tmp_path):
     assert set(fleet.read_file("cluster.key").values()) == {(SECRETS / "cluster.key").read_text()}
 
 
-@pytest.mark.lengthy
 def test_check_mode_shows_new_secrets_without_their_content(fleet, tmp_path):
     """The controller is one step into a rotation, so the hosts' key files differ too."""
     secrets = shutil.copytree(SECRETS, tmp_path / "secrets")
@@ -78,3 +63,29 @@ def test_check_mode_shows_new_secrets_without_their_content(fleet, tmp_path):
         assert f"/etc/javacluster/{name}" in output
     for secret in (old_key.split()[1], new_key, token, "signs-callbacks", "the-password", "PRIVATE KEY"):
         assert secret not in output
+
+
+def test_a_dead_worker_misses_a_new_key_and_a_changed_limit_and_catches_up(fleet: Fleet) -> None:
+    """No request fails (X1). The run after the worker's return changes no other host."""
+    fleet.healthy()
+    dead = fleet.group("workers")[:1]
+    old_key = fleet.run(fleet.peers[0], "tail -n 1 /etc/javacluster/cluster.key")
+    with fleet.load(), ExitStack() as outage:
+        for host in dead:
+            outage.enter_context(fleet.powered_off(host))
+        rotation = fleet.playbook("rotate_keys")
+        leader = fleet.leader()
+        update = fleet.playbook("site", *CHANGED_LIMIT)
+    in_turn(fleet, update, leader, *dead)
+    for host in dead:
+        assert f"skipped {host}" in rotation
+        assert f"skipped {host}" in update
+
+    recap = re.findall(r"(?m)^(\S+)\s*: ok=\d+\s+changed=(\d+)", fleet.playbook("site", *CHANGED_LIMIT))
+    assert {host: count != "0" for host, count in recap} == {host: host in dead for host in fleet.all}
+    fleet.healthy()
+    (keys,) = {fleet.run(host, "grep -v '#' /etc/javacluster/cluster.key") for host in fleet.all}
+    assert len(keys.splitlines()) == 1
+    assert old_key.strip() not in keys
+    for host in fleet.all:
+        assert "wall_s: 11" in fleet.run(host, "cat /etc/javacluster/node.yml")

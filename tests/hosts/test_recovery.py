@@ -11,8 +11,6 @@ from tests.hosts.fleet import HELLO, eventually
 from tests.hosts.operations import MaintainedFleet
 from tests.hosts.rolls import changes
 
-pytestmark = pytest.mark.lengthy
-
 
 @pytest.fixture
 def cluster():

@@ -1,0 +1,142 @@
+"""The tasks of docs/operate/maintenance.md under load, while a worker is dead."""
+
+from __future__ import annotations
+
+import shutil
+
+import pytest
+
+from tests.hosts.fleet import INVENTORY, ROOT, eventually
+from tests.hosts.operations import STATE, javacluster, overlay
+from tests.hosts.rolls import changes, releases
+
+BOOT = "cat /proc/sys/kernel/random/boot_id"
+
+
+@pytest.fixture
+def cluster(fleet_with_dead_worker):
+    fleet_with_dead_worker.healthy()
+    return fleet_with_dead_worker
+
+
+def test_verify_passes_and_names_dead_hosts(cluster):
+    with cluster.measure("check the cluster"):
+        output = cluster.playbook("verify")
+    cluster.assert_names_dead_hosts(output)
+    assert changes(output) == []
+
+
+def test_a_preview_restarts_no_node(cluster):
+    starts = cluster.read_starts()
+    with cluster.measure("see what a run would change"):
+        output = cluster.playbook("site", "--check", "--diff", "-e", "javacluster_restart=true")
+    cluster.assert_names_dead_hosts(output)
+    assert all(f"{host}: restart in turn" in output for host in cluster.live)
+    assert cluster.find_restarted(starts) == []
+
+
+def test_a_new_release_and_a_changed_setting_reach_all_live_hosts(cluster, tmp_path):
+    for name in ("pyproject.toml", "setup.py", "constraints.txt", "README.md", "LICENSE"):
+        shutil.copy(ROOT / name, tmp_path)
+    for name in ("cluster", "frontend"):
+        shutil.copytree(ROOT / name, tmp_path / name, ignore=shutil.ignore_patterns("__pycache__"))
+    with (tmp_path / "cluster" / "version.py").open("a") as file:
+        file.write("# another release\n")
+    cluster.variables["javacluster_source"] = str(tmp_path)
+    line = cluster.change_limit()
+    old = releases(cluster, cluster.gateway)
+    with cluster.measure("install a new release and a changed node.yml"):
+        output = cluster.playbook("rolling_update")
+    cluster.assert_names_dead_hosts(output)
+    (new,) = {releases(cluster, host) for host in cluster.live}
+    assert new != old
+    assert all(line in text for text in cluster.read_file("node.yml").values())
+
+
+def test_a_backup_restores_a_deleted_job(cluster, tmp_path):
+    path = cluster.store_job("backed up")
+    options = ("-e", f"javacluster_backup_directory={tmp_path}")
+    with cluster.measure("back up"):
+        cluster.playbook("backup", *options)
+    assert cluster.request(cluster.gateway, 8888, "DELETE", path).status == 200
+    with cluster.measure("restore, which stops the only gateway", is_outage=True):
+        cluster.playbook("restore", *options)
+    assert "Hello world! backed up" in cluster.get(path).text
+
+
+def test_a_drained_leader_hands_over_and_returns(cluster):
+    leader = cluster.leader()
+    node = cluster.info()["leader"]
+    options = (
+        f"--gateway=http://{cluster.address(cluster.gateway)}:8888",
+        f"--authority={INVENTORY}/secrets",
+    )
+    with cluster.measure("take a host out of service"):
+        javacluster("drain", node, *options)
+        assert cluster.leader(leader) != leader
+        cluster.run(leader, "systemctl restart javacluster")
+        assert cluster.on(leader).file(f"{STATE}/drained.json").exists
+        eventually(lambda: cluster.status(leader) == "ALIVE", "the node is back")
+        javacluster("drain", node, "--undo", *options)
+        cluster.healthy()
+
+
+def test_the_drill_changes_the_leader(cluster):
+    leader = cluster.leader()
+    epoch = cluster.info()["epoch"]
+    with cluster.measure("test the loss of the leader"):
+        output = cluster.playbook("drill")
+    cluster.assert_names_dead_hosts(output)
+    assert cluster.info()["epoch"] > epoch
+    assert cluster.on(leader).service("javacluster").is_running
+
+
+def test_a_peer_is_removed_and_added_while_the_cluster_serves(cluster):
+    peer = cluster.peers[-1]
+    with cluster.measure("remove a peer"):
+        output = cluster.playbook("site", extra=overlay(retired={peer: None}))
+    assert "COMMON RESTART" not in output
+    assert not cluster.on(peer).file("/opt/javacluster").exists
+    assert cluster.status(peer) == "GONE"
+    with cluster.measure("add a peer"):
+        cluster.playbook("site")
+    cluster.healthy()
+    assert cluster.role(peer) == "peer"
+
+
+def test_a_dead_worker_is_retired_without_a_restart_of_the_others(cluster):
+    worker = cluster.group("workers")[0]
+    lives = cluster.lives(worker)
+    with cluster.measure("remove a worker"):
+        output = cluster.playbook("site", extra=overlay(retired={worker: None}))
+    cluster.assert_names_dead_hosts(output)
+    assert cluster.address(worker) not in cluster.run(cluster.gateway, "nft list table inet javacluster")
+    cluster.playbook("site")
+    assert cluster.lives(worker) == lives
+
+
+def test_a_peer_that_lost_its_disk_is_installed_alone(cluster):
+    peer = cluster.followers()[0]
+    lives = cluster.lives(peer, *cluster.dead)
+    cluster.playbook("reset", "--limit", peer)
+    with cluster.measure("replace a host that lost its disk"):
+        cluster.playbook("site", "--limit", peer)
+    cluster.healthy()
+    assert cluster.lives(peer, *cluster.dead) == lives
+
+
+def test_all_nodes_restart_for_an_updated_jdk(cluster):
+    starts = cluster.read_starts()
+    with cluster.measure("use an updated JDK"):
+        cluster.playbook("rolling_update", "-e", "javacluster_restart=true")
+    assert cluster.find_restarted(starts) == cluster.live
+
+
+def test_all_hosts_but_the_only_gateway_reboot(cluster):
+    boots = {host: cluster.run(host, BOOT) for host in cluster.live}
+    with cluster.measure("reboot the hosts"):
+        output = cluster.playbook("reboot")
+    cluster.assert_names_dead_hosts(output)
+    assert f"skipped {cluster.gateway}, the only live gateway" in output
+    assert [host for host in cluster.live if cluster.run(host, BOOT) == boots[host]] == [cluster.gateway]
+    assert not any(cluster.on(host).file(f"{STATE}/drained.json").exists for host in cluster.live)
