@@ -15,7 +15,8 @@ from cluster.core.jobs.leader.lease_gate import LeaseGate
 from cluster.core.quorum import VoterSet
 from cluster.core.record import Record
 from cluster.ids import MAX_EPOCH_JUMP, Boot, Epoch, NodeId, Role
-from cluster.wire.messages import Fenced, Hello, Ping, Pong, Welcome
+from cluster.wire.messages import DispatchKey, Fenced, Finished, Hello, Ping, Pong, Refused, Welcome
+from tests.support import work
 
 ME = NodeId(1)
 TWO = NodeId(2)
@@ -132,3 +133,18 @@ def test_l3_resigning_leader_drops_its_held_frames() -> None:
     made.stop_leading()
     assert len(made) == 0
     assert made.release_one(0.1) == ()
+
+
+@pytest.mark.parametrize("has_lease", [True, False])
+def test_w4_wait_for_the_lease_is_no_slot_time_in_the_estimate_that_refuses_jobs(has_lease):
+    gate, _ = lease_gate()
+    gate.on_frame(FrameArrived(CHANNEL, hello(TWO)), 0.0, may_act=True)
+    work.welcome_gateway(gate.scheduler)
+    gate.scheduler.on_frame(work.GATEWAY_CHANNEL, work.submit("a"), 0.0)
+    finished = Finished(DispatchKey("a", EPOCH, 1), work.build_result())
+    gate.on_frame(FrameArrived(CHANNEL, finished), 28.0, may_act=has_lease)
+    gate.release_one(28.0)
+    steps = []
+    for name in "bcdefghi":
+        steps += gate.scheduler.on_frame(work.GATEWAY_CHANNEL, work.submit(name), 28.0)
+    assert bool(work.frames(steps, Refused)) == has_lease

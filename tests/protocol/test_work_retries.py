@@ -204,9 +204,9 @@ def test_w16_failure_whose_release_was_lost_counts_once(workers):
     scheduler = start(workers)
     finish(scheduler, 1, 1, STARVED)
     scheduler.on_channel_closed(10, "reset", 1.0)
-    welcome_worker(scheduler, 1, 1.0, kept=[DispatchKey("a", EPOCH, 1)])
-    effects = finish(scheduler, 1, 1, STARVED)
+    effects = welcome_worker(scheduler, 1, 1.0, kept=[DispatchKey("a", EPOCH, 1)])
     assert frames(effects, Release, 10) == [Release(("a",))]
+    effects += finish(scheduler, 1, 1, STARVED)
     assert frames(effects, Result) == []
     assert dict(scheduler.snapshot().counters)["retried"] == 1
 

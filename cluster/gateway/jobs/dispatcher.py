@@ -104,6 +104,14 @@ class _Sent:
     is_protected: bool = False
 
 
+@attrs.define
+class _Requeues:
+    """How often a job was requeued, and how often the reason was its deadline and not a refusal."""
+
+    total: int = 0
+    expired: int = 0
+
+
 @attrs.frozen
 class Backoff:
     """The backoff of a kind that no worker accepted: when it ends, by the node's clock, and its length."""
@@ -153,8 +161,7 @@ class Dispatcher:
         self._kinds: Counter[str] = Counter()
         self._bytes = 0
         self._backoffs: dict[str, Backoff] = {}
-        self._attempts: Counter[str] = Counter()
-        """How often jobs were requeued."""
+        self._requeues: dict[str, _Requeues] = {}
         self._held_s: float | None = None
         """Average time for which the latest jobs held a slot."""
         self._paused_until = 0.0
@@ -288,8 +295,9 @@ class Dispatcher:
             return
         self._backoffs.pop(sent.needs, None)
         may_rerun = sent.in_time and not (sent.is_protected and _has_failed_test(result))
-        if result.verdict is Verdict.EXPIRED and may_rerun and self._attempts[job.id] + 1 < ATTEMPTS_MAX:
-            self._requeue(sent)
+        attempts = self._requeues.get(job.id, _Requeues()).expired + 1
+        if result.verdict is Verdict.EXPIRED and may_rerun and attempts < ATTEMPTS_MAX:
+            self._requeue(sent, has_expired=True)
             return
         if not response.cached:
             self.record_slot_time(result)
@@ -314,20 +322,23 @@ class Dispatcher:
             if backoff is not None:
                 pause_s = increase_backoff(backoff.pause_s, max_s=BACKOFF_MAX_S)
             self._backoffs[sent.needs] = Backoff(self._clock.seconds() + pause_s, pause_s)
-        self._requeue(sent)
+        self._requeue(sent, has_expired=False)
 
-    def _requeue(self, sent: _Sent) -> None:
+    def _requeue(self, sent: _Sent, *, has_expired: bool) -> None:
         job = sent.job.id
-        if len(self._attempts) >= ATTEMPTS_KEPT:
-            self._attempts.clear()
-        self._attempts[job] += 1
-        behind = self._attempts[job]
+        if len(self._requeues) >= ATTEMPTS_KEPT:
+            self._requeues.clear()
+        requeues = self._requeues.setdefault(job, _Requeues())
+        requeues.total += 1
+        if has_expired:
+            requeues.expired += 1
+        behind = requeues.total
         self._release(sent)
         done = self._writer.do(lambda database: database.requeue(job, behind))
         done.addCallback(lambda _done: self._forget(sent))
 
     def _end(self, sent: _Sent, response: JobResponse) -> None:
-        self._attempts.pop(sent.job.id, None)
+        self._requeues.pop(sent.job.id, None)
         self._release(sent)
         self._finish(sent.job, response, lambda: self._forget(sent))
 
@@ -336,7 +347,7 @@ class Dispatcher:
         if not failure.check(CancelledError):
             self._end(sent, report_failure(sent.job.id, failure))
             return
-        self._attempts.pop(sent.job.id, None)
+        self._requeues.pop(sent.job.id, None)
         self._release(sent)
         self._forget(sent)
 

@@ -66,7 +66,7 @@ class JobSender:
         self._cancellations.on_channel_lost(now)
         for pending in self._table.jobs.values():
             pending.mark_channel_lost()
-            pending.queue_deadline = now + self._settings.queue_timeout_s
+            pending.queue_deadline = now + pending.requeue_timeout_s
             self._timers.set(timer_keys.SendTimeout(pending.job.id), pending.queue_deadline)
 
     def on_pong(self, nonce: int, now: float) -> Effects:
@@ -111,7 +111,7 @@ class JobSender:
     def explain_timeout(self, pending: PendingJob) -> Refusal:
         """Return the refusal for a job whose send timeout has passed."""
         if not self.is_connected:
-            return refusals.refuse_no_leader(self.no_leader_reason, self._settings.queue_timeout_s)
+            return refusals.refuse_no_leader(self.no_leader_reason, pending.requeue_timeout_s)
         kind = _classify(pending)
         if self._leader_supports(kind):
             return refusals.refuse_slow_leader()

@@ -66,6 +66,7 @@ class PendingJob:
         cache_key: the key for sharing the job and caching its result; None if its first client forbade both.
         deadline: when its first client stops waiting; the cluster stops working on it then.
         queue_deadline: when it has waited long enough for a leader and a worker (W11).
+        requeue_timeout_s: how long it may wait again after the loss of a leader.
         size: bytes of its program.
         tenant, share: those of its first client, for its turn in the queues.
         lease, is_client_retry, retries: see `Submit`.
@@ -82,6 +83,7 @@ class PendingJob:
     cache_key: CacheKey | None
     deadline: float
     queue_deadline: float
+    requeue_timeout_s: float
     size: int
     tenant: str
     share: int

@@ -247,6 +247,7 @@ class ClientRequests:
             cache_key=key,
             deadline=deadline,
             queue_deadline=now + (event.queue_s or self._settings.queue_timeout_s),
+            requeue_timeout_s=max(event.queue_s, self._settings.queue_timeout_s),
             size=program_bytes(program),
             tenant=event.tenant[:TENANT_MAX],
             share=min(max(event.share, 1), SHARE_MAX),

@@ -89,7 +89,6 @@ class JobDispatcher:
         self._job_table.attach_worker(job, worker.node)
         self._timers.clear(QueueTimeout(job))
         entry.dispatch_number += 1
-        entry.has_latest_dispatch_failed = False
         entry.overflow_refusal = overflow_refusal
         key = DispatchKey(job, self._epoch, entry.dispatch_number)
         if request.is_query:

@@ -131,6 +131,7 @@ class JobLifecycle:
             job=frame.job,
             gateway=gateway.node,
             queue_deadline=now + frame.queue_s,
+            requeue_timeout_s=max(frame.queue_s, self._settings.queue_timeout_s),
             deadline=now + frame.remaining_s,
             tenant=frame.tenant,
             share=frame.share,
@@ -220,7 +221,7 @@ class JobLifecycle:
         elif (refusal := self._job_table.find_overflow_refusal(job)) is not None:
             self._refuse(job, refusal)
         else:
-            request.queue_deadline = now + self._settings.queue_timeout_s
+            request.queue_deadline = now + request.requeue_timeout_s
             self._timers.set(QueueTimeout(job), request.queue_deadline)
             self._job_table.enqueue(job, head=True)
 

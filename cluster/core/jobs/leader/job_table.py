@@ -23,6 +23,7 @@ from cluster.core.shared.quota import CAPACITY_FACTOR, admits
 from cluster.core.shared.sizes import program_bytes, result_bytes
 from cluster.ids import NodeId
 from cluster.wire.jobs import Job, JobResult, Refusal, Retries
+from cluster.wire.messages import DispatchKey
 
 TOMBSTONES_MAX = 10_000
 """Ids of ended jobs that are remembered, so that results that come later are released at once (W8)."""
@@ -58,6 +59,7 @@ class JobRequest:
 
     Attributes:
         queue_deadline: when the job has waited long enough for a slot.
+        requeue_timeout_s: how long it may wait again after a run without a result.
         deadline: when its client stops waiting.
         tenant, share: the tenant whose turn the job takes in the queue, and that tenant's weight.
         job_lease: for a job in a shared database, a fencing token that rises with each gateway that takes
@@ -70,6 +72,7 @@ class JobRequest:
     job: Job
     gateway: NodeId
     queue_deadline: float
+    requeue_timeout_s: float
     deadline: float
     tenant: str
     share: int
@@ -99,7 +102,7 @@ class JobEntry:
         result_holders: the workers that store its result until the leader releases them.
         dispatched_to: the workers that have or had it. Only their results are accepted.
         retries: its earlier runs that failed or lost their worker, one for each retry (W16).
-        has_latest_dispatch_failed: the failure of the latest dispatch is among the retries.
+        failed_dispatches: by worker, the last dispatch whose failure this leader has handled and released.
         avoided: the workers that get it only if no other can run it.
         returned_by: the workers that have handed it back.
         overflow_refusal: the refusal that it was spared by its dispatch to a reserve worker (W18).
@@ -115,7 +118,7 @@ class JobEntry:
     result_holders: dict[NodeId, None] = attrs.Factory(dict)
     dispatched_to: set[NodeId] = attrs.Factory(set)
     retries: Retries = ()
-    has_latest_dispatch_failed: bool = False
+    failed_dispatches: dict[NodeId, DispatchKey] = attrs.Factory(dict)
     avoided: frozenset[NodeId] = frozenset()
     returned_by: frozenset[NodeId] = frozenset()
     overflow_refusal: Refusal | None = None

@@ -89,7 +89,7 @@ class LeaseGate:
             return ()  # live output may be lost (W13), and the gateway repeats input (D2)
         # This node's own frames are always buffered: there is no other copy, and no more than it has slots.
         if len(self._buffered) < self._settings.held_max or event.channel == OWN_CHANNEL:
-            self._buffered.append(event)
+            self._hold(self.scheduler, event)
             return ()
         # The sender still has everything that is in the frame, and sends it again on a new channel.
         return (CloseChannel(event.channel, "the leader without its lease holds too many frames"),)
@@ -100,8 +100,13 @@ class LeaseGate:
             return ()
         if may_act and not self._buffered:
             return self.scheduler.on_channel_closed(event.channel, event.reason, now)
-        self._buffered.append(event)
+        self._hold(self.scheduler, event)
         return ()
+
+    def _hold(self, scheduler: Scheduler, event: FrameArrived | ChannelClosed) -> None:
+        if not self._buffered:
+            scheduler.on_stalled()
+        self._buffered.append(event)
 
     def release_one(self, now: float) -> Steps:
         """Process the oldest buffered event, now that the lease is back."""

@@ -83,7 +83,7 @@ class SchedulerSnapshot:
 
 
 class Scheduler:
-    """Jobs, workers and gateways under one leader. `LeaseGate` calls it only while the lease holds."""
+    """Jobs, workers and gateways under one leader. `LeaseGate` lets it act only while the lease holds."""
 
     def __init__(
         self,
@@ -198,6 +198,12 @@ class Scheduler:
             self._cancel_gateway_jobs(node)
         self._stop_awaiting(node)
         return self._dispatch_and_take_effects(now)
+
+    def on_stalled(self) -> None:
+        """Stop measuring the present runs: their results wait for the lease, which is no time in a slot."""
+        for worker in self._workers.list_workers():
+            for dispatch in worker.dispatches.values():
+                dispatch.sent_at = None
 
     def set_only_voter(self, *, is_only_voter: bool) -> None:
         """Let the leader run jobs like any worker while it is the only voter (W3)."""

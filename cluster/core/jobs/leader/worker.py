@@ -56,7 +56,7 @@ class Worker:
         running: the number of slots in use.
         paused: it gets no jobs for a moment, because it handed one back or waits for a probe.
         dispatch_count: the programs that this leader has sent to it.
-        last_result_at: when its last result arrived.
+        last_listed_result_at: when the last of the results arrived that its HELLO has listed.
         ejected: it is out of the round robin, because it does worse than other workers (W17).
         last_failure_at: when it last failed a job.
         success_streak: the jobs that it has completed since it last failed one.
@@ -77,7 +77,7 @@ class Worker:
     running: int = 0
     paused: bool = False
     dispatch_count: int = 0
-    last_result_at: float = -inf
+    last_listed_result_at: float = -inf
     ejected: bool = False
     last_failure_at: float = -inf
     success_streak: int = 0

@@ -67,6 +67,9 @@ class WorkerReports:
             else:
                 self._stop_duplicate(worker, key)
             return
+        if self._is_handled_failure(worker, key):
+            self._release_result(worker, job)  # the first `Release` is lost, or has crossed the HELLO
+            return
         if entry is None:
             entry = self._job_table.add(job)
             self._timers.set(UnclaimedTimeout(job), now + self._settings.absence_s)
@@ -91,6 +94,10 @@ class WorkerReports:
         status = "is finished at" if finished else "runs at"
         self._outbox.log(f"job {job[:8]} {status} node {worker.node} already: not assigned again")
 
+    def _is_handled_failure(self, worker: Worker, key: DispatchKey) -> bool:
+        entry = self._job_table.jobs.get(key.job)
+        return entry is not None and entry.failed_dispatches.get(worker.node) == key
+
     def _stop_duplicate(self, worker: Worker, key: DispatchKey) -> None:
         self._workers.add_dispatch(worker, Dispatch(key, state=DispatchState.CANCELLED))
         self._outbox.send(worker.channel, CancelRun(self._epoch, (key.job,)))
@@ -98,13 +105,13 @@ class WorkerReports:
     def on_result_timeout(self, job: str, node: NodeId, now: float) -> None:
         """Run a job again whose worker has reported a stored result, and not sent it.
 
-        While other results arrive from that worker, flow control is the reason, and the wait goes on (W14).
+        While other results of that HELLO arrive, flow control is the reason, and the wait goes on (W14).
         """
         worker = self._workers.get_worker(node)
         assert worker is not None
         # An unclaimed job is always waited for: once forgotten, its late result would never be released.
         is_claimed = self._job_table.jobs[job].request is not None
-        wait_until = (worker.last_result_at if is_claimed else now) + self._settings.collect_s
+        wait_until = (worker.last_listed_result_at if is_claimed else now) + self._settings.collect_s
         if now < wait_until:
             self._timers.set(ResultTimeout(job, node), wait_until)
             return
@@ -148,6 +155,12 @@ class WorkerReports:
     def on_finished(self, worker: Worker, frame: Finished, now: float) -> None:
         """Take a result. The first one wins, of any dispatch, if its worker was given the job (W8)."""
         job = frame.key.job
+        if self._is_handled_failure(worker, frame.key):
+            if job not in worker.dispatches:  # otherwise a `Release` could delete the result of the retry
+                self._release_duplicate(worker, job)
+            return
+        if ResultTimeout(job, worker.node) in self._timers:
+            worker.last_listed_result_at = now
         result = frame.outcome
         is_complete = result.verdict not in _INCOMPLETE_VERDICTS
         dispatch = self._workers.remove_dispatch(worker, job)
@@ -166,7 +179,6 @@ class WorkerReports:
         if entry is None or (dispatch is None and worker.node not in entry.dispatched_to):
             self._counters.strays += 1
             return
-        worker.last_result_at = now
         self._job_table.detach_worker(job, worker.node)
 
         is_query = dispatch is not None and dispatch.kind is DispatchKind.QUERY
@@ -187,10 +199,9 @@ class WorkerReports:
         entry = self._job_table.jobs[job]
         failure = JobRetry(worker.node, cause)
         latest_key = DispatchKey(job, self._epoch, entry.dispatch_number)
-        is_latest = frame.key == latest_key and not entry.has_latest_dispatch_failed
-        if not is_latest and failure in entry.retries:
-            # The worker has sent this failure again, because the `Release` was lost. It counts only once.
-            self._requeue_failed_job(worker, job, now)
+        if frame.key != latest_key and failure in entry.retries:
+            # An earlier leader has counted this failure, and its `Release` was lost.
+            self._requeue_failed_job(worker, frame.key, now)
             return
 
         if entry.request is None or not entry.request.is_query:
@@ -200,23 +211,23 @@ class WorkerReports:
                 self._ejections.schedule_health_check(worker, now)
         runs_elsewhere = entry.state is JobState.RUNNING
         if self._job_table.find_overflow_refusal(job) is not None and not runs_elsewhere:
-            self._requeue_failed_job(worker, job, now)  # refuses the job
+            self._requeue_failed_job(worker, frame.key, now)  # refuses the job
             return
         if not runs_elsewhere and not self._retry_policy.allows(entry, worker, failure, now):
             self._accept_result(worker, job, frame.outcome, now)
             return
 
         self._retry_policy.record_failure(job, entry, failure)
-        if is_latest:
-            entry.has_latest_dispatch_failed = True
         self._counters.retried += 1
         self._outbox.log(f"job {job[:8]} runs again: worker {worker.node} {describe_cause(cause)}")
         if entry.request is not None:  # this frame also gives the gateway the retries, for the next leader
             report = LossCounted(self._epoch, job, entry.losses, worker.node, entry.retries)
             self._delivery.send(entry.request.gateway, report)
-        self._requeue_failed_job(worker, job, now)
+        self._requeue_failed_job(worker, frame.key, now)
 
-    def _requeue_failed_job(self, worker: Worker, job: str, now: float) -> None:
+    def _requeue_failed_job(self, worker: Worker, key: DispatchKey, now: float) -> None:
+        job = key.job
+        self._job_table.jobs[job].failed_dispatches[worker.node] = key
         self._release_result(worker, job)
         self._job_table.dequeue(job)  # a job that is queued already must now avoid this worker
         self._lifecycle.requeue(job, now)

@@ -165,6 +165,18 @@ def test_job_that_reaches_its_deadline_gets_three_attempts() -> None:
     assert len(sent(scene)) == 3
 
 
+def test_refusals_use_none_of_a_jobs_attempts() -> None:
+    scene = Scene()
+    job = send(scene)
+    for _ in range(3):
+        scene.end(job, refused(RefusalReason.QUEUE_TIMEOUT))
+        scene.clock.advance(2)
+    for _ in range(3):
+        assert job.response is None
+        scene.end(job, JobResult(Verdict.EXPIRED))
+    assert job.response is not None
+
+
 @pytest.mark.parametrize(
     ("protected", "verdict", "runs"), [(True, "failed", 1), (True, "not_run", 2), (False, "failed", 2)]
 )
