@@ -3,7 +3,8 @@
 PYTHON ?= python3 python3.11 python3.12 python3.13 python3.14 python3.15
 PEERS  ?=
 UP_OPTIONS ?=
-MARKERS ?= not by_hand
+MARKERS ?= not lengthy
+PYTEST_OPTIONS ?=
 PART ?=
 
 PARTS := unit protocol simulation fuzz engine hostile integration releases browser
@@ -64,16 +65,16 @@ drill: system $(VENV)/.runtime ## fault injection test of a cluster under load; 
 ##@ Development
 
 .PHONY: test
-test: $(if $(PART),test-all,test-quick) ## run the quick tests and each main path; PART=engine runs all of tests/engine
+test: $(if $(PART),test-all,test-quick) ## run the quick tests and each main path; PART=engine runs tests/engine
 
 .PHONY: test-quick
 test-quick: system $(VENV)/.tests bundle
-	$(PYTEST) -m quick
+	$(PYTEST) $(PYTEST_OPTIONS) -m quick
 
 .PHONY: test-all
 test-all: system $(VENV)/.development bundle ## also run the long tables, host faults, sandbox attacks, documentation examples
 	$(if $(UNKNOWN_PARTS),$(error unknown part $(UNKNOWN_PARTS): name one of $(PARTS), or a folder in it))
-	$(PYTEST_WITH_CLUSTERS) -m '$(MARKERS)' --durations=20 $(addprefix tests/,$(PART))
+	$(PYTEST_WITH_CLUSTERS) $(PYTEST_OPTIONS) -m '$(MARKERS)' --durations=20 $(addprefix tests/,$(PART))
 
 .PHONY: sim
 sim: $(VENV)/.development ## deterministic simulation of clusters with fault injection; SEEDS=2000
@@ -87,7 +88,7 @@ sim: $(VENV)/.development ## deterministic simulation of clusters with fault inj
 namespaces: system $(VENV)/.development ## partition, pause and kill real nodes in network namespaces (root)
 	@if [ "$$(id -u)" != 0 ]; then echo 'namespaces needs root: it makes network namespaces' >&2; exit 69; fi
 	@scripts/prepare packages ip:iproute2 nft:nftables faketime:faketime
-	$(BIN)/pytest -m 'by_hand or not by_hand' tests/integration/test_protocol_in_namespaces.py
+	$(BIN)/pytest -m '' tests/integration/test_protocol_in_namespaces.py
 
 .PHONY: fuzz
 fuzz: $(VENV)/.fuzz ## fuzz the parsers; SECONDS=30 for each
@@ -97,13 +98,13 @@ fuzz: $(VENV)/.fuzz ## fuzz the parsers; SECONDS=30 for each
 test-hosts: test-machines $(if $(SCENARIO),,test-containers) ## test Vagrant, Ansible and Compose on temporary hosts (root, Debian); SCENARIO=store, or ALL=1
 
 .PHONY: test-machines
-test-machines: host-tools
+test-machines: host-packages $(VENV)/.hosts
 	@failed=; for scenario in $(if $(ALL),$$(tests/hosts/run --list),$(or $(SCENARIO),update)); do \
 	  tests/hosts/run "$$scenario" || failed="$$failed $$scenario"; \
 	done; if [ -n "$$failed" ]; then echo "failed scenarios:$$failed" >&2; exit 1; fi
 
-.PHONY: host-tools
-host-tools: $(VENV)/.hosts
+.PHONY: host-packages
+host-packages:
 	@if [ "$$(id -u)" != 0 ]; then echo 'test-hosts needs root: it makes machines and a bridge' >&2; exit 69; fi
 	@if ! command -v apt-get >/dev/null; then echo 'test-hosts makes its machines on Debian only' >&2; exit 69; fi
 	@. tests/hosts/machines.sh && install_packages $(HOSTS_PACKAGES)
@@ -113,10 +114,8 @@ test-containers: $(VENV)/.tests
 	@tests/containers/run
 
 .PHONY: test-release
-test-release: system $(VENV)/.hosts bundle ## run the tests that continuous integration leaves to a release (root, Debian)
-	$(PYTEST) -m '(lengthy or deferrable) and not by_hand'
-	$(BIN)/pytest -m by_hand tests/releases/test_update.py tests/integration/test_drill.py
-	@$(MAKE) test-machines
+test-release: ## run all that continuous integration omits (root, Debian); PART=hostile, or RESUME=1
+	@.ci/release $(PART)
 
 .PHONY: test-libvirt
 test-libvirt: system $(VENV)/.ansible ## test `vagrant up` with libvirt under software emulation (root, Debian 12)
@@ -137,8 +136,8 @@ test-kubernetes: $(VENV)/.tests ## test scaling and upgrades of the Helm chart u
 	@tests/kubernetes/run
 
 .PHONY: hostile
-hostile: system $(VENV)/.development ## run the sandbox security tests; ROWS=exhaustive runs only the slow ones
-	$(BIN)/pytest -m '$(or $(ROWS),exhaustive or not exhaustive)' tests/hostile tests/engine
+hostile: system $(VENV)/.development ## run the sandbox security tests; ROWS='not lengthy' omits the rare cases
+	$(BIN)/pytest -m '$(subst exhaustive,not quick,$(ROWS))' tests/hostile tests/engine
 
 .PHONY: hostile-cgroup2
 hostile-cgroup2: $(VENV)/.development ## run the resource limit tests in an emulated machine with cgroup v2 (root, Debian)
@@ -148,7 +147,15 @@ hostile-cgroup2: $(VENV)/.development ## run the resource limit tests in an emul
 	@tests/hostile/machine/run
 
 .PHONY: lint
-lint: $(VENV)/.development linters ## run the linters, the type checkers and the import rules
+lint: lint-code lint-ansible ## run the linters, the type checkers and the import rules
+
+# ansible-lint also checks the syntax of every playbook, with the ansible-playbook on the PATH.
+.PHONY: lint-ansible
+lint-ansible: $(VENV)/.hosts
+	PATH="$(abspath $(BIN)):$$PATH" ANSIBLE_HOME="$(CURDIR)/build/ansible" ansible-lint -q </dev/null
+
+.PHONY: lint-code
+lint-code: $(VENV)/.development linters
 	$(BIN)/ruff check .
 	$(BIN)/ruff format --check .
 	$(BIN)/mypy

@@ -1,8 +1,29 @@
 # shellcheck shell=sh
-# The stages of .ci/run and their times. Needs `work` of scripts/runs.sh.
+# Runs the stages of the current `job`, and records their times and results. Needs scripts/runs.sh.
+
+# The caller's variables must not change which tests run, or on which hosts.
+unset MAKEFLAGS MAKELEVEL PART MARKERS SCENARIO ALL RESUME PYTEST_OPTIONS PYTEST_ADDOPTS HOSTS_INVENTORY KEEP
+PATH=$PWD/build/helm/bin:$PATH
 
 stage_name=
 stage_pid=
+
+check_names() { # check_names KIND KNOWN_NAMES NAME...
+  kind=$1 known=$2
+  shift 2
+  for name; do
+    case " $known " in
+      *" $name "*) ;;
+      *) echo "unknown $kind $name: name one of $known" >&2; exit 64 ;;
+    esac
+  done
+}
+
+begin_reports() { # begin_reports DIRECTORY
+  export REPORTS="$PWD/$1"
+  rm -rf "$REPORTS"
+  mkdir -p "$REPORTS"
+}
 
 # The busy time of the whole machine, because nodes and containers are no children that a shell could wait for.
 read_cpu_seconds() {
@@ -10,7 +31,7 @@ read_cpu_seconds() {
 }
 
 record_stage() { # record_stage RESULT
-  printf '%s\t%s\t%s\t%s\n' "$stage_name" "$(($(date +%s) - stage_wall))" "$(($(read_cpu_seconds) - stage_cpu))" "$1" \
+  printf '%s\t%s\t%s\t%s\t%s\n' "${job:?}" "$stage_name" "$(($(date +%s) - stage_wall))" "$(($(read_cpu_seconds) - stage_cpu))" "$1" \
     >>"${work:?}/stages"
   stage_pid=
 }
@@ -18,7 +39,7 @@ record_stage() { # record_stage RESULT
 stage() { # stage NAME SECONDS COMMAND...: no stage may hang
   stage_name=$1 stage_limit=$2 stage_wall=$(date +%s) stage_cpu=$(read_cpu_seconds)
   shift 2
-  printf '\n=== %s: %s\n' "$stage_name" "$*"
+  printf '\n=== %s: %s\n' "$job" "$*"
   # In the background, because a shell runs no trap before its foreground command has ended.
   timeout --kill-after=120 "$stage_limit" "$@" </dev/null &
   stage_pid=$!
@@ -40,16 +61,30 @@ interrupt_stage() { # lets the running stage clean up
   fi
 }
 
-print_stages() {
-  if [ ! -e "${work:?}/stages" ]; then return; fi
-  awk -F '\t' 'BEGIN { format = "%-30s %8s %8s  %s\n"; printf "\n" format, "stage", "wall, s", "CPU, s", "result" }
-    { printf format, $1, $2, $3, $4; wall += $2; cpu += $3 }
-    END { printf "%-30s %8s %8s\n", "total", wall, cpu }' "$work/stages"
+describe_job() { # describe_job JOB: prints `passed`, `FAILED` or `not run`
+  touch "${work:?}/stages"
+  awk -F '\t' -v job="$1" '$1 == job { ran = 1; if ($5 != "ok") failed = 1 }
+    END { print failed ? "FAILED" : ran ? "passed" : "not run" }' "$work/stages"
 }
 
-print_slowest_modules() { # print_slowest_modules FILE: its lines are SECONDS MODULE
-  if [ ! -e "$1" ]; then return; fi
-  printf '\n%8s  %s\n' 'wall, s' 'slowest test modules, with the fixtures that they started'
-  awk '{ seconds[$2] += $1 } END { for (module in seconds) printf "%8.0f  %s\n", seconds[module], module }' "$1" |
-    sort -rn | awk 'NR <= 40'
+has_failed() { # has_failed JOB
+  [ "$(describe_job "$1")" = FAILED ]
+}
+
+remove_machines() { # those of host tests that were killed before they could remove them
+  if [ "$(id -u)" = 0 ] && command -v lxc-ls >/dev/null; then
+    timeout 600 tests/hosts/remove-leftovers </dev/null || echo 'warning: test machines may be left' >&2
+  fi
+}
+
+clean_up_job() {
+  kill_own_processes
+  remove_machines
+}
+
+print_stages() {
+  touch "${work:?}/stages"
+  awk -F '\t' 'BEGIN { format = "%-8s %-45s %8s %8s  %s\n"; printf "\n" format, "job", "stage", "wall, s", "CPU, s", "result" }
+    { printf format, $1, $2, $3, $4, $5; wall += $3; cpu += $4 }
+    END { printf "%-54s %8d %8d\n", "total", wall, cpu }' "$work/stages"
 }

@@ -1,9 +1,8 @@
 """Lints new Java and shell files with `javac -Xlint:all`, Checkstyle and ShellCheck.
 
-    python -m scripts.lint [BASELINE]
+    python -m scripts.lint
 
-Files of the baseline commit are exempt, also after a move. So is Java in `tests/`, which stands for users'
-programs.
+The files in `lint-exempt.txt` are exempt. So is Java in `tests/`, which stands for users' programs.
 """
 
 from __future__ import annotations
@@ -22,9 +21,7 @@ from cluster.java.jdk.compilation import QUICK, compile_parts
 from cluster.java.jdk.find import Jdk, find
 from cluster.java.windows.toolkit import EXPORTS
 
-BASELINE = "7eccd745"
-"""Release 0.3.0."""
-
+_EXEMPT = Path("scripts/lint-exempt.txt")
 _CHECKSTYLE_JAR = "/usr/share/java/checkstyle.jar"
 _HARNESS = Path("cluster/java/harness")
 _TOOLKIT = _HARNESS / "windows"
@@ -37,26 +34,15 @@ _SHEBANG = re.compile(rb"#!\s*\S*/(env\s+)?(ba|da|k)?sh\b")
 _DIAGNOSTIC = re.compile(r"^(?P<path>\S+\.java):\d+: (?P<kind>warning|error): .*(\n[ \t].*)*", re.MULTILINE)
 
 
-def list_new_files(baseline: str) -> list[Path]:
-    """Return the files of the working tree that are not files of the baseline, moved or not."""
-    exempt = set(_git("ls-tree", "-r", "-z", "--name-only", baseline))
-    changes = ("-z", "--name-status", "--find-renames", "-l0", "--diff-filter=DR")
-    # Commit by commit, because later edits make a moved file too different for git to recognize.
-    history = _git("log", "--reverse", "--topo-order", "--format=", *changes, f"{baseline}..HEAD")
-    fields = iter(history + _git("diff", *changes, "HEAD"))
-    for status in fields:
-        old = next(fields)
-        new = [next(fields)] if status.startswith("R") else []
-        if old in exempt:
-            exempt.remove(old)
-            exempt.update(new)
-    present = set(_git("ls-files", "-z", "--cached", "--others", "--exclude-standard"))
-    return [path for path in map(Path, sorted(present - exempt)) if path.is_file()]
+def _list_files() -> set[Path]:
+    output = subprocess.run(["scripts/list-files"], stdout=subprocess.PIPE, check=True).stdout
+    paths = map(Path, os.fsdecode(output).split("\0"))
+    return {path for path in paths if path.is_file()}
 
 
-def _git(*arguments: str) -> list[str]:
-    output = subprocess.run(["git", *arguments], stdout=subprocess.PIPE, check=True).stdout
-    return [field for field in os.fsdecode(output).split("\0") if field]
+def _read_exempt_files() -> set[Path]:
+    lines = _EXEMPT.read_text(encoding="utf-8").splitlines()
+    return {Path(line) for line in lines if line and not line.startswith("#")}
 
 
 def _is_shell(path: Path) -> bool:
@@ -125,15 +111,14 @@ def _select(messages: str, directory: Path, files: Sequence[Path]) -> Iterator[s
             yield f"{path}{found[0].removeprefix(found['path'])}"
 
 
-def main(baseline: str = BASELINE) -> int:
+def main() -> int:
     """Print the findings, and return the exit status."""
-    if subprocess.run(["git", "cat-file", "-e", baseline], capture_output=True, check=False).returncode:
-        print(f"Java and shell files are NOT linted without commit {baseline}: git fetch --unshallow")
-        return 0
-    new = list_new_files(baseline)
+    files = _list_files()
+    exempt = _read_exempt_files()
+    new = sorted(files - exempt)
     shell = [path for path in new if _is_shell(path)]
     java = [path for path in new if path.suffix == ".java" and not path.is_relative_to("tests")]
-    findings: list[str] = []
+    findings = [f"{_EXEMPT}: {path} is missing: update its line" for path in sorted(exempt - files)]
     if shell:
         findings += _run_linter(("shellcheck", "--format=gcc"), shell)
     if java:
@@ -145,6 +130,6 @@ def main(baseline: str = BASELINE) -> int:
 
 if __name__ == "__main__":
     try:
-        sys.exit(main(*sys.argv[1:]))
+        sys.exit(main())
     except (EnvironmentFault, FileNotFoundError) as error:
         sys.exit(f"{error}; `make lint` installs the tools")

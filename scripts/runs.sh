@@ -63,8 +63,12 @@ begin_run() { # begin_run NAME: sets `run_id` and `work`, and marks all processe
   export "$(format_marker "$run_id")"
 }
 
-end_run() {
-  unset "$(format_marker "$run_id" | cut -d = -f 1)"
+kill_own_processes() (
+  unset "$(format_marker "$run_id" | cut -d = -f 1)" # or the search would find itself
   kill_processes "$run_id"
+)
+
+end_run() {
+  kill_own_processes
   rm -rf --one-file-system "$work"
 }

@@ -1,6 +1,6 @@
-"""`.ci/run` reports the times of its stages, and removes what a killed run left, and nothing else.
+"""`.ci/run` and `.ci/release` continue after a failure, say what ran, and remove what a killed run left.
 
-The script runs in a copy of its files, where `make` and the installers only record their arguments.
+The scripts run in a copy of their files, where `make` and the installers only record their arguments.
 """
 
 import os
@@ -8,6 +8,7 @@ import re
 import shutil
 import signal
 import subprocess
+import tomllib
 
 import psutil
 import pytest
@@ -15,11 +16,18 @@ import pytest
 from tests.integration.live import eventually
 from tests.support.repository import ROOT
 
+pytestmark = pytest.mark.exhaustive
+
+REPORT = """<testsuite>
+<testcase classname="tests.unit.test_a" name="test_1" time="2.0"/>
+<testcase classname="tests.unit.test_a" name="test_2" time="1.0"><skipped message="needs root"/></testcase>
+<testcase classname="tests.engine.test_b" name="test_3" time="7.4"><error message="no JDK"/></testcase>
+</testsuite>"""
 RECORD = '#!/bin/sh\necho "${0##*/} $*" >>calls\n'
 MAKE = f"""{RECORD}
 case $1 in
   up) setsid sleep 600 >/dev/null 2>&1 & echo $! >>daemons ;;
-  test) printf '2.0 tests/a.py\\n7.4 tests/b.py\\n1.0 tests/a.py\\n' >>"$JAVACLUSTER_MODULE_TIMES" ;;
+  test) cp report.xml "$REPORTS" ;;
 esac
 if [ "$1" = "$HANG" ]; then echo $$ >hanging.part; mv hanging.part hanging; exec sleep 600; fi
 [ "$1" != "$FAIL" ] || exit 3
@@ -31,20 +39,32 @@ class Checkout:
         self.root = root
         self.runs = []
         shutil.copytree(ROOT / ".ci", root / ".ci")
-        for folder in ("scripts", "bin", "tmp", "tests/hosts", "tests/containers"):
+        for folder in ("scripts", "bin", "tmp", "tests/hosts"):
             (root / folder).mkdir(parents=True)
-        shutil.copy(ROOT / "scripts/runs.sh", root / "scripts")
-        stubs = (".ci/check-gateway", "scripts/prepare", "scripts/step", "scripts/try-python", "bin/helm")
-        stubs += ("tests/hosts/remove-leftovers", "tests/containers/run")
+        for name in (
+            "scripts/runs.sh",
+            "scripts/list-files",
+            "scripts/summarize_tests.py",
+            "tests/hosts/run",
+        ):
+            shutil.copy(ROOT / name, root / name)
+        (root / ".gitignore").write_text("*\n!/source\n")
+        (root / "source").touch()
+        (root / "report.xml").write_text(REPORT)
+        (root / ".ci/release-parts.txt").write_text("first make up\nsecond  make sim\n")
+        (root / "tests/hosts/scenarios.txt").write_text("update\nstore\n")
+        stubs = (".ci/check-gateway", ".ci/install", "scripts/prepare", "tests/hosts/remove-leftovers")
         for name, text in {**dict.fromkeys(stubs, RECORD), "bin/make": MAKE}.items():
             (root / name).write_text(text)
             (root / name).chmod(0o755)
 
-    def start(self, hang="", fail=""):
+    def start(self, command=".ci/run", hang="", fail="", **variables):
         path = f"{self.root}/bin:{os.environ['PATH']}"
         environment = {**os.environ, "PATH": path, "TMPDIR": f"{self.root}/tmp", "HANG": hang, "FAIL": fail}
         with (self.root / "output").open("w") as output:
-            run = subprocess.Popen([self.root / ".ci/run"], env=environment, stdout=output, stderr=output)
+            run = subprocess.Popen(
+                command.split(), cwd=self.root, env=environment | variables, stdout=output, stderr=output
+            )
         self.runs.append(run)
         if hang:
             eventually((self.root / "hanging").exists, "the stage has begun")
@@ -52,6 +72,12 @@ class Checkout:
 
     def read(self, name):
         return (self.root / name).read_text()
+
+    def take_targets(self):
+        """Return the target of each `make` since the last call."""
+        targets = re.findall(r"(?m)^make (?:--\S+ )*(\S+)", self.read("calls"))
+        (self.root / "calls").unlink()
+        return targets
 
     def list_survivors(self):
         """Return the daemons of `make up` and the hanging stage, if they still run."""
@@ -74,27 +100,83 @@ def checkout(tmp_path):
 
 
 def read_results(checkout):
-    return dict(re.findall(r"^(\S.*?) +\d+ +\d+  (\S.*)$", checkout.read("output"), re.MULTILINE))
+    return dict(re.findall(r"(?m)^quick +(\S.*?) +\d+ +\d+  (\S.*)$", checkout.read("output")))
 
 
-def test_run_calls_the_readmes_commands_repeats_no_test_and_leaves_nothing(checkout):
+def read_parts(checkout):
+    table = checkout.read("output").partition("minutes  result")[2]
+    return dict(re.findall(r"(?m)^(\S+) +\d+  (.*)$", table))
+
+
+def test_run_has_the_readmes_order_and_each_folder_once_and_leaves_nothing(checkout):
     assert checkout.start().wait() == 0, checkout.read("output")
-    calls = checkout.read("calls").splitlines()
-    slower = "make test-all MARKERS=not quick and not deferrable and not by_hand and not lengthy"
-    assert calls.index("make up") < calls.index("make down") < calls.index("make test") < calls.index(slower)
-    assert calls.index(slower) < calls.index(
-        "make test-all MARKERS=deferrable and not by_hand and not lengthy"
-    )
-    assert set(read_results(checkout).values()) == {"ok"}
-    assert re.search(r"7  tests/b.py\n +3  tests/a.py\n", checkout.read("output"))
+    pattern = r"PART=(.*) MARKERS=not quick and not lengthy PYTEST_OPTIONS=--strict-skips "
+    folders = " ".join(re.findall(pattern, checkout.read("calls"))).split()
+    paths = tomllib.loads((ROOT / "pyproject.toml").read_text())["tool"]["pytest"]["testpaths"]
+    assert sorted(f"tests/{folder}" for folder in folders) == sorted(paths)
+    assert checkout.take_targets()[:4] == ["up", "test", "down", "lint"]
+    assert "quick: passed\nengine: passed\ncluster: passed\ndeploy: passed\n" in checkout.read("output")
     assert checkout.list_survivors() == []
     assert list((checkout.root / "tmp").iterdir()) == []
 
 
-def test_failed_stage_ends_the_run_and_the_table(checkout):
-    assert checkout.start(fail="test").wait() == 3
-    assert list(read_results(checkout).items())[-2:] == [("make lint", "ok"), ("make test", "exit status 3")]
+def test_failed_job_fails_the_run_and_stops_no_other_job(checkout):
+    assert checkout.start(fail="test").wait() == 1
+    assert read_results(checkout)["make test"] == "exit status 3"
+    output = checkout.read("output")
+    assert "quick: FAILED\nengine: passed\ncluster: passed\ndeploy: passed\n" in output
+    assert re.search(r"7  tests.engine.test_b\n +3  tests.unit.test_a\n", output)
+    assert "skipped 1 in tests.unit.test_a: needs root\nFAILED tests.engine.test_b::test_3: no JDK" in output
+    assert "total: 1 passed, 1 failed, 1 skipped" in output
     assert checkout.list_survivors() == []
+
+
+def test_named_job_installs_its_tools_and_reports_no_earlier_results(checkout):
+    (checkout.root / "build/reports/engine").mkdir(parents=True)
+    (checkout.root / "build/reports/engine/old.xml").write_text(REPORT)
+    assert checkout.start(".ci/run engine").wait() == 0
+    assert "install tests" in checkout.read("calls")
+    assert checkout.take_targets() == ["test-all"]
+    assert "quick: not run\nengine: passed\ncluster: not run\n" in checkout.read("output")
+    assert "test_a" not in checkout.read("output")
+
+
+@pytest.mark.parametrize("script", [".ci/run", ".ci/release", "tests/hosts/run"])
+def test_unknown_name_is_refused_with_the_known_ones(checkout, script):
+    assert checkout.start(f"{script} typo").wait() == 64
+    assert " typo: name one of " in checkout.read("output")
+
+
+def test_release_continues_after_a_failure_and_resumes_with_the_failed_part(checkout):
+    assert checkout.start(".ci/release", fail="sim").wait() == 1
+    assert checkout.take_targets() == ["up", "sim", "test-machines"]
+    failed = "FAILED: make test-release PART=second"
+    assert read_parts(checkout) == {"first": "passed", "second": failed, "hosts-store": "passed"}
+    assert checkout.list_survivors() == []
+
+    (checkout.root / "source").write_text("corrected")
+    assert checkout.start(".ci/release", RESUME="1").wait() == 0
+    assert checkout.take_targets() == ["sim"]
+    outdated = "passed, but files have changed since"
+    assert read_parts(checkout) == {"first": outdated, "second": "passed", "hosts-store": outdated}
+
+
+def test_interrupted_release_counts_no_result_of_the_run_before(checkout):
+    assert checkout.start(".ci/release").wait() == 0
+    run = checkout.start(".ci/release", hang="sim")
+    run.terminate()
+    assert run.wait() == 128 + signal.SIGTERM
+    results = [result.partition(":")[0] for result in read_parts(checkout).values()]
+    assert results == ["passed", "interrupted", "not run"]
+    assert checkout.list_survivors() == []
+
+
+def test_each_module_of_the_host_tests_is_in_one_scenario():
+    rows = re.findall(
+        r"(?m)^[a-z].* (?:bare|installed|updated) +(.*)", (ROOT / "tests/hosts/scenarios.txt").read_text()
+    )
+    listed = [f"test_{name}.py" for row in rows for name in row.split()]
+    assert sorted(listed) == sorted(path.name for path in ROOT.glob("tests/hosts/test_*.py"))
 
 
 @pytest.mark.parametrize(("first", "second", "status"), [(0, 0, 0), (3, 0, 3), (0, 4, 4)])
@@ -110,7 +192,7 @@ def test_sigterm_stops_the_stage_and_the_cluster_and_prints_the_table(checkout):
     run.terminate()
     assert run.wait() == 128 + signal.SIGTERM
     assert read_results(checkout)["make up"] == "interrupted"
-    assert checkout.read("calls").endswith("make down\n")
+    assert checkout.take_targets() == ["up", "down"]
     assert checkout.list_survivors() == []
 
 

@@ -1,4 +1,4 @@
-"""`make lint` checks new Java and shell files, and leaves those of the baseline alone."""
+"""`make lint` checks new Java and shell files, and needs no git history."""
 
 from __future__ import annotations
 
@@ -14,39 +14,33 @@ BAD_SHELL = "#!/bin/sh\n" + "".join(f"echo $unquoted{number}\n" for number in ra
 BAD_JAVA = "import java.util.*;\n\nfinal class NAME {\n    List items;\n}\n"
 GOOD_JAVA = "import java.util.List;\n\nfinal class NAME {\n    List<String> items;\n}\n"
 
-pytestmark = pytest.mark.skipif(
-    not (shutil.which("shellcheck") and shutil.which("checkstyle")), reason="`make lint` installs the linters"
-)
+HAS_LINTERS = shutil.which("shellcheck") and shutil.which("checkstyle")
+
+pytestmark = [
+    pytest.mark.exhaustive,
+    pytest.mark.skipif(not HAS_LINTERS, reason="`make lint` installs the linters"),
+]
 
 
 class Repository:
-    """A repository with the linter and the harness, whose first commit is the baseline."""
+    """An unpacked source archive with the linter and the harness. Its first files are exempt."""
 
     def __init__(self, path):
         self.path = path
         for name in ("cluster", "scripts"):
-            shutil.copytree(ROOT / name, path / name, ignore=shutil.ignore_patterns("bundle"))
-        self.write(".gitignore", "__pycache__\n")
+            shutil.copytree(ROOT / name, path / name, ignore=shutil.ignore_patterns("bundle", "__pycache__"))
+        self.write(".gitignore", "__pycache__\n/build/\n")
         self.write("old/run", BAD_SHELL)
         self.write("old/Old.java", BAD_JAVA)
-        self.git("init")
-        self.commit()
-        self.git("tag", "baseline")
-
-    def git(self, *arguments):
-        author = ("-c", "user.name=test", "-c", "user.email=test@example.org", "-c", "commit.gpgSign=false")
-        subprocess.run(["git", *author, *arguments], cwd=self.path, capture_output=True, check=True)
-
-    def commit(self):
-        self.git("add", "--all")
-        self.git("commit", "--message", "change")
+        names = [str(file.relative_to(path)) for file in path.rglob("*") if file.is_file()]
+        self.write("scripts/lint-exempt.txt", "\n".join(names))
 
     def write(self, name, text):
         (self.path / name).parent.mkdir(parents=True, exist_ok=True)
         (self.path / name).write_text(text.replace("NAME", Path(name).stem))
 
-    def lint(self, baseline="baseline"):
-        command = [sys.executable, "-m", "scripts.lint", baseline]
+    def lint(self):
+        command = [sys.executable, "-m", "scripts.lint"]
         done = subprocess.run(command, cwd=self.path, capture_output=True, text=True, check=False)
         return done.returncode, done.stdout + done.stderr
 
@@ -56,29 +50,22 @@ def repository(tmp_path):
     return Repository(tmp_path)
 
 
-def test_baseline_files_stay_exempt_after_moves_and_rewrites(repository):
-    repository.git("mv", "old", "moved")
-    repository.commit()
-    repository.write("moved/run", "#!/bin/sh\ncd $1\n")
-    repository.commit()
-    repository.git("mv", "moved", "staged")
-    assert repository.lint() == (0, "linted 0 Java and 0 shell files\n")
-
-
-def test_a_bad_new_shell_file_fails_even_with_the_name_of_an_old_one(repository):
-    repository.git("mv", "old", "moved")
-    repository.commit()
-    repository.write("old/run", BAD_SHELL)
-    repository.commit()
-    repository.write("untracked.sh", BAD_SHELL)
+@pytest.mark.parametrize("is_clone", [False, True])
+def test_a_bad_shell_file_fails_unless_it_is_exempt_or_ignored(repository, is_clone):
+    if is_clone:
+        subprocess.run(["git", "init", "--quiet", repository.path], check=True)
+    repository.write("new/run", BAD_SHELL)
+    repository.write("build/run", BAD_SHELL)
     status, output = repository.lint()
     assert status == 1
-    assert all(text in output for text in ("old/run:2:", "untracked.sh:2:", "SC2086"))
-    assert "moved/" not in output
+    assert all(text in output for text in ("new/run:2:", "SC2086", "linted 0 Java and 1 shell files"))
 
 
-def test_a_missing_baseline_is_reported(repository):
-    assert "NOT linted without commit absent: git fetch --unshallow" in repository.lint("absent")[1]
+def test_an_exemption_without_its_file_fails(repository):
+    (repository.path / "old/run").unlink()
+    status, output = repository.lint()
+    assert status == 1
+    assert "old/run is missing" in output
 
 
 JAVA = (
@@ -88,7 +75,6 @@ JAVA = (
 )
 
 
-@pytest.mark.exhaustive
 def test_bad_new_java_files_fail_javac_and_checkstyle(repository):
     for name in JAVA:
         repository.write(name, BAD_JAVA)
@@ -100,7 +86,6 @@ def test_bad_new_java_files_fail_javac_and_checkstyle(repository):
     assert output.count("warning: [") == output.count("[AvoidStarImport]") == len(JAVA)
 
 
-@pytest.mark.exhaustive
 def test_good_new_java_files_pass(repository):
     for name in JAVA:
         repository.write(name, GOOD_JAVA)

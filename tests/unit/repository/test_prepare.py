@@ -261,7 +261,7 @@ def test_linters_names_the_missing_packages(tmp_path: Path, release: str, says: 
 
 
 def test_makefile_and_ci_install_packages_only_through_prepare() -> None:
-    for name in ("Makefile", ".ci/run"):
+    for name in ("Makefile", ".ci/run", ".ci/install"):
         assert "apt-get" not in (ROOT / name).read_text().replace("command -v apt-get", "")
 
 
