@@ -184,7 +184,7 @@ class LinkMonitor:
 
     def _report(self, unreached: dict[NodeId, str]) -> tuple[Log, ...]:
         lines = [
-            f"WARNING: node {peer} is alive, but {detail}: check the network and the firewalls between them"
+            f"WARNING: node {peer} is alive, but {detail}: check the firewalls and the MTU between them"
             for peer, detail in unreached.items()
             if peer not in self._unreached
         ]

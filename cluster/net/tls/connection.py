@@ -51,6 +51,9 @@ def enable_keepalive(transport: object) -> None:
 HANDSHAKE_S = 5.0
 """A connection whose TLS handshake takes longer is closed."""
 
+STALLED_HANDSHAKE = "TCP connects, but TLS stalls: check the MTU with `ping -M do`"
+"""The certificates are a connection's first large packets, so a path that drops those fails here."""
+
 FIRST_FRAME_S = 5.0
 """A peer that dialled us must send HELLO within this time after the handshake, or its channel is closed."""
 
@@ -148,7 +151,7 @@ class Channel(Protocol):
         """Wait for the TLS handshake, for a limited time."""
         self.transport.setTcpNoDelay(True)
         enable_keepalive(self.transport.transport)
-        self._abort_after(HANDSHAKE_S, "no TLS handshake in time", "handshake_timeout")
+        self._abort_after(HANDSHAKE_S, STALLED_HANDSHAKE, "handshake_timeout")
 
     def handshakeCompleted(self) -> None:
         """Read the peer's identity from its certificate; no frame reaches the owner before (X2)."""

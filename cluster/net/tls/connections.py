@@ -49,6 +49,7 @@ from cluster.net.tls.connection import Channel
 from cluster.net.tls.identity import Identity
 from cluster.net.tls.link_check import LinkCheck
 from cluster.net.tls.refusal import explain_dial_error
+from cluster.net.tls.silence import SILENCE_MAX_S, measure_silence_s
 from cluster.net.udp.addresses import is_ip_address
 from cluster.wire.messages import Frame
 
@@ -117,6 +118,12 @@ def build_endpoints(
     }
 
 
+def _name_peer(channel: Channel) -> str:
+    """Name the other end for the log. An incoming connection has only an address before its handshake."""
+    node = channel.dialled if channel.peer is None else channel.peer
+    return channel.address if node is None else f"node {node}"
+
+
 class DialState:
     """State of dialling from `Dial` until `StopDialling`: one attempt, channel or backoff at a time."""
 
@@ -127,12 +134,14 @@ class DialState:
         self.attempt: Deferred[IProtocol] | None = None
         self.channel: Channel | None = None
         self.backoff_timer: IDelayedCall | None = None
+        self.silence_timer: IDelayedCall | None = None
         self.last_error = ""
 
     def cancel(self) -> None:
-        """Cancel the attempt and the backoff timer, if there are any."""
-        if self.backoff_timer is not None and self.backoff_timer.active():
-            self.backoff_timer.cancel()
+        """Cancel the attempt and the timers, if there are any."""
+        for timer in (self.backoff_timer, self.silence_timer):
+            if timer is not None and timer.active():
+                timer.cancel()
         attempt = self.attempt
         self.attempt = None
         if attempt is not None:
@@ -263,7 +272,7 @@ class Channels:
             if self._checks[peer].is_handshaking:
                 return
             self._checks[peer].cancel()
-        check = LinkCheck(self._reactor, peer, on_reached=lambda: self._feed(PeerReached(peer)))
+        check = LinkCheck(self._reactor, peer, on_reached=lambda: self._on_peer_reached(peer))
         self._checks[peer] = check
         factory = self._create_factory(check.build_channel, is_client=True)
         check.attempt = self._endpoints[peer].connect(factory).addErrback(lambda _failure: None)
@@ -356,6 +365,7 @@ class Channels:
         self._schedule_redial(dialling)
 
     def _schedule_redial(self, dialling: DialState) -> None:
+        dialling.cancel()
         dialling.channel = None
         delay_s = compute_backoff(dialling.failures, first_s=REDIAL_MIN_S, max_s=REDIAL_MAX_S)
         dialling.failures += 1
@@ -370,6 +380,22 @@ class Channels:
         if channel.has_received:
             dialling.failures = 0
         self._schedule_redial(dialling)
+
+    def _watch_silence(self, dialling: DialState, channel: Channel) -> None:
+        """Try new connections while the dialled channel is silent."""
+        delay_s = SILENCE_MAX_S - measure_silence_s(channel)
+        if delay_s <= 0:
+            delay_s = CONNECT_S
+            if dialling.to in self._endpoints:  # a reload may have removed the node
+                self.check_link(dialling.to)
+        dialling.silence_timer = self._reactor.callLater(delay_s, self._watch_silence, dialling, channel)
+
+    def _on_peer_reached(self, peer: NodeId) -> None:
+        """Report a passed check, which also proves that a silent channel to this peer is dead."""
+        self._feed(PeerReached(peer))
+        channel = self._dialling.channel if self._dialling is not None else None
+        if channel is not None and channel.peer == peer and measure_silence_s(channel) >= SILENCE_MAX_S:
+            channel.abort(f"it is silent for {SILENCE_MAX_S} s, although new connections work", fault="")
 
     # --- channel callbacks -------------------------------------------------------------------------
 
@@ -386,6 +412,8 @@ class Channels:
             channel.abort(text, fault="joined")
             return
         self._open[channel.number] = channel
+        if self._dialling is not None and self._dialling.channel is channel:
+            self._watch_silence(self._dialling, channel)
         self._feed(
             ChannelOpened(channel.number, identity.node, identity.role, dialled=not channel.is_incoming)
         )
@@ -449,7 +477,7 @@ class Channels:
         if fault:
             self.faults[fault] += 1
             self._log.warning(
-                fault, "closed the channel with node {peer}: {reason}", peer=channel.peer, reason=reason
+                fault, "closed the channel with {peer}: {reason}", peer=_name_peer(channel), reason=reason
             )
         self._half_open.pop(channel.number, None)
         dialling = self._dialling

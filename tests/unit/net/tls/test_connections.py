@@ -597,3 +597,33 @@ def test_a_channel_comes_from_the_address_that_the_node_listens_on(source, bound
     connections.build_endpoints(resolving, [peer], source=source)[1].connect(Factory.forProtocol(Protocol))
     ((host, port, _factory, _timeout, bind_address),) = reactor.tcpClients
     assert (host, port, bind_address) == (peer.host, peer.tcp, bound)
+
+
+def test_a_stalled_handshake_suggests_the_mtu_and_a_refused_connection_does_not(net):
+    worker = net.node(2)
+    worker.channels.dial(NodeId(1))
+    assert "refused" in worker.channels.dial_error
+    assert "MTU" not in worker.channels.dial_error
+    net.node(1)
+    net.reactor.advance(connections.REDIAL_MAX_S)
+    net.reactor.advance(connection.HANDSHAKE_S)
+    assert "MTU" in worker.channels.dial_error
+
+
+@pytest.mark.parametrize("is_silent", [False, True])
+@pytest.mark.parametrize("connects", [False, True])
+def test_w2_a_channel_is_dialled_again_only_if_it_is_silent_and_a_new_connection_works(
+    net, monkeypatch, is_silent, connects
+):
+    net.node(1)
+    worker = net.node(2)
+    worker.channels.dial(NodeId(1))
+    net.settle()
+    silences = {1: connections.SILENCE_MAX_S} if is_silent else {}
+    monkeypatch.setattr(connections, "measure_silence_s", lambda channel: silences.get(channel.number, 0))
+    net.refusing = not connects
+    net.advance(connections.SILENCE_MAX_S)
+    net.advance(connections.REDIAL_MAX_S)
+    expected = [1, 2] if is_silent and connects else [1]
+    assert [event.channel for event in worker.of(ChannelOpened)] == expected
+    assert [event.channel for event in worker.of(ChannelClosed)] == expected[:-1]
