@@ -238,7 +238,7 @@ def check_config(ctx: click.Context, file: Path) -> None:
 )
 @click.option("--voters", is_flag=True, help="Accept a changed list of peers. Stop all peers first (N1).")
 @click.option(
-    "--rejoin", is_flag=True, help="Give up this peer's vote, to get it and the voters from the leader again."
+    "--rejoin", is_flag=True, help="Give up this peer's vote and voters. Only a running leader restores them."
 )
 @click.option(
     "--record-only", is_flag=True, help="Make only the state file: key and certificate come from elsewhere."

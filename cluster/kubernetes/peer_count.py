@@ -14,10 +14,12 @@ from cluster.net.disk.atomic_write import read_file
 PEERS = "peers"
 TARGET = "target"
 
+PEERS_MAX = 9
+
 _SCALED = " (scaled)"
 """The setup Job of 0.6.0 compares the entry with its own number. This suffix makes it refuse a rollback."""
 
-_ENTRY = re.compile(rf"([1-9])({re.escape(_SCALED)})?")
+_ENTRY = re.compile(rf"([1-{PEERS_MAX}])({re.escape(_SCALED)})?")
 
 
 @attrs.frozen

@@ -14,12 +14,13 @@ import yaml
 
 from cluster.config import load
 from cluster.errors import ClusterError
-from cluster.ids import Role
-from cluster.kubernetes.peer_count import PeerCount, read_peer_count
+from cluster.ids import Role, voters_hash
+from cluster.kubernetes.peer_count import PEERS_MAX, PeerCount, read_peer_count
 from cluster.kubernetes.release import CLUSTER_KEY, Release
 from cluster.kubernetes.secrets import CALLBACK_KEY, name_entry
-from cluster.local.provision import make_record, rejoin_if_outdated
+from cluster.local.provision import make_record
 from cluster.net.disk.atomic_write import SECRET_MODE, read_file, replace_file
+from cluster.net.disk.state_file import RecordStore
 from cluster.net.tls.ca import AUTHORITY, NODE, NODE_KEY
 
 POLL_S = 2.0
@@ -74,22 +75,44 @@ class Pod:
         """
         count = self._read_count()
         self._write_settings(count)
-        config = load(self.settings_file)
-        if count.is_stamped:
-            rejoin_if_outdated(config)  # the peer may have been down when a majority stored the voters
-        make_record(config)
+        if recorded := self._find_outdated_count(count):
+            count = recorded
+            self._write_settings(count)
+        make_record(load(self.settings_file))
         return count
 
     def update_members(self, written: PeerCount) -> PeerCount:
-        """Rewrite `node.yml` if the count differs from `written`; return the present count.
+        """Rewrite `node.yml` if the count differs from `written`; return the count that it has now.
 
         Raises:
             ConfigError, EnvironmentFault: as `prepare` does; `node.yml` is unchanged then.
         """
         count = self._read_count()
-        if count != written:
-            self._write_settings(count)
+        if count == written:
+            return written
+        recorded = self._find_outdated_count(count)
+        if recorded and recorded.listed > count.listed:
+            return written  # the node would refuse members that lack one of its voters
+        self._write_settings(count)
         return count
+
+    def _find_outdated_count(self, count: PeerCount) -> PeerCount | None:
+        """Return the former count of a peer that was down when a majority stored the voters; else None.
+
+        The peer starts with those peers, so it keeps its vote, and gets the list from any other peer (R2).
+        """
+        config = load(self.settings_file)
+        store = RecordStore(Path(config.state_directory))
+
+        def fits_record(candidate: PeerCount) -> bool:
+            voters = voters_hash(config.cluster, self._resize(candidate).list_ids(Role.PEER))
+            return not store.has_other_voters(config.cluster, config.node, voters)
+
+        if not count.is_stamped or fits_record(count):
+            return None
+        # The record has only a hash of its voters.
+        candidates = map(PeerCount, range(1, PEERS_MAX + 1))
+        return next(filter(fits_record, candidates), None)
 
     def _read_count(self) -> PeerCount:
         return PeerCount(self.release.peers) if self.members is None else read_peer_count(self.members)

@@ -162,13 +162,3 @@ def give_up_vote(config: NodeConfig) -> str:
     finally:
         store.close()
     return f"node {config.node} votes again when it has followed a leader for {config.timing.rejoin_s:g} s"
-
-
-def rejoin_if_outdated(config: NodeConfig) -> None:
-    """Let a stopped peer give up its vote if it missed the first stamp, and so can't start with new peers.
-
-    Only for a cluster whose other peers have a leader.
-    """
-    store = RecordStore(Path(config.state_directory))
-    if store.has_other_voters(config.cluster, config.node, voters_hash(config.cluster, config.voters)):
-        give_up_vote(config)

@@ -88,12 +88,45 @@ def test_r5_a_dead_peer_is_replaced_without_an_election():
     world.run(3)
     world.change_peers((2, 3, 4))
     world.require_all_served()
-    assert world.list_changes() == ["adding peer 4", "removing peer 1"]
+    assert world.list_changes() == ["removing peer 1", "adding peer 4"]
     assert len(world.led) == 1
     assert world.snapshot().health.condition is Condition.HEALTHY
     assert world.snapshot().health.tolerated_failures == 1
     world.crash(world.leader())
     assert world.run_until(world.settled, 5)
+
+
+@pytest.mark.parametrize("changes", [0, 1, 2])
+def test_r5_the_failure_of_a_dead_peers_replacement_costs_no_majority_after_any_step(changes):
+    world = ChangingWorld(3)
+    world.crash(1)
+    world.run(3)
+    world.set_voters(None)
+    world.set_members((1, 2, 3, 4))
+    world.start_new_peer(NodeId(4))
+    assert world.set_voters((2, 3, 4), within_s=5).action is VoterAction.WAIT
+    assert world.list_changes() == []
+    world.run(10)
+    for _ in range(changes):
+        world.feed(world.leader(), ev.VotersRequested(frozenset({2, 3, 4})))
+        world.run(0.5)
+    assert world.disks[3].record.voter_list.version == changes
+    world.crash(4)
+    world.run(5)
+    assert world.leader() == 3
+
+
+def test_r2_a_peer_that_missed_the_stamp_completes_a_majority_once_it_knows_the_new_peer():
+    world = ChangingWorld(3)
+    world.crash(1)
+    world.change_peers((1, 3, 4))
+    world.crash(3)
+    world.peers = list(map(NodeId, (1, 2, 3)))
+    world.start(NodeId(1))
+    world.run(3)
+    assert world.leader() is None
+    world.set_members((1, 2, 3, 4), without=(4, *world.gateways))
+    assert world.run_until(world.has_leader, 5)
 
 
 def test_r5_the_leader_is_replaced_with_one_election():

@@ -86,9 +86,10 @@ def plan_voter_step(view: LeaderView, target: frozenset[NodeId] | None) -> Voter
         return VoterStep(VoterAction.STAMP, f"storing the voters {format_ids(view.voters)}", view.voters)
     if view.list_state is ListState.UNCONFIRMED:
         return VoterStep(VoterAction.WAIT, "waiting until a majority has stored the list")
+    removals = view.voters - target
     if additions := target - view.voters:
-        return _plan_addition(view, additions)
-    return _plan_removal(view, view.voters - target)
+        return _plan_addition(view, additions, removals)
+    return _plan_removal(view, removals)
 
 
 def _find_refusal(view: LeaderView, target: frozenset[NodeId]) -> str:
@@ -110,7 +111,7 @@ def _find_refusal(view: LeaderView, target: frozenset[NodeId]) -> str:
     return ""
 
 
-def _plan_addition(view: LeaderView, additions: frozenset[NodeId]) -> VoterStep:
+def _plan_addition(view: LeaderView, additions: frozenset[NodeId], removals: frozenset[NodeId]) -> VoterStep:
     if view.with_other_peers:
         nodes = format_ids(view.with_other_peers)
         text = f"waiting until node {nodes} has the leader's peers: edit its `members`, and send SIGHUP"
@@ -119,6 +120,9 @@ def _plan_addition(view: LeaderView, additions: frozenset[NodeId]) -> VoterStep:
     if not ready:
         text = f"waiting until peer {format_ids(additions)} runs, and has got its vote from the leader (N5)"
         return VoterStep(VoterAction.WAIT, text)
+    if dead := removals & view.silent:
+        # Beside a dead voter, the new peer would raise the quorum, and its failure would stop the cluster.
+        return _plan_removal(view, dead)
     added = min(ready)
     return _require_majority(
         view, VoterStep(VoterAction.CHANGE, f"adding peer {added}", view.voters | {added})

@@ -364,7 +364,7 @@ class RecordStore:
                 f"{self._path}: written under another list of peers; stop every peer of the old and the new "
                 "list, then run `javacluster init --voters` on each (N1). To change peers online, restore "
                 "`members` and run `javacluster voters prepare` first. If this peer has only missed that "
-                "command, run `javacluster init --rejoin`"
+                "command, start it with its former `members`, then add the new peers and send SIGHUP"
             )
         return msgspec.structs.replace(record, voters=voters)
 

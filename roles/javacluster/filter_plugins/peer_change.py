@@ -29,6 +29,7 @@ class Node:
         is_current: whether its installed release can change voters and reload members.
         stays_current: whether the release that it is to run can.
         voter_list: epoch, version and ids in its record; empty before the first stamp.
+        fence_epoch: the highest epoch that it has followed, or that a reset of its voters has excluded.
         view: its `leader`, `voters` and `alive` members; empty if it knows no leader or does not respond.
     """
 
@@ -45,6 +46,7 @@ class Node:
     is_current: bool = False
     stays_current: bool = False
     voter_list: Sequence[Any] = ()
+    fence_epoch: int = 0
     view: Mapping[str, Any] = field(default_factory=dict)
 
     @property
@@ -87,6 +89,7 @@ class Plan:
         moves: for each peer that restarts at another address, the members of all hosts after its move.
         before_restart: the members that a host has when its turn to restart comes.
         rejoin: hosts that give up their vote before they start, and regain it from a leader (N5).
+        catch_up: by host, the newest list of voters, which its record gets before it starts (R2).
         overrides: by host, what these steps change in the input of restart_plan.py.
     """
 
@@ -102,6 +105,7 @@ class Plan:
     moves: dict[str, dict[str, list[Member]]] = field(default_factory=dict)
     before_restart: dict[str, list[Member]] = field(default_factory=dict)
     rejoin: list[str] = field(default_factory=list)
+    catch_up: dict[str, list[Any]] = field(default_factory=dict)
     overrides: dict[str, dict[str, Any]] = field(default_factory=dict)
 
 
@@ -126,6 +130,7 @@ class Cluster:
 
     Attributes:
         view: that of the node which knows the newest voters; empty without a leader.
+        newest_list: the newest `voter_list` of all records.
         voters: the present ones; empty if only the records' hashes tell them.
         target: the wanted peers, without new ones that do not respond: they could not gain a vote.
     """
@@ -137,14 +142,14 @@ class Cluster:
         # Lost peers that return after a recovery have a leader of their own, and the earlier key.
         views = [node.view for node in nodes if node.view and not node.has_other_secrets]
         self.view = max(views, key=self._rank, default={})
+        self.newest_list = max((list(node.voter_list) for node in nodes), default=[])
         if self.view:
             reported = self.view["voters"] or {"ids": [], "stamped": False}
             self.voters = set(reported["ids"])
             self.is_stamped = bool(reported["stamped"])
         else:
-            newest = max((list(node.voter_list) for node in nodes), default=[])
-            self.voters = set(newest[2]) if newest else set()
-            self.is_stamped = bool(newest)
+            self.voters = set(self.newest_list[2]) if self.newest_list else set()
+            self.is_stamped = bool(self.newest_list)
         self.target = set(self.wanted) - (set(run.unreachable) - self.voters)
         self.joining = [node for node in nodes if self._is_joining(node)]
         running = [node for node in nodes if node.entry and not self._is_cut_off(node)]
@@ -284,8 +289,11 @@ def _describe(cluster: Cluster, plan: Plan) -> list[str]:
         steps.append(f"stamp the voters {_join(sorted(cluster.voters))}")
     steps.append(f"reload the members on {_join(plan.widen)}")
     steps += [f"start {host}, and wait until it serves" for host in plan.join]
+    unwanted = cluster.voters - cluster.target
+    dead = unwanted - set(cluster.view["alive"])
+    steps += [f"remove the voter {number}" for number in sorted(dead)]
     steps += [f"add the voter {number}" for number in sorted(cluster.target - cluster.voters)]
-    steps += [f"remove the voter {number}" for number in sorted(cluster.voters - cluster.target)]
+    steps += [f"remove the voter {number}" for number in sorted(unwanted - dead)]
     steps += [f"stop {host}" for host in plan.leave]
     if plan.narrow:
         steps.append("reload the members without the former peers")
@@ -310,6 +318,26 @@ def _refuse_online(cluster: Cluster) -> str:
     return ""
 
 
+def _plan_catch_up(cluster: Cluster, plan: Plan, node: Node) -> None:
+    """Give a voter the list that it has missed, so that it can elect a leader with the present peers."""
+    is_behind = node.may_vote and node.has_other_voters and list(node.voter_list) < cluster.newest_list
+    if not is_behind:
+        return
+    epoch, _version, voters = cluster.newest_list
+    if not node.voter_list and epoch < node.fence_epoch:
+        plan.refusal = (
+            f"no node knows a leader, and the voters of {node.host} were reset after other peers had stored "
+            f"the voters {_join(voters)}. Start its present peers, or run playbooks/recover_majority.yml"
+        )
+        return
+    plan.catch_up[node.host] = cluster.newest_list
+    plan.summary.append(
+        f"{node.host} keeps its vote, and gets the voters {_join(voters)}, which it has missed."
+    )
+    if node.action != "start":
+        plan.overrides[node.host]["action"] = "restart"
+
+
 def _plan_records(cluster: Cluster, plan: Plan) -> None:
     """Decide which records need `init --rejoin`, and that no stamped list is replaced by `init --voters`."""
     is_stamped = cluster.is_stamped or bool(plan.voters)
@@ -318,6 +346,9 @@ def _plan_records(cluster: Cluster, plan: Plan) -> None:
             needs_rejoin = node.was_peer
         elif node not in cluster.joining:
             needs_rejoin = False
+        elif not cluster.view:
+            needs_rejoin = False  # only a leader could give the vote back
+            _plan_catch_up(cluster, plan, node)
         elif node.voter_list:
             needs_rejoin = not cluster.is_stamped  # it would spread a list that the others have given up
         else:

@@ -21,7 +21,7 @@ from typing import Any
 from ansible.module_utils import javacluster_probes as probes
 from ansible.module_utils.basic import AnsibleModule
 from ansible.module_utils.javacluster_files import MARKER, set_attributes, write
-from ansible.module_utils.javacluster_records import grant_vote, is_stamped
+from ansible.module_utils.javacluster_records import grant_vote, is_stamped, store_voter_list
 
 DOCUMENTATION = """
 module: javacluster_node
@@ -53,6 +53,7 @@ options:
   members: {description: The running node's members., type: list, elements: dict, required: true}
   accept_voters: {description: Whether the record gets the new list of peers., type: bool, default: false}
   rejoin: {description: Whether the record gives up its vote and its list., type: bool, default: false}
+  voter_list: {description: A newer list of voters for the record., type: list, elements: raw, default: []}
   record: {description: The path of the durable record., type: path, required: true}
   grant_epoch: {description: A peer that is stopped gets its vote above this epoch., type: int, default: 0}
   restart: {description: Whether to restart an unchanged node., type: bool, default: false}
@@ -86,6 +87,7 @@ ARGUMENTS = {
     "members": {"type": "list", "elements": "dict", "required": True},
     "accept_voters": {"type": "bool", "default": False},
     "rejoin": {"type": "bool", "default": False},
+    "voter_list": {"type": "list", "elements": "raw", "default": []},
     "record": {"type": "path", "required": True},
     "grant_epoch": {"type": "int", "default": 0},
     "restart": {"type": "bool", "default": False},
@@ -180,7 +182,7 @@ class NodeUpdate:
             self._add(Action.UPDATE, "start at boot")
         if MARKER.exists():
             self._add(Action.RELOAD if MARKER.read_text() == "RELOAD" else Action.RESTART, "interrupted run")
-        if self._params["accept_voters"] or self._params["rejoin"]:
+        if self._params["accept_voters"] or self._params["rejoin"] or self._params["voter_list"]:
             self._add(Action.RESTART, "list of peers")
         if self._params["restart"]:
             self._add(Action.RESTART, "javacluster_restart")
@@ -253,6 +255,9 @@ class NodeUpdate:
         self._run("systemctl", "daemon-reload")
         if self._params["rejoin"]:
             self._init("--rejoin")
+        elif self._params["voter_list"]:
+            self._run("systemctl", "stop", probes.SERVICE)
+            store_voter_list(record, self._params["voter_list"])
         elif self._params["accept_voters"] and not keeps_port:
             self._init("--voters")
         elif self.action is Action.START:

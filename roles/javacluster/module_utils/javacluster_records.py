@@ -10,10 +10,10 @@ from typing import Any
 
 
 def read_record(path: Path) -> dict[str, Any]:
-    """Return the voters, the right to vote and the epoch; nothing without a sound record."""
+    """Return the voters, the right to vote and the epochs; nothing without a sound record."""
     try:
         record = json.loads(path.read_bytes())["record"]
-        found = {name: record[name] for name in ("voters", "may_vote", "accepted")}
+        found = {name: record[name] for name in ("voters", "may_vote", "accepted", "fence_epoch")}
         return found | {"voter_list": record.get("voter_list") or []}
     except (OSError, ValueError, KeyError, TypeError):
         return {}  # `javacluster init` makes a missing record, and explains a damaged one
@@ -30,6 +30,21 @@ def grant_vote(path: Path, epoch: int) -> None:
     accepted = max(epoch, record["accepted"])
     record.update(may_vote=True, accepted=accepted, promised_node=-1, promised_boot=0)
     record.update(fence_epoch=accepted, fence_leader=-1)  # the peer then ignores former lists of voters
+    _write_record(path, record)
+
+
+def store_voter_list(path: Path, voter_list: list[Any]) -> None:
+    """Give a stopped peer another peer's list, as a datagram would (R2). Its vote and promises stay."""
+    record = json.loads(path.read_bytes())["record"]
+    if record.get("voter_list", []) >= voter_list:
+        return  # it has received a list since the plan was made
+    _epoch, _version, voters = voter_list
+    hashed = f"{record['cluster']}:{','.join(map(str, voters))}"  # as in `cluster.ids.voters_hash`
+    record.update(voter_list=voter_list, voters=hashlib.sha256(hashed.encode()).hexdigest()[:16])
+    _write_record(path, record)
+
+
+def _write_record(path: Path, record: dict[str, Any]) -> None:
     encoded = json.dumps(record, separators=(",", ":"))
     checksum = hashlib.sha256(encoded.encode()).hexdigest()
     owner = path.stat()

@@ -33,6 +33,7 @@
       members: "{{ __javacluster_installed.members | default([]) }}"
       may_vote: "{{ javacluster_found.record.may_vote | default(false) }}"
       accepted: "{{ javacluster_found.record.accepted | default(0) }}"
+      fence_epoch: "{{ javacluster_found.record.fence_epoch | default(0) }}"
       voter_list: "{{ javacluster_found.record.voter_list | default([]) }}"
       view: "{{ __javacluster_pending.view }}"
       is_current: "{{ javacluster_found.changes_voters }}"

@@ -15,6 +15,7 @@
       {{ inventory_hostname in __javacluster_plan.accept_voters | default([])
          if __javacluster_is_planned | default(false) else __javacluster_has_other_voters }}
     rejoin: "{{ inventory_hostname in __javacluster_peers.rejoin | default([]) }}"
+    voter_list: "{{ __javacluster_peers.catch_up[inventory_hostname] | default([]) }}"
     record: "{{ javacluster_state_directory }}/record.json"
     grant_epoch: "{{ __javacluster_plan.grant_epoch | default(0) if javacluster_role == 'peer' else 0 }}"
     restart: >-

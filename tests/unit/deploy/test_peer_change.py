@@ -3,14 +3,20 @@
 import runpy
 from pathlib import Path
 
+import msgspec
 import pytest
 import yaml
+
+from cluster.ids import voters_hash
+from cluster.net.disk.state_file import RECORD, RecordStore
+from cluster.wire.voters import VoterList
 
 ROOT = Path(__file__).resolve().parents[3]
 ROLE = ROOT / "roles/javacluster"
 PEERS = runpy.run_path(str(ROLE / "filter_plugins/peer_change.py"))
 RESTARTS = runpy.run_path(str(ROLE / "filter_plugins/restart_plan.py"))
 FILES = runpy.run_path(str(ROLE / "module_utils/javacluster_files.py"))
+RECORDS = runpy.run_path(str(ROLE / "module_utils/javacluster_records.py"))
 ROLE_OF = {"g": "gateway", "p": "peer", "w": "worker"}
 THREE = "g0 p1 p2 p3"
 
@@ -102,8 +108,8 @@ def test_a_dead_peer_is_replaced_without_a_restart():
         "1. stamp the voters 1, 2, 3",
         "2. reload the members on g0, p1, p2",
         "3. start p4, and wait until it serves",
-        "4. add the voter 4",
-        "5. remove the voter 3",
+        "4. remove the voter 3",
+        "5. add the voter 4",
         "6. reload the members without the former peers",
     ]
     assert peers["voters"] == [1, 2, 4]
@@ -205,6 +211,40 @@ def test_a_peer_that_missed_the_first_stamp_gives_up_its_vote(is_rolling):
     nodes += stopped("p3", action="reload", has_other_voters=True)
     peers, restarts = plan_online(nodes, now, is_rolling=is_rolling)
     assert peers["rejoin"] == restarts["together"] == ["p3"]
+
+
+@pytest.mark.parametrize("action", ["start", "reload"])
+@pytest.mark.parametrize("version", [0, 1])
+def test_without_a_leader_a_peer_that_missed_a_change_keeps_its_vote_and_gets_the_list(action, version):
+    now = "g0 p1 p3 p4"
+    nodes = stopped("g0 p4", now, version=2, action="none")
+    nodes += stopped("p1", version=version, action=action, has_other_voters=True, fence_epoch=1)
+    peers, restarts = plan_online(nodes, now, unreachable=[3])
+    assert peers["rejoin"] == []
+    assert peers["catch_up"] == {"p1": [1, 2, [1, 3, 4]]}
+    assert restarts["together"] == ["p1"]
+
+
+def test_without_a_leader_a_recovered_peer_gets_no_list_of_the_former_cluster():
+    nodes = stopped("g0 p1", "g0 p1", has_other_voters=True, fence_epoch=1001) + stopped("p2", version=2)
+    peers, _ = plan(nodes, THREE, unreachable=[3])
+    assert "the voters of p1 were reset" in peers["refusal"]
+    assert peers["catch_up"] == {}
+
+
+def test_a_record_with_a_copied_list_starts_with_the_new_peers_and_keeps_its_promise(tmp_path):
+    store = RecordStore(tmp_path)
+    created = store.create("c", 1, voters_hash("c", (1, 2, 3)))
+    before = store.begin_boot(msgspec.structs.replace(created, may_vote=True, accepted=4, promised_node=3), 1)
+    store.close()
+    RECORDS["store_voter_list"](tmp_path / RECORD, [4, 2, [1, 3, 4]])
+    RECORDS["store_voter_list"](tmp_path / RECORD, [4, 1, [1, 3]])
+    voters = voters_hash("c", (1, 3, 4))
+    after = store.load("c", 1, voters, utc_seconds=2)
+    store.close()
+    assert after == msgspec.structs.replace(
+        before, boot=2, voters=voters, voter_list=VoterList(4, 2, (1, 3, 4))
+    )
 
 
 def test_a_stamped_peer_that_missed_changes_only_reloads():

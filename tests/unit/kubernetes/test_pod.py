@@ -11,13 +11,13 @@ import pytest
 
 from cluster.config import load
 from cluster.errors import EnvironmentFault
-from cluster.ids import Role
+from cluster.ids import Role, voters_hash
 from cluster.kubernetes import pod as pods
 from cluster.kubernetes.peer_count import PeerCount
 from cluster.kubernetes.pod import Pod, watch_members
 from cluster.kubernetes.release import Release
-from cluster.local.provision import make_record
 from cluster.net.disk.state_file import RecordStore
+from cluster.wire.voters import VoterList
 
 RELEASE = Release("jc", "nodes.", 3, 1, {Role.PEER: {}})
 
@@ -39,10 +39,10 @@ def read_record(pod):
     return msgspec.json.decode((pod.directory / "state/record.json").read_bytes())["record"]
 
 
-def grant_vote(pod):
+def grant_vote(pod, **fields):
     store = RecordStore(pod.directory / "state")
     record = store.create("jc", 3, read_record(pod)["voters"])
-    store.begin_boot(msgspec.structs.replace(record, may_vote=True, accepted=4), 1)
+    store.begin_boot(msgspec.structs.replace(record, may_vote=True, accepted=4, **fields), 1)
     store.close()
 
 
@@ -90,13 +90,24 @@ def test_a_restarted_peer_keeps_its_vote_while_the_peers_stay(pod):
     assert read_record(pod)["may_vote"]
 
 
-def test_a_peer_that_missed_the_stamp_rejoins_and_keeps_its_epoch(pod):
+def test_a_peer_that_missed_the_stamp_starts_with_its_vote_and_then_learns_of_the_new_peers(pod):
     grant_vote(pod)
     publish(pod, PeerCount(5, is_stamped=True))
-    pod.configure()
-    make_record(load(pod.settings_file))
-    assert not read_record(pod)["may_vote"]
-    assert read_record(pod)["accepted"] == 4
+    written = pod.configure()
+    assert load(pod.settings_file).voters == (1, 2, 3)
+    assert read_record(pod)["may_vote"]
+    pod.update_members(written)
+    assert load(pod.settings_file).voters == (1, 2, 3, 4, 5)
+
+
+def test_a_peer_that_missed_the_stamp_keeps_the_removed_peers_until_it_has_the_list(pod):
+    grant_vote(pod, voters=voters_hash("jc", (1, 2, 3, 4, 5)))
+    publish(pod, PeerCount(3, is_stamped=True))
+    written = pod.update_members(pod.configure())
+    assert load(pod.settings_file).voters == (1, 2, 3, 4, 5)
+    grant_vote(pod, voter_list=VoterList(4, 2, (1, 2, 3)))
+    pod.update_members(written)
+    assert load(pod.settings_file).voters == (1, 2, 3)
 
 
 def test_other_peers_without_a_stamp_are_refused(pod):
