@@ -95,11 +95,11 @@ fuzz: $(VENV)/.fuzz ## fuzz the parsers; SECONDS=30 for each
 	@$(BIN)/python -m tests.fuzz run --seconds $(or $(SECONDS),30)
 
 .PHONY: test-hosts
-test-hosts: test-machines $(if $(SCENARIO),,test-containers) ## test Vagrant, Ansible and Compose on temporary hosts (root, Debian); SCENARIO=store, or ALL=1
+test-hosts: test-machines $(if $(SCENARIO),,test-host-files test-containers) ## test Vagrant, Ansible and Compose on temporary hosts (root, Debian); SCENARIO=store, or ALL=1
 
 .PHONY: test-machines
 test-machines: host-packages $(VENV)/.hosts
-	@failed=; for scenario in $(if $(ALL),$$(tests/hosts/run --list),$(or $(SCENARIO),update)); do \
+	@failed=; for scenario in $(if $(ALL),$$(tests/hosts/run --list),$(or $(SCENARIO),install)); do \
 	  tests/hosts/run "$$scenario" || failed="$$failed $$scenario"; \
 	done; if [ -n "$$failed" ]; then echo "failed scenarios:$$failed" >&2; exit 1; fi
 
@@ -108,6 +108,10 @@ host-packages:
 	@if [ "$$(id -u)" != 0 ]; then echo 'test-hosts needs root: it makes machines and a bridge' >&2; exit 69; fi
 	@if ! command -v apt-get >/dev/null; then echo 'test-hosts makes its machines on Debian only' >&2; exit 69; fi
 	@. tests/hosts/machines.sh && install_packages $(HOSTS_PACKAGES)
+
+.PHONY: test-host-files
+test-host-files: $(VENV)/.hosts
+	@tests/hosts/check-files
 
 .PHONY: test-containers
 test-containers: $(VENV)/.tests

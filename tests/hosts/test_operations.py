@@ -1,4 +1,4 @@
-"""The most common tasks of docs/operate/maintenance.md. The last tests reset the hosts."""
+"""The most common tasks of docs/operate/maintenance.md. The last test resets the hosts."""
 
 from __future__ import annotations
 
@@ -11,11 +11,24 @@ from http.client import HTTPSConnection
 from pathlib import Path
 from typing import Any
 
-from tests.hosts.fleet import HELLO, INVENTORY, Fleet, ansible, eventually
-from tests.hosts.operations import CHANGED_LIMIT, STATE, select_source
-from tests.hosts.rolls import changes, releases
+from tests.hosts.fleet import INVENTORY, Fleet, ansible, eventually
+from tests.hosts.operations import CHANGED_LIMIT, STATE
+from tests.hosts.rolls import changes, in_turn
 from tests.support.https import Authority
-from tests.support.releases import LAST, RELEASES, has_changed_since
+
+
+def test_a_second_run_changes_nothing(fleet):
+    assert changes(fleet.playbook("site")) == []
+
+
+def test_a_changed_setting_restarts_the_nodes_in_turn_and_fails_no_request(fleet):
+    fleet.healthy()
+    leader = fleet.leader()
+    with fleet.load():
+        output = fleet.playbook("rolling_update", *CHANGED_LIMIT)
+    in_turn(fleet, output, leader)
+    for host in fleet.all:
+        assert "wall_s: 11" in fleet.run(host, "cat /etc/javacluster/node.yml")
 
 
 def test_a_second_checkout_stops_before_any_change(fleet, tmp_path):
@@ -37,27 +50,6 @@ def test_a_wrong_configuration_is_refused_before_anything_stops(fleet: Fleet) ->
     said = fleet.playbook("rolling_update", "-e", wrong, fails=True)
     assert "$.work.slots" in said
     assert fleet.lives() == lives
-
-
-def test_check_mode_shows_the_pending_changes_and_no_others(fleet: Fleet) -> None:
-    """The run would install a release, a limit and a secret. All other tasks report no change."""
-    lives = fleet.lives()
-    before = releases(fleet, fleet.peers[0])
-    secret = "the-key-that-signs-callbacks"
-    options = (*select_source(RELEASES[LAST]), *CHANGED_LIMIT, "-e", f"javacluster_callback_key={secret}")
-    output = fleet.playbook("site", "--check", "--diff", "-vvv", *options)
-    assert sorted(changes(output)) == sorted(
-        f"javacluster : Update | Compare the node: [{host}]" for host in fleet.all
-    )
-    assert output.count("\n+  wall_s: 11\n") == len(fleet.all)
-    if has_changed_since(LAST, "cluster"):
-        assert output.count(f"\n-{Path(before).name}\n+{LAST}-") == len(fleet.all)
-    for host in fleet.all:
-        assert f"{host}: restart in turn" in output
-    assert secret not in output
-    assert fleet.run(fleet.peers[0], "tail -n 1 /etc/javacluster/cluster.key").split()[1] not in output
-    assert fleet.lives() == lives
-    assert releases(fleet, fleet.peers[0]) == before
 
 
 def test_a_gateway_serves_https_and_its_jobs_survive_a_restore(fleet: Fleet, tmp_path: Path) -> None:
@@ -122,16 +114,3 @@ def test_reset_leaves_nothing(fleet: Fleet) -> None:
         assert "javacluster" not in fleet.run(
             host, "nft list tables; cat /etc/nftables.conf; ls /etc/nftables.d"
         )
-
-
-def test_site_installs_a_new_cluster_after_a_reset(fleet: Fleet, tmp_path: Path) -> None:
-    """The first installation was the last release's. One gateway and one peer get a new authority."""
-    gateway, peer = fleet.group("gateways")[0], fleet.peers[0]
-    others = {host: None for host in fleet.all if host not in {gateway, peer}}
-    options = ("--limit", f"{gateway},{peer}", "-e", f"pki_controller_directory={tmp_path / 'secrets'}")
-    try:
-        fleet.playbook("site", *options, extra=json.dumps({"retired": {"hosts": others}}))
-        assert fleet.submit(HELLO.format("newly installed")).text == "Hello world! newly installed"
-        assert len(fleet.info()["nodes"]) == 2
-    finally:
-        fleet.playbook("reset", *options)

@@ -52,7 +52,7 @@ class Checkout:
         (root / "source").touch()
         (root / "report.xml").write_text(REPORT)
         (root / ".ci/release-parts.txt").write_text("first make up\nsecond  make sim\n")
-        (root / "tests/hosts/scenarios.txt").write_text("update\nstore\n")
+        (root / "tests/hosts/scenarios.txt").write_text("install\nstore\n")
         stubs = (".ci/check-gateway", ".ci/install", "scripts/prepare", "tests/hosts/remove-leftovers")
         for name, text in {**dict.fromkeys(stubs, RECORD), "bin/make": MAKE}.items():
             (root / name).write_text(text)
@@ -171,12 +171,13 @@ def test_interrupted_release_counts_no_result_of_the_run_before(checkout):
     assert checkout.list_survivors() == []
 
 
-def test_each_module_of_the_host_tests_is_in_one_scenario():
+def test_each_module_of_the_host_tests_is_in_a_scenario():
     rows = re.findall(
-        r"(?m)^[a-z].* (?:bare|installed|updated) +(.*)", (ROOT / "tests/hosts/scenarios.txt").read_text()
+        r"(?m)^[a-z].* (?:bare|installed|sharing|updated) +(.*)",
+        (ROOT / "tests/hosts/scenarios.txt").read_text(),
     )
     listed = [f"test_{name}.py" for row in rows for name in row.split()]
-    assert sorted(listed) == sorted(path.name for path in ROOT.glob("tests/hosts/test_*.py"))
+    assert sorted(set(listed)) == sorted(path.name for path in ROOT.glob("tests/hosts/test_*.py"))
 
 
 @pytest.mark.parametrize(("first", "second", "status"), [(0, 0, 0), (3, 0, 3), (0, 4, 4)])
