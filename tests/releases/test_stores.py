@@ -19,12 +19,13 @@ from cluster.client import Client
 from tests.integration.live import Live, eventually, live_cluster
 from tests.releases.differential.courses import RIGHT, build_course
 from tests.releases.differential.release import Release
-from tests.releases.stores import archive, output_tests, term, traces
+from tests.releases.stores import archive, output_files, output_tests, term, traces, windows
 from tests.releases.stores.calls import ask, call, find_exercises, publish_folder, submit, wait_for_results
 from tests.releases.stores.fields import list_fields
 from tests.releases.stores.record import (
     EXERCISES,
     FIRST_WITH_ARCHIVES,
+    FIRST_WITH_WINDOWS,
     HERE,
     PLATFORM,
     TOOL,
@@ -40,9 +41,11 @@ DECODERS = {
     "0.4.0": "cluster.grading.published.version",
     "0.5.0": "cluster.assessment.published.version",
     "0.6.0": "cluster.assessment.published.version",
+    "0.7.0": "cluster.assessment.published.version",
 }
 """The releases with a recorded store, and their modules with `decode_version`."""
 WITH_ARCHIVES = [version for version in DECODERS if is_at_least(version, FIRST_WITH_ARCHIVES)]
+WITH_WINDOWS = [version for version in DECODERS if is_at_least(version, FIRST_WITH_WINDOWS)]
 
 MAKE_DUE = """
 UPDATE attempts SET due = 0 WHERE due IS NOT NULL;
@@ -71,6 +74,8 @@ def test_each_field_of_a_stored_exercise_has_the_value_that_its_release_read(ver
     names = EXERCISES.keys() | (() if version == WITHOUT_COURSES else term.EXERCISES)
     if version in WITH_ARCHIVES:
         names |= {archive.EXERCISE, *output_tests.POINTS}
+    if version in WITH_WINDOWS:
+        names.add(output_files.EXERCISE)
     assert {name for name, _number in stored} == names
     done = subprocess.run(
         [sys.executable, "-P", HERE / "fields.py", DECODERS[version]],
@@ -324,6 +329,36 @@ def check_archives_output_tests_and_traces(cluster, folder):
     check_pending_traces(cluster)
 
 
+def check_output_files(cluster):
+    """An attempt that was graded, one that was pending and a new one get the same points."""
+    exercise = find_exercises(cluster)[output_files.EXERCISE]
+    students = ask(cluster, "GET", f"/v1/exercises/{exercise}/students")["students"]
+    credentials = {student["id"]: student["credential"] for student in students}
+    output_files.submit_output_files(cluster, credentials)
+    wait_for_results(cluster)
+    for kind, points in output_files.POINTS.items():
+        attempts = ask(cluster, "GET", "/v1/student", credentials[kind])["attempts"]
+        assert [attempt["points"] for attempt in attempts] == [points] * 3, kind
+
+
+def check_pending_windows(cluster):
+    """Each pending request shows what the release stored for the same request."""
+    jobs = traces.wait_for_traces(cluster)
+    for name in windows.REQUESTS:
+        stored = windows.describe_display(jobs[f"finished {name}"])
+        assert stored["verdict"] == "ok"
+        assert stored["windows"] or stored["stdout"]
+        assert windows.describe_display(jobs[f"pending {name}"]) == stored
+
+
+def check_assistants_link(cluster, course, credential):
+    """The link opens the course's grades, and can't change the course."""
+    view = ask(cluster, "GET", "/v1/teacher", credential)
+    assert view["assistant"] is True
+    assert view["course"]["id"] == course
+    assert call(cluster, "PATCH", f"/v1/courses/{course}", credential, {"archived": True})[0] == 403
+
+
 def check_rollback(restored):
     """The last release's gateway reads the store that today's has opened and written to."""
     cluster = restored.cluster
@@ -341,7 +376,11 @@ def check_rollback(restored):
 
     restart_gateway(lambda: Release(source_of(RELEASES[LAST]), cluster).operate("start", "0"))
     restored.check_responses()
+    # A link lasts for a week at most, so none can be recorded.
+    course = term.Term(cluster).course
+    link = ask(cluster, "POST", "/v1/teacher/links", body={"course": course, "assistant": True})
     restart_gateway(cluster.up)
+    check_assistants_link(cluster, course, link["credential"])
 
 
 @pytest.mark.exhaustive
@@ -357,6 +396,9 @@ def test_a_store_keeps_its_records_and_its_pending_work_finishes(version, store,
             check_term(restored)
         if version in WITH_ARCHIVES:
             check_archives_output_tests_and_traces(restored.cluster, tmp_path)
+        if version in WITH_WINDOWS:
+            check_output_files(restored.cluster)
+            check_pending_windows(restored.cluster)
 
 
 @pytest.mark.exhaustive

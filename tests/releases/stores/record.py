@@ -1,4 +1,4 @@
-"""Lets a release fill its job stores, and saves their dumps, its responses and its drain mark here.
+"""Lets a release fill its job stores, and saves their dumps, its responses and its nodes' state here.
 
 Run `python -m tests.releases.stores.record VERSION` once after a release, and add it to `test_stores.py`.
 The keys in a dump protect nothing.
@@ -17,9 +17,12 @@ from tests.releases.differential.courses import build_course
 from tests.releases.differential.release import start_release
 from tests.releases.stores.archive import fill_archive
 from tests.releases.stores.calls import call, publish_folder, submit, wait_for_results
+from tests.releases.stores.output_files import fill_output_files, submit_output_files
 from tests.releases.stores.output_tests import fill_output_tests, submit_output_tests
 from tests.releases.stores.term import fill_term
 from tests.releases.stores.traces import submit_traces, wait_for_traces
+from tests.releases.stores.voters import record_voters
+from tests.releases.stores.windows import submit_windows
 from tests.support import postgres
 from tests.support.lti_platform import LearningPlatform
 from tests.support.releases import is_at_least
@@ -45,6 +48,8 @@ WITHOUT_COURSES = "0.4.0"
 """The only release that has exercises, but neither courses nor a gradebook."""
 FIRST_WITH_ARCHIVES = "0.6.0"
 """The first release with archived courses, the forms of `output_tests.py`, traces and drain marks."""
+FIRST_WITH_WINDOWS = "0.7.0"
+"""The first release with windows, `output_file`, assistants' links and changed voters."""
 
 
 class UnavailablePlatform(LearningPlatform):
@@ -72,12 +77,13 @@ def publish(release, work, name):
     return exercise, students[1]["students"], course.students
 
 
-def fill(release, platform, work, *, has_courses, has_archives):
+def fill(release, platform, work, *, has_courses, has_archives, has_windows):
     """Fill the store, and stop the peer. Return the students' credentials."""
     cluster = release.cluster
     term, course_credentials = fill_term(release, platform, work) if has_courses else (None, [])
     archive_credentials = fill_archive(release, work) if has_archives else []
     output_credentials = fill_output_tests(release, work) if has_archives else {}
+    file_credentials = fill_output_files(release, work) if has_windows else {}
     published = {name: publish(release, work, name) for name in EXERCISES}
     for _exercise, students, files in published.values():
         submit(cluster, students[0]["credential"], files["bob"])
@@ -96,6 +102,8 @@ def fill(release, platform, work, *, has_courses, has_archives):
     credentials += [students[0]["credential"] for _exercise, students, _files in published.values()]
     credentials.append(call(cluster, "GET", f"/v1/exercises/{unit}")[1]["practice_credential"])
     launched = platform.admit(release.url, unit, "u2")
+    if has_windows:
+        submit_windows(cluster, "finished")
     if has_archives:
         submit_traces(cluster, "finished")
         wait_for_traces(cluster)
@@ -104,6 +112,9 @@ def fill(release, platform, work, *, has_courses, has_archives):
     if has_archives:
         submit_traces(cluster, "pending")
         submit_output_tests(cluster, output_credentials)
+    if has_windows:
+        submit_windows(cluster, "pending")
+        submit_output_files(cluster, file_credentials)
     submit(cluster, launched, files["bob"])
     submit(cluster, students[1]["credential"], files["dee"])
     for name, (_exercise, students, files) in published.items():
@@ -111,6 +122,7 @@ def fill(release, platform, work, *, has_courses, has_archives):
             submit(cluster, students[1]["credential"], files["bob"])
     if term:
         term.manage("POST", "running", "/regrade")
+    credentials += file_credentials.values()
     return [*credentials, *course_credentials, *archive_credentials, *output_credentials.values()]
 
 
@@ -146,7 +158,7 @@ def read_responses(cluster, credentials, *, has_courses):
 
 
 def read_finished_traces(cluster):
-    """Return the responses for the traces that had finished before the dump, without their ages."""
+    """Return the responses for the jobs that had finished before the dump, without their ages."""
     responses = []
     for label, job in wait_for_traces(cluster).items():
         if label.startswith("finished"):
@@ -192,7 +204,15 @@ def record(version, store):
         release = stack.enter_context(start_release(version, work / "c", settings))
         has_courses = version != WITHOUT_COURSES
         has_archives = is_at_least(version, FIRST_WITH_ARCHIVES)
-        credentials = fill(release, platform, work, has_courses=has_courses, has_archives=has_archives)
+        has_windows = is_at_least(version, FIRST_WITH_WINDOWS)
+        credentials = fill(
+            release,
+            platform,
+            work,
+            has_courses=has_courses,
+            has_archives=has_archives,
+            has_windows=has_windows,
+        )
         pending = {
             (each["path"], each["credential"])
             for each in read_responses(release.cluster, credentials, has_courses=False)
@@ -218,3 +238,5 @@ def record(version, store):
 if __name__ == "__main__":
     for each in sys.argv[2:] or ("sqlite", "postgres"):
         record(sys.argv[1], each)
+    if is_at_least(sys.argv[1], FIRST_WITH_WINDOWS):
+        record_voters(sys.argv[1])

@@ -49,7 +49,7 @@ def submit_traces(cluster, state):
 
 
 def wait_for_traces(cluster):
-    """Return the jobs of `submit_traces` by their labels, once all have ended."""
+    """Return the labelled jobs by their labels, once all have ended."""
 
     def list_jobs():
         return [job for job in ask(cluster, "GET", "/v1/jobs?limit=100")["jobs"] if job.get("label")]
