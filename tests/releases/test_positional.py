@@ -1,21 +1,14 @@
 """The positional arguments of each release's public classes and functions keep their meaning."""
 
-import json
 import pkgutil
-import re
-import subprocess
-import sys
 import warnings
-from functools import cache
-from pathlib import Path
 
 import pytest
 
 from cluster.api.schemas import JavaAsked, LimitsAsked, UnitTestsAsked
-from tests.support.releases import RELEASES, ROOT, source_of
+from tests.releases.public_names import list_signatures, read_recorded_signatures
+from tests.support.releases import RELEASES, ROOT
 
-PAGE = ROOT / "docs/reference/public-imports.md"
-RETURNED_OBJECTS = ("cluster.client.courses",)
 VALUES = {
     "unit_tests": UnitTestsAsked(),
     "share_jvm": False,
@@ -29,19 +22,10 @@ VALUES = {
 """Arguments of the fields whose types tell the orders apart. Any other field gets its name."""
 
 
-@cache
-def read_signatures(tree):
-    modules = sorted({*re.findall(r"`(cluster\.[\w.]+)`", PAGE.read_text("utf-8")), *RETURNED_OBJECTS})
-    done = subprocess.run(
-        [sys.executable, "-P", Path(__file__).with_name("signatures.py"), *modules],
-        cwd=tree,
-        env={"PYTHONPATH": str(tree)},
-        capture_output=True,
-        text=True,
-        check=False,
-    )
-    assert done.returncode == 0, done.stderr
-    return json.loads(done.stdout)
+@pytest.fixture(scope="module")
+def today():
+    signatures = list_signatures(ROOT)
+    return signatures["own"] | signatures["imported"]
 
 
 def list_misassigned(struct, parameters):
@@ -56,10 +40,9 @@ def list_misassigned(struct, parameters):
 
 
 @pytest.mark.parametrize("version", RELEASES)
-def test_the_positional_parameters_of_a_release_keep_their_meaning(version):
-    released = read_signatures(source_of(RELEASES[version]))["own"]
+def test_the_positional_parameters_of_a_release_keep_their_meaning(version, today):
+    released = read_recorded_signatures(version)
     assert "cluster.client.Client.run" in released
-    today = read_signatures(ROOT)["own"] | read_signatures(ROOT)["imported"]
     changed = {}
     for name, parameters in released.items():
         if name not in today:

@@ -1,13 +1,11 @@
 """No command, flag, route, field, setting, metric, variable or documented import of a release has gone."""
 
-import subprocess
-import sys
-from pathlib import Path
 
 import pytest
 
 from tests.releases.exceptions import Failure, compare_failures
-from tests.support.releases import RELEASES, ROOT, source_of
+from tests.releases.public_names import list_names, read_recorded_names
+from tests.support.releases import RELEASES, ROOT
 
 KINDS = {
     "command",
@@ -23,22 +21,9 @@ KINDS = {
 }
 
 
-def list_names(tree, imports=()):
-    done = subprocess.run(
-        [sys.executable, "-P", Path(__file__).with_name("surface.py"), *imports],
-        cwd=tree,
-        env={"PYTHONPATH": str(tree)},
-        capture_output=True,
-        text=True,
-        check=False,
-    )
-    assert done.returncode == 0, done.stderr
-    return set(done.stdout.splitlines())
-
-
 @pytest.fixture(scope="module")
 def released():
-    return {version: list_names(source_of(commit)) for version, commit in RELEASES.items()}
+    return {version: read_recorded_names(version) for version in RELEASES}
 
 
 @pytest.fixture(scope="module")
