@@ -9,6 +9,7 @@ PART ?=
 
 PARTS := unit protocol simulation fuzz engine hostile integration releases browser
 UNKNOWN_PARTS = $(strip $(foreach part,$(PART),$(if $(and $(filter $(PARTS) $(PARTS:=/%),$(part)),$(wildcard tests/$(part))),,$(part))))
+CHECK_PARTS = $(if $(UNKNOWN_PARTS),$(error unknown part $(UNKNOWN_PARTS): name one of $(PARTS), or a folder in it))
 
 VENV := .venv
 BIN  := $(VENV)/bin
@@ -32,7 +33,8 @@ LIBVIRT_PACKAGES := vagrant vagrant-libvirt libvirt-daemon-system libvirt-client
 VIRTUALBOX_PACKAGES := vagrant qemu-system-x86 xorriso iproute2 openssh-client mmdebstrap e2fsprogs fdisk xz-utils
 
 # At most four processes, as each needs its share of memory.
-PYTEST := PYTHONDONTWRITEBYTECODE= $(BIN)/pytest --numprocesses=auto --maxprocesses=4 --dist=loadgroup --no-loadscope-reorder
+PARALLEL := --numprocesses=auto --maxprocesses=4 --dist=loadgroup --no-loadscope-reorder
+PYTEST := PYTHONDONTWRITEBYTECODE= $(BIN)/pytest $(PARALLEL)
 
 # Tests of clusters often wait, so one more process keeps the processors busy.
 PYTEST_WITH_CLUSTERS := $(PYTEST) --numprocesses=$$(($$(nproc) + 1))
@@ -73,8 +75,16 @@ test-quick: system $(VENV)/.tests bundle
 
 .PHONY: test-all
 test-all: system $(VENV)/.development bundle ## also run the long tables, host faults, sandbox attacks, documentation examples
-	$(if $(UNKNOWN_PARTS),$(error unknown part $(UNKNOWN_PARTS): name one of $(PARTS), or a folder in it))
+	$(CHECK_PARTS)
 	$(PYTEST_WITH_CLUSTERS) $(PYTEST_OPTIONS) -m '$(MARKERS)' --durations=20 $(addprefix tests/,$(PART))
+
+.PHONY: coverage
+coverage: system $(VENV)/.development bundle ## measure which lines `make test-all` runs, also in nodes; MARKERS=quick, PART=unit
+	$(CHECK_PARTS)
+	rm -rf build/coverage
+	status=0; \
+	  PYTHONDONTWRITEBYTECODE= $(BIN)/coverage run -m pytest $(PARALLEL) $(PYTEST_OPTIONS) -m '$(MARKERS)' $(addprefix tests/,$(PART)) || status=$$?; \
+	  $(BIN)/coverage combine --quiet; $(BIN)/coverage report; exit $$status
 
 .PHONY: sim
 sim: $(VENV)/.development ## deterministic simulation of clusters with fault injection; SEEDS=2000
