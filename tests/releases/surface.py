@@ -7,6 +7,7 @@ import enum
 import importlib
 import inspect
 import json
+import pkgutil
 import re
 import sys
 from pathlib import Path
@@ -118,9 +119,8 @@ def find_documented_imports():
 def list_imports(names):
     """Yield those of the dotted names that exist, with their members and parameters."""
     for name in names:
-        module, _, attribute = name.rpartition(".")
         try:
-            value = getattr(importlib.import_module(module), attribute)
+            value = pkgutil.resolve_name(name)  # also a module that nothing has imported yet
         except (ImportError, AttributeError):
             continue
         yield f"import {name}"
