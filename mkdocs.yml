@@ -92,6 +92,7 @@ nav:
   - Operate:
       - For operators: operate/index.md
       - Supported hosts: operate/hosts.md
+      - Network and disks: operate/network-and-disks.md
       - Sizing: operate/sizing.md
       - Install on hosts: operate/deployment.md
       - Virtual machines with Vagrant: operate/vagrant.md

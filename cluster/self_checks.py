@@ -13,7 +13,7 @@ from twisted.internet.defer import Deferred, succeed
 from twisted.internet.task import LoopingCall
 
 from cluster.api.job_store import JobStoreStatus
-from cluster.core.events import FaultChanged
+from cluster.core.events import DiskTimed, FaultChanged
 from cluster.net.disk.periodic_check import RETRY_S, PeriodicCheck, RunInThread
 from cluster.net.disk.write_check import check_writable
 from cluster.wire.health import Cause
@@ -51,12 +51,13 @@ class SelfChecks:
         self,
         reactor: Any,
         state_directory: Path,
-        feed: Callable[[FaultChanged], None],
+        feed: Callable[[FaultChanged | DiskTimed], None],
         jdks: JdkIntegrity | None,
         store_status: Callable[[], JobStoreStatus | None],
         run_in_thread: RunInThread | None = None,
     ) -> None:
         self.disk_space: DiskSpace | None = None
+        self._reactor = reactor
         self._feed = feed
         self._jdks = jdks
         self._store_status = store_status
@@ -129,7 +130,11 @@ class SelfChecks:
         with suppress(OSError):  # the write reports it
             usage = shutil.disk_usage(directory)
             self.disk_space = DiskSpace(usage.free, usage.used + usage.free)
-        return check_writable(directory)
+        began_at = self._reactor.seconds()
+        error = check_writable(directory)
+        if not error:
+            self._reactor.callFromThread(self._feed, DiskTimed(self._reactor.seconds() - began_at))
+        return error
 
     def _poll_store(self) -> None:
         status = self._store_status()

@@ -59,7 +59,7 @@ EXIT_NOT_HEALTHY = 1
     help="Seconds between two updates.",
 )
 @click.option("--json", "as_json", is_flag=True, help="Print JSON; with --watch, one line for each update.")
-@click.option("--wide", is_flag=True, help="Print all columns, with usable slots, host and release.")
+@click.option("--wide", is_flag=True, help="Print all columns, with usable slots, host, release and latency.")
 @click.option("--check", is_flag=True, help="Exit with 1 if the cluster is degraded or unavailable.")
 @click.pass_context
 def status(

@@ -13,6 +13,7 @@ from cluster.api.voters import VotersInfo
 from cluster.client.encoding import FaultView
 from cluster.errors import RemoteProtocolError, Unavailable
 from cluster.wire.health import Cause, Condition
+from cluster.wire.latency import Latency
 from cluster.wire.layout_health import DatabaseHealth, Tolerances
 
 if TYPE_CHECKING:
@@ -43,6 +44,8 @@ class Row(msgspec.Struct, frozen=True, kw_only=True):
     release: str
     usable_slots: int | None
     faults: tuple[FaultView, ...]
+    latency: Latency | None = None
+    warnings: tuple[str, ...] = ()
 
 
 class Report(msgspec.Struct, frozen=True):
@@ -171,6 +174,8 @@ def list_remarks(view: client.ClusterView) -> Iterator[str]:
     """Yield why the gateway is not ready, and the faults of the database and of the nodes that run."""
     if not view.ready:
         yield f"the gateway is not ready: {view.not_ready_reason}"
+    elif view.outage and any(node.usable_slots for node in view.nodes):
+        yield view.outage  # without usable slots, it would only repeat the faults below
     if view.job_store is not None and not view.job_store.ok:
         yield f"the job store fails: {view.job_store.error}"
     for warning in view.job_store.warnings if view.job_store else ():
@@ -186,6 +191,8 @@ def list_remarks(view: client.ClusterView) -> Iterator[str]:
             is_own_store = fault.cause == Cause.STORE and node.id == view.told_by
             if fault.cause not in _IN_THE_TABLE and not is_own_store:
                 yield f"{node.role} {node.id}: {fault.cause}: {fault.detail}"
+        for warning in node.warnings:
+            yield f"warning: {node.role} {node.id}: {warning}"
 
 
 def describe_voter_change(voters: VotersInfo) -> str:
@@ -227,4 +234,6 @@ def _build_row(
         release=seen.software or "-",
         usable_slots=seen.usable_slots,
         faults=seen.faults,
+        latency=seen.latency,
+        warnings=seen.warnings,
     )

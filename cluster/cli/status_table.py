@@ -21,7 +21,14 @@ if TYPE_CHECKING:
 _COMMON = ("id", "role", "state", "status", "epoch", "pid", "slots")
 _PLAIN = (*_COMMON, "java", "libraries")
 """The columns in a pipe, on which scripts rely."""
-_WIDE = (*_COMMON, "usable", "host", "release", "java", "libraries")
+_LATENCY = {
+    "rtt": ("rtt_ms", "ms"),
+    "loss": ("loss_percent", "%"),
+    "fsync": ("fsync_ms", "ms"),
+    "pauses": ("pauses", ""),
+}
+"""The columns that show a field of `Latency`, with its unit."""
+_WIDE = (*_COMMON, "usable", "host", "release", "java", "libraries", *_LATENCY)
 _TERMINAL = (*_COMMON, "usable", "host")
 """The columns that fit 80 characters. The others are summarised below the table."""
 
@@ -79,6 +86,10 @@ def _select_columns(report: Report, names: Sequence[str]) -> list[str]:
 
 
 def _format_cell(row: Row, name: str) -> str:
+    if name in _LATENCY:
+        field, unit = _LATENCY[name]
+        figure = None if row.latency is None else getattr(row.latency, field)
+        return "-" if figure is None else f"{figure}{unit}"
     value = row.usable_slots if name == "usable" else getattr(row, name)
     return "-" if value is None else str(value)
 
@@ -86,7 +97,7 @@ def _format_cell(row: Row, name: str) -> str:
 def _choose_colour(row: Row) -> str:
     if row.state.startswith(("DOWN", "not ")) or row.status == "FAILED":
         return "red"
-    if row.faults:
+    if row.faults or row.warnings:
         return "yellow"
     return "green" if row.state == "LEADING" else ""
 

@@ -31,6 +31,7 @@ from cluster.api.voters import VotersInfo
 from cluster.client.errors import UNAVAILABLE, Response, ResponseLost, raise_for_status
 from cluster.client.jars import Jars
 from cluster.errors import JobError, RemoteProtocolError
+from cluster.wire.latency import Latency
 from cluster.wire.layout_health import DatabaseHealth, Tolerances
 from cluster.wire.windows import Display
 
@@ -74,6 +75,8 @@ class NodeView(msgspec.Struct, frozen=True):
     usable_slots: int | None = None
     faults: tuple[FaultView, ...] = ()
     http: int = 0
+    latency: Latency | None = None
+    warnings: tuple[str, ...] = ()
 
 
 class ClusterView(msgspec.Struct, frozen=True):

@@ -77,6 +77,10 @@ class DurableState:
         """Whether the write with this token is still under way."""
         return token in self._pending_writes
 
+    def is_writing(self) -> bool:
+        """Whether any write is under way."""
+        return bool(self._pending_writes)
+
     def on_persisted(self, token: int) -> None:
         """Note that a write is on disk."""
         record = self._pending_writes.pop(token)

@@ -243,6 +243,10 @@ class ProposalTimedOut(msgspec.Struct, frozen=True):
     """No quorum promised before the handshake's deadline: this candidate starts a cooldown (E4)."""
 
 
+class LeaseLost(msgspec.Struct, frozen=True):
+    """This node has resigned because it could not act: it lets others lead (L5, E8)."""
+
+
 class HigherEpochProven(msgspec.Struct, frozen=True):
     """A voter's frame has shown that a higher epoch has a leader (L5, L6)."""
 
@@ -270,6 +274,7 @@ Decision = (
     | MemberRecovered
     | FetchMetadata
     | ProposalTimedOut
+    | LeaseLost
     | HigherEpochProven
     | LeaderChannelBroke
     | VotersChanged

@@ -252,6 +252,12 @@ class LoopLagged(msgspec.Struct, frozen=True):
     seconds: float
 
 
+class DiskTimed(msgspec.Struct, frozen=True):
+    """A periodic test write in the state directory, with one `fsync`, took this long (G10)."""
+
+    seconds: float
+
+
 class DrainChanged(msgspec.Struct, frozen=True):
     """An operator has drained this node, or undone that; the order is stored already."""
 
@@ -308,5 +314,6 @@ Event = (
     | ScreenInputArrived
     | RequestAbandoned
     | LoopLagged
+    | DiskTimed
     | StopRequested
 )

@@ -1,7 +1,7 @@
 """`NodeCore` makes all decisions of one node.
 
 It composes three independent parts: who leads (`consensus/`), who is alive (`membership/`), and the jobs
-(`jobs/`). `links/` and `health/` observe them. Events come in, and each part returns *steps*. The effects
+(`jobs/`). `links/`, `latency/` and `health/` observe them. Each part returns *steps* for an event. Effects
 among them go out to the driver in order; the decisions are handled here, in the one place that knows what a
 new leader or a failed member means for the other parts.
 
@@ -29,11 +29,13 @@ from cluster.core.effects import (
     FetchMetadata,
     HigherEpochProven,
     LeaderChannelBroke,
+    LeaseLost,
     Level,
     Log,
     LostLeader,
     LostLeadership,
     MemberFailed,
+    Persist,
     ProposalTimedOut,
     Respond,
     SendFrame,
@@ -46,6 +48,7 @@ from cluster.core.health.monitor import HealthMonitor
 from cluster.core.health.reporter import HealthReporter
 from cluster.core.jobs.handshake import Handshake
 from cluster.core.jobs.router import JobRouter
+from cluster.core.latency.monitor import LatencyMonitor
 from cluster.core.links.duplicate_ids import DuplicateIdDetector
 from cluster.core.links.link_monitor import LinkMonitor, find_unreached
 from cluster.core.membership.membership import Membership
@@ -56,7 +59,16 @@ from cluster.ids import Boot, NodeId, Role, Status, voters_hash
 from cluster.wire.features import VOTER_CHANGES
 from cluster.wire.health import Cause
 from cluster.wire.jobs import Program
-from cluster.wire.messages import FactsDelta, FactsReply, FactsRequest, FactsWanted, Gossip, NodeMetadata
+from cluster.wire.messages import (
+    FactsDelta,
+    FactsReply,
+    FactsRequest,
+    FactsWanted,
+    Gossip,
+    HeartbeatAck,
+    NodeMetadata,
+    ProbeReply,
+)
 
 RESIGN_LINGER_PERIODS = 3
 """Heartbeat periods for which a stopping leader keeps running, in order to repeat its RESIGN (W10)."""
@@ -109,6 +121,7 @@ class NodeCore:
         self._next_jdk_update_at = now
         self._published: object = None
         self.health = HealthReporter(me)
+        self._latency = LatencyMonitor(settings.timing, me, self.consensus, self.membership, self.health)
         self._health_monitor = HealthMonitor(
             settings,
             self.health,
@@ -116,6 +129,7 @@ class NodeCore:
             consensus=self.consensus,
             membership=self.membership,
             work=self.work,
+            latency=self._latency,
             now=now,
         )
         self._gateways = settings.gateways
@@ -143,6 +157,8 @@ class NodeCore:
         effects += self._process_steps(self.work.tick(now, may_act=self.consensus.may_act(now)), now)
         self._update_workers(now)
         if steps := self._tick_links(now):
+            effects += self._process_steps(steps, now)
+        if steps := self._latency.tick(now):
             effects += self._process_steps(steps, now)
         if steps := self._health_monitor.tick(now):
             effects += self._process_steps(steps, now)
@@ -181,6 +197,9 @@ class NodeCore:
                 self._resolve_decisions(self._on_decision(cast("Decision", step), now), effects, now)
             elif type(step) is Respond:
                 effects.append(self._health_monitor.explain_refusal(step, now))
+            elif type(step) is Persist:
+                self._latency.writes.on_write_requested(now)
+                effects.append(step)
             else:
                 effects.append(cast("Effect", step))
 
@@ -207,15 +226,19 @@ class NodeCore:
                 self._health_monitor.channel_error = event.reason
                 text = f"{self._me}: can't connect to node {event.peer}: {event.reason}"
                 return (Log(Level.VERBOSE, text),)
-            case events.Persisted():
-                return self.consensus.on_persisted(event.token, now)
-            case events.PersistFailed():
-                failed = self.consensus.on_persist_failed(event.token, event.reason, now)
-                return (*failed, *self.work.on_persist_failed(event.token, now))
+            case events.Persisted() | events.PersistFailed():
+                return self._on_write_ended(event, now)
+            case events.DiskTimed():
+                self._latency.writes.add_sample(event.seconds)
+                return ()
+            case events.ChannelProgressed():
+                self._health_monitor.on_channel_traffic(now)
+                return self.work.on_local_event(event, now, may_act=may_act)
             case events.LoopLagged():
                 self.membership.on_loop_lag(event.seconds, now)
                 self._link_monitor.on_loop_lag(event.seconds)
-                return ()
+                self._health_monitor.on_loop_lag(event.seconds, now)
+                return self._latency.on_loop_lag(event.seconds, now)
             case events.RunnerOfferChanged():
                 return self._on_offer_changed(event, now, may_act=may_act)
             case events.HostFaultChanged():
@@ -240,6 +263,15 @@ class NodeCore:
                 return self._on_stop_requested(now, drain=event.drain)
             case _:
                 return self.work.on_local_event(event, now, may_act=may_act)
+
+    def _on_write_ended(self, event: events.Persisted | events.PersistFailed, now: float) -> Steps:
+        if isinstance(event, events.Persisted):
+            steps = self.consensus.on_persisted(event.token, now)
+        else:
+            steps = self.consensus.on_persist_failed(event.token, event.reason, now)
+            steps = (*steps, *self.work.on_persist_failed(event.token, now))
+        self._latency.writes.on_write_ended(now, has_queued=self._durable_state.is_writing())
+        return steps
 
     def _on_offer_changed(self, event: events.RunnerOfferChanged, now: float, *, may_act: bool) -> Steps:
         """Publish this worker's JDKs and libraries in gossip, and report them to the leader (G5, W2)."""
@@ -277,6 +309,8 @@ class NodeCore:
         steps = self._duplicate_ids.on_datagram(event, now)
         if isinstance(message, Gossip | FactsWanted | FactsDelta):
             return (*steps, *self.membership.on_gossip_datagram(event.sender, event.boot, message, now))
+        if isinstance(message, HeartbeatAck | ProbeReply):
+            self._latency.links.on_reply(event.sender, message, now)
         membership_steps = self.membership.on_direct_contact(event.sender, event.boot, now)
         return (*steps, *membership_steps, *self.consensus.on_datagram(event, now))
 
@@ -292,6 +326,7 @@ class NodeCore:
             return self.membership.merge_metadata(frame.facts, now)
         steps = self.work.on_frame(event, now, may_act=may_act)
         if self._settings.role is Role.GATEWAY and peer == self.consensus.follower.leader:
+            self._health_monitor.on_channel_traffic(now)
             return (*steps, *self._link_monitor.on_leader_frame(event.channel, peer, frame, now))
         return steps
 
@@ -303,6 +338,9 @@ class NodeCore:
                 return self.consensus.on_election_decided(decision, now)
             case ProposalTimedOut():
                 return self.consensus.on_proposal_timed_out(decision, now)
+            case LeaseLost():
+                self.consensus.on_lease_lost(now)
+                return self._latency.explain_lost_lease()
             case BecameLeader():
                 return self._on_became_leader(decision, now)
             case LostLeadership():
@@ -517,6 +555,7 @@ class NodeCore:
             membership=membership,
             work=self.work.snapshot(),
             health=self._health_monitor.assess(membership.listed, now),
+            latency=self._latency.snapshot(now),
         )
 
     def validate(self) -> None:

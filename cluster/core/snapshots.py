@@ -20,6 +20,7 @@ from cluster.core.consensus.leadership import LeadershipSnapshot
 from cluster.core.consensus.rejoin import RejoinSnapshot
 from cluster.core.health.model import ClusterHealth
 from cluster.core.jobs.router import JobsSnapshot
+from cluster.core.latency.monitor import LatencySnapshot
 from cluster.core.membership.snapshot import MembershipSnapshot
 from cluster.core.quorum import VoterSet
 from cluster.core.record import Record
@@ -126,6 +127,7 @@ class NodeSnapshot:
     membership: MembershipSnapshot
     work: JobsSnapshot
     health: ClusterHealth
+    latency: LatencySnapshot
 
 
 def initial_metadata(config: NodeConfig, boot: int) -> NodeMetadata:

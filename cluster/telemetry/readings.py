@@ -7,6 +7,8 @@ from collections.abc import Iterator, Mapping
 
 from cluster.api.job_store import JobStoreStatus
 from cluster.core.health.model import ClusterHealth
+from cluster.core.latency.limits import Subject
+from cluster.core.latency.monitor import LatencySnapshot
 from cluster.core.snapshots import NodeSnapshot
 from cluster.ids import Role, State, Status
 from cluster.telemetry.metrics import Reading
@@ -28,6 +30,7 @@ def readings_of(snapshot: NodeSnapshot) -> Iterator[Reading]:
     """Yield all readings of a core's snapshot."""
     yield from _consensus(snapshot)
     yield from _membership(snapshot)
+    yield from _latency(snapshot.latency)
     yield from _work(snapshot)
     if snapshot.role is Role.GATEWAY:
         yield from _health(snapshot.health)
@@ -293,6 +296,21 @@ def _membership(snapshot: NodeSnapshot) -> Iterator[Reading]:
         yield _counter(
             "gossip_events", "Events of gossip and dropped messages, by kind.", value, {"event": name}
         )
+
+
+def _latency(latency: LatencySnapshot) -> Iterator[Reading]:
+    for link in latency.links:
+        labels = {"peer": str(link.peer)}
+        if link.round_trip_s is not None:
+            text = "Shortest round trip to a peer in the last seconds (G10)."
+            yield _gauge("round_trip_seconds", text, link.round_trip_s, labels)
+        text = "Heartbeats and probes that a peer skipped in its replies."
+        yield _counter("missed_acknowledgements", text, link.missed, labels)
+    yield _gauge("fsync_seconds", "Time of the last fsync in this node's state directory.", latency.fsync_s)
+    yield _counter("pauses", "Times that this node stood still for the lease's duration.", latency.pauses)
+    for subject in Subject:
+        text = "1 while this node's links, disk or pauses are near their limit, or beyond it."
+        yield _gauge("slow", text, subject in latency.warnings, {"subject": subject.value})
 
 
 def _health(health: ClusterHealth) -> Iterator[Reading]:

@@ -19,6 +19,7 @@ from cluster.limits import ATTEMPTS_MAX, LEASE_MAX, OFFERS_MAX, SHARE_MAX, SLOTS
 from cluster.moved_modules import forward_renamed_names
 from cluster.wire.dialogues import DialogueState, FeedAction, Offset
 from cluster.wire.jobs import Compilation, Features, Job, JobResult, LiveResults, Piece, Refusal, Retries
+from cluster.wire.latency import Latency
 from cluster.wire.runtimes import Offer
 from cluster.wire.voters import Stamp, VoterList
 from cluster.wire.windows import ScreenFeed, ScreenReport
@@ -63,6 +64,8 @@ class Notification(Message, tag="n", frozen=True, omit_defaults=True):
         resend_s: seconds until the sender repeats itself; the message expires after three times as long (E4).
         voters: hash of the sender's voter list (N1).
         voter_list: that list, once a leader has stamped it (R2). Other datagrams have the same two fields.
+        proposing: the sender's handshake is under way, so that no other voter should start one (E5).
+        writing: the sender waits for its disk, perhaps with a promise (L1).
     """
 
     round: int
@@ -77,6 +80,8 @@ class Notification(Message, tag="n", frozen=True, omit_defaults=True):
     resend_s: float
     voters: str
     voter_list: VoterList | None = None
+    proposing: bool = False
+    writing: bool = False
 
 
 # --- datagrams: leadership (L1-L7) -----------------------------------------------------------------
@@ -128,12 +133,14 @@ class HeartbeatAck(Message, tag="H", frozen=True, omit_defaults=True):
     Attributes:
         priority: the sender's priority as a successor (L8); 0 is the normal and highest one.
         stamp: that of the voter list on the sender's disk, if it has one (R2).
+        slow: the sender's links or disk are near a limit, so that no slow leader resigns for it (E8).
     """
 
     epoch: int
     seq: int
     priority: int = 0
     stamp: Stamp | None = None
+    slow: bool = False
 
 
 class Resign(Message, tag="q", frozen=True):
@@ -143,7 +150,10 @@ class Resign(Message, tag="q", frozen=True):
 
 
 class Probe(Message, tag="b", frozen=True):
-    """A peer that may not vote yet asks for accepted epochs and a leader (N5)."""
+    """A peer that may not vote yet asks for accepted epochs and a leader (N5).
+
+    With a negative nonce, any node only measures the round trip (G10).
+    """
 
     nonce: int
     voters: str
@@ -203,6 +213,7 @@ class NodeMetadata(msgspec.Struct, frozen=True):
             release 0.5.0 or older.
         holds_address: set while this gateway has the virtual address. Release 0.6.0 does not relay it.
         peers: hash of the peers in its `members` (R1). Release 0.6.0 does not relay it.
+        latency: how slow it is (G10). Release 0.7.0 does not relay it.
     """
 
     node: int
@@ -231,6 +242,7 @@ class NodeMetadata(msgspec.Struct, frozen=True):
     findings: tuple[ObservedFault, ...] | None = None
     holds_address: bool | msgspec.UnsetType = msgspec.UNSET
     peers: str | msgspec.UnsetType = msgspec.UNSET
+    latency: Latency | msgspec.UnsetType = msgspec.UNSET
 
 
 class Gossip(Message, tag="g", frozen=True):

@@ -55,6 +55,11 @@ def test_a_healthy_cluster_has_red_only_in_its_legends(dashboard: Dashboard, clu
     assert red == []
 
 
+def test_the_dashboard_shows_the_latency_of_each_node(dashboard: Dashboard):
+    dashboard.wait_for("#node-latency", " ms")
+    assert len(dashboard.texts("#node-latency tr")) == len(dashboard.rows())
+
+
 def test_it_is_accessible_and_fits_a_phone(dashboard: Dashboard):
     dashboard.wait_for("#log", "started as gateway")
     assert dashboard.violations() == []

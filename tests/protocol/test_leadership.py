@@ -318,31 +318,31 @@ def test_l3_leader_may_not_act_before_a_heartbeat_is_acknowledged() -> None:
 
 def test_l3_the_lease_counts_from_the_sending_of_the_acknowledged_heartbeat() -> None:
     leadership = build_leader()
-    leadership.on_heartbeat_ack(TWO, HeartbeatAck(1, 1))  # sent at LONG_UP, whenever it is acknowledged
+    leadership.on_heartbeat_ack(TWO, HeartbeatAck(1, 1), AFTER_STARTUP)  # the sending time counts
     assert leadership.may_act(AFTER_STARTUP + 0.39)
     assert not leadership.may_act(AFTER_STARTUP + 0.4)
 
 
 def test_l3_only_acknowledgements_of_voters_in_this_epoch_extend_the_lease() -> None:
     leadership = build_leader()
-    leadership.on_heartbeat_ack(NodeId(100), HeartbeatAck(1, 1))
-    leadership.on_heartbeat_ack(TWO, HeartbeatAck(2, 1))
-    leadership.on_heartbeat_ack(TWO, HeartbeatAck(1, 999))
+    leadership.on_heartbeat_ack(NodeId(100), HeartbeatAck(1, 1), AFTER_STARTUP)
+    leadership.on_heartbeat_ack(TWO, HeartbeatAck(2, 1), AFTER_STARTUP)
+    leadership.on_heartbeat_ack(TWO, HeartbeatAck(1, 999), AFTER_STARTUP)
     assert not leadership.may_act(AFTER_STARTUP + 0.01)
 
 
 def test_l3_the_leader_itself_counts_once() -> None:
     """An acknowledgement in the leader's own name does not turn it into a quorum."""
     leadership = build_leader()
-    leadership.on_heartbeat_ack(ME, HeartbeatAck(1, 1))
+    leadership.on_heartbeat_ack(ME, HeartbeatAck(1, 1), AFTER_STARTUP)
     assert not leadership.may_act(AFTER_STARTUP + 0.01)
 
 
 def test_l3_reordered_acknowledgement_does_not_shorten_the_lease() -> None:
     leadership = build_leader()
     leadership.tick(AFTER_STARTUP + TIMING.heartbeat_s)
-    leadership.on_heartbeat_ack(TWO, HeartbeatAck(1, 2))
-    leadership.on_heartbeat_ack(TWO, HeartbeatAck(1, 1))
+    leadership.on_heartbeat_ack(TWO, HeartbeatAck(1, 2), AFTER_STARTUP)
+    leadership.on_heartbeat_ack(TWO, HeartbeatAck(1, 1), AFTER_STARTUP)
     assert leadership.lease_until() == pytest.approx(AFTER_STARTUP + TIMING.heartbeat_s + TIMING.lease_s)
 
 
@@ -471,7 +471,7 @@ def test_l4_follower_timeout_starts_with_the_first_heartbeat() -> None:
 
 def test_l5_leader_resigns_after_a_follower_timeout_without_its_lease() -> None:
     leadership = build_leader()
-    leadership.on_heartbeat_ack(TWO, HeartbeatAck(1, 1))
+    leadership.on_heartbeat_ack(TWO, HeartbeatAck(1, 1), AFTER_STARTUP)
     end = AFTER_STARTUP + TIMING.lease_s + TIMING.follower_timeout_s
     assert not any(isinstance(step, LostLeadership) for step in leadership.tick(end - 0.01))
     steps = leadership.tick(end + 0.01)

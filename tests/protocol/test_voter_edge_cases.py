@@ -224,16 +224,6 @@ def test_n4_a_candidate_whose_disk_fails_gives_up_at_once() -> None:
     assert not voter.list_sent(Propose)
 
 
-def test_l5_new_leader_waits_a_follower_timeout_for_its_first_acknowledgement() -> None:
-    voter = start_voter()
-    voter.run_until(20 * TIMING.follower_timeout_s)
-    voter.receive_promise(voter.win_election())
-    voter.run_until(voter.now + 0.9 * TIMING.follower_timeout_s)
-    assert voter.core.leadership.leading
-    voter.run_until(voter.now + 0.2 * TIMING.follower_timeout_s)
-    assert voter.list_resignations()
-
-
 def test_l1_candidate_that_promises_another_cancels_its_handshake() -> None:
     voter = start_voter()
     own_proposal = voter.win_election()

@@ -1,4 +1,4 @@
-"""`python -m tests.simulation`: sweep, gossip, links, overload, voters, replay, canaries, and others."""
+"""`python -m tests.simulation`: sweep, gossip, links, slow, overload, voters, replay, and others."""
 
 from __future__ import annotations
 
@@ -13,7 +13,15 @@ from concurrent.futures import ProcessPoolExecutor
 from contextlib import nullcontext
 from pathlib import Path
 
-from tests.simulation import canaries, compiled, gossip_sweep, link_sweep, overload_sweep, voter_sweep
+from tests.simulation import (
+    canaries,
+    compiled,
+    gossip_sweep,
+    link_sweep,
+    overload_sweep,
+    slow_sweep,
+    voter_sweep,
+)
 from tests.simulation.console import print_line
 from tests.simulation.generate import generate
 from tests.simulation.narrate import narrate
@@ -36,6 +44,7 @@ SHRINK_RUNS = 120
 SPECIAL_SWEEPS: dict[str, tuple[str, Callable[[int], str]]] = {
     "gossip": ("gossip alone", gossip_sweep.run_seed),
     "links": ("broken links", link_sweep.run_seed),
+    "slow": ("slow links and disks", slow_sweep.run_seed),
     "overload": ("overloads", overload_sweep.run_seed),
     "voters": ("changes of voters", voter_sweep.run_seed),
 }
@@ -60,6 +69,8 @@ def main() -> int:
         "links", help="the same for single broken links: service returns, leaders stay"
     )
     _add_seed_options(links_parser, 360)
+    slow_parser = parts.add_parser("slow", help="the same for lasting delay, loss and slow writes: jobs run")
+    _add_seed_options(slow_parser, 3 * len(slow_sweep.CASES))
     overload_parser = parts.add_parser(
         "overload", help="the same for overloads: retries and ejection do no harm"
     )
@@ -90,7 +101,7 @@ def main() -> int:
     determinism_parser.add_argument("--seeds", type=number, default=50, help="how many, from 0 (50)")
     compile_parser = parts.add_parser("compile", help="a copy of cores and simulator compiled: faster sweeps")
     compile_parser.add_argument("directory", type=Path, help="for `sweep --compiled` and `gossip --compiled`")
-    for part in (sweep_parser, gossip_parser, links_parser, overload_parser, voters_parser):
+    for part in (sweep_parser, gossip_parser, links_parser, slow_parser, overload_parser, voters_parser):
         part.add_argument("--compiled", type=Path, help="compiled, which is kept here")
     traces_parser = parts.add_parser(
         "traces", help="print the trace of each seed (what `determinism` compares)"
@@ -141,7 +152,7 @@ def _run_command(arguments: argparse.Namespace) -> int:
     match arguments.part:
         case "sweep":
             return _sweep(arguments)
-        case "gossip" | "links" | "overload" | "voters":
+        case "gossip" | "links" | "slow" | "overload" | "voters":
             return _special_sweep(arguments.part, range(arguments.first, arguments.first + arguments.seeds))
         case "replay":
             return _replay(arguments)

@@ -22,8 +22,10 @@ from tests.simulation import (
     link_sweep,
     mutations,
     mutations_links,
+    mutations_slow,
     mutations_voters,
     offers_sweep,
+    slow_sweep,
     takeover_sweep,
     voter_sweep,
 )
@@ -73,6 +75,7 @@ def _run_cluster_seed(seed: int) -> str:
 _SEARCHES: dict[str, tuple[Search, Callable[[int], Schedule] | None]] = {
     **dict.fromkeys(mutations.GOSSIP, (gossip_sweep.run_seed, None)),
     **dict.fromkeys(mutations_links.MUTATIONS, (link_sweep.run_seed, link_sweep.generate)),
+    **dict.fromkeys(mutations_slow.MUTATIONS, (slow_sweep.run_seed, slow_sweep.generate)),
     **dict.fromkeys(mutations_voters.MUTATIONS, (voter_sweep.run_seed, voter_sweep.generate)),
     mutations.DUPLICATE_DISPATCH: (absence_sweep.run_seed, absence_sweep.generate),
     mutations.HEAD_OF_LINE_BLOCKING: (offers_sweep.run_seed, offers_sweep.generate),

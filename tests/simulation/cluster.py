@@ -478,6 +478,9 @@ class Cluster:
     def _begin_write(self, host: Host, incarnation: Incarnation, effect: fx.Persist) -> None:
         low, high = self.schedule.knobs.disk_us
         delay = host.disk_draw.between(low, high) * 1000
+        if host.fsync_us is not None:
+            low, high = host.fsync_us
+            delay += (host.disk_draw.between(low, high) + host.disk_draw.between(low, high)) * 1000
         incarnation.on_disk = effect.record
         incarnation.written_at = self.now + (delay * 100 if host.disk.fault == "slow" else delay)
         self.call_at(incarnation.written_at, self._on_write_done, host, incarnation, incarnation.written_at)

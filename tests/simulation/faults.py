@@ -15,17 +15,20 @@ from tests.simulation.request import STARVING, Request
 from tests.simulation.runtimes import LIBRARY
 from tests.simulation.schedule import (
     LEADER,
+    SUCCESSOR,
     BadDisk,
     Crash,
     Cut,
     DamagedJdk,
     Fault,
     Freeze,
+    Lossy,
     Pair,
     RandomStarvation,
     Reset,
     ScheduledRequest,
     Slow,
+    SlowDisk,
     Starve,
     Stop,
     WallStep,
@@ -70,6 +73,9 @@ class Faults:
     def _resolve_host(self, node: int) -> Host:
         """Return the node that a fault names; `LEADER`: the present or last leader, else the last voter."""
         cluster = self._cluster
+        if node == SUCCESSOR:
+            leader = self._resolve_host(LEADER).id
+            return cluster.hosts[max(peer for peer in cluster.schedule.peer_ids if peer != leader)]
         if node != LEADER:
             return cluster.hosts[node]
         for host in cluster.hosts.values():
@@ -78,9 +84,9 @@ class Faults:
         led = cluster.checks.leader_by_epoch
         return cluster.hosts[led[max(led)][0] if led else cluster.schedule.peer_ids[-1]]
 
-    def _resolve_pairs(self, fault: Cut | Slow) -> tuple[Pair, ...]:
-        leader = self._resolve_host(LEADER).id
-        named = (tuple(leader if node == LEADER else node for node in pair) for pair in fault.pairs)
+    def _resolve_pairs(self, fault: Cut | Slow | Lossy) -> tuple[Pair, ...]:
+        ids = {node: self._resolve_host(node).id for pair in fault.pairs for node in pair if node <= LEADER}
+        named = (tuple(ids.get(node, node) for node in pair) for pair in fault.pairs)
         return tuple((sender, other) for sender, other in named if sender != other)
 
     def _inject(self, fault: Fault) -> None:
@@ -102,6 +108,12 @@ class Faults:
                 for pair in pairs:
                     cluster.network.slow[pair] += fault.add_ms
                 cluster.call_at(cluster.now + fault.for_ms * MS, self._end_slowdown, pairs, fault.add_ms)
+            case Lossy():
+                pairs = self._resolve_pairs(fault)
+                cluster.checks.record_fault(*(node for pair in pairs for node in pair))
+                cluster.network.lossy.update(dict.fromkeys(pairs, fault.share))
+            case SlowDisk():
+                self._resolve_host(fault.node).fsync_us = fault.fsync_us
             case Reset():
                 sender, other = (self._resolve_host(node) for node in fault.pair)
                 for link in cluster.channels.connections.list_between(sender.id, other.id):
@@ -284,6 +296,7 @@ class Faults:
                 continue
             host.disk.fault = ""
             host.event_ns = 0
+            host.fsync_us = None
             if host.restart is not None:  # the node is still stopping: end it now
                 host.restart = None
                 cluster.kill(host)

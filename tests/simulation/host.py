@@ -119,6 +119,7 @@ class Host:
     """One simulated host.
 
     Attributes:
+        fsync_us: set while its disk is slow.
         runtimes: its JDKs and libraries.
         previous_runtimes: those before the last change, which was at true time `changed_at`.
     """
@@ -129,6 +130,7 @@ class Host:
     disk: SimulatedDisk
     disk_draw: Stream
     event_ns: int = 0
+    fsync_us: tuple[int, int] | None = None
     incarnation: Incarnation | None = None
     powered: bool = True
     wall_offset_s: int = 0

@@ -48,7 +48,7 @@ from cluster.wire.messages import (
 )
 from cluster.wire.runtimes import Offer
 from cluster.wire.sealing import ReplayFilter
-from tests.simulation import mutations_disk, mutations_links, mutations_voters
+from tests.simulation import mutations_disk, mutations_links, mutations_slow, mutations_voters
 
 # --- the durable record --------------------------------------------------------------
 
@@ -133,7 +133,7 @@ def _lease_by_timer(self: Leadership, now: float) -> bool:
     return at < self.lease_until()
 
 
-def _lease_from_receipt(self: Leadership, sender: NodeId, message: HeartbeatAck) -> None:
+def _lease_from_receipt(self: Leadership, sender: NodeId, message: HeartbeatAck, _now: float) -> None:
     """Any acknowledgement counts as one of the newest heartbeat."""
     if self.phase is LeadershipPhase.LEADING and message.epoch == self.epoch and sender in self._voter_set:
         self._acked_sent_at[sender] = max(self._heartbeat_sent_at.values(), default=-math.inf)
@@ -561,6 +561,7 @@ GOSSIP = frozenset({"first sight is alive", "tombstone forgotten", "hearsay keep
 MUTATIONS: dict[str, tuple[str, tuple[tuple[Any, str, Any], ...]]] = {
     **mutations_disk.MUTATIONS,
     **mutations_links.MUTATIONS,
+    **mutations_slow.MUTATIONS,
     **mutations_voters.MUTATIONS,
     "boots ignored": ("N6", ((ReplayFilter, "find_drop_reason", _boots_ignored),)),
     "promise not durable": ("N4, L1", ((Follower, "on_propose", _promise_before_durable),)),

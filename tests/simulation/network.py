@@ -19,6 +19,9 @@ from tests.simulation.schedule import Knobs, Pair
 _UNIT = 1.0 / (1 << 32)
 _LOW = (1 << 32) - 1
 
+RETRANSMISSIONS_MS = (200, 400, 800, 1600, 3200)
+"""TCP's waits for a segment that is lost again and again."""
+
 
 @attrs.define
 class Path:
@@ -52,7 +55,8 @@ class Network:
     """Decides whether and when datagrams arrive.
 
     For each direction `cut` counts the faults that stop all packets now, `deaf` those that stop UDP, and
-    `blocked` those that stop TCP. `slow` is the delay that faults add, in milliseconds.
+    `blocked` those that stop TCP. `slow` is the delay that faults add, in milliseconds, and `lossy` the
+    share of packets that they drop.
     """
 
     def __init__(self, chance: Chance, knobs: Knobs) -> None:
@@ -61,6 +65,7 @@ class Network:
         self.deaf: Counter[Pair] = Counter()
         self.blocked: Counter[Pair] = Counter()
         self.slow: defaultdict[Pair, int] = defaultdict(int)
+        self.lossy: dict[Pair, float] = {}
         self.probes: Counter[str] = Counter()
         self._chance = chance
         self._paths: dict[Pair, Path] = {}
@@ -77,6 +82,8 @@ class Network:
         knobs = self.knobs
         bits = path.stream.bits()
         if (bits & _LOW) * _UNIT < knobs.loss or self.is_dropped(path.pair):
+            return ()
+        if path.pair in self.lossy and path.stream.flip(self.lossy[path.pair]):
             return ()
         if path.on_way >= knobs.queue:
             self.probes["link queue overflowed"] += 1
@@ -104,6 +111,10 @@ class Network:
         """Nanoseconds for a frame; a lost segment costs a retransmission, never the frame."""
         low, high = self.knobs.delay_us
         delay = stream.between(low, high) * 1000 + self.slow[pair] * MS
+        for wait_ms in RETRANSMISSIONS_MS if pair in self.lossy else ():
+            if not stream.flip(self.lossy[pair]):
+                break
+            delay += wait_ms * MS
         return delay + 200 * MS if stream.flip(self.knobs.loss / 4) else delay
 
     def passes_bytes(self, pair: Pair) -> bool:
@@ -115,6 +126,7 @@ class Network:
         return self.passes_bytes((one, other)) and self.passes_bytes((other, one))
 
     def heal(self) -> None:
-        """Remove all cuts and added delays."""
+        """Remove all cuts, added delays and added losses."""
         for table in (self.cut, self.deaf, self.blocked, self.slow):
             table.clear()
+        self.lossy.clear()

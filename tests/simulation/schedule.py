@@ -17,6 +17,9 @@ DiskFault = Literal["error", "full", "slow"]
 LEADER = 0
 """Stands in a fault for the node that leads when it happens, or led last."""
 
+SUCCESSOR = -1
+"""Stands for the highest of the other peers, which would win the next election."""
+
 Pair = tuple[int, int]
 """A direction: sender and receiver."""
 
@@ -115,6 +118,22 @@ class Slow(msgspec.Struct, frozen=True, forbid_unknown_fields=True, tag="slow"):
     add_ms: int
 
 
+class Lossy(msgspec.Struct, frozen=True, forbid_unknown_fields=True, tag="lossy"):
+    """These directions lose this share of their packets, until the faults end."""
+
+    at_ms: int
+    pairs: tuple[Pair, ...]
+    share: float
+
+
+class SlowDisk(msgspec.Struct, frozen=True, forbid_unknown_fields=True, tag="slow_disk"):
+    """Each `fsync` takes between these times, until the faults end. A write of the record has two."""
+
+    at_ms: int
+    node: int
+    fsync_us: Pair
+
+
 class Reset(msgspec.Struct, frozen=True, forbid_unknown_fields=True, tag="reset"):
     """Every channel between the two breaks."""
 
@@ -165,7 +184,19 @@ class WallStep(msgspec.Struct, frozen=True, forbid_unknown_fields=True, tag="wal
 
 
 Fault = (
-    Crash | Stop | Freeze | Cut | Slow | Reset | BadDisk | Starve | RandomStarvation | DamagedJdk | WallStep
+    Crash
+    | Stop
+    | Freeze
+    | Cut
+    | Slow
+    | Lossy
+    | SlowDisk
+    | Reset
+    | BadDisk
+    | Starve
+    | RandomStarvation
+    | DamagedJdk
+    | WallStep
 )
 
 
@@ -249,6 +280,22 @@ class LinkRules(msgspec.Struct, frozen=True, forbid_unknown_fields=True):
     elections_max: int
 
 
+class ProgressRules(msgspec.Struct, frozen=True, forbid_unknown_fields=True):
+    """What must hold while nodes are slow, beside I22, which always does.
+
+    Attributes:
+        serves: each client gets its result within 10 s (I21).
+        reason: each client is refused in time, with these words, which the gateway's health has too (I23).
+        elections_max: number of leaders that may be elected after the first fault; None: any.
+        is_harmless: no node may have a warning or fault about its links or disk (I24).
+    """
+
+    serves: bool = False
+    reason: str = ""
+    elections_max: int | None = None
+    is_harmless: bool = False
+
+
 class Schedule(msgspec.Struct, frozen=True, forbid_unknown_fields=True):
     """One run.
 
@@ -282,6 +329,7 @@ class Schedule(msgspec.Struct, frozen=True, forbid_unknown_fields=True):
     runtimes: tuple[RuntimeChange, ...] = ()
     dialogues: tuple[ScheduledDialogue, ...] = ()
     link_rules: LinkRules | None = None
+    progress_rules: ProgressRules | None = None
     first_voters: tuple[int, ...] = ()
     stamped: bool = False
     voter_changes: tuple[VoterChange, ...] = ()
@@ -330,7 +378,7 @@ def load(data: bytes) -> Schedule:
     for voters in (schedule.first_voters, *(change.voters for change in schedule.voter_changes)):
         if unknown_nodes := set(voters) - set(schedule.peer_ids):
             raise ValueError(f"node {min(unknown_nodes)} is to vote, and there is no such peer")
-    known = {LEADER, *schedule.node_ids}
+    known = {LEADER, SUCCESSOR, *schedule.node_ids}
     for fault in schedule.faults:
         named = {getattr(fault, "node", LEADER), *getattr(fault, "pair", ())}
         named.update(node for pair in getattr(fault, "pairs", ()) for node in pair)

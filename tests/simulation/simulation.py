@@ -10,7 +10,7 @@ import msgspec
 from cluster.core.consensus.handover import Priority
 from cluster.core.consensus.leadership import LeadershipPhase
 from cluster.wire.jobs import JobResult, Refusal, RefusalReason, Verdict
-from tests.simulation import link_watch
+from tests.simulation import link_watch, progress_watch
 from tests.simulation.clock import MS, SECOND
 from tests.simulation.cluster import Cluster
 from tests.simulation.faults import Faults
@@ -122,6 +122,7 @@ class Simulation:
             cluster.call_at(stagger.between(0, 100) * MS, cluster.start, host)
         self.faults.schedule_all()
         link_watch.watch(cluster)
+        progress_watch.watch(cluster)
         self._operator.start()
         for talk in self.schedule.dialogues:
             cluster.call_at(talk.at_ms * MS, cluster.dialogues.begin, talk)
@@ -140,7 +141,7 @@ class Simulation:
         return None
 
     def is_settled(self) -> bool:
-        """Whether there is one leader, every healed node follows it, and no peer counts as unreached."""
+        """Whether there is one leader, every healed node follows it, and no handover is to be expected."""
         leader = self.find_leader()
         if leader is None:
             return False
@@ -152,6 +153,8 @@ class Simulation:
             if host.incarnation.core.consensus.get_known_leader(host.now(at)) != leader:
                 return False
             if host.incarnation.core.consensus.handover.priority is Priority.UNREACHED:
+                return False
+            if host.may_act(at) and host.incarnation.core.consensus.handover.has_bad_link:
                 return False
         return True
 

@@ -8,7 +8,7 @@ from twisted.internet.defer import Deferred
 
 from cluster.api.job_store import JobStoreStatus
 from cluster.config import JavaSettings
-from cluster.core.events import FaultChanged
+from cluster.core.events import DiskTimed, FaultChanged
 from cluster.java.jdk import find
 from cluster.java.toolchains.integrity import JdkIntegrity
 from cluster.java.toolchains.jdk_files import JdkFiles
@@ -34,6 +34,7 @@ class Worker:
         self.reactor = ManualThreads()
         self.events = []
         self.restarts = []
+        self.write_times = []
         self.doubted = []
         self.state = directory / "state"
         self.state.mkdir()
@@ -46,10 +47,16 @@ class Worker:
         )
         integrity = JdkIntegrity(self.reactor, JavaSettings(), lambda: toolchains, self.restarts.append)
         self.checks = SelfChecks(
-            self.reactor, self.state, self.events.append, integrity, lambda: None, self.reactor.start_thread
+            self.reactor, self.state, self.feed, integrity, lambda: None, self.reactor.start_thread
         )
         self.checks.start()
         self.reactor.run_threads()
+
+    def feed(self, event):
+        if isinstance(event, DiskTimed):
+            self.write_times.append(event.seconds)
+        else:
+            self.events.append(event)
 
     def begin(self, java=17):
         run = Deferred()
@@ -147,7 +154,14 @@ def test_a_gateway_reports_its_failing_store(tmp_path):
     SelfChecks(reactor, tmp_path, events.append, None, lambda: status, reactor.start_thread).start()
     reactor.run_threads()
     reactor.pump([RETRY_S] * 3)
-    assert events == [FaultChanged(Cause.STORE, "the disk is full")]
+    faults = [event for event in events if not isinstance(event, DiskTimed)]
+    assert faults == [FaultChanged(Cause.STORE, "the disk is full")]
+
+
+def test_the_disk_check_reports_the_time_of_its_fsync(worker, monkeypatch):
+    monkeypatch.setattr("os.fsync", lambda _fd: worker.reactor.advance(0.25))
+    worker.wait(INTERVAL_S)
+    assert worker.write_times == [0, 0.25]
 
 
 def test_the_disk_check_measures_the_free_space(worker):

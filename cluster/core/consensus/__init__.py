@@ -17,5 +17,6 @@ steps:
 
 `handover.py` lets a leader resign for a better peer, `rejoin.py` restores the vote of a peer that lost its
 disk, and `epoch_validator.py` rejects implausible epochs. `reconfiguration.py` changes the voters, in the
-steps that `voter_plan.py` chooses. Ids such as (L3) cite docs/internals/protocol.md.
+steps that `voter_plan.py` chooses. `fitness.py` keeps slow peers from leading.
+Ids such as (L3) cite docs/internals/protocol.md.
 """

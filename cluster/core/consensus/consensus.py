@@ -13,6 +13,7 @@ from typing import ParamSpec
 
 from cluster.config import TimingSettings
 from cluster.core.consensus.election import Election
+from cluster.core.consensus.fitness import Fitness
 from cluster.core.consensus.follower import Follower
 from cluster.core.consensus.handover import Handover
 from cluster.core.consensus.leadership import Leadership
@@ -85,6 +86,7 @@ class Consensus:
             timing, me, voter_set, durable_state, heartbeat_receivers, rng, aligned=aligned
         )
         self.handover = Handover(timing, me)
+        self.fitness = Fitness(timing)
         self.rejoin = Rejoin(timing, me, voter_set, durable_state, rng, now)
         self._parts = (self._durable_state, self.follower, self.leadership, self.rejoin, self.election)
         self._applied_state = State.OBSERVING
@@ -134,6 +136,7 @@ class Consensus:
 
     def apply_state_change(self, now: float) -> Steps:
         """Log a change of the state, and start or stop the election. Call this after each event."""
+        self.election.is_proposing = self.leadership.in_handshake
         old_state = self._applied_state
         new_state = self.state
         if old_state is new_state:
@@ -215,6 +218,8 @@ class Consensus:
             # Only recorded: a voter that reports a very high epoch for long enough may then lead it.
             self.follower.epoch_validator.admit(sender, notification.accepted, now)
             self.leadership.observe_epoch(notification.accepted)
+        if notification.writing:
+            self.leadership.on_voter_writing(sender, now)
         if is_peer and get_stamp(notification.voter_list) < self.voter_set.stamp:
             # A refusal gets no reply, so a peer that can't store the list causes no endless exchange.
             steps = (*steps, SendDatagram(sender, self.follower.build_refusal(NO_EPOCH, nonce=0)))
@@ -254,19 +259,20 @@ class Consensus:
     def _on_heartbeat(self, sender: NodeId, boot: Boot, message: Heartbeat, now: float) -> Steps:
         """Follow the sender. A leader does so only for a higher epoch, and resigns first (L5)."""
         priority = int(self.election.get_successor_priority(now))
+        slow = self.fitness.is_slow
         if not self.leadership.leading:
-            return self.follower.on_heartbeat(sender, boot, message, now, priority)
+            return self.follower.on_heartbeat(sender, boot, message, now, priority, slow=slow)
         if not self.voter_set.is_peer(sender) or message.epoch <= self.leadership.epoch:
             return ()
         if not self.follower.epoch_validator.admit(sender, message.epoch, now):
             return ()
         steps = self.leadership.resign(f"node {sender} leads epoch {message.epoch}")
-        return (*steps, *self.follower.on_heartbeat(sender, boot, message, now, priority))
+        return (*steps, *self.follower.on_heartbeat(sender, boot, message, now, priority, slow=slow))
 
     def _on_heartbeat_ack(self, sender: NodeId, message: HeartbeatAck, now: float) -> None:
-        self.leadership.on_heartbeat_ack(sender, message)
+        self.leadership.on_heartbeat_ack(sender, message, now)
         if sender in self.voter_set and message.epoch == self.leadership.epoch:
-            self.handover.on_heartbeat_ack(sender, message.priority, now)
+            self.handover.on_heartbeat_ack(sender, message.priority, now, is_slow=message.slow)
             self.reconfiguration.on_heartbeat_ack(sender, message)
 
     # --- changes of the voters ------------------------------------------------------------------------
@@ -352,6 +358,20 @@ class Consensus:
     def on_proposal_timed_out(self, _decision: ProposalTimedOut, now: float) -> Steps:
         """Let other candidates try first (E4)."""
         return self.election.start_cooldown(now)
+
+    def on_lease_lost(self, now: float) -> None:
+        """Rank last in the election that this node's resignation causes (L5, E8)."""
+        self.handover.rank_last()
+        self.election.priority = self.handover.election_priority
+        self.fitness.on_lease_lost(now)
+        self.apply_fitness(now)
+
+    def apply_fitness(self, now: float) -> None:
+        """Give each part what follows from this peer's speed (E8)."""
+        self.election.is_slow = self.fitness.is_slow
+        self.election.is_too_distant = self.fitness.is_too_distant(now)
+        self.handover.set_bad_link(now, has_bad_link=self.fitness.has_bad_link)
+        self.leadership.write_wait_s = self.fitness.write_wait_s
 
     def on_higher_epoch(self, epoch: Epoch) -> Steps:
         """Resign, as a voter's frame has shown that a higher epoch has a leader (L5, L6)."""

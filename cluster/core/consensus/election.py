@@ -44,6 +44,9 @@ RESEND_BACKOFF_FACTOR = 1.5
 NON_VOTER_REPLY_INTERVAL_S = 1.0
 """Minimum seconds between two replies to the same node that is no voter (E3)."""
 
+SLOW_RANK = 0
+"""The rank of a slow peer: below all epochs, and above the reduced priorities (E8)."""
+
 NON_VOTERS_MAX = 256
 """Maximum number of nodes that are remembered for that rate limit."""
 
@@ -82,6 +85,8 @@ class Election:
         looking: this node has no leader, and takes part in the election.
         stopping: this node shuts down, and is no candidate.
         vote: the candidate that this node votes for.
+        is_slow, is_too_distant: see `Fitness`.
+        is_proposing: this node's handshake is under way.
     """
 
     def __init__(
@@ -99,6 +104,9 @@ class Election:
         self._rng = rng
         self.looking = False
         self.stopping = False
+        self.is_slow = False
+        self.is_too_distant = False
+        self.is_proposing = False
         self.priority = Priority.NORMAL
         self.round = Round(0)
         self.vote = me
@@ -142,6 +150,7 @@ class Election:
         """Be no candidate for a random time, so that others try first after a failed handshake (E4)."""
         cooldown_s = self._rng.uniform(self._settings.cool_down_min_s, self._settings.cool_down_max_s)
         self._cooldown_until = now + cooldown_s
+        self.is_proposing = False
         return self._start_round(Round(self.round + 1), now) if self.looking else ()
 
     # --- notifications from others --------------------------------------------------------------------
@@ -291,7 +300,7 @@ class Election:
     def _compute_rank(self) -> int:
         """Return the epoch last followed or led (E1), or a reduced priority, which is negative (E7)."""
         if self.priority is Priority.NORMAL:
-            return self._durable_state.durable.fence_epoch
+            return SLOW_RANK if self.is_slow else self._durable_state.durable.fence_epoch
         return int(self.priority)
 
     def _count_votes(self, now: float) -> Steps:
@@ -301,7 +310,7 @@ class Election:
         """
         supporters = [voter for voter, vote in self._votes.items() if vote == self.vote]
         has_quorum = self._voter_set.is_quorum([*supporters, self._me])
-        has_candidate = self.vote != self._me or self._is_candidate()
+        has_candidate = self.vote != self._me or (self._is_candidate() and not self._hears_handshake())
         if not (has_quorum and has_candidate):
             self._finalize_at = None
             return ()
@@ -317,6 +326,11 @@ class Election:
         self.decided_rounds += 1
         text = f"{self._me}: round {self.round} is decided for node {self.vote}"
         return (Log(Level.VERBOSE, text), ElectionDecided(self.vote))
+
+    def _hears_handshake(self) -> bool:
+        """Whether another voter's handshake is under way. On slow disks, a second one would undo it (E5)."""
+        notifications = [received.notification for received in self._received.values()]
+        return any(notification.proposing and notification.hears_quorum for notification in notifications)
 
     def _broadcast(self, now: float) -> Steps:
         """Send the notification to all other voters, and set the time to resend it (E3)."""
@@ -349,6 +363,8 @@ class Election:
             resend_s=self._resend_period_s * (1 + JITTER),
             voters=self._voter_set.hash,
             voter_list=self._voter_set.stamped,
+            proposing=self.is_proposing,
+            writing=self._durable_state.is_writing(),
         )
 
     def hears_quorum(self) -> bool:
@@ -356,7 +372,9 @@ class Election:
         return self._voter_set.is_quorum([*self._received, self._me])
 
     def is_eligible(self) -> bool:
-        """Whether others may vote for this node (E4, R3)."""
+        """Whether others may vote for this node (E4, E8, R3)."""
+        if self.is_too_distant:
+            return False
         if self._cooldown_until is not None or self.stopping or self._me not in self._voter_set:
             return False
         return self._durable_state.durable.may_vote and not self._durable_state.is_broken
@@ -364,7 +382,7 @@ class Election:
     def get_successor_priority(self, now: float) -> Priority:
         """Return the priority to report to the leader, which must not resign for an ineligible peer (L8)."""
         in_cooldown = self._cooldown_until is not None and now < self._cooldown_until
-        if self.stopping or self._durable_state.is_broken or in_cooldown:
+        if self.stopping or self._durable_state.is_broken or in_cooldown or self.is_too_distant:
             return Priority.INELIGIBLE
         return self.priority
 

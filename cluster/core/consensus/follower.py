@@ -122,7 +122,14 @@ class Follower:
     # --- following ------------------------------------------------------------------------------------
 
     def on_heartbeat(
-        self, sender: NodeId, boot: Boot, message: Heartbeat, now: float, priority: int = 0
+        self,
+        sender: NodeId,
+        boot: Boot,
+        message: Heartbeat,
+        now: float,
+        priority: int = 0,
+        *,
+        slow: bool = False,
     ) -> Steps:
         """Follow the sender. A voter also acknowledges, with its `priority`, and extends its guard (L2)."""
         if not self._is_followable(sender, message, now):
@@ -131,7 +138,7 @@ class Follower:
         if self.may_vote:
             stored = self._durable_state.durable.voter_list
             stamp = None if stored is None else get_stamp(stored)
-            ack = (SendDatagram(sender, HeartbeatAck(message.epoch, message.seq, priority, stamp)),)
+            ack = (SendDatagram(sender, HeartbeatAck(message.epoch, message.seq, priority, stamp, slow)),)
             self._extend_guard(sender, message, now)
         self.leader_boot = boot
         self._last_heartbeat_at = now

@@ -4,12 +4,13 @@ A peer is *drained* by an operator, or *unreached* if no gateway can connect to 
 
 A priority only orders candidates: it takes no vote from a peer and makes none ineligible, so it can't leave a
 cluster without a leader. A leader resigns only for a *higher* priority, so leadership does not return when
-the cause ends.
+the cause ends. Among normal peers, a leader with a bad link resigns for one that is not slow (`fitness.py`).
 """
 
 from __future__ import annotations
 
 import enum
+import math
 
 import attrs
 
@@ -18,7 +19,7 @@ from cluster.config import TimingSettings
 from cluster.ids import NodeId
 
 UNREACHED_DELAYS = 4
-"""An unreached leader waits for this many follower timeouts, while the gateways check their links again."""
+"""A leader that is unreached or has a bad link waits this many follower timeouts for further checks."""
 
 BACKOFF_FACTOR = 4.0
 """Each handover multiplies the delay of the next one for the same cause by this."""
@@ -50,6 +51,7 @@ class _FollowerReport:
 
     priority: int
     received_at: float
+    is_slow: bool
 
 
 class Handover:
@@ -64,7 +66,9 @@ class Handover:
         self._followers: dict[NodeId, _FollowerReport] = {}
         self._flapping_until: dict[NodeId, float] = {}
         self._successor_since: float | None = None
-        self._backoff_s = {Priority.DRAINED: 0.0, Priority.UNREACHED: 0.0}
+        self._backoff_s = dict.fromkeys(Priority, 0.0)  # by this peer's priority; NORMAL: for a bad link
+        self.has_bad_link = False
+        self._bad_link_at = -math.inf
         self._resigned_with = Priority.NORMAL
 
     @property
@@ -80,7 +84,7 @@ class Handover:
         self._resigned_with = Priority.NORMAL
 
     def rank_last(self) -> None:
-        """Rank behind all other peers in the next election, as this leader resigns to be removed (R5)."""
+        """Rank behind all other peers in the next election, as this leader is slow or removed (L5, R5)."""
         self._resigned_with = Priority.INELIGIBLE
 
     def set_drained(self, *, drained: bool) -> None:
@@ -99,6 +103,14 @@ class Handover:
         self._unreached = peers
         self._update_priority()
 
+    def set_bad_link(self, now: float, *, has_bad_link: bool) -> None:
+        """Note whether this peer's links to a majority are beyond a limit (E8)."""
+        self.has_bad_link = has_bad_link
+        if has_bad_link:
+            self._bad_link_at = now
+        elif now >= self._bad_link_at + BACKOFF_MAX_S:
+            self._backoff_s[Priority.NORMAL] = 0.0
+
     def _update_priority(self) -> None:
         priority = Priority.DRAINED if self._drained else Priority.NORMAL
         if self._me in self._unreached:
@@ -107,9 +119,9 @@ class Handover:
             self.priority = priority
             self._successor_since = None
 
-    def on_heartbeat_ack(self, follower: NodeId, priority: int, now: float) -> None:
+    def on_heartbeat_ack(self, follower: NodeId, priority: int, now: float, *, is_slow: bool = False) -> None:
         """Note the priority that a follower reported with its acknowledgement of a heartbeat."""
-        self._followers[follower] = _FollowerReport(priority, now)
+        self._followers[follower] = _FollowerReport(priority, now, is_slow)
         if follower in self._unreached:
             self._flapping_until[follower] = now + FLAPPING_S
 
@@ -120,7 +132,8 @@ class Handover:
 
     def decide_resignation(self, now: float) -> str | None:
         """Return why this leader resigns now, and start the backoff; None if it continues to lead."""
-        if self.priority is Priority.NORMAL or not self._has_successor(now):
+        has_cause = self.priority is not Priority.NORMAL or self.has_bad_link
+        if not has_cause or not self._has_successor(now):
             self._successor_since = None
             return None
         if self._successor_since is None:
@@ -130,6 +143,9 @@ class Handover:
         self._backoff_s[self.priority] = increase_backoff(
             self._backoff_s[self.priority], min_s=BACKOFF_MIN_S, max_s=BACKOFF_MAX_S, factor=BACKOFF_FACTOR
         )
+        if self.priority is Priority.NORMAL:
+            self.rank_last()
+            return "its links are slow, and those of another peer are not"
         self._resigned_with = self.priority
         if self.priority is Priority.DRAINED:
             return "it is drained"
@@ -142,10 +158,11 @@ class Handover:
         return max(backoff_s, UNREACHED_DELAYS * self._settings.follower_timeout_s)
 
     def _has_successor(self, now: float) -> bool:
-        """Whether a peer of a higher priority follows this leader."""
+        """Whether a peer of a higher priority follows this leader, or a faster one of the normal priority."""
         for follower, report in self._followers.items():
             is_following = now - report.received_at < self._settings.follower_timeout_s
-            is_better = report.priority > self.priority and follower not in self._unreached
+            is_faster = report.priority == Priority.NORMAL and not report.is_slow
+            is_better = (report.priority > self.priority or is_faster) and follower not in self._unreached
             is_stable_enough = self.priority is Priority.UNREACHED or not self._may_flap(follower, now)
             if is_following and is_better and is_stable_enough:
                 return True

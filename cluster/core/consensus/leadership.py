@@ -24,10 +24,12 @@ import random
 import attrs
 
 from cluster.config import TimingSettings
+from cluster.core.consensus.fitness import WRITE_WAIT_MIN_HANDSHAKES
 from cluster.core.durable_state import DurableState
 from cluster.core.effects import (
     BecameLeader,
     Effects,
+    LeaseLost,
     Level,
     Log,
     LostLeadership,
@@ -87,7 +89,12 @@ class LeadershipSnapshot:
 
 
 class Leadership:
-    """Runs handshakes, holds the lease, and resigns."""
+    """Runs handshakes, holds the lease, and resigns.
+
+    Attributes:
+        write_wait_s: how long to wait for each write before the first lease: this node's promise, the voters'
+            promises, and their fences.
+    """
 
     def __init__(
         self,
@@ -112,6 +119,7 @@ class Leadership:
         self.handshakes = 0
         self.epochs_led = 0
         self.resignations = 0
+        self.write_wait_s = WRITE_WAIT_MIN_HANDSHAKES * settings.handshake_s
         self._highest_seen_epoch = NO_EPOCH
         # the handshake
         self._proposed_epoch = NO_EPOCH
@@ -120,11 +128,13 @@ class Leadership:
         self._promises: set[NodeId] = set()
         self._guard_until = 0.0
         self._next_proposal_at = 0.0
+        self._proposing_since = 0.0
         self._handshake_deadline = math.inf
         self._is_renewing_epoch = False
         self._next_far_renewal_at = -math.inf
         # the lease
         self._leading_since = 0.0
+        self._resign_at = math.inf
         self._heartbeat_seq = 0
         self._heartbeat_sent_at: dict[int, float] = {}  # by sequence number
         self._acked_sent_at: dict[NodeId, float] = {}  # by peer: when its last acknowledged one was sent
@@ -204,7 +214,7 @@ class Leadership:
         self.phase = LeadershipPhase.PERSISTING
         list_epoch, _version = self._voter_set.stamp
         self._proposed_epoch = Epoch(max(record.accepted, self._highest_seen_epoch, list_epoch) + 1)
-        self._handshake_deadline = now + self._settings.handshake_s
+        self._handshake_deadline = now + self.write_wait_s
         persist = self._durable_state.accept(self._proposed_epoch, self._me, Boot(record.boot))
         self._write_token = persist.token
         return (persist,)
@@ -216,6 +226,7 @@ class Leadership:
         self.phase = LeadershipPhase.PROPOSING
         self._nonce = self._rng.getrandbits(NONCE_BITS)
         self._promises = {self._me}
+        self._proposing_since = now
         self._handshake_deadline = now + self._settings.handshake_s
         return (*self._send_proposals(now), *self._become_leader_if_quorum(now))
 
@@ -230,6 +241,13 @@ class Leadership:
         self._promises.add(sender)
         return self._become_leader_if_quorum(now)
 
+    def on_voter_writing(self, voter: NodeId, now: float) -> None:
+        """Extend the handshake, as this voter's promise may be waiting for its disk (L1)."""
+        is_proposing = self.phase is LeadershipPhase.PROPOSING and now < self._handshake_deadline
+        if is_proposing and voter in self._voter_set:
+            latest = self._proposing_since + self.write_wait_s
+            self._handshake_deadline = min(now + self._settings.handshake_s, latest)
+
     def on_refuse(self, sender: NodeId, message: Refuse) -> None:
         """Note the voter's accepted epoch. The handshake continues, as the others may be a quorum (L1)."""
         if self._voter_set.is_peer(sender):
@@ -243,6 +261,7 @@ class Leadership:
         self._is_renewing_epoch = False
         self.epochs_led += 1
         self._leading_since = now
+        self._resign_at = now + self.write_wait_s
         self._heartbeat_sent_at.clear()
         self._acked_sent_at.clear()
         self._update_lease()
@@ -268,15 +287,30 @@ class Leadership:
         message = Heartbeat(self.epoch, self._heartbeat_seq, self._settings.lease_s, self._voter_set.stamped)
         return tuple(SendDatagram(node, message) for node in self.heartbeat_receivers)
 
-    def on_heartbeat_ack(self, sender: NodeId, message: HeartbeatAck) -> None:
+    def on_heartbeat_ack(self, sender: NodeId, message: HeartbeatAck, now: float) -> None:
         """Extend the lease, from the time at which the acknowledged heartbeat was *sent* (L3)."""
-        sent_at = self._heartbeat_sent_at.get(message.seq)
-        if self.phase is not LeadershipPhase.LEADING or message.epoch != self.epoch or sent_at is None:
+        sent_at = self.find_sending_time(message)
+        if self.phase is not LeadershipPhase.LEADING or sent_at is None:
             return
         is_other_peer = self._voter_set.is_peer(sender) and sender != self._me
         if is_other_peer and sent_at > self.acknowledged_at(sender):
             self._acked_sent_at[sender] = sent_at
             self._update_lease()
+            self._update_resign_time(now)
+
+    def find_sending_time(self, ack: HeartbeatAck) -> float | None:
+        """Return when the acknowledged heartbeat was sent; None unless it is of the epoch led last."""
+        return self._heartbeat_sent_at.get(ack.seq) if ack.epoch == self.epoch else None
+
+    def _update_resign_time(self, now: float) -> None:
+        """Postpone the resignation only for a usable lease: late acknowledgements give none (L5)."""
+        timeout_s = self._settings.follower_timeout_s
+        if now < self._lease_end:
+            # The lease of the only voter has no end, until a second voter is added.
+            self._resign_at = min(self._lease_end, now + self._settings.lease_s) + timeout_s
+        elif self._lease_end > -math.inf:
+            # A quorum has stored its fences, so no write explains a further wait.
+            self._resign_at = min(self._resign_at, now + timeout_s)
 
     def acknowledged_at(self, voter: NodeId) -> float:
         """The sending time of the last heartbeat that a voter has acknowledged; minus infinity for none."""
@@ -361,9 +395,9 @@ class Leadership:
         return (ProposalTimedOut(),)
 
     def _tick_leading(self, now: float) -> Steps:
-        without_lease_s = now - max(self.lease_until(), self._leading_since)
-        if without_lease_s > self._settings.follower_timeout_s:
-            return self._step_down("lease lost")
+        self._update_resign_time(now)
+        if now > self._resign_at:
+            return (*self._step_down("lease lost"), LeaseLost())
         return self._send_heartbeats(now) if now >= self._next_heartbeat_at else ()
 
     def _repeat_resign(self, now: float) -> Steps:

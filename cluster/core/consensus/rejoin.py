@@ -77,7 +77,8 @@ class Rejoin:
 
     def on_probe(self, sender: NodeId, message: Probe, leading_epoch: Epoch) -> Steps:
         """Reply with the accepted epoch on disk (N4), and the one that this node leads with a lease, or 0."""
-        if not self._voter_set.is_peer(sender) or self._voter_set.is_foreign(message.voters, None):
+        may_ask = self._voter_set.is_peer(sender) or message.nonce < 0  # any node measures its link (G10)
+        if not may_ask or self._voter_set.is_foreign(message.voters, None):
             return ()
         accepted = self._durable_state.durable.accepted
         reply = ProbeReply(

@@ -74,3 +74,8 @@ def decode_trouble(trouble: str) -> tuple[Fault, ...]:
     for tag, detail in zip(parts[1::2], parts[2::2], strict=True):
         faults.append(Fault(Cause(tag), detail))
     return tuple(faults)
+
+
+def has_cause(trouble: str, cause: Cause) -> bool:
+    """Whether a node has published a fault with this cause."""
+    return bool(trouble) and any(fault.cause is cause for fault in decode_trouble(trouble))

@@ -11,10 +11,12 @@ import attrs
 
 from cluster.core.health.database import has_faults
 from cluster.core.health.faults import Fault, decode_trouble, sort_faults
+from cluster.core.latency.limits import LatencyLimits, Subject
 from cluster.core.membership.snapshot import MemberView
 from cluster.core.quorum import compute_quorum
 from cluster.ids import NodeId, Role, State, Status
 from cluster.wire.health import Cause, Condition
+from cluster.wire.latency import Latency
 from cluster.wire.layout_health import DatabaseHealth, Tolerances
 from cluster.wire.runtimes import Offer, feature_release
 
@@ -24,7 +26,9 @@ LIVE = frozenset({Status.ALIVE, Status.SUSPECT})
 NO_JOBS_CAUSES = frozenset({Cause.NO_CHANNEL, Cause.EJECTED, Cause.DRAINED, Cause.STOPPED, Cause.FAILED})
 """Causes for which a node gets no jobs, whatever slots it offers. For others, it withdraws them itself."""
 
-NO_VOTE_CAUSES = frozenset({Cause.DISK, Cause.NO_HEARTBEATS, Cause.NO_VOTE, Cause.STOPPED, Cause.FAILED})
+SLOW_CAUSES = frozenset({Cause.SLOW_DISK, Cause.SLOW_LINK})
+
+NO_VOTE_CAUSES = SLOW_CAUSES | {Cause.DISK, Cause.NO_HEARTBEATS, Cause.NO_VOTE, Cause.STOPPED, Cause.FAILED}
 """Causes for which a peer can't take part in the next election, or in the leader's lease."""
 
 NO_SERVICE_CAUSES = frozenset({Cause.STORE, Cause.NO_CHANNEL, Cause.PREPARING, Cause.STOPPED, Cause.FAILED})
@@ -47,6 +51,8 @@ class NodeHealth:
         offered_slots: the slots that the node could use; a leader keeps some or all in reserve (W3).
         usable_slots: the slots to which the leader assigns jobs now.
         is_outside_voters: the node is a peer that is not yet, or no longer, in the list of voters (R1).
+        latency: None unless the node is live, and has published its figures (G10).
+        warnings: the figures that are near their limits. They do not change the cluster's condition.
     """
 
     node: NodeId
@@ -55,6 +61,8 @@ class NodeHealth:
     offered_slots: int = 0
     usable_slots: int = 0
     is_outside_voters: bool = False
+    latency: Latency | None = None
+    warnings: tuple[str, ...] = ()
 
     @property
     def is_voter(self) -> bool:
@@ -116,6 +124,9 @@ class Observation:
         has_shared_store: this node is a gateway that uses PostgreSQL.
         duplicate_holders: the gateways that have held the virtual address together for too long.
         voters: the list in effect; None: all peers vote.
+        limits: None: no figure gives a warning.
+        is_welcomed: the leader has accepted this node's channel (W2).
+        is_leader_stalled: this node is a gateway, and no leader has responded to it for some seconds.
     """
 
     me: NodeId
@@ -128,6 +139,9 @@ class Observation:
     database: DatabaseHealth | None = None
     duplicate_holders: tuple[NodeId, ...] = ()
     voters: tuple[NodeId, ...] | None = None
+    limits: LatencyLimits | None = None
+    is_welcomed: bool = True
+    is_leader_stalled: bool = False
 
 
 def assess_nodes(observation: Observation) -> dict[NodeId, NodeHealth]:
@@ -145,6 +159,7 @@ def assess_nodes(observation: Observation) -> dict[NodeId, NodeHealth]:
         gets_no_jobs = role is Role.GATEWAY or any(fault.cause in NO_JOBS_CAUSES for fault in faults)
         slots = 0 if metadata is None or gets_no_jobs else metadata.slots
         is_listed = observation.voters is None or member.node in observation.voters
+        latency = _get_latency(member)
         nodes[member.node] = NodeHealth(
             member.node,
             role,
@@ -152,6 +167,8 @@ def assess_nodes(observation: Observation) -> dict[NodeId, NodeHealth]:
             offered_slots=slots,
             usable_slots=slots,
             is_outside_voters=role is Role.PEER and not is_listed,
+            latency=latency,
+            warnings=_list_warnings(observation.limits, latency, faults),
         )
         if member.node == observation.leader and metadata is not None:
             leader_slots = metadata.leader_slots
@@ -163,6 +180,25 @@ def assess_nodes(observation: Observation) -> dict[NodeId, NodeHealth]:
         leader = nodes[observation.leader]
         nodes[leader.node] = attrs.evolve(leader, usable_slots=min(leader.offered_slots, leader_slots))
     return nodes
+
+
+def _get_latency(member: MemberView) -> Latency | None:
+    if member.metadata is None or member.status not in LIVE:
+        return None
+    latency = member.metadata.latency
+    return latency if isinstance(latency, Latency) else None
+
+
+def _list_warnings(
+    limits: LatencyLimits | None, latency: Latency | None, faults: Sequence[Fault]
+) -> tuple[str, ...]:
+    """Return the warnings about a node that none of its faults repeats."""
+    if limits is None or latency is None:
+        return ()
+    warnings = limits.find_warnings(latency)
+    if any(fault.cause is Cause.SLOW_LINK for fault in faults):
+        warnings.pop(Subject.LINK, None)
+    return tuple(warnings.values())
 
 
 def _collect_observed_faults(observation: Observation) -> dict[NodeId, dict[Cause, Fault]]:
@@ -216,7 +252,7 @@ def has_replacement(observation: Observation, offer: Offer) -> bool:
         # A leader of release 0.5.0 runs no jobs in place of a worker that has withdrawn its slots (W3).
         is_old_leader = member.node == observation.leader and metadata.findings is None
         node = nodes[member.node]
-        is_usable = node.offered_slots > 0 and not node.causes & DAMAGE_CAUSES
+        is_usable = node.offered_slots > 0 and not node.causes & (DAMAGE_CAUSES | SLOW_CAUSES)
         has_jdks = releases <= set(map(feature_release, metadata.jdks or (metadata.java,)))
         has_libraries = libraries <= set(metadata.libraries)
         if is_usable and has_jdks and has_libraries and not is_old_leader:
@@ -276,9 +312,15 @@ def assess_cluster(observation: Observation) -> ClusterHealth:
 def _explain_outage(observation: Observation, nodes: Mapping[NodeId, NodeHealth]) -> str:
     """Return the lasting cause for which no job can run; empty if jobs can."""
     me = nodes[observation.me]
-    is_disconnected_gateway = me.role is Role.GATEWAY and Cause.NO_CHANNEL in me.causes
+    is_disconnected_gateway = me.role is Role.GATEWAY and (
+        Cause.NO_CHANNEL in me.causes or not observation.is_welcomed
+    )
     if observation.leader is None or is_disconnected_gateway:
         return explain_missing_leader(observation)
+    if observation.is_leader_stalled:
+        stall = f"leader {observation.leader} sends heartbeats, but does not respond to this gateway"
+        causes = describe_faults(nodes.values(), SLOW_CAUSES)
+        return f"{stall} ({causes})" if causes else stall
     if not any(node.usable_slots for node in nodes.values()):
         workers = [node for node in nodes.values() if node.role is not Role.GATEWAY]
         return f"no node has a usable slot ({describe_faults(workers)})"
@@ -311,6 +353,8 @@ def _explain_election(peers: Sequence[NodeHealth]) -> str:
     if len(reachable) < quorum:
         return f"{summary}; start the others"
     reasons = describe_faults(reachable, NO_VOTE_CAUSES)
+    if any(peer.causes & SLOW_CAUSES for peer in reachable):
+        return f"no majority of the peers is fast enough ({reasons})"
     if len(reachable) < len(peers):
         remedy = "start the others"
     elif any(Cause.DISK in peer.causes for peer in peers):

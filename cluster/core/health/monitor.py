@@ -8,6 +8,7 @@ from cluster.core.consensus.consensus import Consensus
 from cluster.core.durable_state import DurableState
 from cluster.core.effects import Respond, Steps
 from cluster.core.events import CapacityChanged, LayoutObserved
+from cluster.core.health.faults import has_cause
 from cluster.core.health.model import (
     DAMAGE_CAUSES,
     ClusterHealth,
@@ -19,6 +20,7 @@ from cluster.core.health.model import (
 )
 from cluster.core.health.reporter import HealthReporter
 from cluster.core.jobs.router import JobRouter
+from cluster.core.latency.monitor import LatencyMonitor
 from cluster.core.membership.membership import Membership
 from cluster.core.membership.snapshot import MemberView
 from cluster.core.snapshots import NodeSettings
@@ -29,6 +31,9 @@ from cluster.wire.jobs import Refusal, RefusalReason
 
 LINK_GRACE_ROUNDS = 20
 """Gossip rounds for which a channel or heartbeats may be missing before that is a fault."""
+
+STALL_TIMEOUTS = 5
+"""Follower timeouts by which the response to a gateway's ping may be late, before its leader is stalled."""
 
 ADDRESS_GRACE_S = 12.0
 """Seconds for which two gateways may seem to hold the virtual address: each checks only every few seconds."""
@@ -52,6 +57,7 @@ class HealthMonitor:
         consensus: Consensus,
         membership: Membership,
         work: JobRouter,
+        latency: LatencyMonitor,
         now: float,
     ) -> None:
         self._settings = settings
@@ -60,6 +66,9 @@ class HealthMonitor:
         self._consensus = consensus
         self._membership = membership
         self._work = work
+        self._latency = latency
+        self._stall_s = settings.work.ping_s + STALL_TIMEOUTS * settings.timing.follower_timeout_s
+        self._traffic_at = now
         self._roles = _collect_roles(settings)
         self._next_check_at = now
         self._grace_s = LINK_GRACE_ROUNDS * settings.gossip.interval_s
@@ -89,6 +98,8 @@ class HealthMonitor:
         steps = list(self._reporter.set_fault(Cause.NO_CHANNEL, self._check_channel(now)))
         steps += self._reporter.set_fault(Cause.NO_HEARTBEATS, self._check_heartbeats(now))
         steps += self.update_slots(now)
+        if self._is_withdrawn and self._reporter.has_fault(Cause.SLOW_DISK):
+            steps += self._work.hand_back_unstarted(now)
         self._reporter.set_observed_faults(Cause.NO_HEARTBEATS, self._find_silent_voters(now))
         self._reporter.set_observed_faults(Cause.NO_VOTE, self._find_outdated_voters())
         self._publish_leader_state(now)
@@ -101,6 +112,14 @@ class HealthMonitor:
                 RefusalReason.NO_LEADER, explain_missing_leader(self._observe(voters, now))
             )
         return tuple(steps)
+
+    def on_channel_traffic(self, now: float) -> None:
+        """Note that a gateway's leader has sent a frame, or that a long frame is moving."""
+        self._traffic_at = now
+
+    def on_loop_lag(self, seconds: float, now: float) -> None:
+        """Do not count this node's own pause as its leader's silence (G4)."""
+        self._traffic_at = min(now, self._traffic_at + seconds)
 
     def on_layout_observed(self, event: LayoutObserved, now: float) -> Steps:
         """Keep the health of the database, and publish whether this gateway holds the virtual address."""
@@ -128,10 +147,11 @@ class HealthMonitor:
         return self._offer_slots(now)
 
     def update_slots(self, now: float) -> Steps:
-        """Withdraw the slots of a damaged host while another worker replaces it, and offer them again."""
+        """Withdraw the slots of a damaged or very slow host while another worker replaces it."""
         executor = self._work.executor
         is_withdrawn = False
-        if executor is not None and any(map(self._reporter.has_fault, DAMAGE_CAUSES)):
+        is_impaired = self._latency.delays_jobs or any(map(self._reporter.has_fault, DAMAGE_CAUSES))
+        if executor is not None and is_impaired:
             members = self._membership.snapshot(now).members
             is_withdrawn = has_replacement(self._observe(members, now), executor.offer)
         if is_withdrawn == self._is_withdrawn:
@@ -163,7 +183,8 @@ class HealthMonitor:
                 metadata and metadata.state is State.FOLLOWING and metadata.leader == self._settings.me
             )
             is_alive = self._membership.status(voter) is Status.ALIVE
-            if not (leadership.leading and is_follower and is_alive):
+            is_writing = metadata and has_cause(metadata.trouble, Cause.SLOW_DISK)
+            if is_writing or not (leadership.leading and is_follower and is_alive):
                 self._following_since[voter] = now
             elif now - max(self._following_since[voter], leadership.acknowledged_at(voter)) >= self._grace_s:
                 silent[voter] = "the leader gets no datagrams (UDP) from it"
@@ -235,6 +256,9 @@ class HealthMonitor:
             database=None if self._layout is None else self._layout.database,
             duplicate_holders=self._duplicate_holders,
             voters=self._consensus.voter_set.voters,
+            limits=self._latency.limits,
+            is_welcomed=self._work.is_welcomed,
+            is_leader_stalled=self._settings.role is Role.GATEWAY and now - self._traffic_at > self._stall_s,
         )
 
     def _explain_epoch_mismatch(self, now: float) -> str:

@@ -334,6 +334,12 @@ class JobRouter:
             return ()
         return self._deliver_own_frames(self.executor.on_persist_failed(token, now), now, may_act=False)
 
+    def hand_back_unstarted(self, now: float) -> Steps:
+        """Hand back the jobs whose start waits for a disk that stalls (G10)."""
+        if self.executor is None:
+            return ()
+        return self._deliver_own_frames(self.executor.hand_back_unstarted(), now, may_act=False)
+
     def on_local_event(self, event: LocalEvent, now: float, *, may_act: bool) -> Steps:
         """Handle an event of this node itself: a run's end, a client's request, part of a long frame."""
         steps: Steps = ()

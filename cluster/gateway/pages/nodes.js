@@ -11,6 +11,8 @@ const CAUSES = {
   host: "can't run programs",
   jdk: "damaged JDK",
   disk: "disk fails",
+  slow_disk: "disk stalls",
+  slow_link: "slow link",
   store: "job store fails",
   no_channel: "not connected",
   no_heartbeats: "no heartbeats",
@@ -164,7 +166,26 @@ function drawFaults(view) {
       el("li", {}, el("b", {}, `Node ${node.id}, ${CAUSES[cause] ?? cause}: `), detail),
     ),
   );
-  $("faults").replaceChildren(...items);
+  const warnings = view.nodes.flatMap((node) =>
+    (node.warnings ?? []).map((text) => el("li", {}, el("b", {}, `Node ${node.id}, warning: `), text)),
+  );
+  $("faults").replaceChildren(...items, ...warnings);
+}
+
+/** @type {(milliseconds: number | null | undefined) => string} */
+const formatMilliseconds = (milliseconds) => (typeof milliseconds === "number" ? `${milliseconds} ms` : "–");
+
+/** @type {(node: NodeInfo) => HTMLElement} */
+function buildLatencyRow({ id, latency }) {
+  const pauses = latency?.pauses ? `${latency.pauses}, up to ${latency.pause_ms} ms` : "0";
+  const cells = [
+    String(id),
+    formatMilliseconds(latency?.rtt_ms),
+    latency ? `${latency.loss_percent ?? 0} %` : "–",
+    formatMilliseconds(latency?.fsync_ms),
+    latency ? pauses : "–",
+  ];
+  return el("tr", {}, ...cells.map((text) => el("td", {}, text)));
 }
 
 /** Draw the nodes, and return those that are alive.
@@ -174,5 +195,6 @@ export function drawNodes(view) {
   ring(view);
   drawFaults(view);
   $("nodes").replaceChildren(...view.nodes.map((node) => row(node, view)));
+  $("node-latency").replaceChildren(...view.nodes.map(buildLatencyRow));
   return view.nodes.filter((node) => !isDown(node));
 }

@@ -18,6 +18,7 @@ from cluster.gateway.cluster_view import ClusterView, NodeView, ShownState
 from cluster.gateway.problems import encode_line
 from cluster.ids import NodeId, Role, State, Status
 from cluster.wire.health import Condition
+from cluster.wire.latency import Latency
 from cluster.wire.layout_health import DatabaseHealth, Tolerances
 
 _WORDS = {ShownState.FOLLOWING: "FOLLOWER", ShownState.OBSERVING: "OBSERVER"}
@@ -43,6 +44,8 @@ class NodeInfo(msgspec.Struct, frozen=True):
         trouble: why the node's host can't run programs; empty if it can.
         usable_slots: number of its slots that get jobs now. A leader keeps its own in reserve.
         faults: why the node lacks slots or its vote; empty if it is healthy.
+        latency: its round trip, loss, write time and pauses; null if they are unknown.
+        warnings: those of these figures that are near their limits.
     """
 
     id: int
@@ -69,6 +72,8 @@ class NodeInfo(msgspec.Struct, frozen=True):
     libraries: tuple[str, ...]
     usable_slots: int
     faults: tuple[Fault, ...]
+    latency: Latency | None
+    warnings: tuple[str, ...]
 
 
 class ClusterInfo(msgspec.Struct, frozen=True):
@@ -175,6 +180,8 @@ def _node_info(view: ClusterView, node: NodeView) -> NodeInfo:
         "heartbeat_age_s": round_time(node.heartbeat_age_s),
         "usable_slots": health.usable_slots,
         "faults": health.faults,
+        "latency": health.latency,
+        "warnings": health.warnings,
     }
     copied = {name: getattr(node, name) for name in NodeInfo.__struct_fields__ if name not in derived}
     return NodeInfo(**copied | derived)

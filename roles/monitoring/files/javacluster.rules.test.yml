@@ -437,3 +437,26 @@ tests:
             exp_annotations:
               summary: Database host b needs a restart after an update.
               runbook: docs/operate/alerts.md#javaclusterdatabaserestartdue
+
+  - name: a lasting warning and frequent elections alert, a short warning and an update do not
+    interval: 1m
+    input_series:
+      - {series: 'javacluster_slow{node="1", subject="links"}', values: 0x5 1 1 1 0 1 1 1 0 1 1}
+      - {series: 'javacluster_slow{node="2", subject="disk"}', values: 0x10 1 0x4}
+      - {series: 'javacluster_accepted_epoch{node="1"}', values: 1 2 3 4x6 5+1x5}
+    alert_rule_test:
+      - {eval_time: 9m, alertname: JavaclusterFrequentElections, exp_alerts: []}
+      - eval_time: 14m
+        alertname: JavaclusterNodeSlow
+        exp_alerts:
+          - exp_labels: {node: "1", subject: links, severity: warning}
+            exp_annotations:
+              summary: "Node 1 is near a limit: links."
+              runbook: docs/operate/alerts.md#javaclusternodeslow
+      - eval_time: 14m
+        alertname: JavaclusterFrequentElections
+        exp_alerts:
+          - exp_labels: {severity: warning}
+            exp_annotations:
+              summary: The leader has changed more than five times in 15 minutes.
+              runbook: docs/operate/alerts.md#javaclusterfrequentelections

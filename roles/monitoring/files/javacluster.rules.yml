@@ -55,6 +55,23 @@ groups:
           summary: Gateway {{ $labels.node }} has no leader or no usable slot; programs are refused.
           runbook: docs/operate/alerts.md#javaclusterunavailable
 
+      # A figure near its threshold comes and goes, which would restart `for` without the average.
+      - alert: JavaclusterNodeSlow
+        expr: avg_over_time(javacluster_slow[5m]) > 0.5
+        for: 2m
+        labels: {severity: warning}
+        annotations:
+          summary: "Node {{ $labels.node }} is near a limit: {{ $labels.subject }}."
+          runbook: docs/operate/alerts.md#javaclusternodeslow
+
+      # A rolling update of three peers causes up to three elections.
+      - alert: JavaclusterFrequentElections
+        expr: max(changes(javacluster_accepted_epoch[15m])) > 5
+        labels: {severity: warning}
+        annotations:
+          summary: The leader has changed more than five times in 15 minutes.
+          runbook: docs/operate/alerts.md#javaclusterfrequentelections
+
       - alert: JavaclusterQueueGrowing
         expr: >-
           max(javacluster_queue) > 50

@@ -308,6 +308,23 @@ def test_status_shows_host_release_usable_slots_and_faults(gateway, monkeypatch)
     )
 
 
+def test_status_shows_the_latency_and_warns_without_failing_the_check(gateway, monkeypatch):
+    latency = {"rtt_ms": 210, "loss_percent": 4, "pauses": 1}
+    peer = {"id": 1, "role": "peer", "latency": latency, "warnings": ["it is far"]}
+    set_cluster(monkeypatch, "healthy", nodes=[peer])
+    ran = invoke("status", "--gateway", gateway, "--wide", "--check")
+    header, row, _summary, warning = ran.stdout.splitlines()
+    assert header.split()[-4:] == ["rtt", "loss", "fsync", "pauses"]
+    assert row.split()[-4:] == ["210ms", "4%", "-", "1"]
+    assert warning == "warning: peer 1: it is far"
+    assert ran.exit_code == 0
+
+
+def test_status_shows_the_outage_of_a_ready_gateway_whose_workers_have_slots(gateway, monkeypatch):
+    set_cluster(monkeypatch, "unavailable", outage="leader 1 does not respond")
+    assert invoke("status", "--gateway", gateway).stdout.splitlines()[-1] == "leader 1 does not respond"
+
+
 def test_status_shows_each_database_host_and_the_part_that_limits_the_tolerance(gateway, monkeypatch):
     reports = build_reports() | {"db-3": "it is down"}
     change_host(reports, "db-2", restart_due=True)

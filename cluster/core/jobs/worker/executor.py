@@ -347,6 +347,16 @@ class Executor:
                 effects.extend(self._stop_run(run))
         return (*effects, *self._resume_suspended())
 
+    def hand_back_unstarted(self) -> Effects:
+        """Cancel the runs whose start still waits for the disk, so that other workers run their jobs."""
+        effects: list[Effect] = []
+        for run in self._runs.values():
+            is_waiting = run.start_write is not None and self._durable_state.is_pending(run.start_write)
+            if is_waiting and not run.is_cancelled:
+                effects.extend(self._cancel_run(run))
+                effects.extend(self._hand_back(self._channel, run.key))
+        return tuple(effects)
+
     # --- draining ----------------------------------------------------------------------------------
 
     def begin_shutdown(self, now: float) -> Effects:
