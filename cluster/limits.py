@@ -11,6 +11,9 @@ MIB = 1024 * 1024
 DATAGRAM_PAYLOAD_MAX = 1200
 """Bytes of a datagram's plain payload (G6): with header and tag it stays under every usual MTU."""
 
+LARGE_FRAME_BYTES = MIB // 4
+"""A job or result with more bytes is large: smaller ones pass it (W19). These take 0.1 s at 20 Mbit/s."""
+
 FRAME_MAX = 32 * MIB
 """Most bytes of one channel frame: enough for 8 MiB of input, or for three streams of output."""
 

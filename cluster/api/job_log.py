@@ -42,7 +42,7 @@ NO_CORRELATION = Correlation()
 
 
 class JobLine(msgspec.Struct, frozen=True, omit_defaults=True):
-    """How one job ended; for the last three attributes see `Correlation`.
+    """How one job ended; for the client's ids and `attempt` see `Correlation`.
 
     Attributes:
         verdict: the verdict, or the reason of a refusal.
@@ -53,6 +53,7 @@ class JobLine(msgspec.Struct, frozen=True, omit_defaults=True):
         cached: the result is from the cache, so nothing ran.
         host_fault: see `JobResult`.
         shared_with: the job whose run this one joined, if its client has seen both ids (C4).
+        transfer_s: the time that uploads, a large job or a large result took; it is not in `queue_s`.
     """
 
     job: str
@@ -71,6 +72,7 @@ class JobLine(msgspec.Struct, frozen=True, omit_defaults=True):
     request_id: str = ""
     traceparent: str = ""
     attempt: str = ""
+    transfer_s: float | None = None
 
 
 _decoder = msgspec.json.Decoder(JobLine)

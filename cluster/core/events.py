@@ -113,7 +113,7 @@ class RunNotStarted(msgspec.Struct, frozen=True):
 
 
 class RunProgressed(msgspec.Struct, frozen=True):
-    """A run whose job asks for live output has been compiled, or has written something (W13)."""
+    """A run has live output for a job that asks for it (W13), or has stored its job's uploads (W20)."""
 
     job: str
     compilation: Compilation | None = None
@@ -121,6 +121,7 @@ class RunProgressed(msgspec.Struct, frozen=True):
     dialogue: DialogueState | None = None
     results: LiveResults | None = None
     screen: ScreenReport | None = None
+    has_uploads: bool = False
 
 
 class CapacityChanged(msgspec.Struct, frozen=True):

@@ -83,6 +83,7 @@ class SubmitOptions:
         tenant, share: the fair queue that the job waits in, and its weight.
         job_id: the id to use if this becomes a job of its own; empty: a random one.
         watch: receives the job's live progress until the response (W13).
+        on_uploads_stored: receives the worker that has stored the program's `contents` (W20).
         dialogue: makes the job interactive, and carries its input and events (D1).
         shards_max: 0: as many as the cluster has slots. The same number gives the same shard ids again.
         correlation: further ids for the job's line in the log.
@@ -94,6 +95,7 @@ class SubmitOptions:
     share: int = 1
     job_id: str = ""
     watch: Callable[[Progressed], None] | None = None
+    on_uploads_stored: Callable[[int], None] | None = None
     dialogue: Dialogue | None = None
     shards_max: int = 0
     correlation: Correlation = NO_CORRELATION
@@ -135,7 +137,7 @@ class CoreBridge:
         """Makes a job id: 128 random bits in hexadecimal (W1)."""
         self._numbers = itertools.count(1)
         self._waiters: dict[int, Deferred[JobResponse]] = {}
-        self._watchers: dict[int, Callable[[Progressed], None]] = {}
+        self._watchers: dict[int, SubmitOptions] = {}
         self._dialogues: dict[int, Dialogue] = {}
         self._scans: dict[int, Deferred[ProgramScan | None]] = {}
         self.scan: Callable[[Program, str], Deferred[ProgramScan | None]] = lambda *_request: succeed(None)
@@ -153,8 +155,8 @@ class CoreBridge:
         number = next(self._numbers)
         waiter: Deferred[JobResponse] = Deferred(lambda _waiter: self._abandon(number))
         self._waiters[number] = waiter
-        if options.watch is not None:
-            self._watchers[number] = options.watch
+        if options.watch is not None or options.on_uploads_stored is not None:
+            self._watchers[number] = options
         if options.dialogue is not None:
             self._dialogues[number] = options.dialogue
         arrived = RequestArrived(
@@ -200,9 +202,12 @@ class CoreBridge:
         waiter.callback(JobResponse(effect.job, effect.result, effect.cached, effect.age_s))
 
     def show(self, effect: StreamProgress) -> None:
-        for number in effect.requests:
-            if (watch := self._watchers.get(number)) is not None:
-                watch(effect.progress)
+        progress = effect.progress
+        for options in filter(None, map(self._watchers.get, effect.requests)):
+            if progress.has_uploads and options.on_uploads_stored is not None:
+                options.on_uploads_stored(progress.worker)
+            elif not progress.has_uploads and options.watch is not None:
+                options.watch(progress)
 
     def show_dialogue(self, effect: StreamDialogue) -> None:
         """Perform a `StreamDialogue`."""

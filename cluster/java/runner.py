@@ -19,6 +19,7 @@ from twisted.python.failure import Failure
 from cluster.backoff import increase_backoff
 from cluster.config import JavaSettings, SandboxSettings
 from cluster.config.dialogues import DialogueSettings
+from cluster.core.events import RunProgressed
 from cluster.errors import EnvironmentFault, HostExhausted
 from cluster.java.compile.compiler import Compiler
 from cluster.java.compile.entry_finder import EntryFinder
@@ -337,7 +338,8 @@ class JavaRunner:
             perform = partial(style_checks.perform, self._style_pool)
         if job.program.options.trace is not None:
             perform = trace_runs.perform
-        done: Deferred[Any] = with_uploads(work, self._uploads, perform)
+        report_uploads = partial(self._on_progress, RunProgressed(job.id, has_uploads=True))
+        done: Deferred[Any] = with_uploads(work, self._uploads, perform, report_uploads)
 
         def broken(failure: Failure) -> JobResult | None:
             if failure.check(WorkerUnavailable):

@@ -93,6 +93,9 @@ LINK_CHECKS = "link-checks"
 VOTER_CHANGES = "voter-changes"
 """A node reloads `members`, and follows a leader that changes the voters (R1-R7)."""
 
+CHUNKED_FRAMES = "chunked-frames"
+"""A node reads large frames in chunks, with other frames between them, and the frame `RunEnded` (W19)."""
+
 FEATURES = (
     ASSERTIONS,
     JAVA_OPTIONS,
@@ -121,6 +124,7 @@ FEATURES = (
     SEEDS,
     TYPED_INPUT,
     DISPLAY,
+    CHUNKED_FRAMES,
 )
 """All features of this release."""
 

@@ -1,4 +1,8 @@
-"""Frames in a byte stream: a length of four bytes, most significant first, then as many bytes (W2)."""
+"""Frames in a byte stream: a length of four bytes, most significant first, then as many bytes (W2).
+
+With the highest bit of the length set, the bytes are a chunk of a large frame, and the next bit marks its
+last chunk. Whole frames may come between the chunks (W19).
+"""
 
 from __future__ import annotations
 
@@ -17,6 +21,8 @@ FIRST_FRAME_MAX = MIB
 
 _LENGTH = struct.Struct(">I")
 LENGTH_PREFIX_BYTES = _LENGTH.size
+_CHUNK = 1 << 31
+_LAST_CHUNK = 1 << 30
 
 
 def encode_length_prefix(body: bytes) -> bytes:
@@ -30,12 +36,17 @@ def encode_length_prefix(body: bytes) -> bytes:
     return _LENGTH.pack(len(body))
 
 
+def encode_chunk_prefix(length: int, *, is_last: bool) -> bytes:
+    """Return the prefix of a chunk with so many bytes."""
+    return _LENGTH.pack(_CHUNK | (_LAST_CHUNK if is_last else 0) | length)
+
+
 class FrameDecoder:
     """Splits a byte stream into frame bodies.
 
     A frame's length is checked against its bound before the body is collected. The first frame has a smaller
     bound, so that an unknown sender can't make this node buffer much. Each byte is copied a fixed number of
-    times, however small the chunks are that arrive.
+    times, however small the pieces are that arrive. The chunks of a frame count towards one bound.
 
     After an error the frame boundaries are lost: every later call of `feed` raises again.
     """
@@ -45,12 +56,13 @@ class FrameDecoder:
         self._bound = first_max
         self._frame_max = frame_max
         self._buffer = bytearray()
+        self._chunks = bytearray()
         self._is_broken = False
 
     @property
     def buffered(self) -> int:
-        """Bytes held of a frame that is not complete yet."""
-        return len(self._buffer)
+        """Bytes held of incomplete frames: at most one in chunks, and one other."""
+        return len(self._buffer) + len(self._chunks)
 
     def feed(self, data: bytes) -> list[bytes]:
         """Take the next bytes of the stream and return the bodies that they complete, in order.
@@ -66,19 +78,30 @@ class FrameDecoder:
         start = 0
         with memoryview(self._buffer) as view:
             while len(view) - start >= _LENGTH.size:
-                (length,) = _LENGTH.unpack_from(view, start)
-                if length > self._bound:
+                (prefix,) = _LENGTH.unpack_from(view, start)
+                is_chunk = prefix & _CHUNK
+                length = prefix & ~(_CHUNK | _LAST_CHUNK) if is_chunk else prefix
+                frame_length = length + len(self._chunks) if is_chunk else length
+                if frame_length > self._bound:
                     self._is_broken = True
                     break
                 end = start + _LENGTH.size + length
                 if end > len(view):
                     break
-                frames.append(bytes(view[start + _LENGTH.size : end]))
-                self._bound = self._frame_max
+                if is_chunk:
+                    self._chunks += view[end - length : end]
+                else:
+                    frames.append(bytes(view[end - length : end]))
+                if is_chunk and prefix & _LAST_CHUNK:
+                    frames.append(bytes(self._chunks))
+                    self._chunks.clear()
+                if frames:
+                    self._bound = self._frame_max
                 start = end
         if self._is_broken:
             self._buffer.clear()
-            raise RemoteProtocolError("frame_too_long", f"{length} bytes, at most {self._bound}")
+            self._chunks.clear()
+            raise RemoteProtocolError("frame_too_long", f"{frame_length} bytes, at most {self._bound}")
         del self._buffer[:start]
         return frames
 

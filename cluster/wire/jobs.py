@@ -756,6 +756,7 @@ class JobResult(msgspec.Struct, frozen=True):
         retries: the earlier dispatches, in order; set by the leader. Empty in a cached result.
         request_fault: the request itself caused this `internal_error`, so each worker would give it.
         trace: the result of `Options.trace`: a `Trace` as JSON, which only the gateway needs to decode.
+        transfer_s: the part of `queue_s` that is due to uploads, or to a large job or result.
     """
 
     verdict: Verdict
@@ -776,6 +777,7 @@ class JobResult(msgspec.Struct, frozen=True):
     retries: Retries = ()
     request_fault: bool = False
     trace: bytes | msgspec.UnsetType = msgspec.UNSET
+    transfer_s: float = 0.0
 
 
 def build_host_fault(fault: HostFault, message: str, worker: int = -1) -> JobResult:

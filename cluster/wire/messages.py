@@ -436,6 +436,17 @@ class Finished(Message, tag="finished", frozen=True):
     outcome: JobResult
 
 
+class RunEnded(Message, tag="ended", frozen=True):
+    """A run has ended, and its large result is still to arrive (W19).
+
+    Attributes:
+        frees_slot: the worker can take another job meanwhile, because few results wait there.
+    """
+
+    key: DispatchKey
+    frees_slot: bool
+
+
 class Progress(Message, tag="progress", frozen=True, omit_defaults=True):
     """Live output of a run, for a job that asks for it; may be lost, and decides nothing (W13).
 
@@ -446,6 +457,7 @@ class Progress(Message, tag="progress", frozen=True, omit_defaults=True):
         dialogue: the state of an interactive run.
         results: set if `UnitTests.live_results` asks for them.
         screen: set if the run has live windows.
+        has_uploads: the worker has stored the uploads that came with the job. Any job reports that (W20).
     """
 
     key: DispatchKey
@@ -454,6 +466,7 @@ class Progress(Message, tag="progress", frozen=True, omit_defaults=True):
     dialogue: DialogueState | None = None
     results: LiveResults | None = None
     screen: ScreenReport | None = None
+    has_uploads: bool = False
 
 
 class Progressed(Message, tag="progressed", frozen=True, omit_defaults=True):
@@ -467,6 +480,7 @@ class Progressed(Message, tag="progressed", frozen=True, omit_defaults=True):
     dialogue: DialogueState | None = None
     results: LiveResults | None = None
     screen: ScreenReport | None = None
+    has_uploads: bool = False
 
 
 class Feed(Message, tag="feed", frozen=True, omit_defaults=True):
@@ -537,12 +551,18 @@ class Offers(Message, tag="offers", frozen=True):
     offers: Annotated[tuple[Offer, ...], msgspec.Meta(max_length=OFFERS_MAX)] = ()
 
 
-class Result(Message, tag="result", frozen=True):
-    """The leader of `epoch` passes a job's result to its gateway (W8)."""
+class Result(Message, tag="result", frozen=True, omit_defaults=True):
+    """The leader of `epoch` passes a job's result to its gateway (W8).
+
+    Attributes:
+        service_s: if the job or its result is large, the time in which it waited for a slot or ran. The rest
+            of the gateway's wait was transfer.
+    """
 
     epoch: int
     job: str
     outcome: JobResult
+    service_s: WaitSeconds | None = None
 
 
 class ResultAck(Message, tag="ack", frozen=True):
@@ -589,6 +609,11 @@ class Ping(Message, tag="ping", frozen=True):
 
     nonce: int
 
+    @property
+    def follows_large_frames(self) -> bool:
+        """Whether it asks if the large frames before it were read, and so must not pass them (W14)."""
+        return self.nonce < 0
+
 
 class Pong(Message, tag="pong", frozen=True):
     """Response to a `Ping`."""
@@ -617,6 +642,7 @@ Frame = (
     | Assign
     | CancelRun
     | Finished
+    | RunEnded
     | Progress
     | Progressed
     | Recount

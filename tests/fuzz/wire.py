@@ -10,7 +10,7 @@ from cluster.ids import Boot, NodeId
 from cluster.limits import DATAGRAM_PAYLOAD_MAX
 from cluster.version import PROTOCOL_VERSION
 from cluster.wire.codec import decode_datagram, decode_frame, encode_datagram, encode_frame
-from cluster.wire.framing import FrameDecoder, encode_length_prefix
+from cluster.wire.framing import FrameDecoder, encode_chunk_prefix, encode_length_prefix
 from cluster.wire.keyring import Keyring
 from cluster.wire.messages import ELECTION_KIND, GOSSIP_KIND
 from cluster.wire.sealing import DATAGRAM_MAX, HEADER, MAGIC, Opener, Sealer, cluster_hash, derive_cipher
@@ -146,7 +146,7 @@ def _cut(pieces: list[bytes]) -> tuple[list[bytes], bool]:
             require(decoder.buffered == 0, "nothing of it is kept")
             return bodies, True
         bodies.extend(found)
-        require(decoder.buffered < FRAME_MAX + 4, "no more than a frame is kept")
+        require(decoder.buffered < 2 * FRAME_MAX + 4, "at most one frame in chunks and one other are kept")
     require(all(len(body) <= FRAME_MAX for body in bodies), "each is within its bound")
     require(not bodies or len(bodies[0]) <= FIRST_MAX, "the first is within a smaller one")
     return bodies, False
@@ -160,6 +160,26 @@ def _seeds_stream() -> Iterator[bytes]:
     yield b"\x40" + struct.pack(">I", FIRST_MAX + 1) + bytes(20)
     yield b"\x01" + encode_length_prefix(b"") * 20
     yield b"\xc8" + encode_length_prefix(b"") + struct.pack(">I", FRAME_MAX + 1) + bytes(2 * FRAME_MAX)
+    chunk = encode_chunk_prefix(200, is_last=False) + bytes(200)
+    yield b"\x02" + chunk + encode_length_prefix(b"") + encode_chunk_prefix(1, is_last=True) + b"x"
+    yield b"\xff" + encode_length_prefix(b"") + chunk * (FRAME_MAX // 200 + 1)
+
+
+def chunks(data: bytes) -> None:
+    """Send each line as a whole frame, a chunk or a last chunk, by its length; the frames must arrive."""
+    decoder = FrameDecoder()
+    unfinished = b""
+    for line in data.split(b"\n"):
+        if len(line) % 3 == 0:
+            prefix = encode_length_prefix(line)
+            expected = [line]
+        else:
+            is_last = len(line) % 3 == 2
+            prefix = encode_chunk_prefix(len(line), is_last=is_last)
+            expected = [unfinished + line] if is_last else []
+            unfinished = b"" if is_last else unfinished + line
+        require(decoder.feed(prefix) + decoder.feed(line) == expected, "each frame when it is complete")
+        require(decoder.buffered == len(unfinished), "only the unfinished frame is kept")
 
 
 TARGETS = (
@@ -181,4 +201,10 @@ TARGETS = (
         lambda: map(encode_frame, FRAMES),
     ),
     Target("stream", "the same frames however it is cut, bounded, or one error", stream, _seeds_stream),
+    Target(
+        "chunks",
+        "frames between the chunks of another arrive whole",
+        chunks,
+        lambda: [b"a\nbcd\ne\n\nfg\nhi"],
+    ),
 )

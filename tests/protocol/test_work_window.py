@@ -113,7 +113,7 @@ def test_w14_job_overtakes_the_unsent_jobs_of_another_tenant() -> None:
     steps = client_requests.on_request(build_large_request(0, tenant="flood"), 0.0)
     for number in range(1, 9):
         assert client_requests.on_request(build_large_request(number, tenant="flood"), 0.0) == ()
-    assert client_requests.on_request(build_large_request(9, 100, tenant="other"), 0.1) == ()
+    assert client_requests.on_request(build_large_request(9, tenant="other"), 0.1) == ()
     order = []
     while list_submitted(steps):
         order += list_submitted(steps)
@@ -127,7 +127,7 @@ def test_w14_timeouts_of_a_delayed_job_count_from_its_sending() -> None:
     first = client_requests.on_request(build_large_request(0), 0.0)
     client_requests.on_request(build_large_request(1), 0.0)
     (frame,) = frames(client_requests.on_frame(CHANNEL, Pong(find_last_nonce(first)), 4.0), Submit)
-    assert frame.queue_s == SETTINGS.queue_timeout_s - 4
+    assert frame.queue_s == SETTINGS.queue_timeout_s, "the wait for the link was none for a slot"
     assert frame.remaining_s == SETTINGS.deadline_s - 4
 
 
@@ -352,7 +352,7 @@ def test_w14_send_window_bounds_unread_bytes_and_reopens_for_any_order_of_pongs(
     under_way = 0
     pings = []
     for _ in range(500):
-        if window.is_open and rng.random() < 0.7:
+        if window.admits(large=False) and rng.random() < 0.7:
             assert under_way < 1000
             size = rng.randrange(1, 3000)
             under_way += size
@@ -366,4 +366,4 @@ def test_w14_send_window_bounds_unread_bytes_and_reopens_for_any_order_of_pongs(
             pings = [(later, upto - before) for later, upto in pings]
     for nonce, _ in pings:
         window.on_pong(nonce)
-    assert window.is_open, "nothing closes it for ever"
+    assert window.admits(large=False), "nothing closes it for ever"

@@ -122,7 +122,10 @@ class ChannelNetwork:
         far = link.other(link.end_of(host.id))
         body = encode_frame(strip_new_fields(effect.frame) if host.id in self._old else effect.frame)
         self._cluster.add_to_trace(body, host.id, far.node)
-        delay = self._cluster.network.frame_delay((host.id, far.node), far.stream)
+        self._transmit(link, far, body)
+
+    def _transmit(self, link: Link, far: End, body: bytes) -> None:
+        delay = self._cluster.network.frame_delay((link.other(far).node, far.node), far.stream)
         far.last_at = max(far.last_at, self._cluster.now + delay)
         self._cluster.call_at(far.last_at, self._on_frame_arrived, link, far, body)
 

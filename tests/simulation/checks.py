@@ -322,7 +322,7 @@ class Checks:
             self.clients.on_submit(frame)
             self.probes["job sent again to a new leader"] += frame.again
             client_requests = incarnation.core.work.client_requests
-            full = client_requests is not None and not client_requests._sender._window.is_open
+            full = client_requests is not None and not client_requests._sender._window.admits(large=False)
             self.probes["a gateway's window was full"] += full
         elif isinstance(frame, Finished):
             late = frame.key.epoch < incarnation.core._durable_state.record.fence_epoch

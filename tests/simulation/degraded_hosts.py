@@ -193,7 +193,7 @@ class DegradedHosts:
 
     def check_delivery(self, leader: Host, incarnation: Incarnation, job: str, outcome: JobResult) -> None:
         """Check that a leader delivers a failure only if it could not run the job itself either (I17)."""
-        if outcome.verdict is not Verdict.INTERNAL_ERROR:
+        if outcome.verdict is not Verdict.INTERNAL_ERROR or outcome.missing:
             return
         failures = self._failures[job]
         require(outcome.worker in failures, f"I17 job {job} has not failed on node {outcome.worker}")

@@ -73,6 +73,7 @@ FRAMES: list[m.Frame] = [
     m.Feed(8, "a", 7, 3, b"\xff\n", True, FeedAction.REPEAT, SCREEN_FEED),
     m.Release(("a",)),
     m.Returned(KEY),
+    m.RunEnded(KEY, frees_slot=True),
     m.Slots(2, True, OFFER),
     m.Offers(8, (OFFER,)),
     m.Result(8, "a", OUTCOME),

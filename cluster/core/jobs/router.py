@@ -272,6 +272,7 @@ class JobRouter:
         self._is_welcomed = True
         leader, epoch = target
         if self.executor is not None:
+            self.executor.leader_features = frozenset(frame.features)
             return self.executor.on_welcome(channel, epoch, now)
         assert self.client_requests is not None
         return self.client_requests.on_welcome(channel, leader, epoch, now, frozenset(frame.features))
@@ -346,6 +347,8 @@ class JobRouter:
         match event:
             case ChannelProgressed() if self.scheduler is not None:
                 self.scheduler.on_channel_progressed(event.channel, now)
+            case ChannelProgressed() if self.client_requests is not None:
+                self.client_requests.on_channel_progressed(now)
             case RunNotStarted() if self.executor is not None:
                 steps = self.executor.on_run_not_started(event.job, now)
             case RunFinished() if self.executor is not None:

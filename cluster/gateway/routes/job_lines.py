@@ -25,7 +25,7 @@ def format_job_line(
     """
     result = response.result
     job = announced or response.job
-    queue_s = compile_s = run_s = 0.0
+    queue_s = transfer_s = compile_s = run_s = 0.0
     if isinstance(result, Refusal):
         verdict = result.reason.value
         host_fault = ""
@@ -35,6 +35,7 @@ def format_job_line(
         if not response.cached:
             tests_s = sum((test.wall_s for test in result.unit_tests), 0.0)
             queue_s = max(result.queue_s - tests_s, 0.0)  # the outcome counts unit tests as queue time
+            transfer_s = min(result.transfer_s, queue_s)
             compile_s = result.compilation.seconds if result.compilation is not None else 0.0
             run_s = sum((run.wall_s for run in result.runs), tests_s)
     placement = response.find_placement()
@@ -45,7 +46,7 @@ def format_job_line(
         placement.workers[:LISTED_MAX],
         len(placement.retries),
         round(total_s, _DIGITS),
-        round(queue_s, _DIGITS),
+        round(queue_s - transfer_s, _DIGITS),
         round(compile_s, _DIGITS),
         round(run_s, _DIGITS),
         placement.retries[:LISTED_MAX],
@@ -55,5 +56,6 @@ def format_job_line(
         correlation.request_id,
         correlation.traceparent,
         correlation.attempt,
+        round(transfer_s, _DIGITS) or None,
     )
     return _encode(line).decode()

@@ -118,15 +118,16 @@ def has_rest(shard: Program, outcome: JobResult) -> bool:
     return not (stops or outcome.verdict in _OF_CLUSTER or is_whole(outcome))
 
 
-def shard_id(job: str, tests: range, shards: int, resends: int = 0, stage: int = 0) -> str:
+def shard_id(job: str, tests: range, shards: int, resends: int = 0, stage: int = 0, waits: int = 0) -> str:
     """Return the id of a shard: the job's, but for its last digits, so that its log entries are found.
 
     It depends on the number of `shards`, and on how often this one was resent with other contents.
     `stage` is 1 for a shard that may leave a rest, and for the shards of a rest 2 plus its first test.
+    `waits` counts its waits for uploads that other jobs carried.
     """
-    if shards == 1 and not resends and not stage:
+    if shards == 1 and not resends and not stage and not waits:
         return job
-    mark = (stage << 24) + (resends << 16) + (shards << 8) + tests.start + 1
+    mark = (waits << 48) + (stage << 24) + (resends << 16) + (shards << 8) + tests.start + 1
     return f"{int(job, 16) ^ mark:0{len(job)}x}"
 
 
@@ -172,6 +173,7 @@ def merge_outcomes(program: Program, shards: Sequence[tuple[range, JobResult | N
     failed = [outcome for _tests, outcome in reported if outcome.verdict in _OF_CLUSTER]
     failure = max(failed, key=lambda outcome: bool(outcome.host_fault), default=None)
     decisive = failure or next((run for run in every if run.verdict is not Verdict.OK), None)
+    earliest = min((outcome for _tests, outcome in reported), key=lambda outcome: outcome.queue_s)
     whole = msgspec.structs.replace(
         first,
         verdict=Verdict.OK if decisive is None else decisive.verdict,
@@ -179,7 +181,8 @@ def merge_outcomes(program: Program, shards: Sequence[tuple[range, JobResult | N
         compilation=next((outcome.compilation for _tests, outcome in reported if outcome.compilation), None),
         runs=tuple(every),
         host_fault="" if failure is None else failure.host_fault,
-        queue_s=min(outcome.queue_s for _tests, outcome in reported),
+        queue_s=earliest.queue_s,
+        transfer_s=earliest.transfer_s,
     )
     return mark_expired(whole, len(program.inputs)) if whole.verdict is Verdict.EXPIRED else whole
 

@@ -27,7 +27,8 @@ from twisted.internet.defer import Deferred
 from twisted.internet.interfaces import IDelayedCall, IReactorTime
 from twisted.python.failure import Failure
 
-from cluster.core.jobs.gateway.timing import request_timeout_s
+from cluster.core.jobs.gateway.refusals import refuse_slow_uploads
+from cluster.core.jobs.gateway.timing import add_transfer_time, request_timeout_s
 from cluster.gateway.capacity import SlotCount
 from cluster.gateway.core_bridge import CoreBridge, JobResponse, Placement, SubmitOptions, ignore_cancellation
 from cluster.gateway.semaphore import ByteSemaphore
@@ -46,6 +47,7 @@ from cluster.gateway.sharding.shards import (
     split_tests,
     with_points,
 )
+from cluster.gateway.sharding.transfer_table import Transfer, TransferTable, UploadCopy
 from cluster.gateway.sharding.transfers import next_batch, resends_max
 from cluster.limits import MIB
 from cluster.wire.features import has_large_input
@@ -113,6 +115,7 @@ class ShardingSubmitter:
         self.offloader = offloader
         self.deadline_s = deadline_s
         self.upload_budget = ByteSemaphore(CONTENTS_BYTES)
+        self.transfers = TransferTable(clock)
         self.uploads_in_use = Counter[str]()
         """The hashes that unfinished programs name: a worker may still ask for their bytes."""
         self.slots = SlotCount(slots, clock)
@@ -232,12 +235,16 @@ class _Shard:
         rest_shards: into how many shards the tests are split that its worker leaves to others.
         plan: that of its program, if the worker may leave tests to others.
         resends: how often it was sent with other contents.
+        waits: how often it has waited for uploads that another job carried.
         jdk_waits: how often it was sent again because its JDK was not prepared yet.
         abandon: ends its run; None while the core does not have it.
         retry: the next attempt of a shard that was refused.
         dropped: its response is no longer needed.
         held: bytes of uploads that it carries.
         worker: the worker that last reported missing uploads; -1: none.
+        transfer: the uploads that it carries, until they have arrived.
+        sent_version: that of the `TransferTable` when it was last sent, or its own uploads arrived.
+        transfer_s: the time that uploads have taken before it was last sent.
     """
 
     tests: range
@@ -247,6 +254,7 @@ class _Shard:
     rest_shards: int = 1
     plan: _Plan | None = None
     resends: int = 0
+    waits: int = 0
     jdk_waits: int = 0
     abandon: Callable[[], None] | None = None
     retry: IDelayedCall | None = None
@@ -254,6 +262,9 @@ class _Shard:
     dropped: bool = False
     held: int = 0
     worker: int = -1
+    transfer: Transfer | None = None
+    sent_version: int = 0
+    transfer_s: float = 0.0
 
 
 def _make_shards(program: Program, count: int) -> list[_Shard]:
@@ -309,8 +320,11 @@ class _Submission:
         for shard in self._shards:
             self._owner.offloader.budget.do(partial(self._send_if_needed, shard))  # there may be a thousand
 
+    def _is_needed(self, shard: _Shard) -> bool:
+        return not self._over and not shard.dropped
+
     def _send_if_needed(self, shard: _Shard) -> None:
-        if not self._over and not shard.dropped:
+        if self._is_needed(shard):
             self._send(shard)
 
     # --- shards -------------------------------------------------------------------------------------------
@@ -323,12 +337,14 @@ class _Submission:
         resends = shard.resends + shard.jdk_waits
         options = attrs.evolve(
             options,
-            job_id=shard_id(options.job_id, shard.tests, shard.siblings, resends, shard.stage),
+            job_id=shard_id(options.job_id, shard.tests, shard.siblings, resends, shard.stage, shard.waits),
+            on_uploads_stored=partial(self._end_transfer, shard),
             watch=None if progress is None else lambda update: progress.forward(shard.tests, update),
             queue_s=queue_s,
             run_s=run_s,
             worker=shard.worker,
         )
+        shard.sent_version = self._owner.transfers.version
         done = self._owner.core.submit(shard.program, options)
         shard.abandon = done.cancel
         done.addCallbacks(lambda response: self._on_response(shard, response), ignore_cancellation)
@@ -351,12 +367,18 @@ class _Submission:
 
     def _on_response(self, shard: _Shard, response: JobResponse) -> None:
         shard.abandon = None
-        if self._over or shard.dropped:
+        if not self._is_needed(shard):
             return
         self._placement = self._placement.merge(response.find_placement())
         result = response.result
         if not isinstance(result, Refusal):
+            self._end_transfer(shard, result.worker)
             self._release_uploads(shard)
+            if not self._is_needed(shard):  # a shard that waited for this one may have decided the response
+                return
+            result = add_transfer_time(result, shard.transfer_s)
+            response = attrs.evolve(response, result=result)
+            shard.transfer_s = result.transfer_s
         if isinstance(result, Refusal):
             self._refused(shard, result)
         elif _waits_for_jdk(response, self._owner.clock.seconds() - self._arrived):
@@ -364,7 +386,7 @@ class _Submission:
             shard.jdk_waits += 1
             self._send(shard)
         elif result.missing and shard.resends < resends_max(shard.program):
-            self._add_contents(shard, result)
+            self._on_uploads_missing(shard, result)
         elif has_rest(shard.program, result):
             self._spread_rest(shard, response, len(result.runs))
         elif is_whole(result):
@@ -413,15 +435,58 @@ class _Submission:
         pause_s = max(refusal.retry_after_s, BACKOFF_MIN_S)
         shard.retry = self._owner.clock.callLater(pause_s, self._send, shard)
 
-    def _add_contents(self, shard: _Shard, outcome: JobResult) -> None:
+    # --- uploads ------------------------------------------------------------------------------------------
+
+    def _on_uploads_missing(self, shard: _Shard, result: JobResult) -> None:
+        """Wait for the job that carries a shard's uploads to its worker, or else carry them (W20)."""
+        owner = self._owner
+        shard.worker = result.worker
+        copies = self._list_copies(shard, result.missing)
+        waiter = owner.transfers.wait(self._identify(shard), copies, shard.sent_version)
+        if waiter is None:
+            self._add_contents(shard, result.missing)
+            return
+        if self._is_late():
+            waiter.addErrback(ignore_cancellation).cancel()
+            self._finish(refuse_slow_uploads())
+            return
+        began = owner.clock.seconds()
+
+        def resend(has_transfer_ended: bool) -> None:
+            shard.abandon = None
+            shard.transfer_s += owner.clock.seconds() - began
+            shard.waits += 1
+            if not has_large_input(shard.program):  # that stays with the worker that has its earlier parts
+                shard.resends = 0
+                shard.worker = shard.worker if has_transfer_ended else -1
+            owner.offloader.budget.do(partial(self._send_if_needed, shard))
+
+        shard.abandon = waiter.cancel
+        waiter.addCallbacks(resend, ignore_cancellation)
+
+    def _identify(self, shard: _Shard) -> str:
+        """Return the id with which a shard was first sent."""
+        return shard_id(self._options.job_id, shard.tests, shard.siblings, stage=shard.stage)
+
+    def _list_copies(self, shard: _Shard, hashes: Sequence[str]) -> list[UploadCopy]:
+        options = self._options
+        tenant = options.tenant if options.owner is None else options.owner
+        return [UploadCopy(tenant, shard.worker, sha256) for sha256 in hashes]
+
+    def _end_transfer(self, shard: _Shard, receiver: int) -> None:
+        transfer = shard.transfer
+        shard.transfer = None
+        if transfer is not None:
+            self._owner.transfers.end(transfer, receiver)
+            shard.sent_version = self._owner.transfers.version  # its worker looks for uploads after this
+
+    def _add_contents(self, shard: _Shard, missing: tuple[str, ...]) -> None:
         """Send a shard again, with the uploads that its worker does not have.
 
         That worker is preferred: round-robin would always pick the next one, and this one would never cache
         them. If it is busy, another may get the shard and lack other uploads: then it is sent with all. A
         large input is sent part by part, so that neither this gateway nor the leader ever holds all of it.
         """
-        shard.worker = outcome.worker
-        missing = outcome.missing
         if has_large_input(shard.program):
             missing = next_batch(shard.program, missing)
         elif shard.resends:
@@ -434,24 +499,25 @@ class _Submission:
             return self._owner.contents(missing)
 
         def found(contents: Sequence[bytes]) -> None:
-            if self._over or shard.dropped:
+            if not self._is_needed(shard):
                 return
             shard.program = msgspec.structs.replace(shard.program, contents=tuple(contents))
             shard.resends += 1
             self._send(shard)
 
         def lost(failure: Failure) -> None:
-            if not self._over and not shard.dropped:
-                self._release_uploads(shard)
+            if self._is_needed(shard):
                 text = f"an uploaded file can't be read: {failure.getErrorMessage()}"
                 self._finish(JobResult(Verdict.INTERNAL_ERROR, text))
 
+        shard.transfer = self._owner.transfers.begin(self._identify(shard), self._list_copies(shard, missing))
         acquired = self._owner.upload_budget.acquire(size)
         shard.abandon = acquired.cancel
         acquired.addCallback(read).addCallbacks(found, lost)
 
     def _release_uploads(self, shard: _Shard) -> None:
         """Release a shard's upload bytes, which the core no longer holds."""
+        self._end_transfer(shard, receiver=-1)
         held = shard.held
         shard.held = 0
         if held:

@@ -93,9 +93,11 @@ class Parts:
 
 @inlineCallbacks
 def with_uploads(
-    work: JobRun, store: UploadStore, perform: Perform
+    work: JobRun, store: UploadStore, perform: Perform, on_stored: Callable[[], None]
 ) -> Generator[Deferred[Any], Any, JobResult]:
     """Perform a job if all its uploads are here; else nothing is run, and the outcome names those missing.
+
+    `on_stored` is called once other jobs can use the uploads that came with this one.
 
     Fails as `perform` does, and with WorkerUnavailable if this host has no thread.
     """
@@ -107,6 +109,7 @@ def with_uploads(
     sent: dict[str, bytes] = {}
     if program.contents:
         sent = yield work.in_thread(_keep, store, program.contents, work.tenant)
+        on_stored()
     needed = {part.sha256 for part in program.uploads} - sent.keys()
     missing = yield work.in_thread(store.hold, needed, work.tenant)
     if missing:

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import socket
 import typing
-from collections import deque
+from contextlib import suppress
 from typing import cast
 
 from twisted.internet.interfaces import IDelayedCall, IHandshakeListener, IPushProducer, IReactorTime
@@ -17,10 +17,11 @@ from zope.interface import implementer
 from cluster.core.events import ChannelId
 from cluster.errors import RemoteProtocolError
 from cluster.ids import NodeId
-from cluster.limits import MIB
+from cluster.limits import LARGE_FRAME_BYTES, MIB
 from cluster.net.tls.identity import Identity, read_identity
 from cluster.wire.codec import decode_frame, encode_frame
-from cluster.wire.framing import LENGTH_PREFIX_BYTES, FrameDecoder, encode_length_prefix
+from cluster.wire.frame_queue import FrameQueue
+from cluster.wire.framing import FrameDecoder
 from cluster.wire.messages import Frame, Progress, Progressed
 
 KEEPALIVE_IDLE_S = 2
@@ -73,10 +74,19 @@ DROPPABLE = (Progress, Progressed)
 """Frames that may be dropped, because nothing depends on them (W13)."""
 
 DROP_THRESHOLD = MIB
-"""Bytes waiting on a channel past which a droppable frame is dropped instead of queued."""
+"""A droppable frame is dropped if it would wait behind more bytes than these."""
 
-CHUNK_BYTES = 65536
-"""Bytes handed to TLS at once, so that a large frame does not keep heartbeats waiting."""
+SOCKET_BACKLOG_BYTES = 65536
+"""Unsent bytes that the kernel accepts. By default it takes megabytes, which no small frame could pass."""
+
+
+def limit_backlog(transport: object) -> None:
+    """Keep few unsent bytes in a TCP connection's socket; the bytes in flight are not limited (W19)."""
+    if isinstance(transport, Connection):
+        with suppress(OSError):  # an emulated kernel may lack the option, which only shortens waits
+            transport.getHandle().setsockopt(
+                socket.IPPROTO_TCP, socket.TCP_NOTSENT_LOWAT, SOCKET_BACKLOG_BYTES
+            )
 
 
 class ChannelOwner(typing.Protocol):
@@ -109,7 +119,6 @@ class Channel(Protocol):
         peer: the node that its certificate names, once open.
         has_received: whether a frame has arrived.
         has_sent: whether a frame was sent.
-        queued_bytes: bytes that wait to be sent.
     """
 
     transport: TLSMemoryBIOProtocol  # set by Twisted before `connectionMade`
@@ -129,11 +138,10 @@ class Channel(Protocol):
         self.peer: NodeId | None = None
         self.has_received = False
         self.has_sent = False
-        self.queued_bytes = 0
         self._owner: ChannelOwner | None = owner
         self._reactor = reactor
         self._decoder = FrameDecoder()
-        self._queue: deque[bytes] = deque()
+        self._queue = FrameQueue()
         self._is_paused = False
         self._is_closing = False
         self._abort_timer: IDelayedCall | None = None
@@ -145,12 +153,18 @@ class Channel(Protocol):
         """Whether the peer dialled us."""
         return self.dialled is None
 
+    @property
+    def queued_bytes(self) -> int:
+        """The bytes that wait to be sent."""
+        return self._queue.size
+
     # --- connection and handshake ------------------------------------------------------------------
 
     def connectionMade(self) -> None:
         """Wait for the TLS handshake, for a limited time."""
         self.transport.setTcpNoDelay(True)
         enable_keepalive(self.transport.transport)
+        limit_backlog(self.transport.transport)
         self._abort_after(HANDSHAKE_S, STALLED_HANDSHAKE, "handshake_timeout")
 
     def handshakeCompleted(self) -> None:
@@ -184,6 +198,7 @@ class Channel(Protocol):
                 if not self.has_received:
                     self.has_received = True
                     self._clear_abort_timer()
+                self._queue.on_frame_received(frame)
                 owner.on_frame(self, frame)
         except RemoteProtocolError as error:
             self.abort(str(error), error.reason)
@@ -191,8 +206,7 @@ class Channel(Protocol):
     def connectionLost(self, reason: Failure = connectionDone) -> None:
         """Clean up after the connection's end, whichever side ended it."""
         self._clear_timers()
-        self._queue.clear()
-        self.queued_bytes = 0
+        self._queue = FrameQueue()
         fault = "handshake" if self.peer is None else ""
         self._report_broken(reason.getErrorMessage(), fault)
 
@@ -204,22 +218,18 @@ class Channel(Protocol):
         Raises:
             LocalProtocolError: the frame is larger than a frame may be.
         """
-        if self.queued_bytes > DROP_THRESHOLD and isinstance(frame, DROPPABLE):
-            if self._owner is not None:
-                self._owner.on_frame_dropped(frame)
-            return
         body = encode_frame(frame)
         if self._owner is None:
             return
+        passed_bytes = 0 if len(body) > LARGE_FRAME_BYTES else self._queue.large_size
+        if self.queued_bytes - passed_bytes > DROP_THRESHOLD and isinstance(frame, DROPPABLE):
+            self._owner.on_frame_dropped(frame)
+            return
         self.has_sent = True
-        self.queued_bytes += LENGTH_PREFIX_BYTES + len(body)
+        self._queue.push(frame, body)
         if self.queued_bytes > QUEUED_MAX:
             self.abort("too many bytes wait for it", "unread")
             return
-        self._queue.append(encode_length_prefix(body) + body[:CHUNK_BYTES])
-        self._queue.extend(
-            body[start : start + CHUNK_BYTES] for start in range(CHUNK_BYTES, len(body), CHUNK_BYTES)
-        )
         self._flush()
 
     def pauseProducing(self) -> None:
@@ -262,11 +272,9 @@ class Channel(Protocol):
 
     def _flush(self) -> None:
         """Pass queued bytes to the transport until its buffer is full."""
-        while self._queue and not self._is_paused:
-            chunk = self._queue.popleft()
-            self.queued_bytes -= len(chunk)
-            self.transport.write(chunk)
-        if self._is_closing and not self._queue:
+        while self._queue.size and not self._is_paused:
+            self.transport.write(self._queue.pop())
+        if self._is_closing and not self._queue.size:
             self._disconnect()
 
     # --- ending ------------------------------------------------------------------------------------
@@ -283,7 +291,7 @@ class Channel(Protocol):
     def abort(self, reason: str, fault: str) -> None:
         """Close now; the owner is notified, once."""
         self._clear_timers()
-        self._queue.clear()
+        self._queue = FrameQueue()
         self.transport.abortConnection()
         self._report_broken(reason, fault)
 

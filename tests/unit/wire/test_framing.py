@@ -9,7 +9,7 @@ from hypothesis import given
 from hypothesis import strategies as st
 
 from cluster.errors import LocalProtocolError, RemoteProtocolError
-from cluster.wire.framing import FRAME_WITH_JARS_MAX, FrameDecoder, encode_length_prefix
+from cluster.wire.framing import FRAME_WITH_JARS_MAX, FrameDecoder, encode_chunk_prefix, encode_length_prefix
 
 
 def framed(*bodies: bytes) -> bytes:
@@ -51,3 +51,11 @@ def test_only_the_first_frame_has_the_smaller_bound() -> None:
 def test_an_oversized_frame_gets_no_length_prefix() -> None:
     with pytest.raises(LocalProtocolError):
         encode_length_prefix(bytes(FRAME_WITH_JARS_MAX + 1))
+
+
+def test_the_chunks_of_a_frame_count_towards_one_bound() -> None:
+    decoder = FrameDecoder(first_max=10)
+    assert decoder.feed(encode_chunk_prefix(6, is_last=False) + bytes(6)) == []
+    with pytest.raises(RemoteProtocolError):
+        decoder.feed(encode_chunk_prefix(5, is_last=True))
+    assert decoder.buffered == 0

@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+from math import inf
+
 from cluster.config import WorkSettings
 from cluster.core.effects import Effect, Effects, SendFrame
 from cluster.core.events import ChannelId
@@ -10,7 +12,7 @@ from cluster.core.jobs.gateway.cancellations import Cancellations
 from cluster.core.jobs.gateway.pending_job import PendingJob, PendingJobState
 from cluster.core.jobs.gateway.pending_job_table import PendingJobTable
 from cluster.core.shared.fair_queue import FairQueue, Kind
-from cluster.core.shared.flow_control import SendWindow
+from cluster.core.shared.flow_control import LARGE, SendWindow, is_large, mark_if_large
 from cluster.core.shared.timers import Timers
 from cluster.wire.features import RUNTIMES
 from cluster.wire.jobs import Refusal, RefusalReason
@@ -40,6 +42,7 @@ class JobSender:
         self._channel: ChannelId | None = None
         self._window = SendWindow(settings.window_bytes)
         self._queue = FairQueue()
+        self._large_job_moved_at = -inf
         self._cancellations = Cancellations()
         self.leader_features: frozenset[str] = frozenset()
         self.no_leader_reason = (RefusalReason.NO_LEADER, "no leader is known")
@@ -51,12 +54,13 @@ class JobSender:
         """Whether a leader has accepted this gateway on a channel that is still open."""
         return self._channel is not None
 
-    def on_connected(self, channel: ChannelId, features: frozenset[str]) -> None:
+    def on_connected(self, channel: ChannelId, features: frozenset[str], now: float) -> None:
         """Queue all jobs for a new leader, the oldest first."""
         self._channel = channel
         self.leader_features = features
         self._window = SendWindow(self._settings.window_bytes)
         for pending in self._table.jobs.values():
+            pending.offered_at = now
             self._enqueue(pending)
 
     def on_disconnected(self, now: float) -> None:
@@ -71,8 +75,14 @@ class JobSender:
 
     def on_pong(self, nonce: int, now: float) -> Effects:
         """Send more jobs, now that the leader has read earlier ones."""
-        self._window.on_pong(nonce)
+        if self._window.on_pong(nonce):
+            self._large_job_moved_at = now
         return self.send_queued(now)
+
+    def on_channel_progressed(self, now: float) -> None:
+        """Note that the channel carries a long frame, and so is slow rather than stuck."""
+        if self._window.has_large_unread:
+            self._large_job_moved_at = now
 
     def send_frame(self, frame: Frame) -> SendFrame:
         """Return the effect that sends a frame to the leader, which must be connected."""
@@ -84,7 +94,7 @@ class JobSender:
     def add(self, pending: PendingJob, now: float) -> Effects:
         """Send a new job at once if possible, or let it wait."""
         self._cancellations.discard(pending.job.id)
-        if self.is_connected and self._window.is_open and self._leader_supports(_classify(pending)):
+        if self.is_connected and self._may_send(mark_if_large(_classify(pending), pending.size)):
             return self._send_job(pending, now)
         self._enqueue(pending)
         return ()
@@ -102,11 +112,29 @@ class JobSender:
     def send_queued(self, now: float) -> Effects:
         """Send the queued jobs that the leader supports, while flow control allows it."""
         effects: list[Effect] = []
-        while self._window.is_open and (job := self._queue.peek(self._leader_supports)) is not None:
+        while (job := self._queue.peek(self._may_send)) is not None:
             self._queue.take(job)
             self._timers.clear(timer_keys.SendTimeout(job))
             effects.extend(self._send_job(self._table.jobs[job], now))
         return tuple(effects)
+
+    def renew_timeout(self, pending: PendingJob, now: float) -> bool:
+        """Let a large job wait on while those before it advance; return whether it does."""
+        self._extend_queue_deadline(pending)
+        if pending.queue_deadline <= now:
+            return False
+        self._timers.set(timer_keys.SendTimeout(pending.job.id), pending.queue_deadline)
+        return True
+
+    def _extend_queue_deadline(self, pending: PendingJob) -> None:
+        """Count a large job's wait from the last progress of another, for up to half of its time.
+
+        The other half is for its own transfer and run: a job that is sent too late only wastes the link.
+        """
+        if is_large(pending.size) and self.is_connected and self._leader_supports(_classify(pending)):
+            halfway = (pending.offered_at + pending.deadline) / 2
+            extended = min(self._large_job_moved_at + self._settings.queue_timeout_s, halfway)
+            pending.queue_deadline = max(pending.queue_deadline, extended)
 
     def explain_timeout(self, pending: PendingJob) -> Refusal:
         """Return the refusal for a job whose send timeout has passed."""
@@ -120,14 +148,20 @@ class JobSender:
 
     def _enqueue(self, pending: PendingJob) -> None:
         if self.is_connected:
-            self._queue.push(pending.job.id, pending.tenant, pending.share, _classify(pending))
+            kind = mark_if_large(_classify(pending), pending.size)
+            self._queue.push(pending.job.id, pending.tenant, pending.share, kind)
         self._timers.set(timer_keys.SendTimeout(pending.job.id), pending.queue_deadline)
 
     def _send_job(self, pending: PendingJob, now: float) -> Effects:
+        self._extend_queue_deadline(pending)
         submit = self.send_frame(pending.build_submit(now, self._settings.collect_s))
         pending.mark_sent()
         ping = self._window.record_sent(pending.size)
         return (submit,) if ping is None else (submit, self.send_frame(ping))
+
+    def _may_send(self, kind: Kind) -> bool:
+        large = LARGE in kind
+        return self._window.admits(large=large) and self._leader_supports(kind[:-1] if large else kind)
 
     def _leader_supports(self, kind: Kind) -> bool:
         """Whether jobs of this kind can be sent: a leader drops the fields that its release does not know."""
@@ -158,7 +192,7 @@ class JobSender:
             assert is_waiting == (not self.is_connected or job in self._queue)
             assert is_waiting == (timer_keys.SendTimeout(job) in self._timers), "nothing may hang (W11)"
         assert not self._queue or self.is_connected
-        assert self._queue.peek(self._leader_supports) is None or not self._window.is_open
+        assert self._queue.peek(self._may_send) is None
         assert not self._cancellations or not self.is_connected, "a cancellation was not sent (W9)"
 
 

@@ -67,6 +67,7 @@ class PendingJob:
         deadline: when its first client stops waiting; the cluster stops working on it then.
         queue_deadline: when it has waited long enough for a leader and a worker (W11).
         requeue_timeout_s: how long it may wait again after the loss of a leader.
+        offered_at: since when only flow control has kept it from the present leader.
         size: bytes of its program.
         tenant, share: those of its first client, for its turn in the queues.
         lease, is_client_retry, retries: see `Submit`.
@@ -84,6 +85,7 @@ class PendingJob:
     deadline: float
     queue_deadline: float
     requeue_timeout_s: float
+    offered_at: float
     size: int
     tenant: str
     share: int

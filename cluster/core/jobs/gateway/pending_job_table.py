@@ -4,6 +4,8 @@ from __future__ import annotations
 
 from collections import Counter
 
+import msgspec
+
 from cluster.config import GatewaySettings
 from cluster.core.events import RequestArrived
 from cluster.core.jobs.gateway import timer_keys
@@ -125,7 +127,7 @@ class PendingJobTable:
             event = RequestArrived(
                 request=request,
                 job_id=waiting.job_id,
-                program=pending.original_program,
+                program=msgspec.structs.replace(pending.original_program, contents=()),
                 tenant=pending.tenant,
                 share=waiting.share,
                 progress=request in pending.watchers,

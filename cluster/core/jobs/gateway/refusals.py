@@ -60,6 +60,12 @@ def refuse_slow_leader() -> Refusal:
     return Refusal(RefusalReason.OVERLOADED, text, RETRY_OVERLOADED_S)
 
 
+def refuse_slow_uploads() -> Refusal:
+    """Refuse because the job's time has passed while other jobs carried its uploads to the workers (W20)."""
+    text = "the network carries this job's uploads to the workers too slowly: try again later"
+    return Refusal(RefusalReason.OVERLOADED, text, RETRY_OVERLOADED_S)
+
+
 def refuse_release_above_jdk(release: int, java: int, *, by_default: bool) -> Refusal:
     """Refuse because a JDK can't compile for a release after its own."""
     default_note = ", the cluster's default" if by_default else ""

@@ -22,7 +22,7 @@ from cluster.core.jobs.gateway.job_sender import JobSender
 from cluster.core.jobs.gateway.library_detector import may_need_libraries
 from cluster.core.jobs.gateway.pending_job import PendingJob, PendingJobState
 from cluster.core.jobs.gateway.pending_job_table import PendingJobTable
-from cluster.core.jobs.gateway.timing import request_timeout_s, with_queue_time
+from cluster.core.jobs.gateway.timing import add_transfer_time, request_timeout_s, with_queue_time
 from cluster.core.shared.private_text import PRIVATE
 from cluster.core.shared.retries import add_retries
 from cluster.core.shared.sizes import program_bytes
@@ -248,6 +248,7 @@ class ClientRequests:
             deadline=deadline,
             queue_deadline=now + (event.queue_s or self._settings.queue_timeout_s),
             requeue_timeout_s=max(event.queue_s, self._settings.queue_timeout_s),
+            offered_at=now,
             size=program_bytes(program),
             tenant=event.tenant[:TENANT_MAX],
             share=min(max(event.share, 1), SHARE_MAX),
@@ -273,6 +274,7 @@ class ClientRequests:
         self, detached: list[tuple[RequestArrived, float]], program: Program, now: float
     ) -> Effects:
         """Give each request a job that only requests with the same job id share."""
+        program = msgspec.structs.replace(program, contents=())  # the shared job has carried them (W20)
         effects: list[Effect] = []
         for event, deadline in detached:
             if (pending := self._table.jobs.get(event.job_id)) is not None:
@@ -311,7 +313,7 @@ class ClientRequests:
         """
         self.on_epoch_changed(epoch)
         self._disconnect(now)
-        self._sender.on_connected(channel, features)
+        self._sender.on_connected(channel, features, now)
         cancellations = self._sender.send_cancellations(now)
         if not self._table.jobs:
             return cancellations
@@ -322,6 +324,10 @@ class ClientRequests:
         """Handle the loss of the leader's channel: all jobs wait for the next, with new timeouts (W11)."""
         self._disconnect(now)
         return ()
+
+    def on_channel_progressed(self, now: float) -> None:
+        """Note that part of a long frame was sent or received (W14)."""
+        self._sender.on_channel_progressed(now)
 
     def on_epoch_changed(self, epoch: Epoch) -> None:
         """Record the epoch that this node follows; a new one empties the cache (C3)."""
@@ -373,7 +379,10 @@ class ClientRequests:
         acknowledgement = SendFrame(channel, ResultAck((frame.job,)))
         if pending.job.interactive:
             return (acknowledgement, *self._on_interactive_result(pending, frame.outcome, now))
-        return (acknowledgement, *self._on_result(pending, frame.outcome, now))
+        result = frame.outcome
+        if frame.service_s is not None:
+            result = add_transfer_time(result, now - pending.offered_at - frame.service_s)
+        return (acknowledgement, *self._on_result(pending, result, now))
 
     def _on_result(self, pending: PendingJob, result: JobResult, now: float) -> Effects:
         """Respond to the job's clients. Of a nondeterministic program, only one gets this run."""
@@ -401,6 +410,8 @@ class ClientRequests:
         pending = self._table.jobs.get(frame.key.job)
         if pending is None or frame.epoch < self._epoch:
             return ()
+        if frame.has_uploads:
+            return (StreamProgress(tuple(pending.requests), frame),)
         if pending.job.interactive:
             return self._dialogues.on_progress(frame, now)
         dispatch = (frame.key.epoch, frame.key.attempt)
@@ -433,6 +444,7 @@ class ClientRequests:
         effects: list[Effect] = []
         for pending in tuple(self._table.jobs.values()):
             if pending.state is PendingJobState.AWAITING_OFFERS:
+                pending.offered_at = now
                 effects.extend(self._complete_job(pending))
         return (*effects, *self._sender.send_queued(now))
 
@@ -486,6 +498,8 @@ class ClientRequests:
                 return self._on_request_deadline(key.request, now)
             case timer_keys.SendTimeout():
                 pending = self._table.jobs[key.job]
+                if self._sender.renew_timeout(pending, now):
+                    return ()
                 return self._respond(pending, self._sender.explain_timeout(pending))
             case timer_keys.OfferExpiry():
                 self._inventory.expire(now)

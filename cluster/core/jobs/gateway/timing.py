@@ -23,3 +23,8 @@ def with_queue_time(result: JobResult, elapsed_s: float) -> JobResult:
     compile_s = result.compilation.seconds if result.compilation is not None else 0.0
     busy_s = run_s + compile_s
     return msgspec.structs.replace(result, queue_s=max(0.0, elapsed_s - busy_s))
+
+
+def add_transfer_time(result: JobResult, transfer_s: float) -> JobResult:
+    """Attribute so much more of the queue time to the network."""
+    return msgspec.structs.replace(result, transfer_s=result.transfer_s + max(0.0, transfer_s))

@@ -6,6 +6,7 @@ import enum
 
 from cluster.core.jobs.leader.context import LeaderContext
 from cluster.core.jobs.leader.pools import ASSUMED_SLOT_TIME_S, estimate_wait
+from cluster.core.shared.fair_queue import Kind
 from cluster.wire.features import RUNTIMES
 from cluster.wire.jobs import Features, Refusal, RefusalReason
 from cluster.wire.messages import Submit
@@ -13,6 +14,8 @@ from cluster.wire.runtimes import format_need, is_runtime_need
 
 RETRY_AFTER_MAX_S = 30.0
 """The longest `Retry-After` that an overloaded leader asks for."""
+
+_SLOW_NETWORK = "the network carries large jobs and results too slowly: try again later"
 
 
 class AdmissionDecision(enum.Enum):
@@ -30,7 +33,7 @@ class AdmissionControl:
         self._workers = context.workers
         self._job_table = context.job_table
 
-    def decide(self, frame: Submit) -> AdmissionDecision:
+    def decide(self, frame: Submit, kind: Kind) -> AdmissionDecision:
         """Return whether there is capacity for a new job, and whether it would time out in the queue.
 
         Waiting jobs are no reason to refuse a job that an earlier leader had accepted, nor one that a worker
@@ -40,7 +43,7 @@ class AdmissionControl:
         table = self._job_table
         if table.is_full(self._workers.count_slots() + self._workers.parked_count):
             return AdmissionDecision.QUEUE_FULL
-        if frame.again or self._workers.has_ready_worker(needs):
+        if frame.again or self._workers.has_ready_worker(kind):
             return AdmissionDecision.ACCEPT
         # The estimate comes last, because it counts the jobs of every tenant.
         estimate = estimate_wait(
@@ -71,7 +74,8 @@ class AdmissionControl:
         retry_after_s = self._estimate_retry_after(needs)
         slots = sum(pool.slots for pool in self._workers.list_pools(needs))
         if slots:
-            text = f"all {slots} slots stayed busy: try again later"
+            is_network_slow = self._workers.waits_for_transfers(needs)
+            text = _SLOW_NETWORK if is_network_slow else f"all {slots} slots stayed busy: try again later"
             return Refusal(RefusalReason.QUEUE_TIMEOUT, text, retry_after_s)
         if self._workers.count_slots():
             text = self._describe_unmet_needs(needs)

@@ -4,8 +4,8 @@
        | cancel                      | cancel
     CANCELLED <-- park, resume --> CANCELLED_WHILE_PARKED
 
-A dispatch that a worker reports as complete begins as FINISHED, and stays so. A dispatch is removed when its
-result arrives, when its worker hands it back, or when its worker is lost.
+A dispatch that a worker reports as complete, ahead of its result, is FINISHED and stays so. A dispatch is
+removed when its result arrives, when its worker hands it back, or when its worker is lost.
 """
 
 from __future__ import annotations
@@ -53,19 +53,29 @@ class Dispatch:
 
     Attributes:
         key: the job, epoch and number under which the worker reports on it.
-        sent_at: when this leader sent it. None if its time in a slot is not measured.
+        started_at: when this leader sent it or, if it is large, learnt of its arrival. None if its time in a
+            slot is not measured.
+        arrival_nonce: that of the pong which shows that a large job has arrived.
+        ended_at: when the worker reported the end of the run, ahead of a large result.
     """
 
     key: DispatchKey
     kind: DispatchKind = DispatchKind.PROGRAM
     state: DispatchState = DispatchState.RUNNING
-    sent_at: float | None = None
+    started_at: float | None = None
+    arrival_nonce: int | None = None
+    ended_at: float | None = None
 
     @property
     def holds_slot(self) -> bool:
         """Whether the dispatch counts against its worker's slots."""
         is_active = self.state is DispatchState.RUNNING or self.state is DispatchState.CANCELLED
         return is_active and self.kind is not DispatchKind.QUERY
+
+    @property
+    def is_in_transit(self) -> bool:
+        """Whether the large job is on its way to the worker, or its large result on the way back."""
+        return self.arrival_nonce is not None or self.ended_at is not None
 
     @property
     def is_parked(self) -> bool:

@@ -7,18 +7,23 @@ from collections import defaultdict
 from cluster.core.effects import Level
 from cluster.core.jobs.leader.context import LeaderContext
 from cluster.core.jobs.leader.dispatch import Dispatch, DispatchKind
+from cluster.core.jobs.leader.job_table import JobRequest
 from cluster.core.jobs.leader.result_delivery import ResultDelivery
 from cluster.core.jobs.leader.retry_policy import RETRY_MIN_S
-from cluster.core.jobs.leader.timer_keys import QueueTimeout, SendLocations
+from cluster.core.jobs.leader.timer_keys import PreferenceTimeout, QueueTimeout, SendLocations
 from cluster.core.jobs.leader.worker import Worker
+from cluster.core.shared.flow_control import is_large
 from cluster.ids import NodeId
 from cluster.limits import measure_remaining
 from cluster.wire.features import LARGE_INPUTS
-from cluster.wire.jobs import Job, Refusal
+from cluster.wire.jobs import Refusal
 from cluster.wire.messages import Assign, DispatchKey, Placed, Progress, WorkerBoot
 
 LOCATIONS_S = 0.1
 """Seconds until gateways learn which worker has a job; most jobs end before and need no message."""
+
+SLOW_LINK_BYTES_PER_S = 2_500_000
+"""The rate, 20 Mbit/s, by which a wasted copy of a job's uploads is weighed against a wait for its worker."""
 
 
 class JobDispatcher:
@@ -70,17 +75,37 @@ class JobDispatcher:
     def _choose_worker(self, job: str, now: float) -> Worker | None:
         """Return a free worker for a queued job. A retry may also go to the leader or an ejected worker."""
         table = self._job_table
-        submitted = table.get_request(job).job
+        request = table.get_request(job)
         if job in table.queued_avoiding_workers:
-            return self._workers.choose_for_retry(job, submitted.needs, table.jobs[job].avoided, now)
-        return self._workers.choose_round_robin(job, submitted.needs, preferred=NodeId(submitted.worker))
+            return self._workers.choose_for_retry(job, request.kind, table.jobs[job].avoided, now)
+        if self._wait_for_preferred_worker(request, now):
+            return None
+        return self._workers.choose_round_robin(job, request.kind, preferred=NodeId(request.job.worker))
 
-    def choose_reserve(self, job: Job, avoided: frozenset[NodeId], remaining_s: float) -> Worker | None:
+    def _wait_for_preferred_worker(self, request: JobRequest, now: float) -> bool:
+        """Let a job with large uploads wait a while for the worker that lacks them; return whether it does.
+
+        Another worker may have these uploads already, and this one would then need a further copy (W20).
+        """
+        job = request.job
+        upload_bytes = sum(map(len, job.program.contents))
+        if not is_large(upload_bytes) or not self._workers.is_busy(NodeId(job.worker), job.id, request.kind):
+            return False
+        if request.preference_deadline is None:
+            wait_s = min(upload_bytes / SLOW_LINK_BYTES_PER_S, (request.queue_deadline - now) / 2)
+            request.preference_deadline = now + wait_s
+            self._timers.set(PreferenceTimeout(job.id), request.preference_deadline)
+        return now < request.preference_deadline
+
+    def choose_reserve(
+        self, request: JobRequest, avoided: frozenset[NodeId], remaining_s: float
+    ) -> Worker | None:
         """Return an idle leader or ejected worker for a job that would be refused for its wait (W18)."""
+        job = request.job
         is_tied_to_worker = job.worker >= 0 and LARGE_INPUTS in job.needs
         if is_tied_to_worker or job.program.query is not None or remaining_s < RETRY_MIN_S:
             return None
-        return self._workers.choose_reserve(job.id, job.needs, avoided)
+        return self._workers.choose_reserve(job.id, request.kind, avoided)
 
     def dispatch(self, job: str, worker: Worker, now: float, overflow_refusal: Refusal | None = None) -> None:
         """Send a job to a worker. With `overflow_refusal`, that is a reserve worker."""
@@ -92,10 +117,14 @@ class JobDispatcher:
         entry.overflow_refusal = overflow_refusal
         key = DispatchKey(job, self._epoch, entry.dispatch_number)
         if request.is_query:
-            self._workers.add_dispatch(worker, Dispatch(key, DispatchKind.QUERY))
+            dispatch = Dispatch(key, DispatchKind.QUERY)
         else:
-            self._workers.add_dispatch(worker, Dispatch(key, sent_at=now))
+            dispatch = Dispatch(key, started_at=now)
             worker.dispatch_count += 1
+        self._workers.add_dispatch(worker, dispatch)
+        has_waited_for_link = is_large(request.size) and worker.window_opened_at == now
+        if has_waited_for_link and entry.dispatch_number == 1:
+            request.transfer_s = now - request.received_at
         self.schedule_location_report(job, now)
         self._counters.assigned += 1
         if overflow_refusal is not None:
@@ -105,6 +134,7 @@ class JobDispatcher:
         self._outbox.send(worker.channel, Assign(self._epoch, key.attempt, request.job, remaining_s))
         if (ping := self._workers.on_job_sent(worker, request.size)) is not None:
             self._outbox.send(worker.channel, ping)
+            dispatch.arrival_nonce = ping.nonce if ping.follows_large_frames else None
         if request.job.progress:  # an empty frame tells clients with live output that a run begins
             self._delivery.forward_progress(worker, Progress(key))
         details = f"attempt {key.attempt}, epoch {self._epoch}"

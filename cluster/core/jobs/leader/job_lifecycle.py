@@ -12,6 +12,7 @@ from cluster.core.jobs.leader.result_delivery import ResultDelivery
 from cluster.core.jobs.leader.retry_policy import RetryPolicy
 from cluster.core.jobs.leader.timer_keys import (
     JobDeadline,
+    PreferenceTimeout,
     QueueTimeout,
     ResultTimeout,
     RetentionTimeout,
@@ -62,19 +63,20 @@ class JobLifecycle:
 
     def _on_new_job(self, gateway: NodeConnection, frame: Submit, now: float) -> None:
         job = frame.job.id
-        decision = self._admission.decide(frame)
+        request = self._build_request(gateway, frame, now)
+        decision = self._admission.decide(frame, request.kind)
         if decision is AdmissionDecision.QUEUE_FULL:
             self._delivery.refuse(
                 gateway.node, job, self._admission.build_full_queue_refusal(frame.job.needs)
             )
             return
         if decision is AdmissionDecision.WAIT_TOO_LONG:
-            self._overflow_or_refuse(gateway, frame, now)
+            self._overflow_or_refuse(request, frame, now)
             return
         if frame.job.program.query is not None:
-            self._dispatch_or_refuse_query(gateway, frame, now)
+            self._dispatch_or_refuse_query(request, frame, now)
             return
-        request = self._store_request(gateway, frame, self._job_table.add(job), now)
+        self._store_request(request, frame, self._job_table.add(job))
         self._timers.set(QueueTimeout(job), request.queue_deadline)
         may_run_already = frame.again and self._workers.awaits_hellos
         if may_run_already:
@@ -83,29 +85,30 @@ class JobLifecycle:
             self._job_table.enqueue(job)
         self._fail_if_too_many_losses(job, now)
 
-    def _overflow_or_refuse(self, gateway: NodeConnection, frame: Submit, now: float) -> None:
+    def _overflow_or_refuse(self, request: JobRequest, frame: Submit, now: float) -> None:
         job = frame.job.id
         refusal = self._admission.build_long_wait_refusal(frame)
-        reserve = self._dispatcher.choose_reserve(frame.job, frozenset(), frame.remaining_s)
+        reserve = self._dispatcher.choose_reserve(request, frozenset(), frame.remaining_s)
         if reserve is None:
-            self._delivery.refuse(gateway.node, job, refusal)
+            self._delivery.refuse(request.gateway, job, refusal)
             return
-        self._store_request(gateway, frame, self._job_table.add(job), now)
+        self._store_request(request, frame, self._job_table.add(job))
         self._dispatcher.dispatch(job, reserve, now, overflow_refusal=refusal)
 
-    def _dispatch_or_refuse_query(self, gateway: NodeConnection, frame: Submit, now: float) -> None:
+    def _dispatch_or_refuse_query(self, request: JobRequest, frame: Submit, now: float) -> None:
         job = frame.job.id
         jobs_wait = self._job_table.count_waiting() > 0
-        worker = self._workers.choose_for_query(job, frame.job.needs, jobs_wait=jobs_wait)
+        worker = self._workers.choose_for_query(job, request.kind, jobs_wait=jobs_wait)
         if worker is None:
-            self._delivery.refuse(gateway.node, job, self._admission.build_query_refusal(frame.job.needs))
+            self._delivery.refuse(request.gateway, job, self._admission.build_query_refusal(frame.job.needs))
             return
-        self._store_request(gateway, frame, self._job_table.add(job), now)
+        self._store_request(request, frame, self._job_table.add(job))
         self._dispatcher.dispatch(job, worker, now)
 
     def _on_known_job(self, gateway: NodeConnection, frame: Submit, entry: JobEntry, now: float) -> None:
         job = frame.job.id
-        request = self._store_request(gateway, frame, entry, now)
+        request = self._build_request(gateway, frame, now)
+        self._store_request(request, frame, entry)
         self._timers.clear(UnclaimedTimeout(job))
         self._timers.clear(RetentionTimeout(job))
         if entry.state is JobState.FINISHED:
@@ -124,10 +127,8 @@ class JobLifecycle:
         is_owner_absent = self._workers.get_channel(present.gateway) is None
         return has_current_job_lease and is_owner_absent
 
-    def _store_request(
-        self, gateway: NodeConnection, frame: Submit, entry: JobEntry, now: float
-    ) -> JobRequest:
-        request = JobRequest(
+    def _build_request(self, gateway: NodeConnection, frame: Submit, now: float) -> JobRequest:
+        return JobRequest(
             job=frame.job,
             gateway=gateway.node,
             queue_deadline=now + frame.queue_s,
@@ -137,14 +138,17 @@ class JobLifecycle:
             share=frame.share,
             job_lease=frame.lease,
             is_client_retry=frame.is_client_retry,
-            result_sent_on=None if entry.request is None else entry.request.result_sent_on,
+            received_at=now,
         )
+
+    def _store_request(self, request: JobRequest, frame: Submit, entry: JobEntry) -> None:
+        if entry.request is not None:
+            request.result_sent_on = entry.request.result_sent_on
         entry.request = request
         entry.losses = max(entry.losses, frame.losses)
         if frame.again:
             self._retry_policy.restore(frame.job.id, entry, frame.retries)
         self._timers.set(JobDeadline(frame.job.id), request.deadline)
-        return request
 
     def on_feed(self, gateway: NodeConnection, frame: Feed) -> None:
         """Forward an interactive job's input. If no worker has the job, the gateway repeats it later (D2)."""
@@ -182,7 +186,7 @@ class JobLifecycle:
         request = self._job_table.get_request(job)
         refusal = self._admission.build_timeout_refusal(request.job.needs)
         avoided = self._job_table.jobs[job].avoided
-        reserve = self._dispatcher.choose_reserve(request.job, avoided, request.deadline - now)
+        reserve = self._dispatcher.choose_reserve(request, avoided, request.deadline - now)
         if reserve is None:
             self._refuse(job, refusal)
         else:
@@ -264,6 +268,7 @@ class JobLifecycle:
         self._cancel_runs(job)
         evicted_jobs = self._job_table.finish(job, add_retries(result, entry.retries))
         if entry.request is not None:
+            entry.request.record_end(now)
             channel = self._workers.get_channel(entry.request.gateway)
             if channel is not None:
                 self._delivery.send_result(job, channel)
@@ -308,6 +313,7 @@ class JobLifecycle:
 
     def _clear_timers(self, job: str) -> None:
         self._timers.clear(QueueTimeout(job))
+        self._timers.clear(PreferenceTimeout(job))
         self._timers.clear(JobDeadline(job))
         self._timers.clear(RetentionTimeout(job))
         self._timers.clear(UnclaimedTimeout(job))

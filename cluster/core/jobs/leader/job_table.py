@@ -19,9 +19,11 @@ import attrs
 from cluster.config import WorkSettings
 from cluster.core.events import ChannelId
 from cluster.core.shared.fair_queue import FairQueue, Kind
+from cluster.core.shared.flow_control import mark_if_large
 from cluster.core.shared.quota import CAPACITY_FACTOR, admits
 from cluster.core.shared.sizes import program_bytes, result_bytes
 from cluster.ids import NodeId
+from cluster.limits import WAIT_MAX_S
 from cluster.wire.jobs import Job, JobResult, Refusal, Retries
 from cluster.wire.messages import DispatchKey
 
@@ -67,6 +69,11 @@ class JobRequest:
         is_client_retry: the client sends the job again after a failure.
         result_sent_on: the channel on which the result was sent.
         size: bytes of the job.
+        kind: its needs, and whether it is large.
+        received_at: when the request arrived.
+        transfer_s: the time since then in which the job or its result waited for a worker's link.
+        service_s: the rest of the time until the result arrived; None before.
+        preference_deadline: when it stops waiting for the worker that lacks its uploads; None until it waits.
     """
 
     job: Job
@@ -80,9 +87,20 @@ class JobRequest:
     is_client_retry: bool
     result_sent_on: ChannelId | None = None
     size: int = attrs.field(init=False)
+    kind: Kind = attrs.field(init=False)
+    received_at: float
+    transfer_s: float = 0.0
+    service_s: float | None = None
+    preference_deadline: float | None = None
 
     def __attrs_post_init__(self) -> None:
         self.size = program_bytes(self.job.program)
+        self.kind = mark_if_large(self.job.needs, self.size)
+
+    def record_end(self, now: float) -> None:
+        """Set `service_s`, within the bounds of a message."""
+        service_s = now - self.received_at - self.transfer_s
+        self.service_s = min(max(service_s, 0.0), WAIT_MAX_S)
 
     @property
     def is_query(self) -> bool:
@@ -181,7 +199,7 @@ class JobTable:
         assert request is not None, "only requested jobs wait"
         assert entry.state is JobState.UNPLACED
         entry.state = JobState.QUEUED
-        self.queue.push(job, request.tenant, request.share, request.job.needs, head=head)
+        self.queue.push(job, request.tenant, request.share, request.kind, head=head)
         if entry.avoided:
             self.queued_avoiding_workers[job] = None
 

@@ -26,6 +26,7 @@ from cluster.wire.messages import (
     Progress,
     ResultAck,
     Returned,
+    RunEnded,
     Slots,
     Submit,
     Withdraw,
@@ -137,6 +138,7 @@ class LeaseGate:
                 | Withdraw()
                 | Feed()
                 | Finished()
+                | RunEnded()
                 | Progress()
                 | Returned()
                 | Slots()

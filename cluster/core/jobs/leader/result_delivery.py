@@ -6,6 +6,7 @@ from cluster.core.effects import Level
 from cluster.core.events import ChannelId
 from cluster.core.jobs.leader.context import LeaderContext
 from cluster.core.jobs.leader.worker import NodeConnection, Worker
+from cluster.core.shared.flow_control import is_large
 from cluster.ids import NodeId
 from cluster.wire.jobs import Refusal
 from cluster.wire.messages import Frame, Progress, Progressed, Refused, Result
@@ -53,6 +54,7 @@ class ResultDelivery:
             dialogue=frame.dialogue,
             results=frame.results,
             screen=frame.screen,
+            has_uploads=frame.has_uploads,
         )
         self.send(entry.request.gateway, progressed)
 
@@ -60,7 +62,7 @@ class ResultDelivery:
         """Send a job's result, once on each channel. The gateway's acknowledgement then ends the job."""
         gateway = self._workers.get_connection(channel)
         assert gateway is not None
-        gateway.unsent_results[job] = None
+        gateway.unsent_results.add(job, self._job_table.jobs[job].result_bytes)
         self._send_due_results(gateway)
 
     def on_pong(self, gateway: NodeConnection, nonce: int) -> None:
@@ -77,15 +79,16 @@ class ResultDelivery:
         return channel is not None and request.result_sent_on != channel
 
     def _send_due_results(self, gateway: NodeConnection) -> None:
-        while gateway.unsent_results and gateway.window.is_open:
-            job = next(iter(gateway.unsent_results))
-            del gateway.unsent_results[job]
+        while (job := gateway.unsent_results.peek(gateway.window)) is not None:
+            gateway.unsent_results.discard(job)
             entry = self._job_table.jobs.get(job)
             if entry is None or entry.result is None or entry.request is None:
                 continue  # the job has ended while its result waited, or has no result yet
             if entry.request.gateway != gateway.node or entry.request.result_sent_on == gateway.channel:
                 continue
             entry.request.result_sent_on = gateway.channel
-            self._outbox.send(gateway.channel, Result(self._epoch, job, entry.result))
+            has_large_part = is_large(entry.request.size) or is_large(entry.result_bytes)
+            service_s = entry.request.service_s if has_large_part else None
+            self._outbox.send(gateway.channel, Result(self._epoch, job, entry.result, service_s))
             if (ping := gateway.window.record_sent(entry.result_bytes)) is not None:
                 self._outbox.send(gateway.channel, ping)

@@ -38,13 +38,16 @@ from cluster.wire.messages import (
     Progress,
     ResultAck,
     Returned,
+    RunEnded,
     Slots,
     Submit,
     Welcome,
     Withdraw,
 )
 
-InboundFrame = Submit | Withdraw | Feed | Finished | Progress | Returned | Slots | ResultAck | Ping | Pong
+InboundFrame = (
+    Submit | Withdraw | Feed | Finished | RunEnded | Progress | Returned | Slots | ResultAck | Ping | Pong
+)
 
 
 @attrs.frozen(kw_only=True)
@@ -203,7 +206,7 @@ class Scheduler:
         """Stop measuring the present runs: their results wait for the lease, which is no time in a slot."""
         for worker in self._workers.list_workers():
             for dispatch in worker.dispatches.values():
-                dispatch.sent_at = None
+                dispatch.started_at = None
 
     def set_only_voter(self, *, is_only_voter: bool) -> None:
         """Let the leader run jobs like any worker while it is the only voter (W3)."""
@@ -414,6 +417,8 @@ class Scheduler:
                 self._ejections.on_probe_ended(worker, frame, now)
             case Finished():
                 self._reports.on_finished(worker, frame, now)
+            case RunEnded():
+                self._reports.on_run_ended(worker, frame, now)
             case Progress():
                 self._reports.on_progress(worker, frame, now)
             case Returned():
@@ -425,7 +430,7 @@ class Scheduler:
             case Slots():
                 self._workers.on_slots(worker, frame)
             case Pong():
-                self._workers.on_pong(worker, frame.nonce)
+                self._reports.on_pong(worker, frame.nonce, now)
             case _:
                 self._counters.strays += 1
 
@@ -458,5 +463,5 @@ class Scheduler:
                 self._dispatcher.send_locations()
             case timer_keys.AnnounceOffers():
                 self._offers.announce()
-            case timer_keys.DispatchQueuedJobs():
+            case timer_keys.DispatchQueuedJobs() | timer_keys.PreferenceTimeout():
                 pass  # every tick ends with that

@@ -17,6 +17,12 @@ class QueueTimeout(TimerKey, frozen=True):
     job: str
 
 
+class PreferenceTimeout(TimerKey, frozen=True):
+    """A job with uploads stops waiting for the worker that asked for them."""
+
+    job: str
+
+
 class JobDeadline(TimerKey, frozen=True):
     """A job's client stops waiting."""
 

@@ -9,7 +9,8 @@ import attrs
 from cluster.core.events import ChannelId
 from cluster.core.jobs.leader.dispatch import Dispatch
 from cluster.core.jobs.leader.pools import Pool
-from cluster.core.shared.flow_control import SendWindow
+from cluster.core.shared.fair_queue import Kind
+from cluster.core.shared.flow_control import LARGE, SendWindow, UnsentResults
 from cluster.ids import NodeId, Role
 from cluster.wire.features import RUNTIMES
 from cluster.wire.jobs import Features
@@ -40,7 +41,7 @@ class NodeConnection:
     window: SendWindow
     features: Features
     pings_missed: int = 0
-    unsent_results: dict[str, None] = attrs.Factory(dict)
+    unsent_results: UnsentResults = attrs.Factory(UnsentResults)
 
 
 @attrs.define(kw_only=True)
@@ -57,6 +58,7 @@ class Worker:
         paused: it gets no jobs for a moment, because it handed one back or waits for a probe.
         dispatch_count: the programs that this leader has sent to it.
         last_listed_result_at: when the last of the results arrived that its HELLO has listed.
+        window_opened_at: when it last became able to receive another large job.
         ejected: it is out of the round robin, because it does worse than other workers (W17).
         last_failure_at: when it last failed a job.
         success_streak: the jobs that it has completed since it last failed one.
@@ -78,6 +80,7 @@ class Worker:
     paused: bool = False
     dispatch_count: int = 0
     last_listed_result_at: float = -inf
+    window_opened_at: float = -inf
     ejected: bool = False
     last_failure_at: float = -inf
     success_streak: int = 0
@@ -97,10 +100,24 @@ class Worker:
         """Return whether retries should prefer other workers."""
         return now < self.last_failure_at + RECENT_FAILURE_S
 
+    def can_receive(self, job: str, kind: Kind) -> bool:
+        """Return whether flow control admits this job, and no earlier run of it has still to stop here."""
+        return job not in self.dispatches and self.window.admits(large=LARGE in kind)
+
+    def count_blocked_slots(self) -> int:
+        """Return how many slots wait for the worker's link."""
+        held = [
+            dispatch
+            for dispatch in self.dispatches.values()
+            if dispatch.holds_slot and dispatch.is_in_transit
+        ]
+        unreachable = 0 if self.window.admits(large=True) else self.slots - self.running
+        return len(held) + unreachable
+
     def is_ready(self) -> bool:
         """Return whether the worker can take a job now."""
         return not self.paused and self.has_free_slot()
 
     def has_free_slot(self) -> bool:
         """Return whether the worker could take a job now, if it were not paused."""
-        return self.window.is_open and not self.draining and self.running < self.slots
+        return self.window.admits(large=False) and not self.draining and self.running < self.slots

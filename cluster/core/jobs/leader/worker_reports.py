@@ -18,7 +18,7 @@ from cluster.ids import NodeId
 from cluster.limits import REPORTED_ATTEMPT_MAX
 from cluster.wire.dialogues import SlotUse
 from cluster.wire.jobs import JobResult, JobRetry, Verdict, describe_verdict
-from cluster.wire.messages import CancelRun, DispatchKey, Finished, LossCounted, Progress, Release
+from cluster.wire.messages import CancelRun, DispatchKey, Finished, LossCounted, Progress, Release, RunEnded
 
 RETURN_PAUSE_S = 0.1
 """Seconds without jobs for a worker that handed one back: the leader's count of its free slots is stale."""
@@ -121,14 +121,39 @@ class WorkerReports:
 
     # --- runs ----------------------------------------------------------------------------------------
 
+    def on_pong(self, worker: Worker, nonce: int, now: float) -> None:
+        """Note that a worker has read jobs. The slot time of a large one begins only now."""
+        self._workers.on_pong(worker, nonce, now)
+        for job, dispatch in worker.dispatches.items():
+            if dispatch.arrival_nonce != nonce:
+                continue
+            dispatch.arrival_nonce = None
+            if dispatch.started_at is not None:
+                self._record_transfer(job, now - dispatch.started_at)
+                dispatch.started_at = now
+
+    def on_run_ended(self, worker: Worker, frame: RunEnded, now: float) -> None:
+        """End the slot time of a run whose large result still travels (W19)."""
+        dispatch = worker.dispatches.get(frame.key.job)
+        if dispatch is None or dispatch.key != frame.key or not dispatch.is_wanted_job:
+            return
+        dispatch.ended_at = now
+        if frame.frees_slot:
+            self._workers.set_finished(worker, dispatch)
+
+    def _record_transfer(self, job: str, transfer_s: float) -> None:
+        entry = self._job_table.jobs.get(job)
+        if entry is not None and entry.request is not None:
+            entry.request.transfer_s += transfer_s
+
     def on_progress(self, worker: Worker, frame: Progress, now: float) -> None:
         """Forward a run's live output, and record whether an interactive run needs its slot (D6)."""
         dispatch = worker.dispatches.get(frame.key.job)
         if dispatch is not None and frame.dialogue is not None:
             self._workers.set_parked(worker, dispatch, parked=frame.dialogue.slot is SlotUse.RELEASED)
-            if dispatch.is_parked and dispatch.sent_at is not None:
-                self._workers.record_slot_time(worker, now - dispatch.sent_at)
-                dispatch.sent_at = None  # the wait for input is no time in a slot
+            if dispatch.is_parked and dispatch.started_at is not None:
+                self._workers.record_slot_time(worker, now - dispatch.started_at)
+                dispatch.started_at = None  # the wait for input is no time in a slot
         self._delivery.forward_progress(worker, frame)
 
     def on_returned(self, worker: Worker, key: DispatchKey, now: float) -> None:
@@ -165,11 +190,8 @@ class WorkerReports:
         is_complete = result.verdict not in _INCOMPLETE_VERDICTS
         dispatch = self._workers.remove_dispatch(worker, job)
         self._timers.clear(ResultTimeout(job, worker.node))
-        if dispatch is not None and dispatch.sent_at is not None:
-            slot_time_s = now - dispatch.sent_at
-            self._workers.record_slot_time(worker, slot_time_s)
-            if is_complete:
-                self._ejections.on_run_completed(worker, slot_time_s, result, now)
+        if dispatch is not None:
+            self._record_times(worker, dispatch, result, now)
 
         entry = self._job_table.jobs.get(job)
         was_cancelled = dispatch is not None and dispatch.is_cancelled
@@ -192,6 +214,16 @@ class WorkerReports:
                 self._retry_policy.on_run_completed(entry, worker)
                 self._ejections.on_retry_succeeded(entry.retries, worker, now)
             self._accept_result(worker, job, result, now)
+
+    def _record_times(self, worker: Worker, dispatch: Dispatch, result: JobResult, now: float) -> None:
+        ended_at = now if dispatch.ended_at is None else dispatch.ended_at
+        self._record_transfer(dispatch.key.job, now - ended_at)
+        if dispatch.started_at is None:
+            return
+        slot_time_s = ended_at - dispatch.started_at
+        self._workers.record_slot_time(worker, slot_time_s)
+        if result.verdict not in _INCOMPLETE_VERDICTS:
+            self._ejections.on_run_completed(worker, slot_time_s, result, now)
 
     def _on_run_failed(self, worker: Worker, frame: Finished, cause: str, now: float) -> None:
         """Retry a job that its worker has failed, or else give its client the failure (W16)."""

@@ -7,13 +7,14 @@ from collections import Counter
 from collections.abc import Callable, Iterable
 from functools import partial
 from math import inf
+from typing import NamedTuple
 
 from cluster.config import WorkSettings
 from cluster.core.events import OWN_CHANNEL, ChannelId
-from cluster.core.jobs.leader.dispatch import Dispatch, DispatchKind
+from cluster.core.jobs.leader.dispatch import Dispatch, DispatchKind, DispatchState
 from cluster.core.jobs.leader.pools import Pool, Tier
 from cluster.core.jobs.leader.worker import NodeConnection, Worker
-from cluster.core.shared.flow_control import SendWindow
+from cluster.core.shared.flow_control import LARGE, SendWindow
 from cluster.core.shared.timers import Timers
 from cluster.ids import NodeId, Role
 from cluster.wire.features import LARGE_INPUTS, RUNTIMES
@@ -26,6 +27,15 @@ QUERIES_PREFERRED = 2
 
 QUERIES_MAX = 8
 """Once every worker has this many queries, further ones are refused."""
+
+
+class _Candidate(NamedTuple):
+    """A worker that can take a job; the lowest one gets it."""
+
+    tier: Tier
+    is_receiving: bool
+    wraps_around: bool
+    node: NodeId
 
 
 class WorkerTable:
@@ -209,14 +219,23 @@ class WorkerTable:
 
     def has_ready_worker(self, needs: Features = ()) -> bool:
         """Return whether any worker can take a job with these needs now."""
-        return any(pool.ready and pool.accepts(needs) for pool in self._pools.values())
+        pools = [pool for pool in self._pools.values() if pool.ready and pool.accepts(needs)]
+        if LARGE not in needs:
+            return bool(pools)
+        return any(self._workers[node].window.admits(large=True) for pool in pools for node in pool.ready)
+
+    def waits_for_transfers(self, needs: Features) -> bool:
+        """Return whether most slots for such jobs run nothing, because large jobs or results travel."""
+        workers = [worker for worker in self.list_capable(needs) if worker.pool.accepts(needs)]
+        blocked_slots = sum(worker.count_blocked_slots() for worker in workers)
+        return 2 * blocked_slots > sum(worker.slots for worker in workers)
 
     def are_all_busy(self) -> bool:
         """Return whether no worker of any tier can take a job now."""
         return not any(pool.ready for pool in self._pools.values())
 
     # --- the choice of a worker ----------------------------------------------------------------------
-    # A worker that still has an earlier, cancelled run of the same job is skipped until that has stopped.
+    # The needs of a large job include `LARGE`.
 
     def choose_round_robin(
         self, job: str, needs: Features = (), preferred: NodeId | None = None
@@ -228,24 +247,40 @@ class WorkerTable:
         """
         worker = None if preferred is None else self._workers.get(preferred)
         if worker is not None and self._may_be_preferred(worker, needs):
-            if worker.is_ready() and job not in worker.dispatches:
+            if worker.is_ready() and worker.can_receive(job, needs):
                 return worker
             if LARGE_INPUTS in needs:
                 return None
-        ranks: list[tuple[Tier, bool, NodeId]] = []
-        for pool in self._pools.values():
-            if not (pool.ready and pool.accepts(needs)):
-                continue
-            for node in pool.iterate_ready_after(self._last_chosen):
-                if job not in self._workers[node].dispatches:
-                    wraps_around = self._last_chosen is not None and node <= self._last_chosen
-                    ranks.append((pool.tier, wraps_around, node))
-                    break
-        if not ranks:
+        candidates = [
+            candidate
+            for pool in self._pools.values()
+            if pool.ready and pool.accepts(needs) and (candidate := self._find_next(pool, job, needs))
+        ]
+        if not candidates:
             return None
-        _tier, _wraps_around, chosen = min(ranks)
-        self._last_chosen = chosen
-        return self._workers[chosen]
+        self._last_chosen = min(candidates).node
+        return self._workers[self._last_chosen]
+
+    def _find_next(self, pool: Pool, job: str, needs: Features) -> _Candidate | None:
+        """Return a pool's next worker that is not receiving a large job, or else its next one."""
+        fallback = None
+        for node in pool.iterate_ready_after(self._last_chosen):
+            worker = self._workers[node]
+            if not worker.can_receive(job, needs):
+                continue
+            wraps_around = self._last_chosen is not None and node <= self._last_chosen
+            candidate = _Candidate(pool.tier, worker.window.has_large_unread, wraps_around, node)
+            if not candidate.is_receiving:
+                return candidate
+            fallback = fallback or candidate
+        return fallback
+
+    def is_busy(self, node: NodeId, job: str, needs: Features) -> bool:
+        """Return whether a worker could be preferred for this job, but can't take it now."""
+        worker = self._workers.get(node)
+        if worker is None or not self._may_be_preferred(worker, needs):
+            return False
+        return not (worker.is_ready() and worker.can_receive(job, needs))
 
     def _may_be_preferred(self, worker: Worker, needs: Features) -> bool:
         if not self._is_available(worker):
@@ -266,9 +301,11 @@ class WorkerTable:
         candidates = (
             worker
             for worker in capable
-            if self._is_ready(worker) and job not in worker.dispatches and rank(worker) == best_rank
+            if self._is_ready(worker) and worker.can_receive(job, needs) and rank(worker) == best_rank
         )
-        return min(candidates, key=lambda worker: worker.running, default=None)
+        return min(
+            candidates, key=lambda worker: (worker.window.has_large_unread, worker.running), default=None
+        )
 
     def choose_reserve(self, job: str, needs: Features, avoided: frozenset[NodeId]) -> Worker | None:
         """Return a worker of any tier that can run this job at once, such as the leader (W18).
@@ -284,7 +321,7 @@ class WorkerTable:
             if (regular and not is_replaceable) or not pool.capabilities.issuperset(needs):
                 continue
             for worker in self.get_workers(pool.ready):
-                if worker.node not in avoided and job not in worker.dispatches:
+                if worker.node not in avoided and worker.can_receive(job, needs):
                     return worker
         return None
 
@@ -297,9 +334,9 @@ class WorkerTable:
         fewest_queries = QUERIES_MAX
         for node in self._sorted_ids:
             worker = self._workers[node]
-            has_capacity = worker.is_ready() if jobs_wait else worker.window.is_open
+            has_capacity = worker.is_ready() or not jobs_wait
             is_eligible = self._is_available(worker) and worker.pool.accepts(needs)
-            if not has_capacity or not is_eligible or job in worker.dispatches:
+            if not has_capacity or not is_eligible or not worker.can_receive(job, needs):
                 continue
             queries = [dispatch.kind for dispatch in worker.dispatches.values()].count(DispatchKind.QUERY)
             if queries < fewest_queries:
@@ -340,6 +377,12 @@ class WorkerTable:
         self._count_dispatch(worker, dispatch, 1)
         self._update_readiness(worker)
 
+    def set_finished(self, worker: Worker, dispatch: Dispatch) -> None:
+        """Free the slot of a run whose result is still on its way (W19)."""
+        self._count_dispatch(worker, dispatch, -1)
+        dispatch.state = DispatchState.FINISHED
+        self._update_readiness(worker)
+
     def _count_dispatch(self, worker: Worker, dispatch: Dispatch, change: int) -> None:
         if dispatch.holds_slot:
             worker.running += change
@@ -369,13 +412,15 @@ class WorkerTable:
     def on_job_sent(self, worker: Worker, size: int) -> Ping | None:
         """Count `size` bytes against a worker's send window. Return the ping that must follow, if any."""
         ping = worker.window.record_sent(size)
-        if not worker.window.is_open:
+        if not worker.window.admits(large=False):
             self._update_readiness(worker)
         return ping
 
-    def on_pong(self, worker: Worker, nonce: int) -> None:
+    def on_pong(self, worker: Worker, nonce: int, now: float) -> None:
         """Reopen a worker's send window, now that it has read the earlier jobs (W14)."""
-        worker.window.on_pong(nonce)
+        was_closed = not worker.window.admits(large=True)
+        if worker.window.on_pong(nonce) and was_closed:
+            worker.window_opened_at = now
         self._update_readiness(worker)
 
     def set_paused(self, worker: Worker, *, paused: bool) -> None:
@@ -430,7 +475,7 @@ class WorkerTable:
 
     def _join_pools(self, worker: Worker) -> None:
         # The feature `runtimes` asks only the leader to choose by JDK and libraries, so any worker meets it.
-        capabilities = collect_capabilities((*worker.features, RUNTIMES), "", worker.offer)
+        capabilities = collect_capabilities((*worker.features, RUNTIMES, LARGE), "", worker.offer)
         if worker.ejected:
             tier = Tier.EJECTED
         elif worker.channel == OWN_CHANNEL and not self._is_only_voter:

@@ -33,11 +33,12 @@ from cluster.core.jobs.worker.active_run import ActiveRun, RunState, SlotState
 from cluster.core.jobs.worker.deadline import compute_run_timeout, mark_expired
 from cluster.core.jobs.worker.drain import Drain, StopState
 from cluster.core.jobs.worker.result_store import ResultStore, StoredRunResult
+from cluster.core.shared.flow_control import is_large
 from cluster.core.shared.sizes import result_bytes
 from cluster.core.shared.timers import Timers, find_earliest
 from cluster.ids import MAX_EPOCH_JUMP, Boot, Epoch, NodeId
 from cluster.wire.dialogues import SlotUse
-from cluster.wire.features import FEATURES
+from cluster.wire.features import CHUNKED_FRAMES, FEATURES
 from cluster.wire.jobs import Job, JobResult, Verdict, describe_verdict
 from cluster.wire.messages import (
     Assign,
@@ -51,6 +52,7 @@ from cluster.wire.messages import (
     Recount,
     Release,
     Returned,
+    RunEnded,
     Slots,
 )
 from cluster.wire.runtimes import NO_OFFER, Offer, collect_capabilities
@@ -103,6 +105,7 @@ class Executor:
     Attributes:
         slots: how many jobs the runner can take at once.
         offer: the JDKs and libraries of this host.
+        leader_features: those of the last remote leader that accepted this node.
     """
 
     def __init__(self, settings: WorkSettings, me: NodeId, durable_state: DurableState) -> None:
@@ -111,6 +114,7 @@ class Executor:
         self._durable_state = durable_state
         self.slots = 0
         self.offer = NO_OFFER
+        self.leader_features: frozenset[str] = frozenset()
         self._capabilities = collect_capabilities(FEATURES, "", NO_OFFER)
         self._reported_capacity = Slots(0)
         self._channel: ChannelId | None = None
@@ -299,7 +303,13 @@ class Executor:
         if run.is_cancelled or self._channel is None:
             return resumed
         progress = Progress(
-            run.first_key, event.compilation, event.pieces, event.dialogue, event.results, event.screen
+            run.first_key,
+            event.compilation,
+            event.pieces,
+            event.dialogue,
+            event.results,
+            event.screen,
+            event.has_uploads,
         )
         return (*resumed, self._send_frame(progress))
 
@@ -318,9 +328,10 @@ class Executor:
         result = msgspec.structs.replace(result, worker=self._me)
         self._counters.finished += 1
         stored = StoredRunResult(key=run.key, result=result, stored_at=now, size=result_bytes(result))
+        announcement = self._announce_result(stored)
         self._results.add(stored)
         log = self._log(f"finished job {job[:8]}: {describe_verdict(result)}")
-        return (log, *resumed, *self._send_results(), *self._evict_results(now))
+        return (log, *resumed, *announcement, *self._send_results(), *self._evict_results(now))
 
     def on_run_not_started(self, job: str, now: float) -> Effects:
         """Hand back a job that this host can't run now: another may be able to."""
@@ -487,6 +498,13 @@ class Executor:
             self._unsent_returns.append(key)
             return ()
         return (SendFrame(channel, Returned(key)),)
+
+    def _announce_result(self, stored: StoredRunResult) -> Effects:
+        """Report the end of a run ahead of a result that may take long to arrive (W19)."""
+        is_remote = self._channel not in {None, OWN_CHANNEL}
+        if not (is_remote and is_large(stored.size) and CHUNKED_FRAMES in self.leader_features):
+            return ()
+        return (self._send_frame(RunEnded(stored.key, frees_slot=not self._results.has_backlog)),)
 
     def _send_results(self) -> Effects:
         """Send the unsent results while flow control allows it."""

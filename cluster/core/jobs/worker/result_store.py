@@ -9,12 +9,16 @@ from math import inf
 import attrs
 
 from cluster.config import WorkSettings
-from cluster.core.shared.flow_control import SendWindow
+from cluster.core.shared.flow_control import SendWindow, UnsentResults
 from cluster.wire.jobs import JobResult
 from cluster.wire.messages import DispatchKey, Ping
 
 RESULTS_MAX = 10_000
 """The limit on stored results, so that a HELLO can list them all in its first frame."""
+
+BACKLOG_SHARE = 0.25
+"""The share of `kept_bytes` up to which a slot takes a new job while its last result still travels. Without
+a limit, a worker would finish jobs faster than its link carries the results, and have to evict them."""
 
 
 @attrs.define
@@ -40,7 +44,7 @@ class ResultStore:
     def __init__(self, settings: WorkSettings) -> None:
         self._settings = settings
         self._results: OrderedDict[str, StoredRunResult] = OrderedDict()
-        self._unsent: OrderedDict[str, None] = OrderedDict()
+        self._unsent = UnsentResults()
         self._window: SendWindow | None = None
         self.bytes = 0
         self.dropped = 0
@@ -64,15 +68,22 @@ class ResultStore:
         """Whether the result of this job is yet to be sent to the leader."""
         return job in self._unsent
 
+    @property
+    def has_backlog(self) -> bool:
+        """Whether so many bytes wait that a further large result keeps its slot until it has arrived."""
+        return self.bytes > BACKLOG_SHARE * self._settings.kept_bytes
+
     def on_connected(self, *, is_own_leader: bool) -> None:
         """Mark every result as unsent. If this node is its own leader, flow control does not apply."""
         self._window = SendWindow(inf if is_own_leader else self._settings.window_bytes)
-        self._unsent = OrderedDict.fromkeys(self._results)
+        self._unsent = UnsentResults()
+        for job, stored in self._results.items():
+            self._unsent.add(job, stored.size)
 
     def on_disconnected(self) -> None:
         """Stop sending results; the next leader is sent every result."""
         self._window = None
-        self._unsent.clear()
+        self._unsent = UnsentResults()
 
     def on_pong(self, nonce: int) -> None:
         """Record that the leader has read the results sent before (W14)."""
@@ -84,19 +95,20 @@ class ResultStore:
         self._results[stored.key.job] = stored
         self.bytes += stored.size
         if self._window is not None:
-            self._unsent[stored.key.job] = None
+            self._unsent.add(stored.key.job, stored.size)
 
     def remove(self, job: str) -> None:
         """Drop the result of this job, if there is one."""
-        self._unsent.pop(job, None)
+        self._unsent.discard(job)
         stored = self._results.pop(job, None)
         if stored is not None:
             self.bytes -= stored.size
 
     def take_sendable(self) -> Iterator[tuple[StoredRunResult, Ping | None]]:
         """Take the results that may go to the leader now, each with the ping that must follow it, if any."""
-        while self._window is not None and self._unsent and self._window.is_open:
-            stored = self._results[self._unsent.popitem(last=False)[0]]
+        while self._window is not None and (job := self._unsent.peek(self._window)) is not None:
+            self._unsent.discard(job)
+            stored = self._results[job]
             yield stored, self._window.record_sent(stored.size)
 
     def evict(self, now: float) -> list[DispatchKey]:
@@ -124,5 +136,8 @@ class ResultStore:
         assert self.bytes == sum(stored.size for stored in self._results.values())
         assert self.bytes <= self._settings.kept_bytes or len(self._results) == 1
         assert len(self._results) <= RESULTS_MAX
-        assert self._unsent.keys() <= self._results.keys()
-        assert not self._unsent or (self._window is not None and not self._window.is_open)
+        assert set(self._unsent) <= self._results.keys()
+        if self._window is None:
+            assert not list(self._unsent)
+        else:
+            assert self._unsent.peek(self._window) is None

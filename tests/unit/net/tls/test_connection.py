@@ -12,7 +12,12 @@ from twisted.internet.protocol import Protocol
 from twisted.internet.selectreactor import SelectReactor
 from twisted.internet.tcp import Connection
 
-from cluster.net.tls.connection import KEEPALIVE_OPTIONS, enable_keepalive
+from cluster.net.tls.connection import (
+    KEEPALIVE_OPTIONS,
+    SOCKET_BACKLOG_BYTES,
+    enable_keepalive,
+    limit_backlog,
+)
 
 TCP_REPAIR = 19
 """Not in Python's `socket`: closing a socket with this option sends nothing, as if the reset were lost."""
@@ -52,3 +57,9 @@ def test_w2_keepalive_times_out_within_seconds(pair: tuple[socket.socket, socket
         value for *_, value in KEEPALIVE_OPTIONS
     ]
     assert one.getsockopt(socket.IPPROTO_TCP, socket.TCP_USER_TIMEOUT) <= 10_000
+
+
+def test_w19_the_socket_keeps_few_unsent_bytes(pair):
+    sender, _receiver = pair
+    limit_backlog(Connection(sender, Protocol(), SelectReactor()))
+    assert sender.getsockopt(socket.IPPROTO_TCP, socket.TCP_NOTSENT_LOWAT) == SOCKET_BACKLOG_BYTES

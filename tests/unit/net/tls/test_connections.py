@@ -27,6 +27,7 @@ from cluster.ids import NodeId, Role
 from cluster.limits import FRAME_MAX, MIB
 from cluster.net.tls import connection, connections
 from cluster.wire.codec import encode_frame
+from cluster.wire.features import FEATURES
 from cluster.wire.framing import encode_length_prefix
 from cluster.wire.jobs import Input, Job, Piece, Program, Source, Stream
 from cluster.wire.messages import (
@@ -39,6 +40,7 @@ from cluster.wire.messages import (
     Progress,
     ResultAck,
     Submit,
+    Welcome,
 )
 from tests.support.channels import Certificates, Net, Node, Raw
 
@@ -451,6 +453,21 @@ def test_w13_a_congested_channel_drops_only_progress(net: Net) -> None:
     assert leader.channels.frames["Progress"] + worker.channels.dropped["Progress"] == 40
     assert worker.channels.dropped["Progress"] > 0
     assert leader.events[-1] == FrameArrived(1, Ping(1))
+
+
+def test_w19_live_output_passes_a_large_frame_and_is_not_dropped_for_it(net: Net) -> None:
+    leader, worker = speaking(net)
+    leader.channels.send(1, Welcome(1, FEATURES))
+    net.settle()
+    channel = worker.channels._open[1]
+    channel.pauseProducing()
+    large = five_large_jobs()[0]
+    progress = Progress(DispatchKey("other", 1, 1))
+    channel.send(large)
+    channel.send(progress)
+    channel.resumeProducing()
+    net.settle()
+    assert [event.frame for event in leader.of(FrameArrived)[-2:]] == [progress, large]
 
 
 def test_an_oversized_frame_raises_a_local_error(net: Net) -> None:
