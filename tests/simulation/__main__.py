@@ -20,6 +20,7 @@ from tests.simulation import (
     link_sweep,
     overload_sweep,
     slow_sweep,
+    transfer_sweep,
     voter_sweep,
 )
 from tests.simulation.console import print_line
@@ -46,6 +47,7 @@ SPECIAL_SWEEPS: dict[str, tuple[str, Callable[[int], str]]] = {
     "links": ("broken links", link_sweep.run_seed),
     "slow": ("slow links and disks", slow_sweep.run_seed),
     "overload": ("overloads", overload_sweep.run_seed),
+    "transfers": ("large jobs on slow links", transfer_sweep.run_seed),
     "voters": ("changes of voters", voter_sweep.run_seed),
 }
 
@@ -75,6 +77,10 @@ def main() -> int:
         "overload", help="the same for overloads: retries and ejection do no harm"
     )
     _add_seed_options(overload_parser, 30)
+    transfers_parser = parts.add_parser(
+        "transfers", help="the same for large jobs, and losses while they travel"
+    )
+    _add_seed_options(transfers_parser, 120)
     voters_parser = parts.add_parser("voters", help="the same while an operator changes the voters")
     _add_seed_options(voters_parser, 2000)
     replay_parser = parts.add_parser(
@@ -152,7 +158,7 @@ def _run_command(arguments: argparse.Namespace) -> int:
     match arguments.part:
         case "sweep":
             return _sweep(arguments)
-        case "gossip" | "links" | "slow" | "overload" | "voters":
+        case "gossip" | "links" | "slow" | "overload" | "transfers" | "voters":
             return _special_sweep(arguments.part, range(arguments.first, arguments.first + arguments.seeds))
         case "replay":
             return _replay(arguments)
