@@ -91,6 +91,7 @@ sim: $(VENV)/.development ## deterministic simulation of clusters with fault inj
 	@$(BIN)/python -m tests.simulation sweep --compiled build/simulation --seeds $(or $(SEEDS),2000)
 	@$(BIN)/python -m tests.simulation gossip --compiled build/simulation
 	@$(BIN)/python -m tests.simulation links --compiled build/simulation
+	@$(BIN)/python -m tests.simulation slow --compiled build/simulation
 	@$(BIN)/python -m tests.simulation overload --compiled build/simulation
 	@$(BIN)/python -m tests.simulation transfers
 	@$(BIN)/python -m tests.simulation voters --compiled build/simulation --seeds $(or $(SEEDS),2000)
