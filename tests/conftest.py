@@ -1,4 +1,4 @@
-"""Setup of all tests: a guard against failures that were only logged, and Hypothesis profiles."""
+"""Setup of all tests: their selection, environment and reports, and a guard against logged failures."""
 
 from __future__ import annotations
 
@@ -14,7 +14,7 @@ from twisted.logger import ILogObserver, LogEvent, LogLevel, formatEvent, global
 from twisted.python.failure import Failure
 from zope.interface import implementer
 
-from tests import scheduling, skips
+from tests import environment, exclusion, precompile, scheduling, skips
 
 pytest.register_assert_rewrite("tests.support")
 settings.register_profile("default", deadline=None, derandomize=True, print_blob=True)
@@ -28,10 +28,15 @@ def pytest_addoption(parser: pytest.Parser) -> None:
     )
 
 
+@pytest.hookimpl(tryfirst=True)
 def pytest_configure(config: pytest.Config) -> None:
     scheduling.select_default_tests(config)
     if config.getoption("--strict-skips"):
-        config.pluginmanager.register(skips.StrictSkips(skips.read_patterns()))
+        config.pluginmanager.register(skips.StrictSkips(scheduling.read_list(skips.ALLOWED_SKIPS)))
+    if hasattr(config, "workerinput"):
+        config.pluginmanager.register(exclusion.Exclusion(Path(config.option.basetemp).parent))
+    if not config.option.xmlpath and not config.option.collectonly:
+        config.option.xmlpath = str(config.rootpath / "build/reports/tests.xml")
 
 
 def pytest_ignore_collect(collection_path: Path, config: pytest.Config) -> bool | None:
@@ -41,10 +46,12 @@ def pytest_ignore_collect(collection_path: Path, config: pytest.Config) -> bool 
 
 
 @pytest.hookimpl(wrapper=True)
-def pytest_collection() -> Generator[None, object, object]:
+def pytest_collection(session: pytest.Session) -> Generator[None, object, object]:
     """Exempt modules and collected tests from garbage collection, which would take a second each time."""
     gc.disable()
     try:
+        if hasattr(session.config, "workerinput") and session.config.option.markexpr == "quick":
+            precompile.import_share(session.config)
         return (yield)
     finally:
         gc.collect()
@@ -54,7 +61,10 @@ def pytest_collection() -> Generator[None, object, object]:
 
 @pytest.hookimpl(tryfirst=True)
 def pytest_collection_modifyitems(config: pytest.Config, items: list[pytest.Item]) -> None:
+    scheduling.mark_release_tier(items)
     scheduling.mark_quick_tests(items)
+    if config.getoption("--timeout") is None:
+        scheduling.set_timeouts(items, config.getoption("--stretch", 1.0))
     if hasattr(config, "workerinput"):
         scheduling.distribute(items)
 
@@ -65,6 +75,17 @@ def pytest_runtest_protocol(item: pytest.Item, nextitem: pytest.Item | None) -> 
     if nextitem and hasattr(item.config, "workerinput") and scheduling.ends_shared_group(item, nextitem):
         return item.ihook.pytest_runtest_protocol(item=item, nextitem=None)
     return None
+
+
+@pytest.fixture(scope="session", autouse=True)
+def isolated_environment(request: pytest.FixtureRequest, tmp_path_factory: pytest.TempPathFactory) -> None:
+    downloads = all(map(scheduling.is_installation, request.session.items))
+    environment.isolate(tmp_path_factory.mktemp("no-cluster"), downloads=downloads)
+
+
+@pytest.fixture
+def alone() -> None:
+    """Let no other test run meanwhile (`tests/exclusion.py`): for a test of a time limit's precision."""
 
 
 @implementer(ILogObserver)

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import re
 from pathlib import Path
 
 import pytest
@@ -14,14 +15,24 @@ QUICK_FOLDERS = frozenset({"unit", "protocol", "simulation", "releases"})
 HOST_MODULES = frozenset({"test_hostile_host", "test_namespaces", "test_protocol_in_namespaces"})
 """Modules, beside `tests/hostile`, that change mounts, interfaces or the JDK that other tests may look at."""
 
-SHARED_CLUSTERS = ("shared", "busy")
+SHARED_CLUSTERS = ("shared", "three_peers", "busy")
 """Fixtures of `tests/integration` with a cluster for several modules."""
 
-SHARED_GROUPS = ("host", "browser", *SHARED_CLUSTERS)
+SHARED_GROUPS = ("main", "host", "browser", *SHARED_CLUSTERS)
 """Groups of several modules. Tests that look at the whole host or change it must not run side by side."""
 
 ORDER = (*SHARED_GROUPS, "releases", "integration", "engine", "simulation")
 """Groups and folders that start first."""
+
+INSTALLATION_FOLDERS = frozenset({"hosts", "containers", "kubernetes"})
+"""Their tests install the product, and have commands of their own."""
+
+QUICK_TIMEOUT_S = 180
+TIMEOUT_S = 900
+INSTALLATION_TIMEOUT_S = 1800
+LENGTHY_TIMEOUT_S = 3600
+
+_SLOW_MODULE = re.compile(rb"^pytestmark = \[?pytest\.mark\.(exhaustive|lengthy)\b", re.MULTILINE)
 
 DEFAULT_MARKERS = "not exhaustive and not lengthy"
 """The selection in `pyproject.toml`, for a command that names files or folders."""
@@ -38,7 +49,42 @@ def has_no_quick_tests(path: Path) -> bool:
     if not path.match("test_*.py") or not path.is_relative_to(HERE):
         return False
     folder = path.relative_to(HERE).parts[0]
-    return folder not in QUICK_FOLDERS and b"main_path" not in path.read_bytes()
+    source = path.read_bytes()
+    if b"mark.main_path" in source:
+        return False
+    return folder not in QUICK_FOLDERS or _SLOW_MODULE.search(source) is not None
+
+
+def read_list(name: str) -> tuple[str, ...]:
+    """Return the entries of a list of tests in this folder."""
+    lines = (HERE / name).read_text(encoding="utf-8").splitlines()
+    return tuple(line for line in lines if line and not line.startswith("#"))
+
+
+def mark_release_tier(items: list[pytest.Item]) -> None:
+    prefixes = read_list("release_tier.txt")
+    for item in items:
+        if item.nodeid.startswith(prefixes) and not item.get_closest_marker("main_path"):
+            item.add_marker(pytest.mark.lengthy)
+
+
+def set_timeouts(items: list[pytest.Item], stretch: float) -> None:
+    """Give each test that names no timeout one that only a hang reaches. It includes the test's fixtures."""
+    for item in items:
+        if not item.get_closest_marker("timeout"):
+            item.add_marker(pytest.mark.timeout(stretch * _choose_timeout(item)))
+
+
+def _choose_timeout(item: pytest.Item) -> int:
+    if is_installation(item):
+        return INSTALLATION_TIMEOUT_S
+    if item.get_closest_marker("quick") and not item.get_closest_marker("main_path"):
+        return QUICK_TIMEOUT_S
+    return LENGTHY_TIMEOUT_S if item.get_closest_marker("lengthy") else TIMEOUT_S
+
+
+def is_installation(item: pytest.Item) -> bool:
+    return _find_folder(item) in INSTALLATION_FOLDERS
 
 
 def mark_quick_tests(items: list[pytest.Item]) -> None:
@@ -58,6 +104,9 @@ def distribute(items: list[pytest.Item]) -> None:
     """Group the tests for several processes, and put the longest groups first, so that all end together."""
     for item in items:
         item.add_marker(pytest.mark.xdist_group(_find_group(item)))
+    items.sort(
+        key=lambda item: _find_folder(item) == "hostile"
+    )  # its runner copies what clusters have prepared
     items.sort(key=_rank)
 
 
@@ -80,6 +129,8 @@ def _rank(item: pytest.Item) -> int:
 
 def _find_group(item: pytest.Item) -> str:
     """Name the group of tests that must run in one process with this one."""
+    if item.config.option.markexpr == "quick" and item.get_closest_marker("main_path"):
+        return "main"  # the first one prepares the JDK for all, and no other process waits for that
     folder = _find_folder(item)
     if folder == "hostile" or item.path.stem in HOST_MODULES:
         return "host"
@@ -87,5 +138,5 @@ def _find_group(item: pytest.Item) -> str:
         return "browser"
     fixtures = set(getattr(item, "fixturenames", ()))
     if folder == "integration" and (common := fixtures.intersection(SHARED_CLUSTERS)):
-        return common.pop()
+        return min(common)
     return item.path.relative_to(HERE).as_posix()  # so that a module's fixtures are made once

@@ -4,18 +4,12 @@ from __future__ import annotations
 
 import re
 from collections.abc import Generator, Iterable
-from pathlib import Path
 
 import pytest
 
-ALLOWED_SKIPS = Path(__file__).with_name("allowed-skips.txt")
+ALLOWED_SKIPS = "allowed-skips.txt"
 
 Report = pytest.TestReport | pytest.CollectReport
-
-
-def read_patterns() -> list[str]:
-    lines = ALLOWED_SKIPS.read_text(encoding="utf-8").splitlines()
-    return [line for line in lines if line and not line.startswith("#")]
 
 
 def is_match(pattern: str, test_id: str) -> bool:
@@ -45,6 +39,6 @@ class StrictSkips:
         if not any(is_match(pattern, report.nodeid) for pattern in self._patterns):
             _file, _line, reason = report.longrepr
             report.outcome = "failed"
-            remedy = f"provide what the test needs, or list it in tests/{ALLOWED_SKIPS.name}"
+            remedy = f"provide what the test needs, or list it in tests/{ALLOWED_SKIPS}"
             report.longrepr = f"{reason}\n--strict-skips: {remedy}"
         return report

@@ -1,4 +1,4 @@
-"""The simulator in every test run: the corpus, seeds chosen by the commit, and tests of the simulator."""
+"""The simulator in every test run: the corpus, seeds chosen by the sources, and tests of the simulator."""
 
 from __future__ import annotations
 
@@ -46,16 +46,8 @@ from tests.simulation.violation import Violation
 
 HERE = Path(__file__).parent
 ROOT = HERE.parent.parent
-SEEDS_A_COMMIT = 8
+SEEDS_OF_THE_SOURCES = 8
 REPLAY = "python -m tests.simulation replay"
-
-
-def commit_seed() -> int:
-    """A number that is the same for all who test this commit; 0 outside a repository."""
-    asked = subprocess.run(
-        ["git", "rev-parse", "HEAD"], cwd=ROOT, capture_output=True, text=True, check=False
-    )
-    return int(asked.stdout[:8], 16) if asked.returncode == 0 else 0
 
 
 def corpus() -> list[int]:
@@ -78,10 +70,12 @@ def test_a_schedule_of_the_corpus_holds(path: Path) -> None:
     assert not report.violation, f"{report.violation}; replay: {REPLAY} {path.relative_to(ROOT)}"
 
 
-def test_the_seeds_of_this_commit_hold() -> None:
-    """Each commit has other seeds, so that the search goes on; they are the same for all who test it."""
-    first = commit_seed()
-    failed = [report for seed in range(first, first + SEEDS_A_COMMIT) if (report := run_seed(seed)).violation]
+def test_the_seeds_of_these_sources_hold() -> None:
+    """The seeds change with the simulated code, so that the search goes on, and with nothing else."""
+    first = int(hash_sources()[:8], 16)
+    failed = [
+        report for seed in range(first, first + SEEDS_OF_THE_SOURCES) if (report := run_seed(seed)).violation
+    ]
     output = "\n".join(f"{report.violation}; replay: {REPLAY} {report.seed}" for report in failed)
     assert not failed, output
 

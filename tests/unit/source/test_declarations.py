@@ -71,6 +71,7 @@ def test_top_level_declarations(source, package, types, public):
 
 
 @pytest.mark.parametrize("piece", ['"', '"""\\', "/*", "\\u", "u", "package a ", "class ", "import ", " "])
+@pytest.mark.timeout(20)
 def test_repetitive_source_is_scanned_in_linear_time(piece):
     """A search that backtracks would take minutes here."""
     assert not read_declarations("\\" + piece * (MIB // 4 // len(piece))).public

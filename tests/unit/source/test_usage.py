@@ -1,5 +1,7 @@
 """The search for the sources that code needs."""
 
+import pytest
+
 from cluster.source.java_text import find_words
 from cluster.source.usage import SourceIndex, find_used
 
@@ -26,6 +28,7 @@ def test_roots_are_part_of_the_result():
     assert SourceIndex(SOURCES).find_used(roots=["unused", "tax"]) == ["unused", "tax"]
 
 
+@pytest.mark.timeout(20)
 def test_a_long_chain_is_searched_in_linear_time():
     """A search that tests all remaining sources in each round would take minutes here."""
     chain = {at: f"class C{at} {{ C{at + 1} next; }}" for at in range(20_000)}

@@ -29,6 +29,7 @@ def test_the_hint_is_given_only_for_its_cause(source: str, hint: str) -> None:
 
 
 @pytest.mark.parametrize("piece", ['"', "'", '\\"', "/*", "\\", "class A ", "{", "// class A"])
+@pytest.mark.timeout(20)
 def test_no_source_takes_long(piece: str) -> None:
     """This runs between the requests of others; a search that went back would take minutes here."""
-    assert len(hint_for(piece * (SOURCE_MAX // len(piece)))) >= 0
+    assert hint_for(piece * (SOURCE_MAX // len(piece))) == hint_for(piece * 4)

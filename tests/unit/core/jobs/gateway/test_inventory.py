@@ -2,8 +2,6 @@
 
 from __future__ import annotations
 
-import time
-
 import pytest
 from msgspec.structs import replace
 
@@ -70,13 +68,12 @@ def test_named_library_that_has_the_package_is_enough() -> None:
     assert known.resolve(program(text)).options.libraries == ("junit5",)
 
 
+@pytest.mark.timeout(20)
 def test_search_of_a_long_source_is_fast() -> None:
-    """Bad cases, with room for a slow machine: a thousand times as long would be noticed."""
+    """A search that is not linear would reach the timeout."""
     known = inventory(Offer(("17",), ALL))
     for text in ("x = y + 1; " * (MIB // 11), "xorg.junit." * (MIB // 11), "org.juni" * (MIB // 8)):
-        began = time.process_time()
-        known.resolve(program(text))
-        assert time.process_time() - began < 1
+        assert known.resolve(program(text)).options.libraries == ()
 
 
 LIBRARIES_AND_REMEDY = (
