@@ -14,16 +14,20 @@ from urllib.parse import urljoin
 
 import attrs
 import pytest
-from selenium.common.exceptions import StaleElementReferenceException, TimeoutException
+from selenium.common.exceptions import (
+    NoSuchElementException,
+    StaleElementReferenceException,
+)
 from selenium.webdriver import Chrome
 from selenium.webdriver.common.action_chains import ActionChains
 from selenium.webdriver.common.keys import Keys
 from selenium.webdriver.remote.webelement import WebElement
 from selenium.webdriver.support.select import Select
-from selenium.webdriver.support.wait import WebDriverWait
 
 from frontend import packages
+from tests.support.waiting import NotInTime, eventually
 
+_REDRAWN = (NoSuchElementException, StaleElementReferenceException)
 PATIENCE_S = 90.0
 
 
@@ -147,12 +151,11 @@ class View:
     def until(self, condition: Callable[[], Any], what: str) -> Any:
         """Poll until `condition` is true, and return its value."""
         try:
-            wait = WebDriverWait(self.chrome, PATIENCE_S, 0.1, [StaleElementReferenceException])
-            return wait.until(lambda _chrome: condition())
-        except TimeoutException:
+            return eventually(condition, what, PATIENCE_S, retry_on=_REDRAWN)
+        except NotInTime as error:
             shown = self.script("return root.querySelector('#playground, main')?.innerText.slice(-2000)")
             logged = [one["message"] for one in self.chrome.get_log("browser")]  # also failed downloads
-            pytest.fail(f"not within {PATIENCE_S:g} s: {what}\n{shown}\n{logged}")
+            pytest.fail(f"{error}\n{shown}\n{logged}")
 
     def wait_for(self, selector: str, text: str) -> None:
         self.until(lambda: text in self.text(selector), f"{selector} has {text!r}")

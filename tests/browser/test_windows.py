@@ -15,6 +15,7 @@ from tests.browser.desktop import ShownWindow
 from tests.browser.pages import ExercisePage, Playground
 from tests.browser.stepping import Steps
 from tests.support.exercise_world import build_version
+from tests.support.names import make_unique_name
 
 NIGHT = "14122b"
 """The example's background."""
@@ -83,7 +84,9 @@ def test_an_embedded_window_fits_a_phone_and_is_used_by_touch(browser, sites, ur
 
 def test_an_exercise_has_a_window_and_the_console_at_once(browser, url):
     gateway = url.rstrip("/")
-    exercise = Client(gateway).exercises.publish("windows", build_version(), RulesAsked(practice=True))
+    exercise = Client(gateway).exercises.publish(
+        make_unique_name(), build_version(), RulesAsked(practice=True)
+    )
     page = ExercisePage.open(browser, str(Link(gateway, exercise.id, exercise.practice_credential)))
     page.paste(FORM.replace("// more", "frame.setTitle(new java.util.Scanner(System.in).nextLine());"))
     page.click("Run")

@@ -13,6 +13,6 @@ __all__ = ["node", "plain_java_on_path", "words_jar"]
 
 @pytest.fixture(scope="module")
 def java(node: Runner) -> Iterator[Runner]:
-    """Provide the runner. The tests of the host run beside these, and leave files and mounts on purpose."""
-    with check_no_trace(node, ignored={"programs", "mounts"}):
+    """Provide the runner."""
+    with check_no_trace(node):
         yield node

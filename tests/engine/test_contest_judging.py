@@ -10,6 +10,7 @@ import pytest
 from cluster.limits import INPUT_MAX, MIB
 from cluster.wire.jobs import Helper, Input, Judging, Options, Program, Source, TestCase, Upload, Verdict
 from tests.support.java_driver import JavaDriver, main_class
+from tests.support.private_runner import Runner
 
 ECHO = (Source("", main_class("System.out.println(new Scanner(System.in).nextLine());")),)
 OBEYS = """
@@ -66,9 +67,7 @@ def test_threads_get_the_requested_stack(java: JavaDriver, stack_bytes: int, pri
     assert outcome.runs[0].stdout == printed
 
 
-def test_the_largest_input_is_a_file_for_the_program_and_its_checker(
-    node: JavaDriver, tmp_path_factory: pytest.TempPathFactory
-) -> None:
+def test_the_largest_input_is_a_file_for_the_program_and_its_checker(node: Runner) -> None:
     parts = [bytes([number]) * MIB for number in (1, 2)]
     order = [0, 1, 1, 1] * 16
     uploads = tuple(Upload("stdin", hashlib.sha256(parts[each]).hexdigest(), size=MIB) for each in order)
@@ -83,6 +82,6 @@ def test_the_largest_input_is_a_file_for_the_program_and_its_checker(
         (Source("", main_class(body)),), judging=judging, uploads=uploads, contents=tuple(parts)
     )
     (run,) = node.outcome(program).runs
-    shutil.rmtree(next(tmp_path_factory.getbasetemp().glob("state*/uploads")))
+    shutil.rmtree(node.state / "uploads")
     assert node.outcome(Program(ECHO, uploads=uploads)).missing
     assert (run.verdict, run.stdout.decode()) == (Verdict.OK, str(INPUT_MAX) + " 1 2 2 2" * 16)

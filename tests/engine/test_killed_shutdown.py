@@ -4,22 +4,21 @@ from __future__ import annotations
 
 import os
 import signal
-import time
 from pathlib import Path
 
 import pytest
 
-from cluster.tools.bench.usage import tree
 from cluster.wire.jobs import Run, Verdict
-from tests.support.java_driver import ANSWER_S, JavaDriver, main_class, program
+from tests.support.holds import Hold
+from tests.support.java_driver import JavaDriver, main_class, program
+from tests.support.waiting import eventually
 
-MARK = "waits-for-kill"
+HOLD = Hold()
 WAIT_FOR_KILL = f"""
     static Thread waiter(Runnable rest) {{
         return new Thread(() -> {{
             try {{
-                new File("/tmp/{MARK}").createNewFile();
-                Thread.sleep(1500);
+                {HOLD.statement}
             }} catch (Exception e) {{
                 throw new IllegalStateException(e);
             }}
@@ -35,16 +34,6 @@ def count_kills(java: JavaDriver) -> int:
     return java.snapshot().snapshot["struck"]
 
 
-def find_waiting_jvm(java: JavaDriver) -> int:
-    deadline = time.monotonic() + ANSWER_S
-    while time.monotonic() < deadline:
-        for process in tree([java.pid]):
-            if process.name == "java" and os.path.exists(f"/proc/{process.pid}/root/tmp/{MARK}"):
-                return process.pid
-        time.sleep(0.02)
-    raise TimeoutError("no JVM has reached its mark")
-
-
 def read_parent(pid: int) -> int:
     return int(Path(f"/proc/{pid}/stat").read_text().rpartition(")")[2].split()[1])
 
@@ -52,8 +41,10 @@ def read_parent(pid: int) -> int:
 def run_with_kill(java: JavaDriver, body: str, *, kills_bubblewrap: bool = False) -> Run:
     kills_before = count_kills(java)
     java.submit(program(main_class(body, WAIT_FOR_KILL)))
-    pid = find_waiting_jvm(java)
+    (pid,) = HOLD.wait()
     os.kill(read_parent(pid) if kills_bubblewrap else pid, signal.SIGKILL)
+    eventually(lambda: pid not in HOLD.list_jvms(), "the JVM has ended")
+    HOLD.release_until(java.has_reply)
     (run,) = java.read().outcome.runs
     assert count_kills(java) == kills_before + 1
     return run

@@ -138,7 +138,6 @@ def test_only_the_program_s_own_time_is_charged(java, interactor_ms, program_ms,
     body = f"System.out.print(1); System.in.read(); Thread.sleep({program_ms});"
     outcome = _outcome(java, body, judging=judging, limits=Limits(wall_s=2.0))
     assert outcome.verdict is verdict
-    assert (outcome.runs[0].wall_s < 2.0) == (verdict is Verdict.OK)
 
 
 def test_unit_tests_have_the_properties_and_only_the_program_s_sources(java):

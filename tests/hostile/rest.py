@@ -7,16 +7,12 @@ import re
 import stat
 import sys
 import time
-from collections import Counter, defaultdict
+from collections import Counter
 from collections.abc import Collection, Mapping
 from contextlib import suppress
 from functools import cache
 from pathlib import Path
 
-import attrs
-
-from cluster.java.jdk.artifact_cache import UNFINISHED
-from cluster.java.jdk.cache_directories import FURTHER, SHARED, find_user_cache
 from cluster.java.jdk.find import find
 from cluster.java.sandbox.sandbox import NOBODY
 from cluster.tools.bench.usage import tree
@@ -39,15 +35,6 @@ class Adopting(JavaDriver):
         self.prefix = (*_ADOPTS, *self.prefix)
         super().__init__(state, **setup)
 
-
-ARTIFACTS = re.compile(
-    r"(harness|junit)-lock|(entry|harness|image|jars|jdk|libraries|linked|root)-[0-9a-f]{16}(-bare)?(-junit)?(-[0-9a-f]{16})?"
-    r"(\.[a-z]+)?(\.sha256)?"
-)
-"""Names of the files that a node keeps for its next start."""
-
-_ARTIFACT_DIRECTORIES = re.compile(rf"{UNFINISHED}.*|{FURTHER}\d+")
-"""Names of the directories in which a node builds an artifact, or keeps those of a further JDK."""
 
 PROGRAMS = NOBODY if os.geteuid() == 0 else os.geteuid()
 """User id of programs on the host."""
@@ -97,7 +84,7 @@ def more_than_rest(node: JavaDriver, patience_s: float = ANSWER_S) -> Counter[st
 
 def _state(path: str | os.DirEntry[str]) -> tuple[int, int, int]:
     found = os.lstat(path)
-    if stat.S_ISDIR(found.st_mode):  # its size and time change when another node adds a file
+    if stat.S_ISDIR(found.st_mode):  # its size and time change with the temporary files of the node
         return found.st_mode, 0, 0
     return found.st_mode, found.st_size, found.st_mtime_ns
 
@@ -107,10 +94,7 @@ def _whole(directory: Path) -> dict[str, tuple[int, int, int]]:
     found = {}
     for folder, folders, files in os.walk(directory):
         for name in (*folders, *files):
-            with suppress(
-                FileNotFoundError
-            ):  # another node has removed it, as it does when it has made a JDK's image
-                found[f"{folder}/{name}"] = _state(f"{folder}/{name}")
+            found[f"{folder}/{name}"] = _state(f"{folder}/{name}")
     return found
 
 
@@ -132,87 +116,41 @@ def _jdk() -> Path:
     return find("").home
 
 
-_OF_OTHERS = re.compile(r"^\S+ (/run/netns|\S*/pytest-of-[^/]+/\S+) | nsfs ")
-"""Network namespaces, and disks of other tests, which come and go meanwhile: no program makes them."""
+HostState = Mapping[str, Counter[object]]
+"""The entries of everything on the host that no program may change, by part."""
 
 
-def _list_open_files(pid: int) -> frozenset[str]:
-    found = set()
-    for descriptor in Path(f"/proc/{pid}/fd").iterdir():
-        with suppress(FileNotFoundError):  # closed meanwhile
-            found.add(os.readlink(descriptor).removesuffix(" (deleted)"))
-    return frozenset(found)
+def _list_mounts(pid: int) -> list[str]:
+    return Path(f"/proc/{pid}/mounts").read_text().splitlines()
 
 
-def _find_artifact(path: str, directory: Path) -> str | None:
-    """Return the innermost artifact of a cache that a path belongs to; None if no node makes such a path."""
-    while path != str(directory):
-        parent, _, name = path.rpartition("/")
-        if ARTIFACTS.fullmatch(name) or _ARTIFACT_DIRECTORIES.fullmatch(name):
-            return path.removesuffix(".sha256")
-        path = parent
-    return None
-
-
-@attrs.frozen
-class HostState:
-    """A snapshot of everything on the host that no program may change.
-
-    Attributes:
-        parts: the entries outside the shared caches, by part.
-        cached: the entries of the caches, by the artifact that they belong to.
-        held: the node's open files, among them the artifacts that it holds.
-    """
-
-    parts: Mapping[str, Collection[object]]
-    cached: Mapping[str | None, Collection[object]]
-    held: frozenset[str]
-
-    def count_entries(self, artifacts: Collection[str]) -> dict[str, Counter[object]]:
-        """Return the entries by part, without the cached artifacts that are not named."""
-        found = {part: Counter(entries) for part, entries in self.parts.items()}
-        found["cache"] = Counter(self.cached.get(None, ()))
-        for artifact in artifacts:
-            found["cache"].update(self.cached.get(artifact, ()))
-        return found
-
-
-def read_host(pid: int, state: Path) -> HostState:
-    """Take a snapshot of the host of the node with this process id and state directory.
+def read_host(pid: int, own: Path, public: Collection[str] = _ANYBODYS) -> HostState:
+    """Take a snapshot of the host of a node.
 
     It has the files that a sandbox exposes or the node keeps, those that other software trusts, programs'
     files in directories that all users may write to, and the mounts.
+
+    Args:
+        pid: the node's process.
+        own: the directory with the node's state and cache, which no other node uses.
+        public: the directories in which only the files of programs count.
     """
-    held_at_start = _list_open_files(pid)
-    cached = defaultdict(set)
-    for directory in {SHARED.resolve(), find_user_cache().resolve()}:
-        for path, found in _whole(directory).items():
-            cached[_find_artifact(path, directory)].add((path, found))
-    mounts = Path(f"/proc/{pid}/mounts").read_text().splitlines()
-    parts = {
-        "mounts": [line for line in mounts if not _OF_OTHERS.search(line)],
-        "state": [(path, found) for path, found in _whole(state).items() if UNFINISHED not in path],
-        "jdk": _whole(_jdk()).items(),
-        "etc": [(entry.path, _state(entry)) for entry in os.scandir("/etc")],
-        "top": [path.name for path in Path("/").iterdir()],
-        "programs": [found for directory in _ANYBODYS for found in _of_programs(Path(directory))],
+    return {
+        "mounts": Counter(_list_mounts(pid)),
+        "node": Counter(_whole(own).items()),
+        "jdk": Counter(_whole(_jdk()).items()),
+        "etc": Counter((entry.path, _state(entry)) for entry in os.scandir("/etc")),
+        "top": Counter(path.name for path in Path("/").iterdir()),
+        "programs": Counter(found for directory in public for found in _of_programs(Path(directory))),
     }
-    return HostState(parts, cached, held_at_start & _list_open_files(pid))
 
 
 def find_changes(before: HostState, after: HostState) -> dict[str, list[str]]:
-    """Return the parts that differ, with a line for each entry that only one of the snapshots has.
-
-    An artifact counts only while the node holds it. The nodes of parallel tests share the cache, and create,
-    evict and rebuild the others at any time.
-    """
-    held = before.held & after.held
-    old = before.count_entries(held)
-    new = after.count_entries(held)
+    """Return the parts that differ, with a line for each entry that only one of the snapshots has."""
     changes = {}
-    for part in old:
-        lines = [f"was {entry}" for entry in old[part] - new[part]]
-        lines += [f"is {entry}" for entry in new[part] - old[part]]
+    for part in before:
+        lines = [f"was {entry}" for entry in before[part] - after[part]]
+        lines += [f"is {entry}" for entry in after[part] - before[part]]
         if lines:
             changes[part] = lines
     return changes

@@ -2,13 +2,13 @@
 
 from __future__ import annotations
 
-import time
 from typing import Any
 
 import pytest
 
 from cluster.wire.jobs import Input, Verdict
-from tests.support.java_driver import ANSWER_S, JavaDriver, main_class, program
+from tests.support.java_driver import JavaDriver, main_class, program
+from tests.support.waiting import eventually
 
 
 def test_a_cancelled_job_ends_and_frees_its_slot(java: JavaDriver) -> None:
@@ -51,19 +51,15 @@ def test_a_client_that_leaves_while_a_slow_source_is_compiled_leaves_no_compiler
     java: JavaDriver,
 ) -> None:
     """The job's slot is free at once, and the next job in it needs the compiler (W9)."""
-    deadline = time.monotonic() + ANSWER_S
-    while not (before := _told(java))["compiler_ready"]:
-        assert time.monotonic() < deadline, before
-        time.sleep(0.02)
+    eventually(lambda: _told(java)["compiler_ready"], "the compiler is ready")
+    before = _told(java)
     job = java.submit(program(SLOW, compile_s=60.0))
     java.send(op="cancel", id=job)
     answer = java.read()
     assert answer.id == job
     assert answer.outcome is not None
     assert answer.outcome.verdict is Verdict.CANCELLED
-    while _told(java)["abandoned"] == before["abandoned"]:
-        assert time.monotonic() < deadline, _told(java)
-        time.sleep(0.02)
+    eventually(lambda: _told(java)["abandoned"] > before["abandoned"], "the compilation is abandoned")
     run = java.run(main_class('System.out.print("next");'))
     assert (run.verdict, run.stdout) == (Verdict.OK, b"next")
     after = _told(java)
@@ -79,9 +75,10 @@ WORKS = (
 )
 CPU_LIMIT_S = 4.0
 WALL_LIMIT_S = 10.0
-"""A twentieth of it is enough for a JVM's start and exit beside other tests."""
+"""A twentieth of it is enough for a JVM's start and exit."""
 
 
+@pytest.mark.usefixtures("alone")
 @pytest.mark.parametrize("share", [0.95, 1.05])
 @pytest.mark.parametrize(
     ("body", "limits", "limit_s", "detail"),

@@ -2,15 +2,14 @@
 
 from __future__ import annotations
 
-import time
-
 import pytest
 
 from cluster.java.vm.flags import program_kernel_limits
 from cluster.limits import MIB, Limits
 from cluster.wire.jobs import Verdict
 from tests.hostile.catalogue import UNSAFE
-from tests.support.java_driver import ANSWER_S, JavaDriver, main_class, program
+from tests.support.java_driver import JavaDriver, main_class, program
+from tests.support.waiting import eventually
 
 BOUNDS = program_kernel_limits(Limits()).cgroup
 
@@ -71,7 +70,5 @@ def test_nothing_of_a_program_is_left_in_the_groups(java: JavaDriver) -> None:
     """After many jobs at once, only the JVMs that wait for work have control groups."""
     jobs = {java.submit(program(main_class("System.exit(3);"), cpu_s=20.0)) for _ in range(6)}
     assert {java.read().id for _ in range(6)} == jobs
-    deadline = time.monotonic() + ANSWER_S
-    while len(java.cgroups()) > 1 + 1 + 1:  # the compiler, perhaps a spare one, and the waiting JVM
-        assert time.monotonic() < deadline, java.cgroups()
-        time.sleep(0.05)
+    # The compiler, perhaps a spare one, and the waiting JVM.
+    eventually(lambda: len(java.cgroups()) <= 3, "the groups of the programs are removed")

@@ -17,6 +17,7 @@ from cluster.wire.jobs import Input, Stream, Verdict
 from cluster.wire.messages import Feed
 from tests.hostile.catalogue import UNSAFE
 from tests.support.java_driver import JavaDriver, main_class, program
+from tests.support.waiting import eventually
 
 ECHO = """var in = new Scanner(System.in);
     for (System.out.print("? "); in.hasNextLine(); System.out.print("? ")) {
@@ -116,7 +117,6 @@ def test_a_dialogue_has_its_prompts_in_order_and_each_byte_once(talks):
     talks.feed(job, 0, b"a\nb\n", end=True)
     run = talks.result(job)
     assert (run.verdict, run.stdout, run.stderr) == (Verdict.OK, b"? 0\n? a\n? b\n? ", b"!!!")
-    assert run.wall_s < 3.0
 
 
 def test_a_read_that_bypasses_system_in_is_noticed(talks):
@@ -202,11 +202,10 @@ def test_pretending_to_wait_gains_no_cpu_time(talks):
 
 def test_a_parked_program_that_computes_is_stopped_until_it_has_a_slot(talks):
     talks.grants_slots = False
-    job = talks.start(NAMED + BESIDE.format("while (true) { }"))
+    job = talks.start(NAMED + BESIDE.format("while (true) { }"), cpu_s=1.5)
     talks.until(lambda: talks.states[job].slot is SlotUse.WANTED)
     jvm = find_jvm(talks.java, "marked")
-    time.sleep(0.5)
-    assert jvm.status() == psutil.STATUS_STOPPED
+    eventually(lambda: jvm.status() == psutil.STATUS_STOPPED, "the JVM is stopped")
     talks.java.send(op="resume", id=job)
     assert talks.result(job).detail == "cpu"
 

@@ -16,6 +16,7 @@ from cluster.wire.jobs import DataFile, JobResult, Options, Program, Source, Uni
 from tests.support.jars import make_jar, read_jar, sha256
 from tests.support.java_driver import JavaDriver
 from tests.support.libraries import needs_libraries
+from tests.support.private_runner import Runner
 
 LIMITS = Limits(wall_s=30.0, cpu_s=5.0)
 MAIN = "public class Main { public static void main(String[] args) throws Exception { %s } }"
@@ -35,10 +36,10 @@ SOURCES = {
 
 
 @pytest.fixture
-def java(node: JavaDriver, tmp_path_factory: pytest.TempPathFactory) -> Iterator[JavaDriver]:
+def java(node: Runner) -> Iterator[JavaDriver]:
     """The runner; other tests expect no uploads in its state directory."""
     yield node
-    for uploads in tmp_path_factory.getbasetemp().glob("state*/uploads"):
+    for uploads in node.state.glob("uploads"):
         shutil.rmtree(uploads)
 
 

@@ -3,13 +3,13 @@
 from __future__ import annotations
 
 import os
-import time
 from collections.abc import Callable
 from pathlib import Path
 
 from cluster.limits import MIB
 from cluster.wire.jobs import Program, Source, Verdict
-from tests.support.java_driver import ANSWER_S, JavaDriver, main_class
+from tests.support.java_driver import JavaDriver, main_class
+from tests.support.waiting import eventually
 
 _BEHIND = 5
 """Difference between the nice value of what the node starts and the node's own."""
@@ -29,16 +29,7 @@ def _turns(pid: int) -> set[int]:
 
 def _until(java: JavaDriver, wanted: Callable[[list[int]], bool]) -> list[int]:
     """Return the process ids of the JVMs as soon as `wanted` accepts them."""
-    deadline = time.monotonic() + ANSWER_S
-    while True:
-        jvms = java.jvms()
-        try:
-            if wanted(jvms):
-                return jvms
-        except OSError:  # one has ended meanwhile
-            pass
-        assert time.monotonic() < deadline, jvms
-        time.sleep(0.02)
+    return eventually(lambda: wanted(jvms := java.jvms()) and jvms, "the JVMs run", retry_on=(OSError,))
 
 
 def test_each_jvm_has_its_limits_and_can_not_raise_them(java: JavaDriver) -> None:

@@ -11,8 +11,10 @@ from pathlib import Path
 import pytest
 
 from cluster.tools.bench.usage import tree
-from cluster.wire.jobs import Program, Source, Verdict
-from tests.support.java_driver import ANSWER_S, JavaDriver, main_class
+from cluster.wire.jobs import Verdict
+from tests.support.holds import Hold
+from tests.support.java_driver import JavaDriver, main_class, program
+from tests.support.waiting import assert_eventually, eventually
 
 COMPILERS, LAUNCHERS = b"internal.Compiler", b"internal.Launcher"
 MOMENTS_S = (0.0, 0.01, 0.05, 0.2, 0.5)
@@ -48,10 +50,12 @@ def _counted(driver: JavaDriver) -> int:
 
 
 def _rested(driver: JavaDriver) -> None:
-    deadline = time.monotonic() + ANSWER_S
-    while (told := driver.snapshot().snapshot) and not (told["compiler_ready"] and told["waiting"]):
-        assert time.monotonic() < deadline, told
-        time.sleep(0.02)
+    def check_ready() -> None:
+        told = driver.snapshot().snapshot
+        assert told["compiler_ready"]
+        assert told["waiting"]
+
+    assert_eventually(check_ready)
 
 
 @pytest.mark.parametrize("name", ["java", "bwrap"])
@@ -62,32 +66,31 @@ def test_a_killed_process_loses_no_job_and_is_counted(
 ) -> None:
     _rested(driver)
     before = _counted(driver)
-    # The program outlasts the moment, so that there is a process to kill.
-    sleep_ms = 500 + round(3000 * moment_s)
-    text = main_class(f"Thread.sleep({sleep_ms}); System.out.print({time.monotonic_ns()}L);")
-    job = driver.submit(Program((Source("", text),)))
+    hold = Hold()
+    text = main_class(hold.statement)
+    job = driver.submit(program(text))
     time.sleep(moment_s)
     assert _kill(driver, name, role) > 0, "a resting node has one of each kind, whatever it does next"
+    hold.release_until(driver.has_reply)
     answer = driver.read()
     assert answer.id == job
     assert answer.outcome is not None
     assert answer.outcome.verdict is Verdict.OK, answer.outcome
-    deadline = time.monotonic() + ANSWER_S
-    while _counted(driver) <= before:
-        assert time.monotonic() < deadline
-        time.sleep(0.02)
+    eventually(lambda: _counted(driver) > before, "the kill is counted")
 
 
 def test_what_a_terminal_sends_to_all_of_a_job_is_for_the_node_alone(driver: JavaDriver) -> None:
     """Ctrl-C, and a shell that kills a job, signal the node's children too, which must ignore it."""
     _rested(driver)
     before = _counted(driver)
-    job = driver.submit(Program((Source("", main_class('Thread.sleep(300); System.out.print("whole");')),)))
-    time.sleep(MOMENTS_S[-2])
+    hold = Hold()
+    job = driver.submit(program(main_class(f'{hold.statement} System.out.print("whole");')))
+    hold.wait()
     asked = [process.pid for process in tree([driver.pid]) if process.name == "bwrap"]
     for pid in asked:
         for number in (signal.SIGINT, signal.SIGHUP, signal.SIGTERM):
             os.kill(pid, number)
+    hold.release_until(driver.has_reply)
     answer = driver.read()
     assert asked
     assert answer.id == job

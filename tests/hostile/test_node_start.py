@@ -23,12 +23,12 @@ from cluster.java.sandbox.memory_mounts import MEMORY_DIRECTORIES
 from cluster.java.vm.protocol import NONCE_BYTES, encode_task
 from cluster.wire.interleaving import merge_output
 from cluster.wire.jobs import Input, Sharing, Verdict
-from tests.hostile.rest import ARTIFACTS
 from tests.support.artifacts import lend
 from tests.support.bubblewrap import CONTAINED, OLD, stand_in
 from tests.support.java_driver import ANSWER_S, JavaDriver, main_class, program
 from tests.support.orphan import OrphanedSandbox
 from tests.support.runner_fixtures import HELLO
+from tests.support.waiting import eventually
 
 
 @pytest.mark.parametrize(
@@ -61,7 +61,7 @@ def test_without_a_sandbox_it_runs_and_shouts(tmp_path: Path) -> None:
     spin = driver.run(main_class("while (true) {}"), cpu_s=0.4)
     assert (spin.verdict, spin.detail) == (Verdict.TIME_LIMIT, "cpu")
     assert driver.stop() == 0
-    assert [path.name for path in tmp_path.iterdir() if not ARTIFACTS.fullmatch(path.name)] == []
+    assert list(tmp_path.iterdir()) == []
 
 
 @pytest.mark.lengthy
@@ -246,10 +246,7 @@ def test_a_damaged_root_is_made_again(tmp_path: Path, cache: Path, damage: str) 
         assert driver.start.started, driver.start.text
         assert driver.run(HELLO).value == b"hello"
         (root,) = filter(Path.is_dir, cache.glob("root-*"))
-        deadline = time.monotonic() + ANSWER_S
-        while root.name not in _roots(driver):
-            assert time.monotonic() < deadline
-            time.sleep(0.02)
+        eventually(lambda name=root.name, node=driver: name in _roots(node), "a JVM has the root")
         assert driver.stop() == 0
         (library,) = root.rglob("libc.so.6")
         whole = library.stat().st_size
@@ -319,10 +316,7 @@ def test_a_killed_compiler_loses_no_job_and_a_killed_node_leaves_no_process(tmp_
     jvms = driver.jvms()
     assert jvms
     os.kill(driver.pid, signal.SIGKILL)
-    deadline = time.monotonic() + ANSWER_S
-    while any(Path(f"/proc/{pid}").exists() for pid in jvms):
-        assert time.monotonic() < deadline
-        time.sleep(0.02)
+    eventually(lambda: not any(Path(f"/proc/{pid}").exists() for pid in jvms), "the JVMs end")
     driver.stop()
 
 

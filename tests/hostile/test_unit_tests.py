@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import time
 from contextlib import suppress
 from pathlib import Path
 
@@ -11,6 +10,7 @@ import pytest
 from cluster.wire.jobs import Verdict
 from tests.support.java_driver import JavaDriver
 from tests.support.junit_runs import IMPORTS, graded, verdicts
+from tests.support.waiting import eventually
 
 GOOD = " class GoodTest { @Test void good() throws Exception { Good.check(); } }"
 """A class that is run after the hostile one, and finds everything as it was."""
@@ -174,10 +174,7 @@ def test_junit_comes_from_the_cds_archive(java: JavaDriver) -> None:
     tests = f"{IMPORTS} class ATest {{ @Test void one() {{ {body} }} }}"
     for _ in range(8):  # from then on, the warm pool has a JVM for unit tests
         assert verdicts(graded(java, tests)) == {"one": "passed"}
-    deadline = time.monotonic() + 30
-    while not any("-junit-" in read_mounts(pid) for pid in java.jvms()):
-        assert time.monotonic() < deadline, "no JVM has the archive"
-        time.sleep(0.05)
+    eventually(lambda: any("-junit-" in read_mounts(pid) for pid in java.jvms()), "a JVM has the archive")
 
 
 def read_mounts(pid: int) -> str:

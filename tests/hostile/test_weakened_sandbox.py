@@ -12,7 +12,6 @@ import signal
 import socket
 import sys
 import tempfile
-import time
 from collections import Counter
 from collections.abc import Iterator
 from contextlib import ExitStack, contextmanager
@@ -27,9 +26,10 @@ from tests.hostile.catalogue import CONNECTION_ROWS, ROWS, holds
 from tests.hostile.listener import open_listener
 from tests.hostile.rest import PROGRAMS, Adopting, find_changes, more_than_rest, read_host
 from tests.support.artifacts import lend
-from tests.support.java_driver import ANSWER_S, JavaDriver, main_class
+from tests.support.java_driver import JavaDriver, main_class
 from tests.support.runner_fixtures import HELLO
 from tests.support.sandbox_probes import heard_of_locks, reached
+from tests.support.waiting import eventually
 
 _WRAPPER = """#!/bin/sh
 drop=
@@ -185,10 +185,7 @@ def _shared(driver: JavaDriver) -> set[str]:
 
 
 def test_every_jvm_has_namespaces_of_its_own_the_compiler_too(java: JavaDriver) -> None:
-    deadline = time.monotonic() + ANSWER_S
-    while len(java.jvms()) < COMPILER_AND_WAITING:
-        assert time.monotonic() < deadline
-        time.sleep(0.02)
+    eventually(lambda: len(java.jvms()) >= COMPILER_AND_WAITING, "the JVMs run")
     assert _shared(java) == set()
 
 
@@ -221,24 +218,32 @@ def test_what_a_node_leaves_below_it_is_seen() -> None:
         assert more_than_rest(driver) == Counter()
 
 
-@pytest.mark.parametrize("directory", ["/tmp", "/dev/shm"])
+@pytest.fixture
+def directory(request: pytest.FixtureRequest) -> Iterator[str]:
+    """A public directory below the parameter, where the host checks of parallel tests do not look."""
+    with tempfile.TemporaryDirectory(prefix="javacluster-", dir=request.param) as name:
+        Path(name).chmod(0o1777)
+        yield name
+
+
+@pytest.mark.parametrize("directory", ["/tmp", "/dev/shm"], indirect=True)
 @pytest.mark.lengthy
 def test_what_a_program_leaves_on_the_host_is_seen(tmp_path: Path, directory: str) -> None:
     """H-F2; not at the directory's own place, where its files would count as the program's memory."""
     with weakened(f'--chdir) set -- "$@" --bind {directory} /tmp/of-the-host --chdir ;;') as driver:
-        before = read_host(driver.pid, tmp_path)
+        before = read_host(driver.pid, tmp_path, [directory])
         left = Path(directory) / f"mark-{tmp_path.name}-{os.getpid()}"
         run = driver.run(main_class(f'Files.writeString(Path.of("/tmp/of-the-host/{left.name}"), "x");'))
-        changes = find_changes(before, read_host(driver.pid, tmp_path))
+        changes = find_changes(before, read_host(driver.pid, tmp_path, [directory]))
         left.unlink()
         assert run.verdict is Verdict.OK, run
-        assert changes == {"programs": [f"is {left}"]}
+        assert changes["programs"] == [f"is {left}"]
 
 
 @pytest.mark.lengthy
-def test_a_lock_on_a_file_that_programs_may_write_is_heard(tmp_path: Path) -> None:
+@pytest.mark.parametrize("directory", ["/dev/shm"], indirect=True)
+def test_a_lock_on_a_file_that_programs_may_write_is_heard(tmp_path: Path, directory: str) -> None:
     """H-F10."""
-    directory = "/dev/shm"
     with weakened(f'--chdir) set -- "$@" --bind {directory} {directory} --chdir ;;') as driver:
         shared = Path(directory) / f"mark-{tmp_path.name}-{os.getpid()}"
         shared.touch()

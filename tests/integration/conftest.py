@@ -3,6 +3,8 @@
 from __future__ import annotations
 
 from collections.abc import Iterator
+from contextlib import AbstractContextManager
+from pathlib import Path
 
 import pytest
 
@@ -11,20 +13,31 @@ from tests.integration.live import Live, eventually, live_cluster
 CALLBACK_KEY = b"a key of sixteen bytes at least"
 
 
-@pytest.fixture(scope="session")
-def shared(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Live]:
-    """A gateway with every interface, and three peers; no test kills one or changes a setting."""
-    base = tmp_path_factory.mktemp("shared")
+def start_with_all_interfaces(base: Path, peers: int) -> AbstractContextManager[Live]:
     key = base / "callback.key"
     key.write_bytes(CALLBACK_KEY)
     key.chmod(0o600)
-    with live_cluster(
+    return live_cluster(
         base / "c",
+        peers,
         gateway__compat__interfaces="[jobe, piston, judge0, sandboxfusion]",
         gateway__compat__callback_allow="[127.0.0.1]",
         gateway__compat__callback_key_file=str(key),
         gateway__mcp="true",
-    ) as live:
+    )
+
+
+@pytest.fixture(scope="session")
+def shared(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Live]:
+    """A gateway with every interface, and one peer; no test kills a node or changes a setting."""
+    with start_with_all_interfaces(tmp_path_factory.mktemp("shared"), peers=1) as live:
+        yield live
+
+
+@pytest.fixture(scope="session")
+def three_peers(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Live]:
+    """Like `shared`, for the tests that need followers."""
+    with start_with_all_interfaces(tmp_path_factory.mktemp("three-peers"), peers=3) as live:
         yield live
 
 

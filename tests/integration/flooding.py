@@ -133,7 +133,10 @@ def main() -> None:
     parser.add_argument("--per-second", type=float, default=50_000)
     parser.add_argument("--seconds", type=float, default=20)
     asked = parser.parse_args()
-    with tempfile.TemporaryDirectory() as directory, live_cluster(Path(directory) / "c") as cluster:
+    with (
+        tempfile.TemporaryDirectory() as directory,
+        live_cluster(Path(directory) / "c", profile="lan") as cluster,
+    ):
         stop = threading.Event()
         threading.Timer(asked.seconds, stop.set).start()
         print("calm:   ", watch(cluster, "calm", stop))

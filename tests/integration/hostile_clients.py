@@ -178,7 +178,10 @@ def figures(cluster: Live, count: int, say: Callable[[str], None] = lambda _line
 def main() -> None:
     """Measure a new cluster with as many connections as requested, and print a line for each kind."""
     count = raise_files(int(sys.argv[1]) if len(sys.argv) > 1 else 10_000)
-    with tempfile.TemporaryDirectory() as place, live_cluster(Path(place) / "c", peers=3) as cluster:
+    with (
+        tempfile.TemporaryDirectory() as place,
+        live_cluster(Path(place) / "c", peers=3, profile="lan") as cluster,
+    ):
         print(f"{count} connections a kind")
         figures(cluster, count, print)
 

@@ -6,26 +6,30 @@ import contextlib
 import http.client
 import json
 import os
-import random
-import socket
 import subprocess
 import sys
-import time
-from collections.abc import Callable, Iterator
+from collections.abc import Iterator
 from pathlib import Path
 from typing import Any
 
 import attrs
 
+from tests.support.metrics import read_metric
+from tests.support.ports import free_base_port
 from tests.support.prepared import java_settings
+from tests.support.waiting import eventually
 
-COMMAND_S = 150.0
+COMMAND_S = 600.0
+"""The first `up` prepares the JDK, which takes minutes on a busy machine."""
 ANSWER_S = 90.0
-POLL_S = 0.1
-SPAN = 100
-"""Ports that one cluster may use above its base."""
-PROCESSES = 8
-"""Test processes that have ports of their own."""
+
+STEADY = {
+    "timing.lease_s": 3.0,
+    "timing.guard_s": 3.2,
+    "timing.follower_timeout_s": 4.0,
+    "work.queue_timeout_s": 30,
+}
+"""Settings with which a busy machine causes neither an election nor a refusal."""
 
 HELLO = 'package a.b; public class HelloWorld {{ public String run() {{ return "Hello world! {}"; }} }}'
 
@@ -69,33 +73,6 @@ def javacluster(
         check=False,
     )
     return Ran(done.returncode, done.stdout, done.stderr)
-
-
-def eventually(condition: Callable[[], Any], what: str, seconds: float = 120.0) -> Any:
-    """Wait until `condition` gives a true value and return that; fail the test after `seconds`."""
-    deadline = time.monotonic() + seconds
-    while True:
-        if value := condition():
-            return value
-        assert time.monotonic() < deadline, f"not within {seconds:g} s: {what}"
-        time.sleep(POLL_S)
-
-
-def free_base_port() -> int:
-    """Find a base port that is free now, together with the `SPAN - 1` ports above it.
-
-    Test processes that run at once (`gw0`, `gw1` and so on) choose from ranges of their own.
-    """
-    rng = random.SystemRandom()
-    process = int(os.environ.get("PYTEST_XDIST_WORKER", "gw0").removeprefix("gw")) % PROCESSES
-    while True:
-        base = rng.randrange(11_000 + process * SPAN, 30_000, PROCESSES * SPAN)
-        with contextlib.ExitStack() as held, contextlib.suppress(OSError):
-            for number in range(base, base + SPAN):
-                for kind in (socket.SOCK_DGRAM, socket.SOCK_STREAM):
-                    probe = held.enter_context(socket.socket(socket.AF_INET, kind))
-                    probe.bind(("127.0.0.1", number))
-            return base
 
 
 def _start_time(pid: int) -> str:
@@ -215,14 +192,10 @@ class Live:
         return leader
 
     def metric(self, node: int, name: str, **labels: str) -> float:
-        """Return a value of a node's `/metrics`, or 0; `name` is without `javacluster_` and `_total`."""
-        wanted = {f'{key}="{value}"' for key, value in labels.items()}
-        for line in self.request("GET", "/metrics", node=node).text.splitlines():
-            sample, _, value = line.rpartition(" ")
-            found, _, rest = sample.removeprefix("javacluster_").partition("{")
-            if found.removesuffix("_total") == name and wanted <= set(rest.rstrip("}").split(",")):
-                return float(value)
-        return 0.0
+        """Return a value of a node's `/metrics`, as `read_metric` does."""
+        answer = self.request("GET", "/metrics", node=node)
+        assert answer.status == 200, answer
+        return read_metric(answer.text, name, **labels)
 
     def run(
         self,
@@ -262,9 +235,14 @@ class Live:
 def live_cluster(
     directory: Path, peers: int = 3, gateways: int = 1, *, under: tuple[str, ...] = (), **settings: Any
 ) -> Iterator[Live]:
-    """Run a cluster during the block, and stop it afterwards in any case."""
-    quick = {f"java.{key}": value for key, value in java_settings().items()}
-    dotted = quick | {key.replace("__", "."): value for key, value in settings.items()}
+    """Run a cluster during the block, and stop it afterwards in any case.
+
+    It has the settings `STEADY`, unless the test names a profile: a test of failover passes `profile="lan"`.
+    """
+    defaults = {f"java.{key}": value for key, value in java_settings().items()}
+    if "profile" not in settings:
+        defaults |= STEADY
+    dotted = defaults | {key.replace("__", "."): value for key, value in settings.items()}
     cluster = Live(directory, peers, dotted, gateways)
     cluster.under = under
     try:

@@ -38,7 +38,7 @@ def _kill_leader_under_load(cluster: Live, label: str) -> int:
 
 
 def test_no_answer_is_lost_when_followers_and_leaders_are_killed(tmp_path: Path) -> None:
-    with live_cluster(tmp_path / "c", peers=7, work__slots=1) as cluster:
+    with live_cluster(tmp_path / "c", peers=7, work__slots=1, profile="lan") as cluster:
         first, _ = cluster.led()
         states = {node: row["state"] for node, row in cluster.status().items()}
         assert states.pop(0) == "OBSERVING"

@@ -15,10 +15,11 @@ MIB = 1024 * 1024
 
 
 @pytest.fixture(autouse=True)
-def _still_serves(shared: Live, request: pytest.FixtureRequest) -> Iterator[None]:
+def _still_serves(request: pytest.FixtureRequest) -> Iterator[None]:
+    cluster = request.getfixturevalue("three_peers" if "three_peers" in request.fixturenames else "shared")
     yield
     label = request.node.name.replace('"', "")
-    assert shared.run(HELLO.format(label)).text == f"Hello world! {label}"
+    assert cluster.run(HELLO.format(label)).text == f"Hello world! {label}"
 
 
 def _class(body: str) -> str:
@@ -109,28 +110,30 @@ def test_the_same_program_again_is_answered_from_the_cache(shared: Live) -> None
     assert first.text == second.text
 
 
-def test_garbage_on_the_datagram_ports_changes_nothing(shared: Live) -> None:
+def test_garbage_on_the_datagram_ports_changes_nothing(three_peers: Live) -> None:
     rng = random.Random(1)
-    epoch = shared.info()["epoch"]
+    epoch = three_peers.info()["epoch"]
     with socket.socket(socket.AF_INET, socket.SOCK_DGRAM) as garbage:
         for node in range(4):
             for size in (0, 1, 17, 200, 1200, 60_000):
                 for _ in range(20):
-                    garbage.sendto(rng.randbytes(size), ("127.0.0.1", shared.base_port + 10 * node))
-    assert shared.info()["epoch"] == epoch
-    assert shared.alive() == {1, 2, 3}
+                    garbage.sendto(rng.randbytes(size), ("127.0.0.1", three_peers.base_port + 10 * node))
+    assert three_peers.info()["epoch"] == epoch
+    eventually(lambda: three_peers.alive() == {1, 2, 3}, "everybody is alive")
 
 
-def test_garbage_on_the_work_ports_is_hung_up_on(shared: Live) -> None:
+def test_garbage_on_the_work_ports_is_hung_up_on(three_peers: Live) -> None:
     rng = random.Random(2)
     for node in (1, 2, 3):
         for content in (b"", b"GET / HTTP/1.1\r\n\r\n", rng.randbytes(100_000)):
             with (
-                socket.create_connection(("127.0.0.1", shared.base_port + 10 * node + 2), timeout=30) as wire,
+                socket.create_connection(
+                    ("127.0.0.1", three_peers.base_port + 10 * node + 2), timeout=30
+                ) as wire,
                 contextlib.suppress(OSError),
             ):
                 wire.sendall(content)
                 wire.shutdown(socket.SHUT_WR)
                 while wire.recv(4096):
                     pass
-    eventually(lambda: shared.alive() == {1, 2, 3}, "everybody is alive")
+    eventually(lambda: three_peers.alive() == {1, 2, 3}, "everybody is alive")

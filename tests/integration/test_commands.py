@@ -6,6 +6,7 @@ import json
 import os
 import socket
 from collections.abc import Iterator
+from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 from urllib.error import HTTPError
 from urllib.request import urlopen
@@ -15,11 +16,12 @@ import yaml
 
 from cluster.client import Client, Retry
 from tests.integration.live import HELLO, Live, Ran, eventually, javacluster, live_cluster
+from tests.support.holds import Hold
 
 
 @pytest.fixture(scope="module")
 def cluster(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Live]:
-    with live_cluster(tmp_path_factory.mktemp("commands") / "c") as live:
+    with live_cluster(tmp_path_factory.mktemp("commands") / "c", profile="lan", limits__wall_s=30) as live:
         yield live
 
 
@@ -75,10 +77,20 @@ def test_a_killed_node_shows_and_up_starts_it_again(cluster: Live) -> None:
 def test_a_client_does_not_notice_a_killed_leader(cluster: Live) -> None:
     client = Client(f"http://127.0.0.1:{cluster.http_port}", retry=Retry(tries=20))
     assert client.runtimes().runtimes
-    leader = client.cluster().leader
-    assert cluster.command("kill", "leader").code == 0
+    hold = Hold()
+    source = (
+        f'public class A {{ public String run() throws Exception {{ {hold.statement} return "held"; }} }}'
+    )
+    with ThreadPoolExecutor(1) as pool:
+        in_flight = pool.submit(client.run, source)
+        hold.wait()
+        leader, _epoch = cluster.led()
+        assert cluster.command("kill", "leader").code == 0
+        assert not in_flight.done()
+        hold.release_until(in_flight.done)
+    assert in_flight.result().runs[0].value == "held"
     assert client.run(HELLO.format("after")).runs[0].value == "Hello world! after"
-    assert client.cluster().leader not in {None, leader}
+    assert eventually(lambda: client.cluster().leader, "somebody leads") != leader
     assert cluster.command("up").code == 0
 
 

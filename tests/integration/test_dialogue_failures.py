@@ -39,7 +39,7 @@ public class Sum {
 
 @pytest.fixture(scope="module")
 def live(tmp_path_factory):
-    with live_cluster(tmp_path_factory.mktemp("dialogues") / "c", work__slots=1) as cluster:
+    with live_cluster(tmp_path_factory.mktemp("dialogues") / "c", work__slots=1, profile="lan") as cluster:
         yield cluster
 
 

@@ -117,9 +117,9 @@ def test_its_commands_do_what_it_says(page: Path, tmp_path: Path) -> None:
 
 @pytest.mark.parametrize("page", _list_cases("neither"))
 def test_its_commands_do_what_it_says_on_a_cluster_that_runs(
-    page: Path, tmp_path: Path, shared: Live
+    page: Path, tmp_path: Path, three_peers: Live
 ) -> None:
-    _follow(page, tmp_path, shared.directory, shared.base_port, shared.http_port)
+    _follow(page, tmp_path, three_peers.directory, three_peers.base_port, three_peers.http_port)
 
 
 @pytest.mark.parametrize("page", _list_cases("gateway"))
@@ -226,9 +226,9 @@ def test_the_site_builds_without_a_warning_and_asks_nobody(tmp_path: Path) -> No
         assert fetched == [], f"{built.name} asks somebody else for something"
 
 
-def test_the_metrics_page_is_what_nodes_show(shared: Live) -> None:
-    assert shared.run("public class A { public static void main(String[] a) { } }").status == 200
-    nodes = [shared.http_port, *(shared.base_port + 10 * node + 3 for node in (1, 2, 3))]
+def test_the_metrics_page_is_what_nodes_show(three_peers: Live) -> None:
+    assert three_peers.run("public class A { public static void main(String[] a) { } }").status == 200
+    nodes = [three_peers.http_port, *(three_peers.base_port + 10 * node + 3 for node in (1, 2, 3))]
     scraped = [urlopen(f"http://127.0.0.1:{port}/metrics").read().decode() for port in nodes]
     scraped.append(expose_optional_metrics())
     assert (PAGES / "metrics.md").read_text(encoding="utf-8") == metrics_page(scraped), (

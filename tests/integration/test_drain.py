@@ -26,21 +26,21 @@ def list_workers(live, name):
     return {worker for line in lines for worker in json.loads(line.partition(" ")[2])["workers"]}
 
 
-def test_a_drained_node_gets_no_jobs(shared):
-    leader, _epoch = shared.led()
+def test_a_drained_node_gets_no_jobs(three_peers):
+    leader, _epoch = three_peers.led()
     follower = min({1, 2, 3} - {leader})
     remote = (
         "--gateway",
-        f"http://127.0.0.1:{shared.http_port}",
+        f"http://127.0.0.1:{three_peers.http_port}",
         "--authority",
-        f"{shared.directory}/authority",
+        f"{three_peers.directory}/authority",
     )
     try:
-        ran = shared.command("drain", str(follower), *remote)
+        ran = three_peers.command("drain", str(follower), *remote)
         assert ran.code == 0, ran.err
-        assert follower not in list_workers(shared, "drained")
+        assert follower not in list_workers(three_peers, "drained")
     finally:
-        assert shared.command("drain", str(follower), "--undo").code == 0
+        assert three_peers.command("drain", str(follower), "--undo").code == 0
 
 
 @pytest.mark.lengthy

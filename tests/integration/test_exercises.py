@@ -13,6 +13,7 @@ from cluster.cli import main
 from cluster.client import Client
 from cluster.client.exercises import Link, StudentClient
 from tests.support.grading_files import made
+from tests.support.names import make_unique_name
 
 BANK = Path(__file__).parents[2] / "examples/bank"
 STARTER = (BANK / "Account.java").read_text()
@@ -40,7 +41,7 @@ def command(tmp_path, monkeypatch):
 @pytest.mark.main_path
 def test_a_class_submits_to_a_published_assignment_and_is_regraded(command, url, tmp_path):
     shutil.copytree(BANK, "bank")
-    rules = ("--name", "regraded", "--practice", "--attempts", "2")  # the manual publishes a `bank` here too
+    rules = ("--name", make_unique_name(), "--practice", "--attempts", "2")
     published = command("publish", "--gateway", url, "bank", *rules).splitlines()
     assert [line.split() for line in published[3:-2]][1:] == [
         ["starter", "code", "Account.java"],

@@ -2,19 +2,21 @@
 
 from __future__ import annotations
 
-import time
 from collections.abc import Iterator
 from concurrent.futures import Future, ThreadPoolExecutor
 
+import attrs
 import msgspec
+import psutil
 import pytest
 
 from cluster.limits import MIB
-from cluster.telemetry.logs import FLUSH_S
 from tests.integration.live import Answer, Live, eventually, live_cluster
+from tests.support.holds import Hold
+from tests.support.waiting import assert_eventually
 
-SLEEPER = """public class Sleeper {{
-  public String run() throws Exception {{ Thread.sleep({milliseconds}); return "{label}"; }}
+PROGRAM = """public class Held {{
+  public String run() throws Exception {{ {statement} return "{label}"; }}
 }}"""
 
 
@@ -22,45 +24,92 @@ SLEEPER = """public class Sleeper {{
 def cluster(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Live]:
     """Five peers: two may be down at once."""
     directory = tmp_path_factory.mktemp("failover") / "c"
-    with live_cluster(directory, peers=5, work__slots=2, limits__wall_s=30) as live:
+    settings = {"work__slots": 2, "work__queue_timeout_s": 60, "work__deadline_s": 120, "limits__wall_s": 90}
+    with live_cluster(directory, peers=5, profile="lan", **settings) as live:
         yield live
 
 
+@attrs.frozen
+class HeldJob:
+    """A job that runs until the test releases it."""
+
+    label: str
+    hold: Hold
+    answer: Future[Answer]
+
+
+class Clients:
+    """Clients in threads of their own; `answered` has the job of each response that they got."""
+
+    def __init__(self, cluster: Live, pool: ThreadPoolExecutor) -> None:
+        self._cluster = cluster
+        self._nodes = {row["pid"]: node for node, row in cluster.status().items()}
+        self.pool = pool
+        self.answered: list[str] = []
+
+    def start(self, name: str, count: int) -> list[HeldJob]:
+        """Send jobs, and return them once all are running."""
+        jobs = []
+        for number in range(count):
+            hold = Hold()
+            label = f"{name} {number}"
+            source = PROGRAM.format(statement=hold.statement, label=label)
+            jobs.append(HeldJob(label, hold, self.pool.submit(self._cluster.run, source)))
+        for job in jobs:
+            job.hold.wait()
+        return jobs
+
+    def find_worker(self, job: HeldJob) -> int:
+        parents = psutil.Process(job.hold.wait()[0]).parents()
+        return next(self._nodes[parent.pid] for parent in parents if parent.pid in self._nodes)
+
+    def finish(self, jobs: list[HeldJob]) -> None:
+        """Check that the jobs are still in flight, release them, and check their responses."""
+        assert [job.answer.result() for job in jobs if job.answer.done()] == []
+
+        def release_all() -> bool:
+            for job in jobs:
+                job.hold.release()
+            return all(job.answer.done() for job in jobs)
+
+        eventually(release_all, "the released jobs end")
+        for job in jobs:
+            answer = job.answer.result()
+            assert (answer.status, answer.text) == (200, job.label)
+            self.answered.append(answer.headers["x-job-id"])
+
+
 @pytest.fixture
-def clients() -> Iterator[ThreadPoolExecutor]:
+def clients(cluster: Live) -> Iterator[Clients]:
+    """Clients of the whole cluster. Afterwards, the gateway has answered each of their jobs once (W8)."""
+    whole(cluster)
     with ThreadPoolExecutor(12) as pool:
-        yield pool
+        clients = Clients(cluster, pool)
+        yield clients
+    assert len(set(clients.answered)) == len(clients.answered)
+
+    def check_gateway() -> None:
+        log = "".join(file.read_text() for file in cluster.directory.glob("node-0/log/verbose.log*"))
+        counts = {job: log.count(f"job {job[:8]} answered: ok") for job in clients.answered}
+        assert counts == dict.fromkeys(clients.answered, 1)
+        assert cluster.metric(0, "requests_waiting") == 0
+
+    assert_eventually(check_gateway)
 
 
-def sent(cluster: Live, clients: ThreadPoolExecutor, label: str, seconds: float) -> Future[Answer]:
-    """Send a program that takes this long, as a client in a thread of its own."""
-    return clients.submit(cluster.run, SLEEPER.format(milliseconds=int(seconds * 1000), label=label))
+def count_runs(cluster: Live, job: HeldJob) -> int:
+    """Return how often a finished job was started, by the logs of all peers."""
+    words = f"running job {job.answer.result().headers['x-job-id'][:8]},"
+    logs = cluster.directory.glob("node-*/log/verbose.log*")
+    return sum(file.read_text(errors="replace").count(words) for file in logs)
 
 
-def busy(cluster: Live) -> list[int]:
-    """List the peers that report running programs."""
-    return [node for node in sorted(cluster.alive()) if cluster.rows()[node]["running"]]
+def kill(cluster: Live, node: int) -> None:
+    assert cluster.command("kill", str(node)).code == 0
 
 
-ANSWERED: list[str] = []
-"""The job of every answer that a client of this module got."""
-
-
-def right(answers: list[tuple[str, Future[Answer]]]) -> list[Answer]:
-    """Wait for all answers, check that they are right, and return them."""
-    got = [(label, answer.result()) for label, answer in answers]
-    assert [(answer.status, answer.text) for _, answer in got] == [(200, label) for label, _ in got]
-    ANSWERED.extend(answer.headers["x-job-id"] for _, answer in got)
-    return [answer for _, answer in got]
-
-
-def runs(cluster: Live, answer: Answer) -> int:
-    """How often the job of this answer was started, by the logs of all peers."""
-    words = f"running job {answer.headers['x-job-id'][:8]},"
-    return sum(
-        file.read_text(errors="replace").count(words)
-        for file in cluster.directory.glob("node-*/log/verbose.log*")
-    )
+def wait_for_second_run(job: HeldJob, first_jvms: list[int]) -> None:
+    eventually(lambda: set(job.hold.list_jvms()) - set(first_jvms), f"{job.label} runs again")
 
 
 def whole(cluster: Live) -> None:
@@ -73,100 +122,84 @@ def whole(cluster: Live) -> None:
             view["ready"] and view["leader"] == views[0]["leader"] for view in views
         )
 
-    def tried() -> bool:
-        try:
-            return one_leader()
-        except OSError:
-            return False
-
-    eventually(tried, "every node is ready and follows one leader", 60)
+    eventually(one_leader, "every node is ready and follows one leader", retry_on=(OSError,))
 
 
-def test_leader_and_worker_killed_with_jobs_in_flight(cluster: Live, clients: ThreadPoolExecutor) -> None:
+def test_leader_and_worker_killed_with_jobs_in_flight(cluster: Live, clients: Clients) -> None:
     first, _ = cluster.led()
-    long = sent(cluster, clients, "ten seconds", 10)
-    (keeper,) = eventually(lambda: busy(cluster), "the long job runs")
+    long_jobs = clients.start("long", 2)
+    survivor = next(job for job in long_jobs if clients.find_worker(job) != first)
+    keeper = clients.find_worker(survivor)
 
-    assert cluster.command("kill", str(first)).code == 0
-    during = [(f"during {n}", sent(cluster, clients, f"during {n}", 0)) for n in range(4)]
-    right(during)
+    kill(cluster, first)
+    clients.finish(clients.start("during", 4))
     second = eventually(lambda: (now := cluster.leader()) != first and now, "another leader")
 
-    orphans = [(f"orphan {n}", sent(cluster, clients, f"orphan {n}", 2)) for n in range(3)]
-    victim = eventually(
-        lambda: next((node for node in busy(cluster) if node not in {keeper, second}), None),
-        "a worker other than the long job's runs something",
-    )
-    assert cluster.command("kill", str(victim)).code == 0
-    right(orphans)
+    jobs = clients.start("orphan", 3)
+    orphan = next(job for job in jobs if clients.find_worker(job) not in {keeper, second})
+    jvms = orphan.hold.wait()
+    kill(cluster, clients.find_worker(orphan))
+    clients.finish([job for job in jobs if job is not orphan])
+    wait_for_second_run(orphan, jvms)
 
-    answers = right([("ten seconds", long)])
-    assert runs(cluster, answers[0]) == 1, "it survived two changes of the cluster without a second run (W7)"
+    clients.finish([orphan, *long_jobs])
+    assert count_runs(cluster, survivor) == 1, "it survived two changes without a second run (W7)"
 
 
-def test_leader_and_worker_killed_together(cluster: Live, clients: ThreadPoolExecutor) -> None:
-    whole(cluster)
+def test_leader_and_worker_killed_together(cluster: Live, clients: Clients) -> None:
+    jobs = clients.start("both", 4)
     leader, _ = cluster.led()
-    jobs = [(f"both {n}", sent(cluster, clients, f"both {n}", 3)) for n in range(6)]
-    worker = eventually(lambda: next(iter(busy(cluster)), None), "the jobs run")
-    for node in (leader, worker):
-        assert cluster.command("kill", str(node)).code == 0
-    right(jobs)
+    orphan = next(job for job in jobs if clients.find_worker(job) != leader)
+    jvms = orphan.hold.wait()
+    for node in (leader, clients.find_worker(orphan)):
+        kill(cluster, node)
+    wait_for_second_run(orphan, jvms)
+    clients.finish(jobs)
 
 
-def test_two_leaders_in_a_row(cluster: Live, clients: ThreadPoolExecutor) -> None:
-    whole(cluster)
+def test_two_leaders_in_a_row(cluster: Live, clients: Clients) -> None:
+    jobs = clients.start("row", 6)
     first, _ = cluster.led()
-    jobs = [(f"row {n}", sent(cluster, clients, f"row {n}", 3)) for n in range(6)]
-    eventually(lambda: busy(cluster), "the jobs run")
-    assert cluster.command("kill", "leader").code == 0
+    kill(cluster, first)
     second = eventually(lambda: (now := cluster.leader()) != first and now, "a second leader")
-    assert cluster.command("kill", str(second)).code == 0
-    answers = right(jobs)
-    assert len({answer.headers["x-job-id"] for answer in answers}) == len(jobs)
+    kill(cluster, second)
+    clients.finish(jobs)
     assert cluster.leader() not in {first, second}
 
 
 READER = """public class Reader {{
   public static void main(String[] arguments) throws Exception {{
     int length = System.in.readAllBytes().length;
-    Thread.sleep(1000);
+    {statement}
     System.out.print("{label} " + length);
   }}
 }}"""
 
 
-def test_leader_killed_with_many_large_jobs_pending(cluster: Live, clients: ThreadPoolExecutor) -> None:
+def test_leader_killed_with_many_large_jobs_pending(cluster: Live, clients: Clients) -> None:
     """Jobs with 126 MiB together must all go to the next leader at once (W7, W14)."""
-    whole(cluster)
+    hold = Hold()
     stdin = "x" * (7 * MIB)
     bodies = [
-        {"source": READER.format(label=f"large {n}"), "tests": [{"stdin": stdin}, {"stdin": stdin}]}
+        {
+            "source": READER.format(statement=hold.statement, label=f"large {n}"),
+            "tests": [{"stdin": stdin}, {"stdin": stdin}],
+        }
         for n in range(9)
     ]
     json = {"Content-Type": "application/json"}
     pending = [
-        clients.submit(cluster.request, "POST", "/v1/run", msgspec.json.encode(body), json) for body in bodies
+        clients.pool.submit(cluster.request, "POST", "/v1/run", msgspec.json.encode(body), json)
+        for body in bodies
     ]
-
-    def count_arrived():  # on a loaded machine, the first job may end before the last has arrived
-        return sum(each.done() for each in pending) + cluster.metric(0, "requests_waiting")
-
-    eventually(lambda: count_arrived() == len(bodies), "all have come", 60)
+    eventually(lambda: cluster.metric(0, "requests_waiting") == len(bodies), "all have come")
     assert cluster.command("kill", "leader").code == 0
+    assert not any(answer.done() for answer in pending)
+    hold.release_until(lambda: all(answer.done() for answer in pending))
     for n, given in enumerate(pending):
         answer = given.result()
         assert answer.status == 200, answer.text
         runs = msgspec.json.decode(answer.text)["runs"]
         assert [run["stdout"] for run in runs] == [f"large {n} {len(stdin)}"] * 2
-        ANSWERED.append(answer.headers["x-job-id"])
+        clients.answered.append(answer.headers["x-job-id"])
     assert cluster.metric(0, "messages", kind="unread") == 0
-
-
-def test_every_job_was_answered_once_and_none_waits(cluster: Live) -> None:
-    """Check by the gateway's own log, which has every answer, whichever node led or ran the job (W8)."""
-    time.sleep(2 * FLUSH_S)  # by then the gateway's messages are in the file
-    assert len(set(ANSWERED)) == len(ANSWERED) > 15
-    log = "".join(file.read_text() for file in (cluster.directory / "node-0" / "log").glob("verbose.log*"))
-    assert {job: log.count(f"job {job[:8]} answered: ok") for job in ANSWERED} == dict.fromkeys(ANSWERED, 1)
-    assert "javacluster_requests_waiting 0.0" in cluster.request("GET", "/metrics").text.splitlines()

@@ -20,7 +20,7 @@ GRADED_BEFORE = 4
 
 def test_a_class_is_graded_right_though_a_worker_and_the_gateway_are_killed(tmp_path: Path) -> None:
     write_course(tmp_path)
-    with live_cluster(tmp_path / "c", peers=2) as live:
+    with live_cluster(tmp_path / "c", peers=2, profile="lan") as live:
         command = [
             *(
                 sys.executable,

@@ -52,13 +52,13 @@ def _forget_one(pid: int) -> None:
         end.shutdown(socket.SHUT_RDWR)
 
 
-def test_w2_a_channel_that_ended_at_the_leader_alone_is_dialled_again(shared: Live) -> None:
-    leader, epoch = shared.led()
-    eventually(lambda: _channels(shared, leader) == 3, "two followers and the gateway are there")
-    _forget_one(shared.status()[leader]["pid"])
-    eventually(lambda: _channels(shared, leader) == 2, "the leader has lost one")
-    eventually(lambda: _channels(shared, leader) == 3, "it is dialled again")
-    assert shared.led() == (leader, epoch)
+def test_w2_a_channel_that_ended_at_the_leader_alone_is_dialled_again(three_peers: Live) -> None:
+    leader, epoch = three_peers.led()
+    eventually(lambda: _channels(three_peers, leader) == 3, "two followers and the gateway are there")
+    _forget_one(three_peers.status()[leader]["pid"])
+    eventually(lambda: _channels(three_peers, leader) == 2, "the leader has lost one")
+    eventually(lambda: _channels(three_peers, leader) == 3, "it is dialled again")
+    assert three_peers.led() == (leader, epoch)
 
 
 def _channels(cluster: Live, node: int) -> int:

@@ -89,7 +89,10 @@ def test_n4_a_voter_that_can_not_persist_does_not_vote_and_votes_again_by_itself
     tmp_path: Path, worse: Callable[[Path], AbstractContextManager[None]]
 ) -> None:
     """The voter's whole directory is on the faulty disk: record, logs and output."""
-    with contextlib.ExitStack() as mounted, live_cluster(tmp_path / "c", work__slots=1) as cluster:
+    with (
+        contextlib.ExitStack() as mounted,
+        live_cluster(tmp_path / "c", work__slots=1, profile="lan") as cluster,
+    ):
         answers(cluster, "before")
         node = follower(cluster)
         place = cluster.directory / f"node-{node}"
@@ -125,7 +128,7 @@ def test_n4_a_voter_that_can_not_persist_does_not_vote_and_votes_again_by_itself
 @pytest.fixture(scope="module")
 def cluster(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Live]:
     directory = tmp_path_factory.mktemp("host") / "c"
-    with live_cluster(directory, peers=3, work__slots=1) as live:
+    with live_cluster(directory, peers=3, work__slots=1, profile="lan") as live:
         yield live
 
 

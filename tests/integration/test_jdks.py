@@ -6,7 +6,6 @@ the variable `JDK_HOMES` names.
 
 from __future__ import annotations
 
-import time
 from collections.abc import Iterator
 
 import pytest
@@ -18,6 +17,7 @@ from cluster.wire.jobs import JobResult, Options, Program, Source, Verdict
 from cluster.wire.runtimes import feature_release
 from tests.support.further_jdk import PATIENCE_S, further_jdk
 from tests.support.java_driver import JavaDriver
+from tests.support.waiting import eventually
 
 VERSION = "class V { public static void main(String[] a) { System.out.print(Runtime.version().feature()); } }"
 DEEP = """
@@ -44,10 +44,13 @@ def node(other: Jdk, tmp_path_factory: pytest.TempPathFactory) -> Iterator[JavaD
         tmp_path_factory.mktemp("state"), slots=2, java=java, caps={"memory_bytes": 512 * MIB}
     )
     assert driver.start.started, driver.start.text
-    deadline = time.monotonic() + PATIENCE_S
-    while run(driver, VERSION, java=feature_release(other.version)) is None:
-        assert time.monotonic() < deadline, "the second JDK is not offered"
-        time.sleep(0.5)
+    release = feature_release(other.version)
+    eventually(
+        lambda: run(driver, VERSION, java=release) is not None,
+        "the second JDK is offered",
+        PATIENCE_S,
+        pause_s=0.5,
+    )
     yield driver
     assert driver.stop() == 0
 

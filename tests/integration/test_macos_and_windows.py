@@ -68,7 +68,7 @@ def test_commands_and_client_work_without_what_only_linux_has(
     assert ran["client"] == "42"
     columns = ran["status"][1].splitlines()[0].split()
     assert columns[:6] == ["id", "role", "state", "status", "epoch", "slots"]
-    assert [row["id"] for row in json.loads(ran["status --json"][1])["nodes"]] == [0, 1, 2, 3]
+    assert [row["id"] for row in json.loads(ran["status --json"][1])["nodes"]] == [0, 1]
     assert ran["logs -n"][1].count("\n") == 1
     assert json.loads(ran["logs --json"][1])["node"] == 2
 

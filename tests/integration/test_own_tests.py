@@ -12,6 +12,7 @@ from cluster.cli import main
 from cluster.client import Client
 from tests.support.faulty_versions import ASSIGNMENT, BOUNDARY, NEGATIVE, SOLUTION, write_suite
 from tests.support.grading_files import made
+from tests.support.names import make_unique_name
 from tests.support.submissions import JUNIT4
 
 PARAMETERS = """import org.junit.jupiter.params.*; import org.junit.jupiter.params.provider.*;
@@ -108,7 +109,7 @@ def test_check_warns_of_versions_that_do_not_compile_or_equal_the_solution(comma
 
 def test_an_exercise_grades_the_submitted_tests_and_shows_no_version(command, url, tmp_path):
     made(tmp_path / "task", **ONE_VERSION, **{"PriceTest.java": write_suite()})
-    published = command("publish", "--gateway", url, "task", "--practice", "--name", "own-tests")
+    published = command("publish", "--gateway", url, "task", "--practice", "--name", make_unique_name())
     link = next(line for line in published.splitlines() if line.startswith(url))
     assert "starter code  shop/PriceTest.java" in published
     spy = '@Test void spy() { System.out.println("SECRET"); fail("SECRET" + Price.total(1)); }'

@@ -13,7 +13,7 @@ MARGIN_S = 10
 
 
 def test_without_quorum_nobody_leads_and_clients_are_told_in_time(tmp_path: Path) -> None:
-    with live_cluster(tmp_path / "c", work__queue_timeout_s=QUEUE_TIMEOUT_S) as cluster:
+    with live_cluster(tmp_path / "c", work__queue_timeout_s=QUEUE_TIMEOUT_S, profile="lan") as cluster:
         leader = eventually(cluster.leader, "a leader")
         stopped = [node for node in (1, 2, 3) if node != leader]
         for node in stopped:

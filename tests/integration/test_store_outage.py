@@ -14,6 +14,7 @@ from cluster.client import Client, Refused, Retry
 from tests.integration.host_faults import NEEDS_ROOT, full, small_disk
 from tests.integration.live import eventually, live_cluster
 from tests.support import postgres
+from tests.support.holds import Hold
 
 PROGRAM = """class A { public static void main(String[] a) throws Exception {
     Thread.sleep(%d); System.out.print("done"); } }"""
@@ -118,15 +119,16 @@ def test_a_job_with_an_upload_waits_for_postgresql(tmp_path):
         with live_cluster(tmp_path / "c", 1, work__slots=1, gateway__jobs_store_file=address) as cluster:
             client = Client(url_of(cluster))
             assert cluster.request("PUT", f"/v1/files/{digest}", data).status == 201
-            first = client.submit(PROGRAM % 4000, limits={"wall_s": 60}).job
-            eventually(lambda: cluster.metric(1, "slots_busy"), "the first job has the only slot")
+            hold = Hold()
+            first = client.submit(
+                PROGRAM.replace("Thread.sleep(%d);", hold.statement), limits={"wall_s": 60}
+            ).job
+            hold.wait()
             accepted = cluster.request("POST", "/v1/jobs", body, {"Content-Type": "application/json"})
             assert accepted.status == 202
-            eventually(
-                lambda: cluster.metric(1, "queue") or client.job(first).status != "pending",
-                "the second job waits at the leader, unless this host is very slow",
-            )
+            eventually(lambda: cluster.metric(1, "queue"), "the second job waits at the leader")
             server.stop()
+            hold.release()
             eventually(lambda: cluster.metric(1, "queue") == 0, "the second job has its turn")
             time.sleep(3)  # the worker asks for the upload
             server.start()

@@ -13,6 +13,7 @@ from cluster.errors import ConfigError
 from tests.support.checkstyle import configuration, module, needs_checkstyle, plugin, pom
 from tests.support.grading_files import made
 from tests.support.maven import offline_maven
+from tests.support.names import make_unique_name
 
 pytestmark = needs_checkstyle
 
@@ -130,7 +131,8 @@ def test_an_exercise_larger_than_a_request_grades_style(url, tmp_path):
     made(tmp_path / "styled", **{**TASK, **files})
     made(tmp_path / "ann", **{"Cart.java": (MESSY + "\r\n").encode()})
     published = CliRunner().invoke(
-        main, ["publish", "--gateway", url, "--practice", str(tmp_path / "styled")]
+        main,
+        ["publish", "--gateway", url, "--practice", "--name", make_unique_name(), str(tmp_path / "styled")],
     )
     assert published.exit_code == 0, published.output
     feedback = (

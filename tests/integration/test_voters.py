@@ -39,7 +39,7 @@ def set_voters(live, ids):
 
 
 def test_a_dead_peer_is_replaced_without_a_failed_request(tmp_path):
-    with live_cluster(tmp_path / "c") as live:
+    with live_cluster(tmp_path / "c", profile="lan") as live:
         leader, _epoch = live.led()
         dead, follower = sorted({1, 2, 3} - {leader})
         with clients_without_failures(live):
@@ -57,7 +57,7 @@ def test_a_dead_peer_is_replaced_without_a_failed_request(tmp_path):
 
 @pytest.mark.lengthy
 def test_a_cluster_grows_and_shrinks_without_a_failed_request(tmp_path):
-    with live_cluster(tmp_path / "c", peers=1) as live:
+    with live_cluster(tmp_path / "c", peers=1, profile="lan") as live:
         with clients_without_failures(live):
             for ids in ((1, 2, 3), (1, 2, 3, 4, 5), (3, 4, 5)):
                 set_voters(live, ids)
@@ -68,7 +68,7 @@ def test_a_cluster_grows_and_shrinks_without_a_failed_request(tmp_path):
 
 @pytest.mark.lengthy
 def test_a_peer_that_missed_the_first_stamp_and_two_changes_votes_again(tmp_path):
-    with live_cluster(tmp_path / "c") as live, clients_without_failures(live):
+    with live_cluster(tmp_path / "c", profile="lan") as live, clients_without_failures(live):
         assert live.command("kill", "1").code == 0
         set_voters(live, (1, 3, 4))
         assert live.command("start", "1").code == 0

@@ -1,4 +1,4 @@
-"""Artifacts from the user's cache, copied for tests that are not about how they are built."""
+"""Artifacts from the tests' cache, copied for tests that are not about how they are built."""
 
 from __future__ import annotations
 
@@ -16,7 +16,11 @@ def lend(directory: Path) -> Path:
     directory.mkdir(exist_ok=True)
     jar = next(find_user_cache().glob(f"entry-*/{jar_of(find(''), Path()).name}"), None)
     if jar is not None:
-        with locked(jar.parent), locked(jar.parent, JUNIT_LOCK):
-            running = shutil.ignore_patterns("jars-*", "build-jars-*")  # of running nodes, and not listable
-            shutil.copytree(jar.parent, directory, symlinks=True, ignore=running, dirs_exist_ok=True)
+        copy_artifacts(jar.parent, directory)
     return directory
+
+
+def copy_artifacts(source: Path, target: Path) -> None:
+    with locked(source), locked(source, JUNIT_LOCK):
+        running = shutil.ignore_patterns("jars-*", "build-jars-*")  # of running nodes, and not listable
+        shutil.copytree(source, target, symlinks=True, ignore=running, dirs_exist_ok=True)

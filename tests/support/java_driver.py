@@ -14,8 +14,8 @@ from tests.support.prepared import cache_settings, java_settings
 
 __all__ = ["ANSWER_S", "JavaDriver", "main_class", "program"]
 
-WALL_S, CPU_S = 30.0, 1.5
-"""Limits of a test's programs, unless the test gives others."""
+WALL_S, CPU_S = 30.0, 5.0
+"""Limits that no correct program reaches on a busy machine. A test of a limit sets a tight one."""
 STARVED_RETRIES = 3
 CGROUPS = Path("/sys/fs/cgroup")
 
@@ -42,11 +42,15 @@ class JavaDriver(RunnerProcess):
                 return outcome
         return self.run_once(program, remaining_s)
 
+    def has_reply(self) -> bool:
+        """Return whether the process has written something that `read` has not returned yet."""
+        return bool(self._pending or self._selector.select(0))
+
     def run_once(self, program: Program, remaining_s: float = 60.0) -> JobResult:
         return super().outcome(program, remaining_s)
 
     def run(self, text: str, given: Input | None = None, **limits: Any) -> Run:
-        """Run one bare source with one input; time limits default to short ones and grow with `stretch`."""
+        """Run one bare source with one input; time limits grow with `stretch`."""
         for name, usual in (("wall_s", WALL_S), ("cpu_s", CPU_S)):
             limits[name] = limits.get(name, usual) * self.stretch
         outcome = self.outcome(program(text, given, **limits))
@@ -66,7 +70,7 @@ class JavaDriver(RunnerProcess):
 
 
 def program(text: str, given: Input | None = None, **limits: Any) -> Program:
-    """One bare source, one input, short limits."""
+    """One bare source, with one input."""
     bounds = msgspec.convert({"wall_s": WALL_S, "cpu_s": CPU_S, **limits}, Limits)
     return Program((Source("", text),), inputs=(given or Input(),), limits=bounds)
 

@@ -1,5 +1,6 @@
 """A gateway on fakes whose tenant Ann has a learning platform."""
 
+from functools import cache
 from urllib.parse import urlencode
 
 import msgspec
@@ -7,6 +8,8 @@ import msgspec
 from twisted.internet.defer import execute
 
 from cluster.config import GatewaySettings
+from cluster.exercises.lti import keys
+from cluster.exercises.store.lti import read_key
 from tests.support.exercise_world import ExerciseWorld
 from tests.support.fake_gateway import header
 from tests.support.lti_platform import FORM, LearningPlatform
@@ -14,10 +17,15 @@ from tests.support.lti_platform import FORM, LearningPlatform
 TOOL = "https://tool.test"
 
 
+generate_key_once = cache(keys._generate)
+"""A new RSA key for each test would take longer than the test. The tests of real clusters generate theirs."""
+
+
 class LtiWorld(ExerciseWorld):
     def __init__(self, tenant="ann", vendor=LearningPlatform, **rules):
         self.platform = vendor(tenant=tenant, now=lambda: self.gateway.utc(), send=self.browse)
         super().__init__(msgspec.convert({"lti": self.platform.configure(TOOL)}, GatewaySettings), **rules)
+        self.gateway.store.do(lambda store: read_key(store.engine.execute, generate_key_once))
         self.id = self.exercise["id"]
         self.connect()
 

@@ -6,11 +6,11 @@ import os
 
 
 def java_settings() -> dict[str, object]:
-    """The section `java` of `node.yml`. Embedded clusters use the user's cache without a setting."""
+    """The section `java` of `node.yml`. Embedded clusters use the tests' cache without a setting."""
     return {"compiler_warmup_rounds": 1}
 
 
 def cache_settings() -> dict[str, object]:
-    """The settings with which a single runner uses the user's cache, or the directory `$PREPARED_JDK`."""
+    """The settings with which a single runner uses the tests' cache, or the directory `$PREPARED_JDK`."""
     directory = os.environ.get("PREPARED_JDK")
     return {"cache_directory": directory} if directory else {"user_cache": True}

@@ -6,29 +6,22 @@ import os
 import subprocess
 import zipfile
 from collections import Counter
-from collections.abc import Collection, Iterator
+from collections.abc import Iterator
 from contextlib import contextmanager
 from pathlib import Path
 
 import pytest
 
 from cluster.java.jdk.find import find
-from tests.hostile.rest import ARTIFACTS, Adopting, find_changes, more_than_rest, read_host
+from tests.hostile.rest import find_changes, more_than_rest, read_host
 from tests.support.java_driver import JavaDriver
+from tests.support.private_runner import Runner, start_private_runner
 
 HELLO = 'public class Hello { public String run() { return "hello"; } }'
 
 
 SCOPE = ("systemd-run", "--scope", "--quiet", "--property=Delegate=cpu memory pids", "--")
 """Command that executes the node in a control group of its own, which the node may divide."""
-
-
-class Runner(Adopting):
-    """A runner that remembers its state directory."""
-
-    def __init__(self, state: Path, **setup: object) -> None:
-        self.state = state
-        super().__init__(state, **setup)
 
 
 @pytest.fixture(scope="session", autouse=True)
@@ -78,11 +71,8 @@ def words_jar(tmp_path_factory: pytest.TempPathFactory) -> Path:
 
 
 @pytest.fixture(scope="session")
-def node(
-    tmp_path_factory: pytest.TempPathFactory, request: pytest.FixtureRequest, words_jar: Path
-) -> Iterator[Runner]:
+def node(request: pytest.FixtureRequest) -> Iterator[Runner]:
     """A process with a `JavaRunner` of one slot."""
-    state: Path = tmp_path_factory.mktemp("state")
     JavaDriver.stretch = JavaDriver.patience = request.config.getoption("--stretch", 1.0)
     required = ["namespaces"]
     if request.config.getoption("--delegated", False):
@@ -90,25 +80,22 @@ def node(
         required += ["seccomp", "cgroup2"]
     caps = {"wall_s": 60.0, "cpu_s": 5.0, "compile_s": 30.0}
     caps = {name: seconds * JavaDriver.stretch for name, seconds in caps.items()}
-    java = {"libraries": {"words": [str(words_jar)]}}
-    driver = Runner(state, slots=1, caps=caps, sandbox={"require": required}, java=java)
-    assert driver.start.started, driver.start.text
-    yield driver
-    assert driver.stop() == 0
-    assert [path.name for path in state.iterdir() if not ARTIFACTS.fullmatch(path.name)] == []
+    libraries = {}
+    # No main path uses the library, and JUnit's archives would have to be built again for it.
+    if request.config.option.markexpr != "quick":
+        libraries["words"] = [str(request.getfixturevalue("words_jar"))]
+    with start_private_runner(libraries, slots=1, caps=caps, sandbox={"require": required}) as runner:
+        yield runner
 
 
 @contextmanager
-def check_no_trace(node: Runner, ignored: Collection[str] = ()) -> Iterator[None]:
-    """Check after the block that the runner runs another program, and that the host is unchanged.
-
-    `ignored` names the parts of the host's state that other tests may change meanwhile.
-    """
-    before = read_host(node.pid, node.state)
+def check_no_trace(node: Runner) -> Iterator[None]:
+    """Check after the block that the runner runs another program, and that the host is unchanged."""
+    before = read_host(node.pid, node.directory)
     yield
     assert node.run(HELLO).value == b"hello"
     assert more_than_rest(node) == Counter()
-    changes = find_changes(before, read_host(node.pid, node.state))
-    lines = [f"{part}: {line}" for part in changes if part not in ignored for line in changes[part]]
+    changes = find_changes(before, read_host(node.pid, node.directory))
+    lines = [f"{part}: {line}" for part in changes for line in changes[part]]
     if lines:
         pytest.fail("the host has changed:\n" + "\n".join(lines))

@@ -3,13 +3,12 @@
 from __future__ import annotations
 
 from collections.abc import Iterator
-from pathlib import Path
 
 import pytest
 
-from cluster.gateway.store.sqlite import SqliteEngine
 from cluster.gateway.store.store import JobStore
 from tests.support.job_store import SETTINGS
+from tests.support.memory_engine import MemoryEngine
 from tests.support.postgres import needed
 from tests.support.postgres_store import gateway_fixture, server_fixture  # noqa: F401 (fixtures)
 
@@ -18,7 +17,7 @@ from tests.support.postgres_store import gateway_fixture, server_fixture  # noqa
 def jobs(request: pytest.FixtureRequest) -> Iterator[JobStore]:
     """An empty store, whose numbers agree with the tables at the end of every test."""
     if request.param == "sqlite":
-        jobs = JobStore(SqliteEngine(Path(":memory:"), SETTINGS))
+        jobs = JobStore(MemoryEngine(SETTINGS))
     else:
         jobs = request.getfixturevalue("gateway")()
     yield jobs
