@@ -192,10 +192,15 @@ class Live:
         return leader
 
     def metric(self, node: int, name: str, **labels: str) -> float:
-        """Return a value of a node's `/metrics`, as `read_metric` does."""
-        answer = self.request("GET", "/metrics", node=node)
-        assert answer.status == 200, answer
-        return read_metric(answer.text, name, **labels)
+        """Return a value of a node's `/metrics`, as `read_metric` does; fail if it never appears."""
+
+        def scrape() -> list[float]:
+            answer = self.request("GET", "/metrics", node=node)
+            assert answer.status == 200, answer
+            return [read_metric(answer.text, name, **labels)]
+
+        (value,) = eventually(scrape, f"node {node} has the metric {name}", retry_on=(LookupError,))
+        return value
 
     def run(
         self,

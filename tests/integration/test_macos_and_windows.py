@@ -52,14 +52,14 @@ def _start(system: str, script: Path, *arguments: str) -> subprocess.Popen[str]:
 
 @pytest.mark.parametrize("system", ["darwin", "win32"])
 def test_commands_and_client_work_without_what_only_linux_has(
-    shared: Live, tmp_path: Path, system: str
+    three_peers: Live, tmp_path: Path, system: str
 ) -> None:
     script, source = tmp_path / "commands.py", tmp_path / "Six.java"
     script.write_text(COMMANDS)
     source.write_text("class Six { public static void main(String[] a) { System.out.print(6 * 7); } }")
     (tmp_path / "1.in").write_text("")
     (tmp_path / "1.out").write_text("42")
-    process = _start(system, script, f"127.0.0.1:{shared.http_port}", str(source))
+    process = _start(system, script, f"127.0.0.1:{three_peers.http_port}", str(source))
     out, err = process.communicate(timeout=90)
     assert process.returncode == 0, err
     ran = json.loads(out)
@@ -68,19 +68,19 @@ def test_commands_and_client_work_without_what_only_linux_has(
     assert ran["client"] == "42"
     columns = ran["status"][1].splitlines()[0].split()
     assert columns[:6] == ["id", "role", "state", "status", "epoch", "slots"]
-    assert [row["id"] for row in json.loads(ran["status --json"][1])["nodes"]] == [0, 1]
+    assert [row["id"] for row in json.loads(ran["status --json"][1])["nodes"]] == [0, 1, 2, 3]
     assert ran["logs -n"][1].count("\n") == 1
     assert json.loads(ran["logs --json"][1])["node"] == 2
 
 
-def test_ctrl_c_on_windows_cancels_a_silent_program(shared: Live, tmp_path: Path) -> None:
+def test_ctrl_c_on_windows_cancels_a_silent_program(three_peers: Live, tmp_path: Path) -> None:
     script, source = tmp_path / "run.py", tmp_path / "Silent.java"
     script.write_text("import sys\nfrom cluster.cli import main\nmain(sys.argv[1:])")
     source.write_text(
         "class Silent { public static void main(String[] a) throws Exception {"
         ' System.out.println("begun"); Thread.sleep(1_000_000); } }'
     )
-    url = f"http://127.0.0.1:{shared.http_port}"
+    url = f"http://127.0.0.1:{three_peers.http_port}"
     process = _start("win32", script, "run", "--gateway", url, "--limit", "wall_s=60", str(source))
     assert process.stdout is not None
     assert process.stdout.readline() == "begun\n"

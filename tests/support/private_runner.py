@@ -2,12 +2,12 @@
 
 from __future__ import annotations
 
+import itertools
 import os
 import shutil
 import subprocess
-import tempfile
 from collections.abc import Iterator
-from contextlib import contextmanager
+from contextlib import ExitStack, contextmanager, suppress
 from functools import cache
 from pathlib import Path
 
@@ -47,29 +47,35 @@ class Runner(Adopting):
 
 @contextmanager
 def start_private_runner(libraries: dict[str, list[str]], **setup: object) -> Iterator[Runner]:
-    """Run a runner during the block, on a copy of the artifacts with which the last one started."""
-    template = Path(os.environ.get("PREPARED_JDK") or find_test_cache() / "-".join(["runner", *libraries]))
-    with tempfile.TemporaryDirectory(prefix="javacluster-") as name:
-        directory = Path(name)
-        directory.chmod(0o755)
-        with locked(find_test_cache()):
-            if not template.exists():
-                lend(template).chmod(0o755)
-            copy_artifacts(template, directory / "cache")
-            runner = Runner(directory, {"libraries": libraries}, **setup)
-            assert runner.start.started, runner.start.text
-            _update_template(template, directory / "cache")
+    """Run a runner during the block, and check that it ends cleanly."""
+    with _claim_directory("-".join(["runner", *libraries])) as directory:
+        shutil.rmtree(directory / "state", ignore_errors=True)
+        if not (directory / "cache").exists():
+            _seed_cache(directory / "cache")
+        runner = Runner(directory, {"libraries": libraries}, **setup)
+        assert runner.start.started, runner.start.text
         yield runner
         assert runner.stop() == 0
         assert list(runner.state.iterdir()) == []
 
 
-def _update_template(template: Path, prepared: Path) -> None:
-    """Keep what a runner has built, before any program has run. The next one checks each artifact again."""
-    if _read_checksums(template) != _read_checksums(prepared):
-        shutil.rmtree(template)
-        copy_artifacts(prepared, template)
+@contextmanager
+def _claim_directory(name: str) -> Iterator[Path]:
+    """Lock a directory that no runner uses. Later ones reuse it, as JUnit's archives depend on its path."""
+    with ExitStack() as claim:
+        for number in itertools.count():
+            directory = find_test_cache() / f"{name}-{number}"
+            directory.mkdir(exist_ok=True)
+            directory.chmod(0o755)
+            with suppress(BlockingIOError):
+                claim.enter_context(locked(directory.parent, f"{directory.name}.lock", wait=False))
+                break
+        yield directory
 
 
-def _read_checksums(directory: Path) -> dict[str, str]:
-    return {path.name: path.read_text() for path in directory.glob("*.sha256")}
+def _seed_cache(directory: Path) -> None:
+    if prepared := os.environ.get("PREPARED_JDK"):
+        copy_artifacts(Path(prepared), directory)
+    else:
+        lend(directory)
+    directory.chmod(0o755)

@@ -65,7 +65,7 @@ def words_jar(tmp_path_factory: pytest.TempPathFactory) -> Path:
     jar = base / "words.jar"
     with zipfile.ZipFile(jar, "w") as archive:
         for name, content in members.items():
-            # A `ZipInfo` has a fixed date. With equal bytes, all runners share one prepared JDK.
+            # A `ZipInfo` has a fixed date. With equal bytes, a runner can reuse its prepared JDK.
             archive.writestr(zipfile.ZipInfo(name), content)
     return jar
 
@@ -80,10 +80,11 @@ def node(request: pytest.FixtureRequest) -> Iterator[Runner]:
         required += ["seccomp", "cgroup2"]
     caps = {"wall_s": 60.0, "cpu_s": 5.0, "compile_s": 30.0}
     caps = {name: seconds * JavaDriver.stretch for name, seconds in caps.items()}
-    libraries = {}
-    # No main path uses the library, and JUnit's archives would have to be built again for it.
-    if request.config.option.markexpr != "quick":
-        libraries["words"] = [str(request.getfixturevalue("words_jar"))]
+    if request.config.option.markexpr == "quick":
+        # Its main paths run no unit test, and JUnit's archives take longer than all of them.
+        libraries = {"junit4": [], "junit5": [], "junit-vintage": []}
+    else:
+        libraries = {"words": [str(request.getfixturevalue("words_jar"))]}
     with start_private_runner(libraries, slots=1, caps=caps, sandbox={"require": required}) as runner:
         yield runner
 
