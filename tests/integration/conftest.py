@@ -51,7 +51,7 @@ def busy(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Live]:
         work__slots=1,
         work__queue_max=2,
         work__absence_s=2,
-        work__queue_timeout_s=30,
+        limits__wall_s=50,
     ) as live:
         eventually(lambda: live.info(4)["ready"], "the second gateway is ready")
         yield live

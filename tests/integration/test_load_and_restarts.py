@@ -5,6 +5,7 @@ from __future__ import annotations
 import contextlib
 import http.client
 import json
+import select
 import socket
 import subprocess
 import sys
@@ -18,9 +19,10 @@ import pytest
 import yaml
 
 from tests.integration.live import HELLO, Answer, Live, eventually, javacluster
+from tests.support.holds import Hold
 
 SLEEPER = """public class Sleeper {{
-  public String run() throws Exception {{ Thread.sleep({milliseconds}); return "{label}"; }}
+  public String run() throws Exception {{ {wait} return "{label}"; }}
 }}"""
 
 PEERS = 3
@@ -29,15 +31,18 @@ SLOTS = 2
 
 SECOND_GATEWAY = PEERS + 1
 QUEUE = 2
+CANCELLED_S = 20
+"""Less than the time limit and the queue timeout, which would also free a slot or a place."""
 
 
 class Client:
-    """A client that has sent a program and can leave at any moment."""
+    """A client that can leave at any moment. Without `wait`, its program runs until it asks for the answer."""
 
-    def __init__(self, cluster: Live, label: str, seconds: float, gateway: int = 0) -> None:
+    def __init__(self, cluster: Live, label: str, gateway: int = 0, *, wait: str = "") -> None:
         port = cluster.base_port + 10 * gateway + 3 if gateway else cluster.http_port
         self._connection = http.client.HTTPConnection("127.0.0.1", port, timeout=90)
-        source = SLEEPER.format(milliseconds=int(seconds * 1000), label=label)
+        self._hold = Hold()
+        source = SLEEPER.format(wait=wait or self._hold.statement, label=label)
         self._connection.request("POST", "/compileandrun", source, {"Content-Type": "text/x-java-source"})
 
     def done_sending(self) -> None:
@@ -50,32 +55,25 @@ class Client:
 
     def answer(self) -> Answer:
         with contextlib.closing(self._connection):
+            self._hold.release_until(lambda: select.select([self._connection.sock], [], [], 0)[0])
             response = self._connection.getresponse()
             headers = {name.lower(): value for name, value in response.getheaders()}
             return Answer(response.status, response.read().decode(), headers)
 
 
-def gauge(cluster: Live, name: str, node: int) -> float:
-    """A number of a node's metrics; 0 when it does not have it."""
-    for line in cluster.request("GET", "/metrics", node=node).text.splitlines():
-        if line.startswith(f"javacluster_{name} "):
-            return float(line.split()[1])
-    return 0.0
-
-
 def running(cluster: Live) -> int:
-    return int(sum(gauge(cluster, "slots_busy", node) for node in range(1, PEERS + 1)))
+    return int(sum(cluster.metric(node, "slots_busy") for node in range(1, PEERS + 1)))
 
 
 def queued(cluster: Live) -> int:
-    leader = cluster.leader()
-    return 0 if leader is None else int(gauge(cluster, "queue", leader))
+    leader, _epoch = cluster.led()
+    return int(cluster.metric(leader, "queue"))
 
 
 def test_clients_that_leave_free_their_slots_and_their_places(busy: Live) -> None:
-    occupants = [Client(busy, f"occupant {n}", 30) for n in range(SLOTS)]
+    occupants = [Client(busy, f"occupant {n}") for n in range(SLOTS)]
     eventually(lambda: running(busy) == SLOTS, "both slots are busy")
-    waiting = [Client(busy, f"waiting {n}", 30, SECOND_GATEWAY) for n in range(QUEUE)]
+    waiting = [Client(busy, f"waiting {n}", SECOND_GATEWAY) for n in range(QUEUE)]
     eventually(lambda: queued(busy) == QUEUE, "the queue is full")
 
     refused = busy.run(HELLO.format("one too many"))
@@ -84,19 +82,22 @@ def test_clients_that_leave_free_their_slots_and_their_places(busy: Live) -> Non
     assert "queue is full" in refused.text
 
     waiting[0].leave()
-    eventually(lambda: queued(busy) == QUEUE - 1, "its place in the queue is free (W9)")
+    eventually(lambda: queued(busy) == QUEUE - 1, "its place in the queue is free (W9)", CANCELLED_S)
     waiting[1].leave()
     eventually(lambda: queued(busy) == 0, "the queue is empty")
     assert running(busy) == SLOTS
     for occupant in occupants:
         occupant.leave()
-    eventually(lambda: running(busy) == 0, "the slots are free (W9)")
+    eventually(lambda: running(busy) == 0, "the slots are free (W9)", CANCELLED_S)
     assert busy.run(HELLO.format("after all left")).text == "Hello world! after all left"
 
 
 def asked(cluster: Live, label: str, seconds: float, tenant: str) -> Answer:
     """Send a tenant's program, as JSON."""
-    body = {"source": SLEEPER.format(milliseconds=int(seconds * 1000), label=label), "tenant": tenant}
+    body = {
+        "source": SLEEPER.format(wait=f"Thread.sleep({int(seconds * 1000)});", label=label),
+        "tenant": tenant,
+    }
     headers = {"Content-Type": "application/json"}
     return cluster.request("POST", "/v1/run", json.dumps(body).encode(), headers)
 
@@ -113,7 +114,7 @@ def test_ten_times_too_much_is_refused_honestly_or_answered_rightly(busy: Live) 
         for number in range(100):
             time.sleep(0.1)
             label = f"too much {number}"
-            source = SLEEPER.format(milliseconds=2000, label=label)
+            source = SLEEPER.format(wait="Thread.sleep(2000);", label=label)
             answers.append((label, pool.submit(busy.run, source)))
         got = [(label, answer.result()) for label, answer in answers]
     accepted = [(label, answer) for label, answer in got if answer.status == 200]
@@ -147,30 +148,30 @@ def test_one_tenants_flood_refuses_nobody_else(busy: Live) -> None:
 
 
 def test_a_client_that_is_only_done_sending_gets_its_answer(busy: Live) -> None:
-    listens, leaves = Client(busy, "still listens", 3), Client(busy, "leaves", 30)
+    listens, leaves = Client(busy, "still listens"), Client(busy, "leaves")
     eventually(lambda: running(busy) == SLOTS, "both run")
     listens.done_sending()
     leaves.done_sending()
     leaves.leave()
-    eventually(lambda: running(busy) == 1, "the slot of the one that left is free (W9)", 2.5)
+    eventually(lambda: running(busy) == 1, "the slot of the one that left is free (W9)", CANCELLED_S)
     assert listens.answer().text == "still listens"
 
 
 def test_a_gateways_death_cancels_its_jobs_and_nobody_elses(busy: Live) -> None:
-    doomed = Client(busy, "doomed", 40, SECOND_GATEWAY)
-    other = Client(busy, "other", 6)
+    doomed = Client(busy, "doomed", SECOND_GATEWAY)
+    other = Client(busy, "other")
     eventually(lambda: running(busy) == SLOTS, "both run")
     assert busy.command("kill", str(SECOND_GATEWAY)).code == 0
     with pytest.raises((ConnectionError, http.client.HTTPException)):
         doomed.answer()
-    eventually(lambda: running(busy) < SLOTS, "the job without a gateway is cancelled (W9)")
+    eventually(lambda: running(busy) < SLOTS, "the job without a gateway is cancelled (W9)", CANCELLED_S)
     assert other.answer().text == "other"
     eventually(lambda: running(busy) == 0, "nothing runs any longer")
     assert busy.command("start", str(SECOND_GATEWAY)).code == 0
 
     def answers_again() -> bool:
         with contextlib.suppress(OSError):
-            return Client(busy, "restarted", 0, SECOND_GATEWAY).answer().text == "restarted"
+            return Client(busy, "restarted", SECOND_GATEWAY).answer().text == "restarted"
         return False
 
     eventually(answers_again, "the gateway that was started again answers")
@@ -203,8 +204,8 @@ def test_a_worker_joins_a_running_cluster_and_adds_to_its_slots(busy: Live) -> N
     newcomer = 6
     with joined_worker(busy, newcomer):
         eventually(lambda: busy.rows().get(newcomer, {}).get("slots") == 1, "the gateway sees its slot", 60)
-        clients = [Client(busy, f"three at once {n}", 2) for n in range(SLOTS + 1)]
-        eventually(lambda: gauge(busy, "slots_busy", newcomer) == 1, "it is given a job")
+        clients = [Client(busy, f"three at once {n}") for n in range(SLOTS + 1)]
+        eventually(lambda: busy.metric(newcomer, "slots_busy") == 1, "it is given a job")
         assert [client.answer().text for client in clients] == [
             f"three at once {n}" for n in range(SLOTS + 1)
         ]
@@ -241,7 +242,8 @@ class Steady:
         said = ""
         while time.monotonic() - begin < 60:
             try:
-                answer = Client(self._cluster, label, 0.2, SECOND_GATEWAY if at % 2 else 0).answer()
+                gateway = SECOND_GATEWAY if at % 2 else 0
+                answer = Client(self._cluster, label, gateway, wait="Thread.sleep(200);").answer()
             except (OSError, http.client.HTTPException) as error:
                 at += 1
                 said = repr(error)

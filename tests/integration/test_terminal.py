@@ -62,8 +62,10 @@ def test_version_option_prints_what_the_command_prints(run):
     assert run("--version")[1].startswith(f"javacluster {__version__} ")
 
 
-def test_status_has_one_row_for_each_node(run):
-    status, screen = run("status")
+def test_status_has_one_row_for_each_node(three_peers, tmp_path):
+    command = (sys.executable, "-m", "cluster.cli", "status", "--directory", str(three_peers.directory))
+    with Terminal(*command, cwd=tmp_path, env={**os.environ, "COLUMNS": "80", "TERM": "dumb"}) as terminal:
+        status, screen = terminal.finish(), terminal.screen
     assert status == 0
     assert [line.split()[0] for line in screen.splitlines()[2:7]] == ["0", "1", "2", "3", "java:"]
     assert screen.count("junit5") == 1
