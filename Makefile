@@ -81,7 +81,7 @@ test-all: system $(VENV)/.development bundle ## also run the long tables, host f
 .PHONY: coverage
 coverage: system $(VENV)/.development bundle ## measure which lines `make test-all` runs, also in nodes; MARKERS=quick, PART=unit
 	$(CHECK_PARTS)
-	rm -rf build/coverage
+	rm -rf build/coverage && mkdir -p build/coverage
 	status=0; \
 	  PYTHONDONTWRITEBYTECODE= $(BIN)/coverage run -m pytest $(PARALLEL) $(PYTEST_OPTIONS) -m '$(MARKERS)' $(addprefix tests/,$(PART)) || status=$$?; \
 	  $(BIN)/coverage combine --quiet; $(BIN)/coverage report; exit $$status

@@ -12,6 +12,7 @@ import pytest
 
 from cluster.api.exercises import Enrolment, RulesAsked
 from cluster.client import Client
+from tests.hosts import promised_times
 from tests.hosts.changing_fleet import MACHINES, ChangingFleet
 from tests.hosts.fleet import HELLO, Fleet
 from tests.hosts.operations import MaintainedFleet
@@ -22,6 +23,12 @@ from tests.hosts.traffic import POINTS, PORT, SOLUTION, Address, Traffic, sendin
 JOURNAL_LINES = 40
 
 _fleet = Fleet()
+
+
+@pytest.fixture(scope="session", autouse=True)
+def _report_missed_times() -> Iterator[None]:
+    yield
+    assert not promised_times.missed, "\n".join(promised_times.missed)
 
 
 @pytest.fixture(scope="session")

@@ -14,6 +14,7 @@ from collections.abc import Callable
 from click.testing import CliRunner
 
 from cluster.cli import main
+from tests.hosts import promised_times
 from tests.hosts.fleet import ROOT, Fleet, eventually
 from tests.hosts.traffic import GIVE_UP_S, PORT, Address
 
@@ -41,7 +42,7 @@ class Stopwatch:
         step()
         seconds = time.monotonic() - self._since
         print(f"{self._event}: {what} after {seconds:.1f} s (load {os.getloadavg()[0]:.0f})")
-        assert seconds < limit_s, f"{self._event}: {what}"
+        promised_times.check(f"{self._event}: {what}", seconds, limit_s)
 
     def expect_status(self, fleet: Fleet, pattern: str, gateway: str = "") -> None:
         def is_shown() -> object:

@@ -14,7 +14,7 @@ import threading
 import time
 from collections.abc import Callable, Iterator, Sequence
 from contextlib import contextmanager
-from functools import cached_property
+from functools import cached_property, partial
 from pathlib import Path
 from typing import Any
 
@@ -22,6 +22,7 @@ import attrs
 import pytest
 
 from cluster.errors import ClusterError
+from tests.support import waiting
 
 ROOT = Path(__file__).resolve().parents[2]
 INVENTORY = str(ROOT / os.environ.get("HOSTS_INVENTORY", "inventory/vagrant"))
@@ -60,15 +61,7 @@ class Load:
     wrong: list[str] = attrs.Factory(list)
 
 
-def eventually(condition: Callable[[], Any], what: str, seconds: float = 120.0) -> Any:
-    """Return the value of `condition` once it is true; fail the test if that takes longer than `seconds`."""
-    deadline = time.monotonic() + seconds
-    while True:
-        if value := condition():
-            return value
-        left = deadline - time.monotonic()
-        assert left > 0, f"not within {seconds:g} s: {what}"
-        time.sleep(PAUSE_S)
+eventually = partial(waiting.eventually, pause_s=PAUSE_S)
 
 
 def ansible(

@@ -50,6 +50,7 @@ def test_nine_programs_a_dead_follower_a_dead_leader_nine_more(fleet: Fleet) -> 
         slow = [pool.submit(fleet.submit, SLOW.format(SLOW_MS, text)) for text in flying]
         eventually(lambda: any(row["running"] for row in fleet.info()["nodes"]), "a program runs", 30)
         fleet.run(leader, "systemctl kill --kill-whom=main -s KILL javacluster && systemctl stop javacluster")
+        assert not all(answer.done() for answer in slow), "no job was in flight"
         late = pool.submit(answers, fleet, more)
         assert fleet.leader(leader) != leader
         got = late.result()

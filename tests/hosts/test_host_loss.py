@@ -9,6 +9,7 @@ from concurrent.futures import ThreadPoolExecutor
 
 import pytest
 
+from tests.hosts import promised_times
 from tests.hosts.fleet import Fleet, eventually
 from tests.hosts.replicated import (
     ISOLATE,
@@ -59,8 +60,8 @@ def check_recovery(address: Address, fault: str) -> None:
     with ThreadPoolExecutor(2) as threads:
         curl_s, stored_job_s = threads.map(measure, (repeat_curl, address.run_stored_job))
     print(f"recovery from {fault}: curl {curl_s:.1f} s, stored job {stored_job_s:.1f} s")
-    assert curl_s < CURL_S
-    assert stored_job_s < STORED_JOB_S
+    promised_times.check(f"curl after {fault}", curl_s, CURL_S)
+    promised_times.check(f"a stored job after {fault}", stored_job_s, STORED_JOB_S)
 
 
 def test_power_loss_of_each_host_loses_nothing(

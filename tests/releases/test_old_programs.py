@@ -107,10 +107,12 @@ def test_example_scripts_print_the_same_with_old_and_new_client(cluster, version
         assert new == old, script.name
 
 
-@pytest.mark.parametrize("version", mark_releases(filter(select_tests, RELEASES)))
+@pytest.mark.parametrize("version", mark_releases(RELEASES))
 def test_black_box_tests_of_the_release_pass(cluster, clear_gateway, version, tmp_path):
+    tests = select_tests(version)  # too slow for the collection, which each process repeats
+    if not tests:
+        pytest.skip("later versions have the same tests")
     clear_gateway("tests", version)
-    tests = select_tests(version)
     failures, output = run_tests(source_of(RELEASES[version]), tests, cluster, tmp_path)
     runtimes = json.loads(cluster.request("GET", "/v1/runtimes").text)["runtimes"]
     jdks = {runtime["version"].partition(".")[0] for runtime in runtimes}

@@ -1,6 +1,5 @@
 """No command, flag, route, field, setting, metric, variable or documented import of a release has gone."""
 
-
 import pytest
 
 from tests.releases.exceptions import Failure, compare_failures
