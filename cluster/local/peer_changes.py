@@ -18,7 +18,8 @@ from cluster.config import load
 from cluster.errors import ConfigError, Unavailable
 from cluster.local.cluster import PEERS_MAX, LocalCluster
 from cluster.local.processes import wait_until
-from cluster.local.provision import rejoin_if_outdated
+from cluster.local.provision import store_missed_stamp
+from cluster.wire.voters import VoterList
 
 RELOAD_S = 20.0
 """How long a node may take to use its new `members`."""
@@ -53,9 +54,11 @@ def change_peers(
     added = sorted(set(ids) - present)
     removed = sorted(present - set(ids))
     if added:
-        change_voters(url, key, None, wait_s=wait_s, report=report)
+        voters = change_voters(url, key, None, wait_s=wait_s, report=report)
         cluster.set_peers(present | set(ids))
-    _reload_members(cluster, leaving=removed)
+    else:
+        voters = fetch_voters(url)
+    _reload_members(cluster, voters, leaving=removed)
     future_voters = set(ids) - set(fetch_voters(url).ids)
     for peer in cluster.start(*sorted(future_voters)) if future_voters else ():
         report(f"started peer {peer}")
@@ -64,7 +67,7 @@ def change_peers(
         cluster.stop(*removed)
         report(f"stopped peer {', '.join(map(str, removed))}")
         cluster.set_peers(ids)
-        _reload_members(cluster)
+        _reload_members(cluster, result)
     return result
 
 
@@ -80,7 +83,7 @@ def _list_running(cluster: LocalCluster) -> list[int]:
     return [process.id for process in cluster.processes() if process.pid]
 
 
-def _reload_members(cluster: LocalCluster, leaving: Collection[int] = ()) -> None:
+def _reload_members(cluster: LocalCluster, voters: VotersInfo, leaving: Collection[int] = ()) -> None:
     """Let the running nodes use the layout's peers, and prepare the stopped ones for them.
 
     A peer that is `leaving` may be hung, so nothing waits for it.
@@ -88,8 +91,9 @@ def _reload_members(cluster: LocalCluster, leaving: Collection[int] = ()) -> Non
     running = _list_running(cluster)
     for node in cluster.layout.ids():
         if node not in running:
-            if cluster.config_file(node).exists():
-                rejoin_if_outdated(load(cluster.config_file(node)))
+            if voters.stamped and cluster.config_file(node).exists():
+                voter_list = VoterList(voters.epoch, voters.version, voters.ids)
+                store_missed_stamp(load(cluster.config_file(node)), voter_list)
         elif node in leaving:
             cluster.kill(node, signal.SIGHUP)
         elif not wait_until(partial(_has_reloaded, cluster, node), RELOAD_S, RELOAD_RETRY_S):

@@ -24,6 +24,7 @@ from cluster.net.tls.ca import (
     issue,
 )
 from cluster.net.tls.identity import Identity
+from cluster.wire.voters import VoterList
 
 MANAGED = "# Ansible managed"
 """A line of each `node.yml` that Ansible wrote."""
@@ -162,3 +163,13 @@ def give_up_vote(config: NodeConfig) -> str:
     finally:
         store.close()
     return f"node {config.node} votes again when it has followed a leader for {config.timing.rejoin_s:g} s"
+
+
+def store_missed_stamp(config: NodeConfig, voter_list: VoterList) -> None:
+    """Give a stopped peer the leader's list if it missed the first stamp, to let it start with new peers."""
+    store = RecordStore(Path(config.state_directory))
+    try:
+        if store.has_other_voters(config.cluster, config.node, voters_hash(config.cluster, config.voters)):
+            store.store_voter_list(config.cluster, config.node, voter_list)
+    finally:
+        store.close()

@@ -48,6 +48,9 @@ def test_a_dead_peer_is_replaced_without_a_failed_request(tmp_path):
             assert refused.code == 78
             assert f"does not hear peer {dead}" in refused.err
             set_voters(live, (leader, follower, 4))
+            missed = json.loads((live.directory / f"node-{dead}/state/record.json").read_text())["record"]
+            assert missed["may_vote"], "a stopped peer gets the stamp without losing its vote"
+            assert missed["voter_list"][-1] == [1, 2, 3]
             eventually(lambda: live.info()["tolerated_failures"] == 1, "the new peer counts")
             assert live.command("kill", str(leader)).code == 0
             eventually(lambda: live.leader() in {follower, 4}, "the new peer's vote elects a leader")

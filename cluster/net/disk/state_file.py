@@ -19,10 +19,10 @@ from twisted.python.threadpool import ThreadPool
 
 from cluster.core.record import Record, encode_record
 from cluster.errors import EnvironmentFault, LocalProtocolError, StorageError
-from cluster.ids import MAX_BOOT
+from cluster.ids import MAX_BOOT, NodeId, voters_hash
 from cluster.net.clock import utc
 from cluster.net.disk.atomic_write import SECRET_MODE, Disk, make_directory, replace_file
-from cluster.wire.voters import get_stamp
+from cluster.wire.voters import VoterList, get_stamp
 
 T = TypeVar("T")
 
@@ -192,6 +192,17 @@ class RecordStore:
             EnvironmentFault: the node runs, or it has no valid record.
         """
         return self._reset_voters(cluster, node, voters, keeps_vote=False)
+
+    def store_voter_list(self, cluster: str, node: int, voter_list: VoterList) -> None:
+        """Give a stopped peer a list that it has missed, as a datagram would (R2). It keeps its vote.
+
+        Raises:
+            EnvironmentFault: the node runs, or it has no valid record.
+        """
+        self._take_lock()
+        stored = self._read(cluster, node, None)
+        voters = voters_hash(cluster, map(NodeId, voter_list.voters))
+        self._replace(msgspec.structs.replace(stored, voters=voters, voter_list=voter_list))
 
     def _reset_voters(self, cluster: str, node: int, voters: str, *, keeps_vote: bool) -> Record:
         self._take_lock()

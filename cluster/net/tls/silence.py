@@ -22,7 +22,7 @@ _RECEPTION_TIMES = struct.Struct("=52xII")
 
 def measure_silence_s(channel: Channel) -> float:
     """Return for how long neither data nor an acknowledgement has arrived; 0 without an open socket."""
-    transport = channel.transport.transport
+    transport: object = channel.transport.transport
     if not isinstance(transport, Connection) or not transport.connected:
         return 0.0
     info = transport.getHandle().getsockopt(socket.IPPROTO_TCP, socket.TCP_INFO, _RECEPTION_TIMES.size)
