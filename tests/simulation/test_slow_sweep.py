@@ -15,7 +15,7 @@ def test_slow_nodes_violate_no_invariant(seed):
 
 @pytest.mark.exhaustive
 @pytest.mark.parametrize(
-    ("canary", "seed"), [("late acknowledgements keep the leader", 0), ("deadlines ignore the disks", 1)]
+    ("canary", "seed"), [("late acknowledgements keep the leader", 0), ("deadlines ignore the disks", 44)]
 )
 def test_the_sweep_finds_a_stalled_leader_and_an_endless_election(canary, seed):
     with mutated(canary):

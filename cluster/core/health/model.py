@@ -320,7 +320,7 @@ def _explain_outage(observation: Observation, nodes: Mapping[NodeId, NodeHealth]
     if observation.is_leader_stalled:
         stall = f"leader {observation.leader} sends heartbeats, but does not respond to this gateway"
         causes = describe_faults(nodes.values(), SLOW_CAUSES)
-        return f"{stall} ({causes})" if causes else stall
+        return f"{stall} ({causes or 'check the round trip and the loss to its host'})"
     if not any(node.usable_slots for node in nodes.values()):
         workers = [node for node in nodes.values() if node.role is not Role.GATEWAY]
         return f"no node has a usable slot ({describe_faults(workers)})"
