@@ -14,6 +14,7 @@ from cluster.source.hidden_tests import blank_hidden_tests
 from cluster.source.java_text import find_imports, fingerprint
 from cluster.source.junit_source import find_tests
 from cluster.source.lexer import mask_code, normalize, strip_code, strip_comments
+from cluster.source.path_texts import find_path_texts
 from cluster.wire.jobs import Compilation, Diagnostic
 from tests.fuzz.target import Target, require
 
@@ -54,6 +55,8 @@ def scan(data: bytes) -> None:
     require(read_declarations(f"/* class X {{ */{source}") == declarations, "a comment changes nothing")
     strip_comments(source)
     has_top_level_main(source)
+    paths = find_path_texts([source], has_libraries=True)
+    require(paths.certain <= {*paths.read}, "a certain path is a possible one")
     _wrap(source)
     hint_for(source)
     _explain_as_error(source)
