@@ -10,6 +10,8 @@ from cluster.limits import MIB
 NAMED_MAX = 3
 """Files that a message names."""
 
+_KIB = 1024
+
 _CONTROL = re.compile("[\x00-\x08\x0b-\x1f\x7f-\x9f\u202a-\u202e\u2066-\u2069]")
 """Control characters and bidirectional overrides, except tabs and line feeds."""
 
@@ -29,6 +31,13 @@ def pluralize(count: int, noun: str) -> str:
 def number(value: float) -> str:
     """Write a number with as few digits as it needs."""
     return f"{value:.2f}".rstrip("0").rstrip(".")
+
+
+def format_size(size: int) -> str:
+    """Write a number of bytes: `12 B`, `1.5 KiB`, `6.2 MiB`."""
+    if size < _KIB:
+        return f"{size} B"
+    return f"{size / _KIB:.1f} KiB" if size < MIB else f"{size / MIB:.1f} MiB"
 
 
 def describe_limits(limits: Mapping[str, float]) -> str:

@@ -37,7 +37,11 @@ from cluster.wire.uses import UseReport
 from cluster.wire.windows import Display, Picture
 
 FILES_MAX = 100
-"""Files of one program in the drop-in interfaces and in `javacluster run`."""
+"""Files of one program in the drop-in interfaces."""
+COPIES_MAX = 3
+"""Data files that may be a `copy_of` the same one, so that a small request stays a small job."""
+EMPTY_FOLDER = ".javacluster-folder"
+"""For a data file of this name, the launcher creates only the folder."""
 PROGRAM_FILES_MAX = 2500
 """Files of one program in `/v1`, sources and data: 2,000 of a submission, and those of its assignment."""
 TESTS_MAX = 100
@@ -258,13 +262,18 @@ class TestInput(Asked, frozen=True):
 
 
 class DataAsked(Asked, frozen=True):
-    """A data file that is not text: its bytes in `base64`, or the `sha256` of an uploaded file."""
+    """A data file that is not text: its bytes in `base64`, or the `sha256` of an uploaded file.
+
+    Attributes:
+        copy_of: in a program's own `files`, the name of another data file there, which has the content.
+    """
 
     base64: (
         Annotated[str, Meta(description="Bytes in standard base64.", extra_json_schema=_IN_BASE64)]
         | UnsetType
     ) = UNSET
     sha256: Sha256 | UnsetType = UNSET
+    copy_of: Annotated[str, Meta(max_length=FILE_NAME_CHARACTERS_MAX)] | UnsetType = UNSET
 
 
 Files = Annotated[dict[FileName, str | DataAsked], Meta(min_length=1, max_length=PROGRAM_FILES_MAX)]

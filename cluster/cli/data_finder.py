@@ -1,33 +1,27 @@
-"""Finds the data files that a program names, where `java` would look for them: below the current folder."""
+"""Finds the data files that a program may read, where `java` would look for them.
+
+Files are below the current folder. Resources are also in the folder in which the sources' packages begin.
+"""
 
 from __future__ import annotations
 
 import os
 import posixpath
-import re
-import unicodedata
-from collections.abc import Collection, Iterable, Iterator, Sequence
+from collections.abc import Callable, Collection, Iterable, Iterator, Mapping, Sequence
 from contextlib import suppress
-from itertools import islice, pairwise
-from pathlib import Path, PurePosixPath
+from itertools import islice
+from pathlib import Path
 
-import attrs
-
-from cluster.api.schemas import DATA_NAME, FILE_NAME_CHARACTERS_MAX, FILES_MAX, SOURCE_ENDING
-from cluster.limits import MIB
+from cluster.api.schemas import FILE_NAME_CHARACTERS_MAX, FILES_MAX
+from cluster.cli.data_selection import CODE_ENDINGS, FoundData, Selection, is_visible
 from cluster.source.declarations import find_identifiers, read_declarations
-from cluster.source.lexer import scan_tokens
-
-FOUND_BYTES_MAX = 10 * MIB
-"""Bytes of all data files up to which files are added. In base64, they fit a gateway's default request."""
+from cluster.source.path_texts import PathTexts, Pattern
 
 ENTRIES_MAX = 10_000
 """Entries that are read in the search of one folder."""
 
-_PLACEHOLDER = ".keep"
-"""A request has only files, so this empty one creates the folder in which a program will write."""
-
-_CODE_ENDINGS = (SOURCE_ENDING, ".class")
+_CURRENT = Path()
+_MEDIA_ENDINGS = frozenset({".png", ".jpg", ".jpeg", ".gif", ".bmp", ".wav", ".au", ".aiff", ".mid"})
 _FILE_CLASSES = frozenset(
     {"File", "FileInputStream", "FileOutputStream", "FileReader", "FileWriter", "RandomAccessFile"}
     | {"Files", "Path", "Paths", "PrintWriter", "PrintStream", "getResource", "getResourceAsStream"}
@@ -37,136 +31,149 @@ _CREATIONS = frozenset({"createDirectory", "createFile", "CREATE_NEW"})
 _EXISTENCE_CHECKS = frozenset(
     {"exists", "notExists", "isDirectory", "isRegularFile", "deleteIfExists", "FileAlreadyExistsException"}
 )
-_DATA_NAME = re.compile(DATA_NAME)
-_CONCATENATION = re.compile(r"\s*+\+[^;,]{1,200}\+\s*")
-_CONVERSION = re.compile(r"%\d{0,3}[sd]")
-
-
-@attrs.frozen
-class FoundData:
-    """The files that a program names.
-
-    Attributes:
-        files: contents by path from the current folder.
-        withheld: named files and folders that exist, but are hidden, outside, or beyond the limits.
-    """
-
-    files: dict[str, bytes] = attrs.Factory(dict)
-    withheld: tuple[str, ...] = ()
-
-    def select_local(self) -> dict[str, bytes]:
-        """Return the files that exist here."""
-        return {path: data for path, data in self.files.items() if posixpath.basename(path) != _PLACEHOLDER}
-
-    def withhold_all(self) -> FoundData:
-        """Return what remains if none of the files can be sent."""
-        return FoundData(withheld=(*self.select_local(), *self.withheld))
 
 
 def uses_files(texts: Iterable[str]) -> bool:
-    """Whether sources use one of the JDK's ways to open a file."""
+    """Whether sources use one of the JDK's classes for files."""
     return any(not _FILE_CLASSES.isdisjoint(find_identifiers(text)) for text in texts)
 
 
-def is_sendable(name: str) -> bool:
-    """Whether a data file can have this path in the program's working directory."""
-    is_valid = len(name) <= FILE_NAME_CHARACTERS_MAX and _DATA_NAME.fullmatch(name) and name.isprintable()
-    return bool(is_valid) and "\\" not in name and not name.endswith(_CODE_ENDINGS)
-
-
 def find_data(
-    texts: Collection[str], arguments: Sequence[str], taken: Collection[str], used: int
+    sources: Mapping[Path, str],
+    texts: PathTexts,
+    selection: Selection,
+    confirm: Callable[[list[Path]], bool] = bool,
+    arguments: Sequence[str] = (),
 ) -> FoundData:
-    """Return the files that the sources' string literals or the program's arguments name.
+    """Return the files that a program's texts name.
 
     Args:
-        taken: paths that other files of the program have.
-        used: bytes of those files.
+        confirm: decides on the files of a folder or a pattern, unless one of the `arguments` names it.
     """
-    if any(map(_needs_empty_folder, texts)):
+    if not (texts.read or texts.written) or any(map(_needs_empty_folder, sources.values())):
         return FoundData()
-    literals, patterns = _read_literals(texts)
-    names = [name for name in dict.fromkeys([*arguments, *literals]) if _is_path(name)]
-    # A slash may begin a resource's name, or follow a computed folder.
-    paths = list(dict.fromkeys(posixpath.normpath(name.lstrip("/")) for name in names if name.strip("/")))
-    opens_files = uses_files(texts)
-    # A word such as "test" is rarely meant as a folder, unless the program works with files.
-    folders = [path for path in paths if opens_files and _is_visible(path) and os.path.isdir(path)]
-    packages = sorted({read_declarations(text).folder for text in texts} - {""})
-    selection = _Selection(taken, FOUND_BYTES_MAX - used)
-    for path in paths:
-        if os.path.isfile(path) and not selection.add([path]) and opens_files:
-            selection.withhold(path)
-    for folder in [*folders, *filter(os.path.isdir, packages)][:FILES_MAX]:
-        for path in paths:
-            if os.path.isfile(joined := posixpath.join(folder, path)):
-                selection.add([posixpath.normpath(joined)])
-    if opens_files:
-        for start, end in patterns:
-            if not selection.add(matches := _match_files(start, end)):
-                selection.withhold(*matches)
-        for folder in folders:
-            if (files := _list_folder(folder)) is None or not selection.add(files):
-                selection.withhold(folder)
-        for folder in dict.fromkeys([*folders, *map(posixpath.dirname, paths)]):
-            selection.create_folder(folder)
-    return FoundData(selection.files, tuple(selection.withheld))
+    search = _Search(sources.values(), texts, selection, confirm, arguments)
+    roots = [_CURRENT, *(_list_source_roots(sources) if texts.reads_resources else ())]
+    for step in (search.add_files, search.add_matches, search.add_folders, search.add_media):
+        for root in roots:
+            step(root)
+    search.create_folders()
+    written = {posixpath.basename(path) for path in _normalize(texts.written)}
+    rewritable = frozenset(path for path in selection.files if posixpath.basename(path) in written)
+    return FoundData(selection.files, selection.origins, tuple(selection.withheld), rewritable)
 
 
-class _Selection:
-    """Collects files within the limits."""
+class _Search:
+    """The steps of a search, with the most exact first, because a later one may meet the limits."""
 
-    def __init__(self, taken: Collection[str], room: int) -> None:
-        self.files: dict[str, bytes] = {}
-        self.withheld: dict[str, None] = {}
-        self._room = room
-        self._paths: set[str] = set()
-        self._folders: set[str] = set()
-        for path in taken:
-            self._reserve(path)
+    def __init__(
+        self,
+        sources: Collection[str],
+        texts: PathTexts,
+        selection: Selection,
+        confirm: Callable[[list[Path]], bool],
+        arguments: Sequence[str],
+    ) -> None:
+        self._texts = texts
+        self._selection = selection
+        self._confirm = confirm
+        self._arguments = set(_normalize(arguments))
+        self._paths = _normalize(texts.read)
+        self._likely = set(_normalize(text for text in texts.read if text in texts.certain or "/" in text))
+        self._uses_files = uses_files(sources)
+        packages = {read_declarations(text).folder for text in sources} if texts.reads_resources else set()
+        self._starts = sorted({"", *packages})[:FILES_MAX]
+        self._subfolders: list[str] = []
+        self._computed: list[str] = []
+        """The files that were found by a part of their path."""
 
-    def add(self, paths: Iterable[str]) -> bool:
-        """Add all of these files or none: with a part of them, a wrong result could look right."""
-        wanted = [path for path in paths if self._is_free(path)]
-        if len(self.files) + len(wanted) > FILES_MAX:
-            return False
-        contents = {}
-        room = self._room
-        try:
-            for path in wanted:
-                if not (is_sendable(path) and _is_visible(path)) or os.path.getsize(path) > room:
-                    return False
-                contents[path] = Path(path).read_bytes()
-                room -= len(contents[path])
-        except OSError:
-            return False
-        self._room = room
-        self.files |= contents
-        for path in contents:
-            self._reserve(path)
-        return True
+    def add_files(self, root: Path) -> None:
+        """Add the files whose path is one text, or a folder and a text."""
+        for path in self._paths:
+            if os.path.isfile(root / path) and not self._selection.add(root, [path]):
+                self._selection.withhold(root, path)
+        for folder in [*self._list_folders(root), *self._starts[1:]][:FILES_MAX]:
+            for path in self._paths:
+                if os.path.isfile(root / folder / path):
+                    self._selection.add(root, [posixpath.normpath(posixpath.join(folder, path))])
 
-    def withhold(self, *paths: str) -> None:
-        self.withheld |= dict.fromkeys(path for path in paths if not path.endswith(_CODE_ENDINGS))
+    def add_matches(self, root: Path) -> None:
+        """Add the files with computed names. A text such as `img/die` is the start of such a name."""
+        patterns = [found for found in self._texts.patterns if found.start.strip("./")]
+        patterns = [found for found in patterns if "." in found.end or "/" in found.start]
+        complete = {found.start for found in patterns}
+        starts = (text for text in self._texts.read if "/" in text.strip("./") and text not in complete)
+        patterns += [Pattern(text, "") for text in starts if not posixpath.splitext(text.rstrip("."))[1]]
+        for start, end in patterns[: 5 * FILES_MAX]:
+            for package in self._starts:
+                path = package + start.lstrip("/")
+                is_folder = os.path.isdir(root / path) and start in self._texts.read
+                if not (is_folder and (path.endswith("/") or not end)):
+                    self._add_group(root, _match_files(root, Pattern(path, end if "." in end else "")))
 
-    def create_folder(self, folder: str) -> None:
-        """Give the program a folder that exists here, even if none of its files is sent."""
-        path = f"{folder}/{_PLACEHOLDER}"
-        is_needed = folder not in self._folders and folder not in self.withheld and self._is_free(path)
-        is_allowed = is_sendable(path) and _is_visible(folder) and len(self.files) < FILES_MAX
-        if is_needed and is_allowed and os.path.isdir(folder):
-            self.files[path] = b""
-            self._reserve(path)
+    def add_folders(self, root: Path) -> None:
+        """Add the folders that a text names. A large one is hardly meant by a word that is in doubt."""
+        for folder in self._list_folders(root):
+            entries = _list_tree(root, folder)
+            files = [path for path in entries or () if _is_data(root / path)]
+            is_unlikely = len(files) > FILES_MAX and folder in self._paths and folder not in self._likely
+            confirm = bool if folder in self._arguments else self._confirm
+            if entries is None or is_unlikely or not self._selection.add(root, files, confirm):
+                self._selection.withhold(root, folder)
+                continue
+            self._computed += files
+            if root == _CURRENT:
+                self._subfolders += filter(os.path.isdir, [folder, *entries])
 
-    def _is_free(self, path: str) -> bool:
-        name = unicodedata.normalize("NFC", path)  # as the gateway compares names
-        parents = map(str, PurePosixPath(name).parents)
-        return name not in self._paths and name not in self._folders and self._paths.isdisjoint(parents)
+    def add_media(self, root: Path) -> None:
+        """Add the images or sounds for `name + ".png"`: those that a text names, or else all."""
+        endings = {end for start, end in self._texts.patterns if not start.strip("./")}
+        for ending in sorted(ending for ending in endings if ending.lower() in _MEDIA_ENDINGS):
+            files = [path for start in self._starts for path in _match_files(root, Pattern(start, ending))]
+            names = {path + ending for path in self._paths}
+            named = [path for path in files if posixpath.basename(path) in names]
+            is_explained = named or any(path.endswith(ending) for path in self._computed)
+            self._add_group(root, named if is_explained else files)
 
-    def _reserve(self, path: str) -> None:
-        name = unicodedata.normalize("NFC", path)
-        self._paths.add(name)
-        self._folders.update(map(str, PurePosixPath(name).parents))
+    def create_folders(self) -> None:
+        """Create the folders in which the program may write, and those that are empty here too."""
+        written = _normalize(self._texts.written)
+        outer = list(filter(os.path.isdir, written))[:FILES_MAX]
+        written += [posixpath.join(folder, path) for folder in outer for path in written]
+        folders = {*self._subfolders, *written, *map(posixpath.dirname, (*written, *self._paths))}
+        for folder in sorted(filter(os.path.isdir, folders), reverse=True):  # a subfolder creates its parents
+            self._selection.create_folder(folder)
+
+    def _list_folders(self, root: Path) -> list[str]:
+        # A word such as "test" is rarely meant as a folder, unless the program works with files.
+        words = [path for path in self._paths if self._uses_files or path in self._likely]
+        paths = (package + path for package in self._starts for path in words)
+        return [path for path in paths if os.path.isdir(root / path) and is_visible(root, path)]
+
+    def _add_group(self, root: Path, paths: Sequence[str]) -> None:
+        self._computed += paths
+        if not self._selection.add(root, paths, self._confirm if len(paths) > 1 else bool):
+            self._selection.withhold(root, *paths)
+
+
+def _normalize(texts: Iterable[str]) -> list[str]:
+    """Return the relative paths among texts. A slash may begin a resource, or follow a computed folder."""
+    names = (text.lstrip("/") for text in texts if len(text) <= FILE_NAME_CHARACTERS_MAX)
+    return list(dict.fromkeys(posixpath.normpath(name) for name in names if name and name.isprintable()))
+
+
+def _list_source_roots(sources: Mapping[Path, str]) -> list[Path]:
+    """Return the other folders of the class path. By its package, a source can claim any folder above it."""
+    roots = set()
+    for file, text in sources.items():
+        package = read_declarations(text).folder
+        folder = Path(os.path.abspath(file)).parent.as_posix()
+        root = Path(f"{folder}/".removesuffix(f"/{package}") or "/")
+        if Path.cwd() in root.parents:
+            roots.add(root.relative_to(Path.cwd()))
+        elif root.name == "src" and root != Path.cwd():
+            roots.add(root)
+    return sorted(root for root in roots if root.is_absolute() or is_visible(_CURRENT, str(root)))
 
 
 def _needs_empty_folder(text: str) -> bool:
@@ -177,67 +184,39 @@ def _needs_empty_folder(text: str) -> bool:
     return "Files" in names and not _CREATIONS.isdisjoint(names) and _EXISTENCE_CHECKS.isdisjoint(names)
 
 
-def _read_literals(texts: Iterable[str]) -> tuple[list[str], list[tuple[str, str]]]:
-    """Return the string literals, and both ends of computed names: `"day" + n + ".txt"`, `"day%d.txt"`."""
-    literals = []
-    patterns = []
-    for text in texts:
-        tokens = [token for token in scan_tokens(text) if token.text.startswith('"')]
-        literals += [token.text.strip('"') for token in tokens]
-        for first, second in pairwise(tokens):
-            if _CONCATENATION.fullmatch(text, first.end, second.start):
-                patterns.append((first.text.strip('"'), second.text.strip('"')))
-    for literal in literals:
-        if len(parts := _CONVERSION.split(literal)) > 1:
-            patterns.append((parts[0], parts[-1]))
-    # An ending alone names no file.
-    named = [(start, end) for start, end in dict.fromkeys(patterns) if start.strip("./") and "." in end]
-    return literals, [(start, end) for start, end in named if _is_path(start + end)][:FILES_MAX]
-
-
-def _is_path(text: str) -> bool:
-    return 0 < len(text) <= FILE_NAME_CHARACTERS_MAX and text.isprintable()
-
-
-def _is_visible(path: str) -> bool:
-    """Whether a path is below the current folder and not hidden, also once its links are followed."""
-    root = Path(os.path.realpath(os.curdir))
-    target = Path(os.path.realpath(path))
-    if target == root or not target.is_relative_to(root):
-        return False
-    return not any(part.startswith(".") for part in (*Path(path).parts, *target.relative_to(root).parts))
-
-
-def _match_files(start: str, end: str) -> list[str]:
-    """Return the files of one folder whose paths have this start and this end."""
-    folder, prefix = posixpath.split(start.lstrip("/"))
+def _match_files(root: Path, pattern: Pattern) -> list[str]:
+    """Return the files whose paths have this start and this end. Subfolders count if one has a slash."""
+    folder, prefix = posixpath.split(pattern.start)
+    is_deep = bool(prefix) and ("/" in pattern.end or bool(folder.strip(".")))
     paths = []
-    with suppress(OSError), os.scandir(folder or os.curdir) as entries:
+    with suppress(OSError, ValueError), os.scandir(root / folder) as entries:
         for entry in islice(entries, ENTRIES_MAX):
-            if entry.name.startswith(prefix) and entry.name.endswith(end) and _is_data(entry):
-                paths.append(posixpath.normpath(posixpath.join(folder, entry.name)))
-    return sorted(paths)
+            if entry.name.startswith(prefix) and not entry.name.startswith("."):
+                path = posixpath.normpath(posixpath.join(folder, entry.name))
+                descends = is_deep and entry.is_dir(follow_symlinks=False)
+                paths += (_list_tree(root, path) or []) if descends else [path]
+    return sorted(path for path in paths if path.endswith(pattern.end) and _is_data(root / path))
 
 
-def _list_folder(folder: str) -> list[str] | None:
-    """Return the data files below a folder; None if it has too many entries, or can't be read."""
+def _list_tree(root: Path, folder: str) -> list[str] | None:
+    """Return the visible entries below a folder; None if there are too many, or it is unreadable."""
 
-    def walk() -> Iterator[os.DirEntry[str]]:
+    def walk() -> Iterator[str]:
         pending = [folder]
         while pending:
-            with os.scandir(pending.pop()) as entries:
-                for entry in entries:
-                    yield entry
-                    if entry.is_dir(follow_symlinks=False) and not entry.name.startswith("."):
-                        pending.append(entry.path)
+            parent = pending.pop()
+            with os.scandir(root / parent) as entries:
+                for entry in (entry for entry in entries if not entry.name.startswith(".")):
+                    yield f"{parent}/{entry.name}"
+                    if entry.is_dir(follow_symlinks=False):
+                        pending.append(f"{parent}/{entry.name}")
 
     try:
-        found = list(islice(walk(), ENTRIES_MAX + 1))
-        paths = sorted(Path(entry.path).as_posix() for entry in found if _is_data(entry))
+        paths = sorted(islice(walk(), ENTRIES_MAX + 1))
     except OSError:
         return None
-    return paths if len(found) <= ENTRIES_MAX else None
+    return paths if len(paths) <= ENTRIES_MAX else None
 
 
-def _is_data(entry: os.DirEntry[str]) -> bool:
-    return not entry.name.startswith(".") and not entry.name.endswith(_CODE_ENDINGS) and entry.is_file()
+def _is_data(file: Path) -> bool:
+    return not file.name.endswith(CODE_ENDINGS) and os.path.isfile(file)

@@ -25,6 +25,7 @@ from cluster.assessment.scoring.grades import Grade
 from cluster.assessment.tasks.result_cache import Store
 from cluster.cli import grade_output as output
 from cluster.cli import grade_package
+from cluster.cli.assignment_files import announce_assignment
 from cluster.cli.csv_files import decimal_option, select_dialect
 from cluster.cli.exercises.class_lists import id_option, load_for_grading
 from cluster.cli.exercises.stored_submissions import fetch_work, print_differences, select_counted
@@ -166,6 +167,7 @@ def grade(
     elif check:
         output.print_files(model)
     gateway = ",".join(gateways) or (target and target.link.gateway) or local_cluster(directory).gateway_url
+    announce_assignment(model)
     if check and model.problem:
         ctx.exit(_check_package(gateway, model, model.problem, folder, again=again))
     if check:

@@ -11,7 +11,8 @@ from collections.abc import Iterator, Sequence
 from pathlib import Path
 
 from cluster.api.schemas import FILES_MAX, ProgramResult
-from cluster.cli.data_finder import is_sendable, uses_files
+from cluster.cli.data_finder import uses_files
+from cluster.cli.data_selection import is_sendable
 from cluster.cli.program_forms import Form
 from cluster.cli.sources import common_names
 
@@ -55,7 +56,7 @@ def explain_missing_data(
         additions[name] = local
     del hints[_NAMES_SHOWN:]
     if additions:
-        hints.append(_format_command(additions, files, arguments))
+        hints.append(_explain_additions(additions, files, arguments))
     return hints
 
 
@@ -82,16 +83,21 @@ def _explain_unsendable(name: str) -> str:
     )
 
 
-def _format_command(additions: dict[str, Path], files: Sequence[Path], arguments: Sequence[str]) -> str:
+def format_command(arguments: Sequence[str], additions: Sequence[str]) -> str:
+    """Return the command line of `javacluster run` with further words before the program's arguments."""
+    end = arguments.index("--") if "--" in arguments else len(arguments)
+    words = ["javacluster", "run", *arguments[:end], *additions, *arguments[end:]]
+    return subprocess.list2cmdline(words) if os.name == "nt" else shlex.join(words)
+
+
+def _explain_additions(additions: dict[str, Path], files: Sequence[Path], arguments: Sequence[str]) -> str:
     """Return the hint with the command line that also sends these files."""
     places = common_names([Path(os.path.abspath(file)) for file in (*additions.values(), *files)])
     moved = [
         f'"{name}" as "{place}"' for name, place in zip(additions, places, strict=False) if name != place
     ]
-    end = arguments.index("--") if "--" in arguments else len(arguments)
     paths = [f"./{path}" if str(path).startswith("-") else str(path) for path in additions.values()]
-    words = ["javacluster", "run", *arguments[:end], *paths, *arguments[end:]]
-    command = subprocess.list2cmdline(words) if os.name == "nt" else shlex.join(words)
+    command = format_command(arguments, paths)
     listed = ", ".join(list(additions)[:_NAMES_SHOWN]) + (", …" if len(additions) > _NAMES_SHOWN else "")
     change = f"open {', '.join(moved)}, and " if moved else ""
     return f"hint: the program did not get {listed}. To send it, {change}use:\n  {command}"

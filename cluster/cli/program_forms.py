@@ -19,10 +19,12 @@ import click
 from msgspec import UNSET
 from msgspec.structs import replace
 
-from cluster.api.requests import encode_base64, encode_files
+from cluster.api.requests import Content, encode_base64, encode_data
 from cluster.api.schemas import SOURCE_ENDING, DataAsked, ProgramResult, RunRequest
+from cluster.cli.announcements import Announcer, describe_largest, select_named
 from cluster.cli.class_path import build_class_path, select_jars, select_unnamed
-from cluster.cli.data_finder import FoundData, find_data
+from cluster.cli.data_finder import find_data
+from cluster.cli.data_selection import FoundData, Selection
 from cluster.cli.project_additions import find_project, list_source_roots, resolve_libraries
 from cluster.cli.project_resources import Resources, find_providers, read_resources
 from cluster.cli.source_finder import choose_start, find_sources
@@ -47,10 +49,34 @@ from cluster.source.declarations import (
     is_class_name,
     read_declarations,
 )
+from cluster.source.path_texts import PathTexts, find_path_texts
 from cluster.wire.jobs import Verdict
 
 _RESOURCES_JAR = "project-resources.jar"
 _UNFIT = (HTTPStatus.REQUEST_ENTITY_TOO_LARGE, HTTPStatus.UNPROCESSABLE_ENTITY)
+
+
+@attrs.frozen
+class Origins:
+    """The local files behind a form's further sources, its class path and its project's resources."""
+
+    sources: Sequence[Path] = ()
+    jars: Sequence[Path] = ()
+    resources: Sequence[Path] = ()
+
+
+@attrs.frozen
+class DataSearch:
+    """The options for the search of data files.
+
+    Attributes:
+        arguments: those of the program.
+        has_libraries: the command asks for libraries of the cluster.
+    """
+
+    is_enabled: bool = True
+    arguments: Sequence[str] = ()
+    has_libraries: bool = False
 
 
 @attrs.frozen
@@ -63,6 +89,7 @@ class Form:
         start: the request's fields for its entry point.
         jars: the files that `program` names by hash.
         found: the data files that the program names itself.
+        added: the contents of all data files that the command line does not name.
     """
 
     texts: Mapping[str, str]
@@ -70,6 +97,8 @@ class Form:
     start: RunRequest
     jars: Mapping[str, LocalJar] = attrs.Factory(dict)
     found: FoundData = attrs.Factory(FoundData)
+    origins: Origins = attrs.field(factory=Origins, eq=False)
+    added: Mapping[str, bytes] = attrs.field(factory=dict, eq=False)
 
 
 class ProgramForms:
@@ -89,9 +118,10 @@ class ProgramForms:
         tests: Sequence[Path] = (),
         *,
         main_class: str = "",
-        arguments: Sequence[str] = (),
+        search: DataSearch,
+        announcer: Announcer,
     ) -> None:
-        """Read the sources; `tests` are left out, `arguments` are the program's, and the rest are options.
+        """Read the sources; `tests` are left out, and the rest are options.
 
         Raises:
             JobError: there is no source, or one can't be read.
@@ -108,7 +138,8 @@ class ProgramForms:
         self._jars = jars
         self._coordinates = coordinates
         self._main_class = main_class
-        self._arguments = arguments
+        self._search = search
+        self._announcer = announcer
         self._tests = set(map(os.path.realpath, tests))
         self.files = [
             file for file in files_of(given, self.project) if os.path.realpath(file) not in self._tests
@@ -128,18 +159,32 @@ class ProgramForms:
             raise JobError(f"{self.sources[0]}: the file is empty: save your program in the editor first")
         self._by_file = dict(zip(self.sources, self._texts.values(), strict=True))
         self._named = {file: text for file, text in self._by_file.items() if file in given}
+        announcer.skip([*jars, *select_named(self.files, given)])
 
     @property
     def texts(self) -> Mapping[Path, str]:
         """The text of each of the `sources`."""
         return self._by_file
 
-    def run(self, send: Callable[[Form], ProgramResult]) -> tuple[Form, ProgramResult]:
+    def list_files(self, form: Form | None = None) -> list[Path]:
+        """Return all local files of a form, by default of the complete one."""
+        form = form or self._build_complete(self.project)
+        origins = form.origins
+        return [
+            *self.files,
+            *origins.sources,
+            *origins.jars,
+            *origins.resources,
+            *form.found.origins.values(),
+        ]
+
+    def run(self, transmit: Callable[[Form], ProgramResult]) -> tuple[Form, ProgramResult]:
         """Return the form that compiles, and its result; if none does, those of the complete form.
 
         Raises:
             JobError: the complete form can't be built or is rejected, and no other one compiles.
         """
+        send = partial(self._announce_and_send, transmit)
         form: Form | None = None
         try:
             form = self._build_complete(self.project)
@@ -152,6 +197,17 @@ class ProgramForms:
         if _has_compiled(result) or self._has_found_subject(form):
             return form, result
         return self._try_smaller(form, send, result.message) or (form, result)
+
+    def _announce_and_send(self, transmit: Callable[[Form], ProgramResult], form: Form) -> ProgramResult:
+        for files in (form.origins.sources, form.origins.jars, self.list_files(form)):
+            self._announcer.announce(files)
+        try:
+            return transmit(form)
+        except Rejected as error:
+            if error.status != HTTPStatus.REQUEST_ENTITY_TOO_LARGE:
+                raise
+            detail = f"{error.detail.rstrip('.')}. {describe_largest(self.list_files(form))}"
+            raise Rejected(error.status, detail, error.path) from error
 
     def _has_found_subject(self, form: Form) -> bool:
         """Whether the classes under test are among the added sources.
@@ -180,10 +236,14 @@ class ProgramForms:
         names_build = any(path.name in BUILD_FILES for path in self._given)
         libraries = resolve_libraries(trusted, sources) if trusted and not names_build else []
         class_path = build_class_path([*self._jars, *jars], self._coordinates, self._given, libraries)
+        paths = self._find_path_texts(texts, has_jars=bool(class_path))
         resources = Resources()
         if project:
-            resources = read_resources(project, sources, texts.values(), class_path, is_protected=not trusted)
-        data = {**resources.data, **read_data(self.files, [*self.sources, *jars]), **resources.output}
+            resources = read_resources(
+                project, sources, texts.values(), class_path, paths, is_protected=not trusted
+            )
+        named_data = read_data(self.files, [*self.sources, *jars])
+        data = {**resources.data, **named_data, **resources.output}
         local: dict[str, LocalJar] = {}
         names = common_names([Path(os.path.abspath(file)) for file in self.files])
         uploads = hash_jars(
@@ -193,18 +253,29 @@ class ProgramForms:
         if resources.folders:  # first, as the resources of a build precede its dependencies
             resources_jar = DataAsked(base64=encode_base64(resources.create_jar()))
             by_name = {_RESOURCES_JAR: resources_jar, **by_name}
-        found_data = self._find_data(texts, data, [*uploads, *resources.list_names()])
+        taken = [*texts, *data, *uploads, *resources.list_names()]
+        others = {*self.files, *resources.origins} - {*self.sources, *jars}
+        found_data = self._find_data(self._by_file | needed, paths, Selection(taken, others))
         program = self._create_program(texts, found_data.files | data, uploads)
         program = replace(program, jars=by_name or UNSET)
         named = self._named or (self._by_file if needed else {})
-        return Form(texts, program, choose_start(named, needed, self._by_file), local, found_data)
+        start = choose_start(named, needed, self._by_file)
+        origins = Origins(list(needed), class_path, resources.origins)
+        added = {
+            name: content for name, content in (found_data.files | data).items() if name not in named_data
+        }
+        return Form(texts, program, start, local, found_data, origins, added)
 
-    def _find_data(self, texts: Mapping[str, str], data: Mapping[str, bytes], taken: list[str]) -> FoundData:
-        if self._tests:  # somebody else's program must not choose among the files beside protected tests
+    def _find_path_texts(self, texts: Mapping[str, str], *, has_jars: bool) -> PathTexts:
+        search = self._search
+        arguments = search.arguments if search.is_enabled else ()
+        return find_path_texts(texts.values(), arguments, has_libraries=has_jars or search.has_libraries)
+
+    def _find_data(self, sources: Mapping[Path, str], paths: PathTexts, selection: Selection) -> FoundData:
+        # Somebody else's program must not choose among the files beside protected tests.
+        if self._tests or not self._search.is_enabled:
             return FoundData()
-        return find_data(
-            texts.values(), self._arguments, [*texts, *data, *taken], sum(map(len, data.values()))
-        )
+        return find_data(sources, paths, selection, self._announcer.confirm, self._search.arguments)
 
     def _read_providers(
         self, project: Project, found: Mapping[Path, str], roots: Sequence[Path]
@@ -264,9 +335,11 @@ class ProgramForms:
     def _build_plain(self) -> Form:
         """Return the form with only the named files and their data, and an empty class path."""
         data = read_data(self.files, self.sources)
-        found = self._find_data(self._texts, data, [])
+        selection = Selection([*self._texts, *data], {*self.files} - {*self.sources})
+        found = self._find_data(self._by_file, self._find_path_texts(self._texts, has_jars=False), selection)
         program = self._create_program(self._texts, found.files | data, {})
-        return Form(self._texts, program, choose_start(self._named, {}, self._by_file), found=found)
+        start = choose_start(self._named, {}, self._by_file)
+        return Form(self._texts, program, start, found=found, added=found.files)
 
     def _add_sources(self, needed: Mapping[Path, str]) -> dict[str, str]:
         if not needed:
@@ -288,7 +361,7 @@ class ProgramForms:
         source file keeps it, because its class is named after the file. A file without a public class does
         too, for its stack traces.
         """
-        data = {**encode_files(files), **uploads}
+        data = {name: _encode_file(content) for name, content in files.items()} | dict(uploads)
         if len(texts) > 1:
             return RunRequest(files={**texts, **data})
         ((name, text),) = texts.items()
@@ -302,6 +375,11 @@ class ProgramForms:
 def has_piped_source(given: Sequence[Path]) -> bool:
     """Whether the arguments ask for a source on standard input. A file named `-` takes precedence."""
     return STANDARD_INPUT in given and not STANDARD_INPUT.exists()
+
+
+def _encode_file(data: bytes) -> Content:
+    """Encode a data file. Silence in a sound is valid UTF-8, but JSON needs six bytes for each zero."""
+    return DataAsked(base64=encode_base64(data)) if b"\0" in data else encode_data(data)
 
 
 def _can_name_compact_class(name: str, text: str) -> bool:

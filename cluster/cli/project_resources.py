@@ -15,13 +15,13 @@ from pathlib import Path
 import attrs
 import click
 
-from cluster.api.schemas import SOURCE_ENDING
+from cluster.api.schemas import EMPTY_FOLDER, SOURCE_ENDING
 from cluster.cli.project_additions import select_modules
 from cluster.cli.sources import read_files
 from cluster.projects.data_files import SERVICES, NamedPaths, list_providers
 from cluster.projects.model import Project
 from cluster.source.declarations import read_declarations
-from cluster.source.java_text import find_literals
+from cluster.source.path_texts import PathTexts
 
 _WORKING_DIRECTORY = "/tmp/"  # noqa: S108 (the sandbox's own)
 
@@ -34,11 +34,13 @@ class Resources:
         data: files that a data file of the command line replaces.
         output: the contents of the `folders`.
         folders: further folders of the class path.
+        origins: the local files and empty folders behind `data` and `output`.
     """
 
     data: Mapping[str, bytes] = attrs.Factory(dict)
     output: Mapping[str, bytes] = attrs.Factory(dict)
     folders: tuple[str, ...] = ()
+    origins: tuple[Path, ...] = ()
 
     def list_names(self) -> list[str]:
         """Return the names on the class path, where a data file of the same name would come first."""
@@ -78,16 +80,19 @@ def read_resources(
     sources: Collection[Path],
     texts: Collection[str],
     jars: Sequence[Path],
+    paths: PathTexts,
     *,
     is_protected: bool,
 ) -> Resources:
     """Return the resources of the sources' modules.
 
-    Data files among the sources count only if the code names them: such a folder may hold anything.
+    Data files among the sources count only if the code may read them: such a folder may hold anything.
     Protected tests trust the jars of the class path, so their program gets its resources as data files.
     """
     layout = project.layout
-    named = NamedPaths({literal for text in texts for literal in find_literals(text)}, ())
+    named = NamedPaths(paths.read, ())
+    written = NamedPaths(paths.written, ())
+    empty: dict[str, Path] = {}
     data: dict[str, Path] = {}
     output: dict[str, Path] = {}
     folders = set()
@@ -100,14 +105,18 @@ def read_resources(
             data[name] = project.folder / path
         if named.find_folder(layout.in_module(path)):
             data[layout.in_module(path)] = project.folder / path
+        for place in {layout.in_module(path), *(() if layout.is_resource(path) else (name,))} - data.keys():
+            if folder := written.find_folder(place):
+                empty[folder + EMPTY_FOLDER] = project.folder / path.removesuffix(place) / folder
     contents = read_files(data | output)
     for path, file in (data | output).items():
         if SERVICES in path:
             contents[path] = _remove_missing_providers(file, contents[path], texts, jars)
     return Resources(
-        {path: contents[path] for path in data},
+        {path: contents[path] for path in data} | dict.fromkeys(empty, b""),
         {path: contents[path] for path in output},
         tuple(folder for folder in layout.output_folders if folder in folders),
+        (*data.values(), *output.values(), *empty.values()),
     )
 
 

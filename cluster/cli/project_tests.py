@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import re
-from collections.abc import Iterable, Mapping
+from collections.abc import Callable, Iterable, Mapping
 from pathlib import Path
 
 import attrs
@@ -15,7 +15,11 @@ from cluster.projects.data_files import NamedPaths, is_document
 from cluster.projects.model import Module, Project
 from cluster.source.declarations import read_declarations
 from cluster.source.java_text import expected_path, find_literals, find_words
+from cluster.source.path_texts import can_open_files
 from cluster.source.usage import find_used
+
+_READ_IMPLICITLY = ("META-INF/", "junit-platform.properties")
+"""The JDK and JUnit look for these on the class path, which has the working directory."""
 
 
 @attrs.frozen
@@ -27,6 +31,7 @@ class ModuleFiles:
         data: resources, both on the class path and at their paths in the module, and other data files.
         class_path: the project's jars and the module's resolved dependencies.
         origins: the file of each source and test.
+        data_origins: the files behind `data`.
     """
 
     sources: Mapping[str, str]
@@ -34,10 +39,21 @@ class ModuleFiles:
     data: Mapping[str, bytes]
     class_path: list[Path]
     origins: Mapping[str, Path]
+    data_origins: tuple[Path, ...] = ()
 
 
-def read_module_files(project: Project, module: Module) -> ModuleFiles:
+def read_module_files(
+    project: Project,
+    module: Module,
+    *,
+    has_libraries: bool = True,
+    confirm: Callable[[list[Path]], bool] = bool,
+) -> ModuleFiles:
     """Read a module. Warnings about encodings and unresolved dependencies go to standard error.
+
+    Args:
+        has_libraries: the command may add some, which may open any file.
+        confirm: decides on the data files that are no resources.
 
     Raises:
         JobError: a file can't be read, or the data files are too large.
@@ -54,6 +70,13 @@ def read_module_files(project: Project, module: Module) -> ModuleFiles:
     for name in (path.removeprefix(module.folder) for path in module.data):
         if (is_document(name) or name.endswith(".jar")) and not named.has(name):
             del data[name]
+    class_path = resolve_module(project, module, *used)
+    loose = [name for path in module.data if (name := path.removeprefix(module.folder)) in data]
+    loose = [name for name in loose if not name.startswith(_READ_IMPLICITLY)]
+    is_needed = bool(loose) and (has_libraries or bool(class_path) or can_open_files(texts.values()))
+    if not (is_needed and confirm([project.folder / data[name] for name in loose])):
+        for name in loose:
+            del data[name]
     for resources in (*(each.resources for each in used), module.resources, module.test_resources):
         data |= resources
     for path in (*module.resources.values(), *module.test_resources.values()):
@@ -64,8 +87,9 @@ def read_module_files(project: Project, module: Module) -> ModuleFiles:
         {names[path]: text for path, text in texts.items() if path not in tests},
         {names[path]: texts[path] for path in module.tests},
         read_files({name: project.folder / path for name, path in data.items()}),
-        resolve_module(project, module, *used),
+        class_path,
         {name: project.folder / path for path, name in names.items()},
+        tuple(project.folder / path for path in data.values()),
     )
 
 

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import os
 import secrets
-from collections.abc import Mapping, Sequence
+from collections.abc import Iterable, Mapping, Sequence
 from pathlib import Path, PureWindowsPath
 
 import click
@@ -12,6 +12,7 @@ import click
 from cluster.api.returned_files import describe_omission, is_valid_name
 from cluster.api.schemas import ProgramResult
 from cluster.errors import EnvironmentFault
+from cluster.wire.jobs import Verdict
 
 
 def choose_return_files(folder: Path | None, patterns: Sequence[str]) -> bool | tuple[str, ...]:
@@ -23,23 +24,35 @@ def choose_return_files(folder: Path | None, patterns: Sequence[str]) -> bool | 
     return tuple(Path(pattern).as_posix() for pattern in patterns) or True
 
 
-def save_files(result: ProgramResult, folder: Path, found: Mapping[str, bytes] | None = None) -> None:
+def save_files(
+    result: ProgramResult,
+    folder: Path,
+    added: Mapping[str, bytes] | None = None,
+    rewritable: Iterable[str] = (),
+) -> None:
     """Write the returned files, and report each one on standard error.
 
-    `found` are the files that the program got because it names them. It may have written one again with the
-    same content, which a run does not return, so these are saved too.
+    Args:
+        added: the files that the command has sent unasked. An unchanged one never replaces a file.
+        rewritable: those that the program may have written with the same content, which a run doesn't return.
 
     Raises:
         EnvironmentFault: some files could not be written; the others are saved.
     """
+    added = added or {}
     failures = []
     for run in result.runs:
         left_out = {omitted.name for omitted in run.files_omitted or ()}
-        files = {name: data for name, data in (found or {}).items() if name not in left_out}
+        files = {
+            name: added[name] for name in rewritable if run.verdict is Verdict.OK and name not in left_out
+        }
         files |= {file.name: file.data for file in run.files or ()}
         for name, data in sorted(files.items()):
             try:
-                click.echo(f"saved {save_file(name, data, folder)}", err=True)
+                if added.get(name) == data and os.path.lexists(folder / name):
+                    click.echo(_describe_kept(folder / name, data), err=True)
+                else:
+                    click.echo(f"saved {save_file(name, data, folder)}", err=True)
             except (OSError, ValueError) as error:
                 failures.append(f"{name!r}: {getattr(error, 'strerror', None) or error}")
         for omitted in run.files_omitted or ():
@@ -48,6 +61,12 @@ def save_files(result: ProgramResult, folder: Path, found: Mapping[str, bytes] |
             click.echo("warning: the program left no files to save", err=True)
     if failures:
         raise EnvironmentFault(f"can't save in {folder}: {'; '.join(failures)}")
+
+
+def _describe_kept(file: Path, data: bytes) -> str:
+    if file.is_file() and file.stat().st_size == len(data) and file.read_bytes() == data:
+        return f"unchanged: {file}"
+    return f"warning: {file} is not replaced: the program's file is still equal to the one that was sent"
 
 
 def save_file(name: str, data: bytes, folder: Path) -> Path:

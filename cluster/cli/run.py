@@ -34,14 +34,17 @@ from cluster.api.schemas import (
     RunRequest,
     RunResult,
 )
+from cluster.cli.announcements import Announcer, print_dry_run, select_named, yes_option
 from cluster.cli.class_path import fetch_project_java, run_with_uploads, unread_build_hint
 from cluster.cli.display import check_display, describe_playground, display_option, run_with_display
+from cluster.cli.file_copies import send_without_copies
 from cluster.cli.hints import explain_file_name, explain_limit, print_hints, read_compiler_text, read_message
 from cluster.cli.interrupt import awaited, interruptible
 from cluster.cli.missing_data import explain_missing_data
+from cluster.cli.missing_jars import explain_missing_jars
 from cluster.cli.options import directory_option, gateway_option, local_cluster
 from cluster.cli.pictures import list_pictures, save_pictures
-from cluster.cli.program_forms import Form, ProgramForms, has_piped_source
+from cluster.cli.program_forms import DataSearch, Form, ProgramForms, has_piped_source
 from cluster.cli.program_options import (
     dependency_option,
     jar_option,
@@ -152,6 +155,14 @@ class _PassThroughCommand(click.Command):
     metavar="PATTERN",
     help="With --save-files, save only the matching files, such as 'out/*.png'.",
 )
+@click.option(
+    "--find-data/--no-find-data",
+    default=True,
+    envvar="JAVACLUSTER_FIND_DATA",
+    help="Send local files that the program may read (also $JAVACLUSTER_FIND_DATA, 1 or 0).  [default: on]",
+)
+@click.option("--dry-run", is_flag=True, help="List the files that would be sent, and send nothing.")
+@yes_option
 @display_option
 @trace_options
 @click.option("--fresh", is_flag=True, help="Ignore cached results.")
@@ -178,6 +189,9 @@ def run(
     coordinates: tuple[str, ...],
     files: tuple[Path, ...],
     *,
+    find_data: bool,
+    dry_run: bool,
+    yes: bool,
     fresh: bool,
     timing: bool,
     as_json: bool,
@@ -201,11 +215,12 @@ def run(
     Further sources that the named ones use are found as javac finds them. The FILE - reads a source from
     standard input; the program's input then needs --stdin. A single file may be a script that begins with #!.
 
-    The program gets the files below the current folder that its source or its arguments name. Further FILEs
+    The program gets the files below the current folder that it names and may read. Further FILEs
     that are no Java sources are data too, by their paths from the nearest common folder. From a folder, all
     files are sent except hidden files and compiled classes. Jars are also on the class path, as are the
     dependencies of a named pom.xml or Gradle script. Sources in a Maven, Gradle, Eclipse, IntelliJ or BlueJ
-    project get its classes, resources, libraries and Java version.
+    project get its classes, resources, libraries and Java version. Whatever the command adds, it announces
+    on standard error before sending it.
 
     The dialogs of JOptionPane use the terminal. A program with other windows ends once it waits for a person,
     and their pictures are saved as CLASS-window.png, in the current folder or that of --save-files.
@@ -222,12 +237,23 @@ def run(
         raise click.UsageError("the source uses standard input: give --stdin a file")
     _check_files_exist(files)
     arguments = tuple(ctx.meta.get("rest", ()))
+    announcer = Announcer(None if yes or dry_run else gateway)
     forms = ProgramForms(
-        files, (*tests.jars, *jars), coordinates, tests.files, main_class=main_class, arguments=arguments
+        files,
+        (*tests.jars, *jars),
+        coordinates,
+        tests.files,
+        main_class=main_class,
+        search=DataSearch(find_data, arguments, has_libraries=bool(libraries)),
+        announcer=announcer,
     )
     tracing = choose_trace(trace_steps, trace_test, trace=trace, last=trace_last)
     if tracing and test_paths:
         raise click.UsageError("a trace would reveal protected tests: name the tests without --protected")
+    if dry_run:
+        print_dry_run([*forms.list_files(), *tests.files, *_list_input_file(stdin)])
+        return
+    Announcer().announce({*tests.files} - {*select_named(tests.files, test_paths)})
     program_input = bytearray(_read_stdin(stdin))
     common = RunRequest(
         main_class=main_class,
@@ -271,7 +297,7 @@ def run(
         if not options.keys() & {"version", "release"}:
             planned = fetch_project_java(forms.project, where, token, preview=java["preview"])
         request = _complete_request(form, replace(common, java=JavaAsked(**options | planned)))
-        run_request = partial(upload_and_run, where, token, form)
+        run_request = partial(send_without_copies, partial(upload_and_run, where, token, form))
         return run_with_display(run_request, request, form.texts.values(), display, where, token)
 
     with explain_missing_test(tracing):
@@ -279,27 +305,47 @@ def run(
     if as_json:
         click.echo(msgspec.json.format(msgspec.json.encode(result)))
     else:
-        single = forms.sources if len(form.texts) == 1 and not tests.unit_tests else []
-        _show(result, single)
-        compiler_text = result.compilation.text if result.compilation else ""
-        fallback = unread_build_hint(forms.files, files, compiler_text)
-        print_hints(result, partial(_restore_file_name, sources=single), fallback)
-        missing = explain_missing_data(result, form, forms.files, ctx.meta["arguments"], bytes(program_input))
-        for hint in (*explain_limit(result), *explain_file_name(result, form.texts), *missing):
-            click.echo(hint, err=True)
-        if note := describe_passed(result) or describe_skipped(result, forms.texts):
-            click.echo(note, err=True)
+        _explain(result, form, forms, files, bytes(program_input), is_protected=bool(tests.unit_tests))
         if tracing:
             print_trace(result, form.texts, tracing)
     if save_folder is not None:
-        saves_found = not save_patterns and save_folder.resolve() != Path.cwd().resolve()
-        save_files(result, save_folder, form.found.select_local() if saves_found else None)
+        save_files(result, save_folder, form.added, () if save_patterns else form.found.rewritable)
     if list_pictures(result) and (save_folder or not as_json):
         save_pictures(result, save_folder or Path())
         click.echo(describe_playground(find_gateway()), err=True)
     if timing:
         click.echo(_format_timing(result), err=True)
     ctx.exit(_exit_status(result))
+
+
+def _explain(
+    result: ProgramResult,
+    form: Form,
+    forms: ProgramForms,
+    given: tuple[Path, ...],
+    program_input: bytes,
+    *,
+    is_protected: bool,
+) -> None:
+    """Print what follows the program's output: its verdict, and hints."""
+    command_line = click.get_current_context().meta["arguments"]
+    single = forms.sources if len(form.texts) == 1 and not is_protected else []
+    _show(result, single)
+    compiler_text = result.compilation.text if result.compilation else ""
+    fallback = unread_build_hint(forms.files, given, compiler_text)
+    print_hints(result, partial(_restore_file_name, sources=single), fallback)
+    missing = explain_missing_data(result, form, forms.files, command_line, program_input)
+    if not is_protected:  # a submission's jar could manipulate the tests
+        missing += explain_missing_jars(result, form, forms.sources, command_line)
+    for hint in (*explain_limit(result), *explain_file_name(result, form.texts), *missing):
+        click.echo(hint, err=True)
+    if note := describe_passed(result) or describe_skipped(result, forms.texts):
+        click.echo(note, err=True)
+
+
+def _list_input_file(stdin: Any) -> list[Path]:
+    name = str(getattr(stdin, "name", ""))
+    return [Path(name)] if os.path.isfile(name) else []
 
 
 def _check_files_exist(files: tuple[Path, ...]) -> None:

@@ -12,6 +12,7 @@ import click
 
 from cluster.api.jars import JAR_ENDING
 from cluster.api.schemas import FILES_MAX, PROGRAM_FILES_MAX, SOURCE_ENDING
+from cluster.cli.announcements import describe_largest
 from cluster.errors import JobError
 from cluster.limits import MIB
 from cluster.projects.boundary import check_readable
@@ -21,6 +22,9 @@ from cluster.text_files import LEGACY_ENCODING, decode_source
 
 DATA_MAX = 24 * MIB
 """Bytes of data files that are read: no gateway takes larger requests."""
+
+FOLDER_FILES_MAX = 500
+"""Files that are taken from folders outside a project, as in the playground."""
 
 STANDARD_INPUT = Path("-")
 """The argument that stands for a source on standard input."""
@@ -39,7 +43,7 @@ def files_of(given: Sequence[Path], project: Project | None = None) -> list[Path
     """
     found: dict[str, Path] = {}
     output: set[str] = set()
-    limit = PROGRAM_FILES_MAX if project else FILES_MAX
+    limit = PROGRAM_FILES_MAX if project else FOLDER_FILES_MAX
     for path in given:
         for file in list_files(path) if path.is_dir() else (path,):
             found.setdefault(os.path.abspath(file), file)
@@ -90,7 +94,8 @@ def read_files(files: Mapping[str, Path]) -> dict[str, bytes]:
             raise JobError(f"{file}: {error.strerror}") from error
         left -= len(found[name])
         if left < 0:
-            raise JobError(f"{file}: the data files have more than {DATA_MAX // MIB} MiB together")
+            largest = describe_largest(files.values())
+            raise JobError(f"{file}: the data files have more than {DATA_MAX // MIB} MiB together. {largest}")
     return found
 
 

@@ -234,20 +234,28 @@ class Client:
         return Courses(self._send, self._calls)
 
     def prepare_exercise(
-        self, assignment: str | Path, *, shown: Sequence[str] = (), protected: bool = True
+        self,
+        assignment: str | Path,
+        *,
+        shown: Sequence[str] = (),
+        protected: bool = True,
+        on_read: Callable[[Assignment], None] | None = None,
     ) -> tuple[Version, list[str]]:
         """Verify an assignment; return a version for `exercises.publish`, and warnings.
 
         Args:
             shown: patterns of further files that students see.
             protected: protect the unit tests, even if assignment.yml does not.
+            on_read: gets the assignment before any of its files is sent.
 
         Raises:
             ConfigError: as for `grade`; also if the solution loses points, or the starter code earns all.
         """
         from cluster.grading.publication import prepare_version  # other calls don't need it
 
-        return prepare_version(Path(assignment), self.grade, shown=shown, protected=protected)
+        return prepare_version(
+            Path(assignment), self.grade, shown=shown, protected=protected, on_read=on_read
+        )
 
     def _perform(self, step: Send[Any] | Pause | Work | Interact) -> Any:
         if isinstance(step, Pause):

@@ -41,7 +41,12 @@ def protect(assignment: Assignment) -> Assignment:
 
 
 def prepare_version(
-    folder: Path, grade_all: GradeAll, *, shown: Sequence[str] = (), protected: bool = True
+    folder: Path,
+    grade_all: GradeAll,
+    *,
+    shown: Sequence[str] = (),
+    protected: bool = True,
+    on_read: Callable[[Assignment], None] | None = None,
 ) -> tuple[Version, list[str]]:
     """Return the version of an assignment or a problem package, and warnings for the teacher.
 
@@ -55,6 +60,8 @@ def prepare_version(
         raise ConfigError(f"{path}: an exercise needs an output validator in Java")
     assignment = attrs.evolve(protect(assignment) if protected else assignment, shown=tuple(shown))
     assignment = select_student_files(assignment)
+    if on_read:
+        on_read(assignment)
     reference = Submission(Student("the solution"), assignment.solution, is_reference=True)
 
     def grade_reference(variant: Assignment) -> Grade:

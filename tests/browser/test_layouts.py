@@ -79,3 +79,13 @@ def test_a_malformed_build_file_and_a_jar_outside_lib_are_reported(page: Playgro
     )
     assert page.tabs()[0] == "src/main/java/A.java"
     page.chrome.get_log("browser")  # the page's policy refuses the inline style of the parser's error report
+
+
+def test_a_project_near_the_limit_runs_with_its_resource_at_both_paths(page: Playground, tmp_path):
+    source = """public class App { public static void main(String[] a) throws Exception {
+        System.out.println(App.class.getResourceAsStream("/music.wav").readAllBytes().length
+            + new java.io.File("src/music.wav").length()); } }"""
+    (tmp_path / "lab.zip").write_bytes(zip_files({"src/App.java": source, "src/music.wav": bytes(8_000_000)}))
+    page.get("#pick-files").send_keys(str(tmp_path / "lab.zip"))
+    page.until(lambda: "src/App.java" in page.tabs(), "the archive is open")
+    assert (page.run(), page.console()) == ("Finished", "16000000\n")

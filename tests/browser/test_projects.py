@@ -268,7 +268,7 @@ def test_an_archive_above_the_limit_is_refused(page: Playground, tmp_path):
     with zipfile.ZipFile(tmp_path / "large.zip", "w", zipfile.ZIP_DEFLATED) as archive:
         archive.writestr("Main.java", b" " * 9 * 2**20)
     page.get("#pick-files").send_keys(str(tmp_path / "large.zip"))
-    page.wait_for("#notice", "at most 500 files and 8 MiB")
+    page.wait_for("#notice", "at most 500 files and 8 MiB. The largest files: Main.java (9 MiB)")
     assert page.tabs() == ["Hello.java"]
 
 

@@ -42,7 +42,7 @@ BY_CLUSTER = {
     "HelperAsked": ["libraries"],
     "DiagnosticsRequest": ["libraries"],
     "CompletionsRequest": ["libraries"],
-    "DataAsked": ["sha256"],
+    "DataAsked": ["sha256", "copy_of"],
 }
 """Fields of requests that are not sent: what they may have depends on hosts, settings and uploads."""
 

@@ -2,6 +2,7 @@
 
 import json
 import random
+import re
 
 import pytest
 from click.testing import CliRunner
@@ -42,14 +43,16 @@ def test_a_coordinate_and_a_build_file_bring_a_library(run, tmp_path, tmp_path_f
         monkeypatch.setenv(name, value)
     code = 'System.out.print(org.apache.commons.io.FilenameUtils.getExtension("a.txt"));'
     result = run(code, "--dependency", "commons-io:commons-io:debian", "Main.java")
-    assert (result.stdout, result.stderr) == ("txt", "resolving dependencies with Maven\n")
+    progress, announcement = result.stderr.splitlines()
+    assert (result.stdout, progress) == ("txt", "resolving dependencies with Maven")
+    assert announcement.startswith("sending ")
 
     (tmp_path / "pom.xml").write_text(
         "<project><dependencies><dependency><groupId>commons-io</groupId><artifactId>commons-io</artifactId>"
         "<version>debian</version></dependency></dependencies></project>"
     )
     result = run(code, "pom.xml", "Main.java")
-    assert (result.stdout, result.stderr) == ("txt", "")
+    assert (result.stdout, result.stderr) == ("txt", f"{announcement}\n")
     assert "hint: To use the dependencies of pom.xml" in run(code, ".").stderr
     (tmp_path / "src/main/resources").mkdir(parents=True)
     (tmp_path / "src/main/resources/a.txt").write_text("found")
@@ -93,14 +96,16 @@ def test_an_addition_that_breaks_the_program_is_left_out_with_a_warning(
     (tmp_path / name).write_bytes(content)
     result = run("List<String> all = List.of(a); System.out.print(all);", *arguments)
     assert (result.exit_code, result.stdout) == (0, "[]")
-    assert result.stderr.startswith("warning: ran without further sources")
+    assert re.sub("^sending List.java .*\n", "", result.stderr).startswith(
+        "warning: ran without further sources"
+    )
     assert reason in result.stderr
 
 
 def test_a_source_beside_the_program_shadows_a_wildcard_import(run, tmp_path):
     (tmp_path / "Stack.java").write_text('class Stack { public String toString() { return "own"; } }')
     result = run("System.out.print(new Stack());", "Main.java")
-    assert (result.stdout, result.stderr) == ("own", "")
+    assert (result.stdout, result.stderr) == ("own", "sending Stack.java (58 B)\n")
 
 
 @pytest.mark.parametrize("members", ["T pop() { return null }", ""], ids=["syntax error", "missing method"])
@@ -118,7 +123,10 @@ def test_tests_of_a_broken_class_do_not_pass_with_its_namesake_in_the_jdk(run, t
 def test_the_first_error_is_shown_if_the_named_files_do_not_compile_alone(run, tmp_path):
     (tmp_path / "Dog.java").write_text("class Dog { int x = 1 }")
     result = run("new Dog();", "Main.java")
-    assert (result.exit_code, result.stderr.partition(": error")[0]) == (1, "Dog.java:1")
+    assert (result.exit_code, result.stderr.partition(": error")[0]) == (
+        1,
+        "sending Dog.java (23 B)\nDog.java:1",
+    )
     (tmp_path / "x.jar").write_text("version https://git-lfs")
     result = run("new lib.Words();", "Main.java", "x.jar")
     assert (result.exit_code, "Git LFS pointer" in result.stderr) == (65, True)
@@ -129,3 +137,9 @@ def test_a_jar_on_the_class_path_is_not_blamed_for_a_compile_error(run, tmp_path
     result = run("new Missing();", "Main.java", "x.jar")
     assert "cannot find symbol" in result.stderr
     assert "data file" not in result.stderr
+
+
+def test_a_jar_beside_the_source_that_has_a_missing_class_gets_its_command(run, tmp_path):
+    for name in ("Course", "Other"):
+        (tmp_path / f"{name}.jar").write_bytes(make_jar({f"{name}.class": ""}))
+    assert run("Course.start();", "Main.java", "--", "1").stderr.endswith("Main.java --jar Course.jar -- 1\n")

@@ -56,7 +56,7 @@ def test_a_corrupt_library_of_the_project_is_left_out_with_a_warning(run, tmp_pa
     made(tmp_path, **{"lib/broken.jar": "text"})
     (tmp_path / "own.jar").write_bytes(make_jar({"greeting.txt": "jar"}))
     result = run("src/main/java/app/Main.java", "own.jar")
-    assert (result.stdout, result.stderr[:35]) == ("jar", "warning: ran without the project's ")
+    assert (result.stdout, "\nwarning: ran without the project's " in result.stderr) == ("jar", True)
 
 
 def test_a_source_in_windows_1252_runs_with_one_warning(run, tmp_path):
@@ -114,3 +114,18 @@ def test_tests_get_junits_settings_and_extensions_from_the_resources(run, tmp_pa
     }
     made(tmp_path, **files)
     assert "vetoed" in run("src/test/java/app/MainTest.java").stderr
+
+
+def test_a_large_resource_is_sent_once_and_found_at_both_paths(run, tmp_path):
+    (tmp_path / "src/main/resources/silence.wav").write_bytes(bytes(7_000_000))
+    body = """System.out.print(Main.class.getResourceAsStream("/silence.wav").readAllBytes().length
+        + Files.size(Path.of("src/main/resources/silence.wav")));"""
+    write_main(tmp_path, body)
+    result = run("src/main")
+    assert (result.stdout, result.stderr) == ("14000000", "")
+
+
+def test_an_empty_folder_arrives_empty(run, tmp_path):
+    (tmp_path / "inbox").mkdir()
+    write_main(tmp_path, 'System.out.print(Files.list(Path.of("inbox")).count());')
+    assert run("src/main/java/app/Main.java").stdout == "0"

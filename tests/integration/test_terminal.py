@@ -179,7 +179,7 @@ def test_file_selects_its_tests_which_get_the_properties_of_the_build(project, r
     status, screen = run("test", GREETING_FILE)
     assert status == 1
     assert "expected: world\n    actual:   moon\n" in screen
-    assert "CalcTest" not in screen
+    assert "CalcTest" not in re.sub("(?m)^sending .*", "", screen)
 
 
 @pytest.mark.parametrize("command", [("test",), ("run", GREETING_FILE)])
@@ -245,7 +245,8 @@ def test_run_shows_progress_and_says_that_all_tests_passed(project, shared, run)
     assert "running on the cluster" in screen
     assert screen.endswith("2 of 2 tests passed\n")
     piped = shared.command("run", str(project / GREETING_FILE))
-    assert (piped.code, piped.out, piped.err) == (0, "", "2 of 2 tests passed\n")
+    assert (piped.code, piped.out) == (0, "")
+    assert re.fullmatch("(sending .*\n)+2 of 2 tests passed\n", piped.err)
 
 
 def test_hint_is_printed_as_run_prints_it(tmp_path, run):

@@ -32,6 +32,10 @@ class Correction:
 
 STATUSES = "test_statuses.py::test_every_endpoint_right_and_wrong"
 JUDGE0_VERSION = "Judge0's version was 1.13.1, in which its clients do not find language 91."
+UNANNOUNCED = "`run` and `test` sent files that the command line did not name, without saying so."
+BREAKING_ADDITION = (
+    "test_run_dependencies.py::test_an_addition_that_breaks_the_program_is_left_out_with_a_warning"
+)
 
 CORRECTIONS = (
     Correction(
@@ -97,6 +101,44 @@ CORRECTIONS = (
         r"^Regex pattern did not match|^Expected regex: '`trusted: "
         r"|^Actual message: 'strict tests trust nothing unasked.*trusted: \[course.Used\]'$",
         "`strict` named one missing setting at a time. One refusal now lists all, as YAML without quotes.",
+    ),
+    Correction(
+        ("0.3.0", "0.7.0"),
+        "test_run_dependencies.py::test_a_coordinate_and_a_build_file_bring_a_library",
+        r"^assert \('txt', 'resolving dependencies with Maven\\nsending \S+commons-io",
+        UNANNOUNCED,
+    ),
+    Correction(("0.7.0",), f"{BREAKING_ADDITION}[unrelated source]", "^assert False$", UNANNOUNCED),
+    Correction(("0.7.0",), f"{BREAKING_ADDITION}[broken source]", "^assert False$", UNANNOUNCED),
+    Correction(
+        ("0.7.0",),
+        "test_run_dependencies.py::test_a_source_beside_the_program_shadows_a_wildcard_import",
+        r"^assert \('own', 'sending Stack.java \(58 B\)\\n'\) ==",
+        UNANNOUNCED,
+    ),
+    Correction(
+        ("0.7.0",),
+        "test_run_dependencies.py::test_the_first_error_is_shown_if_the_named_files_do_not_compile_alone",
+        r"^assert \(1, 'sending Dog.java \(23 B\)\\nDog.java:1'\) ==",
+        UNANNOUNCED,
+    ),
+    Correction(
+        ("0.7.0",),
+        "test_run_projects.py::test_a_corrupt_library_of_the_project_is_left_out_with_a_warning",
+        r"^assert \('jar', 'sending lib/broken.jar ",
+        UNANNOUNCED,
+    ),
+    Correction(
+        ("0.7.0",),
+        "test_terminal.py::test_file_selects_its_tests_which_get_the_properties_of_the_build",
+        r"^assert 'CalcTest' not in 'sending [^\\]*CalcTest.java",
+        UNANNOUNCED,
+    ),
+    Correction(
+        ("0.7.0",),
+        "test_terminal.py::test_run_shows_progress_and_says_that_all_tests_passed",
+        r"^assert \(0, '', '(sending [^\\]*\\n)+2 of 2 tests passed\\n'\) ==",
+        UNANNOUNCED,
     ),
 )
 

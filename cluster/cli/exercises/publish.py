@@ -20,6 +20,7 @@ from cluster.assessment.gradebook.course_labels import SHORT_ID, label_courses
 from cluster.assessment.gradebook.student_identity import fold_id
 from cluster.assessment.published.version import Version, describe_task
 from cluster.assessment.statement.attachments import detect_image_type
+from cluster.cli.assignment_files import announce_assignment
 from cluster.cli.exercises.preview import count_changed_grades, has_previews, print_preview
 from cluster.cli.exercises.rule_options import (
     ask_rules,
@@ -86,7 +87,9 @@ def publish(
     whole = assignment.resolve()
     name = name or (whole.name if whole.is_dir() else whole.stem)
     selected = _select_course(cluster, name, course)
-    version, warnings = cluster.prepare_exercise(assignment, shown=show, protected=not unprotected)
+    version, warnings = cluster.prepare_exercise(
+        assignment, shown=show, protected=not unprotected, on_read=announce_assignment
+    )
     _print_version(version)
     print_warnings(warnings)
     asked = ask_rules(rules)

@@ -9,6 +9,7 @@ from pathlib import Path
 import click
 
 from cluster.api.exercises import SUBMISSION_BYTES_MAX, SUBMISSION_FILES_MAX, StudentView
+from cluster.cli.announcements import describe_largest, select_named
 from cluster.cli.exercises.submission_checks import describe_compile_errors, describe_versions, read_sources
 from cluster.cli.grade_output import print_warnings
 from cluster.cli.options import ca_file_option
@@ -136,8 +137,13 @@ def _read_files(path: Path, locked: Collection[str], *, tests: bool) -> dict[str
     size = sum(file.stat().st_size for file in found.values())
     if len(found) > SUBMISSION_FILES_MAX or size > SUBMISSION_BYTES_MAX:
         raise JobError(
-            f"{path}: {len(found)} files with {size} bytes are too much: name the exercise's own folder"
+            f"{path}: {len(found)} files with {size} bytes are too much: name the exercise's own folder. "
+            + describe_largest(found.values())
         )
+    # The list of the submission has only the names of links.
+    links = [file for file in found.values() if file.is_symlink()]
+    for link in sorted({*links} - {*select_named(links, [path])}):
+        print_warnings([f"{link} is a link to {link.resolve()}, whose content is submitted"])
     return {name: file.read_bytes() for name, file in found.items()}
 
 

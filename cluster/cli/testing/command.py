@@ -13,6 +13,7 @@ from typing import Any
 
 import click
 
+from cluster.cli.announcements import Announcer, yes_option
 from cluster.cli.options import directory_option, gateway_option, local_cluster
 from cluster.cli.program_options import (
     dependency_option,
@@ -85,6 +86,7 @@ def _check_path(_ctx: click.Context, _parameter: click.Parameter, path: Path) ->
     type=click.Path(path_type=Path, exists=True, file_okay=False),
     help="Read no file of the project outside this folder, not even through a link or as a parent POM.",
 )
+@yes_option
 @click.argument("path", default=".", type=click.Path(path_type=Path), callback=_check_path)
 @click.pass_context
 def run_tests(
@@ -99,6 +101,7 @@ def run_tests(
     boundary: Path | None,
     *,
     watch: bool,
+    yes: bool,
     **others: Any,
 ) -> None:
     """Run the tests of a project on the cluster.
@@ -116,7 +119,7 @@ def run_tests(
     ctx.with_resource(confine(boundary))
     names = tuple(name.strip() for text in patterns for name in text.split(",") if name.strip())
     java = {name: value for name, value in (("version", version), ("properties", properties)) if value}
-    options = Options(patterns=names, java=java, **others)
+    options = Options(patterns=names, java=java, announcer=Announcer(None if yes else gateway), **others)
     run_once = partial(_run_once, options, lambda: gateway or local_cluster(directory).gateway_url, report)
     try:
         if watch:

@@ -18,6 +18,7 @@ from cluster.api.schemas import SOURCE_ENDING, JavaAsked, LimitsAsked, RunReques
 from cluster.assessment.model.settings import Settings
 from cluster.assessment.scoring.dialogs import lacks_screen, suggest_dialogs
 from cluster.assessment.tasks.options import choose_display
+from cluster.cli.announcements import Announcer, select_named
 from cluster.cli.class_path import build_class_path
 from cluster.cli.interrupt import awaited
 from cluster.cli.project_tests import ModuleFiles, read_module_files
@@ -69,6 +70,7 @@ class Options:
     no_share_jvm: bool = False
     compile_only: bool = False
     groups: int | None = None
+    announcer: Announcer = attrs.Factory(Announcer)
 
 
 def find_folder(path: Path) -> Path:
@@ -142,7 +144,7 @@ class ProjectRun:
         if not modules:
             raise JobError(f"there are no Java sources in {os.path.abspath(self._options.path)}")
         for module in modules:
-            files = read_module_files(self._project, module)
+            files = self._read_files(attrs.evolve(module, data=()))
             suite = self._create_suite(files, self._read_build(module))
             sources = Sources({**files.sources, **files.tests}, files.origins)
             partition = Partition(files, self._runtimes.request.source_bytes - ADDED_BYTES)
@@ -152,6 +154,21 @@ class ProjectRun:
                     "compiling", attrs.evolve(suite, files=part).compile(), sources, bool
                 ):
                     return
+
+    def _read_files(self, module: Module, cases: Sequence[Pair] = ()) -> ModuleFiles:
+        """Read a module. Announce its data, and the other files that are outside the command's path."""
+        options = self._options
+        has_libraries = bool(options.libraries or options.jars or options.coordinates)
+        confirm = bool if self._place == "." else options.announcer.confirm
+        files = read_module_files(self._project, module, has_libraries=has_libraries, confirm=confirm)
+        code = [*files.origins.values(), *(self._project.folder / path for path in _list_files(cases))]
+        resources = {*files.data_origins} - {self._project.folder / path for path in module.data}
+        named = select_named([*code, *resources, *files.class_path], [options.path])
+        options.announcer.skip([*options.jars, *named])
+        options.announcer.announce(code)
+        if not options.compile_only:
+            options.announcer.announce(files.data_origins)
+        return files
 
     def _is_named(self, path: str) -> bool:
         return self._place == "." or f"{path}/".startswith(f"{self._place}/")
@@ -173,18 +190,18 @@ class ProjectRun:
         project = self._project
         options = self._options
         console = self._console
-        files = read_module_files(project, module)
+        cases = [
+            case
+            for case in cases
+            if not wanted.isdisjoint(_list_files([case])) and is_named(options.patterns, GROUP, case.name)
+        ]
+        files = self._read_files(module, cases)
         build = self._read_build(module)
         if options.patterns or self._place in module.tests:
             build = build.without_names()
         names = {name for name in files.tests if project.path_of(files.origins[name]) in wanted}
         schedule = Schedule(files.tests, names, build, options.patterns)
         self._declared |= schedule.names
-        cases = [
-            case
-            for case in cases
-            if not wanted.isdisjoint(_list_files([case])) and is_named(options.patterns, GROUP, case.name)
-        ]
         if not schedule.may_have_suite:
             self._note_excluded(module, schedule)
         if schedule.classes or cases:
@@ -269,6 +286,7 @@ class ProjectRun:
             share_jvm=not options.no_share_jvm,
         )
         jars = build_class_path(options.jars, options.coordinates, (), files.class_path)
+        options.announcer.announce(jars)
         return Suite(self._find_gateway(), self._token, files, drop_unsupported(request, runtimes), jars)
 
     @cached_property

@@ -1,5 +1,6 @@
 // One run of a program: over a WebSocket, or over HTTP where that is not available.
 
+import { referToOriginals } from "./copies.js";
 import { readEvents } from "./events.js";
 import { problemOf } from "./gateway.js";
 import { toBase64 } from "./text.js";
@@ -25,6 +26,9 @@ export class Connection {
   #socket = null;
   #sent = 0;
   #started = false;
+  /** Whether the last request had `copy_of`, and whether a gateway has refused such a request. */
+  #hasCopies = false;
+  #refusesCopies = false;
 
   /**
    * @param {import("./gateway.js").Gateway} gateway
@@ -66,9 +70,21 @@ export class Connection {
     return simpler ? this.post(simpler) : end;
   }
 
-  /** Return a request without a feature that the workers may lack; null if no such retry can help.
+  /** @type {(request: object) => object} */
+  #encode(request) {
+    const adapted = this.#gateway.adapt(request);
+    const shorter = this.#refusesCopies || this.#gateway.restricted ? null : referToOriginals(adapted);
+    this.#hasCopies = shorter !== null;
+    return shorter ?? adapted;
+  }
+
+  /** Return a request without a feature that the nodes may lack; null if no such retry can help.
    * @type {(request: RunFields, end: RunEnd) => RunFields | null} */
   #simplify(request, end) {
+    if (this.#hasCopies && end.type === "error" && end.problem.status === 422) {
+      this.#refusesCopies = true;
+      return request;
+    }
     if (this.#mayLackReplays(request, end)) return omitReplay(request);
     return request.display && this.#lacksWorker(end) ? { ...request, display: undefined } : null;
   }
@@ -89,7 +105,7 @@ export class Connection {
   /** @type {(body: object) => Promise<RunEnd>} */
   async #fetch(body) {
     const response = await this.#gateway.fetch(`${this.#gateway.api}run`, {
-      body: this.#gateway.adapt(body),
+      body: this.#encode(body),
       accept: "text/event-stream",
       signal: this.#abort.signal,
     });
@@ -165,7 +181,7 @@ export class Connection {
         opened = true;
         this.#send({
           type: "start",
-          request: this.#gateway.adapt(request),
+          request: this.#encode(request),
           ...(token && { token }),
           ...(request.display === "windows" && { live_windows: true }),
         });

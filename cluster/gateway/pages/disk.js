@@ -3,8 +3,17 @@
 import { download } from "./dom.js";
 import { selectFiles } from "./layout.js";
 import { PROJECT_FILE, readLayout } from "./layout-readers.js";
-import { BYTES_MAX, baseName, checkName, FILES_MAX, isSource, stemOf } from "./project.js";
-import { decodeText, formatSize, fromBase64, toBase64 } from "./text.js";
+import {
+  BYTES_MAX,
+  baseName,
+  bytesOf,
+  checkName,
+  describeLargest,
+  FILES_MAX,
+  isSource,
+  stemOf,
+} from "./project.js";
+import { decodeText, formatSize, toBase64 } from "./text.js";
 
 /** @typedef {{name: string, file: Blob}} Chosen */
 /** @typedef {{sizes: Map<string, number>, read: (names: string[]) => Promise<Map<string, Uint8Array>>}} Listing */
@@ -26,10 +35,11 @@ const CLUTTER = /(?:^|\/)(?:Thumbs\.db|desktop\.ini|gradle\/wrapper\/.*)$/;
 /** The hidden files that describe a project; they are read, but not opened. */
 const IDE_FILE = /^(?:[^/]+\/)?(?:\.classpath|\.idea\/(?:misc\.xml|[^/]+\.iml))$/;
 
-/** @param {number[]} sizes */
-export function checkSize(sizes) {
-  if (sizes.length > FILES_MAX || sizes.reduce((sum, size) => sum + size, 0) > BYTES_MAX)
-    throw new Error(TOO_LARGE);
+/** @param {import("./project.js").Sized[]} files */
+export function checkSize(files) {
+  if (files.reduce((sum, { size }) => sum + size, 0) > BYTES_MAX)
+    throw new Error(`${TOO_LARGE}. ${describeLargest(files)}`);
+  if (files.length > FILES_MAX) throw new Error(`${TOO_LARGE}, and this one has ${files.length} files`);
 }
 
 /** @type {(name: string, bytes: Uint8Array, converted: string[]) => ProjectFile} */
@@ -118,7 +128,7 @@ export async function openFiles(chosen) {
   const nameOf = (path) => (path.startsWith(root) ? path.slice(root.length) : path).normalize(); // macOS decomposes accents
   /** @param {string[]} some */
   const read = async (some) => {
-    checkSize(some.map((path) => listing.sizes.get(path) ?? 0));
+    checkSize(some.map((path) => ({ name: nameOf(path), size: listing.sizes.get(path) ?? 0 })));
     return [...(await listing.read(some))].map(([path, bytes]) => ({ name: nameOf(path), bytes }));
   };
   const described = whole ? await read([...ideFiles, ...own.filter((path) => PROJECT_FILE.test(path))]) : [];
@@ -167,10 +177,6 @@ export async function listDropped(transfer) {
   }
   return chosen;
 }
-
-/** @param {ProjectFile} file */
-export const bytesOf = (file) =>
-  file.base64 === undefined ? new TextEncoder().encode(file.text) : fromBase64(file.base64);
 
 /** Download a single file as it is, and several as a zip archive.
  * @param {Pick<Project, "files">} project */

@@ -1,7 +1,7 @@
 // The gateway's playground page: a playground with examples, files from disk, share links and the JDK choice.
 
 import { menu } from "./dialogs.js";
-import { bytesOf, checkSize, downloadProject, listDropped, openFiles } from "./disk.js";
+import { checkSize, downloadProject, listDropped, openFiles } from "./disk.js";
 import { $, button, el, icon } from "./dom.js";
 import { BLANK, EXAMPLES } from "./examples.js";
 import { Gateway, OWN_URL } from "./gateway.js";
@@ -9,7 +9,7 @@ import { setUpHeader } from "./header.js";
 import { chooseJdk, isStrayJar } from "./layout.js";
 import { mount } from "./mount.js";
 import { Playground } from "./playground.js";
-import { baseName, parseProject } from "./project.js";
+import { baseName, measureFiles, parseProject } from "./project.js";
 import { SavedProjects } from "./saved.js";
 import { fromFragment, PREFIX, toFragment } from "./share.js";
 import { count, decodeText, messageOf } from "./text.js";
@@ -52,7 +52,7 @@ async function open(chosen) {
     const kept = fresh ? [] : project.files.filter((file) => !files.some(({ name }) => name === file.name));
     const locked = !fresh && project.files.find((file) => file.access && !kept.includes(file));
     if (locked) throw new Error(`${locked.name} belongs to the exercise, and can't be replaced`);
-    checkSize([...kept, ...files].map((file) => bytesOf(file).length));
+    checkSize(measureFiles([...kept, ...files]));
     const { offered, standard } = listJdks();
     const jdk = Number(project.java) >= (release ?? 0) ? null : chooseJdk(release, offered, standard);
     const tooOld = release && offered.length && release > Math.max(...offered);
@@ -99,7 +99,7 @@ function filePicker(attributes) {
 /** @type {(field: HTMLTextAreaElement, file: File) => Promise<void>} */
 async function dropInput(field, file) {
   try {
-    checkSize([file.size]);
+    checkSize([file]);
     const { text, converted } = decodeText(new Uint8Array(await file.arrayBuffer()));
     field.value = text;
     field.dispatchEvent(new Event("input"));

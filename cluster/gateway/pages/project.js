@@ -11,10 +11,11 @@ import {
   publicTypes,
 } from "./java-text.js";
 import { inModule, isForTests, isIn, isLibrary, isStrayJar, makeLayout, onClassPath } from "./layout.js";
-import { offsetOf } from "./text.js";
+import { formatSize, fromBase64, offsetOf } from "./text.js";
 
 export const FILES_MAX = 500;
 export const BYTES_MAX = 8 * 2 ** 20;
+const LARGEST_SHOWN = 3;
 const RESOURCES = /^src\/(?:main|test)\/resources\//;
 
 /** @param {{name: string}} file */
@@ -27,6 +28,21 @@ export const stemOf = (name) => baseName(name).replace(/\.java$/, "");
 export const isTest = (file) => isSource(file) && hasTests(file.text);
 /** @param {ProjectFile} file */
 export const isVisible = (file) => file.access !== "hidden";
+
+/** @param {ProjectFile} file */
+export const bytesOf = (file) =>
+  file.base64 === undefined ? new TextEncoder().encode(file.text) : fromBase64(file.base64);
+
+/** @typedef {{name: string, size: number}} Sized */
+
+/** @type {(files: ProjectFile[]) => Sized[]} */
+export const measureFiles = (files) => files.map((file) => ({ name: file.name, size: bytesOf(file).length }));
+
+/** @param {Sized[]} files */
+export function describeLargest(files) {
+  const largest = [...files].sort((first, second) => second.size - first.size).slice(0, LARGEST_SHOWN);
+  return `The largest files: ${largest.map(({ name, size }) => `${name} (${formatSize(size)})`).join(", ")}`;
+}
 
 /** Validate a stored or shared project. Release 0.2.1 stored one text as `source`.
  * @type {(value: any) => Project} */

@@ -16,7 +16,14 @@ import {
 } from "./hints.js";
 import { RaisedLimits } from "./limits.js";
 import { loadStyles } from "./mount.js";
-import { findReference, runRequest, testRequest } from "./project.js";
+import {
+  describeLargest,
+  findReference,
+  isVisible,
+  measureFiles,
+  runRequest,
+  testRequest,
+} from "./project.js";
 import { drawFiles, drawTests, drawWindows, outcomeOf } from "./reports.js";
 import { count, formatSize, formatTime, fromBase64, messageOf } from "./text.js";
 import { mayTraceTests, nameTest, Replay, traceRequest } from "./trace-request.js";
@@ -461,7 +468,10 @@ export class Runner extends EventTarget {
     const text = refused
       ? capitalize(problem.detail)
       : describeProblem(problem, Boolean(this.#gateway.token));
-    this.#showMessage([wait ? text.replace(/\.?$/, `.${wait}`) : text]);
+    this.#showMessage([
+      wait ? text.replace(/\.?$/, `.${wait}`) : text,
+      status === 413 && `${describeLargest(measureFiles(this.#workspace.project.files.filter(isVisible)))}.`,
+    ]);
   }
 
   /** @param {(HTMLElement | string | false | undefined)[]} lines */

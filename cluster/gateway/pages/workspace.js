@@ -2,12 +2,12 @@
 
 import { Assistant } from "./assist.js";
 import { ask } from "./dialogs.js";
-import { bytesOf } from "./disk.js";
 import { button, download, el, icon, iconButton, keepFocus } from "./dom.js";
 import { drawJavaButton } from "./hints.js";
 import { addImport, findIdentifier, publicTypes } from "./java-text.js";
 import {
   baseName,
+  bytesOf,
   checkName,
   columnFromJavac,
   FILES_MAX,

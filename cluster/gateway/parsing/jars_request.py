@@ -30,6 +30,8 @@ def parse_jars(jars: Mapping[str, DataAsked] | UnsetType) -> tuple[tuple[Upload,
         where = f"$.jars[{quoted(name)}]"
         if not _NAME.fullmatch(name):
             raise invalid("$.jars", f'{quoted(name)}: must be a relative file name that ends in ".jar"')
+        if jar.copy_of is not UNSET:
+            raise invalid(where, "a jar can't have `copy_of`: give either `base64` or `sha256`")
         if not isinstance(jar.sha256, UnsetType) and jar.base64 is UNSET:
             sha256 = jar.sha256
         elif not isinstance(jar.base64, UnsetType) and jar.sha256 is UNSET:

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import binascii
 import unicodedata
+from collections import Counter
 from collections.abc import Mapping
 from pathlib import PurePosixPath
 
@@ -11,7 +12,7 @@ import attrs
 from msgspec import UNSET, UnsetType
 
 from cluster.api.schema_errors import quoted, source_name_error
-from cluster.api.schemas import SOURCE_ENDING, DataAsked
+from cluster.api.schemas import COPIES_MAX, SOURCE_ENDING, DataAsked
 from cluster.gateway.parsing.data_files import InvalidFiles, data_files, normalize_path
 from cluster.gateway.problems import invalid
 from cluster.wire.jobs import DataFile, Source
@@ -58,6 +59,30 @@ def program_files(
     raise invalid(where, "at least one of `source` and `files` is needed")
 
 
+def resolve_copies(files: Files) -> Files:
+    """Return the content of each file that has `copy_of`.
+
+    Raises:
+        HttpProblem: 422, there is no such original, or it has too many copies.
+    """
+    copies = {}
+    counts: Counter[str] = Counter()
+    for name, data in files.items():
+        if isinstance(data, str) or isinstance(data.copy_of, UnsetType) or name.endswith(SOURCE_ENDING):
+            continue
+        where = f"$.files[{quoted(name)}]"
+        if data != DataAsked(copy_of=data.copy_of):
+            raise invalid(where, "give `copy_of` alone")
+        original = files.get(data.copy_of)
+        if original is None or (isinstance(original, DataAsked) and original.copy_of is not UNSET):
+            raise invalid(f"{where}.copy_of", "must name one of the files that has its own content")
+        counts[data.copy_of] += 1
+        if counts[data.copy_of] > COPIES_MAX:
+            raise invalid(f"{where}.copy_of", f"a file may have at most {COPIES_MAX} copies")
+        copies[name] = original
+    return copies
+
+
 def sources_of(given: Files, where: str) -> tuple[Source, ...]:
     """Return the sources among some files.
 
@@ -90,6 +115,8 @@ def data_of(given: Files, tmp_bytes: int, where: str) -> ProgramFiles:
     for name, data in given.items():
         if name.endswith(SOURCE_ENDING):
             continue
+        if isinstance(data, DataAsked) and data.copy_of is not UNSET:
+            raise invalid(f"{where}.files[{quoted(name)}]", "only the program's own files can have `copy_of`")
         if isinstance(data, DataAsked) and not isinstance(data.sha256, UnsetType):
             if data.base64 is not UNSET:
                 raise invalid(f"{where}.files[{quoted(name)}]", "give `base64` or `sha256`, not both")

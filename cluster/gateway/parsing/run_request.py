@@ -11,6 +11,7 @@ from msgspec import UNSET
 from cluster.api.schema_errors import explain_syntax_error, explain_validation_error
 from cluster.api.schemas import Asked, LimitsAsked, RunRequest, UsesAsked
 from cluster.core.jobs.gateway.library_detector import detect_unit_tests
+from cluster.core.shared.sizes import program_bytes
 from cluster.gateway.parsing.data_files import total_disk_usage
 from cluster.gateway.parsing.default_limits import default_wall_s
 from cluster.gateway.parsing.display_request import add_display
@@ -18,17 +19,20 @@ from cluster.gateway.parsing.headers import media_type
 from cluster.gateway.parsing.jars_request import parse_jars
 from cluster.gateway.parsing.java_request import options_of
 from cluster.gateway.parsing.json_body import MEMBERS_MAX, parse_json
-from cluster.gateway.parsing.program_files import program_files
+from cluster.gateway.parsing.program_files import program_files, resolve_copies
 from cluster.gateway.parsing.return_files_request import parse_return_files
 from cluster.gateway.parsing.source_request import CONTENT_TYPE, FORMS, decode_text
 from cluster.gateway.parsing.tests_request import UploadTarget, source_bytes, tests_of
 from cluster.gateway.parsing.trace_request import add_tracing
 from cluster.gateway.problems import JSON, HttpProblem, invalid
-from cluster.limits import Limits, written
+from cluster.limits import FRAME_MAX, MIB, Limits, written
 from cluster.wire.jobs import Program, Sharing, Upload
 from cluster.wire.uses import UseSearch
 
 RequestT = TypeVar("RequestT", bound=Asked)
+
+_WITH_COPIES_MAX = FRAME_MAX - 6 * MIB
+"""Bytes of a program whose copies make it larger than its request. It must still fit a frame."""
 
 
 def read_request(body: bytes, content_type: str | None, content_encoding: str | None) -> RunRequest:
@@ -92,7 +96,9 @@ def program_of(request: RunRequest, default: Limits, maximum: Limits, source_byt
         HttpProblem: 422 for a contradiction, a file's name, an option, or a limit that is too high; 413 for
             too much source.
     """
-    found = program_files(request.source, request.files, maximum.tmp_bytes)
+    files = request.files or {}
+    copies = resolve_copies(files)
+    found = program_files(request.source, {**files, **copies}, maximum.tmp_bytes)
     limits = _limits(request.limits, default, maximum)
     tests = tests_of(request, limits.output_bytes, maximum)
     size = sum(len(source.text.encode()) for source in found.sources) + source_bytes(tests)
@@ -126,6 +132,11 @@ def program_of(request: RunRequest, default: Limits, maximum: Limits, source_byt
         return_files=parse_return_files(request, len(tests.inputs)),
         sharing=Sharing.AUTO if request.share_jvm else Sharing.OFF,
     )
+    if copies and (total := program_bytes(program)) > _WITH_COPIES_MAX:
+        raise HttpProblem(
+            HTTPStatus.REQUEST_ENTITY_TOO_LARGE,
+            f"{total} bytes with the copies of files: at most {_WITH_COPIES_MAX} are allowed",
+        )
     program = add_tracing(detect_unit_tests(program), request)
     program = add_display(program, request)
     if request.java.assertions is False:

@@ -618,7 +618,7 @@ def _complete(components: dict[str, Any], limits: Limits, settings: GatewaySetti
         _not_together("expected", "expected_base64"),
         {"properties": {"expected": {"properties": {"sha256": {"type": "string"}}}}},
     ]
-    components["DataAsked"]["oneOf"] = [{"required": ["base64"]}, {"required": ["sha256"]}]
+    components["DataAsked"]["oneOf"] = [{"required": [name]} for name in ("base64", "sha256", "copy_of")]
     _complete_program(components["HelperAsked"], settings)
     for name in ("UnitTestsAsked", "DiagnosticsRequest", "CompletionsRequest"):
         files = components[name]["properties"]["files"]

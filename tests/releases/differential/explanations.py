@@ -6,4 +6,17 @@ product. Make `features` and `line` as narrow as the difference allows: a wide r
 
 from tests.releases.differential.comparison import Explanation
 
-EXPLANATIONS: tuple[Explanation, ...] = ()
+EXPLANATIONS: tuple[Explanation, ...] = (
+    Explanation(
+        "", r"^[\w -]+ stderr: \+ sending \S.* \(.*\)$", "Commands announce the files that they add."
+    ),
+    Explanation(
+        "run+found-data+empty-folder", r"^run stdout: (- 1|\+ 0)$", "An empty folder had the file `.keep`."
+    ),
+    Explanation(
+        "run+save-files",
+        r"^run (stderr: - saved saved/(\S+/)?(greeting|words)\.txt$"
+        r"|file saved/(\S+/)?(greeting|words)\.txt: - )",
+        "An added file that the program only reads is no result, and could replace one.",
+    ),
+)

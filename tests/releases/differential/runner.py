@@ -9,7 +9,7 @@ from pathlib import Path
 
 import attrs
 
-from tests.releases.differential import assignments, programs, requests, suites
+from tests.releases.differential import assignments, data_programs, programs, requests, suites
 from tests.releases.differential.comparison import (
     compare_records,
     find_unexplained,
@@ -40,7 +40,11 @@ def list_cases(*versions):
     """Return the cases that all these releases can run, the slowest kinds first."""
     order = [*RELEASES, TODAY]
     oldest = min(map(order.index, versions))
-    cases = (case for module in (assignments, suites, programs, requests) for case in module.list_cases())
+    cases = (
+        case
+        for module in (assignments, suites, programs, requests, data_programs)
+        for case in module.list_cases()
+    )
     return [case for case in cases if order.index(case.since) <= oldest]
 
 

@@ -6,11 +6,15 @@ from pathlib import Path
 
 import pytest
 
-from cluster.cli import data_finder
+from cluster.cli import data_selection
 from cluster.cli.data_finder import find_data
+from cluster.cli.data_selection import FoundData, Selection
+from cluster.source.path_texts import find_path_texts
 from tests.support.cli import Gateway, invoke, set_response
+from tests.support.grading_files import made
 
 FILES = ("a.txt", "day1.txt", "day2.txt", "data/b.csv", "data/deep/c.csv", "p/words.txt", "größe 1.txt")
+REWRITES = 'new FileWriter("a.txt"); new FileReader("a.txt");'
 NEVER_SENT = (".env", ".ssh/key", "data/.hidden", "data/B.class", "Other.java", "../outside.txt")
 
 
@@ -24,8 +28,12 @@ def folder(tmp_path, monkeypatch):
     monkeypatch.chdir(here)
 
 
-def find(code, arguments=(), taken=(), used=0):
-    return find_data([code], arguments, taken, used)
+def find(code, arguments=(), taken=(), others=(), source="A.java"):
+    return find_data({Path(source): code}, find_path_texts([code], arguments), Selection(taken, others))
+
+
+def list_local(found):
+    return [file.as_posix() for file in found.origins.values() if file.is_file()]
 
 
 def run(gateway, monkeypatch, code, *arguments, stdin=b"", source="A.java", **outcome):
@@ -38,7 +46,7 @@ def run(gateway, monkeypatch, code, *arguments, stdin=b"", source="A.java", **ou
 @pytest.mark.parametrize(
     ("code", "sent"),
     [
-        ('new In("a.txt")', ["a.txt"]),
+        ('import course.In; new In("a.txt")', ["a.txt"]),
         ('new File("./data/../a.txt")', ["a.txt"]),
         ('new File("größe 1.txt")', ["größe 1.txt"]),
         ('new File("data/b.csv")', ["data/b.csv"]),
@@ -47,7 +55,13 @@ def run(gateway, monkeypatch, code, *arguments, stdin=b"", source="A.java", **ou
         ('new File("data/" + name)', ["data/b.csv", "data/deep/c.csv"]),
         ('new File("day" + (n + 1) + ".txt")', ["day1.txt", "day2.txt"]),
         ('Path.of("day%d.txt".formatted(n))', ["day1.txt", "day2.txt"]),
-        ('new FileWriter("out/new.txt")', ["out/.keep"]),
+        ('new FileWriter("out/new.txt")', ["out/.javacluster-folder"]),
+        ('new FileWriter("data/" + name)', ["data/.javacluster-folder"]),
+        ('new FileWriter("a.txt")', []),
+        ('new File("/data").list()', []),
+        ('Path.of(home, "data", "b.csv")', ["data/b.csv"]),
+        ('new File("data" + "/de" + n + "/c.csv")', ["data/deep/c.csv"]),
+        ('new File("data" + "/b" + ending)', ["data/b.csv"]),
         ('new File(name + ".txt"); new File("./" + name + ".txt")', []),
         ('new File("."); new File("/"); new File(""); new File("..")', []),
         ('Files.createDirectory(Path.of("out"))', []),
@@ -63,41 +77,90 @@ def test_a_program_gets_the_files_that_it_names(code, sent):
 
 
 def test_an_argument_names_a_file():
-    assert find("", ["-v", "a.txt", "\0"]).files == {"a.txt": b"a.txt"}
+    assert find("new File(args[1])", ["-v", "a.txt", "\0"]).files == {"a.txt": b"a.txt"}
 
 
 @pytest.mark.parametrize("name", [*NEVER_SENT, ".ssh", "../here/.env"])
 def test_hidden_files_code_and_files_outside_are_never_sent(name):
-    assert not set(find(f'new File("{name}")', [name, os.path.abspath(name)]).select_local())
+    assert not list_local(find(f'new File("{name}"); new File(args[0]);', [name, os.path.abspath(name)]))
 
 
 @pytest.mark.parametrize("target", ["../outside.txt", ".env", "..", ".ssh"])
 def test_links_do_not_lead_to_hidden_files_or_outside(target):
     Path("link").symlink_to(target)
     Path("out/link").symlink_to(f"../{target}")
-    code = 'new File("link", "link/key", "link/outside.txt", "out", "link/" + n + ".txt")'
-    assert find(code).select_local() == {}
+    code = 'new File(choose("link", "link/key", "link/outside.txt", "out", "link/" + n + ".txt"))'
+    assert list_local(find(code)) == []
 
 
 def test_a_folder_beyond_a_limit_is_withheld_whole_but_its_named_files_are_sent(monkeypatch):
-    monkeypatch.setattr(data_finder, "FILES_MAX", 1)
-    assert find('new File("data")') == data_finder.FoundData({}, ("data",))
-    assert list(find('new File("data", "b.csv")').files) == ["data/b.csv"]
+    monkeypatch.setattr(data_selection, "FOLDER_FILES_MAX", 1)
+    assert find('new File("data")') == FoundData(withheld=("data",))
+    assert list(find('new File(new File("data"), "b.csv")').files) == ["data/b.csv"]
 
 
-def test_files_of_the_command_line_count_towards_the_size_and_keep_their_paths():
-    assert find('File "a.txt"', used=data_finder.FOUND_BYTES_MAX - 4).withheld == ("a.txt",)
-    assert find('File "a.txt" "data/b.csv" "day1.txt"', taken=["a.txt", "data", "day1.txt/x"]).files == {}
+def test_files_of_the_command_line_count_once_towards_the_size_and_keep_their_paths(monkeypatch):
+    code = 'new File(choose("a.txt", "data/b.csv", "day1.txt"))'
+    assert find(code, taken=["a.txt", "data", "day1.txt/x"]).files == {}
+    monkeypatch.setattr(data_selection, "FOUND_BYTES_MAX", 9)
+    assert find('new File("a.txt")', others=[Path("day1.txt")]).withheld == ("a.txt",)
+    assert find('new File("a.txt")', others=[Path("a.txt")]).withheld == ()
+
+
+@pytest.mark.parametrize(
+    ("image", "path", "origin"),
+    [
+        ('"img/die" + n + ".png"', "img/die1.png", "img/die1.png"),
+        ('"src/tiles/" + n + ".png"', "src/tiles/1.png", "src/tiles/1.png"),
+        ('A.class.getResource("/tiles/" + n + ".png")', "tiles/1.png", "src/tiles/1.png"),
+        ('A.class.getResource(choose("/tiles/1") + ".png")', "tiles/1.png", "src/tiles/1.png"),
+        ('A.class.getResource("ace.gif")', "game/ace.gif", "src/game/ace.gif"),
+        ('A.class.getResource(card + ".gif")', "game/ace.gif", "src/game/ace.gif"),
+        ('choose("red") + ".png"', "red.png", "red.png"),
+    ],
+)
+def test_a_games_image_arrives_without_the_others(image, path, origin):
+    names = ("img/die1.png", "img/me.png", "src/tiles/1.png", "src/game/ace.gif", "red.png", "photo.png")
+    made(Path(), **dict.fromkeys(names, ""))
+    found = find(f"package game; new ImageIcon({image});", source="src/game/A.java")
+    assert found.origins == {path: Path(origin)}
+
+
+def test_a_package_does_not_reach_above_the_current_folder():
+    assert find('package here; getResource("/outside.txt");').files == {}
 
 
 def test_run_sends_named_files_from_the_current_folder(gateway, monkeypatch):
     ran = run(gateway, monkeypatch, 'File f = new File("a.txt");', source="p/A.java")
-    assert (json.loads(Gateway.asked[0][1])["files"], ran.stderr) == ({"a.txt": "a.txt"}, "")
+    assert (json.loads(Gateway.asked[0][1])["files"], ran.stderr) == (
+        {"a.txt": "a.txt"},
+        "sending a.txt (5 B)\n",
+    )
 
 
-def test_a_found_file_is_saved_although_the_run_does_not_return_it(gateway, monkeypatch):
-    run(gateway, monkeypatch, 'File f = new File("a.txt", "out/b.txt");', "--save-files", "saved")
-    assert os.listdir("saved") == ["a.txt"]
+@pytest.mark.parametrize(
+    ("code", "verdict", "is_saved"),
+    [
+        (REWRITES, "ok", True),
+        (REWRITES, "runtime_error", False),
+        ('new File("a.txt").delete();', "ok", False),
+    ],
+)
+def test_an_added_file_is_saved_only_if_the_program_may_have_written_it(
+    gateway, monkeypatch, code, verdict, is_saved
+):
+    run(gateway, monkeypatch, code, "--save-files", "out", verdict=verdict)
+    assert Path("out/a.txt").exists() == is_saved
+
+
+@pytest.mark.parametrize("options", [(), ("--save", "*.txt")])
+def test_an_unchanged_copy_replaces_no_file(gateway, monkeypatch, options):
+    Path("out/a.txt").write_text("good")
+    returned = [{"name": "a.txt", "bytes": 5, "media_type": "text/plain", "base64": "YS50eHQ="}]
+    ran = run(
+        gateway, monkeypatch, REWRITES, "--save-files", "out", *options, files=returned if options else []
+    )
+    assert (Path("out/a.txt").read_text(), "out/a.txt is not replaced" in ran.stderr) == ("good", True)
 
 
 def test_protected_tests_get_no_files_that_the_program_names(gateway, monkeypatch):

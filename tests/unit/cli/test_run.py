@@ -131,7 +131,7 @@ def test_run_says_which_files_it_can_not_send(tmp_path: Path, monkeypatch: pytes
     (tmp_path / "A.java").write_text("class A {}", encoding="utf-8")
     monkeypatch.setattr(sources, "DATA_MAX", 19)
     assert "b.txt: the data files have more than" in invoke("run", ".").stderr
-    monkeypatch.setattr(sources, "FILES_MAX", 2)
+    monkeypatch.setattr(sources, "FOLDER_FILES_MAX", 2)
     assert "a program has at most 2 files" in invoke("run", ".").stderr
 
 

@@ -642,6 +642,10 @@ public final class Launcher {
                 if (file.getParentFile() != null) {
                     file.getParentFile().mkdirs();
                 }
+                if (file.getName().equals(".javacluster-folder")) { // EMPTY_FOLDER in api/schemas.py
+                    bytes(in);
+                    continue;
+                }
                 try (FileOutputStream out = new FileOutputStream(file)) {
                     out.write(bytes(in));
                 }

@@ -1,0 +1,50 @@
+"""`copy_of`: a request has the content of a data file once."""
+
+import pytest
+
+from cluster.api.schemas import DataAsked, RunRequest
+from cluster.cli.file_copies import send_without_copies
+from cluster.errors import Rejected
+from cluster.gateway.parsing.run_request import program_of
+from cluster.gateway.problems import HttpProblem
+from cluster.limits import MIB, Limits
+
+COPY = DataAsked(copy_of="a")
+REPEATED = RunRequest(source="class A { }", files=dict.fromkeys("abcdef", "text" * 100))
+
+
+def parse(request):
+    return program_of(request, Limits(), Limits(), MIB)
+
+
+def test_a_request_with_copies_gives_the_same_program():
+    shorter = send_without_copies(lambda request: request, REPEATED)
+    assert [name for name, content in shorter.files.items() if isinstance(content, str)] == ["a", "e"]
+    assert parse(shorter) == parse(REPEATED)
+
+
+def test_an_old_gateway_gets_each_content():
+    def refuse_copies(request):
+        if COPY in request.files.values():
+            raise Rejected(422, "unknown field")
+        return request
+
+    assert send_without_copies(refuse_copies, REPEATED) == REPEATED
+
+
+@pytest.mark.parametrize(
+    ("files", "status"),
+    [
+        ({"b": COPY}, 422),
+        ({"a": COPY}, 422),
+        ({"a": "", "b": DataAsked(base64="", copy_of="a")}, 422),
+        ({"a": "", "B.java": COPY}, 422),
+        ({"a": "", **dict.fromkeys("bcde", COPY)}, 422),
+        ({"a": "x" * 7 * MIB, **dict.fromkeys("bcd", COPY)}, 413),
+    ],
+    ids=["no original", "itself", "two contents", "source", "too many", "too large"],
+)
+def test_an_invalid_copy_is_refused(files, status):
+    with pytest.raises(HttpProblem) as refusal:
+        parse(RunRequest(source="class A { }", files=files))
+    assert refusal.value.status == status
