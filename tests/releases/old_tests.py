@@ -89,6 +89,8 @@ def _copy_tests(source, tree):
         text = file.read_text(encoding="utf-8")
         # The tests catch today's errors, so the release's code must raise these too.
         text = re.sub(r"(?m)^( *from )cluster\b(?!\.errors )", r"\1released", text)
+        if file.name == "moved_modules.py":  # its tables have the modules' names as strings
+            text = text.replace('"cluster.', '"released.')
         file.write_text(text, encoding="utf-8")
     for file in tree.glob("tests/**/*.py"):
         lines = file.read_text(encoding="utf-8").split("\n")
