@@ -23,6 +23,7 @@ from cluster import client
 from cluster.errors import ClusterError
 from cluster.local import namespaces
 from cluster.local.cluster import Layout, LocalCluster
+from tests.integration import network_faults
 from tests.integration.evidence import Logs, Witness, read_logs
 from tests.integration.live import HELLO, eventually
 
@@ -150,7 +151,15 @@ class Islands:
 
 
 @pytest.fixture(scope="module")
-def islands(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Islands]:
+def slow_disk(tmp_path_factory):
+    disk = network_faults.SlowDisk(tmp_path_factory.mktemp("disk"))
+    with pytest.MonkeyPatch.context() as patch:
+        patch.setenv("PYTHONPATH", str(disk.directory), prepend=os.pathsep)
+        yield disk
+
+
+@pytest.fixture(scope="module")
+def islands(tmp_path_factory: pytest.TempPathFactory, slow_disk) -> Iterator[Islands]:
     layout = Layout(len(PEERS), base_port=22000, http_port=22888, settings=SETTINGS)
     with contextlib.ExitStack() as stack:
         network = stack.enter_context(namespaces.namespaces(layout.ids()))
@@ -360,6 +369,39 @@ def test_n3_a_leader_that_is_killed_comes_back_in_a_new_life_and_follows(islands
     assert later > epoch
     assert now_leads != leader
     islands.answers()
+    islands.nothing_is_broken()
+
+
+@pytest.mark.skipif(not network_faults.CAN_DELAY, reason="needs Debian's vde-switch and vde-wirefilter")
+def test_l5_a_leader_whose_round_trip_exceeds_its_lease_is_replaced_during_the_fault(islands):
+    leader, epoch = islands.settled()
+    with network_faults.delay_link(islands.cluster.layout.network, leader, round_trip_ms=480):
+        islands.another_leads(leader, epoch)
+        islands.answers()
+        assert islands.settled()[0] != leader, "the slow peer is not cut off: it follows"
+    islands.nothing_is_broken()
+
+
+def test_l1_an_election_ends_while_each_fsync_takes_a_second(islands, slow_disk):
+    leader, epoch = islands.settled()
+    with slow_disk.delay(1.0), _standing_still(islands, leader):
+        began_at = time.monotonic()
+        islands.another_leads(leader, epoch)
+        islands.answers()
+        assert time.monotonic() - began_at > 2, "the disks were not slow"
+    islands.settled()
+    islands.nothing_is_broken()
+
+
+def test_w2_a_channel_that_a_firewall_forgot_is_dialled_again_before_the_kernel_ends_it(islands):
+    islands.answers()
+    leader, _epoch = islands.settled()
+    layout = islands.cluster.layout
+    log = islands.cluster.node_directory(0) / "log" / "summary.log"
+    offset = log.stat().st_size
+    with network_faults.forget_connections(layout.network, leader, layout.member(leader)["tcp"]):
+        islands.answers()
+    eventually(lambda: b"although new connections work" in log.read_bytes()[offset:], "the log has the cause")
     islands.nothing_is_broken()
 
 
