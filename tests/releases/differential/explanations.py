@@ -14,9 +14,13 @@ EXPLANATIONS: tuple[Explanation, ...] = (
         "run+found-data+empty-folder", r"^run stdout: (- 1|\+ 0)$", "An empty folder had the file `.keep`."
     ),
     Explanation(
-        "run+save-files",
-        r"^run (stderr: - saved saved/(\S+/)?(greeting|words)\.txt$"
-        r"|file saved/(\S+/)?(greeting|words)\.txt: - )",
-        "An added file that the program only reads is no result, and could replace one.",
+        "run+found-data",
+        r"^run (stderr: - saved saved/data/[bc]\.txt$|file saved/data/[bc]\.txt: - )",
+        "A folder that the program never opens was sent, and saved as its result.",
+    ),
+    Explanation(
+        "run+eclipse+overwritten+save-files",
+        r"^run (stderr: \+ saved saved/written\.txt$|file saved/written\.txt: \+ written )",
+        "A written file was not saved if a file among the sources had the same name and content.",
     ),
 )
