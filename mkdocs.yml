@@ -179,6 +179,7 @@ nav:
       - The harness: internals/harness.md
       - Windows: internals/windows.md
       - Grading: internals/grading.md
+      - The store: internals/store.md
       - Exercises: internals/exercises.md
       - Sandbox: internals/sandbox.md
       - Attacks: internals/attacks.md

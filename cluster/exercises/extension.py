@@ -4,8 +4,11 @@ from __future__ import annotations
 
 import re
 from collections.abc import Iterable
+from functools import wraps
 
 import attrs
+
+from twisted.web.server import Request
 
 from cluster.api.drafts import DRAFT
 from cluster.api.exercises import ATTEMPTS, COMPLETIONS, DIAGNOSTICS, EXERCISES, PAGE, RUN
@@ -34,6 +37,7 @@ from cluster.exercises.service.sweeper import Sweeper
 from cluster.exercises.service.teachers import Teachers
 from cluster.gateway.auth.early_check import GuardedRoute
 from cluster.gateway.extension import Extension
+from cluster.gateway.problems import Reply
 from cluster.gateway.routes.context import RouteContext
 from cluster.gateway.routes.endpoint import Endpoint
 from cluster.gateway.routes.openapi_parts import ApiPart
@@ -76,8 +80,8 @@ class Exercises(Extension):
         self._settings = context.settings
         self.catalog = Catalog(context.jobs, context.limits_max.cpu_s)
         self.runner = Runner(context)
-        self.queue = AttemptQueue(context, self.catalog, self.runner)
-        self.students = Students(context, lambda: self.queue.key)
+        self.students = Students(context)
+        self.queue = AttemptQueue(context, self.catalog, self.runner, self.students)
         self._teachers = Teachers(context, self.students)
         self._teacher_routes = (
             TeacherRoutes(context, self._teachers, self.students, self.catalog),
@@ -99,8 +103,21 @@ class Exercises(Extension):
         self.services = (self.queue, Sweeper(context), self.lti.sender)
 
     def endpoints(self) -> Iterable[tuple[str, str, Endpoint]]:
-        for routes in (*self._teacher_routes, *self._routes, self.lti, PageRoutes()):
-            yield from routes.endpoints()
+        for routes in (*self._teacher_routes, *self._routes):
+            for path, method, endpoint in routes.endpoints():
+                yield path, method, self._wait_for_key(endpoint)
+        yield from self.lti.endpoints()
+        yield from PageRoutes().endpoints()
+
+    def _wait_for_key(self, endpoint: Endpoint) -> Endpoint:
+        """Let the requests to a gateway that is starting wait until it can check their credentials."""
+
+        @wraps(endpoint)
+        async def handle(request: Request, **variables: str) -> Reply | None:
+            await self.students.load_key()
+            return await endpoint(request, **variables)
+
+        return handle
 
     def guarded_routes(self) -> Iterable[GuardedRoute]:
         paths = (EXERCISES, f"{EXERCISES}/", COURSES, f"{COURSES}/", TEACHER_LINKS)

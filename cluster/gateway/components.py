@@ -6,7 +6,7 @@ import sys
 from collections.abc import Callable
 from functools import partial
 from pathlib import Path
-from typing import Any
+from typing import TYPE_CHECKING, Any
 
 from treq.client import HTTPClient
 from twisted.web.client import Agent, HTTPConnectionPool
@@ -28,11 +28,18 @@ from cluster.gateway.routes.context import GatewayContext
 from cluster.gateway.routes.peer_client import PeerClient
 from cluster.gateway.server.offloader import SWITCH_INTERVAL_S, Offloader, run_in_thread
 from cluster.gateway.sharding.submitter import ShardingSubmitter
-from cluster.gateway.store.postgres_config import create_shared_engine
+from cluster.gateway.store.engine import Engine
+from cluster.gateway.store.lanes import Lane, LaneRouter
+from cluster.gateway.store.postgres_config import create_shared_database
 from cluster.gateway.store.retries import RetryingWriter
-from cluster.gateway.store.sqlite import FILE, SqliteEngine
+from cluster.gateway.store.sqlite import FILE, SqliteEngine, SqliteReader
 from cluster.gateway.store.store import JobStore
 from cluster.gateway.store.thread import StoreThread
+from cluster.gateway.store.watchdog import Watchdog
+from cluster.gateway.store.work_queue import Outage
+
+if TYPE_CHECKING:
+    from cluster.gateway.store.postgres_database import PostgresDatabase
 
 PEER_LOGS_CONNECT_S = 2.0
 
@@ -62,14 +69,11 @@ def create_gateway_context(
     opened.append(("peer logs", pool.closeCachedConnections))
     agent = Agent(reactor, connectTimeout=PEER_LOGS_CONNECT_S, pool=pool)
     callbacks = callbacks_of(config.gateway.compat, reactor, read_secret)
-    shared = create_shared_engine(config, reactor, read_secret)
+    shared = create_shared_database(config, reactor, read_secret)
     state = Path(config.state_directory)
-    engine = shared or SqliteEngine(state / FILE, config.gateway)
-    database = JobStore(engine)
-    wait_s = config.gateway.store_wait_s if shared else 0.0
-    thread = StoreThread(reactor, database, reactor.seconds, wait_s, has_spare_capacity)
-    opened.append(("job store", thread.close))
-    store = MonitoredStore(thread, reactor, utc, shared=shared is not None)
+    engine = shared.queue if shared else SqliteEngine(state / FILE, config.gateway)
+    lanes = _open_lanes(engine, shared, config, reactor, opened, has_spare_capacity)
+    store = MonitoredStore(lanes, reactor, utc, shared=shared is not None)
     opened.append(("store monitor", store.stop))
     store.start()
     watcher = StateWatcher(state, reactor, utc, partial(run_in_thread, reactor), shared=shared is not None)
@@ -119,3 +123,37 @@ def create_gateway_context(
         jobs,
         store_status=lambda: watcher.annotate(store.status()),
     )
+
+
+def _open_lanes(
+    queue: Engine,
+    shared: PostgresDatabase | None,
+    config: NodeConfig,
+    reactor: Any,
+    opened: list[tuple[str, Any]],
+    has_spare_capacity: Callable[[], bool],
+) -> LaneRouter:
+    wait_s = config.gateway.store_wait_s if shared else 0.0
+    outage = Outage()
+
+    def create_thread(engine: Engine) -> StoreThread:
+        return StoreThread(reactor, JobStore(engine), reactor.seconds, wait_s, has_spare_capacity, outage)
+
+    if shared is None:
+        reader = SqliteReader(Path(config.state_directory) / FILE, config.gateway)
+        lanes = LaneRouter({Lane.QUEUE: create_thread(queue), Lane.REPORTS: create_thread(reader)})
+        opened.append(("job store", lanes.close))
+        return lanes
+    lanes = LaneRouter({lane: create_thread(engine) for lane, engine in shared.engines.items()})
+    watchdog = Watchdog(shared.interrupt)
+
+    def close() -> None:
+        watchdog.begin_shutdown()
+        lanes.close()
+        shared.close()
+        watchdog.stop()
+
+    opened.append(("job store", close))
+    watchdog.start()
+    shared.listen(partial(reactor.callFromThread, lanes.publish))
+    return lanes

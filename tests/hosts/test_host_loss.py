@@ -2,8 +2,10 @@
 
 from __future__ import annotations
 
+import asyncio
 import shlex
 import time
+import uuid
 from collections.abc import Callable
 from concurrent.futures import ThreadPoolExecutor
 
@@ -18,9 +20,11 @@ from tests.hosts.replicated import (
     find_primary,
     find_roles,
     isolated,
+    query,
     wait_until_whole,
 )
-from tests.hosts.traffic import GIVE_UP_S, Address
+from tests.hosts.traffic import GIVE_UP_S, PORT, Address
+from tests.support.store_load import survive
 
 CURL_S = 5
 STORED_JOB_S = 45
@@ -34,11 +38,12 @@ END"""
 CHECK_REPLACING = "/etc/javacluster-address/check-gateway replacing"
 HOLD_LOCK = """
 import pathlib, time
-from cluster.gateway.store.postgres_connection import PostgresConnection
+from cluster.gateway.store.postgres_connection import Lock, PostgresConnection
 connection = PostgresConnection(pathlib.Path("/etc/javacluster/jobs-database").read_text(), time.time, print)
 connection.connect()
-connection.begin()
-connection.execute("SELECT 1").fetchall()
+connection.begin(Lock.EVERYTHING)
+# As within a pipeline, only TCP's timeouts can end this session.
+connection.execute("SET LOCAL idle_in_transaction_session_timeout = 0").fetchall()
 pathlib.Path("/tmp/holds-lock").touch()
 time.sleep(120)
 """
@@ -79,6 +84,24 @@ def test_power_loss_of_each_host_loses_nothing(
             traffic.wait_for_progress()
         wait_until_whole(fleet)
     assert len(find_holders(fleet, address)) == 1
+
+
+def test_power_loss_of_the_primary_during_an_exam_fails_no_request(fleet: Fleet) -> None:
+    """The clients repeat no request and send no idempotency key, so nothing hides a loss or a duplicate."""
+    wait_until_whole(fleet)
+    primary = find_primary(fleet)
+    gateways = [(fleet.address(host), PORT) for host in fleet.group("gateways") if host != primary]
+    label = uuid.uuid4().hex
+
+    def power_off(wait_for_progress: Callable[[], None]) -> None:
+        fleet.run(primary, ISOLATE)
+        with fleet.powered_off(primary):
+            wait_for_progress()
+
+    jobs = asyncio.run(survive(gateways, power_off, students=500, job_clients=32, period_s=5, label=label))
+    wait_until_whole(fleet)
+    assert find_primary(fleet) != primary
+    assert sorted(query(fleet, f"SELECT id FROM jobs WHERE label = '{label}'")) == sorted(jobs)
 
 
 @pytest.mark.parametrize("peers", ["all hosts", "its standbys"])

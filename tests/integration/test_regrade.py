@@ -85,10 +85,13 @@ def store_graded_attempts(address, exercise):
                 for number in range(1, ATTEMPTS + 1):
                     files = SubmittedFiles(write_solution(choose_factor(at), f"{at} {number}"))
                     summary = AttemptSummary(number, 1, datetime.now(UTC), "pending")
-                    attempts.add(engine.execute, student, summary, "", attempts.encode_files(files))
+                    attempts.add(
+                        engine.execute,
+                        [attempts.NewAttempt(student, summary, "", attempts.encode_files(files))],
+                    )
                     (claimed,) = attempts.claim(engine.execute, 1, 0.0, 0.0, ())
                     encoded = msgspec.msgpack.encode(attempts.StoredResults(result))
-                    attempts.finish(engine.execute, claimed, result, encoded)
+                    attempts.finish(engine.execute, [attempts.GradedAttempt(claimed, result, encoded)])
 
 
 def time_submission(student):

@@ -1,107 +1,210 @@
-"""Measures how many jobs one gateway and its store pass, with simulated workers that run nothing.
+"""Measures how many jobs and drafts gateways and their store pass, with simulated workers that run nothing.
 
-    python -m tests.manual.request_rates [SECONDS]
+    python -m tests.manual.request_rates [--delay-ms 2] [--beside 0.7.0] [--seconds 10] [PART ...]
 
 A client of `/v1/jobs` submits one job, and then waits for its result. Both stores sync their commits to disk.
+A proxy delays each response of PostgreSQL, and counts the round trips, also those of background work.
 """
 
-import json
-import sys
-import tempfile
+import argparse
+import asyncio
+import statistics
 import time
 import uuid
-from concurrent.futures import ThreadPoolExecutor
-from contextlib import ExitStack, closing, contextmanager
-from http.client import HTTPConnection
+from contextlib import closing, contextmanager
 from pathlib import Path
 
-import yaml
+import msgspec
+import psycopg
 
-from cluster.local.processes import stop, wait_until
+from cluster.api.exercises import AttemptResult, SubmittedFiles
+from cluster.exercises.store.attempts import StoredResults, encode_files
 from cluster.tools.bench.usage import cpu_seconds
-from cluster.tools.capacity import measure
 from tests.support import postgres
+from tests.support.database_proxy import proxied
+from tests.support.releases import RELEASES, ROOT, source_of
+from tests.support.simulated_cluster import simulated_cluster
+from tests.support.store_load import Client, Student, call, open_exam, run_stored_job
 
 BASE_PORT = 23400
-CLIENTS = 64
-WORKERS = 10
-SLOTS = 40
+CLIENTS = 32
+WARM_UP_S = 1.5
+TERM_ATTEMPTS = 50
+"""Stored attempts of each student in the part `export`."""
+EXPORT_PAUSE_S = 2.0
 
 
-def post(connection, route):
-    body = json.dumps({"source": f"class A {{}} // {uuid.uuid4()}"}).encode()
-    connection.request("POST", route, body, {"Content-Type": "application/json"})
-    return json.load(connection.getresponse())
+def make_source():
+    return f"class A {{}} // {uuid.uuid4()}"
 
 
-def run_directly(connection):
-    result = post(connection, "/v1/run")
+async def run_directly(submitter, _waiter):
+    result = await submitter.call("/v1/run", {"source": make_source()})
     assert result["verdict"] == "ok", result
 
 
-def run_stored(connection):
-    job = post(connection, "/v1/jobs")["job"]
-    connection.request("GET", f"/v1/jobs/{job}?wait=60")
-    document = json.load(connection.getresponse())
-    assert document["status"] == "finished", document
+async def run_stored(submitter, waiter):
+    await run_stored_job(submitter, waiter, make_source())
 
 
-def count_jobs(run, seconds):
+async def time_jobs(run, routes, seconds):
+    """Return the time of each job. A client's route is the gateways at which it submits and waits."""
     deadline = time.perf_counter() + seconds
+    times = []
 
-    def repeat(_client):
-        count = 0
-        with closing(HTTPConnection(measure.HOST, BASE_PORT + 1, timeout=90)) as connection:
-            while time.perf_counter() < deadline:
-                run(connection)
-                count += 1
-        return count
+    async def repeat(here, there):
+        with closing(Client(here.address)) as submitter, closing(Client(there.address)) as waiter:
+            while (began := time.perf_counter()) < deadline:
+                await run(submitter, waiter)
+                times.append(time.perf_counter() - began)
 
-    with ThreadPoolExecutor(CLIENTS) as pool:
-        return sum(pool.map(repeat, range(CLIENTS)))
-
-
-@contextmanager
-def start_cluster(database):
-    """Yield the gateway's process."""
-    with ExitStack() as stack:
-        directory = Path(stack.enter_context(tempfile.TemporaryDirectory()))
-        gateway, leader, *workers = measure.make_nodes(directory, WORKERS, SLOTS, BASE_PORT)
-        if database:
-            address = directory / "address"
-            address.touch(0o600)
-            address.write_text(database)
-            settings = yaml.safe_load(gateway.read_text()) | {"gateway": {"jobs_store_file": str(address)}}
-            gateway.write_text(yaml.safe_dump(settings))
-        for name, files in {"leader": [leader], "workers": workers, "gateway": [gateway]}.items():
-            process = measure.start_nodes(directory, name, files)
-            stack.callback(stop, [process], measure.STOP_S)
-        measure.wait_for_workers(BASE_PORT, WORKERS, directory)
-        assert wait_until(lambda: measure.serves(BASE_PORT + 1), measure.READY_S)
-        yield process
+    await asyncio.gather(*(repeat(*route) for route in routes))
+    return times
 
 
-def print_rate(name, run, gateway, seconds):
-    count_jobs(run, measure.WARM_UP_S)
-    started_at = time.perf_counter()
-    cpu_before = cpu_seconds([gateway.pid])
-    jobs = count_jobs(run, seconds)
-    rate = jobs / (time.perf_counter() - started_at)
-    cpu_ms = (cpu_seconds([gateway.pid]) - cpu_before) / jobs * 1000
-    print(f"| {name} | {rate:,.0f} | {cpu_ms:.2f} ms |", flush=True)
+def read_peak_mib(pid):
+    fields = dict(line.split(":", 1) for line in Path(f"/proc/{pid}/status").read_text().splitlines())
+    return int(fields["VmHWM"].removesuffix("kB")) / 1024
 
 
-def main(seconds=10.0):
-    print("| requests | jobs a second | CPU time of the gateway |\n| --- | ---: | ---: |")
-    with start_cluster(None) as gateway:
-        print_rate("`/v1/run`", run_directly, gateway, seconds)
-        print_rate("`/v1/jobs`, SQLite", run_stored, gateway, seconds)
-    with postgres.running() as server:
+class Benchmark:
+    """The parts, for one release."""
+
+    def __init__(self, release, tree, server, proxy, options):
+        self._release = release
+        self._tree = tree
+        self._server = server
+        self._proxy = proxy
+        self._options = options
+
+    def sqlite(self):
+        with simulated_cluster(BASE_PORT, [self._tree], slots=self._options.slots) as (gateway,):
+            self._print_rate("/v1/run", run_directly, [(gateway, gateway)] * CLIENTS)
+            self._print_rate("/v1/jobs, SQLite", run_stored, [(gateway, gateway)] * CLIENTS)
+            self._print_rate("/v1/jobs, SQLite", run_stored, [(gateway, gateway)])
+
+    def postgres(self):
+        with self._start_shared(1) as (gateway,):
+            self._print_rate("/v1/run", run_directly, [(gateway, gateway)] * CLIENTS)
+            self._print_rate("/v1/jobs, PostgreSQL", run_stored, [(gateway, gateway)] * CLIENTS)
+            self._print_rate("/v1/jobs, PostgreSQL", run_stored, [(gateway, gateway)])
+
+    def gateways(self):
+        with self._start_shared(2) as (first, second):
+            routes = [(first, first), (second, second)] * (CLIENTS // 2)
+            self._print_rate("/v1/jobs, two gateways", run_stored, routes)
+            self._print_rate("/v1/jobs, result through the other gateway", run_stored, [(first, second)])
+
+    def drafts(self):
+        with self._start_shared(1) as (gateway,):
+            for students in (500, 1000):
+                asyncio.run(self._print_drafts(gateway, students, with_export=False))
+
+    def export(self):
+        with self._start_shared(1) as (gateway,):
+            asyncio.run(self._print_drafts(gateway, 1000, with_export=True))
+
+    @contextmanager
+    def _start_shared(self, count):
+        with psycopg.connect(self._server.address, autocommit=True) as admin:
+            admin.execute("DROP SCHEMA public CASCADE; CREATE SCHEMA public")
+        trees = [self._tree] * count
+        with simulated_cluster(BASE_PORT, trees, self._proxy.address, slots=self._options.slots) as gateways:
+            asyncio.run(time_jobs(run_stored, [(gateway, gateway) for gateway in gateways], WARM_UP_S))
+            yield gateways
+
+    def _print_rate(self, name, run, routes):
+        pids = list({gateway.pid for route in routes for gateway in route})
+        asyncio.run(time_jobs(run, routes, WARM_UP_S))
+        began = time.perf_counter()
+        cpu_before = cpu_seconds(pids)
+        trips_before = self._proxy.round_trips
+        times = asyncio.run(time_jobs(run, routes, self._options.seconds))
+        rate = len(times) / (time.perf_counter() - began)
+        cpu_ms = (cpu_seconds(pids) - cpu_before) / len(times) * 1000
+        trips = (self._proxy.round_trips - trips_before) / len(times)
+        self._print(
+            f"{name}, {len(routes)} clients: {rate:.0f} a second,"
+            f" median {statistics.median(times) * 1000:.0f} ms;"
+            f" a job takes {cpu_ms:.2f} ms of the gateways' CPU time and {trips:.1f} round trips"
+        )
+
+    async def _print_drafts(self, gateway, count, *, with_export):
+        exercise, credentials = await open_exam(gateway.address, count)
+        export = f"/v1/exercises/{exercise}/gradebook?export=1"
+        if with_export:
+            self._store_term()
+            await call(gateway.address, export)  # records the grades
+        deadline = time.perf_counter() + 3 * self._options.seconds
+        students = [Student(gateway.address, credential) for credential in credentials]
+        typing = asyncio.gather(
+            *(student.type_until(lambda: time.perf_counter() > deadline) for student in students)
+        )
+        with closing(Client(gateway.address)) as teacher:
+            while with_export and time.perf_counter() < deadline:
+                await asyncio.sleep(EXPORT_PAUSE_S)
+                await teacher.call(export)
+        await typing
+        times = []
+        for student in students:
+            times += student.client.seconds
+            student.client.close()
+        p99_s = statistics.quantiles(times, n=100)[-1]
+        self._print(
+            f"drafts of {count} students: {len(times)} requests,"
+            f" median {statistics.median(times) * 1000:.0f} ms,"
+            f" p99 {p99_s * 1000:.0f} ms; the gateway's peak memory is {read_peak_mib(gateway.pid):.0f} MiB"
+        )
+        if with_export:
+            self._print(
+                f"{len(teacher.seconds)} exports meanwhile, median {statistics.median(teacher.seconds):.1f} s"
+            )
+
+    def _store_term(self):
+        files = encode_files(SubmittedFiles({"Main.java": make_source() * 20}))
+        results = msgspec.msgpack.encode(StoredResults(AttemptResult(1.0, 2.0)))
+        with psycopg.connect(self._server.address) as admin:
+            admin.execute(
+                "INSERT INTO attempts (student, number, version, created, points, points_max)"
+                " SELECT id, number, 1, 1e9 + number, 1, 2 FROM generate_series(1, %s) AS number, students",
+                (TERM_ATTEMPTS,),
+            )
+            admin.execute("INSERT INTO submissions SELECT id, %s, %s FROM attempts", (files, results))
+            admin.execute("UPDATE students SET is_stale = 1")
+            admin.execute("ANALYZE")
+
+    def _print(self, text):
+        print(f"{self._release}: {text}", flush=True)
+
+
+PARTS = {
+    part.__name__: part
+    for part in (Benchmark.sqlite, Benchmark.postgres, Benchmark.gateways, Benchmark.drafts, Benchmark.export)
+}
+
+
+def main():
+    parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawTextHelpFormatter)
+    parser.add_argument("parts", nargs="*", metavar="PART", help=f"{', '.join(PARTS)}; by default all")
+    parser.add_argument("--delay-ms", type=float, default=2.0)
+    parser.add_argument("--beside", choices=RELEASES, help="also measure the gateways of this release")
+    parser.add_argument(
+        "--seconds", type=float, default=10.0, help="of each rate; drafts take three times as long"
+    )
+    parser.add_argument("--slots", type=int, default=4)
+    options = parser.parse_args()
+    if unknown := set(options.parts) - PARTS.keys():
+        parser.error(f"unknown parts: {', '.join(unknown)}")
+    trees = {"working tree": ROOT}
+    if options.beside:
+        trees[options.beside] = source_of(RELEASES[options.beside])
+    with postgres.running() as server, proxied(server, options.delay_ms / 1000) as proxy:
         server.stop()
-        server.start("fsync=on", "synchronous_commit=on", "full_page_writes=on")
-        with start_cluster(server.address) as gateway:
-            print_rate("`/v1/jobs`, PostgreSQL", run_stored, gateway, seconds)
+        server.start("fsync=on", "synchronous_commit=on", "full_page_writes=on", "shared_buffers=128MB")
+        for part in options.parts or PARTS:
+            for release, tree in trees.items():
+                PARTS[part](Benchmark(release, tree, server, proxy, options))
 
 
 if __name__ == "__main__":
-    main(*map(float, sys.argv[1:]))
+    main()

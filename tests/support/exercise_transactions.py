@@ -87,31 +87,31 @@ def change_rules(store, name):
 
 def save_draft(store, name):
     student = find_student(store, name)
-    assert drafts.write(
-        store.engine, make_exercise(name), student.id, drafts.DraftRecord("r1", NOW, b"draft")
-    )
+    drafts.write(store.engine.execute, [drafts.NewDraft(student, drafts.DraftRecord("r1", NOW, b"draft"))])
     drafts.mark(store.engine.execute, student.id, "r1", is_submitted=False)
 
 
 def submit(store, name):
     attempt = AttemptSummary(1, 1, TIME, "pending")
     files = attempts.encode_files(SubmittedFiles(files={"Bank.java": name}))
-    attempts.add(store.engine.execute, find_student(store, name), attempt, name, files)
+    attempts.add(store.engine.execute, [attempts.NewAttempt(find_student(store, name), attempt, name, files)])
 
 
 def grade(store, _name):
     execute = store.engine.execute
     (attempt,) = attempts.claim(execute, 1, NOW, UNTIL, ())
     attempts.postpone(execute, attempt, UNTIL, 1)
-    assert attempts.finish(execute, attempt, RESULT, b"result")
+    assert attempts.finish(execute, [attempts.GradedAttempt(attempt, RESULT, b"result")])
 
 
 def record_grade(store, name):
     execute = store.engine.execute
     student = find_student(store, name)
-    standings.record(execute, student.id, standings.RecordedGrade(7.0, 10.0, "source", 1, False))
-    standings.add_change(execute, student, 1, GradeChange(TIME, 7.0, 10.0, "attempt", "attempt 1"))
-    standings.set_outcomes(execute, student, [standings.Outcome("tests", "first", False, True)])
+    standings.record(execute, {student.id: standings.RecordedGrade(7.0, 10.0, "source", 1, False)})
+    change = GradeChange(TIME, 7.0, 10.0, "attempt", "attempt 1")
+    standings.add_changes(execute, [standings.NewChange(student, 1, change)])
+    outcomes = standings.encode_outcomes([standings.Outcome("tests", "first", False, True)])
+    standings.set_outcomes(execute, name, {student.id: outcomes})
     lti.set_score(execute, student.id, 7.0, 10.0, NOW)
 
 
@@ -131,7 +131,7 @@ def regrade(store, _name):
     execute = store.engine.execute
     (attempt,) = regrades.claim(execute, 1, NOW, UNTIL, ())
     regrades.postpone(execute, attempt, UNTIL, 1)
-    assert regrades.finish(execute, attempt, RESULT, b"new result")
+    assert regrades.finish(execute, [attempts.GradedAttempt(attempt, RESULT, b"new result")])
 
 
 def confirm_regrade(store, name):
@@ -139,7 +139,7 @@ def confirm_regrade(store, name):
     student = find_student(store, name)
     attempt = AttemptSummary(1, 2, TIME, "graded", 7.0, 10.0)
     regrades.confirm(execute, Selection(name), RegradeConfirmation(2))
-    regrades.apply(execute, student, attempt, None)
+    regrades.apply(execute, name, [regrades.Replacement(student.id, attempt, None)])
     regrades.set_kept(execute, student.id, attempt)
     attempts.carry_over(execute, Selection(name), 1, 2)
 
@@ -160,7 +160,7 @@ def revoke(store, name):
 def merge_students(store, name):
     on_platform, in_class, _other = exercises.list_students(store.engine.execute, name)
     merges.merge(store.engine.execute, in_class, on_platform)
-    assert len(attempts.list_own(store.engine.execute, in_class.id)) == 1
+    assert len(attempts.list_own(store.engine.execute, [in_class.id])[in_class.id]) == 1
 
 
 def end_term(store, name):

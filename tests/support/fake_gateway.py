@@ -39,6 +39,7 @@ from cluster.gateway.routes.peer_client import PeerClient
 from cluster.gateway.server.offloader import Offloader
 from cluster.gateway.sharding.submitter import ShardingSubmitter
 from cluster.gateway.site import gateway_resource
+from cluster.gateway.store.lanes import READING_LANES
 from cluster.gateway.store.records import Totals
 from cluster.gateway.store.retries import RetryingWriter
 from cluster.gateway.store.sqlite import SqliteEngine
@@ -48,7 +49,7 @@ from cluster.limits import HIGHEST, Limits
 from cluster.wire.jobs import Compilation, JobResult, Piece, Refusal, Run, Verdict
 from cluster.wire.messages import DispatchKey, Progressed
 from tests.support.deferreds import success_result_of
-from tests.support.job_store import perform
+from tests.support.job_store import perform, refuse_writes
 
 JOB = "0123456789abcdef0123456789abcdef"
 AUTHORITY_KEY = ec.derive_private_key(1234, ec.SECP256R1())
@@ -159,6 +160,7 @@ class InlineStore:
     def __init__(self, database: JobStore) -> None:
         self.database = database
         self.generation = database.engine.generation
+        self.subscribers = {}
 
     def totals(self) -> Totals:
         """Return the database's numbers."""
@@ -169,6 +171,15 @@ class InlineStore:
         done: Deferred[T] = Deferred()
         done.callback(perform(self.database, [work])[0])
         return done
+
+    def do_in(self, lane, work):
+        """Return the result of the work, which can't write in a lane that reads."""
+        if lane in READING_LANES:
+            return self.do(lambda database: work(refuse_writes(database)))
+        return self.do(work)
+
+    def subscribe(self, topic, subscriber):
+        self.subscribers[topic] = subscriber
 
     def do_without_waiting(self, work: Callable[[JobStore], T]) -> Deferred[T]:
         """Return the result of the work."""
@@ -240,7 +251,7 @@ class Gateway:
 
     def _new_id(self) -> str:
         """Return `JOB` until a job with that id is stored."""
-        is_stored = self.store.database._row("id", JOB) is not None
+        is_stored = self.store.database._find_row(JOB) is not None
         return f"{next(self._ids):032x}" if is_stored else JOB
 
     def send_callback(self, method: str, url: str, body: bytes, headers: Mapping[str, str]) -> Deferred[Any]:

@@ -2,19 +2,24 @@
 
 from __future__ import annotations
 
+import copy
 import hashlib
 from collections.abc import Sequence
 from typing import Any
 
 from cluster.config import GatewaySettings
+from cluster.gateway.store.engine import WriteRefused
 from cluster.gateway.store.listing import START, JobFilter
 from cluster.gateway.store.records import (
+    Addition,
+    Ending,
     JobRecord,
     JobSpec,
     NewJob,
     Rejection,
     StoredResult,
 )
+from cluster.gateway.store.statements import is_write
 from cluster.gateway.store.store import JobStore
 from cluster.gateway.store.work_queue import Completion, StoreRequest, Work, WorkQueue
 from cluster.wire.jobs import JobResult, Options, Program, Run, Sharing, Source, Verdict
@@ -40,7 +45,17 @@ def ending(size: int = 0) -> StoredResult:
 
 def add(jobs: JobStore, *new: NewJob, at_once: bool = False) -> list[JobRecord | Rejection]:
     with jobs.transaction():
-        return [jobs.add(one, 0, 1000, at_once=at_once) for one in new]
+        return jobs.add_all([Addition(added, 0, 1000, at_once) for added in new])
+
+
+def add_one(jobs, new, now, ahead_max, *, at_once):
+    """Add a job in the caller's transaction."""
+    return jobs.add_all([Addition(new, now, ahead_max, at_once)])[0]
+
+
+def end_one(jobs, name, result, now):
+    """Store a result in the caller's transaction."""
+    return jobs.end_all([Ending(name, result, now)])[0]
 
 
 def perform(jobs: JobStore, works: Sequence[Work]) -> list[Any]:
@@ -51,15 +66,35 @@ def perform(jobs: JobStore, works: Sequence[Work]) -> list[Any]:
     return [result for _request, result in completions]
 
 
+class _ReadOnlyEngine:
+    def __init__(self, engine):
+        self._engine = engine
+
+    def __getattr__(self, name):
+        return getattr(self._engine, name)
+
+    def execute(self, statement, parameters=()):
+        if is_write(statement):
+            raise WriteRefused
+        return self._engine.execute(statement, parameters)
+
+
+def refuse_writes(jobs):
+    """Return the store as a lane that reads has it."""
+    reader = copy.copy(jobs)  # keeps what a test has patched
+    reader.__init__(_ReadOnlyEngine(jobs.engine))
+    return reader
+
+
 def claim(jobs: JobStore, number: int = 1000, size: int = 10**9, **most: int) -> list[str]:
     with jobs.transaction():
-        return [due.record.id for due in jobs.claim(number, size, most)]
+        return [due.record.id for due in jobs.claim(number, size, most).jobs]
 
 
 def ended(jobs: JobStore, name: str, tenant: str = "", size: int = 0, at: float = 1) -> None:
     add(jobs, job(name, tenant), at_once=True)
     with jobs.transaction():
-        assert jobs.end(name, ending(size), at)
+        assert end_one(jobs, name, ending(size), at)
 
 
 def check_release_0_2_1(jobs: JobStore) -> None:
@@ -74,13 +109,13 @@ def check_release_0_2_1(jobs: JobStore) -> None:
         ]
         listed = jobs.list_page(JobFilter(), START, 9, now).jobs
         assert [one.id for one in listed] == ["waiting", "running", "finished"]
-        running, waiting = jobs.claim(9, 10**6, {})
+        running, waiting = jobs.claim(9, 10**6, {}).jobs
         program = Program((Source("A.java", "class A {}"),), sharing=Sharing.OFF)
         assert running.spec == JobSpec(program, progress=True, slots=2)
         (upload,) = waiting.spec.program.uploads
         assert jobs.file_sizes("ann", [upload.sha256], now) == {upload.sha256: 7}
         assert jobs.read_files([upload.sha256]) == [b"\0\xffinput"]
-        assert all(jobs.end(name, ending(), now) for name in ("running", "waiting"))
+        assert all(end_one(jobs, name, ending(), now) for name in ("running", "waiting"))
     found = add(jobs, job("x", key="ann\nk1"), job("y", key="bob\nk2"), job("new"))
     assert [(one.id, one.deleted) for one in found] == [
         ("finished", False),

@@ -20,7 +20,7 @@ USER = "daemon"
 """The user that runs the server where the tests run as root, which PostgreSQL refuses. Files of `nobody`
 would look as if a program had left them."""
 
-SETTINGS = ("listen_addresses=", "fsync=off", "max_connections=20", "shared_buffers=16MB")
+SETTINGS = ("listen_addresses=", "fsync=off", "max_connections=40", "shared_buffers=16MB")
 
 PGBOUNCER = shutil.which("pgbouncer") or shutil.which("pgbouncer", path="/usr/sbin")
 

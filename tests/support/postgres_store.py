@@ -3,12 +3,14 @@
 from __future__ import annotations
 
 from collections.abc import Callable, Iterator
+from contextlib import ExitStack, closing
 
 import psycopg
 import pytest
 
 from cluster.gateway.store.postgres import PostgresEngine
 from cluster.gateway.store.postgres_connection import PostgresConnection
+from cluster.gateway.store.postgres_database import PostgresDatabase
 from cluster.gateway.store.store import JobStore
 from cluster.net.clock import monotonic_seconds
 from tests.support.job_store import SETTINGS
@@ -38,3 +40,34 @@ def gateway_fixture(server: Server) -> Iterator[Open]:
     yield open_as
     for one in opened:
         one.engine.close()
+
+
+class Lanes:
+    """One gateway's database, with a store for each lane."""
+
+    def __init__(self, node, address, settings):
+        connection = PostgresConnection(address, monotonic_seconds, lambda _text: None)
+        self.database = PostgresDatabase(connection, settings, "demo", node)
+        self.stores = {lane: JobStore(engine) for lane, engine in self.database.engines.items()}
+
+    def do(self, lane, work):
+        store = self.stores[lane]
+        with store.transaction():
+            return work(store)
+
+    def close(self):
+        for store in self.stores.values():
+            store.engine.close()
+        self.database.close()
+
+
+@pytest.fixture(name="lanes")
+def lanes_fixture(server, gateway):
+    """Opens the empty database with all lanes of a gateway."""
+    del gateway  # it empties the database
+    with ExitStack() as stack:
+
+        def open_as(node=0, address="", settings=SETTINGS):
+            return stack.enter_context(closing(Lanes(node, address or server.address, settings)))
+
+        yield open_as

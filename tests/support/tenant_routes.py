@@ -224,7 +224,7 @@ LINK_ROUTES = {
 def add_exercises(gateway):
     """Give ann two exercises, the first in two courses. The first student's data has the secret."""
     store, execute = gateway.store.database, gateway.store.database.engine.execute
-    gateway.exercises.queue.key = KEY
+    gateway.exercises.students.key = KEY
     with store.transaction():
         first, second = (
             exercises.ExerciseRecord(name, "ann", name, "Twice", 1, 2.0, False, Rules())
@@ -243,9 +243,18 @@ def add_exercises(gateway):
             execute(f"UPDATE {table} SET generation = 0")
         attempt = AttemptSummary(1, 1, datetime.fromtimestamp(0, UTC), "pending")
         files = attempts.encode_files(SubmittedFiles({"Main.java": SECRET}))
-        attempts.add(execute, exercises.find_student(execute, EXERCISE, 1), attempt, "", files)
+        attempts.add(
+            execute, [attempts.NewAttempt(exercises.find_student(execute, EXERCISE, 1), attempt, "", files)]
+        )
         draft = msgspec.msgpack.encode({"revision": "a", "files": {"Main.java": SECRET}})
-        drafts.write(store.engine, first, 1, drafts.DraftRecord("a", 0.0, draft))
+        drafts.write(
+            execute,
+            [
+                drafts.NewDraft(
+                    exercises.find_student(execute, EXERCISE, 1), drafts.DraftRecord("a", 0.0, draft)
+                )
+            ],
+        )
 
 
 def call(gateway, token, method, path, body=None, content_type="application/json"):

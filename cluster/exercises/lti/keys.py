@@ -16,6 +16,7 @@ from cluster.config.lti import Platform
 from cluster.exercises.lti.messages import ALGORITHM, LEEWAY_S
 from cluster.exercises.store import exercises, lti
 from cluster.gateway.jobs.jobs import Jobs, shielded, unavailable
+from cluster.gateway.store.lanes import Lane
 from cluster.gateway.store.store import JobStore
 
 KEY_BITS = 2048
@@ -64,7 +65,7 @@ class KeyLoader:
             Unavailable: the store fails.
         """
         if self._key is None:
-            stored = await shielded(self._jobs.store.do(_read).addErrback(unavailable))
+            stored = await shielded(self._jobs.store.do_in(Lane.EXERCISES, _read).addErrback(unavailable))
             self._key = self._key or ToolKey(*stored)
         return self._key
 

@@ -19,6 +19,7 @@ from cluster.exercises.store import attempts, lti
 from cluster.exercises.store.lti import ClaimedGrade, Undelivered
 from cluster.gateway.claim_loop import Claim, ClaimLoop
 from cluster.gateway.routes.context import RouteContext
+from cluster.gateway.store.lanes import Lane
 from cluster.gateway.store.store import JobStore
 
 POLL_S = 2.0
@@ -81,7 +82,7 @@ class GradeSender:
             if isinstance(found, Backlog):
                 self.backlog = found
 
-        return self._jobs.store.do(measure).addBoth(record)
+        return self._jobs.store.do_in(Lane.STUDENTS, measure).addBoth(record)
 
     def _claim(self, in_progress: Sequence[ClaimedGrade]) -> Deferred[Claim[ClaimedGrade]]:
         free = CONCURRENCY_MAX - len(in_progress)
@@ -93,7 +94,7 @@ class GradeSender:
             now = store.engine.now(local)
             return Claim(lti.claim(store.engine.execute, free, now, now + HOLD_S), POLL_S)
 
-        return self._jobs.store.do(claim)
+        return self._jobs.store.do_in(Lane.EXERCISES, claim)
 
     async def _deliver(self, grade: ClaimedGrade) -> None:
         platform = self._settings.find(grade.issuer, grade.client_id)
@@ -110,8 +111,9 @@ class GradeSender:
             self._log.warn("a grade for student {id} waits: {why}", id=grade.student, why=failure.reason)
         delay_s = _choose_delay(grade, failure) if failure else 0.0
         local = self._jobs.now()
-        await self._jobs.store.do(
-            lambda store: lti.release(store.engine.execute, grade, failure, store.engine.now(local), delay_s)
+        await self._jobs.store.do_in(
+            Lane.EXERCISES,
+            lambda store: lti.release(store.engine.execute, grade, failure, store.engine.now(local), delay_s),
         )
 
 

@@ -25,6 +25,7 @@ from cluster.gateway.problems import HttpProblem, Reply, line_reply, problem_of,
 from cluster.gateway.routes.context import RouteContext
 from cluster.gateway.routes.endpoint import Endpoint
 from cluster.gateway.server.requests import address_of, body_of
+from cluster.gateway.store.lanes import Lane
 from cluster.gateway.store.store import JobStore
 
 LOGIN = "/lti/login"
@@ -142,7 +143,7 @@ class Lti:
             except HttpProblem as problem:  # commit, so that the nonce is used up
                 return problem
 
-        result = await shielded(self._jobs.store.do(perform).addErrback(unavailable))
+        result = await shielded(self._jobs.store.do_in(Lane.EXERCISES, perform).addErrback(unavailable))
         if isinstance(result, HttpProblem):
             raise result
         return await self._context.offload(request, *result)

@@ -54,7 +54,7 @@ class AcceptanceRoutes:
             return len(draft.data), lambda: line_reply(reviewed)
 
         return await self._context.offload(
-            request, *await self._teachers.on_exercise(teacher, exercise, read)
+            request, *await self._teachers.on_exercise(teacher, exercise, read, is_reading=True)
         )
 
     async def accept(self, request: Request, exercise: str, student: str) -> Reply:
@@ -84,7 +84,8 @@ def _list_warnings(
     if rules.deadline and rules.deadline < draft.time:
         effect = f"loses {rules.late_penalty:g}% of its points" if rules.late_penalty else "has no penalty"
         yield f"The draft is late work, and {effect}: the deadline was {format_time(rules.deadline)}"
-    if last and unsubmitted.is_attempt(execute, standing.student.id, last.number, files):
+    submitted = attempts.read_last_files(execute, [standing.student.id])
+    if last and unsubmitted.is_attempt(files, submitted.get(standing.student.id)):
         yield f"The draft has the code of attempt {last.number}"
     elif last and draft.time < last.created:
         yield f"The draft is older than attempt {last.number}"
@@ -105,8 +106,8 @@ def _accept(scope: Scope, number: int, revision: str) -> AttemptSummary:
             HTTPStatus.CONFLICT, "the student has changed the draft meanwhile: look at it again"
         )
     key = f"{attempts.ACCEPTED_PREFIX}{draft.saved!r}"
-    if earlier := attempts.find_by_key(engine.execute, number, key):
-        return standing.attempts[earlier[0] - 1]
+    if earlier := attempts.find_by_keys(engine.execute, {number: key}).get(number):
+        return standing.attempts[earlier.number - 1]
     files = unsubmitted.read_files(draft)
     if not files:
         raise HttpProblem(HTTPStatus.CONFLICT, "the draft has no file")
@@ -120,7 +121,7 @@ def _accept(scope: Scope, number: int, revision: str) -> AttemptSummary:
     if not exercises.has_room(engine, scope.exercise.tenant, len(encoded) + exercises.OVERHEAD):
         raise HttpProblem(HTTPStatus.REQUEST_ENTITY_TOO_LARGE, QUOTA_FULL)
     attempt = AttemptSummary(len(standing.attempts) + 1, standing.version.number, draft.time, "pending")
-    attempts.add(engine.execute, standing.student, attempt, key, encoded)
+    attempts.add(engine.execute, [attempts.NewAttempt(standing.student, attempt, key, encoded)])
     drafts.mark(engine.execute, number, draft.revision, is_submitted=True)
     scope.record_grades(EARLIER_RELEASE, standing.student)  # as for a late submission
     return read_standing(engine.execute, scope.exercise, standing.student).attempts[-1]

@@ -46,7 +46,7 @@ class AttachmentRoute:
     async def download(self, request: Request, attachment: str) -> Reply:
         """Return a file of the current version by its SHA-256."""
         credential = self._students.authenticate(request, DOWNLOADS)
-        session = await self._students.transact(credential, lambda each: each)
+        session = await self._students.open_session(credential)
         exercise = session.exercise
         if rules.has_opened(session.rules, session.now):
             loaded = await self._catalog.get(exercise.id, exercise.version)

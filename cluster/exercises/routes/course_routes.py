@@ -33,7 +33,7 @@ from cluster.exercises.service.credentials import CourseCredential, Credential, 
 from cluster.exercises.service.documents import parse_number, read_course, read_course_exercises
 from cluster.exercises.service.enrolment import find_changed_ids, list_people, refuse_known
 from cluster.exercises.service.rules import count_left, explain_refusal
-from cluster.exercises.service.standings import read_standing
+from cluster.exercises.service.standings import read_own_standings
 from cluster.exercises.service.students import Students
 from cluster.exercises.service.teachers import QUOTA_FULL, Teacher, Teachers, refuse_archived
 from cluster.exercises.store import courses, drafts, exercises, rosters, standings
@@ -43,6 +43,7 @@ from cluster.gateway.problems import HttpProblem, Reply, line_reply
 from cluster.gateway.routes.context import RouteContext
 from cluster.gateway.routes.endpoint import Endpoint
 from cluster.gateway.store.engine import Engine, Execute
+from cluster.gateway.store.lanes import Lane
 
 COURSE = f"{COURSES}/<course>"
 
@@ -91,7 +92,7 @@ class CourseRoutes:
             found = courses.list_all(engine.execute, tenant)
             return CourseList(tuple(read_course(engine.execute, each) for each in found))
 
-        return line_reply(await self._teachers.transact(read))
+        return line_reply(await self._teachers.transact(read, Lane.REPORTS))
 
     async def show(self, request: Request, course: str) -> Reply:
         """Return the grades of the term."""
@@ -162,7 +163,7 @@ class CourseRoutes:
             time = datetime.fromtimestamp(round(now, 3), UTC)
             return CourseView(course.id, course.name, member.name or member.external, found, time)
 
-        if (view := await self._teachers.transact(read)) is None:
+        if (view := await self._teachers.transact(read, Lane.STUDENTS)) is None:
             raise self._students.refuse()
         return line_reply(view)
 
@@ -179,11 +180,12 @@ class CourseRoutes:
         execute = engine.execute
         sign = self._students.sign
         offered = read_course_exercises(execute, course)
-        columns = [standings.list_scores(execute, Selection(each.id, course.key)) for each in offered]
+        selections = [Selection(exercise.id, course.key) for exercise in offered]
+        columns = standings.list_scores(execute, selections)
         members = courses.list_members(execute, course)
         described = read_course(execute, course)
 
-        drafted = [drafts.list_unsubmitted_ids(execute, Selection(each.id, course.key)) for each in offered]
+        drafted = drafts.list_unsubmitted_ids(execute, selections)
         dropped = rosters.list_dropped(execute, course)
         adoptable = count_adoptable(execute, course)
 
@@ -245,12 +247,15 @@ def _list_rows(
 def _list_own_exercises(
     execute: Execute, course: CourseRecord, member: MemberRecord, sign: Sign, now: float
 ) -> Iterable[OwnExercise]:
-    for _offering, exercise in courses.list_exercises(execute, course):
-        student = exercises.find_enrolled(execute, exercise.id, *course.key, member.external)
-        if student is None or student.revoked:
+    records = {exercise.id: exercise for _offering, exercise in courses.list_exercises(execute, course)}
+    students = exercises.list_of_course(execute, list(records), course.key, member.external)
+    own = read_own_standings(execute, records, students)
+    drafted = drafts.list_own_unsubmitted(execute, list(own))
+    admitted = {student.exercise: student for student in students if not student.revoked}
+    for exercise in records.values():
+        if (student := admitted.get(exercise.id)) is None:
             continue
-        standing = read_standing(execute, exercise, student)
-        selection = Selection(exercise.id, students=(student.id,))
+        standing = own[student.id]
         yield OwnExercise(
             exercise.id,
             standing.version.title,
@@ -262,5 +267,5 @@ def _list_own_exercises(
             grade=standing.grade,
             comment=student.adjustments.comment,
             credential=sign(Credential(exercise.id, student.id, student.generation)),
-            unsubmitted=drafts.list_unsubmitted(execute, selection).get(student.id, UNSET),
+            unsubmitted=drafted.get(student.id, UNSET),
         )

@@ -2,10 +2,11 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable
+from collections.abc import Iterable, Sequence
 from contextlib import suppress
 from functools import partial
 from http import HTTPStatus
+from typing import NamedTuple
 
 import msgspec
 
@@ -15,20 +16,36 @@ from cluster.api.drafts import DRAFT, DraftAsked, StoredDraft
 from cluster.errors import ConfigError, Unavailable
 from cluster.exercises.service import unsubmitted
 from cluster.exercises.service.catalog import Catalog
-from cluster.exercises.service.students import DRAFTS, READS, Session, Students
-from cluster.exercises.store import drafts
-from cluster.exercises.store.drafts import DraftRecord
+from cluster.exercises.service.sessions import Call, list_student_ids
+from cluster.exercises.service.students import DRAFTS, READS, Students
+from cluster.exercises.store import attempts, drafts, exercises
+from cluster.exercises.store.drafts import DraftRecord, NewDraft
 from cluster.gateway.auth.early_check import GuardedRoute
 from cluster.gateway.parsing.run_request import decode_json, json_of
 from cluster.gateway.problems import HttpProblem, Reply, line_reply
 from cluster.gateway.routes.context import RouteContext
 from cluster.gateway.routes.endpoint import Endpoint
 from cluster.gateway.server.requests import body_of
+from cluster.gateway.store.engine import Engine
 
 COUNTED_BYTES = 64 * 1024
 """A draft counts as one more request for each of these, which limits a student's writes to the store."""
 
 _PRACTICE = "the practice link has no draft on the gateway"
+
+
+class _ParsedDraft(NamedTuple):
+    """A request, and the stored form of its draft."""
+
+    request: DraftAsked
+    data: bytes
+
+
+class _SavedDraft(NamedTuple):
+    """A stored draft, and its student's version of the exercise."""
+
+    version: int
+    record: DraftRecord
 
 
 class DraftRoutes:
@@ -47,7 +64,7 @@ class DraftRoutes:
 
     async def show(self, request: Request) -> Reply:
         """Return the student's draft."""
-        record = await self._students.transact(self._students.authenticate(request, READS), _read)
+        record = await self._students.read(self._students.authenticate(request, READS), _read, None)
         if record is None:
             return line_reply(StoredDraft())
         return await self._context.offload(request, len(record.data), partial(_describe, record))
@@ -59,54 +76,65 @@ class DraftRoutes:
         self._students.charge(request, DRAFTS, len(body) // COUNTED_BYTES)
         kind = request.getHeader("Content-Type"), request.getHeader("Content-Encoding")
 
-        def parse() -> tuple[DraftAsked, bytes]:
+        def parse() -> _ParsedDraft:
             asked = decode_json(json_of(body, *kind), DraftAsked)
-            return asked, msgspec.msgpack.encode(asked.draft)
+            return _ParsedDraft(asked, msgspec.msgpack.encode(asked.draft))
 
-        asked, data = await self._context.offload(request, len(body), parse)
-        version, record = await self._students.transact(credential, partial(_write, asked, data))
+        parsed = await self._context.offload(request, len(body), parse)
+        version, record = await self._students.write(credential, _write, parsed)
         with suppress(ConfigError, Unavailable):  # the draft is stored, and at worst counts as unsubmitted
             loaded = await self._catalog.get(credential.exercise, version)
-            if unsubmitted.is_starter(asked.draft.files, loaded.files):
-                await self._students.transact(credential, partial(_mark_starter, record.revision))
+            if unsubmitted.is_starter(parsed.request.draft.files, loaded.files):
+                await self._students.write(credential, _mark_starter, record.revision)
         return line_reply(StoredDraft(record.time))
 
 
-def _read(session: Session) -> DraftRecord | HttpProblem | None:
-    if session.student is None:
-        return HttpProblem(HTTPStatus.FORBIDDEN, _PRACTICE)
-    return drafts.read(session.engine.execute, session.student.id)
+def _read(engine: Engine, calls: Sequence[Call[None]]) -> list[DraftRecord | HttpProblem | None]:
+    stored = drafts.read_all(engine.execute, list_student_ids(calls))
+    return [
+        stored.get(session.student_id) if session.student else HttpProblem(HTTPStatus.FORBIDDEN, _PRACTICE)
+        for session, _asked in calls
+    ]
 
 
-def _write(asked: DraftAsked, data: bytes, session: Session) -> tuple[int, DraftRecord] | HttpProblem:
-    """Return the student's version of the exercise, and the stored draft."""
-    engine = session.engine
-    draft = asked.draft
-    if session.standing is None:
-        return HttpProblem(HTTPStatus.FORBIDDEN, _PRACTICE)
-    if (course := session.standing.course) and course.is_archived:
-        return HttpProblem(HTTPStatus.FORBIDDEN, "this course is archived")
-    student = session.standing.student.id
-    earlier = drafts.read(engine.execute, student)
-    if earlier and earlier.revision not in {draft.revision, *asked.replaces}:
-        text = "another draft was saved meanwhile: read it, and name its revision in `replaces`"
-        return HttpProblem(HTTPStatus.CONFLICT, text)
-    # Running punctual code with other input after the deadline must not make it late.
-    saved = earlier.saved if earlier and unsubmitted.read_files(earlier) == draft.files else session.now
-    record = DraftRecord(draft.revision, saved, data)
-    if not drafts.write(engine, session.exercise, student, record):
-        text = "there is no space for your draft: tell your teacher that the quota for exercises is full"
-        return HttpProblem(HTTPStatus.REQUEST_ENTITY_TOO_LARGE, text)
-    is_submitted = unsubmitted.is_attempt(
-        engine.execute, student, len(session.standing.attempts), draft.files
-    )
-    drafts.mark(engine.execute, student, draft.revision, is_submitted=is_submitted)
-    return session.exercise.version, record
+def _write(engine: Engine, calls: Sequence[Call[_ParsedDraft]]) -> list[_SavedDraft | HttpProblem]:
+    students = list_student_ids(calls)
+    stored = drafts.read_all(engine.execute, students)
+    submitted = attempts.read_last_files(engine.execute, students)
+    space = exercises.Space(engine)
+    accepted = []
+
+    def accept(call: Call[_ParsedDraft]) -> _SavedDraft | HttpProblem:
+        session, parsed = call
+        draft = parsed.request.draft
+        student = session.student
+        if student is None:
+            return HttpProblem(HTTPStatus.FORBIDDEN, _PRACTICE)
+        if session.cohort.is_archived:
+            return HttpProblem(HTTPStatus.FORBIDDEN, "this course is archived")
+        earlier = stored.get(student.id)
+        if earlier and earlier.revision not in {draft.revision, *parsed.request.replaces}:
+            text = "another draft was saved meanwhile: read it, and name its revision in `replaces`"
+            return HttpProblem(HTTPStatus.CONFLICT, text)
+        # Running punctual code with other input after the deadline must not make it late.
+        saved = earlier.saved if earlier and unsubmitted.read_files(earlier) == draft.files else session.now
+        is_submitted = unsubmitted.is_attempt(draft.files, submitted.get(student.id))
+        new = NewDraft(student, DraftRecord(draft.revision, saved, parsed.data), earlier, is_submitted)
+        if not space.reserve(session.exercise.tenant, new.growth):
+            text = "there is no space for your draft: tell your teacher that the quota for exercises is full"
+            return HttpProblem(HTTPStatus.REQUEST_ENTITY_TOO_LARGE, text)
+        accepted.append(new)
+        return _SavedDraft(session.exercise.version, new.record)
+
+    results = [accept(call) for call in calls]
+    drafts.write(engine.execute, accepted)
+    return results
 
 
-def _mark_starter(revision: str, session: Session) -> None:
-    if session.student:
-        drafts.mark(session.engine.execute, session.student.id, revision, is_submitted=True)
+def _mark_starter(engine: Engine, calls: Sequence[Call[str]]) -> list[None]:
+    for session, revision in calls:
+        drafts.mark(engine.execute, session.student_id, revision, is_submitted=True)
+    return [None] * len(calls)
 
 
 def _describe(record: DraftRecord) -> Reply:

@@ -28,7 +28,7 @@ from cluster.exercises.service.preview import Grades, savepoint
 from cluster.exercises.service.rules import check_extension, list_warnings
 from cluster.exercises.service.standings import read_standing, read_standings, resolve_class_rules
 from cluster.exercises.service.students import Students
-from cluster.exercises.service.teachers import QUOTA_FULL, Scope, Teachers, select_course
+from cluster.exercises.service.teachers import QUOTA_FULL, Scope, Teacher, Teachers, select_course
 from cluster.exercises.store import attempts, courses, drafts, exercises, lti, standings
 from cluster.exercises.store.exercises import Selection
 from cluster.gateway.problems import HttpProblem, Reply, line_reply
@@ -76,7 +76,7 @@ class GradebookRoutes:
         teacher, asked = await self._teachers.read(request, Enrolments)
         people = list_people(asked)
 
-        def enrol(scope: Scope) -> Rendering:
+        def enrol(scope: Scope) -> None:
             engine = scope.engine
             record = scope.exercise
             known = exercises.select_students(engine.execute, Selection(record.id, exercises.NO_COURSE))
@@ -85,16 +85,19 @@ class GradebookRoutes:
                 raise HttpProblem(HTTPStatus.REQUEST_ENTITY_TOO_LARGE, text)
             if asked.id_column:
                 exercises.set_id_column(engine.execute, record.id, asked.id_column)
-            return self._list(scope)
 
-        return await self._context.offload(
-            request, *await self._teachers.on_exercise(teacher, exercise, enrol)
-        )
+        await self._teachers.on_exercise(teacher, exercise, enrol)
+        return await self._respond_with_list(request, teacher, exercise)
 
     async def list_students(self, request: Request, exercise: str) -> Reply:
         """List the students with their grades."""
         teacher = self._teachers.authenticate(request, links=True)
-        rendering = await self._teachers.on_exercise(teacher, exercise, self._list, select_course(request))
+        return await self._respond_with_list(request, teacher, exercise, select_course(request))
+
+    async def _respond_with_list(
+        self, request: Request, teacher: Teacher, exercise: str, course: str = ""
+    ) -> Reply:
+        rendering = await self._teachers.on_exercise(teacher, exercise, self._list, course, is_reading=True)
         return await self._context.offload(request, *rendering)
 
     async def revoke(self, request: Request, exercise: str, student: str) -> Reply:
@@ -105,23 +108,25 @@ class GradebookRoutes:
         teacher = self._teachers.authenticate(request)
         number = parse_number(student)
 
-        def revoke(scope: Scope) -> Rendering:
+        def revoke(scope: Scope) -> None:
             found = scope.find_student(number)
             if found.context and not found.platform:
                 courses.revoke(scope.engine.execute, found.context, found.external)
             else:
                 exercises.revoke(scope.engine.execute, number)
-            return self._list(scope)
 
-        return await self._context.offload(
-            request, *await self._teachers.on_exercise(teacher, exercise, revoke)
-        )
+        await self._teachers.on_exercise(teacher, exercise, revoke)
+        return await self._respond_with_list(request, teacher, exercise)
 
     async def show_student(self, request: Request, exercise: str, student: str) -> Reply:
         """Return a student with the attempts and the history of the grade."""
         teacher = self._teachers.authenticate(request, links=True)
         number = parse_number(student)
-        return line_reply(await self._teachers.on_exercise(teacher, exercise, partial(self._detail, number)))
+        return line_reply(
+            await self._teachers.on_exercise(
+                teacher, exercise, partial(self._detail, number), is_reading=True
+            )
+        )
 
     async def adjust(self, request: Request, exercise: str, student: str) -> Reply:
         """Change a student's deadline, attempts, manual points or comment."""
@@ -151,11 +156,11 @@ class GradebookRoutes:
             rules = read_standing(execute, scope.exercise, scope.find_student(owner)).rules
             if (stored := attempts.read(execute, owner, wanted)) is None:
                 raise HttpProblem(HTTPStatus.NOT_FOUND, "there is no such student or attempt")
-            describe = partial(describe_attempt, stored, reveal=True, late=is_late(stored[0], rules))
-            return len(stored[1]) + len(stored[2] or b""), lambda: line_reply(describe())
+            describe = partial(describe_attempt, stored, reveal=True, late=is_late(stored.summary, rules))
+            return stored.size, lambda: line_reply(describe())
 
         return await self._context.offload(
-            request, *await self._teachers.on_exercise(teacher, exercise, read)
+            request, *await self._teachers.on_exercise(teacher, exercise, read, is_reading=True)
         )
 
     async def show_gradebook(self, request: Request, exercise: str) -> Reply:
@@ -181,7 +186,9 @@ class GradebookRoutes:
 
             return ROW_BYTES * count + sum(map(len, outcomes.values())), render
 
-        rendering = await self._teachers.on_exercise(teacher, exercise, read, select_course(request))
+        rendering = await self._teachers.on_exercise(
+            teacher, exercise, read, select_course(request), is_reading=True
+        )
         return await self._context.offload(request, *rendering)
 
     def _list(self, scope: Scope) -> Rendering:

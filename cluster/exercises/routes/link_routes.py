@@ -20,6 +20,7 @@ from cluster.gateway.problems import HttpProblem, Reply, invalid, line_reply
 from cluster.gateway.routes.context import RouteContext
 from cluster.gateway.routes.endpoint import Endpoint
 from cluster.gateway.store.engine import Engine
+from cluster.gateway.store.lanes import Lane
 
 
 class LinkRoutes:
@@ -39,7 +40,7 @@ class LinkRoutes:
         exercise = asked.exercise or ""
         course = asked.course or ""
         if exercise:
-            await self._teachers.on_exercise(teacher, exercise, lambda _scope: None, course)
+            await self._teachers.on_exercise(teacher, exercise, lambda _scope: None, course, is_reading=True)
         elif course:
             await self._teachers.on_course(teacher, course, lambda _engine, _course: None)
         else:
@@ -71,7 +72,7 @@ class LinkRoutes:
             )
 
         try:
-            return line_reply(await self._teachers.transact(read))
+            return line_reply(await self._teachers.transact(read, Lane.REPORTS))
         except HttpProblem as problem:
             if problem.status == HTTPStatus.NOT_FOUND:  # its exercise or course is gone
                 raise self._teachers.refuse_link() from problem

@@ -110,7 +110,9 @@ class RegradeRoutes:
         return await self._show(request, teacher, exercise)
 
     async def _show(self, request: Request, teacher: Teacher, exercise: str) -> Reply:
-        rendering = await self._teachers.on_exercise(teacher, exercise, _read, select_course(request))
+        rendering = await self._teachers.on_exercise(
+            teacher, exercise, _read, select_course(request), is_reading=True
+        )
         return await self._context.offload(request, *rendering)
 
 
@@ -130,8 +132,9 @@ def _scale_manual_points(scope: Scope, cohort: Cohort) -> None:
 def _restore_higher(scope: Scope, cohort: Cohort) -> None:
     execute = scope.engine.execute
     shares = regrades.list_higher_shares(execute, cohort.selection)
+    by_student = attempts.list_own(execute, shares)
     for student, own in shares.items():
-        for attempt in regrading.restore_higher(attempts.list_own(execute, student), own):
+        for attempt in regrading.restore_higher(by_student[student], own):
             if attempt.number in own:
                 regrades.set_kept(execute, student, attempt)
     _record(scope, shares, Reason("regrade", "the higher points before the regrade were restored"))

@@ -6,6 +6,7 @@ from collections.abc import Iterable, Sequence
 from datetime import UTC, datetime
 from functools import partial
 from http import HTTPStatus
+from typing import NamedTuple
 
 import msgspec
 
@@ -14,9 +15,7 @@ from twisted.web.server import Request
 from cluster.api.exercises import (
     ATTEMPTS,
     STUDENT,
-    STUDENT_BYTES_MAX,
     Attempt,
-    AttemptSummary,
     GradeChange,
     StudentView,
     SubmittedFiles,
@@ -27,17 +26,18 @@ from cluster.exercises.service import rules
 from cluster.exercises.service.catalog import Catalog
 from cluster.exercises.service.credentials import PRACTICE, Credential
 from cluster.exercises.service.documents import (
-    StoredAttempt,
     describe_attempt,
     parse_number,
     parse_submission,
 )
 from cluster.exercises.service.queue import POLL_S, AttemptQueue
-from cluster.exercises.service.recorder import EARLIER_RELEASE, record_grades
 from cluster.exercises.service.runner import Runner
-from cluster.exercises.service.students import PROGRAMS, READS, Session, Students
-from cluster.exercises.store import attempts, exercises, standings
-from cluster.exercises.store.exercises import Selection
+from cluster.exercises.service.sessions import Call, Session, list_student_ids, read_callers
+from cluster.exercises.service.standings import Standing
+from cluster.exercises.service.students import PROGRAMS, READS, Students
+from cluster.exercises.service.submissions import Submission, accept_submissions
+from cluster.exercises.store import attempts, standings
+from cluster.exercises.store.attempts import StoredAttempt
 from cluster.gateway.auth.early_check import GuardedRoute
 from cluster.gateway.parsing.request_parser import key_of
 from cluster.gateway.problems import HttpProblem, Reply, line_reply
@@ -46,15 +46,20 @@ from cluster.gateway.routes.endpoint import Endpoint, within_quota
 from cluster.gateway.routes.jobs import WAIT_MAX_S
 from cluster.gateway.routes.query_parameters import integer
 from cluster.gateway.server.requests import body_of, correlation_of
-from cluster.limits import MIB
+from cluster.gateway.store.engine import Engine
 
 ATTEMPT = f"{ATTEMPTS}/<number>"
 
-PENDING_MAX = 3
-"""Attempts of one student that have no result yet."""
-
 PRACTICE_MAX = 64
 """Practice submissions that one gateway grades at once."""
+
+
+class _Overview(NamedTuple):
+    """What a student's page shows; `standing` is None for practice."""
+
+    session: Session
+    standing: Standing | None
+    history: tuple[GradeChange, ...]
 
 
 class StudentRoutes:
@@ -85,10 +90,10 @@ class StudentRoutes:
     async def show(self, request: Request) -> Reply:
         """Return the exercise, with the student's attempts."""
         credential = self._students.authenticate(request, READS)
-        session, history = await self._students.transact(credential, lambda each: (each, _read_history(each)))
+        session, standing, history = await self._students.read(credential, _read_overviews, None)
         exercise = session.exercise
         student = session.student
-        own = _list_own(session)
+        own = standing.attempts if standing else ()
         view = StudentView(
             id=exercise.id,
             title=exercise.title,
@@ -100,7 +105,7 @@ class StudentRoutes:
             attempts_left=rules.count_left(session.rules, own) if student else None,
             attempts=tuple(own),
             now=datetime.fromtimestamp(round(session.now, 3), UTC),
-            grade=session.standing.grade if session.standing else None,
+            grade=standing.grade if standing else None,
             comment=student.adjustments.comment if student else "",
             history=history,
         )
@@ -127,7 +132,7 @@ class StudentRoutes:
         )
         if credential.student == PRACTICE:
             return await self._practise(request, credential, submitted)
-        number = await self._students.transact(credential, partial(_accept, key, encoded))
+        number = await self._students.write(credential, accept_submissions, Submission(key, encoded))
         self._queue.wake()
         attempt = await self._wait(request, credential, number, wait_s)
         status = HTTPStatus.ACCEPTED if attempt.status == "pending" else HTTPStatus.OK
@@ -141,7 +146,7 @@ class StudentRoutes:
         return line_reply(await self._wait(request, credential, parse_number(number), wait_s))
 
     async def _wait(self, request: Request, credential: Credential, number: int, wait_s: int) -> Attempt:
-        """Poll too, as another gateway may grade it. Beyond the quota of waits, respond at once."""
+        """Poll too, as a notification may be lost. Beyond the quota of waits, respond at once."""
         clock = self._context.node.clock
         holder = self._context.holder(request)
         polls = self._context.jobs.long_polls
@@ -151,8 +156,8 @@ class StudentRoutes:
             while True:
                 finished = self._queue.watch(credential.student, number)
                 try:
-                    session, stored = await self._students.transact(credential, partial(_read, number))
-                    if stored[0].status != "pending" or clock.seconds() >= end:
+                    session, stored = await self._students.read(credential, _read_attempts, number)
+                    if stored.summary.status != "pending" or clock.seconds() >= end:
                         break
                     await polls.wait(finished, min(POLL_S, end - clock.seconds()))
                     if polls.has_ended:
@@ -161,14 +166,16 @@ class StudentRoutes:
                     finished.addErrback(lambda _cancelled: None).cancel()
         finally:
             self._waits.release(holder)
-        size = len(stored[1]) + len(stored[2] or b"")
         describe = partial(
-            describe_attempt, stored, reveal=_is_revealed(session), late=is_late(stored[0], session.rules)
+            describe_attempt,
+            stored,
+            reveal=_is_revealed(session),
+            late=is_late(stored.summary, session.rules),
         )
-        return await self._context.offload(request, size, describe)
+        return await self._context.offload(request, stored.size, describe)
 
     async def _practise(self, request: Request, credential: Credential, submitted: SubmittedFiles) -> Reply:
-        session = await self._students.transact(credential, lambda each: each)
+        session = await self._students.open_session(credential)
         exercise = session.exercise
         if refusal := rules.explain_refusal(session.rules, (), session.now):
             raise HttpProblem(HTTPStatus.FORBIDDEN, refusal)
@@ -184,51 +191,27 @@ class StudentRoutes:
         )
 
 
-def _list_own(session: Session) -> Sequence[AttemptSummary]:
-    return session.standing.attempts if session.standing else ()
-
-
-def _read_history(session: Session) -> tuple[GradeChange, ...]:
-    return standings.list_changes(session.engine.execute, session.student.id) if session.student else ()
+def _read_overviews(engine: Engine, calls: Sequence[Call[None]]) -> list[_Overview]:
+    callers = read_callers(engine, calls)
+    histories = standings.list_histories(engine.execute, list_student_ids(calls))
+    return [
+        _Overview(session, callers.get(session.student_id), tuple(histories[session.student_id]))
+        for session, _asked in calls
+    ]
 
 
 def _is_revealed(session: Session) -> bool:
     return rules.is_revealed(session.rules, session.exercise.rules, session.now)
 
 
-def _read(number: int, session: Session) -> tuple[Session, StoredAttempt] | HttpProblem:
-    stored = session.student and attempts.read(session.engine.execute, session.student.id, number)
-    return (session, stored) if stored else HttpProblem(HTTPStatus.NOT_FOUND, "you have no such attempt")
-
-
-def _accept(key: str, files: bytes, session: Session) -> int | HttpProblem:
-    """Store a submission, and return its number. A retry gets that of the first, even after the deadline."""
-    engine = session.engine
-    exercise = session.exercise
-    student = session.student
-    assert student is not None  # noqa: S101 (for the type checker: practice is not stored)
-    if key and (earlier := attempts.find_by_key(engine.execute, student.id, key)):
-        conflict = HttpProblem(
-            HTTPStatus.CONFLICT, "this Idempotency-Key was used for other files: send a new one"
-        )
-        return earlier[0] if earlier[1] == files else conflict
-    own = _list_own(session)
-    if refusal := rules.explain_refusal(session.rules, own, session.now):
-        return HttpProblem(HTTPStatus.FORBIDDEN, refusal)
-    if sum(each.status == "pending" for each in own) >= PENDING_MAX:
-        text = f"{PENDING_MAX} of your submissions wait for their results: try again later"
-        return HttpProblem(HTTPStatus.TOO_MANY_REQUESTS, text, {"Retry-After": "5"})
-    if attempts.measure_own(engine.execute, student.id) + len(files) > STUDENT_BYTES_MAX:
-        text = f"your submissions may have {STUDENT_BYTES_MAX // MIB} MiB together: send only your sources"
-        return HttpProblem(HTTPStatus.REQUEST_ENTITY_TOO_LARGE, text)
-    if not exercises.has_room(engine, exercise.tenant, len(files) + exercises.OVERHEAD):
-        text = "there is no space for your submission: tell your teacher that the quota for exercises is full"
-        return HttpProblem(HTTPStatus.REQUEST_ENTITY_TOO_LARGE, text)
-    attempt = AttemptSummary(
-        len(own) + 1, exercise.version, datetime.fromtimestamp(session.now, UTC), "pending"
-    )
-    attempts.add(engine.execute, student, attempt, key, files)
-    if is_late(attempt, session.rules):  # a gateway of release 0.4.0 may grade it, and knows no penalty
-        selection = Selection(exercise.id, students=(student.id,))
-        record_grades(engine.execute, exercise, selection, EARLIER_RELEASE, session.now)
-    return attempt.number
+def _read_attempts(
+    engine: Engine, calls: Sequence[Call[int]]
+) -> list[tuple[Session, StoredAttempt] | HttpProblem]:
+    found = attempts.read_all(engine.execute, [(session.student_id, number) for session, number in calls])
+    results: list[tuple[Session, StoredAttempt] | HttpProblem] = []
+    for session, number in calls:
+        if stored := found.get((session.student_id, number)):
+            results.append((session, stored))
+        else:
+            results.append(HttpProblem(HTTPStatus.NOT_FOUND, "you have no such attempt"))
+    return results

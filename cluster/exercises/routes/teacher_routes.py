@@ -47,6 +47,7 @@ from cluster.gateway.routes.context import RouteContext
 from cluster.gateway.routes.endpoint import Endpoint
 from cluster.gateway.routes.query_parameters import argument
 from cluster.gateway.store.engine import Engine, Execute
+from cluster.gateway.store.lanes import Lane, read_mostly
 from cluster.gateway.store.store import JobStore
 from cluster.limits import MIB
 
@@ -129,7 +130,7 @@ class TeacherRoutes:
             }
 
         found = set()
-        for exercise, number in await self._teachers.transact(read):
+        for exercise, number in await self._teachers.transact(read, Lane.REPORTS):
             with suppress(ConfigError, Unavailable):  # an unreadable version counts as different
                 stored = await self._catalog.get(exercise, number)
                 compare = partial(operator.eq, stored.version.rubric, loaded.version.rubric)
@@ -158,7 +159,7 @@ class TeacherRoutes:
                 return invalid("$.uploads", "a file was not uploaded, or has expired: upload it again")
             return b"".join([asked.content, *filter(None, parts)])
 
-        content = await shielded(jobs.store.do(join).addErrback(unavailable))
+        content = await shielded(read_mostly(jobs.store, join).addErrback(unavailable))
         if isinstance(content, HttpProblem):
             raise content
         return content
@@ -172,14 +173,16 @@ class TeacherRoutes:
             found = (each for each in exercises.list_all(engine.execute, tenant) if name in {None, each.name})
             return [(each, read_totals(engine.execute, each)) for each in found]
 
-        found = await self._teachers.transact(read)
+        found = await self._teachers.transact(read, Lane.REPORTS)
         return line_reply(ExerciseList(tuple(describe_exercise(*each, self._sign) for each in found)))
 
     async def show(self, request: Request, exercise: str) -> Reply:
         """Return an exercise."""
         teacher = self._teachers.authenticate(request, links=True)
         return line_reply(
-            await self._teachers.on_exercise(teacher, exercise, lambda scope: scope.describe(self._sign))
+            await self._teachers.on_exercise(
+                teacher, exercise, lambda scope: scope.describe(self._sign), is_reading=True
+            )
         )
 
     async def show_task(self, request: Request, exercise: str) -> Reply:
@@ -190,6 +193,7 @@ class TeacherRoutes:
             exercise,
             lambda scope: resolve_version(scope.exercise, scope.offering).number,
             select_course(request),
+            is_reading=True,
         )
         try:
             loaded = await self._catalog.get(exercise, version)

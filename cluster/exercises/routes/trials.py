@@ -130,7 +130,7 @@ class TrialRoutes:
 
     async def _open(self, credential: Credential) -> tuple[str, LoadedVersion]:
         """Return the tenant and the current version of an exercise in which students may run code now."""
-        session = await self._students.transact(credential, lambda each: each)
+        session = await self._students.open_session(credential)
         exercise = session.exercise
         if reason := explain_unavailable(session.rules, session.now):
             raise HttpProblem(HTTPStatus.FORBIDDEN, reason)

@@ -37,10 +37,16 @@ def read_twins(
 
 def count_adoptable(execute: Execute, course: CourseRecord) -> int:
     """Return the number of students that `adopt` would find by itself."""
-    offered = courses.list_of_course(execute, course)
-    return len(
-        {twins.member.external for each in offered for twins in read_twins(execute, each.exercise, course)}
-    )
+    offered = [offering.exercise for offering in courses.list_of_course(execute, course)]
+    by_exercise: dict[str, list[StudentRecord]] = {}
+    for student in exercises.list_of_course(execute, offered, exercises.NO_COURSE):
+        by_exercise.setdefault(student.exercise, []).append(student)
+    for student in exercises.list_of_course(execute, list(by_exercise), course.key):
+        by_exercise[student.exercise].append(student)
+    adoptable: set[str] = set()
+    for students in by_exercise.values():
+        adoptable.update(twins.member.external for twins in find_twins(students, course.id))
+    return len(adoptable)
 
 
 def adopt(execute: Execute, course: CourseRecord, named: Collection[str], now: float) -> ClassChange:

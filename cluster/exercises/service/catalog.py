@@ -18,6 +18,7 @@ from cluster.assessment.statement.renderer import render_statement
 from cluster.errors import ConfigError, Unavailable
 from cluster.exercises.store import exercises
 from cluster.gateway.jobs.jobs import RETRY_FULL_S, Jobs, shielded, unavailable
+from cluster.gateway.store.lanes import Lane
 from cluster.limits import MIB
 
 CACHE_BYTES = 128 * MIB
@@ -113,8 +114,8 @@ class Catalog:
             del self._loaded[key]
 
     async def _load(self, exercise: str, number: int) -> LoadedVersion:
-        read = self._jobs.store.do(
-            lambda store: exercises.read_version(store.engine.execute, exercise, number)
+        read = self._jobs.store.do_in(
+            Lane.LOOKUPS, lambda store: exercises.read_version(store.engine.execute, exercise, number)
         )
         content = await shielded(read.addErrback(unavailable))
         if content is None:

@@ -10,7 +10,14 @@ from typing import Literal, NamedTuple
 import msgspec
 from msgspec import UNSET
 
-from cluster.api.exercises import Attempt, AttemptSummary, Exercise, ExerciseCourse, Student, SubmittedFiles
+from cluster.api.exercises import (
+    Attempt,
+    AttemptResult,
+    Exercise,
+    ExerciseCourse,
+    Student,
+    SubmittedFiles,
+)
 from cluster.api.gradebook import Course, CourseExercise
 from cluster.api.schema_errors import quoted
 from cluster.assessment.published.grader import is_submittable
@@ -24,16 +31,13 @@ from cluster.exercises.service.standings import (
     resolve_version,
 )
 from cluster.exercises.store import attempts, courses, exercises, rosters
-from cluster.exercises.store.attempts import StoredResults, decode_files, encode_files
+from cluster.exercises.store.attempts import StoredAttempt, StoredResults, decode_files, encode_files
 from cluster.exercises.store.courses import CourseRecord, Offering
 from cluster.exercises.store.exercises import ExerciseRecord, Selection, VersionRecord
 from cluster.exercises.store.lti import Delivery
 from cluster.gateway.parsing.run_request import decode_json, json_of
 from cluster.gateway.problems import HttpProblem, invalid
 from cluster.gateway.store.engine import Execute
-
-StoredAttempt = tuple[AttemptSummary, bytes, bytes | None]
-"""An attempt with its encoded files and results."""
 
 
 class Counts(NamedTuple):
@@ -85,10 +89,18 @@ def parse_number(text: str) -> int:
 def describe_attempt(stored: StoredAttempt, *, reveal: bool, late: bool) -> Attempt:
     """Return an attempt with its files and its result."""
     summary, files, encoded = stored
-    results = encoded and msgspec.msgpack.decode(encoded, type=StoredResults)
-    result = ((reveal and results.revealed) or results.public) if results else None
+    result = _decode_result(encoded, reveal=reveal)
     fields = msgspec.structs.asdict(summary) | {"late": late}
     return Attempt(**fields, result=result, submission=decode_files(files))
+
+
+def _decode_result(encoded: bytes | None, *, reveal: bool) -> AttemptResult | None:
+    if not encoded:
+        return None
+    results = msgspec.msgpack.decode(encoded, type=StoredResults)
+    if reveal and results.revealed:
+        return results.revealed
+    return results.public
 
 
 def read_totals(execute: Execute, record: ExerciseRecord, offering: Offering | None = None) -> Totals:

@@ -5,9 +5,10 @@ Regrades take the capacity that new submissions leave.
 
 from __future__ import annotations
 
+from collections import defaultdict
 from collections.abc import Container, Sequence
-from functools import partial
 
+import attrs
 import msgspec
 
 from twisted.internet.defer import Deferred
@@ -17,14 +18,17 @@ from cluster.api.job_log import Correlation
 from cluster.backoff import compute_backoff
 from cluster.errors import ConfigError, Unavailable
 from cluster.exercises.service.catalog import Catalog
-from cluster.exercises.service.recorder import EARLIER_RELEASE, Reason, record_grades
+from cluster.exercises.service.recorder import EARLIER_RELEASE, Reason, record_students
 from cluster.exercises.service.runner import Graded, Runner
+from cluster.exercises.service.students import Students
 from cluster.exercises.store import attempts, exercises, regrades, rosters
-from cluster.exercises.store.attempts import ClaimedAttempt
-from cluster.exercises.store.exercises import Selection
+from cluster.exercises.store.attempts import ClaimedAttempt, GradedAttempt
 from cluster.gateway.claim_loop import Claim, ClaimLoop
 from cluster.gateway.routes.context import RouteContext
+from cluster.gateway.store.engine import Engine, Topic
+from cluster.gateway.store.lanes import Lane
 from cluster.gateway.store.store import JobStore
+from cluster.gateway.store.work_queue import Batched
 
 POLL_S = 2.0
 HOLD_S = 12.0
@@ -43,26 +47,32 @@ PER_SLOT = 2
 """Attempts that are graded at once, for each slot of the cluster. Regrades take only free slots."""
 
 
-class AttemptQueue:
-    """This gateway's part of the queue.
+@attrs.frozen
+class _Finished:
+    """A result to store, at the gateway's Unix time."""
 
-    Attributes:
-        key: signs the students' credentials; empty until the store has been read.
-    """
+    graded: GradedAttempt
+    now: float
+
+
+class AttemptQueue:
+    """This gateway's part of the queue."""
 
     _log = Logger()
 
-    def __init__(self, context: RouteContext, catalog: Catalog, runner: Runner) -> None:
-        self.key = b""
+    def __init__(self, context: RouteContext, catalog: Catalog, runner: Runner, students: Students) -> None:
+        """Each claim also renews the key of `students`, which a restore can replace."""
+        self._students = students
         self._jobs = context.jobs
         self._catalog = catalog
         self._runner = runner
-        self._waiters: dict[tuple[int, int], list[Deferred[None]]] = {}
+        self._waiters: dict[str, list[Deferred[None]]] = {}
         self._loop = ClaimLoop(
             context.node.clock, self._claim, self._complete, lambda each: (each.id, each.is_regrade), POLL_S
         )
 
     def start(self) -> None:
+        self._jobs.store.subscribe(Topic.GRADED, self._wake_waiters)
         self._loop.start()
 
     def stop(self) -> None:
@@ -74,15 +84,16 @@ class AttemptQueue:
         self._loop.wake()
 
     def watch(self, student: int, number: int) -> Deferred[None]:
-        """Return a Deferred that fires when this gateway has stored the result of an attempt."""
+        """Return a Deferred that fires when an attempt has its result. Another gateway's may go unnoticed."""
+        name = _name_attempt(student, number)
 
         def remove(waiter: Deferred[None]) -> None:
-            self._waiters[student, number].remove(waiter)
-            if not self._waiters[student, number]:
-                del self._waiters[student, number]
+            self._waiters[name].remove(waiter)
+            if not self._waiters[name]:
+                del self._waiters[name]
 
         waiter: Deferred[None] = Deferred(remove)
-        self._waiters.setdefault((student, number), []).append(waiter)
+        self._waiters.setdefault(name, []).append(waiter)
         return waiter
 
     def _claim(self, in_progress: Sequence[ClaimedAttempt]) -> Deferred[Claim[ClaimedAttempt]]:
@@ -102,10 +113,10 @@ class AttemptQueue:
             return exercises.read_key(execute), claimed
 
         def keep_key(found: tuple[bytes, list[ClaimedAttempt]]) -> Claim[ClaimedAttempt]:
-            self.key, claimed = found
+            self._students.key, claimed = found
             return Claim(claimed, POLL_S)
 
-        return self._jobs.store.do(claim).addCallback(keep_key)
+        return self._jobs.store.do_in(Lane.EXERCISES, claim).addCallback(keep_key)
 
     async def _complete(self, attempt: ClaimedAttempt) -> None:
         try:
@@ -124,11 +135,24 @@ class AttemptQueue:
                 "attempt {id} of exercise {exercise} has no points", id=attempt.id, exercise=attempt.exercise
             )
 
-        in_use = self._jobs.requests.uploads_in_use
-        await self._jobs.store.do(partial(_finish, attempt, graded, self._jobs.now(), in_use))
+        encoded = msgspec.msgpack.encode(graded.results)
+        finished = _Finished(
+            GradedAttempt(attempt, graded.results.public, encoded, graded.is_free), self._jobs.now()
+        )
+        await self._jobs.store.do_in(Lane.EXERCISES, Batched(self._store_results, finished))
         if not attempt.is_regrade:
-            for waiter in self._waiters.pop((attempt.student, attempt.number), ()):
+            self._wake_waiters([_name_attempt(attempt.student, attempt.number)])
+
+    def _wake_waiters(self, names: Sequence[str]) -> None:
+        for name in names:
+            for waiter in self._waiters.pop(name, ()):
                 waiter.callback(None)
+
+    def _store_results(self, store: JobStore, batch: Sequence[_Finished]) -> list[None]:
+        now = max(finished.now for finished in batch)
+        results = [finished.graded for finished in batch]
+        _finish(store.engine, results, now, self._jobs.requests.uploads_in_use)
+        return [None] * len(batch)
 
     async def _grade(self, attempt: ClaimedAttempt) -> Graded:
         try:
@@ -144,26 +168,32 @@ class AttemptQueue:
     def _postpone(self, attempt: ClaimedAttempt, delay_s: float, tries: int) -> Deferred[None]:
         now = self._jobs.now()
         postpone = regrades.postpone if attempt.is_regrade else attempts.postpone
-        return self._jobs.store.do(
-            lambda store: postpone(store.engine.execute, attempt, store.engine.now(now) + delay_s, tries)
+        return self._jobs.store.do_in(
+            Lane.EXERCISES,
+            lambda store: postpone(store.engine.execute, attempt, store.engine.now(now) + delay_s, tries),
         )
 
 
+def _name_attempt(student: int, number: int) -> str:
+    return f"{student}/{number}"
+
+
 def _finish(
-    attempt: ClaimedAttempt, graded: Graded, local: float, uploads_in_use: Container[str], store: JobStore
+    engine: Engine, results: Sequence[GradedAttempt], local: float, uploads_in_use: Container[str]
 ) -> None:
-    execute = store.engine.execute
-    encoded = msgspec.msgpack.encode(graded.results)
-    finish = regrades.finish if attempt.is_regrade else attempts.finish
-    is_stored = finish(execute, attempt, graded.results.public, encoded, is_free=graded.is_free)
-    if not is_stored:  # the student may have been erased meanwhile
-        rosters.delete_uploads(store.engine, attempt.tenant, attempt.files, uploads_in_use)
-    elif exercise := exercises.find(execute, attempt.exercise):
+    execute = engine.execute
+    regraded = regrades.finish(execute, [graded for graded in results if graded.attempt.is_regrade])
+    new = attempts.finish(execute, [graded for graded in results if not graded.attempt.is_regrade])
+    for graded in results:
+        if graded not in new and graded not in regraded:  # the student may have been erased meanwhile
+            rosters.delete_uploads(engine, graded.attempt.tenant, graded.attempt.files, uploads_in_use)
+    reasons: defaultdict[str, dict[int, Reason]] = defaultdict(dict)
+    for graded in (*regraded, *new):
+        attempt = graded.attempt
         reason = Reason("attempt", f"attempt {attempt.number} was graded")
-        record_grades(
-            execute,
-            exercise,
-            Selection(exercise.id, students=(attempt.student,)),
-            EARLIER_RELEASE if attempt.is_regrade else reason,
-            store.engine.now(local),
+        reasons[attempt.exercise][attempt.student] = EARLIER_RELEASE if attempt.is_regrade else reason
+    record_students(execute, reasons, engine.now(local))
+    if new:
+        engine.notify(
+            Topic.GRADED, [_name_attempt(graded.attempt.student, graded.attempt.number) for graded in new]
         )

@@ -33,6 +33,7 @@ from cluster.gateway.problems import HttpProblem
 from cluster.gateway.routes.context import RouteContext, weigh_response
 from cluster.gateway.routes.files import FileRoutes
 from cluster.gateway.routes.responses import result_of
+from cluster.gateway.store.lanes import read_mostly
 from cluster.gateway.store.store import JobStore
 from cluster.wire.jobs import Program, Refusal, RefusalReason
 
@@ -150,7 +151,7 @@ class Runner:
         if program.uploads:  # they expire, and the exercise does not
             hashes = {each.sha256 for each in program.uploads} & uploads.keys()
             restore = partial(_restore_uploads, tenant, hashes, uploads, known.jobs.now())
-            await shielded(known.jobs.store.do(restore).addErrback(unavailable))
+            await shielded(read_mostly(known.jobs.store, restore).addErrback(unavailable))
             parsed = await self._files.resolve(tenant, ParsedRequest(program, has_tests=bool(request.tests)))
             program = parsed.program
         return program

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Sequence
+from collections.abc import Mapping, Sequence
 
 import attrs
 import msgspec
@@ -98,9 +98,39 @@ def read_standings(execute: Execute, exercise: ExerciseRecord, selection: Select
 
 
 def read_standing(execute: Execute, exercise: ExerciseRecord, student: StudentRecord) -> Standing:
-    """Return one student; the time does not depend on the number of students or courses."""
-    cohort = Cohort.resolve(exercise, courses.find_offering_of(execute, exercise, student))
-    return _combine(student, cohort, attempts.list_own(execute, student.id))
+    """Return one student."""
+    return read_own_standings(execute, {exercise.id: exercise}, [student])[student.id]
+
+
+def read_own_standings(
+    execute: Execute, records: Mapping[str, ExerciseRecord], students: Sequence[StudentRecord]
+) -> dict[int, Standing]:
+    """Return students of these exercises by their numbers; the time does not depend on the other students."""
+    cohorts = read_own_cohorts(execute, records, students)
+    return complete_standings(execute, [(student, cohorts[student.id]) for student in students])
+
+
+def read_own_cohorts(
+    execute: Execute, records: Mapping[str, ExerciseRecord], students: Sequence[StudentRecord]
+) -> dict[int, Cohort]:
+    """Return the cohort of each student of these exercises."""
+    offerings = {
+        (offering.exercise, offering.course.key): offering
+        for offering in courses.list_of_students(execute, students)
+    }
+    found = {}
+    for student in students:
+        offering = offerings.get((student.exercise, student.course_key))
+        found[student.id] = Cohort.resolve(records[student.exercise], offering)
+    return found
+
+
+def complete_standings(
+    execute: Execute, students: Sequence[tuple[StudentRecord, Cohort]]
+) -> dict[int, Standing]:
+    """Read the attempts of students whose cohorts are known."""
+    own = attempts.list_own(execute, [student.id for student, _cohort in students])
+    return {student.id: _combine(student, cohort, own[student.id]) for student, cohort in students}
 
 
 def _combine(student: StudentRecord, cohort: Cohort, own: Sequence[AttemptSummary]) -> Standing:

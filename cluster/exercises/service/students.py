@@ -2,16 +2,14 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable
+from collections.abc import Sequence
 from functools import partial
 from http import HTTPStatus
-from typing import TypeVar
-
-import attrs
+from typing import TypeVar, cast
 
 from twisted.web.server import Request
 
-from cluster.api.exercises import SUBMISSION_BYTES_MAX, Rules
+from cluster.api.exercises import SUBMISSION_BYTES_MAX
 from cluster.exercises.service.credentials import (
     PRACTICE,
     AnyCredential,
@@ -19,10 +17,9 @@ from cluster.exercises.service.credentials import (
     Credential,
     read_bearer,
 )
-from cluster.exercises.service.standings import Standing, read_standing, resolve_version
-from cluster.exercises.store import courses, exercises, merges
+from cluster.exercises.service.sessions import REFUSED, Call, Operation, Session, StudentBatch, StudentRequest
+from cluster.exercises.store import courses, exercises
 from cluster.exercises.store.courses import CourseRecord, MemberRecord
-from cluster.exercises.store.exercises import ExerciseRecord, StudentRecord
 from cluster.gateway.auth.early_check import GuardedRoute
 from cluster.gateway.auth.tokens_and_rate_limits import Access, Caller, Header, bearer
 from cluster.gateway.jobs.jobs import shielded, unavailable
@@ -30,9 +27,12 @@ from cluster.gateway.problems import HttpProblem, problem_reply
 from cluster.gateway.routes.context import RouteContext
 from cluster.gateway.server.requests import address_of
 from cluster.gateway.store.engine import Engine, Execute
+from cluster.gateway.store.lanes import Lane
 from cluster.gateway.store.store import JobStore
+from cluster.gateway.store.work_queue import Batched
 
 T = TypeVar("T")
+AskedT = TypeVar("AskedT")
 
 PROGRAMS = "programs"
 READS = "requests"
@@ -55,38 +55,24 @@ INVALID = "this link is not valid, or not any more: ask your teacher for a new o
 EXPIRED = "your session has expired: open the exercise again in your course"
 
 
-@attrs.frozen
-class Session:
-    """The owner of a valid credential, within one transaction.
-
-    Attributes:
-        exercise: with this student's version in place of the newest.
-        standing: None for practice.
-        now: Unix time by the store's clock, which all gateways share.
-    """
-
-    engine: Engine
-    exercise: ExerciseRecord
-    standing: Standing | None
-    now: float
-
-    @property
-    def student(self) -> StudentRecord | None:
-        return self.standing.student if self.standing else None
-
-    @property
-    def rules(self) -> Rules:
-        """The rules that apply to this student."""
-        return self.standing.rules if self.standing else self.exercise.rules
-
-
 class Students:
     """Checks a credential's signature at once, and its student in the store."""
 
-    def __init__(self, context: RouteContext, get_key: Callable[[], bytes]) -> None:
+    def __init__(self, context: RouteContext) -> None:
         self._access = context.access
         self._jobs = context.jobs
-        self._get_key = get_key
+        self.key = b""
+        """Signs all credentials; empty until the store has been read."""
+
+    async def load_key(self) -> None:
+        """Wait for the key, as for other work in the store.
+
+        Raises:
+            Unavailable: the store fails.
+        """
+        if not self.key:
+            loaded = self._jobs.store.do_in(Lane.EXERCISES, Batched(_read_key, None))
+            self.key = await shielded(loaded.addErrback(unavailable))
 
     def sign(self, credential: AnyCredential) -> str:
         """Return the text of a credential.
@@ -99,7 +85,9 @@ class Students:
     def guard(self, path: str, kind: str) -> GuardedRoute:
         """Return the check of a path's credential, rate and size, before its body is read."""
 
-        def authenticate(_access: Access, header: Header, address: str) -> Caller:
+        def authenticate(_access: Access, header: Header, address: str) -> Caller | None:
+            if not self.key and bearer(header):  # the endpoint checks it after `load_key`
+                return None
             return self.admit(bearer(header), address, kind)[1]
 
         refuse = partial(problem_reply, plain=False)
@@ -162,46 +150,51 @@ class Students:
             self._access.spend_own(caller, kind, rate, burst)
         return credential, caller
 
-    async def transact(self, credential: Credential, work: Callable[[Session], T | HttpProblem]) -> T:
-        """Do work for a student in the transaction that checks the credential.
+    async def open_session(self, credential: Credential) -> Session:
+        """Return the owner of a credential; see `read`."""
+        return await self.read(credential, _list_sessions, None)
+
+    async def read(
+        self, credential: Credential, operation: Operation[AskedT, T | HttpProblem], asked: AskedT
+    ) -> T:
+        """Read for a student, in the snapshot that checks the credential.
 
         Raises:
-            HttpProblem: 401, the credential was revoked, or its exercise deleted; or that of `work`.
+            HttpProblem: 401, the credential was revoked, or its exercise deleted; or the operation's.
             Unavailable: the store fails.
         """
-        local = self._jobs.now()
+        return await self._perform(Lane.STUDENTS, credential, operation, asked)
 
-        def check(store: JobStore) -> tuple[T | HttpProblem] | None:
-            engine = store.engine
-            exercise = exercises.find(engine.execute, credential.exercise)
-            student = None
-            if exercise is None or not self._access.has_tenant(exercise.tenant):
-                return None
-            if credential.student == PRACTICE:
-                is_valid = exercise.rules.practice
-            else:
-                student = merges.find_owner(
-                    engine.execute, exercise.id, credential.student, credential.generation
-                )
-                is_valid = bool(student and not student.revoked)
-            if not is_valid:
-                return None
-            standing = read_standing(engine.execute, exercise, student) if student else None
-            version = standing.version if standing else resolve_version(exercise, None)
-            return (work(Session(engine, exercise.with_version(version), standing, engine.now(local))),)
+    async def write(
+        self, credential: Credential, operation: Operation[AskedT, T | HttpProblem], asked: AskedT
+    ) -> T:
+        """Write for a student, in the transaction that checks the credential; see `read`."""
+        return await self._perform(Lane.EXERCISES, credential, operation, asked)
 
-        found = await shielded(self._jobs.store.do(check).addErrback(unavailable))
-        if found is None:
+    async def _perform(
+        self, lane: Lane, credential: Credential, operation: Operation[AskedT, T | HttpProblem], asked: AskedT
+    ) -> T:
+        batch = StudentBatch(operation, self._access.has_tenant, is_writing=lane is Lane.EXERCISES)
+        work = Batched(batch, StudentRequest(credential, asked, self._jobs.now()))
+        result = await shielded(self._jobs.store.do_in(lane, work).addErrback(unavailable))
+        if result is REFUSED:
             raise self.refuse()
-        (result,) = found
         if isinstance(result, HttpProblem):
             raise result
-        return result
+        return cast(T, result)
 
     def require_key(self) -> bytes:
         """Return the key of all credentials; see `sign`."""
-        if not (key := self._get_key()):
+        if not (key := self.key):
             raise HttpProblem(
                 HTTPStatus.SERVICE_UNAVAILABLE, "the gateway is starting: try again", {"Retry-After": "2"}
             )
         return key
+
+
+def _read_key(store: JobStore, requests: Sequence[None]) -> list[bytes]:
+    return [exercises.read_key(store.engine.execute)] * len(requests)
+
+
+def _list_sessions(_engine: Engine, calls: Sequence[Call[None]]) -> list[Session]:
+    return [call.session for call in calls]

@@ -12,6 +12,7 @@ from twisted.python.failure import Failure
 from cluster.errors import StorageError
 from cluster.exercises.service.recorder import record_stale
 from cluster.gateway.routes.context import RouteContext
+from cluster.gateway.store.lanes import Lane
 from cluster.gateway.store.store import JobStore
 
 POLL_S = 2.0
@@ -38,7 +39,9 @@ class Sweeper:
             self._timer.stop()
 
     async def _sweep(self) -> None:
-        while self._is_running and await self._jobs.store.do(partial(_record_batch, self._jobs.now())):
+        while self._is_running and await self._jobs.store.do_in(
+            Lane.EXERCISES, partial(_record_batch, self._jobs.now())
+        ):
             pass
 
     def _report(self, failure: Failure) -> None:

@@ -6,7 +6,7 @@ import re
 from collections.abc import Callable
 from functools import partial
 from http import HTTPStatus
-from typing import TypeVar
+from typing import Generic, TypeVar
 
 import attrs
 
@@ -19,7 +19,7 @@ from cluster.exercises.service.documents import describe_exercise, read_totals
 from cluster.exercises.service.recorder import Reason, record_grades, record_stale
 from cluster.exercises.service.standings import Cohort, read_cohorts, resolve_version
 from cluster.exercises.service.students import Students
-from cluster.exercises.store import courses, exercises
+from cluster.exercises.store import courses, exercises, standings
 from cluster.exercises.store.courses import CourseRecord, Offering
 from cluster.exercises.store.exercises import ExerciseRecord, Selection, StudentRecord, VersionRecord
 from cluster.gateway.auth.early_check import GuardedRoute
@@ -31,6 +31,7 @@ from cluster.gateway.routes.context import RouteContext
 from cluster.gateway.routes.query_parameters import argument
 from cluster.gateway.server.requests import body_of, caller_of, sender_of
 from cluster.gateway.store.engine import Engine
+from cluster.gateway.store.lanes import Lane
 from cluster.gateway.store.store import JobStore
 
 T = TypeVar("T")
@@ -125,6 +126,14 @@ class Scope:
         record_grades(self.engine.execute, self.exercise, selection, reason, self.now)
 
 
+@attrs.frozen
+class _Prepared(Generic[T]):
+    """Work that a teacher may do, and the students whose grades it needs."""
+
+    selections: list[Selection]
+    work: Callable[[], T]
+
+
 def refuse_archived(course: CourseRecord | None) -> None:
     """Refuse a change to an archived course.
 
@@ -158,7 +167,9 @@ class Teachers:
     def guard(self, path: str) -> GuardedRoute:
         """Return the check of a path's token or link, before its body is read."""
 
-        def authenticate(_access: Access, header: Header, _address: str) -> Caller:
+        def authenticate(_access: Access, header: Header, _address: str) -> Caller | None:
+            if not self._students.key:  # the endpoint checks it after `load_key`
+                return None
             return self._admit(header, is_counted=False)[1]
 
         return GuardedRoute(
@@ -195,7 +206,7 @@ class Teachers:
         )
         return teacher, asked
 
-    async def transact(self, work: Callable[[Engine, float], T]) -> T:
+    async def transact(self, work: Callable[[Engine, float], T], lane: Lane = Lane.EXERCISES) -> T:
         """Do work in a transaction. An `HttpProblem` rolls nothing back, so it must precede the writes."""
         local = self._context.jobs.now()
 
@@ -205,25 +216,33 @@ class Teachers:
             except HttpProblem as problem:
                 return problem
 
-        result = await shielded(self._context.jobs.store.do(catch).addErrback(unavailable))
+        result = await shielded(self._context.jobs.store.do_in(lane, catch).addErrback(unavailable))
         if isinstance(result, HttpProblem):
             raise result
         return result
 
     async def on_exercise(
-        self, teacher: Teacher, exercise: str, work: Callable[[Scope], T], course: str = ""
+        self,
+        teacher: Teacher,
+        exercise: str,
+        work: Callable[[Scope], T],
+        course: str = "",
+        *,
+        is_reading: bool = False,
     ) -> T:
         """Do work on an exercise whose recorded grades are up to date, or on one of its courses.
+
+        Work that `is_reading` gets a snapshot, and delays no student.
 
         Raises:
             HttpProblem: 404, the teacher has no such exercise or course; or that of `work`.
         """
 
-        def attempt(engine: Engine, now: float) -> tuple[T] | None:
+        def prepare(engine: Engine, now: float) -> _Prepared[T]:
             scope = self.find_scope(engine, teacher, exercise, course, now)
-            return None if record_stale(engine.execute, scope.selection, now) else (work(scope),)
+            return _Prepared([scope.selection], partial(work, scope))
 
-        return await self._repeat(attempt)
+        return await self._run_with_current_grades(prepare, is_reading=is_reading)
 
     async def on_course(
         self,
@@ -239,18 +258,17 @@ class Teachers:
             HttpProblem: 403, an assistant's link does more than reading.
         """
 
-        def attempt(engine: Engine, now: float) -> tuple[T] | None:
+        def prepare(engine: Engine, _now: float) -> _Prepared[T]:
             if teacher.link and teacher.link.exercise:
                 raise HttpProblem(HTTPStatus.NOT_FOUND, "there is no such course")
             record = self.find_course(engine, teacher, course)
             if teacher.link and teacher.link.is_assistant and not is_reading:
                 raise HttpProblem(HTTPStatus.FORBIDDEN, _ONLY_GRADES)
-            for each in courses.list_of_course(engine.execute, record):
-                if record_stale(engine.execute, Selection(each.exercise, record.key), now):
-                    return None
-            return (work(engine, record),)
+            offerings = courses.list_of_course(engine.execute, record)
+            selections = [Selection(offering.exercise, record.key) for offering in offerings]
+            return _Prepared(selections, partial(work, engine, record))
 
-        return await self._repeat(attempt)
+        return await self._run_with_current_grades(prepare, is_reading=is_reading)
 
     def find_exercise(self, engine: Engine, teacher: Teacher, exercise: str) -> ExerciseRecord:
         """Return an exercise of the teacher's tenant. The caller must check a link's course.
@@ -300,10 +318,23 @@ class Teachers:
         """A link names its exercise or course, and lasts only while their tenant has a token."""
         return self._access.has_tenant(tenant) if teacher.link else tenant == teacher.tenant
 
-    async def _repeat(self, attempt: Callable[[Engine, float], tuple[T] | None]) -> T:
-        while (found := await self.transact(attempt)) is None:
-            pass
-        return found[0]
+    async def _run_with_current_grades(
+        self, prepare: Callable[[Engine, float], _Prepared[T]], *, is_reading: bool
+    ) -> T:
+        """Record stale grades first, in short transactions between which students' work goes on."""
+
+        def attempt(engine: Engine, now: float) -> tuple[T] | Selection:
+            prepared = prepare(engine, now)
+            return standings.find_with_stale(engine.execute, prepared.selections) or (prepared.work(),)
+
+        def record(selection: Selection, engine: Engine, now: float) -> None:
+            record_stale(engine.execute, selection, now)
+
+        lane = Lane.REPORTS if is_reading else Lane.EXERCISES
+        while isinstance(found := await self.transact(attempt, lane), Selection):
+            await self.transact(partial(record, found))
+        (result,) = found
+        return result
 
     def _admit(self, header: Header, *, is_counted: bool) -> tuple[Teacher, Caller]:
         link = TeacherCredential.verify(read_bearer(bearer(header)), self._students.require_key())

@@ -9,7 +9,6 @@ import msgspec
 from cluster.api.exercises import PublicFile
 from cluster.exercises.store import attempts
 from cluster.exercises.store.drafts import DraftRecord
-from cluster.gateway.store.engine import Execute
 
 
 class _DraftFiles(msgspec.Struct):
@@ -23,10 +22,9 @@ def read_files(draft: DraftRecord) -> dict[str, str]:
     return msgspec.msgpack.decode(draft.data, type=_DraftFiles).files
 
 
-def is_attempt(execute: Execute, student: int, number: int, files: Mapping[str, str]) -> bool:
-    """Whether files are those of an attempt, if the student has that."""
-    submitted = attempts.read_files(execute, student, number)
-    return submitted is not None and _is_same(files, submitted.files)
+def is_attempt(files: Mapping[str, str], encoded: bytes | None) -> bool:
+    """Whether files are the encoded ones of an attempt, if there is one."""
+    return encoded is not None and _is_same(files, attempts.decode_files(encoded).files)
 
 
 def is_starter(files: Mapping[str, str], public: tuple[PublicFile, ...]) -> bool:

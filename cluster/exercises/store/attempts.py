@@ -6,9 +6,9 @@ the attempt becomes due again. The first result that is stored counts.
 
 from __future__ import annotations
 
-from collections.abc import Collection, Sequence
+from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
 from datetime import UTC, datetime
-from typing import Any, Literal
+from typing import Any, Literal, NamedTuple
 
 import attrs
 import msgspec
@@ -17,11 +17,17 @@ from cluster.api.exercises import AttemptResult, AttemptSummary, SubmittedFiles
 from cluster.exercises.store import exercises
 from cluster.exercises.store.exercises import OVERHEAD, Selection, StudentRecord
 from cluster.gateway.store.engine import Execute
+from cluster.gateway.store.statements import Rows
 
 ACCEPTED_PREFIX = "\tdraft "
 """Begins the key of an accepted draft. A student's own keys have no control character."""
 
+RESULTS_MAX = 100
+"""Results that are in memory at once while the grades of a whole class change."""
+
 _SUMMARY = "number, version, created, due, points, points_max, kept, is_returned, key"
+
+_SUBMISSION = "attempts JOIN submissions ON attempt = id WHERE student = ? AND number = ?"
 
 _NEXT = """
 SELECT id FROM (
@@ -64,6 +70,47 @@ class ClaimedAttempt:
     is_regrade: bool = False
 
 
+class NewAttempt(NamedTuple):
+    """A submission with its encoded files; its idempotency key may be empty."""
+
+    student: StudentRecord
+    summary: AttemptSummary
+    key: str
+    files: bytes
+
+
+class KeyedAttempt(NamedTuple):
+    """The attempt that has an idempotency key."""
+
+    number: int
+    files: bytes
+
+
+class StoredAttempt(NamedTuple):
+    """An attempt with its encoded files and its encoded `StoredResults`."""
+
+    summary: AttemptSummary
+    files: bytes
+    results: bytes | None
+
+    @property
+    def size(self) -> int:
+        return len(self.files) + len(self.results or b"")
+
+
+class GradedAttempt(NamedTuple):
+    """A result to store; `is_free` if it does not count towards the student's attempts."""
+
+    attempt: ClaimedAttempt
+    result: AttemptResult
+    encoded: bytes
+    is_free: bool = False
+
+    @property
+    def points_max(self) -> float | None:
+        return None if self.is_free else self.result.points_max
+
+
 def encode_files(files: SubmittedFiles) -> bytes:
     """Return the stored form of a submission; equal ones have equal bytes."""
     return msgspec.msgpack.encode(files, order="sorted")
@@ -74,10 +121,13 @@ def decode_files(data: bytes) -> SubmittedFiles:
     return msgspec.msgpack.decode(data, type=SubmittedFiles)
 
 
-def list_own(execute: Execute, student: int) -> list[AttemptSummary]:
-    """Return a student's attempts, oldest first."""
-    query = f"SELECT {_SUMMARY} FROM attempts WHERE student = ? ORDER BY number"  # noqa: S608 (constants)
-    return [_summarize(row) for row in execute(query, (student,)).fetchall()]
+def list_own(execute: Execute, students: Iterable[int]) -> dict[int, list[AttemptSummary]]:
+    """Return the attempts of students of any exercises, oldest first."""
+    found: dict[int, list[AttemptSummary]] = {student: [] for student in students}
+    query = f"SELECT student, {_SUMMARY} FROM attempts WHERE student IN ? ORDER BY student, number"  # noqa: S608 (constants)
+    for student, *row in execute(query, (list(found),)).fetchall():
+        found[student].append(_summarize(row))
+    return found
 
 
 def list_by_student(execute: Execute, selection: Selection) -> dict[int, list[AttemptSummary]]:
@@ -120,58 +170,90 @@ def has_pending(execute: Execute, selection: Selection) -> bool:
     return bool(execute(query, selection.values).fetchall())
 
 
-def measure_own(execute: Execute, student: int) -> int:
-    """Return the bytes of a student's submissions and their results."""
+def measure_own(execute: Execute, students: list[int]) -> dict[int, int]:
+    """Return the bytes of each student's submissions and their results."""
     query = (
-        "SELECT coalesce(sum(length(files) + coalesce(length(results), 0)), 0)"
-        " FROM attempts JOIN submissions ON attempt = id WHERE student = ?"
+        "SELECT student, sum(length(files) + coalesce(length(results), 0))"
+        " FROM attempts JOIN submissions ON attempt = id WHERE student IN ? GROUP BY student"
     )
-    return int(execute(query, (student,)).fetchone()[0])
+    return {student: int(size) for student, size in execute(query, (students,))}
 
 
-def find_by_key(execute: Execute, student: int, key: str) -> tuple[int, bytes] | None:
-    """Return the number and the files of the attempt that has this idempotency key."""
+def find_by_keys(execute: Execute, keys: Mapping[int, str]) -> dict[int, KeyedAttempt]:
+    """Return the attempts that have these idempotency keys; both are by their students."""
     query = (
-        "SELECT number, files FROM attempts JOIN submissions ON attempt = id WHERE student = ? AND key = ?"
+        "SELECT student, number, files FROM attempts JOIN submissions ON attempt = id"
+        " WHERE student = ? AND key = ?"
     )
-    row = execute(query, (student, key)).fetchone()
-    return None if row is None else (row[0], bytes(row[1]))
+    rows = _query_each(execute, query, keys.items())
+    return {student: KeyedAttempt(number, bytes(files)) for student, number, files in rows}
 
 
-def read(execute: Execute, student: int, number: int) -> tuple[AttemptSummary, bytes, bytes | None] | None:
-    """Return an attempt with its encoded files and its encoded `StoredResults`."""
-    row = execute(
-        f"SELECT {_SUMMARY}, files, results FROM attempts JOIN submissions ON attempt = id"  # noqa: S608 (constants)
-        " WHERE student = ? AND number = ?",
-        (student, number),
-    ).fetchone()
-    return None if row is None else (_summarize(row[:-2]), bytes(row[-2]), row[-1] and bytes(row[-1]))
+def read(execute: Execute, student: int, number: int) -> StoredAttempt | None:
+    """Return an attempt."""
+    return read_all(execute, [(student, number)]).get((student, number))
 
 
-def read_files(execute: Execute, student: int, number: int) -> SubmittedFiles | None:
-    """Return the files of an attempt."""
-    query = "SELECT files FROM attempts JOIN submissions ON attempt = id WHERE student = ? AND number = ?"
-    row = execute(query, (student, number)).fetchone()
-    return None if row is None else decode_files(bytes(row[0]))
+def read_all(execute: Execute, wanted: Iterable[tuple[int, int]]) -> dict[tuple[int, int], StoredAttempt]:
+    """Return attempts by their students and numbers."""
+    query = f"SELECT student, files, results, {_SUMMARY} FROM {_SUBMISSION}"  # noqa: S608 (constants)
+    found = {}
+    for student, files, results, *row in _query_each(execute, query, set(wanted)):
+        summary = _summarize(row)
+        found[student, summary.number] = StoredAttempt(summary, files, results)
+    return found
 
 
-def read_results(execute: Execute, student: int, number: int) -> StoredResults:
-    """Return the results of an attempt that has some."""
-    query = "SELECT results FROM attempts JOIN submissions ON attempt = id WHERE student = ? AND number = ?"
-    return msgspec.msgpack.decode(execute(query, (student, number)).fetchone()[0], type=StoredResults)
+def read_last_files(execute: Execute, students: list[int]) -> dict[int, bytes]:
+    """Return the encoded files of each student's last attempt."""
+    if not students:
+        return {}
+    query = (
+        "SELECT id, (SELECT files FROM submissions WHERE attempt ="
+        " (SELECT id FROM attempts WHERE student = students.id ORDER BY number DESC LIMIT 1))"
+        " FROM students WHERE id IN ?"
+    )
+    return {student: files for student, files in execute(query, (students,)) if files is not None}
 
 
-def add(execute: Execute, student: StudentRecord, attempt: AttemptSummary, key: str, files: bytes) -> None:
-    """Store a pending attempt, which is due at once."""
-    now = attempt.created.timestamp()
+def read_results(execute: Execute, numbers: Mapping[int, int]) -> Iterator[tuple[int, StoredResults]]:
+    """Yield each student with the results of one attempt, which must have some."""
+    query = f"SELECT student, results FROM {_SUBMISSION}"  # noqa: S608 (constants)
+    wanted = list(numbers.items())
+    for start in range(0, len(wanted), RESULTS_MAX):
+        for student, results in _query_each(execute, query, wanted[start : start + RESULTS_MAX]):
+            yield student, msgspec.msgpack.decode(results, type=StoredResults)
+
+
+def _query_each(execute: Execute, query: str, keys: Iterable[Sequence[object]]) -> Iterator[Any]:
+    """Yield a query's rows for each key. All are sent before the first is read, in one round trip."""
+    cursors = [execute(query, key) for key in keys]
+    for cursor in cursors:
+        yield from cursor
+
+
+def add(execute: Execute, attempts: Sequence[NewAttempt]) -> None:
+    """Store pending attempts, which are due at once."""
+    summaries = []
+    submissions = []
+    for student, summary, key, files in attempts:
+        summaries.append(
+            (student.id, summary.number, summary.version, key or None, summary.created.timestamp())
+        )
+        submissions.append((student.id, summary.number, files))
     execute(
-        "INSERT INTO attempts (student, number, version, key, created, due) VALUES (?, ?, ?, ?, ?, 0)",
-        (student.id, attempt.number, attempt.version, key or None, now),
+        "INSERT INTO attempts (student, number, version, key, created, due) SELECT *, 0 FROM given",
+        Rows("student INTEGER, number INTEGER, version INTEGER, key TEXT, created REAL", summaries),
     )
-    query = "SELECT id FROM attempts WHERE student = ? AND number = ?"
-    (row,) = execute(query, (student.id, attempt.number)).fetchone()
-    execute("INSERT INTO submissions (attempt, files) VALUES (?, ?)", (row, files))
-    exercises.charge(execute, student.exercise, len(files) + OVERHEAD)
+    execute(
+        "INSERT INTO submissions (attempt, files) SELECT"
+        " (SELECT id FROM attempts WHERE student = given.student AND number = given.number), files"
+        " FROM given",
+        Rows("student INTEGER, number INTEGER, files BLOB", submissions),
+    )
+    exercises.charge_all(
+        execute, [(attempt.student.exercise, len(attempt.files) + OVERHEAD) for attempt in attempts]
+    )
 
 
 def claim(
@@ -182,22 +264,22 @@ def claim(
     So that nobody's series of submissions delays the others, a student's attempts are graded one at a time,
     tenants with fewer held attempts come first, and within a tenant, students with fewer attempts.
     """
-    for attempt in held:
-        execute("UPDATE attempts SET due = ? WHERE id = ? AND due < ?", (until, attempt, (now + until) / 2))
-    rows: Sequence[Sequence[int]] = execute(_NEXT, (now, now, limit)).fetchall() if limit else ()
-    claimed = []
-    for (attempt,) in rows:
-        execute("UPDATE attempts SET due = ? WHERE id = ?", (until, attempt))
-        *fields, files = execute(
-            "SELECT attempts.id, exercise, tenant, student, number, attempts.version, tries, created, files"
-            " FROM attempts JOIN students ON students.id = student"
-            " JOIN exercises ON exercises.id = exercise"
-            " JOIN submissions ON attempt = attempts.id WHERE attempts.id = ?",
-            (attempt,),
-        ).fetchone()
-        values = (*fields, bytes(files))
-        claimed.append(ClaimedAttempt(*values))
-    return claimed
+    if held:
+        execute(
+            "UPDATE attempts SET due = ? WHERE id IN ? AND due < ?", (until, list(held), (now + until) / 2)
+        )
+    ids = [attempt for (attempt,) in execute(_NEXT, (now, now, limit))] if limit else []
+    if not ids:
+        return []
+    execute("UPDATE attempts SET due = ? WHERE id IN ?", (until, ids))
+    rows = execute(
+        "SELECT attempts.id, exercise, tenant, student, number, attempts.version, tries, created, files"
+        " FROM attempts JOIN students ON students.id = student JOIN exercises ON exercises.id = exercise"
+        " JOIN submissions ON attempt = attempts.id WHERE attempts.id IN ?",
+        (ids,),
+    )
+    claimed = {attempt: ClaimedAttempt(attempt, *row) for attempt, *row in rows}
+    return [claimed[attempt] for attempt in ids]
 
 
 def postpone(execute: Execute, attempt: ClaimedAttempt, due: float, tries: int) -> None:
@@ -207,23 +289,31 @@ def postpone(execute: Execute, attempt: ClaimedAttempt, due: float, tries: int) 
     )
 
 
-def finish(
-    execute: Execute, attempt: ClaimedAttempt, result: AttemptResult, encoded: bytes, *, is_free: bool = False
-) -> bool:
-    """Store a result, even beyond the quota; return False if the attempt has one, or was deleted."""
+def finish(execute: Execute, results: Sequence[GradedAttempt]) -> list[GradedAttempt]:
+    """Store results, even beyond the quota; return them, but not if the attempt has one or was deleted."""
+    if not results:
+        return []
+    by_identity = {
+        (graded.attempt.id, graded.attempt.created, graded.attempt.exercise): graded for graded in results
+    }
     pending = execute(
-        "SELECT 1 FROM attempts WHERE id = ? AND created = ? AND due IS NOT NULL"
-        " AND EXISTS (SELECT 1 FROM students WHERE students.id = student AND exercise = ?)",
-        (attempt.id, attempt.created, attempt.exercise),
-    ).fetchall()
-    if pending:
-        execute(
-            "UPDATE attempts SET due = NULL, points = ?, points_max = ? WHERE id = ?",
-            (result.points, None if is_free else result.points_max, attempt.id),
-        )
-        execute("UPDATE submissions SET results = ? WHERE attempt = ?", (encoded, attempt.id))
-        exercises.charge(execute, attempt.exercise, len(encoded))
-    return bool(pending)
+        "SELECT attempts.id, created, exercise FROM attempts JOIN students ON students.id = student"
+        " WHERE attempts.id IN ? AND due IS NOT NULL",
+        ([graded.attempt.id for graded in results],),
+    )
+    stored = [by_identity[identity] for identity in pending if identity in by_identity]
+    points = [(graded.attempt.id, graded.result.points, graded.points_max) for graded in stored]
+    execute(
+        "UPDATE attempts SET due = NULL, points = given.points, points_max = given.points_max"
+        " FROM given WHERE id = given.attempt",
+        Rows("attempt INTEGER, points REAL, points_max REAL", points),
+    )
+    execute(
+        "UPDATE submissions SET results = given.results FROM given WHERE attempt = given.id",
+        Rows("id INTEGER, results BLOB", [(graded.attempt.id, graded.encoded) for graded in stored]),
+    )
+    exercises.charge_all(execute, [(graded.attempt.exercise, len(graded.encoded)) for graded in stored])
+    return stored
 
 
 def measure_backlog(execute: Execute, now: float) -> tuple[int, float]:

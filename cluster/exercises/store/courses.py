@@ -24,6 +24,7 @@ from cluster.exercises.store.exercises import (
     VersionRecord,
 )
 from cluster.gateway.store.engine import Engine, Execute
+from cluster.gateway.store.statements import Rows
 
 _COLUMNS = "courses.id, tenant, platform, context, name, id_column, is_archived"
 _OF_MEMBER = (
@@ -139,19 +140,21 @@ def find_offering(execute: Execute, course: CourseRecord, exercise: str) -> Offe
     return next(iter(_select_offerings(execute, "exercise = ? AND course = ?", exercise, course.id)), None)
 
 
-def find_offering_of(execute: Execute, exercise: ExerciseRecord, student: StudentRecord) -> Offering | None:
-    """Return the exercise in a student's course, if they have one."""
-    if student.course_key == exercises.NO_COURSE:
-        return None
-    condition = "exercise = ? AND tenant = ? AND platform = ? AND context = ?"
-    found = _select_offerings(execute, condition, exercise.id, exercise.tenant, *student.course_key)
-    return next(iter(found), None)
+def list_of_students(execute: Execute, students: Sequence[StudentRecord]) -> list[Offering]:
+    """Return the exercises of some students in their courses, and perhaps in those of the others."""
+    in_courses = [student for student in students if student.course_key != exercises.NO_COURSE]
+    if not in_courses:
+        return []
+    ids = list({student.exercise for student in in_courses})
+    contexts = list({student.context for student in in_courses})
+    return _select_offerings(execute, "exercise IN ? AND context IN ?", ids, contexts)
 
 
 def list_exercises(execute: Execute, course: CourseRecord) -> list[tuple[Offering, ExerciseRecord]]:
     """Return the exercises of a course with their records; see `list_of_course`."""
-    found = ((each, exercises.find(execute, each.exercise)) for each in list_of_course(execute, course))
-    return [(offering, record) for offering, record in found if record]
+    offerings = list_of_course(execute, course)
+    records = exercises.find_all(execute, [offering.exercise for offering in offerings])
+    return [(offering, records[offering.exercise]) for offering in offerings if offering.exercise in records]
 
 
 def register(
@@ -254,7 +257,12 @@ def enrol(
     known = {changed_ids.get(each.external, each.external) for each in list_members(execute, course)}
     new = sum(external not in known for external, _name in people)
     offered = [each.exercise for each in list_of_course(execute, course)]
-    sizes = [len(known), *(exercises.count_students(execute, Selection(each)) for each in offered)]
+    counts = dict(
+        execute(
+            "SELECT exercise, count(*) FROM students WHERE exercise IN ? GROUP BY exercise", (offered,)
+        ).fetchall()
+    )
+    sizes = [len(known), *(counts.get(exercise, 0) for exercise in offered)]
     if new and (
         max(sizes) + new > STUDENTS_MAX
         or not exercises.has_room(engine, course.tenant, new * len(sizes) * OVERHEAD)
@@ -268,12 +276,14 @@ def enrol(
         execute(f"UPDATE students SET external = ? WHERE {_OF_MEMBER}", (external, course.id, course.id, old))  # noqa: S608 (constants)
 
     exercises.change_ids(changed_ids, rename)
-    for external, name in people:
-        execute(
-            "INSERT INTO members (course, external, name, generation) VALUES (?, ?, ?, ?)"
-            " ON CONFLICT (course, external) DO UPDATE SET name = excluded.name, revoked = 0",
-            (course.id, external, name, exercises.draw_generation()),
-        )
+    execute(
+        "INSERT INTO members (course, external, name, generation) SELECT * FROM given WHERE TRUE"
+        " ON CONFLICT (course, external) DO UPDATE SET name = excluded.name, revoked = 0",
+        Rows(
+            "course TEXT, external TEXT, name TEXT, generation INTEGER",
+            [(course.id, external, name, exercises.draw_generation()) for external, name in people],
+        ),
+    )
     execute("UPDATE courses SET size = size + ? WHERE id = ?", (new * OVERHEAD, course.id))
     for exercise in offered:
         _copy_members(execute, course, exercise)

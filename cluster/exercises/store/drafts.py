@@ -2,13 +2,16 @@
 
 from __future__ import annotations
 
+from collections.abc import Sequence
 from datetime import UTC, datetime
+from typing import Any, NamedTuple
 
 import attrs
 
 from cluster.exercises.store import exercises
-from cluster.exercises.store.exercises import OVERHEAD, ExerciseRecord, Selection
-from cluster.gateway.store.engine import Engine, Execute
+from cluster.exercises.store.exercises import OVERHEAD, Selection, StudentRecord
+from cluster.gateway.store.engine import Execute
+from cluster.gateway.store.statements import Rows
 
 _RESAVE_S = 30
 """The page saves a draft again within this time after submitting it. Release 0.5.0 has not compared them."""
@@ -27,26 +30,51 @@ class DraftRecord:
         return _to_time(self.saved)
 
 
+class NewDraft(NamedTuple):
+    """A draft that replaces `earlier`; for `is_submitted` see `mark`."""
+
+    student: StudentRecord
+    record: DraftRecord
+    earlier: DraftRecord | None = None
+    is_submitted: bool = False
+
+    @property
+    def growth(self) -> int:
+        """The bytes that it adds to the quota."""
+        return len(self.record.data) + (OVERHEAD if self.earlier is None else -len(self.earlier.data))
+
+
 def read(execute: Execute, student: int) -> DraftRecord | None:
     """Return a student's draft."""
-    row = execute("SELECT revision, saved, data FROM drafts WHERE student = ?", (student,)).fetchone()
-    return None if row is None else DraftRecord(*row)
+    return read_all(execute, [student]).get(student)
 
 
-def write(engine: Engine, exercise: ExerciseRecord, student: int, draft: DraftRecord) -> bool:
-    """Replace a student's draft; return False, and keep the old one, if it exceeds the quota."""
-    execute = engine.execute
-    old = execute("SELECT length(data) FROM drafts WHERE student = ?", (student,)).fetchone()
-    growth = len(draft.data) + (OVERHEAD if old is None else -old[0])
-    if not exercises.has_room(engine, exercise.tenant, growth):
-        return False
+def read_all(execute: Execute, students: list[int]) -> dict[int, DraftRecord]:
+    """Return the drafts of some students."""
+    rows = execute("SELECT student, revision, saved, data FROM drafts WHERE student IN ?", (students,))
+    return {student: DraftRecord(*row) for student, *row in rows}
+
+
+def write(execute: Execute, drafts: Sequence[NewDraft]) -> None:
+    """Replace the drafts of different students, even beyond the quota."""
+    values = [
+        (
+            draft.student.id,
+            draft.record.revision,
+            draft.record.saved,
+            draft.record.data,
+            int(draft.is_submitted),
+        )
+        for draft in drafts
+    ]
     execute(
-        "INSERT INTO drafts (student, revision, saved, data) VALUES (?, ?, ?, ?) ON CONFLICT (student)"
-        " DO UPDATE SET revision = excluded.revision, saved = excluded.saved, data = excluded.data",
-        (student, draft.revision, draft.saved, draft.data),
+        "INSERT INTO drafts (student, revision, saved, data, is_submitted, compared)"
+        " SELECT *, saved FROM given WHERE TRUE ON CONFLICT (student)"
+        " DO UPDATE SET revision = excluded.revision, saved = excluded.saved, data = excluded.data,"
+        " is_submitted = excluded.is_submitted, compared = excluded.compared",
+        Rows("student INTEGER, revision TEXT, saved REAL, data BLOB, is_submitted INTEGER", values),
     )
-    exercises.charge(execute, exercise.id, growth)
-    return True
+    exercises.charge_all(execute, [(draft.student.exercise, draft.growth) for draft in drafts])
 
 
 def mark(execute: Execute, student: int, revision: str, *, is_submitted: bool) -> None:
@@ -59,21 +87,34 @@ def mark(execute: Execute, student: int, revision: str, *, is_submitted: bool) -
 
 def list_unsubmitted(execute: Execute, selection: Selection) -> dict[int, datetime]:
     """Return the times of the drafts that have new work since their students' last attempts."""
-    rows = execute(
-        "SELECT student, saved FROM drafts JOIN students ON students.id = student"  # noqa: S608 (constants)
-        f" WHERE {selection.condition} AND NOT (is_submitted = 1 AND compared = saved)"
+    return {
+        student: _to_time(saved)
+        for student, _external, saved in _select_unsubmitted(execute, selection.condition, selection.values)
+    }
+
+
+def list_own_unsubmitted(execute: Execute, students: list[int]) -> dict[int, datetime]:
+    """Do the same for students of any exercises."""
+    rows = _select_unsubmitted(execute, "student IN ?", (students,))
+    return {student: _to_time(saved) for student, _external, saved in rows}
+
+
+def list_unsubmitted_ids(execute: Execute, selections: Sequence[Selection]) -> list[set[str]]:
+    """Return for each selection of one course the ids of the students who have such a draft."""
+    cursors = [
+        _select_unsubmitted(execute, selection.condition, selection.values) for selection in selections
+    ]
+    return [{external for _student, external, _saved in cursor} for cursor in cursors]
+
+
+def _select_unsubmitted(execute: Execute, condition: str, values: Sequence[object]) -> Any:
+    return execute(
+        "SELECT student, external, saved FROM drafts JOIN students ON students.id = student"  # noqa: S608 (constants)
+        f" WHERE {condition} AND NOT (is_submitted = 1 AND compared = saved)"
         " AND NOT EXISTS (SELECT 1 FROM attempts WHERE attempts.student = drafts.student"
         f" AND created >= saved - CASE WHEN compared = saved THEN 0 ELSE {_RESAVE_S} END)",
-        selection.values,
+        values,
     )
-    return {student: _to_time(saved) for student, saved in rows.fetchall()}
-
-
-def list_unsubmitted_ids(execute: Execute, selection: Selection) -> set[str]:
-    """Return the ids of the students of one course who have such a draft."""
-    numbers = tuple(list_unsubmitted(execute, selection))
-    found = exercises.select_students(execute, attrs.evolve(selection, students=numbers)) if numbers else ()
-    return {each.external for each in found}
 
 
 def _to_time(seconds: float) -> datetime:

@@ -3,7 +3,8 @@
 from __future__ import annotations
 
 import secrets
-from collections.abc import Callable, Mapping, Sequence
+from collections import Counter
+from collections.abc import Callable, Iterable, Mapping, Sequence
 from enum import IntEnum
 
 import attrs
@@ -13,6 +14,7 @@ from cluster.api.exercises import STUDENTS_MAX, Adjustments, Rules
 from cluster.core.shared.quota import admits
 from cluster.gateway.store.engine import Engine, Execute
 from cluster.gateway.store.schema import IS_PINNED
+from cluster.gateway.store.statements import Rows
 
 OVERHEAD = 1024
 """Bytes that each row counts besides its own, so that their number is bounded too."""
@@ -142,14 +144,15 @@ class Selection:
         if self.course:
             condition += " AND students.platform = ? AND students.context = ?"
         if self.students:
-            condition += f" AND students.id IN ({', '.join('?' * len(self.students))})"
+            condition += " AND students.id IN ?"
         if self.without_dropped:
             condition += f" AND students.revoked <> {Admission.DROPPED:d}"
         return condition
 
     @property
     def values(self) -> tuple[object, ...]:
-        return self.exercise, *(self.course or ()), *self.students
+        values = (self.exercise, *(self.course or ()))
+        return (*values, list(self.students)) if self.students else values
 
 
 def draw_generation() -> int:
@@ -169,6 +172,11 @@ def read_key(execute: Execute) -> bytes:
 def find(execute: Execute, exercise: str) -> ExerciseRecord | None:
     """Return an exercise; the caller must check which tenant owns it."""
     return next(iter(_select(execute, "id = ?", exercise)), None)
+
+
+def find_all(execute: Execute, ids: Iterable[str]) -> dict[str, ExerciseRecord]:
+    """Return exercises by their ids; see `find`."""
+    return {record.id: record for record in _select(execute, "id IN ?", list(ids))}
 
 
 def find_named(execute: Execute, tenant: str, name: str) -> ExerciseRecord | None:
@@ -271,21 +279,43 @@ def delete_students(execute: Execute, selection: Selection) -> None:
     execute(f"DELETE FROM students WHERE {selection.condition}", selection.values)  # noqa: S608 (constants)
 
 
+class Space:
+    """The quota, read once for a batch. A tenant may have as much as it leaves free (`core.shared.quota`)."""
+
+    def __init__(self, engine: Engine) -> None:
+        self._capacity = engine.settings.exercises_bytes
+        rows = engine.execute(
+            "SELECT tenant, sum(size) FROM (SELECT tenant, size FROM exercises"
+            " UNION ALL SELECT tenant, size FROM courses) AS held GROUP BY tenant"
+        )
+        self._held = Counter({tenant: int(size) for tenant, size in rows})
+
+    def reserve(self, tenant: str, size: int) -> bool:
+        """Return whether a tenant may store so many more bytes, which the caller must then `charge`."""
+        if size > 0 and not admits(self._capacity, self._held.total(), self._held[tenant], size):
+            return False
+        self._held[tenant] += size
+        return True
+
+
 def has_room(engine: Engine, tenant: str, size: int) -> bool:
-    """Whether a tenant may store so many more bytes: as many as it leaves free (`core.shared.quota`)."""
-    query = (
-        "SELECT tenant, sum(size) FROM (SELECT tenant, size FROM exercises"
-        " UNION ALL SELECT tenant, size FROM courses) AS held GROUP BY tenant"
-    )
-    held = dict(engine.execute(query).fetchall())
-    total = int(sum(held.values()))
-    own = int(held.get(tenant, 0))
-    return size <= 0 or admits(engine.settings.exercises_bytes, total, own, size)
+    """Whether a tenant may store so many more bytes."""
+    return Space(engine).reserve(tenant, size)
 
 
 def charge(execute: Execute, exercise: str, size: int) -> None:
     """Count bytes towards the quota."""
     execute("UPDATE exercises SET size = size + ? WHERE id = ?", (size, exercise))
+
+
+def charge_all(execute: Execute, charges: Iterable[tuple[str, int]]) -> None:
+    """Count bytes by their exercises, with one statement for each exercise."""
+    totals: Counter[str] = Counter()
+    for exercise, size in charges:
+        totals[exercise] += size
+    for exercise, size in totals.items():
+        if size:
+            charge(execute, exercise, size)
 
 
 def enrol(
@@ -307,13 +337,13 @@ def enrol(
     execute = engine.execute
     source = (exercise.id, platform, context)
     where = "exercise = ? AND platform = ? AND context = ? AND external = ?"
-    query = f"SELECT 1 FROM students WHERE {where}"  # noqa: S608 (constants)
+    query = (
+        "SELECT external FROM students WHERE exercise = ? AND platform = ? AND context = ? AND external IN ?"
+    )
+    names = dict(people)
+    known = {external for (external,) in execute(query, (*source, list(names)))}
     changed_ids = changed_ids or {}
-    new = {
-        external
-        for external, _name in people
-        if external in changed_ids or not execute(query, (*source, external)).fetchone()
-    } - {*changed_ids.values()}
+    new = names.keys() - (known - changed_ids.keys()) - {*changed_ids.values()}
     if new and (
         count_students(execute, Selection(exercise.id)) + len(new) > STUDENTS_MAX
         or not has_room(engine, exercise.tenant, len(new) * OVERHEAD)
@@ -321,13 +351,16 @@ def enrol(
         return False
     update = f"UPDATE students SET external = ? WHERE {where}"  # noqa: S608 (constants)
     change_ids(changed_ids, lambda old, external: execute(update, (external, *source, old)))
-    for external, name in people:
-        execute(
-            "INSERT INTO students (exercise, platform, context, external, name, generation, is_stale)"
-            " VALUES (?, ?, ?, ?, ?, ?, 0) ON CONFLICT (exercise, platform, context, external)"
-            " DO UPDATE SET name = excluded.name, revoked = students.revoked * ?",
-            (*source, external, name, draw_generation(), int(bool(platform))),
-        )
+    execute(
+        "INSERT INTO students (exercise, platform, context, external, name, generation, is_stale)"
+        " SELECT *, 0 FROM given WHERE TRUE ON CONFLICT (exercise, platform, context, external) DO UPDATE"
+        " SET name = excluded.name,"
+        " revoked = CASE excluded.platform WHEN '' THEN 0 ELSE students.revoked END",
+        Rows(
+            "exercise TEXT, platform TEXT, context TEXT, external TEXT, name TEXT, generation INTEGER",
+            [(*source, external, name, draw_generation()) for external, name in names.items()],
+        ),
+    )
     charge(execute, exercise.id, len(new) * OVERHEAD)
     return True
 
@@ -351,12 +384,27 @@ def find_student(execute: Execute, exercise: str, student: int) -> StudentRecord
     return next(iter(_select_students(execute, "exercise = ? AND id = ?", exercise, student)), None)
 
 
+def find_students(execute: Execute, numbers: Iterable[int]) -> dict[int, StudentRecord]:
+    """Return students by their numbers; the caller must check their exercises."""
+    return {student.id: student for student in _select_students(execute, "id IN ?", list(numbers))}
+
+
 def find_enrolled(
     execute: Execute, exercise: str, platform: str, context: str, external: str
 ) -> StudentRecord | None:
     """Return a student by the id of the class list or the platform."""
     where = "exercise = ? AND platform = ? AND context = ? AND external = ?"
     return next(iter(_select_students(execute, where, exercise, platform, context, external)), None)
+
+
+def list_of_course(
+    execute: Execute, ids: list[str], course: tuple[str, str], external: str | None = None
+) -> list[StudentRecord]:
+    """Return the rows of a course's students for several exercises, or those of one student."""
+    condition = "exercise IN ? AND platform = ? AND context = ?"
+    if external is None:
+        return _select_students(execute, f"{condition} ORDER BY id", ids, *course)
+    return _select_students(execute, f"{condition} AND external = ?", ids, *course, external)
 
 
 def list_students(execute: Execute, exercise: str) -> list[StudentRecord]:
@@ -379,10 +427,15 @@ def set_adjustments(engine: Engine, tenant: str, student: StudentRecord) -> bool
 
 def write_adjustments(execute: Execute, student: StudentRecord) -> None:
     """Store a student's adjustments, even beyond the quota."""
-    charge(execute, student.exercise, _measure_growth(execute, student))
+    data = msgspec.json.encode(student.adjustments)
+    execute(
+        "UPDATE exercises SET size = size + ?"
+        " - (SELECT coalesce(length(adjustments), 0) FROM students WHERE students.id = ?) WHERE id = ?",
+        (len(data), student.id, student.exercise),
+    )
     execute(
         "UPDATE students SET adjustments = ?, manual_max = ? WHERE id = ?",
-        (msgspec.json.encode(student.adjustments), student.manual_max, student.id),
+        (data, student.manual_max, student.id),
     )
 
 

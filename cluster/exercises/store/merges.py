@@ -6,6 +6,9 @@ the row's own generation is `OWN`, so a revocation ends it, also one by an earli
 
 from __future__ import annotations
 
+from collections.abc import Collection, Sequence
+from typing import NamedTuple
+
 import attrs
 
 from cluster.exercises.store import exercises, regrades, standings
@@ -17,18 +20,38 @@ LINKS_MAX = 8
 """Links of deleted rows that one student keeps; a further one replaces the oldest."""
 
 
-def find_owner(execute: Execute, exercise: str, number: int, generation: int) -> StudentRecord | None:
-    """Return the student to whom a link belongs, even if they are revoked."""
-    student = exercises.find_student(execute, exercise, number)
-    if student and student.generation == generation:
-        return student
-    link = f"{number}.{generation}"
-    query = "SELECT id FROM students WHERE exercise = ? AND merged_links LIKE ?"
-    for (candidate,) in execute(query, (exercise, f"%{link}>%")).fetchall():
-        owner = exercises.find_student(execute, exercise, candidate)
-        if owner and link in _list_links(execute, owner):
-            return owner
-    return None
+class Link(NamedTuple):
+    """What a student's credential names."""
+
+    exercise: str
+    number: int
+    generation: int
+
+
+def find_owners(execute: Execute, links: Sequence[Link]) -> dict[Link, StudentRecord]:
+    """Return the students to whom links belong, even if they are revoked."""
+    students = exercises.find_students(execute, {link.number for link in links})
+    by_link = {
+        Link(student.exercise, student.id, student.generation): student for student in students.values()
+    }
+    if unknown := set(links) - by_link.keys():
+        by_link |= _find_merged(execute, unknown)
+    return {link: by_link[link] for link in links if link in by_link}
+
+
+def _find_merged(execute: Execute, links: Collection[Link]) -> dict[Link, StudentRecord]:
+    wanted = {(link.exercise, f"{link.number}.{link.generation}"): link for link in links}
+    query = (
+        "SELECT id, exercise, generation, merged_links FROM students"
+        " WHERE exercise IN ? AND merged_links <> ''"
+    )
+    numbers = {}
+    for number, exercise, generation, text in execute(query, (list({link.exercise for link in links}),)):
+        for word in _parse_links(text, generation):
+            if link := wanted.get((exercise, word)):
+                numbers[link] = number
+    students = exercises.find_students(execute, numbers.values())
+    return {link: students[number] for link, number in numbers.items()}
 
 
 def merge(execute: Execute, kept: StudentRecord, other: StudentRecord) -> None:
@@ -53,8 +76,12 @@ def merge(execute: Execute, kept: StudentRecord, other: StudentRecord) -> None:
 
 def _list_links(execute: Execute, student: StudentRecord) -> list[str]:
     (text,) = execute("SELECT merged_links FROM students WHERE id = ?", (student.id,)).fetchone()
+    return _parse_links(text, student.generation)
+
+
+def _parse_links(text: str, generation: int) -> list[str]:
     words = (word.partition(">") for word in text.split())
-    return [link for link, _separator, own in words if int(own) == student.generation]
+    return [link for link, _separator, own in words if int(own) == generation]
 
 
 def _merge_attempts(execute: Execute, kept: int, other: int) -> None:
@@ -92,9 +119,10 @@ def _merge_histories(execute: Execute, kept: StudentRecord, other: StudentRecord
         history = sorted((*own, *others), key=lambda change: change.time)[-HISTORY_MAX:]
         execute("DELETE FROM grade_changes WHERE student = ?", (kept.id,))
         exercises.charge(execute, kept.exercise, -CHANGE_BYTES * len(own))
-        for number, change in enumerate(history, 1):
-            standings.add_change(execute, kept, number, change)
+        standings.add_changes(
+            execute, [standings.NewChange(kept, number, change) for number, change in enumerate(history, 1)]
+        )
         last = history[-1]
         recorded = RecordedGrade(last.points, last.points_max, "", len(history), recorded.is_corrected)
     # The number of the attempt that counts may now be that of another attempt.
-    standings.record(execute, kept.id, attrs.evolve(recorded, source=standings.OUTDATED_SOURCE))
+    standings.record(execute, {kept.id: attrs.evolve(recorded, source=standings.OUTDATED_SOURCE)})

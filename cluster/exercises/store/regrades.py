@@ -5,16 +5,18 @@ Gateways claim them as they claim attempts. Release 0.4.0 does not know the tabl
 
 from __future__ import annotations
 
-from collections.abc import Collection
+from collections.abc import Collection, Sequence
+from typing import NamedTuple
 
 import attrs
 
-from cluster.api.exercises import AttemptResult, AttemptSummary
+from cluster.api.exercises import AttemptSummary
 from cluster.api.gradebook import RegradeConfirmation
 from cluster.exercises.store import exercises
-from cluster.exercises.store.attempts import ClaimedAttempt
-from cluster.exercises.store.exercises import ExerciseRecord, Selection, StudentRecord
+from cluster.exercises.store.attempts import ClaimedAttempt, GradedAttempt
+from cluster.exercises.store.exercises import ExerciseRecord, Selection
 from cluster.gateway.store.engine import Engine, Execute
+from cluster.gateway.store.statements import Rows
 
 _ATTEMPTS = "attempts JOIN students ON students.id = student"
 _JOINED = "regrades JOIN attempts ON attempts.id = regrades.attempt JOIN students ON students.id = student"
@@ -39,6 +41,18 @@ class NewResult:
     points: float | None
     points_max: float | None
     confirmation: RegradeConfirmation | None
+
+
+class Replacement(NamedTuple):
+    """An attempt with the points and marks of its new result.
+
+    Attributes:
+        higher_share: see `schema.COLUMNS`. A further run with the same version does not remove it.
+    """
+
+    student: int
+    attempt: AttemptSummary
+    higher_share: float | None
 
 
 def start(
@@ -100,34 +114,49 @@ def confirm(execute: Execute, selection: Selection, confirmation: RegradeConfirm
     )
 
 
-def apply(
-    execute: Execute, student: StudentRecord, attempt: AttemptSummary, higher_share: float | None
-) -> None:
-    """Replace an attempt's result by its new one, with the points and marks of `attempt`.
-
-    Args:
-        higher_share: see `schema.COLUMNS`. A further run with the same version does not remove it.
-    """
-    row, size = execute(
-        "SELECT id, length(results) FROM attempts JOIN submissions ON attempt = id"
-        " WHERE student = ? AND number = ?",
-        (student.id, attempt.number),
-    ).fetchone()
+def apply(execute: Execute, exercise: str, replacements: Sequence[Replacement]) -> None:
+    """Replace results by the new ones. `replacements` has all regraded attempts of its students."""
+    if not replacements:
+        return
+    values = [
+        (
+            student,
+            attempt.number,
+            attempt.version,
+            attempt.points,
+            attempt.points_max,
+            attempt.kept,
+            int(attempt.returned),
+            higher_share,
+        )
+        for student, attempt, higher_share in replacements
+    ]
     execute(
-        "UPDATE attempts SET higher_share = coalesce(?, CASE WHEN version = ? THEN higher_share END)"
-        " WHERE id = ?",
-        (higher_share, attempt.version, row),
+        "UPDATE attempts SET version = given.version, points = given.points, points_max = given.points_max,"
+        " kept = given.kept, is_returned = given.is_returned, higher_share ="
+        " coalesce(given.share, CASE WHEN attempts.version = given.version THEN higher_share END)"
+        " FROM given WHERE attempts.student = given.student AND attempts.number = given.number",
+        Rows(
+            "student INTEGER, number INTEGER, version INTEGER, points REAL, points_max REAL, kept REAL,"
+            " is_returned INTEGER, share REAL",
+            values,
+        ),
+    )
+    students = list({replacement.student for replacement in replacements})
+    regraded = (
+        "attempt IN (SELECT id FROM attempts JOIN regrades ON regrades.attempt = id WHERE student IN ?)"
     )
     execute(
-        "UPDATE attempts SET version = ?, points = ?, points_max = ?, kept = ?, is_returned = ? WHERE id = ?",
-        (attempt.version, attempt.points, attempt.points_max, attempt.kept, int(attempt.returned), row),
+        "UPDATE exercises SET size = size"  # noqa: S608 (constants)
+        f" - (SELECT coalesce(sum(length(results)), 0) FROM submissions WHERE {regraded}) WHERE id = ?",
+        (students, exercise),
     )
     execute(
-        "UPDATE submissions SET results = (SELECT results FROM regrades WHERE attempt = ?) WHERE attempt = ?",
-        (row, row),
+        "UPDATE submissions SET results = (SELECT results FROM regrades WHERE attempt = submissions.attempt)"  # noqa: S608 (constants)
+        f" WHERE {regraded}",
+        (students,),
     )
-    execute("DELETE FROM regrades WHERE attempt = ?", (row,))
-    exercises.charge(execute, student.exercise, -size)
+    execute(f"DELETE FROM regrades WHERE {regraded}", (students,))  # noqa: S608 (constants)
 
 
 def list_higher_shares(execute: Execute, selection: Selection) -> dict[int, dict[int, float]]:
@@ -154,18 +183,22 @@ def discard(execute: Execute, selection: Selection, *, except_version: int = 0) 
     """Delete the new results of some students."""
     rows = f"regrades WHERE version <> ? AND {_restrict(selection)}"
     values = (except_version, *selection.values)
-    (size,) = execute(f"SELECT coalesce(sum(length(results)), 0) FROM {rows}", values).fetchone()  # noqa: S608 (constants)
+    execute(
+        "UPDATE exercises SET size = size"  # noqa: S608 (constants)
+        f" - (SELECT coalesce(sum(length(results)), 0) FROM {rows}) WHERE id = ?",
+        (*values, selection.exercise),
+    )
     execute(f"DELETE FROM {rows}", values)  # noqa: S608 (constants)
-    exercises.charge(execute, selection.exercise, -int(size))
 
 
 def claim(
     execute: Execute, limit: int, now: float, until: float, held: Collection[int]
 ) -> list[ClaimedAttempt]:
     """Hold the attempts that this gateway regrades, and up to `limit` more."""
-    for attempt in held:
+    if held:
         execute(
-            "UPDATE regrades SET due = ? WHERE attempt = ? AND due < ?", (until, attempt, (now + until) / 2)
+            "UPDATE regrades SET due = ? WHERE attempt IN ? AND due < ?",
+            (until, list(held), (now + until) / 2),
         )
     if not limit:
         return []
@@ -178,10 +211,12 @@ def claim(
         " ORDER BY regrades.due LIMIT ?",
         (now, limit),
     ).fetchall()
-    for row in rows:
-        execute("UPDATE regrades SET due = ? WHERE attempt = ?", (until, row[0]))
-    regrade_rows = [(*fields, bytes(files), True) for *fields, files in rows]
-    return [ClaimedAttempt(*row) for row in regrade_rows]
+    claimed = [attrs.evolve(ClaimedAttempt(*row), is_regrade=True) for row in rows]
+    if claimed:
+        execute(
+            "UPDATE regrades SET due = ? WHERE attempt IN ?", (until, [attempt.id for attempt in claimed])
+        )
+    return claimed
 
 
 def postpone(execute: Execute, attempt: ClaimedAttempt, due: float, tries: int) -> None:
@@ -192,23 +227,34 @@ def postpone(execute: Execute, attempt: ClaimedAttempt, due: float, tries: int) 
     )
 
 
-def finish(
-    execute: Execute, attempt: ClaimedAttempt, result: AttemptResult, encoded: bytes, *, is_free: bool = False
-) -> bool:
-    """Store a new result, even beyond the quota; return False if there is one, or if it was discarded."""
-    earlier = execute(
-        f"SELECT coalesce(length(results), 0) FROM {_JOINED} WHERE attempt = ? AND created = ?"  # noqa: S608 (constants)
-        " AND exercise = ? AND regrades.version = ? AND regrades.due IS NOT NULL",
-        (attempt.id, attempt.created, attempt.exercise, attempt.version),
-    ).fetchone()
-    if earlier is None:
-        return False
-    execute(
-        "UPDATE regrades SET due = NULL, points = ?, points_max = ?, results = ? WHERE attempt = ?",
-        (result.points, None if is_free else result.points_max, encoded, attempt.id),
+def finish(execute: Execute, results: Sequence[GradedAttempt]) -> list[GradedAttempt]:
+    """Store new results, even beyond the quota; return them, but not if there is one or it was discarded."""
+    if not results:
+        return []
+    pending = execute(
+        "SELECT coalesce(length(results), 0), attempt, created, exercise, regrades.version"  # noqa: S608 (constants)
+        f" FROM {_JOINED} WHERE attempt IN ? AND regrades.due IS NOT NULL",
+        ([graded.attempt.id for graded in results],),
     )
-    exercises.charge(execute, attempt.exercise, len(encoded) - earlier[0])
-    return True
+    earlier_sizes = {tuple(identity): size for size, *identity in pending}
+    stored = []
+    charges = []
+    for graded in results:
+        attempt = graded.attempt
+        earlier = earlier_sizes.pop((attempt.id, attempt.created, attempt.exercise, attempt.version), None)
+        if earlier is not None:
+            stored.append(graded)
+            charges.append((attempt.exercise, len(graded.encoded) - earlier))
+    values = [
+        (graded.attempt.id, graded.result.points, graded.points_max, graded.encoded) for graded in stored
+    ]
+    execute(
+        "UPDATE regrades SET due = NULL, points = given.points, points_max = given.points_max,"
+        " results = given.results FROM given WHERE attempt = given.id",
+        Rows("id INTEGER, points REAL, points_max REAL, results BLOB", values),
+    )
+    exercises.charge_all(execute, charges)
+    return stored
 
 
 def _restrict(selection: Selection) -> str:

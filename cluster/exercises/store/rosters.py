@@ -120,6 +120,7 @@ def delete_uploads(engine: Engine, tenant: str, files: bytes, in_use: Container[
     submitted = attempts.decode_files(files)
     contents = (*(text.encode() for text in submitted.files.values()), *submitted.files_base64.values())
     hashes = {hashlib.sha256(content).hexdigest() for content in contents}
+    engine.lock_queue()
     if uploads.delete(engine.execute, tenant, [each for each in hashes if each not in in_use], ()):
         engine.scrub()
 

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Sequence
+from collections.abc import Mapping, Sequence
 from datetime import UTC, datetime
 from typing import NamedTuple
 
@@ -14,6 +14,7 @@ from cluster.api.gradebook import Score
 from cluster.exercises.store import exercises
 from cluster.exercises.store.exercises import CHANGE_BYTES, Selection, StudentRecord
 from cluster.gateway.store.engine import Execute
+from cluster.gateway.store.statements import Rows
 
 HISTORY_MAX = 2 * ATTEMPTS_MAX
 """Changes of one student's grade that are kept; a further one replaces the oldest."""
@@ -56,6 +57,14 @@ class Outcome(msgspec.Struct, frozen=True, array_like=True):
     passed: bool
 
 
+class NewChange(NamedTuple):
+    """An entry of a student's history, counted from 1."""
+
+    student: StudentRecord
+    number: int
+    change: GradeChange
+
+
 def list_recorded(execute: Execute, selection: Selection) -> dict[int, RecordedGrade]:
     """Return the grades of some students."""
     rows = execute(
@@ -66,72 +75,100 @@ def list_recorded(execute: Execute, selection: Selection) -> dict[int, RecordedG
     return {student: RecordedGrade(*row) for student, *row in rows}
 
 
-def list_scores(execute: Execute, selection: Selection) -> dict[str, ScoreRow]:
-    """Return the recorded grades of one course's students, by their ids."""
-    query = (
-        "SELECT external, name, revoked, grade_points, grade_max"  # noqa: S608 (constants)
-        f" FROM students WHERE {selection.condition} ORDER BY id"
-    )
-    return {
-        external: ScoreRow(name, bool(revoked), None if points is None else Score(points, points_max))
-        for external, name, revoked, points, points_max in execute(query, selection.values).fetchall()
-    }
+def list_scores(execute: Execute, selections: Sequence[Selection]) -> list[dict[str, ScoreRow]]:
+    """Return for each selection of one course the recorded grades, by the students' ids."""
+    query = "SELECT external, name, revoked, grade_points, grade_max FROM students WHERE {} ORDER BY id"
+    cursors = [execute(query.format(selection.condition), selection.values) for selection in selections]
+    columns = []
+    for cursor in cursors:
+        column = {}
+        for external, name, revoked, points, points_max in cursor:
+            score = None if points is None else Score(points, points_max)
+            column[external] = ScoreRow(name, bool(revoked), score)
+        columns.append(column)
+    return columns
 
 
-def record(execute: Execute, student: int, grade: RecordedGrade) -> None:
-    """Replace a student's grade."""
+def record(execute: Execute, grades: Mapping[int, RecordedGrade]) -> None:
+    """Replace some students' grades."""
+    values = [
+        (student, grade.points, grade.points_max, grade.source, grade.changes, int(grade.is_corrected))
+        for student, grade in grades.items()
+    ]
     execute(
-        "UPDATE students SET grade_points = ?, grade_max = ?, grade_source = ?, grade_count = ?,"
-        " is_corrected = ? WHERE id = ?",
-        (grade.points, grade.points_max, grade.source, grade.changes, int(grade.is_corrected), student),
-    )
-
-
-def add_change(execute: Execute, student: StudentRecord, number: int, change: GradeChange) -> None:
-    """Append to a student's history, even beyond the quota."""
-    execute(
-        "INSERT INTO grade_changes (student, number, created, points, points_max, cause, description)"
-        " VALUES (?, ?, ?, ?, ?, ?, ?)",
-        (
-            student.id,
-            number,
-            change.time.timestamp(),
-            change.points,
-            change.points_max,
-            change.cause,
-            change.description,
+        "UPDATE students SET grade_points = points, grade_max = points_max, grade_source = source,"
+        " grade_count = changes, is_corrected = corrected FROM given WHERE id = given.student",
+        Rows(
+            "student INTEGER, points REAL, points_max REAL, source TEXT, changes INTEGER, corrected INTEGER",
+            values,
         ),
     )
-    if number > HISTORY_MAX:
-        execute(
-            "DELETE FROM grade_changes WHERE student = ? AND number = ?", (student.id, number - HISTORY_MAX)
+
+
+def add_changes(execute: Execute, changes: Sequence[NewChange]) -> None:
+    """Append to students' histories, even beyond the quota."""
+    values = []
+    charges = []
+    for student, number, change in changes:
+        created = change.time.timestamp()
+        values.append(
+            (student.id, number, created, change.points, change.points_max, change.cause, change.description)
         )
-    else:
-        exercises.charge(execute, student.exercise, CHANGE_BYTES)
+        if number > HISTORY_MAX:
+            execute(
+                "DELETE FROM grade_changes WHERE student = ? AND number = ?",
+                (student.id, number - HISTORY_MAX),
+            )
+        else:
+            charges.append((student.exercise, CHANGE_BYTES))
+    execute(
+        "INSERT INTO grade_changes (student, number, created, points, points_max, cause, description)"
+        " SELECT * FROM given",
+        Rows(
+            "student INTEGER, number INTEGER, created REAL, points REAL, points_max REAL, cause TEXT,"
+            " description TEXT",
+            values,
+        ),
+    )
+    exercises.charge_all(execute, charges)
 
 
 def list_changes(execute: Execute, student: int) -> tuple[GradeChange, ...]:
     """Return a student's history, oldest first."""
+    return tuple(list_histories(execute, [student])[student])
+
+
+def list_histories(execute: Execute, students: list[int]) -> dict[int, list[GradeChange]]:
+    """Return the history of each student, oldest first."""
     query = (
-        "SELECT created, points, points_max, cause, description FROM grade_changes"
-        " WHERE student = ? ORDER BY number"
+        "SELECT student, created, points, points_max, cause, description FROM grade_changes"
+        " WHERE student IN ? ORDER BY student, number"
     )
-    return tuple(
-        GradeChange(datetime.fromtimestamp(round(created, 3), UTC), *row)
-        for created, *row in execute(query, (student,)).fetchall()
-    )
+    histories: dict[int, list[GradeChange]] = {student: [] for student in students}
+    for student, created, *row in execute(query, (students,)).fetchall():
+        histories[student].append(GradeChange(datetime.fromtimestamp(round(created, 3), UTC), *row))
+    return histories
 
 
-def set_outcomes(execute: Execute, student: StudentRecord, outcomes: Sequence[Outcome]) -> None:
-    """Replace a student's outcomes, even beyond the quota."""
-    data = msgspec.msgpack.encode(outcomes)
-    earlier = execute("SELECT length(data) FROM outcomes WHERE student = ?", (student.id,)).fetchone()
+def encode_outcomes(outcomes: Sequence[Outcome]) -> bytes:
+    """Return the stored form of outcomes."""
+    return msgspec.msgpack.encode(outcomes)
+
+
+def set_outcomes(execute: Execute, exercise: str, encoded: Mapping[int, bytes]) -> None:
+    """Replace the outcomes of some students of an exercise, even beyond the quota."""
+    if not encoded:
+        return
     execute(
-        "INSERT INTO outcomes (student, data) VALUES (?, ?)"
-        " ON CONFLICT (student) DO UPDATE SET data = excluded.data",
-        (student.id, data),
+        "UPDATE exercises SET size = size + ?"
+        " - (SELECT coalesce(sum(length(data)), 0) FROM outcomes WHERE student IN ?) WHERE id = ?",
+        (sum(map(len, encoded.values())), list(encoded), exercise),
     )
-    exercises.charge(execute, student.exercise, len(data) - (earlier[0] if earlier else 0))
+    execute(
+        "INSERT INTO outcomes (student, data) SELECT * FROM given WHERE TRUE"
+        " ON CONFLICT (student) DO UPDATE SET data = excluded.data",
+        Rows("student INTEGER, data BLOB", list(encoded.items())),
+    )
 
 
 def list_outcomes(execute: Execute, selection: Selection) -> dict[int, bytes]:
@@ -154,6 +191,16 @@ def set_stale(execute: Execute, selection: Selection, *, is_stale: bool) -> None
         f"UPDATE students SET is_stale = ? WHERE {selection.condition} AND is_stale <> ?",  # noqa: S608 (constants)
         (int(is_stale), *selection.values, int(is_stale)),
     )
+
+
+def find_with_stale(execute: Execute, selections: Sequence[Selection]) -> Selection | None:
+    """Return the first selection that has a marked student."""
+    query = "SELECT 1 FROM students WHERE is_stale = 1 AND {} LIMIT 1"
+    cursors = {
+        selection: execute(query.format(selection.condition), selection.values) for selection in selections
+    }
+    marked = [selection for selection, cursor in cursors.items() if cursor.fetchall()]
+    return next(iter(marked), None)
 
 
 def find_stale(execute: Execute, within: Selection | None, limit: int) -> Selection | None:

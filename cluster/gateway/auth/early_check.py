@@ -30,6 +30,7 @@ class GuardedRoute:
         refusal: makes a response that clients of this interface understand.
         spend: counts a request towards its rate limit; by default that of programs.
         authenticate: replaces the token and `spend`, for clients that are no tenants; it gets their address.
+            If it returns None, the body is read, and the endpoint must check the client.
         bytes_max: with `authenticate`, the largest body. It must state its length.
         is_own_client: selects the requests for `authenticate`; the others need a token.
     """
@@ -38,7 +39,7 @@ class GuardedRoute:
     authorization: Callable[[Header], str | None]
     refusal: Callable[[HttpProblem], Reply]
     spend: Callable[[Access, Caller], None] = Access.spend
-    authenticate: Callable[[Access, Header, str], Caller] | None = None
+    authenticate: Callable[[Access, Header, str], Caller | None] | None = None
     bytes_max: int = 0
     is_own_client: Callable[[Header], bool] = lambda _header: True
 

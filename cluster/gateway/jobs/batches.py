@@ -9,8 +9,9 @@ from twisted.internet.defer import CancelledError, Deferred, DeferredLock
 
 from cluster.errors import Unavailable
 from cluster.gateway.jobs.jobs import Jobs, KeyConflict, require_accepted, shielded, unavailable
+from cluster.gateway.store.lanes import Lane
 from cluster.gateway.store.listing import START, Cursor, JobFilter, JobSummary, Page
-from cluster.gateway.store.records import JobRecord, NewJob, Rejection
+from cluster.gateway.store.records import Addition, JobRecord, NewJob, Rejection
 from cluster.gateway.store.store import JobStore
 
 STEPS_MAX = 50
@@ -29,6 +30,7 @@ class JobBatches:
         self._jobs = jobs
         self._store = jobs.store
         self._lock = DeferredLock()
+        self._listing = DeferredLock()
 
     async def send(self, new: Sequence[NewJob]) -> list[JobRecord | KeyConflict | Unavailable]:
         """Accept jobs as `Jobs.send` does; all that are accepted become durable in one transaction.
@@ -39,11 +41,8 @@ class JobBatches:
             Unavailable: the database failed, and has none of them.
         """
         ahead_max = self._jobs.ahead_max()
-
-        def add(database: JobStore) -> list[JobRecord | Rejection]:
-            return [database.add(job, job.created, ahead_max, at_once=False) for job in new]
-
-        added = self._do(add)
+        additions = [Addition(job, job.created, ahead_max) for job in new]
+        added = self._do(lambda database: database.add_all(additions))
         try:
             found = await shielded(added)
         except CancelledError:
@@ -107,16 +106,15 @@ class JobBatches:
 
     def _step(self, wanted: JobFilter, after: Cursor, number: int) -> Deferred[Page]:
         now = self._jobs.now()
-        return shielded(self._do(lambda database: database.list_page(wanted, after, number, now)))
+        page = self._listing.run(
+            self._store.do_in, Lane.LOOKUPS, lambda database: database.list_page(wanted, after, number, now)
+        )
+        return shielded(page.addErrback(unavailable))
 
     def _delete(self, jobs: Sequence[str]) -> Deferred[None]:
         now = self._jobs.now()
-
-        def delete(database: JobStore) -> None:
-            for job in jobs:
-                database.delete(job, now)
-
-        return self._do(delete).addCallback(lambda _done: self._jobs.deleted(jobs))
+        deleted = self._do(lambda database: database.delete_all(jobs, now))
+        return deleted.addCallback(lambda _done: self._jobs.deleted(jobs))
 
     def _do(self, work: Callable[[JobStore], T]) -> Deferred[T]:
         return self._lock.run(self._store.do, work).addErrback(unavailable)

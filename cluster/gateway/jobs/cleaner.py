@@ -8,8 +8,8 @@ from twisted.internet.interfaces import IDelayedCall, IReactorTime
 from twisted.logger import Logger
 from twisted.python.failure import Failure
 
+from cluster.gateway.store.lanes import AsyncStore
 from cluster.gateway.store.store import JobStore
-from cluster.gateway.store.thread import AsyncStore
 
 EVERY_S = 60.0
 

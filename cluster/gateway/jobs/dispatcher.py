@@ -13,6 +13,7 @@ from __future__ import annotations
 import math
 from collections import Counter
 from collections.abc import Callable
+from typing import NamedTuple
 
 import attrs
 import msgspec
@@ -31,9 +32,10 @@ from cluster.gateway.core_bridge import JobResponse, SubmitOptions, report_failu
 from cluster.gateway.jobs.stored_job import StoredJob
 from cluster.gateway.server.offloader import Offloader, weigh_program
 from cluster.gateway.sharding.submitter import ShardingSubmitter
+from cluster.gateway.store.claims import ClaimedJobs
+from cluster.gateway.store.lanes import AsyncStore
 from cluster.gateway.store.records import ClaimedJob, JobSpec
 from cluster.gateway.store.retries import RETRY_S, RetryingWriter
-from cluster.gateway.store.thread import AsyncStore
 from cluster.limits import MIB, WAIT_MAX_S
 from cluster.wire.jobs import JobResult, Program, Refusal, RefusalReason, TestVerdict, Verdict
 
@@ -120,6 +122,14 @@ class Backoff:
     pause_s: float
 
 
+class _ClaimLimits(NamedTuple):
+    """The arguments of `JobStore.claim`."""
+
+    number: int
+    size: int
+    kind_max: dict[str, int]
+
+
 class Dispatcher:
     """The jobs that the core has, and when it gets the next ones.
 
@@ -169,6 +179,10 @@ class Dispatcher:
         self._claiming = False
         self._woken = False
         """Whether something has changed since the last claim."""
+        self._may_have_queued = True
+        """False while the queue is known to be empty, so that a job's end causes no claim."""
+        self._limits = _ClaimLimits(0, 0, {})
+        """The store's thread reads them when the claim begins, as more jobs may have ended by then."""
         self._timer: IDelayedCall | None = None
 
     def __len__(self) -> int:
@@ -187,14 +201,29 @@ class Dispatcher:
 
     def wake(self) -> None:
         """Send more jobs if some are queued and there is capacity."""
+        self._may_have_queued = True
+        self._use_capacity()
+
+    def _use_capacity(self) -> None:
         self._woken = True
-        if not self._running or self._claiming:
+        limits = self._find_limits() if self._running else None
+        if limits is None:
+            return
+        self._limits = limits
+        if self._claiming or not self._may_have_queued:
             return
         self._woken = False
+        self._claiming = True
+        self._may_have_queued = False
+        claimed = self._store.do(lambda database: database.claim(*self._limits))
+        claimed.addCallbacks(self._claimed, self._claim_failed)
+
+    def _find_limits(self) -> _ClaimLimits | None:
+        """Return None if no job may be sent now."""
         now = self._clock.seconds()
         if now < self._paused_until:
             self._call_at(self._paused_until)
-            return
+            return None
         capacity = JOBS_PER_SLOT * self._count_slots()
         full = [kind for kind, number in self._kinds.items() if number >= capacity]
         # A kind at capacity leaves as much to the others, in case no worker accepts it.
@@ -203,13 +232,11 @@ class Dispatcher:
         if full:
             self._call_at(now + GROWTH_S)
         if free <= 0 or size <= 0 or len(self._ending) >= capacity:  # the last one: the disk is slow
-            return
+            return None
         kind_max = dict.fromkeys(full, 0)
         for kind, backoff in self._backoffs.items():
             kind_max[kind] = 1 if backoff.until <= now and not self._kinds[kind] else 0
-        self._claiming = True
-        claimed = self._store.do(lambda database: database.claim(free, size, kind_max))
-        claimed.addCallbacks(self._claimed, self._claim_failed)
+        return _ClaimLimits(free, size, kind_max)
 
     def ahead_max(self) -> float:
         """Return how many jobs may wait before a new one, so that it does not wait for too long."""
@@ -223,15 +250,17 @@ class Dispatcher:
 
     # --- to the core --------------------------------------------------------------------------------------
 
-    def _claimed(self, claimed: list[ClaimedJob]) -> None:
-        for one in claimed:
-            self._send(one)  # some may complete at once, from the cache
+    def _claimed(self, claimed: ClaimedJobs) -> None:
+        if not claimed.is_drained:
+            self._may_have_queued = True
+        for job in claimed.jobs:
+            self._send(job)  # some may complete at once, from the cache
         self._claiming = False
         now = self._clock.seconds()
         if later := [backoff.until for backoff in self._backoffs.values() if backoff.until > now]:
             self._call_at(min(later))
-        if claimed or self._woken:
-            self.wake()
+        if claimed.jobs or self._woken:
+            self._use_capacity()
 
     def _claim_failed(self, failure: Failure) -> None:
         self._claiming = False
@@ -283,7 +312,7 @@ class Dispatcher:
         self._kinds[sent.needs] -= 1
         if not self._kinds[sent.needs]:
             del self._kinds[sent.needs]
-        self.wake()
+        self._use_capacity()
 
     # --- and back -----------------------------------------------------------------------------------------
 
@@ -336,6 +365,7 @@ class Dispatcher:
         self._release(sent)
         done = self._writer.do(lambda database: database.requeue(job, behind))
         done.addCallback(lambda _done: self._forget(sent))
+        done.addCallback(lambda _done: self.wake())
 
     def _end(self, sent: _Sent, response: JobResponse) -> None:
         self._requeues.pop(sent.job.id, None)
@@ -355,7 +385,7 @@ class Dispatcher:
         """Forget a job once the store has requeued or ended it."""
         self._ending.discard(sent.job.id)
         self._bytes -= sent.size
-        self.wake()
+        self._use_capacity()
 
     # --- time ---------------------------------------------------------------------------------------------
 

@@ -37,11 +37,15 @@ from cluster.gateway.jobs.sse import LIVES, EventLog
 from cluster.gateway.jobs.stored_job import ID_DIGITS, LiveOutputQuota, StoredJob, digest_of
 from cluster.gateway.server.offloader import weigh_program
 from cluster.gateway.sharding.submitter import ShardingSubmitter
+from cluster.gateway.store.lanes import AsyncStore, Lane
 from cluster.gateway.store.listing import JobSummary
 from cluster.gateway.store.records import (
+    Addition,
     ClaimedJob,
+    Ending,
     JobRecord,
     JobSpec,
+    Lookup,
     NewJob,
     Rejection,
     StoredResult,
@@ -49,7 +53,8 @@ from cluster.gateway.store.records import (
     size_of,
 )
 from cluster.gateway.store.retries import RetryingWriter
-from cluster.gateway.store.thread import AsyncStore
+from cluster.gateway.store.store import JobStore
+from cluster.gateway.store.work_queue import Batched
 from cluster.limits import MIB
 from cluster.wire.jobs import JobResult, Program, Refusal, Verdict
 
@@ -250,8 +255,7 @@ class Jobs:
         active = self._active.get(job)
         if active is not None and (active.response is None or not active.stored):
             return active
-        now = self.now()
-        found = await self._do(lambda database: database.find(job, now))
+        found = await shielded(self._find(job).addErrback(unavailable))
         if found is None:
             return None
         try:
@@ -269,7 +273,7 @@ class Jobs:
         if not job.stored:
             self._deleted(job, now)
             return
-        done = self.store.do(lambda database: database.delete(job.id, now))
+        done = self.store.do(lambda database: database.delete_all([job.id], now))
         await shielded(done.addCallbacks(lambda _done: self._deleted(job, now), unavailable))
 
     # --- for `batches` and callbacks ----------------------------------------------------------------------
@@ -380,7 +384,7 @@ class Jobs:
 
         # A run needs the store only for its key, and the client sends it again without one that it chose.
         do = self.store.do_without_waiting if at_once and request.key else self.store.do
-        done = do(lambda database: database.add(new, new.created, ahead_max, at_once=at_once))
+        done = do(Batched(JobStore.add_all, Addition(new, new.created, ahead_max, at_once)))
         return done.addCallbacks(added, unavailable)
 
     def _drop(self, job: StoredJob | None) -> None:
@@ -439,7 +443,7 @@ class Jobs:
             self._active[record.id] = job
         job.callback_state = record.callback_state
         job.accepted = job.accepted or record.accepted
-        job.lease = record.lease or job.lease
+        job.lease = max(record.lease, job.lease)  # a lookup may be older than the last claim
         if record.result is not None and record.ended is not None:
             stored = record.result
             job.end(JobResponse(job.id, stored.outcome, stored.cached, stored.age_s), record.ended)
@@ -450,8 +454,7 @@ class Jobs:
 
         The Deferred fails with KeyConflict if the job was deleted meanwhile.
         """
-        job = self._active.get(record.id)
-        if record.whole or (job is not None and (job.response is not None or record.ended is None)):
+        if record.whole or self._is_loaded(record):
             return succeed(self._job(record))
 
         def loaded(found: JobRecord | None) -> StoredJob:
@@ -460,13 +463,18 @@ class Jobs:
             return self._job(found)
 
         def read() -> Deferred[StoredJob]:
-            if self._active.get(record.id) is not None:  # another request has read it meanwhile
+            if self._is_loaded(record):  # another request has read it meanwhile
                 return succeed(self._job(record))
             now = record.ended or 0.0  # it had not expired a moment ago
-            found = self.store.do(lambda database: database.find(record.id, now, whole=True))
+            found = self.store.do_in(Lane.LOOKUPS, lambda database: database.find(record.id, now, whole=True))
             return found.addErrback(unavailable).addCallback(loaded)
 
         return self._large.run(read)
+
+    def _is_loaded(self, record: JobRecord) -> bool:
+        """Whether a job is in memory, with its result if it has one."""
+        job = self._active.get(record.id)
+        return job is not None and (job.response is not None or record.ended is None)
 
     def _prepare(self, claimed: ClaimedJob) -> StoredJob:
         """Return the object of a job that the dispatcher sends now."""
@@ -504,13 +512,12 @@ class Jobs:
             then()
 
         self._writer.do(
-            lambda database: database.end(job.id, stored, now),
+            Batched(JobStore.end_all, Ending(job.id, stored, now)),
             lambda: job.end(response, now) if self._returns_unstored else None,
         ).addCallback(done)
 
-    def _do(self, work: Callable[..., T]) -> Deferred[T]:
-        """Work on the database for a client, who may disconnect."""
-        return shielded(self.store.do(work).addErrback(unavailable))
+    def _find(self, job: str) -> Deferred[JobRecord | None]:
+        return self.store.do_in(Lane.LOOKUPS, Batched(JobStore.find_all, Lookup(job, self.now())))
 
 
 def require_accepted(found: JobRecord | Rejection, job: NewJob) -> JobRecord:

@@ -2,8 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable
-from threading import Timer
+from collections.abc import Callable, Sequence
 from typing import TypeVar
 
 from twisted.internet.defer import Deferred
@@ -13,17 +12,14 @@ from twisted.python.failure import Failure
 
 from cluster.errors import StorageError
 from cluster.gateway.jobs.shared_jobs import SharedJobs
-from cluster.gateway.store.engine import SharedEngine
-from cluster.gateway.store.thread import AsyncStore
+from cluster.gateway.store.engine import SharedEngine, Topic
+from cluster.gateway.store.lanes import AsyncStore
 
 RENEW_S = 2.0
 """Seconds between two renewals; a lease lasts five times as long."""
 
-SHUTDOWN_S = 5.0
-"""Seconds that the store's work may take at shutdown."""
-
-STUCK_S = 30.0
-"""Seconds after which a server that has not renewed the lease counts as hung."""
+HEAD_START_S = 0.05
+"""Seconds for which a new job is left to the gateway that accepted it, where its client gets live output."""
 
 POLL_S = 1.0
 """Seconds between two queries for the jobs that somebody waits for here."""
@@ -32,7 +28,7 @@ T = TypeVar("T")
 
 
 class Leases:
-    """The two timers; one query polls all jobs that a client waits for."""
+    """The timers; one query polls all jobs that a client waits for."""
 
     _log = Logger()
 
@@ -44,40 +40,29 @@ class Leases:
         self._jobs = jobs
         self._clock = clock
         self._timers: dict[Callable[[], None], IDelayedCall] = {}
-        self._stuck: IDelayedCall | None = None
         self._stopped = False
 
     def start(self) -> None:
+        self._store.subscribe(Topic.QUEUED, self._on_queued_elsewhere)
         self._renew()
         self._poll()
 
     def stop(self) -> None:
         """Stop renewing: when the lease expires, other gateways take over the remaining jobs."""
         self._stopped = True
-        # The reactor waits for the store's thread when the gateway ends.
-        last = Timer(SHUTDOWN_S, self._engine.interrupt)
-        last.daemon = True
-        last.start()
         for call in self._timers.values():
             if call.active():
                 call.cancel()
 
     def _renew(self) -> None:
         renewed = self._store.do(lambda _database: self._engine.renew())
-        self._stuck = self._clock.callLater(STUCK_S, self._interrupt)
-        renewed.addBoth(self._cancel_interrupt)
         # Renewing may have requeued the jobs of a dead gateway.
         self._then(renewed, lambda _done: self._jobs.wake(), self._renew, RENEW_S)
 
-    def _interrupt(self) -> None:
-        """Repeat until the renewal ends: work that is queued before it may hang on the next connection."""
-        self._stuck = self._clock.callLater(STUCK_S, self._interrupt)
-        self._engine.interrupt()
-
-    def _cancel_interrupt(self, result: T) -> T:
-        if self._stuck is not None and self._stuck.active():
-            self._stuck.cancel()
-        return result
+    def _on_queued_elsewhere(self, _names: Sequence[str]) -> None:
+        timer = self._timers.get(self._jobs.wake)
+        if not self._stopped and (timer is None or not timer.active()):
+            self._timers[self._jobs.wake] = self._clock.callLater(HEAD_START_S, self._jobs.wake)
 
     def _poll(self) -> None:
         if not (waited_for := self._jobs.pending()):

@@ -13,10 +13,11 @@ from twisted.python.failure import Failure
 
 from cluster.api.job_store import JobStoreStatus, ReplicationStatus
 from cluster.errors import StorageError
+from cluster.gateway.store.engine import Topic
+from cluster.gateway.store.lanes import AsyncStore, Lane, Subscriber
 from cluster.gateway.store.probe import check_writable, read_backlog, read_replication
 from cluster.gateway.store.records import Totals
 from cluster.gateway.store.store import JobStore
-from cluster.gateway.store.thread import AsyncStore
 
 PROBE_S = 2.0
 WRITE_S = 10.0
@@ -61,6 +62,14 @@ class MonitoredStore:
     def do(self, work: Callable[[JobStore], T]) -> Deferred[T]:
         """See `AsyncStore`."""
         return self._store.do(work).addErrback(self._record_error)
+
+    def do_in(self, lane: Lane, work: Callable[[JobStore], T]) -> Deferred[T]:
+        """See `AsyncStore`."""
+        return self._store.do_in(lane, work).addErrback(self._record_error)
+
+    def subscribe(self, topic: Topic, subscriber: Subscriber) -> None:
+        """See `AsyncStore`."""
+        self._store.subscribe(topic, subscriber)
 
     def do_without_waiting(self, work: Callable[[JobStore], T]) -> Deferred[T]:
         """See `AsyncStore`."""

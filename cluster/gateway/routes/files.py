@@ -31,6 +31,7 @@ from cluster.gateway.problems import BodyChunks, HttpProblem, Reply, invalid, li
 from cluster.gateway.routes.endpoint import Endpoint
 from cluster.gateway.routes.jars import JarValidator
 from cluster.gateway.server.requests import body_of, caller_of, sender_of
+from cluster.gateway.store.lanes import read_mostly
 from cluster.gateway.store.store import JobStore
 from cluster.limits import FRAME_MAX, INPUT_MAX, MIB, Limits
 from cluster.wire.features import has_large_input
@@ -131,7 +132,7 @@ class FileRoutes:
     async def usage(self, request: Request) -> Reply:
         """Return the caller's use of its quota."""
         tenant = self._authorize(request)
-        return line_reply(UploadUsage(*await self._do(lambda database: database.measure_files(tenant))))
+        return line_reply(UploadUsage(*await self._look_up(lambda database: database.measure_files(tenant))))
 
     async def delete(self, request: Request, sha256: str) -> Reply:
         """Delete a file of the caller's, unless an unfinished job needs it."""
@@ -150,7 +151,7 @@ class FileRoutes:
         tenant = self._authorize(request)
         if not tenant and not self._is_open:  # the clients without a token share their uploads
             raise self._access.refusal("deleting all uploads needs a token: `Authorization: Bearer TOKEN`")
-        hashes = await self._do(lambda database: database.list_files(tenant))
+        hashes = await self._look_up(lambda database: database.list_files(tenant))
         sizes: list[int] = []
         for start in range(0, len(hashes), DELETE_BATCH):
             found = await self._delete(tenant, hashes[start : start + DELETE_BATCH])
@@ -168,7 +169,7 @@ class FileRoutes:
 
     async def _explain_quota(self, tenant: str, size: int) -> HttpProblem:
         """Return the error for a full quota: 413, which no client retries. Waiting may take an hour."""
-        _count, used, quota = await self._do(lambda database: database.measure_files(tenant))
+        _count, used, quota = await self._look_up(lambda database: database.measure_files(tenant))
         return HttpProblem(
             HTTPStatus.REQUEST_ENTITY_TOO_LARGE,
             f"your quota for uploads is full: {used} of {quota} bytes are used, and the file has {size}. "
@@ -197,7 +198,7 @@ class FileRoutes:
             if await self._do(partial(_store, tenant, data, now)) is None:
                 raise await self._explain_quota(tenant, len(data))
         hashes = [upload.sha256 for upload in uploads]
-        sizes = await self._do(lambda database: database.file_sizes(tenant, hashes, now))
+        sizes = await self._look_up(lambda database: database.file_sizes(tenant, hashes, now))
         for upload in uploads:
             if upload.sha256 not in sizes:
                 raise not_uploaded(_path_of(upload, parsed.has_tests), upload.sha256)
@@ -262,7 +263,10 @@ class FileRoutes:
             raise invalid("$", text)
 
     def _read(self, work: Callable[[JobStore], T]) -> Deferred[T]:
-        return shielded(self._reading.run(self._jobs.store.do, work).addErrback(unavailable))
+        return shielded(self._reading.run(read_mostly, self._jobs.store, work).addErrback(unavailable))
+
+    def _look_up(self, work: Callable[[JobStore], T]) -> Deferred[T]:
+        return shielded(read_mostly(self._jobs.store, work).addErrback(unavailable))
 
     def _do(self, work: Callable[[JobStore], T]) -> Deferred[T]:
         return shielded(self._jobs.store.do(work).addErrback(unavailable))

@@ -6,12 +6,13 @@ flight when it, or another one with the same database, crashed.
 
 from __future__ import annotations
 
-from collections.abc import Sequence
+from collections.abc import Mapping, Sequence
 
 import attrs
 
 from cluster.gateway.store.engine import Execute
-from cluster.gateway.store.records import CallbackState
+from cluster.gateway.store.records import CallbackState, NewJob
+from cluster.gateway.store.statements import Rows
 
 
 @attrs.frozen
@@ -33,18 +34,21 @@ class DueCallbacks:
     next_s: float | None
 
 
-def add(execute: Execute, seq: int, url: str, method: str) -> None:
-    """Add the callback of a new job."""
+def add(execute: Execute, jobs: Sequence[NewJob]) -> None:
+    """Add the callbacks of new jobs."""
+    state = CallbackState.PENDING.value
+    values = [(job.id, job.callback, job.callback_method, state) for job in jobs if job.callback]
     execute(
-        "INSERT INTO calls (job, url, method, state) VALUES (?, ?, ?, ?)",
-        (seq, url, method, CallbackState.PENDING.value),
+        "INSERT INTO calls (job, url, method, state)"
+        " SELECT (SELECT seq FROM jobs WHERE id = given.job), url, method, state FROM given",
+        Rows("job TEXT, url TEXT, method TEXT, state TEXT", values),
     )
 
 
-def read_state(execute: Execute, seq: int) -> CallbackState | None:
-    """Return the state of a job's callback."""
-    found = execute("SELECT state FROM calls WHERE job = ?", (seq,)).fetchone()
-    return None if found is None else CallbackState(found[0])
+def schedule(execute: Execute, due_by_seq: Mapping[int, float]) -> None:
+    """Set the times of some callbacks' next attempts."""
+    for seq, due in due_by_seq.items():
+        execute("UPDATE calls SET due = ? WHERE job = ?", (due, seq))
 
 
 def claim(execute: Execute, number: int, now: float, hold_s: float) -> DueCallbacks:
@@ -54,8 +58,7 @@ def claim(execute: Execute, number: int, now: float, hold_s: float) -> DueCallba
         " WHERE due <= ? ORDER BY due LIMIT ?",
         (now, number),
     ).fetchall()
-    for seq, *_rest in rows:
-        execute("UPDATE calls SET due = ? WHERE job = ?", (now + hold_s, seq))
+    schedule(execute, {seq: now + hold_s for seq, *_rest in rows})
     later = execute("SELECT min(due) FROM calls WHERE due IS NOT NULL", ()).fetchone()[0]
     next_s = None if later is None else max(0.0, later - now)
     return DueCallbacks(

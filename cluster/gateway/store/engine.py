@@ -3,16 +3,17 @@
 from __future__ import annotations
 
 import enum
-from collections.abc import Callable, Mapping, Sequence
+from collections.abc import Callable, Iterable, Mapping, Sequence
 from contextlib import AbstractContextManager
 from typing import Any, Protocol
 
 from cluster.config import GatewaySettings
 from cluster.errors import StorageError
 from cluster.gateway.store.records import Ownership
+from cluster.gateway.store.statements import Parameters, Query, Row
 from cluster.gateway.store.usage import Usage
 
-Execute = Callable[[str, Sequence[object]], Any]
+Execute = Callable[[str, Parameters], Any]
 
 UNREACHABLE = "the database of jobs does not answer"
 
@@ -22,6 +23,21 @@ class ConnectionLost(StorageError):
 
     def __init__(self) -> None:
         super().__init__(UNREACHABLE)
+
+
+class WriteRefused(Exception):
+    """The engine's lane may not make this change. The transaction can go on."""
+
+
+class Topic(enum.StrEnum):
+    """What a gateway tells the others."""
+
+    QUEUED = "queued"
+    """Jobs wait for a gateway to claim them."""
+    ENDED = "ended"
+    """Jobs have ended or were deleted; the names come from `records.abbreviate_id`."""
+    GRADED = "graded"
+    """Attempts have their results."""
 
 
 class CommitOutcome(enum.Enum):
@@ -49,31 +65,40 @@ class Engine(Protocol):
     """A database with the tables of `schema`.
 
     Attributes:
-        usage: the counters, which the engine keeps consistent with the tables across transactions.
+        usage: the counters, which the engine keeps consistent with the tables across transactions. They
+            are current after a transaction's first statement, and only in the queue's lane.
+        is_shared: several gateways use the database, so that jobs have leases.
         generation: how often the database was opened before; event ids depend on it.
     """
 
     settings: GatewaySettings
     usage: Usage
     generation: int
+    is_shared: bool
 
     def transaction(self) -> AbstractContextManager[None]:
         """Commit the body of the `with` statement durably, or raise `StorageError` with a remedy."""
 
-    def execute(self, statement: str, parameters: Sequence[object] = ()) -> Any:
-        """Execute SQL with `?` placeholders, and return a cursor."""
+    def execute(self, statement: str, parameters: Parameters = ()) -> Any:
+        """Execute SQL (`statements`), and return a cursor. Its error may be raised by a later call."""
+
+    def fetch(self, *queries: Query) -> list[list[Row]]:
+        """Return the rows of each query in one round trip, which can also begin the transaction."""
 
     def now(self, local: float) -> float:
         """Return the Unix time by the database's clock; `local` is the gateway's."""
 
-    def acquire(self, seq: int) -> None:
-        """Record in the table `sent` that this gateway runs the job."""
+    def acquire(self, jobs: Sequence[str]) -> None:
+        """Record in the table `sent` that this gateway runs the jobs, and count their leases."""
 
-    def owns(self, seq: int) -> bool:
-        """Whether this gateway may requeue or finish the job; not after it has lost its lease."""
+    def owns(self, owner: int | None) -> bool:
+        """Whether this gateway may requeue or finish a job of this owner; not after it has lost its lease."""
 
-    def lease_of(self, seq: int) -> int:
-        """Return the job's lease number; 0 if the database is not shared."""
+    def lock_queue(self) -> None:
+        """Allow this transaction to change uploads, although it is in another lane."""
+
+    def notify(self, topic: Topic, names: Iterable[str] = ()) -> None:
+        """Wake the other gateways when this transaction commits. A name is a short word."""
 
     def scrub(self) -> None:
         """Erase deleted rows from the disk after this transaction."""
@@ -87,9 +112,6 @@ class SharedEngine(Engine, Protocol):
 
     def renew(self) -> None:
         """Renew this gateway's lease, and revoke expired ones."""
-
-    def interrupt(self) -> None:
-        """Abort the current transaction, because the server does not respond. Thread-safe."""
 
     def locate(self, jobs: Sequence[str]) -> Mapping[str, Ownership]:
         """Return who owns these jobs."""

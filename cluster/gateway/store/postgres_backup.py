@@ -22,10 +22,11 @@ from cluster.config import GatewaySettings
 from cluster.errors import StorageError
 from cluster.gateway.store import backup as backups
 from cluster.gateway.store.postgres import LEASE_S
-from cluster.gateway.store.postgres_connection import LOCK, convert_placeholders
+from cluster.gateway.store.postgres_connection import LOCK
 from cluster.gateway.store.postgres_migration import migrate, read_format
 from cluster.gateway.store.postgres_schema import FORMAT, RUNTIME_TABLES
 from cluster.gateway.store.sqlite import SqliteEngine
+from cluster.gateway.store.statements import POSTGRES_TYPES, number_placeholders
 from cluster.gateway.store.tables import (
     Contents,
     Tables,
@@ -41,7 +42,6 @@ REPLACED_FILE = "database.sqlite"
 """The name of the backup of what a restore has replaced."""
 
 _POLL_S = 0.25
-_TYPES = {"INTEGER": "int8", "REAL": "float8", "TEXT": "text", "BLOB": "bytea"}
 
 _SETTINGS = """SET LOCAL statement_timeout = 0; SET LOCAL idle_in_transaction_session_timeout = '10min';
 SET LOCAL lock_timeout = '60s'"""
@@ -70,7 +70,7 @@ class Database:
 
     def execute(self, statement: str, parameters: Sequence[object] = ()) -> psycopg.Cursor[tuple[Any, ...]]:
         """See `Engine.execute`."""
-        return self._connection.execute(convert_placeholders(statement), parameters)
+        return psycopg.RawCursor(self._connection).execute(number_placeholders(statement), parameters)
 
     def has_table(self, name: str) -> bool:
         """Return whether there is such a table."""
@@ -103,7 +103,7 @@ class Database:
     def _copy(self, table: str, columns: Mapping[str, str], direction: str) -> Iterator[psycopg.Copy]:
         statement = f"COPY {quote(table)} ({_join(columns)}) {direction} (FORMAT binary)"
         with self._connection.cursor().copy(statement) as copy:
-            copy.set_types([_TYPES[kind] for kind in columns.values()])
+            copy.set_types([POSTGRES_TYPES[kind] for kind in columns.values()])
             yield copy
 
 

@@ -15,6 +15,7 @@ from cluster.gateway.store.engine import SharedEngine
 
 if TYPE_CHECKING:
     from cluster.gateway.store.postgres_connection import PostgresConnection
+    from cluster.gateway.store.postgres_database import PostgresDatabase
 
 SETTING = "$.gateway.jobs_store_file"
 DRIVER = "pip install 'psycopg[binary]>=3.2'"
@@ -22,16 +23,21 @@ DRIVER = "pip install 'psycopg[binary]>=3.2'"
 _log = Logger()
 
 
-def create_shared_engine(
+def create_shared_database(
     config: NodeConfig, reactor: Any, read_secret: Callable[[Path, str, str], bytes]
-) -> SharedEngine | None:
-    """Return a gateway's engine, which logs its errors; see `connect_shared_engine`."""
+) -> PostgresDatabase | None:
+    """Return a gateway's database, which logs its errors; see `connect_shared_engine`."""
+    if not config.gateway.jobs_store_file:
+        return None
 
     def report(text: str) -> None:
         message, _, details = text.partition("\n")  # PostgreSQL's details can quote a row
         reactor.callFromThread(_log.error, "{text}", text=message + PRIVATE + details if details else message)
 
-    return connect_shared_engine(config, config.node, reactor.seconds, report, read_secret)
+    connection = create_connection(config, reactor.seconds, report, read_secret)
+    from cluster.gateway.store.postgres_database import PostgresDatabase  # needs the driver
+
+    return PostgresDatabase(connection, config.gateway, config.cluster, config.node)
 
 
 def connect_shared_engine(
@@ -41,7 +47,7 @@ def connect_shared_engine(
     report: Callable[[str], None],
     read_secret: Callable[[Path, str, str], bytes],
 ) -> SharedEngine | None:
-    """Return the engine, which connects in its first transaction; None if the settings name no database.
+    """Return a command's engine, which locks the whole store; None if the settings name no database.
 
     Raises:
         ConfigError: the driver or the connection string's file is missing, or others can read the file.
@@ -50,8 +56,9 @@ def connect_shared_engine(
         return None
     connection = create_connection(config, clock, report, read_secret)
     from cluster.gateway.store.postgres import PostgresEngine  # needs the driver
+    from cluster.gateway.store.postgres_connection import Lock
 
-    return PostgresEngine(connection, config.gateway, config.cluster, node)
+    return PostgresEngine(connection, config.gateway, config.cluster, node, Lock.EVERYTHING)
 
 
 def create_connection(

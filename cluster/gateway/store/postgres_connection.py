@@ -1,25 +1,27 @@
 """A PostgreSQL connection with timeouts, reconnection and pipelining.
 
+Statements are collected, and sent together when the rows of one are read, or with the commit.
+
 After a failed attempt to connect, the next ones fail fast for a moment, so that queued requests do not each
 wait for the same timeout.
 
-No session outlives an error. Its state could fail every later transaction: psycopg, for example, counts a
-statement as prepared although an aborted pipeline has skipped it.
+No session outlives an error. Its state could fail every later transaction: a statement, for example,
+counts as prepared although an aborted pipeline has skipped it.
 """
 
 from __future__ import annotations
 
+import enum
+import math
 import os
 import socket
-from collections.abc import Callable, Iterator, Sequence
-from contextlib import ExitStack, contextmanager, suppress
-from functools import lru_cache
-from typing import Any
+from collections.abc import Callable, Iterator
+from contextlib import contextmanager, suppress
 
+import attrs
 import psycopg
 from psycopg.conninfo import conninfo_to_dict, make_conninfo
 from psycopg.errors import (
-    Diagnostic,
     LockNotAvailable,
     PipelineAborted,
     QueryCanceled,
@@ -28,12 +30,31 @@ from psycopg.errors import (
 
 from cluster.errors import ConfigError, StorageError
 from cluster.gateway.store.engine import ConnectionLost
+from cluster.gateway.store.postgres_session import PostgresSession
+from cluster.gateway.store.statements import (
+    Parameters,
+    Query,
+    Row,
+    Rows,
+    convert_rows,
+    is_write,
+)
 
 BACKOFF_S = 1.0
 """Seconds after a failed attempt to connect in which no other one is made."""
 
 LOCK = 0x6A636C6A
-"""The advisory lock that serializes the transactions of all gateways."""
+"""The advisory lock of the whole store. Releases up to 0.7.0 take it for each transaction."""
+
+
+class Lock(enum.Enum):
+    """A transaction's lock, as SQL. `EXERCISES` may be followed by `QUEUE`, not vice versa."""
+
+    NONE = "NULL"
+    QUEUE = f"pg_advisory_xact_lock_shared({LOCK}), pg_advisory_xact_lock({LOCK}, 1)"
+    EXERCISES = f"pg_advisory_xact_lock_shared({LOCK}), pg_advisory_xact_lock({LOCK}, 2)"
+    EVERYTHING = f"pg_advisory_xact_lock({LOCK})"
+
 
 _DEFAULTS = {
     "application_name": "javacluster",
@@ -47,19 +68,21 @@ _DEFAULTS = {
 }
 """Defaults for libpq's parameters."""
 
-_BEGIN = f"""BEGIN;
-SELECT set_config('lock_timeout', '20s', true), set_config('statement_timeout', '30s', true),
-    set_config('idle_in_transaction_session_timeout', '10s', true),
+_BEGIN = """SELECT set_config('lock_timeout', '20s', true), set_config('statement_timeout', '30s', true),
+    set_config('idle_in_transaction_session_timeout', '{idle_s}s', true),
     set_config('tcp_keepalives_idle', '2', true), set_config('tcp_keepalives_interval', '1', true),
     set_config('tcp_keepalives_count', '3', true),
     CASE WHEN current_setting('tcp_user_timeout', true) IS NOT NULL
         THEN set_config('tcp_user_timeout', '5000', true) END,
     set_config('client_min_messages', 'warning', true), set_config('jit', 'off', true),
-    set_config('enable_seqscan', 'off', true),
+    set_config('enable_seqscan', 'off', true), set_config('enable_mergejoin', 'off', true),
+    set_config('enable_hashjoin', 'off', true),
+    CASE WHEN current_setting('plan_cache_mode', true) IS NOT NULL
+        THEN set_config('plan_cache_mode', '{plans}', true) END,
     CASE current_setting('synchronous_commit')
-        WHEN 'off' THEN set_config('synchronous_commit', 'on', true) END;
-SELECT pg_advisory_xact_lock({LOCK})"""
-"""A gateway that hangs in a transaction blocks the others for 10 s; commits are durable.
+        WHEN 'off' THEN set_config('synchronous_commit', 'on', true) END,
+    {lock}, extract(epoch FROM clock_timestamp())::double precision"""
+"""A gateway that hangs in a transaction blocks the others for `_LOCKED_IDLE_S`; commits are durable.
 
 Within a pipeline, the server does not count a session as idle. So TCP's timeouts end the session of a gateway
 whose host is lost, after 5 s.
@@ -67,6 +90,9 @@ whose host is lost, after 5 s.
 Queries use indexes even if the planner's statistics date from a nearly empty table. The settings last for one
 transaction, because a pooler such as PgBouncer shares the server's sessions.
 """
+
+_LOCKED_IDLE_S = 10
+_SNAPSHOT_IDLE_S = 120
 
 _CONNECTION_EXCEPTION = "08"
 """The class of SQLSTATEs with which a pooler reports that it has lost the server."""
@@ -83,8 +109,50 @@ def is_connection_lost(error: psycopg.Error) -> bool:
     )
 
 
+class Result:
+    """The rows of a statement. Reading them sends it, if that has not happened."""
+
+    def __init__(self, send: Callable[[], None]) -> None:
+        self._send = send
+        self.rows: list[Row] | None = None
+
+    def fetchall(self) -> list[Row]:
+        if self.rows is None:
+            self._send()
+        return self.rows or []
+
+    def fetchone(self) -> Row | None:
+        """Return the first row."""
+        return next(iter(self), None)
+
+    def __iter__(self) -> Iterator[Row]:
+        return iter(self.fetchall())
+
+
+@attrs.define
+class _ErrorLog:
+    """Reports an error once, although each connection of a gateway may have it.
+
+    Attributes:
+        last: the last error that was reported since the last commit of a change.
+    """
+
+    report: Callable[[str], None]
+    last: str = ""
+
+    def add(self, text: str) -> None:
+        if text != self.last:
+            self.last = text
+            self.report(text)
+
+
 class PostgresConnection:
-    """Executes the store's SQL with psycopg."""
+    """Executes the store's SQL with psycopg.
+
+    Attributes:
+        wrote: something was changed since the last `begin`.
+        losses: how many of its sessions have ended.
+    """
 
     def __init__(self, address: str, clock: Callable[[], float], report: Callable[[str], None]) -> None:
         """Connect with the first `connect`, not here.
@@ -105,20 +173,21 @@ class PostgresConnection:
         if not given:
             raise ConfigError("no address of a database: write `host=... dbname=...` or `postgresql://...`")
         self._clock = clock
-        self._report = report
-        self._reported = ""
-        """The last error that was reported since the last commit of a change."""
-        self._connection: psycopg.Connection[tuple[Any, ...]] | None = None
-        self._pipeline = ExitStack()
-        """Ends the pipeline in which statements are sent (`begin`)."""
-        self._commits = 0
-        """Transactions that this session has committed. The first only prepares it for the others."""
-        self._is_pooled = False
+        self._errors = _ErrorLog(report)
+        self._connection: PostgresSession | None = None
+        self._unsent: list[tuple[Query, Result]] = []
+        self._is_in_transaction = False
+        self._beginning = Result(self._send)
         self._not_before = 0.0
-        self._is_unreplicated = False
-        """The server has ended this transaction's commit before a synchronous standby had it."""
+        self._waiting_since = math.inf
         self.wrote = False
-        """Something was changed since the last `begin`."""
+        self.losses = 0
+
+    def clone(self) -> PostgresConnection:
+        """Return a further, unopened connection to the same database."""
+        clone = PostgresConnection(self._address, self._clock, self._errors.report)
+        clone._errors = self._errors
+        return clone
 
     @property
     def address(self) -> str:
@@ -130,28 +199,18 @@ class PostgresConnection:
         """Whether there is a connection, as far as is known."""
         return self._connection is not None and not self._connection.closed
 
-    def connect(self) -> None:
-        """Connect, or raise `ConnectionLost`."""
+    def connect(self, borrow: Callable[[], PostgresSession] | None = None) -> PostgresSession:
+        """Open a session or borrow one, or raise `ConnectionLost`."""
         self.close()
-        self._commits = 0
         if self._clock() < self._not_before:
             raise ConnectionLost
         with self.translate_errors():
             try:
-                self._connection = psycopg.connect(self._address, autocommit=True, prepare_threshold=None)
-                self._connection.add_notice_handler(self._handle_notice)
-                pid = self._connection.execute("SELECT pg_backend_pid()").fetchone()
-                self._is_pooled = pid != (self._connection.info.backend_pid,)  # a pooler has its own pids
-                if not self._is_pooled:
-                    self._connection.prepare_threshold = 5
+                self._connection = borrow() if borrow else PostgresSession.connect(self._address)
             except BaseException:
                 self.back_off()
                 raise
-
-    def _handle_notice(self, notice: Diagnostic) -> None:
-        # A cancelled wait for the standby ends with this warning, which has no SQLSTATE, and with success.
-        if notice.source_function == "SyncRepWaitForLSN":
-            self._is_unreplicated = True
+        return self._connection
 
     def back_off(self) -> None:
         """Disconnect, and do not reconnect for `BACKOFF_S`."""
@@ -162,8 +221,18 @@ class PostgresConnection:
         """Disconnect, which rolls back the transaction."""
         if self._connection is not None:
             self._connection.close()
-            self._connection = None
-        self._pipeline.pop_all()
+            self.losses += 1
+        self.detach()
+
+    def detach(self) -> None:
+        """Forget the session without closing it."""
+        self._connection = None
+        self._unsent = []
+        self._is_in_transaction = False
+
+    def has_waited(self, seconds: float) -> bool:
+        """Whether the current round trip has lasted this long. Thread-safe."""
+        return self._clock() - self._waiting_since >= seconds
 
     def interrupt(self) -> None:
         """Shut down the socket on which another thread blocks."""
@@ -179,10 +248,7 @@ class PostgresConnection:
         try:
             yield
         except psycopg.Error as error:
-            text = f"the database of jobs: {str(error).strip() or type(error).__name__}"
-            if text != self._reported:
-                self._reported = text
-                self._report(text)
+            self._errors.add(f"the database of jobs: {str(error).strip() or type(error).__name__}")
             self.close()
             # Without a backoff, each queued request would try the former primary, or wait for the lock.
             if isinstance(error, ReadOnlySqlTransaction | LockNotAvailable):
@@ -193,58 +259,81 @@ class PostgresConnection:
             state = "is busy" if timed_out else "failed: the log of the gateway shows why"
             raise StorageError(f"the database of jobs {state}") from error
 
-    def begin(self, *queries: str) -> list[list[tuple[Any, ...]]]:
-        """Begin a transaction, take the lock and return the rows of some queries, in one round trip.
+    def begin(self, lock: Lock) -> None:
+        """Begin a transaction. Its statements see all that the lock's earlier holders have committed."""
+        self._begin("BEGIN ISOLATION LEVEL READ COMMITTED", lock, _LOCKED_IDLE_S)
 
-        Later statements are pipelined, so a statement may raise an earlier one's error.
-        """
+    def begin_snapshot(self) -> None:
+        """Begin a transaction that only reads."""
+        self._begin("BEGIN ISOLATION LEVEL REPEATABLE READ READ ONLY", Lock.NONE, _SNAPSHOT_IDLE_S)
+
+    def _begin(self, statement: str, lock: Lock, idle_s: int) -> None:
+        self._is_in_transaction = True
+        self.execute(statement)
+        # Each of the queue's statements has one good plan, and planning takes longer than running it.
+        plans = "force_generic_plan" if lock is Lock.QUEUE else "auto"
+        self._beginning = self.execute(_BEGIN.format(lock=lock.value, plans=plans, idle_s=idle_s))
         self.wrote = False
-        self._is_unreplicated = False
-        cursor = self._live.execute("; ".join((_BEGIN, *queries)))
-        found = []
-        while cursor.nextset():
-            found.append(cursor.fetchall())
-        self._pipeline.enter_context(self._live.pipeline())
-        return found[2:]
+
+    def lock(self, lock: Lock) -> None:
+        """Take a further lock."""
+        self.execute(f"SELECT {lock.value}")
+
+    def read_clock(self) -> float:
+        """Return the database's Unix time at which the last transaction got its lock."""
+        ((*_settings, now),) = self._beginning
+        return float(now)
 
     def commit(self) -> None:
         """Make the transaction durable. If the connection is lost meanwhile, the outcome is unknown."""
-        if self._is_pooled:
-            # psycopg ends a pipeline with Flush, which has no response. After the transaction, PgBouncer
-            # would assign a session for that message, and withhold it from other clients.
-            self._pipeline.close()
-        self._live.execute("COMMIT")
-        self._pipeline.close()
-        if self._is_unreplicated:
+        wrote = self.wrote
+        self._is_in_transaction = False
+        self.execute("COMMIT")
+        if self._live.is_unreplicated:
             self.close()
             raise psycopg.OperationalError("a commit's wait for the synchronous standby was cancelled")
-        if self.wrote and self._commits:
-            self._reported = ""
-        self._commits += 1
+        if wrote:
+            self._errors.last = ""
 
     def roll_back(self) -> None:
-        """Roll back the transaction. Disconnect if that fails, or if a pipelined statement has failed."""
-        try:
-            self._pipeline.close()
-            if self.connected:
-                self._live.execute("ROLLBACK")
-        except psycopg.Error:
-            self.close()
+        """Roll back the transaction, if there is one. Disconnect if that fails."""
+        if self._is_in_transaction:
+            self._is_in_transaction = False
+            self._unsent = []
+            with suppress(psycopg.Error, ConnectionLost):
+                if self._live.info.transaction_status is not psycopg.pq.TransactionStatus.IDLE:
+                    self.execute("ROLLBACK")
 
-    def execute(self, statement: str, parameters: Sequence[object] = ()) -> psycopg.Cursor[tuple[Any, ...]]:
-        """Execute a statement; clients' text belongs in `parameters` only."""
-        if not statement.startswith("SELECT"):
+    def execute(self, statement: str, parameters: Parameters = ()) -> Result:
+        """Execute a statement, outside a transaction at once. Clients' text belongs in `parameters` only."""
+        if isinstance(parameters, Rows):
+            queries = list(convert_rows(statement, parameters))
+        else:
+            queries = [Query(statement, parameters)]
+        if queries and is_write(statement):
             self.wrote = True
-        return self._live.execute(convert_placeholders(statement), parameters)
+        result = Result(self._send)
+        self._unsent += [(query, result) for query in queries]
+        if not self._is_in_transaction:
+            self._send()
+        return result
+
+    def _send(self) -> None:
+        unsent = self._unsent
+        self._unsent = []
+        self._waiting_since = self._clock()
+        try:
+            responses = self._live.exchange([query for query, _result in unsent])
+        except BaseException:
+            self.close()
+            raise
+        finally:
+            self._waiting_since = math.inf
+        for (_query, result), rows in zip(unsent, responses, strict=True):
+            result.rows = rows
 
     @property
-    def _live(self) -> psycopg.Connection[tuple[Any, ...]]:
+    def _live(self) -> PostgresSession:
         if self._connection is None:
             raise ConnectionLost
         return self._connection
-
-
-@lru_cache(maxsize=256)
-def convert_placeholders(statement: str) -> str:
-    """Return a statement with psycopg's placeholders in place of `?`."""
-    return statement.replace("%", "%%").replace("?", "%s")

@@ -49,7 +49,8 @@ _SHARED = (
   `wrote` is the number of the gateway's last transaction.
 * `sent`: the claimed jobs, each with its lease (`owner`) and the transaction that claimed it (`version`).
   `jobs.lease` is how often the job was claimed.
-* `tallies`: the counters of `usage`.
+* `tallies`: the counters of `usage`. Rows of the kind `commit` are those of `postgres_exercises`; their
+  `version` is -1, so that no release reads them as counters.
 * `later_kinds`: the counters of kinds that gateways of earlier formats don't know. Those gateways claim only
   kinds in `tallies`; they would run a program without its tests.
 """

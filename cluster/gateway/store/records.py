@@ -122,6 +122,37 @@ class NewJob:
         return " ".join(list_needs(self.spec.program))
 
 
+@attrs.frozen
+class Addition:
+    """A request to add a job, unless more than `ahead_max` would run before it.
+
+    Attributes:
+        at_once: add it as already claimed. It may then be refused, until it is added again without this.
+    """
+
+    job: NewJob
+    now: float
+    ahead_max: float
+    at_once: bool = False
+
+
+@attrs.frozen
+class Ending:
+    """A request to store a job's result."""
+
+    job: str
+    result: StoredResult
+    now: float
+
+
+@attrs.frozen
+class Lookup:
+    """A request to read a job."""
+
+    job: str
+    now: float
+
+
 class CallbackState(StrEnum):
     """The delivery state of a callback."""
 
@@ -203,6 +234,11 @@ class Ownership(Enum):
     """The job is queued, or another gateway runs it."""
     ENDED = "ended"
     """The job has ended, or is deleted."""
+
+
+def abbreviate_id(job: str) -> str:
+    """Return a job's name in notifications. Each user of the database can listen, and an id gives access."""
+    return job[-12:]
 
 
 def size_of(result: StoredResult, extra_bytes: int) -> int:

@@ -10,8 +10,8 @@ from twisted.internet.interfaces import IDelayedCall, IReactorTime
 from twisted.logger import Logger
 from twisted.python.failure import Failure
 
+from cluster.gateway.store.lanes import AsyncStore, read_mostly
 from cluster.gateway.store.store import JobStore
-from cluster.gateway.store.thread import AsyncStore
 from cluster.gateway.store.uploads import require
 
 RETRY_S = 5.0
@@ -32,6 +32,11 @@ class RetryingWriter:
 
     def do(self, work: Callable[[JobStore], T], failed: Callable[[], None] = lambda: None) -> Deferred[T]:
         """Return the result of the work once it is durable; `failed` is called after each failed attempt."""
+        return self._repeat(lambda: self._store.do(work), failed)
+
+    def _repeat(
+        self, submit: Callable[[], Deferred[T]], failed: Callable[[], None] = lambda: None
+    ) -> Deferred[T]:
         done: Deferred[T] = Deferred()
 
         def retry(failure: Failure) -> None:
@@ -44,14 +49,15 @@ class RetryingWriter:
         def attempt(timer: IDelayedCall | None = None) -> None:
             if timer is not None:
                 self._timers.discard(timer)
-            self._store.do(work).addCallbacks(done.callback, retry)
+            submit().addCallbacks(done.callback, retry)
 
         attempt()
         return done
 
     def read_uploads(self, hashes: Sequence[str]) -> Deferred[Sequence[bytes]]:
         """Return the contents of uploads; fails with `StorageError` if one is missing."""
-        return self.do(lambda store: store.read_files(hashes)).addCallback(require)
+        found = self._repeat(lambda: read_mostly(self._store, lambda store: store.read_files(hashes)))
+        return found.addCallback(require)
 
     def stop(self) -> None:
         """Cancel the retries: jobs without a stored result run again after the restart."""

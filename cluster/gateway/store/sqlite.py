@@ -4,19 +4,32 @@ from __future__ import annotations
 
 import os
 import sqlite3
-from collections.abc import Iterator, Sequence
+from collections.abc import Iterable, Iterator, Sequence
 from contextlib import contextmanager, suppress
 from pathlib import Path
 
 from cluster.config import GatewaySettings
 from cluster.errors import StorageError
+from cluster.gateway.store.engine import Topic, WriteRefused
 from cluster.gateway.store.schema import APPLICATION, COLUMNS, FORMAT, INDEXES, MIGRATIONS, TABLES, TRIGGERS
+from cluster.gateway.store.statements import (
+    Parameters,
+    Query,
+    Row,
+    Rows,
+    define_given_row,
+    expand_lists,
+    is_write,
+)
 from cluster.gateway.store.usage import Usage
 
 FILE = "jobs.sqlite"
 FILE_MODE = 0o600
 SQLITE_MIN = (3, 34)
 """The oldest SQLite that the statements are written for: RHEL 9 has it. It lacks `RETURNING`."""
+
+STATEMENTS_MAX = 512
+"""Compiled statements that are kept; a statement with a list has one for each length."""
 
 _WRITABLE = "make the file and its directory writable for the user that runs javacluster"
 _DAMAGED = "the file is damaged: restore it, or move it away, and with it the jobs that it holds"
@@ -38,6 +51,8 @@ _REMEDIES = (
 class SqliteEngine:
     """Implements `engine.Engine`."""
 
+    is_shared = False
+
     def __init__(self, path: Path, settings: GatewaySettings) -> None:
         """Open or create the file, and migrate it.
 
@@ -51,15 +66,24 @@ class SqliteEngine:
         self.data_version: int | None = None
         """SQLite's number, which changes when another process writes; None while the file is opened."""
         with self._translate_errors():
-            if str(path) != ":memory:":
-                os.close(os.open(path, os.O_RDWR | os.O_CREAT | os.O_CLOEXEC | os.O_NOFOLLOW, FILE_MODE))
-            self._db = sqlite3.connect(path, isolation_level=None, check_same_thread=False, timeout=1.0)
+            self._create_file(path)
+            self._db = sqlite3.connect(
+                path,
+                isolation_level=None,
+                check_same_thread=False,
+                timeout=1.0,
+                cached_statements=STATEMENTS_MAX,
+            )
             try:
                 self.generation = self._open()
             except BaseException:
                 self._db.close()
                 raise
         self._name = path.name  # later errors reach clients, who must not see the path
+
+    def _create_file(self, path: Path) -> None:
+        if str(path) != ":memory:":
+            os.close(os.open(path, os.O_RDWR | os.O_CREAT | os.O_CLOEXEC | os.O_NOFOLLOW, FILE_MODE))
 
     def _open(self) -> int:
         for pragma in (
@@ -157,20 +181,30 @@ class SqliteEngine:
             remedy = next(remedies, "check the file and its disk")
             raise StorageError(f"{self._name}: {text}: {remedy}") from error
 
-    def execute(self, statement: str, parameters: Sequence[object] = ()) -> sqlite3.Cursor:
-        return self._db.execute(statement, parameters)
+    def execute(self, statement: str, parameters: Parameters = ()) -> sqlite3.Cursor:
+        if isinstance(parameters, Rows):
+            if not parameters.values:
+                return self._db.cursor()
+            return self._db.executemany(define_given_row(statement, parameters.columns), parameters.values)
+        return self._db.execute(*expand_lists(statement, parameters))
+
+    def fetch(self, *queries: Query) -> list[list[Row]]:
+        return [self.execute(*query).fetchall() for query in queries]
 
     def now(self, local: float) -> float:
         return local
 
-    def acquire(self, seq: int) -> None:
-        self.execute("INSERT INTO sent VALUES (?)", (seq,))
+    def acquire(self, jobs: Sequence[str]) -> None:
+        self.execute("INSERT INTO sent SELECT seq FROM jobs WHERE id IN ?", (list(jobs),))
 
-    def owns(self, seq: int) -> bool:
+    def owns(self, owner: int | None) -> bool:
         return True
 
-    def lease_of(self, seq: int) -> int:
-        return 0
+    def lock_queue(self) -> None:
+        """Do nothing: a transaction locks the whole file."""
+
+    def notify(self, topic: Topic, names: Iterable[str] = ()) -> None:
+        """Do nothing: there is no other gateway."""
 
     def scrub(self) -> None:
         """`secure_delete` overwrites deleted rows only in the write-ahead log, until a checkpoint."""
@@ -178,3 +212,29 @@ class SqliteEngine:
 
     def close(self) -> None:
         self._db.close()
+
+
+class SqliteReader(SqliteEngine):
+    """Reads snapshots of a file that a `SqliteEngine` has opened, while that one writes."""
+
+    def _create_file(self, path: Path) -> None:
+        """Do nothing: closing a descriptor of the file would release the writer's locks."""
+
+    def _open(self) -> int:
+        for pragma in ("query_only = ON", "temp_store = MEMORY", "trusted_schema = OFF"):
+            self._db.execute(f"PRAGMA {pragma}")
+        return 0
+
+    @contextmanager
+    def transaction(self) -> Iterator[None]:
+        with self._translate_errors():
+            try:
+                self._db.execute("BEGIN")
+                yield
+            finally:
+                self._db.rollback()
+
+    def execute(self, statement: str, parameters: Parameters = ()) -> sqlite3.Cursor:
+        if is_write(statement):
+            raise WriteRefused
+        return super().execute(statement, parameters)

@@ -1,4 +1,4 @@
-"""Runs the job store in one thread, so that the reactor never blocks on the database.
+"""Runs one lane of the job store in a thread, so that the reactor never blocks on the database.
 
 Requests that arrive while the thread is busy share one transaction (group commit).
 """
@@ -10,7 +10,7 @@ from collections.abc import Callable, Sequence
 from contextlib import suppress
 from queue import Empty, SimpleQueue
 from threading import Thread
-from typing import Protocol, TypeVar
+from typing import TypeVar
 
 from twisted.internet.defer import Deferred, fail
 from twisted.internet.interfaces import IReactorFromThreads
@@ -19,7 +19,7 @@ from cluster.errors import StorageError
 from cluster.gateway.store.engine import ConnectionLost
 from cluster.gateway.store.records import Totals
 from cluster.gateway.store.store import JobStore
-from cluster.gateway.store.work_queue import BATCH_MAX, Completion, StoreRequest, WorkQueue
+from cluster.gateway.store.work_queue import BATCH_MAX, Completion, Outage, StoreRequest, WorkQueue
 
 T = TypeVar("T")
 
@@ -33,26 +33,6 @@ STALLED_S = 5.0
 """Seconds without progress after which new requests count as waiting, although no error has occurred."""
 
 
-class AsyncStore(Protocol):
-    """The reactor's interface to a `JobStore`."""
-
-    generation: int
-
-    def totals(self) -> Totals:
-        """Return how many jobs there are."""
-
-    def do(self, work: Callable[[JobStore], T]) -> Deferred[T]:
-        """Return the result of the work once it is durable.
-
-        The work is done in the order of the calls, and done also if the Deferred is cancelled. The Deferred
-        fails with `StorageError` if the work was rolled back, or if its commit stays in doubt. While a shared
-        database is unreachable, the work waits for up to `gateway.store_wait_s`.
-        """
-
-    def do_without_waiting(self, work: Callable[[JobStore], T]) -> Deferred[T]:
-        """Like `do`, but fail at once while the database is unreachable."""
-
-
 class StoreThread:
     """The thread; it starts with the first request."""
 
@@ -63,6 +43,7 @@ class StoreThread:
         clock: Callable[[], float],
         wait_s: float = 0.0,
         has_spare_capacity: Callable[[], bool] = lambda: True,
+        outage: Outage | None = None,
     ) -> None:
         """Take ownership of `database`.
 
@@ -73,6 +54,7 @@ class StoreThread:
             wait_s: how long requests wait for a database that is unreachable.
             has_spare_capacity: whether one more waiting request leaves enough connections and memory to
                 those that need no store.
+            outage: shared with the other lanes.
         """
         self.generation = database.engine.generation
         self._reactor = reactor
@@ -81,33 +63,36 @@ class StoreThread:
         self._wait_s = wait_s
         self._has_spare_capacity = has_spare_capacity
         self._inbox: SimpleQueue[StoreRequest | None] = SimpleQueue()
-        self._work = WorkQueue(database, clock, self._deliver_from_thread)
+        self._work = WorkQueue(database, clock, self._deliver_from_thread, outage)
         self._thread: Thread | None = None
         self._closed = False
         self._outstanding = 0
         self._busy_since = math.inf
 
     def totals(self) -> Totals:
-        """See `AsyncStore`."""
+        """See `lanes.AsyncStore`."""
         return self._database.totals()
 
     def do(self, work: Callable[[JobStore], T]) -> Deferred[T]:
-        """See `AsyncStore`."""
+        """See `lanes.AsyncStore`."""
         if self._is_blocked() and (self._outstanding >= WAITING_MAX or not self._has_spare_capacity()):
             return fail(ConnectionLost())
         return self._submit(work, self._wait_s)
 
     def do_without_waiting(self, work: Callable[[JobStore], T]) -> Deferred[T]:
-        """See `AsyncStore`."""
+        """See `lanes.AsyncStore`."""
         return fail(ConnectionLost()) if self._is_blocked() else self._submit(work, 0.0)
+
+    def stop(self) -> None:
+        """Accept no further work."""
+        if not self._closed:
+            self._closed = True
+            self._inbox.put(None)
 
     def close(self) -> None:
         """Finish the queued work, and close the database. Blocks on the disk, but waits for no outage."""
-        if self._closed:
-            return
-        self._closed = True
+        self.stop()
         if self._thread is not None:
-            self._inbox.put(None)
             self._thread.join()
         self._database.engine.close()
 
@@ -131,7 +116,7 @@ class StoreThread:
         is_running = True
         while is_running:
             received = self._receive()
-            is_running = None not in received  # `close` queues None last
+            is_running = None not in received  # `stop` queues None last
             self._busy_since = self._clock()
             self._work.run([request for request in received if request is not None])
             self._busy_since = math.inf

@@ -12,6 +12,8 @@ from collections.abc import Collection, Iterable, Mapping, Sequence
 from cluster.core.shared.quota import admits
 from cluster.errors import StorageError
 from cluster.gateway.store.engine import Execute
+from cluster.gateway.store.records import NewJob
+from cluster.gateway.store.statements import Rows
 
 OVERHEAD = 4096
 """Bytes that each file counts besides its own: so their number is bounded, too."""
@@ -21,6 +23,9 @@ KEPT_S = 7 * 86400.0
 
 SAFE_S = 3600.0
 """Seconds after its last use in which a file is not evicted: a job may be about to use it."""
+
+TOUCH_S = 60.0
+"""The precision of a file's last use. Most uses therefore write nothing, and wait for no lock."""
 
 _FIND_ID = "SELECT id FROM files WHERE sha256 = ? AND tenant = ?"
 _UNPINNED = " NOT EXISTS (SELECT 1 FROM named WHERE named.sha256 = files.sha256)"
@@ -65,26 +70,40 @@ def put(
 
 def touch(execute: Execute, tenant: str, hashes: Iterable[str], now: float) -> Mapping[str, int]:
     """Return the sizes of those files that the tenant has, and mark them as used."""
-    found = {}
-    for sha256 in dict.fromkeys(hashes):
-        row = execute("SELECT size FROM files WHERE sha256 = ? AND tenant = ?", (sha256, tenant)).fetchone()
-        if row is not None:
-            execute("UPDATE files SET used = ? WHERE sha256 = ? AND tenant = ?", (now, sha256, tenant))
-            found[sha256] = row[0] - OVERHEAD
-    return found
+    query = "SELECT id, sha256, size, used FROM files WHERE sha256 IN ? AND tenant = ?"
+    sizes = {}
+    outdated = []
+    for file, sha256, size, used in execute(query, (list(set(hashes)), tenant)).fetchall():
+        sizes[sha256] = size - OVERHEAD
+        if abs(now - used) >= TOUCH_S:
+            outdated.append(file)
+    if outdated:
+        execute("UPDATE files SET used = ? WHERE id IN ?", (now, outdated))
+    return sizes
 
 
-def read(execute: Execute, sha256: str) -> bytes | None:
-    """Return the bytes of a file, whoever has uploaded it; None if there is no intact copy.
+def read(execute: Execute, hashes: Sequence[str]) -> list[bytes | None]:
+    """Return the bytes of each file, whoever has uploaded it; None if there is no intact copy.
 
     Damaged copies are deleted, because clients upload only the files that the gateway lacks.
     """
-    for (file,) in execute("SELECT id FROM files WHERE sha256 = ? ORDER BY id", (sha256,)).fetchall():
-        data = _load(execute, file)
-        if data is not None and hashlib.sha256(data).hexdigest() == sha256:
-            return data
-        execute("DELETE FROM files WHERE id = ?", (file,))
-    return None
+    query = (
+        "SELECT id, sha256, (SELECT data FROM contents WHERE file = id) FROM files"
+        " WHERE id IN (SELECT min(id) FROM files WHERE sha256 IN ? GROUP BY sha256)"
+    )
+    intact = {}
+    wanted = list(set(hashes))
+    while wanted:
+        damaged = {}
+        for file, sha256, data in execute(query, (wanted,)).fetchall():
+            if data is not None and hashlib.sha256(data).hexdigest() == sha256:
+                intact[sha256] = bytes(data)
+            else:
+                damaged[sha256] = file
+        if damaged:
+            execute("DELETE FROM files WHERE id IN ?", (list(damaged.values()),))
+        wanted = list(damaged)
+    return [intact.get(sha256) for sha256 in hashes]
 
 
 def require(found: Sequence[bytes | None]) -> list[bytes]:
@@ -119,16 +138,22 @@ def delete(
     A job reads any tenant's copy. So the jobs of other tenants keep only the last copy, and a tenant learns
     nothing about them. `in_use` has the hashes that jobs outside the store name.
     """
+    wanted = list(dict.fromkeys(hashes))
+    copies = execute("SELECT sha256, tenant, size FROM files WHERE sha256 IN ?", (wanted,))
+    pins = execute(
+        "SELECT DISTINCT sha256, tenant FROM named JOIN jobs ON job = seq WHERE sha256 IN ?", (wanted,)
+    )
+    sizes_by_hash: dict[str, dict[str, int]] = {sha256: {} for sha256 in wanted}
+    for sha256, owner, size in copies:
+        sizes_by_hash[sha256][owner] = size
+    users_by_hash: dict[str, set[str]] = {sha256: set() for sha256 in wanted}
+    for sha256, user in pins:
+        users_by_hash[sha256].add(user)
     found: dict[str, int | None] = {}
-    for sha256 in hashes:
-        rows = execute("SELECT tenant, size FROM files WHERE sha256 = ?", (sha256,)).fetchall()
-        sizes = {row[0]: row[1] for row in rows}
+    for sha256, sizes in sizes_by_hash.items():
         if tenant not in sizes:
             continue
-        rows = execute(
-            "SELECT DISTINCT tenant FROM named JOIN jobs ON job = seq WHERE sha256 = ?", (sha256,)
-        ).fetchall()
-        users = {row[0] for row in rows}
+        users = users_by_hash[sha256]
         if tenant in users or (len(sizes) == 1 and (users or sha256 in in_use)):
             found[sha256] = None
         else:
@@ -142,10 +167,15 @@ def list_hashes(execute: Execute, tenant: str) -> list[str]:
     return [row[0] for row in execute("SELECT sha256 FROM files WHERE tenant = ?", (tenant,)).fetchall()]
 
 
-def pin(execute: Execute, seq: int, hashes: Iterable[str]) -> None:
-    """Keep these files while the job is pending."""
-    for sha256 in sorted(set(hashes)):
-        execute("INSERT INTO named VALUES (?, ?)", (seq, sha256))
+def pin(execute: Execute, jobs: Sequence[NewJob]) -> None:
+    """Keep the files of new jobs while these are pending."""
+    pins: set[tuple[str, str]] = set()
+    for job in jobs:
+        pins.update((job.id, upload.sha256) for upload in job.spec.program.uploads)
+    execute(
+        "INSERT INTO named SELECT (SELECT seq FROM jobs WHERE id = given.job), sha256 FROM given",
+        Rows("job TEXT, sha256 TEXT", sorted(pins)),
+    )
 
 
 def purge_expired(execute: Execute, now: float, number: int) -> int:

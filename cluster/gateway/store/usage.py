@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections import Counter
 from collections.abc import Callable
-from typing import Any
+from typing import Any, NamedTuple
 
 from cluster.config import GatewaySettings
 from cluster.core.shared.quota import Quota
@@ -14,6 +14,13 @@ Key = tuple[str, str]
 
 Tally = tuple[int, int]
 """A number of jobs and their bytes."""
+
+
+class Quotas(NamedTuple):
+    """The number of some jobs and their bytes, by tenant."""
+
+    jobs: Quota
+    bytes: Quota
 
 
 class Usage:
@@ -26,8 +33,8 @@ class Usage:
     """
 
     def __init__(self, settings: GatewaySettings) -> None:
-        self.stored = Quota(settings.jobs_max), Quota(settings.jobs_bytes)
-        self.pending = Quota(settings.jobs_max), Quota(settings.jobs_bytes)
+        self.stored = Quotas(Quota(settings.jobs_max), Quota(settings.jobs_bytes))
+        self.pending = Quotas(Quota(settings.jobs_max), Quota(settings.jobs_bytes))
         self.kinds: Counter[str] = Counter()
         self.clock = 0
         self.changed: dict[Key, Tally] = {}
@@ -58,6 +65,13 @@ class Usage:
         self.changed.setdefault(key, before)
         self.set(key, (before[0] + number, before[1] + size))
 
+    def count_jobs(self, tenant: str, number: int, size: int, pending_kind: str | None = None) -> None:
+        """Change a tenant's tallies; also those of pending jobs, if they have a kind."""
+        self.add(("jobs", tenant), number, size)
+        if pending_kind is not None:
+            self.add(("pending", tenant), number, size)
+            self.add(("kind", pending_kind), number)
+
     def roll_back(self) -> None:
         """Undo the changes of a failed transaction."""
         while self.changed:
@@ -82,5 +96,7 @@ class Usage:
                 self.add(key, number - known[0], size - known[1])
 
     def _list_keys(self) -> list[Key]:
-        keys = [(scope, name) for scope, pair in self._quotas.items() for one in pair for name in one.holders]
-        return keys + [("kind", name) for name in self.kinds]
+        keys = [("kind", name) for name in self.kinds]
+        for scope, quotas in self._quotas.items():
+            keys += [(scope, tenant) for tenant in {*quotas.jobs.holders, *quotas.bytes.holders}]
+        return keys

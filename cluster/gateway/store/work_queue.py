@@ -7,7 +7,7 @@ from __future__ import annotations
 
 import math
 from collections.abc import Callable, Sequence
-from typing import Any
+from typing import Any, Generic, TypeVar
 
 import attrs
 
@@ -22,6 +22,35 @@ BATCH_MAX = 64
 
 Work = Callable[[JobStore], Any]
 """Must have no effect outside the store: it is retried after a failed transaction."""
+
+
+ItemT = TypeVar("ItemT")
+ResultT = TypeVar("ResultT")
+
+
+@attrs.frozen
+class Batched(Generic[ItemT, ResultT]):
+    """`Work` on one item. All items of a transaction with an equal function share one call of it.
+
+    That call has the place of the first item, so the later ones overtake other work.
+
+    Attributes:
+        function: returns a result for each item.
+    """
+
+    function: Callable[[JobStore, Sequence[ItemT]], Sequence[ResultT]]
+    item: ItemT
+
+    def __call__(self, store: JobStore) -> ResultT:
+        (result,) = self.function(store, [self.item])
+        return result
+
+
+@attrs.define
+class Outage:
+    """When the database became unreachable. Lanes share it, because an idle one would notice that late."""
+
+    began_at: float = math.inf
 
 
 @attrs.frozen
@@ -68,6 +97,7 @@ class WorkQueue:
         database: JobStore,
         clock: Callable[[], float],
         deliver: Callable[[Sequence[Completion]], None],
+        outage: Outage | None = None,
     ) -> None:
         """`clock` returns monotonic seconds; `deliver` gets the requests that have ended together."""
         self._database = database
@@ -75,7 +105,7 @@ class WorkQueue:
         self._deliver = deliver
         self._queued: list[StoreRequest] = []
         self._unconfirmed: _UnconfirmedBatch | None = None
-        self._outage_began_at = math.inf
+        self._outage = outage or Outage()
         self.is_waiting = False
         """Whether `run` has left requests for a later call. Other threads may read this."""
 
@@ -86,7 +116,7 @@ class WorkQueue:
             self.is_waiting = False
             return
         now = self._clock()
-        self._outage_began_at = min(self._outage_began_at, now)
+        self._outage.began_at = min(self._outage.began_at, now)
         self._expire(now)
 
     def abort(self) -> None:
@@ -105,7 +135,7 @@ class WorkQueue:
         batch = self._queued[:count]
         try:
             with self._database.transaction():
-                completions = [(request, request.work(self._database)) for request in batch]
+                completions = _perform_together(self._database, batch)
         except ConnectionLost:
             return False
         except CommitInDoubt as error:
@@ -117,7 +147,7 @@ class WorkQueue:
                 return all(self._perform_next(1) for _request in batch)
             completions = [(batch[0], Failure())]
         else:
-            self._outage_began_at = math.inf
+            self._outage.began_at = math.inf
         del self._queued[:count]
         self._deliver(completions)
         return True
@@ -132,7 +162,7 @@ class WorkQueue:
         except StorageError:
             return False
         self._unconfirmed = None
-        self._outage_began_at = math.inf
+        self._outage.began_at = math.inf
         if outcome is CommitOutcome.COMMITTED:
             self._deliver(batch.completions)
         elif outcome is CommitOutcome.ROLLED_BACK:
@@ -145,7 +175,7 @@ class WorkQueue:
         """Fail the requests that may wait no longer. Those of one commit end together."""
 
         def has_expired(request: StoreRequest) -> bool:
-            return now >= min(request.submitted_at, self._outage_began_at) + request.wait_s
+            return now >= min(request.submitted_at, self._outage.began_at) + request.wait_s
 
         batch = self._unconfirmed
         if batch is not None and all(map(has_expired, batch.requests)):
@@ -159,3 +189,21 @@ class WorkQueue:
     def _fail(self, requests: Sequence[StoreRequest], error: StorageError) -> None:
         if requests:
             self._deliver([(request, Failure(error)) for request in requests])
+
+
+def _perform_together(database: JobStore, requests: Sequence[StoreRequest]) -> list[Completion]:
+    """Return the results in the order in which the work was done."""
+    groups: dict[object, list[StoreRequest]] = {}
+    for position, request in enumerate(requests):
+        key = request.work.function if isinstance(request.work, Batched) else position
+        groups.setdefault(key, []).append(request)
+    completions: list[Completion] = []
+    for group in groups.values():
+        work = group[0].work
+        if isinstance(work, Batched):
+            items = [request.work.item for request in group if isinstance(request.work, Batched)]
+            results = work.function(database, items)
+        else:
+            results = [work(database)]
+        completions += zip(group, results, strict=True)
+    return completions

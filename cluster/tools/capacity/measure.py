@@ -85,7 +85,7 @@ def measure(
             stop(reversed(started), STOP_S)
 
 
-def _members(workers: int, base_port: int) -> list[dict[str, Any]]:
+def _members(workers: int, base_port: int, gateways: int) -> list[dict[str, Any]]:
     gateway = {"id": GATEWAY, "role": "gateway", "host": HOST, "udp": base_port, "http": base_port + 1}
     leader = {
         "id": LEADER,
@@ -99,12 +99,16 @@ def _members(workers: int, base_port: int) -> list[dict[str, Any]]:
         {"id": 2 + number, "role": "worker", "host": HOST, "udp": base_port + 4 + number}
         for number in range(workers)
     ]
-    return [gateway, leader, *group]
+    members = [gateway, leader, *group]
+    for _further in range(gateways - 1):
+        port = base_port + 2 + len(members)
+        members.append(gateway | {"id": len(members), "udp": port, "http": port})
+    return members
 
 
-def make_nodes(directory: Path, workers: int, slots: int, base_port: int) -> list[Path]:
-    """Make every node's directory; returns the configuration files, by node."""
-    members = _members(workers, base_port)
+def make_nodes(directory: Path, workers: int, slots: int, base_port: int, gateways: int = 1) -> list[Path]:
+    """Make every node's directory; returns the configuration files, by node. Further gateways are last."""
+    members = _members(workers, base_port, gateways)
     files = []
     for member in members:
         home = directory / f"node-{member['id']}"

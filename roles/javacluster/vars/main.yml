@@ -110,6 +110,8 @@ __javacluster_parts:
   - when: "{{ javacluster_role == 'gateway' and javacluster_database_hosts | default([]) | length > 0 }}"
     settings:
       gateway:
+        # Patroni needs about 25 s to replace a lost primary, and a gateway some more to find the new one.
+        store_wait_s: 50
         database_hosts: >-
           {%- set hosts = [] -%}
           {%- for name in javacluster_database_hosts | default([]) -%}

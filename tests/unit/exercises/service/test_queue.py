@@ -4,7 +4,7 @@ import attrs
 import pytest
 
 from cluster.api.exercises import FREE_FAILURES
-from cluster.exercises.routes import student_routes
+from cluster.exercises.service import submissions
 from cluster.exercises.service.queue import HOLD_S, HOST_TRIES_MAX, POLL_S, RETRY_S, TRIES_MAX
 from cluster.wire.jobs import (
     Compilation,
@@ -91,7 +91,7 @@ def test_a_version_with_invalid_values_leaves_the_attempt_ungraded(damage):
 
 
 def test_one_student_cannot_fill_the_quota_of_the_class(monkeypatch):
-    monkeypatch.setattr(student_routes, "STUDENT_BYTES_MAX", 15_000)
+    monkeypatch.setattr(submissions, "STUDENT_BYTES_MAX", 15_000)
     world, large = ExerciseWorld(), {"files": {"Main.java": "class Main { }" + " " * 10_000}}
     statuses = [world.submit(each, files=large)[0] for each in (world.first, world.first, world.second)]
     assert statuses == [202, 413, 202]

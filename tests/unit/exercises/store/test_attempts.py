@@ -22,7 +22,7 @@ def engine(jobs):
         first, second = exercises.list_students(engine.execute, "e")
         for student, number in ((first, 1), (first, 2), (second, 1)):
             summary = AttemptSummary(number, 1, datetime.fromtimestamp(100, UTC), "pending")
-            attempts.add(engine.execute, student, summary, f"key {number}", b"files")
+            attempts.add(engine.execute, [attempts.NewAttempt(student, summary, f"key {number}", b"files")])
         yield engine
 
 
@@ -45,9 +45,9 @@ def test_first_attempts_are_claimed_first_and_held_until_their_time(engine):
 
 def test_a_students_next_attempt_waits_for_the_result_of_the_earlier_one(engine):
     first, _other = attempts.claim(engine.execute, 5, 100.0, 112.0, ())
-    attempts.finish(engine.execute, first, RESULT, b"one")
+    attempts.finish(engine.execute, [attempts.GradedAttempt(first, RESULT, b"one")])
     assert [each.number for each in attempts.claim(engine.execute, 5, 100.0, 112.0, ())] == [2]
-    assert attempts.measure_own(engine.execute, first.student) == len(b"filesfilesone")
+    assert attempts.measure_own(engine.execute, [first.student]) == {first.student: len(b"filesfilesone")}
 
 
 def test_a_tenant_without_a_held_attempt_comes_first(engine):
@@ -55,18 +55,23 @@ def test_a_tenant_without_a_held_attempt_comes_first(engine):
     exercises.add_version(engine, other, b"first")
     exercises.enrol(engine, other, [("s3", "Three")])
     summary = AttemptSummary(9, 1, datetime.fromtimestamp(100, UTC), "pending")
-    attempts.add(engine.execute, *exercises.list_students(engine.execute, "f"), summary, "", b"files")
+    attempts.add(
+        engine.execute,
+        [attempts.NewAttempt(*exercises.list_students(engine.execute, "f"), summary, "", b"files")],
+    )
     claimed = [attempts.claim(engine.execute, 1, 100.0, 112.0, ())[0].tenant for _each in range(3)]
     assert claimed == ["ann", "bob", "ann"]
 
 
 def test_only_the_first_result_of_an_attempt_is_stored(engine):
     (claimed,) = attempts.claim(engine.execute, 1, 100.0, 112.0, ())
-    assert attempts.finish(engine.execute, claimed, RESULT, b"one")
-    assert not attempts.finish(engine.execute, claimed, AttemptResult(1.0, 10.0), b"two")
+    assert attempts.finish(engine.execute, [attempts.GradedAttempt(claimed, RESULT, b"one")])
+    assert not attempts.finish(
+        engine.execute, [attempts.GradedAttempt(claimed, AttemptResult(1.0, 10.0), b"two")]
+    )
     summary, files, result = attempts.read(engine.execute, claimed.student, 1)
     assert (summary.status, summary.points, files, result) == ("graded", 7.0, b"files", b"one")
-    assert attempts.find_by_key(engine.execute, claimed.student, "key 2") == (2, b"files")
+    assert attempts.find_by_keys(engine.execute, {claimed.student: "key 2"})[claimed.student] == (2, b"files")
     assert len(attempts.list_by_student(engine.execute, Selection("e"))[claimed.student]) == 2
 
 

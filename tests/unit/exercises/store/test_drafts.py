@@ -23,6 +23,11 @@ def add_student(engine):
     return empty
 
 
+def save(engine, draft):
+    (student,) = exercises.list_students(engine.execute, "e")
+    drafts.write(engine.execute, [drafts.NewDraft(student, draft, drafts.read(engine.execute, student.id))])
+
+
 def measure(engine):
     return engine.execute("SELECT size FROM exercises").fetchone()[0]
 
@@ -32,7 +37,7 @@ def test_a_draft_counts_towards_the_quota_until_its_student_is_deleted(jobs):
         engine = jobs.engine
         empty, enrolled = add_student(engine), measure(engine)
         for draft in (DraftRecord("b", 1.0, b"x" * 500), DRAFT):
-            assert drafts.write(engine, EXERCISE, 1, draft)
+            save(engine, draft)
             assert measure(engine) == enrolled + OVERHEAD + len(draft.data)
             assert drafts.read(engine.execute, 1) == draft
         exercises.delete_students(engine.execute, Selection("e"))
@@ -47,7 +52,7 @@ def test_a_draft_counts_towards_the_quota_until_its_student_is_deleted(jobs):
 def test_a_draft_is_deleted_with_its_exercise(jobs, delete):
     with jobs.transaction():
         add_student(jobs.engine)
-        assert drafts.write(jobs.engine, EXERCISE, 1, DRAFT)
+        save(jobs.engine, DRAFT)
         delete(jobs)
         assert drafts.read(jobs.engine.execute, 1) is None
 
@@ -58,7 +63,7 @@ def test_a_restored_backup_has_the_drafts(tmp_path):
     jobs = JobStore(SqliteEngine(first, GatewaySettings()))
     with jobs.transaction():
         add_student(jobs.engine)
-        assert drafts.write(jobs.engine, EXERCISE, 1, DRAFT)
+        save(jobs.engine, DRAFT)
     back_up(first, backup)
     restore(backup, second)
     assert drafts.read(SqliteEngine(second, GatewaySettings()).execute, 1) == DRAFT

@@ -166,7 +166,7 @@ def test_no_spelling_of_a_path_leads_around_it(gateway: Gateway, path: str) -> N
 def test_no_body_is_read_without_a_students_credential(
     gateway: Gateway, site: BoundedSite, path: str
 ) -> None:
-    gateway.exercises.queue.key = b"key"
+    gateway.exercises.students.key = b"key"
     status, _headers, _body = begin(site, "POST", path, f"Authorization: Bearer {KNOWN}\r\n")
     assert (status, site.body_bytes) == (401, 0)
 

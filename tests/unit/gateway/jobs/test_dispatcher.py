@@ -232,3 +232,11 @@ def test_job_ends_with_an_internal_error_if_its_preparation_fails(step, logged_f
         job = send(scene)
     assert job.response.result.verdict is Verdict.INTERNAL_ERROR
     assert len(logged_failures.take()) == 1
+
+
+def test_job_that_comes_alone_causes_one_claim():
+    scene = Scene()
+    database = scene.store.database
+    with patch.object(database, "claim", wraps=database.claim) as claim:
+        scene.end(scene.send())
+    assert claim.call_count == 1

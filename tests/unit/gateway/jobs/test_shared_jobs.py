@@ -4,7 +4,6 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 from pathlib import Path
-from typing import Any
 
 import pytest
 
@@ -13,16 +12,19 @@ from twisted.internet.defer import Deferred
 from cluster.core.events import RequestAbandoned
 from cluster.core.jobs.gateway.output_assembler import OutputReset
 from cluster.errors import StorageError
-from cluster.gateway.jobs.leases import POLL_S, RENEW_S, STUCK_S, Leases
+from cluster.gateway.jobs.leases import HEAD_START_S, POLL_S, RENEW_S, Leases
 from cluster.gateway.jobs.shared_jobs import ALL, SharedJobs
 from cluster.gateway.jobs.stored_job import StoredJob
-from cluster.gateway.store.records import JobRecord, Ownership, StoredResult
+from cluster.gateway.store.engine import Topic
+from cluster.gateway.store.records import JobRecord, Ownership, StoredResult, abbreviate_id
 from cluster.gateway.store.retries import RETRY_S
 from cluster.gateway.store.sqlite import SqliteEngine
 from cluster.gateway.store.store import JobStore
 from cluster.wire.jobs import JobResult, Refusal, Verdict
+from tests.support import job_store
 from tests.support.deferreds import assert_no_result, success_result_of
 from tests.support.fake_gateway import InlineStore, returned
+from tests.support.job_store import end_one
 from tests.support.jobs_scene import SETTINGS, Scene
 
 
@@ -31,14 +33,10 @@ class FakeSharedEngine(SqliteEngine):
 
     elsewhere: frozenset[str] = frozenset()
     renewed = 0
-    interrupted = 0
     unreachable = False
 
     def renew(self) -> None:
         self.renewed += 1
-
-    def interrupt(self) -> None:
-        self.interrupted += 1
 
     def locate(self, jobs: Sequence[str]) -> dict[str, Ownership]:
         pending = {job for (job,) in self.execute("SELECT id FROM jobs WHERE ended IS NULL")}
@@ -46,10 +44,10 @@ class FakeSharedEngine(SqliteEngine):
         owners |= dict.fromkeys(pending & self.elsewhere, Ownership.ELSEWHERE)
         return {job: owners.get(job, Ownership.ENDED) for job in jobs}
 
-    def owns(self, seq: int) -> bool:
+    def owns(self, owner) -> bool:
         if self.unreachable:
             raise StorageError("unreachable")
-        return self.execute("SELECT id FROM jobs WHERE seq = ?", (seq,)).fetchone()[0] not in self.elsewhere
+        return not self.elsewhere
 
 
 class Shared(Scene):
@@ -72,7 +70,7 @@ class Shared(Scene):
     def ended_elsewhere(self, job: StoredJob, outcome: JobResult) -> None:
         elsewhere, self.engine.elsewhere = self.engine.elsewhere, frozenset()
         with self.database.transaction():
-            assert self.database.end(job.id, StoredResult(outcome), self.clock.seconds())
+            assert end_one(self.database, job.id, StoredResult(outcome), self.clock.seconds())
         self.engine.elsewhere = elsewhere
 
 
@@ -101,7 +99,7 @@ def test_a_job_that_was_deleted_at_another_gateway_is_cancelled_here(scene: Shar
     job = scene.send()
     waits = job.wait()
     with scene.database.transaction():
-        scene.database.delete(job.id, 0)
+        scene.database.delete_all([job.id], 0)
     scene.clock.advance(POLL_S)
     success_result_of(waits)
     assert job.response is not None
@@ -138,20 +136,34 @@ def test_the_id_of_a_job_with_a_key_is_the_same_at_all_gateways() -> None:
     assert Shared().send(key="k").id == Shared().send(key="k").id != Scene().send(key="k").id
 
 
-def test_hung_server_is_interrupted_after_a_timeout(scene: Shared) -> None:
-    class Stuck(InlineStore):
-        def do(self, work: object) -> Deferred[Any]:
-            del work
-            return Deferred()
+def test_notification_brings_the_result_without_a_poll(scene):
+    job = scene.send()
+    waits = job.wait()
+    scene.store.subscribers[Topic.ENDED]([abbreviate_id(job.id), "unknown"])
+    assert_no_result(waits)
+    scene.ended_elsewhere(job, returned(b"there"))
+    scene.store.subscribers[Topic.ENDED]([abbreviate_id(job.id)])
+    assert job.response.result == returned(b"there")
 
-    assert isinstance(scene.jobs, SharedJobs)
-    Leases(Stuck(scene.database), scene.engine, scene.jobs, scene.clock).start()
-    scene.clock.advance(STUCK_S - 1)
-    assert scene.engine.interrupted == 0
-    scene.clock.advance(1)
-    assert scene.engine.interrupted == 1
-    scene.clock.advance(STUCK_S)
-    assert scene.engine.interrupted == 2
+
+def test_notification_that_overtakes_a_lookup_is_not_lost(scene, monkeypatch):
+    (pending,) = job_store.add(scene.database, job_store.job("a"), at_once=True)
+    lookup = Deferred()
+    with monkeypatch.context() as patch:
+        patch.setattr(scene.store, "do", lambda _work: lookup)
+        found = Deferred.fromCoroutine(scene.jobs.get("a"))
+    scene.ended_elsewhere(pending, returned(b"there"))
+    scene.store.subscribers[Topic.ENDED](["a"])
+    lookup.callback(pending)
+    assert success_result_of(found).response.result == returned(b"there")
+
+
+def test_job_that_another_gateway_leaves_queued_is_claimed_after_its_head_start(scene):
+    job_store.add(scene.database, job_store.job("a"))
+    scene.store.subscribers[Topic.QUEUED]([])
+    assert not scene.events
+    scene.clock.advance(HEAD_START_S)
+    assert scene.arrived("a")
 
 
 def test_event_reader_from_the_previous_owner_gets_a_restart_event(

@@ -22,7 +22,7 @@ from cluster.gateway.store.schema import FORMAT
 from cluster.gateway.store.sqlite import SqliteEngine
 from cluster.gateway.store.store import JobStore
 from cluster.gateway.store.tables import Contents
-from tests.support.job_store import NO_EXPIRY, add, check_release_0_2_1, claim, ending, hash_of, job
+from tests.support.job_store import NO_EXPIRY, add, check_release_0_2_1, claim, end_one, ending, hash_of, job
 from tests.support.releases import RELEASES, source_of
 
 
@@ -124,7 +124,7 @@ def write_backup(store, backup, *, sealed=True):
     add(jobs, attrs.evolve(job("ended"), note=MARKS["note"]), job("pending", size=70), job("other"))
     assert claim(jobs, 1) == ["ended"]
     with jobs.transaction():
-        jobs.end("ended", ending(90), 10**10)
+        end_one(jobs, "ended", ending(90), 10**10)
         jobs.put_file("ann", hash_of(MARKS["upload"]), MARKS["upload"], 0.0)
     jobs.engine.close()
     assert back_up(store, backup) == Contents(2, 1, 1)

@@ -8,7 +8,7 @@ from cluster.gateway.store.records import (
     CallbackState,
 )
 from cluster.gateway.store.store import JobStore
-from tests.support.job_store import add, claim, ending, job
+from tests.support.job_store import add, claim, end_one, ending, job
 
 
 def test_callback_is_due_after_the_job_and_retried_unless_recorded(
@@ -23,7 +23,7 @@ def test_callback_is_due_after_the_job_and_retried_unless_recorded(
     assert claim(jobs, 1) == ["a"]
     assert due() == []
     with jobs.transaction():
-        jobs.end("a", ending(), 0.0)
+        end_one(jobs, "a", ending(), 0.0)
     assert (due(0.0), due(), due()) == ([("a", 1)], [("a", 1)], [])
     with jobs.transaction():
         jobs.record_callback("a", CallbackState.PENDING, 0.0, 0.0)
@@ -44,6 +44,6 @@ def test_a_callback_keeps_its_method_and_one_of_an_earlier_release_uses_put(jobs
             "INSERT INTO calls (job, url, state)"
             " SELECT seq, 'http://localhost/', 'pending' FROM jobs WHERE id = 'old'"
         )
-        assert all(jobs.end(name, ending(), 0.0) for name in ("new", "old"))
+        assert all(end_one(jobs, name, ending(), 0.0) for name in ("new", "old"))
         due = jobs.claim_callbacks(9, 0.0, 1.0).due
     assert {call.job: call.method for call in due} == {"new": "POST", "old": "PUT"}

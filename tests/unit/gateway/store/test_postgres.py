@@ -8,6 +8,7 @@ import threading
 from collections.abc import Callable, Iterator
 from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
+from unittest.mock import Mock
 
 import attrs
 import msgspec
@@ -19,11 +20,23 @@ from cluster.gateway.store import postgres_connection, postgres_migration, postg
 from cluster.gateway.store.engine import UNREACHABLE
 from cluster.gateway.store.postgres import LEASE_S
 from cluster.gateway.store.postgres_connection import PostgresConnection
+from cluster.gateway.store.postgres_session import PostgresSession
 from cluster.gateway.store.records import JobRecord, JobSpec, Ownership
 from cluster.gateway.store.store import JobStore
 from cluster.net.clock import monotonic_seconds
 from cluster.wire.jobs import Judging, TestCase
-from tests.support.job_store import NO_EXPIRY, SETTINGS, add, check_release_0_2_1, claim, ending, job, perform
+from tests.support.job_store import (
+    NO_EXPIRY,
+    SETTINGS,
+    add,
+    add_one,
+    check_release_0_2_1,
+    claim,
+    end_one,
+    ending,
+    job,
+    perform,
+)
 from tests.support.postgres import Server, needed, pooled, pooler_needed, running
 from tests.support.postgres_store import Open, gateway_fixture, server_fixture  # noqa: F401 (fixtures)
 
@@ -66,7 +79,7 @@ def test_job_is_claimed_by_one_gateway_and_visible_to_all(gateway: Open) -> None
     assert claim(one, 2) + claim(other, 1) + claim(one) + claim(other) == ["a0", "a1", "a2", "a3"]
     assert locate(other, "a0", "a2", "none") == [Ownership.ELSEWHERE, Ownership.LOCAL, Ownership.ENDED]
     with one.transaction():
-        assert [one.end(name, ending(5), 0) for name in ("a0", "a2")] == [True, False], "its own alone"
+        assert [end_one(one, name, ending(5), 0) for name in ("a0", "a2")] == [True, False], "its own alone"
     with other.transaction():
         found = other.find("a0", 0)
     assert found is not None
@@ -80,7 +93,7 @@ def test_expired_lease_requeues_its_jobs_and_fences_its_results(gateway: Open) -
     gone, other = gateway(1), gateway(2)
     add(gone, job("a"), job("b"))
     with gone.transaction():
-        (first,) = gone.claim(1, 10**9, {})
+        (first,) = gone.claim(1, 10**9, {}).jobs
     renew(gone, other)
     pass_time(other, LEASE_S + 1)
     renew(other)
@@ -89,16 +102,16 @@ def test_expired_lease_requeues_its_jobs_and_fences_its_results(gateway: Open) -
         pass_time(other, LEASE_S - 1)
         renew(other)
     with other.transaction():
-        (second,) = other.claim(1, 10**9, {})
+        (second,) = other.claim(1, 10**9, {}).jobs
     assert (first.record.id, second.record.id) == ("a", "a")
     assert (first.record.lease, second.record.lease) == (1, 2)
     with gone.transaction():
-        assert not gone.end("a", ending(1), 0)
+        assert not end_one(gone, "a", ending(1), 0)
         assert not gone.refuse("a")
         gone.requeue("a", 0)
     assert locate(gone, "a") == [Ownership.ELSEWHERE]
     with other.transaction():
-        assert other.end("a", ending(2), 0)
+        assert end_one(other, "a", ending(2), 0)
     found = gone.find("a", 0)
     assert found is not None
     assert found.result == ending(2)
@@ -116,7 +129,7 @@ def test_older_gateway_claims_no_job_that_it_would_run_without_its_tests(gateway
     assert known.fetchall() == [("",)], "an older gateway takes jobs of these kinds"
     assert claim(other) == ["plain", "judged"]
     with other.transaction():
-        assert other.end("judged", ending(), 0)
+        assert end_one(other, "judged", ending(), 0)
     assert claim(one) == []
     for each in (one, other):
         each.validate()
@@ -127,7 +140,7 @@ def test_jobs_expire_by_the_database_clock(gateway: Open) -> None:
     add(one, job("old"), job("new"))
     for name in claim(one):
         with one.transaction():
-            assert one.end(name, ending(), 10**12)
+            assert end_one(one, name, ending(), 10**12)
     with one.transaction():
         one.engine.execute("UPDATE jobs SET ended = ended - ? WHERE id = 'old'", (SETTINGS.jobs_s,))
     assert one.find("old", 0) is None
@@ -158,25 +171,29 @@ def test_restarted_gateway_reclaims_its_jobs_at_once(gateway: Open, leave: Calla
 # --- the connection --------------------------------------------------------------------------------------
 
 
-def test_nothing_is_lost_or_done_twice_when_the_server_dies(gateway: Open, server: Server) -> None:
+def test_nothing_is_lost_or_done_twice_when_the_server_dies(
+    gateway: Open, server: Server, monkeypatch
+) -> None:
     """Requests fail fast meanwhile; afterwards the gateway still has its lease."""
     one = gateway(1)
     add(one, job("a"), job("b"))
     assert claim(one, 1) == ["a"]
     server.stop()
     try:
-        began = monotonic_seconds()
-        for _ in range(2):
-            works = [lambda jobs, name=name: jobs.add(job(name), 0, 9, at_once=False) for name in "cd"]
+        monkeypatch.setattr(postgres_connection, "BACKOFF_S", 3600)
+        connect = Mock(wraps=PostgresSession.connect)
+        monkeypatch.setattr(PostgresSession, "connect", connect)
+        for _ in range(3):
+            works = [lambda jobs, name=name: add_one(jobs, job(name), 0, 9, at_once=False) for name in "cd"]
             assert [str(result.value) for result in perform(one, works)] == [UNREACHABLE] * 2
-        assert monotonic_seconds() - began < 5
+        assert connect.call_count == 1
         assert one.totals().pending == 2, "the metrics keep the last known counts"
     finally:
         server.start()
     one.engine._connection._not_before = 0
     assert locate(one, "a", "b", "c") == [Ownership.LOCAL, Ownership.ELSEWHERE, Ownership.ENDED]
     with one.transaction():
-        assert one.end("a", ending(), 0)
+        assert end_one(one, "a", ending(), 0)
     assert claim(one) == ["b"]
 
 
@@ -205,8 +222,10 @@ def test_slow_transaction_blocks_others_until_the_lock_timeout(
     add(other, job("b"))
     monkeypatch.setattr(postgres_connection, "_BEGIN", postgres_connection._BEGIN.replace("20s", "50ms"))
     monkeypatch.setattr(postgres_connection, "BACKOFF_S", 0)
-    with one.transaction(), pytest.raises(StorageError, match="is busy"):
-        add(other, job("c"))
+    with one.transaction():
+        one.find("a", 0)
+        with pytest.raises(StorageError, match="is busy"):
+            add(other, job("c"))
     assert claim(other) == ["a", "b"]
 
 
@@ -245,7 +264,7 @@ def test_gateways_share_a_session_behind_pgbouncer(gateway: Open, server: Server
         for number in range(20):
             add(one, job(f"{node}-{number}"), at_once=True)
             with one.transaction():
-                assert one.end(f"{node}-{number}", ending(), 0)
+                assert end_one(one, f"{node}-{number}", ending(), 0)
                 assert one.engine.execute("SELECT current_setting('lock_timeout')").fetchone() == ("20s",)
         one.validate()
 
@@ -259,7 +278,7 @@ def test_gateways_share_a_session_behind_pgbouncer(gateway: Open, server: Server
 
 
 @pooler_needed
-def test_commit_is_the_last_message_to_pgbouncer(gateway: Open, server: Server, tmp_path) -> None:
+def test_each_round_trip_to_pgbouncer_ends_with_sync(gateway: Open, server: Server, tmp_path) -> None:
     """A later message that has no response can keep the shared session from other clients."""
     trace = tmp_path / "trace"
     with pooled(server) as address, trace.open("w") as file:
@@ -270,7 +289,8 @@ def test_commit_is_the_last_message_to_pgbouncer(gateway: Open, server: Server, 
         add(one, job("a"))
         protocol.untrace()
     sent = [line for line in trace.read_text().splitlines() if "\tF\t" in line]
-    assert sent[-1].endswith('Query\t "COMMIT"')
+    assert sent[-1].endswith("Sync")
+    assert not any(line.endswith("Flush") for line in sent)
 
 
 class Cut:
@@ -329,13 +349,13 @@ def test_restore_under_running_gateways_resumes_the_dumped_jobs(
     add(other, job("lost", "bob"))
     for name in ["a", *claim(one)]:
         with one.transaction():
-            assert one.end(name, ending(), 0)
+            assert end_one(one, name, ending(), 0)
     server.run("pg_restore", "--clean", "-1", tmp_path / "dump")
     renew(*[other] * 20 * overtaken)
     add(one, job("c", "ann"))
     assert sorted(claim(one)) == ["a", "b", "c"]
     with one.transaction():
-        assert all(one.end(name, ending(), 0) for name in "abc")
+        assert all(end_one(one, name, ending(), 0) for name in "abc")
     for each in (one, other):
         each.validate()
         assert (each.totals().pending, each.totals().ended) == (0, 3)

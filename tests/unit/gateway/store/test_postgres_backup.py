@@ -123,7 +123,7 @@ def test_event_ids_of_a_pending_job_keep_rising(host, gateway, tmp_path):
     host.restore(tmp_path / "file")
     jobs = gateway()
     with jobs.transaction():
-        (claimed,) = jobs.claim(1, 10**6, {})
+        (claimed,) = jobs.claim(1, 10**6, {}).jobs
     assert claimed.record.lease > generation
 
 

@@ -13,7 +13,7 @@ from twisted.internet.task import Clock
 from cluster.config import GatewaySettings, NodeConfig
 from cluster.errors import ConfigError
 from cluster.gateway.store.engine import SharedEngine
-from cluster.gateway.store.postgres_config import create_shared_engine
+from cluster.gateway.store.postgres_config import create_shared_database
 from cluster.net.disk.atomic_write import read_secret
 
 
@@ -30,7 +30,7 @@ def opened(path: Path | str) -> SharedEngine | None:
         NodeConfig,
     )
     config = msgspec.structs.replace(config, gateway=GatewaySettings(jobs_store_file=str(path)))
-    return create_shared_engine(config, Clock(), read_secret)
+    return create_shared_database(config, Clock(), read_secret)
 
 
 @pytest.fixture

@@ -12,10 +12,16 @@ import pytest
 from cluster.errors import StorageError
 from cluster.gateway.store import postgres_connection
 from cluster.gateway.store.engine import UNREACHABLE
+from cluster.gateway.store.lanes import Lane
 from cluster.net.clock import monotonic_seconds
 from tests.support.job_store import add, claim, job, perform
 from tests.support.postgres import Server, needed
-from tests.support.postgres_store import Open, gateway_fixture, server_fixture  # noqa: F401 (fixtures)
+from tests.support.postgres_store import (  # noqa: F401 (fixtures)
+    Open,
+    gateway_fixture,
+    lanes_fixture,
+    server_fixture,
+)
 
 pytestmark = [pytest.mark.exhaustive, needed]
 
@@ -95,6 +101,33 @@ def test_new_connection_reads_only_replicated_commits(gateway: Open, replication
     assert request.result(DEADLINE_S)[0].id == "a"
 
 
+@pytest.mark.parametrize("lane", [Lane.EXERCISES, Lane.LOOKUPS, Lane.STUDENTS])
+def test_first_read_of_each_lane_waits_for_replication(lanes, replication, lane):
+    stores = lanes().stores
+    add(stores[Lane.QUEUE], job("a"))
+    replication.stall()
+    request = replication.threads.submit(perform, stores[lane], [lambda store: store.find("a", 0)])
+    replication.find_waiting_commit(request)
+    replication.resume()
+    assert request.result(DEADLINE_S)[0].id == "a"
+
+
+def test_change_of_exercises_whose_wait_is_cancelled_is_confirmed_once_after_replication(lanes, replication):
+    def add_key(store):
+        store.engine.execute("INSERT INTO exercise_key VALUES (?)", (b"key",))
+        return len(store.engine.execute("SELECT 1 FROM exercise_key").fetchall())
+
+    store = lanes().stores[Lane.EXERCISES]
+    perform(store, [add_key])
+    replication.stall()
+    request = replication.threads.submit(perform, store, [add_key])
+    first = replication.find_waiting_commit(request)
+    replication.end_wait("pg_cancel_backend", first)
+    replication.find_waiting_commit(request, other_than=first)
+    replication.resume()
+    assert request.result(DEADLINE_S) + perform(store, [add_key]) == [2, 3]
+
+
 def test_queued_requests_fail_fast_after_a_lock_timeout(
     gateway: Open, monkeypatch: pytest.MonkeyPatch
 ) -> None:
@@ -105,6 +138,7 @@ def test_queued_requests_fail_fast_after_a_lock_timeout(
     monkeypatch.setattr(postgres_connection, "_BEGIN", postgres_connection._BEGIN.replace("20s", "50ms"))
     monkeypatch.setattr(postgres_connection, "BACKOFF_S", 3600)
     with holder.transaction():
+        holder.find("a", 0)
         with pytest.raises(StorageError, match="is busy"):
             add(other, job("c"))
         with pytest.raises(StorageError, match=UNREACHABLE):

@@ -17,12 +17,12 @@ from cluster.gateway.store.records import CallbackState
 from cluster.gateway.store.sqlite import SqliteEngine
 from cluster.gateway.store.store import JobStore
 from tests.support.exercise_transactions import LIFE_OF_AN_EXERCISE
-from tests.support.job_store import add, claim, ending, hash_of, job
+from tests.support.job_store import add, add_one, claim, end_one, ending, hash_of, job
 from tests.support.postgres import needed, pooled, pooler_needed
 from tests.support.postgres_store import gateway_fixture, server_fixture  # noqa: F401 (fixtures)
 
-EXECUTIONS = 10
-"""psycopg prepares a statement at its sixth execution."""
+EXECUTIONS = 3
+"""A session prepares a statement at its first execution, and each error ends the session."""
 
 POSTGRES_FAULT = "DO $$ BEGIN PERFORM pg_sleep(0.01); RAISE disk_full; END $$"
 """Fails after the gateway has pipelined the next statements, which the server then skips."""
@@ -30,7 +30,7 @@ POSTGRES_FAULT = "DO $$ BEGIN PERFORM pg_sleep(0.01); RAISE disk_full; END $$"
 
 def add_job(store, name):
     new = attrs.evolve(job(name, key=name), note=b"note", callback="http://localhost/done")
-    store.add(new, 0, 1000, at_once=False)
+    add_one(store, new, 0, 1000, at_once=False)
 
 
 def upload(store, name):
@@ -42,7 +42,7 @@ def delete_upload(store, name):
 
 
 def refuse_job(store, name):
-    store.add(job(f"refused-{name}"), 0, 1000, at_once=True)
+    add_one(store, job(f"refused-{name}"), 0, 1000, at_once=True)
     assert store.refuse(f"refused-{name}")
 
 
@@ -79,15 +79,15 @@ def renew_lease(store, _name):
 LIFE_OF_A_JOB = (
     upload,
     add_job,
-    lambda store, _name: store.claim(1, 10**9, {}),
+    lambda store, _name: store.claim(1, 10**9, {}).jobs,
     lambda store, name: store.requeue(name, 1),
-    lambda store, _name: store.claim(1, 10**9, {}),
+    lambda store, _name: store.claim(1, 10**9, {}).jobs,
     renew_lease,
-    lambda store, name: store.end(name, ending(5), 0),
+    lambda store, name: end_one(store, name, ending(5), 0),
     deliver_callback,
     lambda store, name: store.find(name, 0),
     lambda store, _name: store.list_page(JobFilter(), START, 9, 0),
-    lambda store, name: store.delete(name, 0),
+    lambda store, name: store.delete_all([name], 0),
     delete_upload,
     refuse_job,
     purge_tenant,
@@ -154,10 +154,9 @@ def test_store_recovers_from_an_error_in_each_of_the_first_executions_of_each_tr
     for failing in range(EXECUTIONS):
         names = [f"{failing}-{number}" for number in range(failing + 1)]
         for work in transactions:
-            # psycopg forgets its prepared statements at each rollback, until two come in a row.
-            for _ in range(2):
-                with suppress(LookupError), store.transaction():
-                    raise LookupError
+            with suppress(LookupError), store.transaction():
+                read_backlog(store)
+                raise LookupError
             for name in names:
                 if name == names[-1]:
                     injector.fail(work, name)

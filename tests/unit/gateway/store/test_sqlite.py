@@ -31,7 +31,17 @@ from cluster.gateway.store.schema import FORMAT
 from cluster.gateway.store.sqlite import SqliteEngine
 from cluster.gateway.store.store import JobStore
 from cluster.wire.jobs import JobResult, Options, Program, Run, Source, Verdict
-from tests.support.job_store import NO_EXPIRY, SETTINGS, add, check_release_0_2_1, claim, ended, ending, job
+from tests.support.job_store import (
+    NO_EXPIRY,
+    SETTINGS,
+    add,
+    check_release_0_2_1,
+    claim,
+    end_one,
+    ended,
+    ending,
+    job,
+)
 
 RECORDED = Path(__file__).parent / "jobs-format-1.sql"
 """A file of jobs as release 0.2.0 wrote it, as SQL: no later release may fail to read it."""
@@ -59,11 +69,11 @@ def test_scrub_erases_deleted_jobs_from_the_disk(tmp_path: Path) -> None:
         add(jobs, NewJob(f"job{number}", "", 1, "", "", 0.0, spec, b"her note", "Ann A.", "http://ann/"))
         with jobs.transaction():
             if number % 2:
-                jobs.end(f"job{number}", StoredResult(outcome), 0.0)
+                end_one(jobs, f"job{number}", StoredResult(outcome), 0.0)
     assert found(b"Secret1 ")
     with jobs.transaction():
         for number in range(20):
-            jobs.delete(f"job{number}", 0.0)
+            jobs.delete_all([f"job{number}"], 0.0)
         jobs.engine.scrub()
     for word in (b"Secret", b"of ann", b"her note", b"Ann A.", b"http://ann", b"job1"):
         assert not found(word), word
@@ -78,8 +88,8 @@ def test_the_order_survives_a_restart(tmp_path: Path) -> None:
     add(jobs, *(job(f"a{n}", "a") for n in range(5)))
     assert claim(jobs, 3) == ["a0", "a1", "a2"]
     with jobs.transaction():
-        assert jobs.end("a0", ending(), 1)
-        assert jobs.end("a1", ending(), 1)
+        assert end_one(jobs, "a0", ending(), 1)
+        assert end_one(jobs, "a1", ending(), 1)
     again = JobStore(SqliteEngine(tmp_path / "jobs", SETTINGS))
     assert (jobs.engine.generation, again.engine.generation) == (0, 1)
     add(again, job("b0", "b"), job("b1", "b"))
@@ -149,7 +159,7 @@ def test_a_crash_at_any_step_loses_nothing_that_was_committed(tmp_path: Path) ->
     jobs.engine._db.set_trace_callback(copy)
     add(jobs, job("a", key="k"), job("b"))
     claim(jobs)
-    for work in (lambda: jobs.end("a", ending(), 1), lambda: jobs.delete("b", 1)):
+    for work in (lambda: end_one(jobs, "a", ending(), 1), lambda: jobs.delete_all(["b"], 1)):
         with jobs.transaction():
             work()
     jobs.engine._db.set_trace_callback(None)
@@ -243,7 +253,7 @@ def test_a_file_of_the_first_format_is_read_by_every_release(tmp_path: Path) -> 
     (run,) = done.result.outcome.runs
     assert (run.verdict, run.stdout, run.exit_code) == (Verdict.OK, b"hello\xff", 0)
     with jobs.transaction():
-        (due,) = jobs.claim(9, 10**6, {})
+        (due,) = jobs.claim(9, 10**6, {}).jobs
     assert due.spec is not None
     assert due.spec.program.sources == (Source("A.java", "class A {}"),)
     assert due.spec.program.options == Options(assertions=True)

@@ -20,7 +20,7 @@ from cluster.gateway.store.records import (
 )
 from cluster.gateway.store.store import JobStore
 from cluster.wire.jobs import Program, Sharing, Source, UnitTests
-from tests.support.job_store import add, claim, ended, ending, job, perform
+from tests.support.job_store import add, add_one, claim, end_one, ended, ending, job, perform
 from tests.support.releases import RELEASES, source_of
 
 
@@ -73,12 +73,45 @@ def test_eviction_deletes_nothing_if_it_cannot_free_enough(jobs: JobStore) -> No
     assert kept(jobs, "a", "b", "c") == "+++"
 
 
+def test_batch_does_not_return_a_job_that_it_has_evicted_for_its_key(jobs):
+    for name in "abc":
+        add(jobs, job(name, key=name), at_once=True)
+        with jobs.transaction():
+            end_one(jobs, name, ending(120_000), 1)
+    added = add(jobs, job("w", key="a"), job("large", size=100_000), job("x", key="a"), job("y", key="a"))
+    assert [(record.id, record.new) for record in added] == [
+        ("a", False),
+        ("large", True),
+        ("x", True),
+        ("x", False),
+    ]
+
+
+def test_job_is_added_after_a_rejected_one_of_its_batch(jobs):
+    for size, tenant in enumerate("abc", 120_000):
+        ended(jobs, tenant, tenant, size)
+    large, small = add(jobs, job("large", "d", size=190_000), job("small", "d", size=60_000))
+    assert isinstance(large, Rejection)
+    assert small.new
+    assert kept(jobs, "a", "b", "c") == "++-"
+
+
+def test_large_and_small_programs_of_one_batch_are_claimed_whole(jobs, monkeypatch):
+    monkeypatch.setattr("cluster.gateway.store.statements.ARRAY_BYTES", 1000)
+    new = [job(f"a{size}", size=size) for size in (1, 70_000, 2, 70_001)]
+    add(jobs, *new)
+    with jobs.transaction():
+        claimed = jobs.claim(9, 10**9, {})
+    assert [due.spec for due in claimed.jobs] == [added.spec for added in new]
+    assert claimed.is_drained
+
+
 def test_the_backlog_has_waiting_and_running_jobs(jobs: JobStore) -> None:
     add(jobs, *(attrs.evolve(job(name), created=at) for name, at in (("a", 5.0), ("b", 9.0), ("c", 7.0))))
     assert claim(jobs) == ["a", "b", "c"]
     for name, left in (("a", (2, 7.0)), ("c", (1, 9.0)), ("b", (0, None))):
         with jobs.transaction():
-            jobs.end(name, ending(), 10)
+            end_one(jobs, name, ending(), 10)
             check_writable(jobs)
             assert read_backlog(jobs) == left
 
@@ -96,8 +129,8 @@ def test_deleted_job_leaves_a_tombstone_with_its_key(jobs: JobStore) -> None:
     for name, done in (("pending", False), ("done", True)):
         add(jobs, job(name, key=name, size=10_000), at_once=True)
         with jobs.transaction():
-            assert not done or jobs.end(name, ending(10_000), 1)
-            jobs.delete(name, 2)
+            assert not done or end_one(jobs, name, ending(10_000), 1)
+            jobs.delete_all([name], 2)
         assert jobs.find(name, 2) is None
         (again,) = add(jobs, job("other", key=name))
         assert isinstance(again, JobRecord)
@@ -111,7 +144,7 @@ def test_failed_work_does_not_roll_back_the_rest_of_its_batch(jobs: JobStore) ->
     def fail(_jobs: object) -> None:
         raise StorageError("for this one alone")
 
-    works = [lambda jobs, name=name: jobs.add(job(name), 0, 9, at_once=False) for name in "abc"]
+    works = [lambda jobs, name=name: add_one(jobs, job(name), 0, 9, at_once=False) for name in "abc"]
     results = perform(jobs, [*works[:2], fail, works[2]])
     assert [type(one).__name__ for one in results] == ["JobRecord", "JobRecord", "Failure", "JobRecord"]
     assert claim(jobs) == ["a", "b", "c"]
@@ -121,7 +154,7 @@ def test_corrupt_program_is_detected(jobs: JobStore) -> None:
     add(jobs, job("a"), job("b"))
     jobs.engine.execute("UPDATE orders SET data = substr(data, 1, 20) WHERE job = 1")
     with jobs.transaction():
-        assert [due.spec is None for due in jobs.claim(2, 10_000, {})] == [True, False]
+        assert [due.spec is None for due in jobs.claim(2, 10_000, {}).jobs] == [True, False]
 
 
 @pytest.mark.parametrize("tests", [UnitTests(protected=True), UnitTests(submitted=())])
@@ -129,7 +162,7 @@ def test_a_protected_job_keeps_its_protection(jobs: JobStore, tests) -> None:
     spec = JobSpec(Program((Source("", "x"),), unit_tests=tests))
     add(jobs, attrs.evolve(job("a"), spec=spec))
     with jobs.transaction():
-        assert [claimed.spec for claimed in jobs.claim(1, 10**9, {})] == [spec]
+        assert [claimed.spec for claimed in jobs.claim(1, 10**9, {}).jobs] == [spec]
 
 
 READS_SPEC = """import sys; from cluster.gateway.jobs.storage.records import JobSpec, unpack

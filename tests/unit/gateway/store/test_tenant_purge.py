@@ -12,15 +12,14 @@ from click.testing import CliRunner
 from cluster.cli import keys, main
 from cluster.config import GatewaySettings
 from cluster.gateway.jobs.purge_watcher import POLL_S, PurgeWatcher
-from cluster.gateway.store import store as store_module
-from cluster.gateway.store import tenant_purge
+from cluster.gateway.store import retention, tenant_purge
 from cluster.gateway.store.postgres_config import connect_shared_engine
 from cluster.gateway.store.sqlite import FILE, SqliteEngine
 from cluster.gateway.store.store import JobStore
 from cluster.net.clock import monotonic_seconds, unix_seconds
 from cluster.net.disk.atomic_write import read_secret
 from tests.support import fake_gateway as fakes
-from tests.support.job_store import add, claim, ending, hash_of, job
+from tests.support.job_store import add, claim, end_one, ending, hash_of, job
 from tests.support.postgres import needed, running
 
 
@@ -35,7 +34,7 @@ class Config:
 @pytest.fixture
 def purge(tmp_path, monkeypatch):
     monkeypatch.setattr(tenant_purge, "PAUSE_S", 0.0)
-    monkeypatch.setattr(store_module, "PURGE_MAX", 2)
+    monkeypatch.setattr(retention, "PURGE_MAX", 2)
 
     def run(*arguments, settings=None, **options):
         monkeypatch.setattr(keys, "load", lambda _path: Config(str(tmp_path), settings or GatewaySettings()))
@@ -70,8 +69,8 @@ def test_all_data_of_one_tenant_is_deleted_and_the_gateway_goes_on(store, purge,
     assert len(claim(store)) == 10
     with store.transaction():
         for tenant in ("ann", "bob"):
-            store.end(f"{tenant}0", ending(), now)
-            store.delete(f"{tenant}1", now)
+            end_one(store, f"{tenant}0", ending(), now)
+            store.delete_all([f"{tenant}1"], now)
             store.put_file(tenant, hash_of(b"shared"), b"shared", now)
         store.put_file("ann", "1" * 64, b"secret of ann", now)
 
@@ -81,8 +80,8 @@ def test_all_data_of_one_tenant_is_deleted_and_the_gateway_goes_on(store, purge,
     add(store, job("new", "ann", key="ann1"))
     assert claim(store) == ["new"], "bob's running jobs are not requeued"
     with store.transaction():
-        assert not store.end("ann2", ending(), now)
-        assert store.end("bob2", ending(), now)
+        assert not end_one(store, "ann2", ending(), now)
+        assert end_one(store, "bob2", ending(), now)
         assert {call.job for call in store.claim_callbacks(9, now + 1, 1).due} == {"bob0", "bob2"}
         assert store.file_sizes("ann", [hash_of(b"shared"), "1" * 64], now) == {}
         assert store.read_files([hash_of(b"shared")]) == [b"shared"]

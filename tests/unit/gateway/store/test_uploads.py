@@ -9,7 +9,7 @@ from cluster.gateway.store.records import (
 )
 from cluster.gateway.store.store import JobStore
 from cluster.wire.jobs import Program, Source, Upload
-from tests.support.job_store import SETTINGS, add, claim, ending, hash_of, job
+from tests.support.job_store import SETTINGS, add, claim, end_one, ending, hash_of, job
 
 
 def test_only_uploads_that_no_job_needs_are_deleted(jobs: JobStore) -> None:
@@ -69,5 +69,5 @@ def test_uploads_stay_as_long_as_a_pending_job_names_them(jobs: JobStore) -> Non
         assert jobs.read_files(names[:1]) == [b"\0\xff"]
     claim(jobs)
     with jobs.transaction():
-        jobs.end("j", ending(), 0.0)
+        end_one(jobs, "j", ending(), 0.0)
         assert jobs.purge_files(1e9) == 1

@@ -9,7 +9,7 @@ from cluster.errors import StorageError
 from cluster.gateway.store import postgres_connection
 from cluster.gateway.store.engine import CommitInDoubt, ConnectionLost
 from cluster.gateway.store.work_queue import StoreRequest, WorkQueue
-from tests.support.job_store import add, claim, job
+from tests.support.job_store import add, add_one, claim, job
 from tests.support.postgres import needed, pooled, pooler_needed, running
 from tests.support.postgres_store import gateway_fixture, server_fixture  # noqa: F401 (fixtures)
 
@@ -168,8 +168,8 @@ def test_request_whose_commit_is_in_doubt_takes_effect_once(requests, outage, is
 
 def test_confirmed_commit_keeps_its_claims_and_counters(requests, outage):
     def add_and_claim(store):
-        store.add(job("b"), 0, 9, at_once=False)
-        return [claimed.record.id for claimed in store.claim(9, 10**9, {})]
+        add_one(store, job("b"), 0, 9, at_once=False)
+        return [claimed.record.id for claimed in store.claim(9, 10**9, {}).jobs]
 
     outage.begin_during_commit(is_committed=True)
     requests.submit("claim", add_and_claim)
