@@ -12,7 +12,7 @@ from cluster.config import NodeConfig
 from cluster.errors import ClusterError
 from cluster.gateway.auth.tokens_and_rate_limits import access_of
 from cluster.gateway.callbacks.delivery import callbacks_of
-from cluster.gateway.store.postgres_config import create_shared_engine
+from cluster.gateway.store.postgres_config import create_shared_database
 from cluster.ids import NodeId, Role
 from cluster.net.clock import unix_seconds
 from cluster.net.disk.atomic_write import read_secret
@@ -49,7 +49,7 @@ def _readers(config: NodeConfig) -> Iterator[tuple[str, Callable[[], object]]]:
     if config.me.role is Role.GATEWAY:
         compat = config.gateway.compat
         yield "$.gateway.compat.callback_key_file", lambda: callbacks_of(compat, clock, read_secret)
-        yield "$.gateway.jobs_store_file", lambda: create_shared_engine(config, clock, read_secret)
+        yield "$.gateway.jobs_store_file", lambda: create_shared_database(config, clock, read_secret)
         if config.gateway.tls_certificate_file:
             yield (
                 "$.gateway.tls_certificate_file",

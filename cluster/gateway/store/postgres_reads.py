@@ -45,11 +45,12 @@ class SessionPool:
             max_idle=IDLE_S,
             reconnect_timeout=0,  # its exponential backoff would prolong a failover
             num_workers=1,
-            open=True,
+            open=False,
         )
 
     def borrow(self) -> PostgresSession:
         """Return a session, or raise the error of an attempt to open one."""
+        self._pool.open()  # starts its threads at the first call
         earlier_failure = self._last_failure
         for _step in range(round(BORROW_S / _BORROW_STEP_S)):
             with suppress(PoolTimeout):
