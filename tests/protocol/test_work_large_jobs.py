@@ -126,6 +126,48 @@ def test_w19_slot_is_freed_once_if_the_job_is_cancelled_while_its_result_travels
     scheduler.validate()
 
 
+@pytest.mark.parametrize("is_worker_lost", [False, True])
+def test_w7_job_runs_again_only_if_its_large_result_can_no_longer_reach_the_new_leader(is_worker_lost):
+    executor = Executor(WorkSettings(), 1, durable_state(fence=1, leader=LEADER))
+    executor.on_capacity_changed(1, 0.0)
+    executor.leader_features = frozenset(FEATURES)
+    executor.on_frame(1, LEADER, BOOT, Assign(1, 1, job("a"), 60.0), 0.0)
+    executor.on_run_finished("a", build_result(stdout=PAYLOAD), 0.0)
+    scheduler = make_leader(2, slots=1)
+    welcome_worker(scheduler, 1, kept=executor.prepare_hello().kept)
+    scheduler.on_frame(GATEWAY_CHANNEL, submit("a", again=True), 0.0)
+    steps = executor.on_welcome(2, EPOCH, 0.0)
+    for announcement in frames(steps, RunEnded):
+        scheduler.on_frame(10, announcement, 0.0)
+    assert not list_dispatches(scheduler.tick(4.0))
+    if is_worker_lost:
+        assert list_dispatches(scheduler.on_channel_closed(10, "lost", 4.0)) == [(20, "a")]
+    else:
+        (finished,) = frames(steps, Finished)
+        (result,) = frames(scheduler.on_frame(10, finished, 4.0), Result)
+        assert result.service_s == 0
+    scheduler.validate()
+
+
+def test_w19_run_that_ends_before_its_arrival_is_confirmed_counts_its_transfer_once():
+    scheduler = make_leader(1, slots=1)
+    send(scheduler, "earlier")
+    send(scheduler, "a", LARGE)
+    pong = build_pong(scheduler.on_frame(10, Finished(DispatchKey("earlier", 1, 1), build_result()), 1.0))
+    scheduler.on_frame(10, RunEnded(KEY, frees_slot=True), 8.0)
+    scheduler.on_frame(10, pong, 8.5)
+    (result,) = frames(scheduler.on_frame(10, Finished(KEY, build_result(stdout=PAYLOAD)), 16.0), Result)
+    assert result.service_s == 1
+
+
+def test_w19_result_that_precedes_the_confirmation_of_a_large_job_causes_no_refusals():
+    scheduler = make_leader(1, slots=1)
+    send(scheduler, "a", LARGE)
+    (result,) = frames(scheduler.on_frame(10, Finished(KEY, build_result()), 16.0), Result)
+    assert not any(frames(send(scheduler, name, now=16.0), Refused) for name in "bcdefghi")
+    assert result.service_s == 0
+
+
 def test_w19_transfers_count_neither_in_the_estimate_nor_as_service_time():
     scheduler = make_leader(1, slots=1)
     scheduler.on_frame(10, build_pong(send(scheduler, "a", LARGE)), 8.0)

@@ -124,20 +124,29 @@ class WorkerReports:
     def on_pong(self, worker: Worker, nonce: int, now: float) -> None:
         """Note that a worker has read jobs. The slot time of a large one begins only now."""
         self._workers.on_pong(worker, nonce, now)
-        for job, dispatch in worker.dispatches.items():
-            if dispatch.arrival_nonce != nonce:
-                continue
-            dispatch.arrival_nonce = None
-            if dispatch.started_at is not None:
-                self._record_transfer(job, now - dispatch.started_at)
-                dispatch.started_at = now
+        for dispatch in worker.dispatches.values():
+            if dispatch.arrival_nonce == nonce:
+                self._record_arrival(dispatch, now)
+
+    def _record_arrival(self, dispatch: Dispatch, now: float) -> None:
+        """End the transfer of a large job. A short run may end before the worker has read the ping."""
+        if dispatch.arrival_nonce is not None and dispatch.started_at is not None:
+            self._record_transfer(dispatch.key.job, now - dispatch.started_at)
+            dispatch.started_at = now
+        dispatch.arrival_nonce = None
 
     def on_run_ended(self, worker: Worker, frame: RunEnded, now: float) -> None:
-        """End the slot time of a run whose large result still travels (W19)."""
+        """End the slot time of a run whose large result still travels (W19).
+
+        The worker will send that result or hand the job back, so the wait needs no timeout of its own.
+        """
         dispatch = worker.dispatches.get(frame.key.job)
         if dispatch is None or dispatch.key != frame.key or not dispatch.is_wanted_job:
             return
-        dispatch.ended_at = now
+        self._timers.clear(ResultTimeout(frame.key.job, worker.node))
+        self._record_arrival(dispatch, now)
+        if dispatch.ended_at is None:  # the worker repeats its report after each WELCOME
+            dispatch.ended_at = now
         if frame.frees_slot:
             self._workers.set_finished(worker, dispatch)
 
@@ -216,6 +225,7 @@ class WorkerReports:
             self._accept_result(worker, job, result, now)
 
     def _record_times(self, worker: Worker, dispatch: Dispatch, result: JobResult, now: float) -> None:
+        self._record_arrival(dispatch, now)
         ended_at = now if dispatch.ended_at is None else dispatch.ended_at
         self._record_transfer(dispatch.key.job, now - ended_at)
         if dispatch.started_at is None:

@@ -151,7 +151,8 @@ class Executor:
         capacity = self._report_capacity() if has_capacity_changed else ()
         # HELLO does not say which runs are parked. No run has the number 0, so each only reports its state.
         polls = tuple(FeedRun(Feed(epoch, job, 0)) for job, run in self._runs.items() if run.is_interactive)
-        return (*capacity, *returns, *self._send_results(), *polls)
+        announcements = [effect for stored in self._results for effect in self._announce_result(stored)]
+        return (*capacity, *returns, *announcements, *self._send_results(), *polls)
 
     def on_disconnected(self, now: float) -> Effects:
         """Handle the loss of the leader's channel; jobs and results stay (W2)."""

@@ -56,6 +56,9 @@ class ResultStore:
     def __contains__(self, job: object) -> bool:
         return job in self._results
 
+    def __iter__(self) -> Iterator[StoredRunResult]:
+        return iter(self._results.values())
+
     def get(self, job: str) -> StoredRunResult | None:
         """Return the result of this job."""
         return self._results.get(job)
