@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import re
+from collections.abc import Iterable
 from pathlib import Path
 
 import pytest
@@ -32,7 +33,7 @@ TIMEOUT_S = 900
 INSTALLATION_TIMEOUT_S = 1800
 LENGTHY_TIMEOUT_S = 3600
 
-_SLOW_MODULE = re.compile(rb"^pytestmark = \[?pytest\.mark\.(exhaustive|lengthy)\b", re.MULTILINE)
+_SLOW_MODULE = re.compile(rb"^pytestmark = \[?\s*pytest\.mark\.(exhaustive|lengthy)\b", re.MULTILINE)
 
 DEFAULT_MARKERS = "not exhaustive and not lengthy"
 """The selection in `pyproject.toml`, for a command that names files or folders."""
@@ -53,6 +54,14 @@ def has_no_quick_tests(path: Path) -> bool:
     if b"mark.main_path" in source:
         return False
     return folder not in QUICK_FOLDERS or _SLOW_MODULE.search(source) is not None
+
+
+def mark_exhaustive(values: Iterable[object], *, quick: int) -> list[object]:
+    """Return parameters of which `make test` runs only the first few."""
+    return [
+        pytest.param(value, marks=pytest.mark.exhaustive if index >= quick else ())
+        for index, value in enumerate(values)
+    ]
 
 
 def read_list(name: str) -> tuple[str, ...]:

@@ -36,7 +36,7 @@ CANCELLED_S = 20
 
 
 class Client:
-    """A client that can leave at any moment. Without `wait`, its program runs until it asks for the answer."""
+    """A client that can leave at any moment. Without `wait`, its program runs until `answer`."""
 
     def __init__(self, cluster: Live, label: str, gateway: int = 0, *, wait: str = "") -> None:
         port = cluster.base_port + 10 * gateway + 3 if gateway else cluster.http_port

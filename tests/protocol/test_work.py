@@ -32,6 +32,7 @@ from cluster.wire.messages import (
     Welcome,
     Withdraw,
 )
+from tests.scheduling import mark_exhaustive
 from tests.support.work import (
     BOOT,
     EPOCH,
@@ -561,7 +562,7 @@ def test_w8_gateway_acknowledges_unknown_jobs_and_ignores_stale_leaders() -> Non
     assert frames(late, ResultAck) == [ResultAck(("a",))]
 
 
-@pytest.mark.parametrize("seed", range(16))
+@pytest.mark.parametrize("seed", mark_exhaustive(range(16), quick=3))
 def test_w8_every_request_gets_one_response_under_random_faults(seed: int) -> None:
     world = WorkWorld(seed)
     world.run_random_steps(1200)

@@ -25,6 +25,7 @@ from cluster.errors import StorageError
 from cluster.ids import Boot, NodeId, Status
 from cluster.net.disk.state_file import RECORD
 from cluster.wire.jobs import JobResult, Refusal, RefusalReason, Run, Verdict
+from tests.scheduling import mark_exhaustive
 from tests.simulation import __main__ as cli
 from tests.simulation import absence_sweep, compiled, gossip_sweep, takeover_sweep
 from tests.simulation.canaries import CANARIES, search_canary
@@ -70,14 +71,11 @@ def test_a_schedule_of_the_corpus_holds(path: Path) -> None:
     assert not report.violation, f"{report.violation}; replay: {REPLAY} {path.relative_to(ROOT)}"
 
 
-def test_the_seeds_of_these_sources_hold() -> None:
+@pytest.mark.parametrize("offset", mark_exhaustive(range(SEEDS_OF_THE_SOURCES), quick=2))
+def test_a_seed_of_these_sources_holds(offset: int) -> None:
     """The seeds change with the simulated code, so that the search goes on, and with nothing else."""
-    first = int(hash_sources()[:8], 16)
-    failed = [
-        report for seed in range(first, first + SEEDS_OF_THE_SOURCES) if (report := run_seed(seed)).violation
-    ]
-    output = "\n".join(f"{report.violation}; replay: {REPLAY} {report.seed}" for report in failed)
-    assert not failed, output
+    report = run_seed(int(hash_sources()[:8], 16) + offset)
+    assert not report.violation, f"{report.violation}; replay: {REPLAY} {report.seed}"
 
 
 def test_a_schedule_survives_json() -> None:

@@ -6,7 +6,6 @@ from collections import Counter
 from collections.abc import Callable, Mapping
 from functools import partial
 from itertools import count
-from pathlib import Path
 from typing import Any, TypeVar
 
 import attrs
@@ -42,7 +41,6 @@ from cluster.gateway.site import gateway_resource
 from cluster.gateway.store.lanes import READING_LANES
 from cluster.gateway.store.records import Totals
 from cluster.gateway.store.retries import RetryingWriter
-from cluster.gateway.store.sqlite import SqliteEngine
 from cluster.gateway.store.store import JobStore
 from cluster.ids import Role, State, Status
 from cluster.limits import HIGHEST, Limits
@@ -50,6 +48,7 @@ from cluster.wire.jobs import Compilation, JobResult, Piece, Refusal, Run, Verdi
 from cluster.wire.messages import DispatchKey, Progressed
 from tests.support.deferreds import success_result_of
 from tests.support.job_store import perform, refuse_writes
+from tests.support.memory_engine import MemoryEngine
 
 JOB = "0123456789abcdef0123456789abcdef"
 AUTHORITY_KEY = ec.derive_private_key(1234, ec.SECP256R1())
@@ -217,7 +216,7 @@ class Gateway:
         self.request_voters = lambda _ids: None
         self.peer = client_of(node_resource(attrs.evolve(self.node_context, view=lambda: a_view(me=1))))
         self.utc = lambda: 1_700_000_000.5 + self.clock.seconds()
-        self.store = InlineStore(JobStore(SqliteEngine(Path(":memory:"), self.settings)))
+        self.store = InlineStore(JobStore(MemoryEngine(self.settings)))
         self.store_status = None
         self.in_thread = execute
         self.call_platform = lambda *_request: fail(ConnectionRefusedError())

@@ -104,7 +104,7 @@ def test_nothing_is_deleted_without_confirmation_and_mistakes_are_named(purge, t
 
 def test_a_running_job_is_cancelled_and_its_waiter_gets_a_response(purge, tmp_path, monkeypatch):
     engine = SqliteEngine(Path(tmp_path / FILE), GatewaySettings())
-    monkeypatch.setattr(fakes, "SqliteEngine", lambda *_arguments: engine)
+    monkeypatch.setattr(fakes, "MemoryEngine", lambda *_arguments: engine)
     gateway = fakes.Gateway()
     PurgeWatcher(gateway.jobs, engine, gateway.clock).start()
     sent = msgspec.json.encode({"source": "class A {}", "tenant": "ann"})
