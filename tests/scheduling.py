@@ -22,7 +22,7 @@ SHARED_CLUSTERS = ("shared", "three_peers", "busy")
 SHARED_GROUPS = ("main", "host", "browser", *SHARED_CLUSTERS)
 """Groups of several modules. Tests that look at the whole host or change it must not run side by side."""
 
-ORDER = (*SHARED_GROUPS, "releases", "integration", "engine", "simulation")
+ORDER = (*SHARED_GROUPS, "forgeries", "releases", "integration", "engine", "simulation")
 """Groups and folders that start first."""
 
 INSTALLATION_FOLDERS = frozenset({"hosts", "containers", "kubernetes"})
@@ -141,6 +141,8 @@ def _find_group(item: pytest.Item) -> str:
     if item.config.option.markexpr == "quick" and item.get_closest_marker("main_path"):
         return "main"  # the first one prepares the JDK for all, and no other process waits for that
     folder = _find_folder(item)
+    if item.path.stem == "test_forgeries":
+        return "forgeries"  # a long module, whose runners are its own
     if folder == "hostile" or item.path.stem in HOST_MODULES:
         return "host"
     if folder == "browser":
