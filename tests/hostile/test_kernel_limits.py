@@ -7,8 +7,9 @@ from collections.abc import Callable
 from pathlib import Path
 
 from cluster.limits import MIB
-from cluster.wire.jobs import Program, Source, Verdict
-from tests.support.java_driver import JavaDriver, main_class
+from cluster.wire.jobs import Verdict
+from tests.support.holds import Hold
+from tests.support.java_driver import JavaDriver, main_class, program
 from tests.support.waiting import eventually
 
 _BEHIND = 5
@@ -44,16 +45,15 @@ def test_each_jvm_has_its_limits_and_can_not_raise_them(java: JavaDriver) -> Non
 def test_every_thread_of_a_jvm_comes_after_the_node(java: JavaDriver) -> None:
     """Threads that a program starts have a lower priority too (W12)."""
     last = min(os.getpriority(os.PRIO_PROCESS, java.pid) + _BEHIND, _LAST)
+    hold = Hold()
     text = main_class(
-        "for (int n = 0; n < 40; n++) { var t = new Thread(() -> { try { Thread.sleep(9000); }"
-        " catch (Exception e) { } }); t.setDaemon(true); t.start(); } Thread.sleep(1500);"
+        "for (int n = 0; n < 40; n++) { var t = new Thread(() -> { try { Thread.sleep(99999); }"
+        " catch (Exception e) { } }); t.setDaemon(true); t.start(); } " + hold.statement
     )
-    job = java.submit(Program((Source("", text),)))
-
-    def runs(jvms: list[int]) -> bool:
-        return any(len(list(Path(f"/proc/{pid}/task").iterdir())) > 40 for pid in jvms)
-
-    found = {pid: _turns(pid) for pid in _until(java, runs)}
+    job = java.submit(program(text))
+    hold.wait()
+    found = eventually(lambda: {pid: _turns(pid) for pid in java.jvms()}, "the threads", retry_on=(OSError,))
+    hold.release_until(java.has_reply)
     answer = java.read()
     assert answer.id == job
     assert answer.outcome is not None
