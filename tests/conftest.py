@@ -14,12 +14,15 @@ from twisted.logger import ILogObserver, LogEvent, LogLevel, formatEvent, global
 from twisted.python.failure import Failure
 from zope.interface import implementer
 
-from tests import environment, exclusion, precompile, scheduling, skips
+from tests import environment, exclusion, overhead, scheduling, skips
 
 pytest.register_assert_rewrite("tests.support")
 settings.register_profile("default", deadline=None, derandomize=True, print_blob=True)
 settings.register_profile("explore", deadline=None, max_examples=5000, print_blob=True)
 settings.load_profile(os.environ.get("HYPOTHESIS_PROFILE", "default"))
+if settings().derandomize:
+    overhead.ignore_local_constants()
+overhead.defer_url_builders()
 
 
 def pytest_addoption(parser: pytest.Parser) -> None:
@@ -51,7 +54,7 @@ def pytest_collection(session: pytest.Session) -> Generator[None, object, object
     gc.disable()
     try:
         if hasattr(session.config, "workerinput") and session.config.option.markexpr == "quick":
-            precompile.import_share(session.config)
+            overhead.import_share(session.config)
         return (yield)
     finally:
         gc.collect()
