@@ -11,6 +11,7 @@ from tests.simulation.simulation import Simulation
 GATEWAY = 101
 
 
+@pytest.mark.exhaustive
 @pytest.mark.parametrize("cut_ms", [1000, 4000, 7000])
 def test_w9_job_is_cancelled_when_its_client_leaves_a_partitioned_gateway(cut_ms: int) -> None:
     """The gateway sends the cancellation on its old channel, which the leader closes within three seconds."""

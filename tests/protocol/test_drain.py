@@ -15,6 +15,7 @@ def list_workers(world, count):
     return {world.answers[request].result.worker for request in requests}
 
 
+@pytest.mark.exhaustive
 @pytest.mark.parametrize("seed", range(3))
 def test_drained_worker_finishes_its_job_and_takes_no_other_until_the_undo(seed):
     world, leader = settled(3, seed=seed, slots=1)
@@ -33,6 +34,7 @@ def test_drained_worker_finishes_its_job_and_takes_no_other_until_the_undo(seed)
     assert worker in list_workers(world, 4)
 
 
+@pytest.mark.exhaustive
 @pytest.mark.parametrize("seed", range(3))
 def test_drained_leader_hands_over_and_still_votes_but_runs_nothing_under_later_leaders(seed):
     world, drained = settled(3, seed=seed, slots=1)

@@ -144,6 +144,7 @@ def network():
     return Network()
 
 
+@pytest.mark.exhaustive
 @pytest.mark.parametrize("boot", [199, 200, 201], ids=["lower boot", "same boot", "higher boot"])
 def test_g9_second_worker_is_refused_with_both_addresses_and_displaces_nothing(network, boot):
     first = network.start_worker(FIRST, 200, seconds=2)
@@ -160,6 +161,7 @@ def test_g9_second_worker_is_refused_with_both_addresses_and_displaces_nothing(n
     assert FIRST in second.core.snapshot(network.clock.seconds()).health.outage
 
 
+@pytest.mark.exhaustive
 @pytest.mark.parametrize("boot", [200, 201], ids=["same boot", "higher boot"])
 def test_g9_of_two_workers_that_start_together_one_works_and_the_other_is_refused(network, boot):
     twins = [network.start_worker(FIRST, 200, seconds=0), network.start_worker(SECOND, boot, seconds=5)]
@@ -170,6 +172,7 @@ def test_g9_of_two_workers_that_start_together_one_works_and_the_other_is_refuse
     assert network.duplicates_in_status()
 
 
+@pytest.mark.exhaustive
 def test_g9_restarted_leader_does_not_admit_the_second_worker(network):
     first = network.start_worker(FIRST, 200)
     second = network.start_worker(SECOND, 201, seconds=2)

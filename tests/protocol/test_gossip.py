@@ -175,6 +175,7 @@ def test_g6_a_reply_is_one_datagram_however_far_behind_the_other_is() -> None:
     assert 50 < len(message.entries) < 250
 
 
+@pytest.mark.exhaustive
 @pytest.mark.parametrize("count", range(980, 1_240, 20))
 def test_g6_answers_to_probes_take_no_entrys_turn_in_the_rounds(count: int) -> None:
     """All entries take turns even if 4 datagrams answer a probe between two rounds of 12 datagrams."""
@@ -515,6 +516,7 @@ def test_g5_node_publishes_its_jdks_and_as_many_libraries_as_fit() -> None:
     assert own.libraries == names[:8]
 
 
+@pytest.mark.exhaustive
 @pytest.mark.parametrize("rows", [500, 1_300, 1_900])
 def test_g6_large_table_is_sent_in_independent_datagrams_of_bounded_total_size(rows: int) -> None:
     membership = member(1, (2,), boot=1_790_000_000)

@@ -16,6 +16,7 @@ def wait_for_other_leader(world, leader, seconds):
     return world.run_until(lambda: world.settled() and world.leader() != leader, seconds)
 
 
+@pytest.mark.exhaustive
 @pytest.mark.parametrize("peers", [2, 3, 5])
 def test_l8_drained_leader_hands_over_at_once_and_does_not_return_when_undrained(peers):
     world, leader = settled(peers)
@@ -64,6 +65,7 @@ def test_l8_drained_leader_does_not_resign_for_an_ineligible_follower():
     assert keeps_leader(world, 2)
 
 
+@pytest.mark.exhaustive
 def test_l8_failed_handovers_are_repeated_with_backoff():
     """The only undrained peer reaches nobody but the leader, so it can't be elected."""
     world, leader = settled(5)

@@ -55,6 +55,7 @@ def test_g8_a_healthy_cluster_reports_its_slots_and_tolerated_failures(peers, sl
     assert health.tolerated_failures == failures
 
 
+@pytest.mark.exhaustive
 @pytest.mark.parametrize("cause", [Cause.DISK, Cause.JDK])
 def test_g8_a_damaged_worker_gets_no_jobs_until_it_recovers(cause):
     world = start_world()
@@ -95,6 +96,7 @@ def test_g8_the_only_worker_with_a_jdk_keeps_its_slots_on_a_full_disk():
     assert read_health(world).nodes[damaged].usable_slots == 1
 
 
+@pytest.mark.exhaustive
 def test_g8_a_refusal_names_the_disk_that_prevents_an_election():
     world = start_world()
     damaged = list_followers(world)[0]
@@ -107,6 +109,7 @@ def test_g8_a_refusal_names_the_disk_that_prevents_an_election():
     assert read_health(world).condition is Condition.UNAVAILABLE
 
 
+@pytest.mark.exhaustive
 def test_g8_a_refusal_names_the_peers_that_may_not_vote():
     world = start_world()
     for peer in (2, 3):
@@ -118,6 +121,7 @@ def test_g8_a_refusal_names_the_peers_that_may_not_vote():
     assert "(nodes 2, 3: no_vote: it may not vote yet, as its state file is new)" in run_job(world).message
 
 
+@pytest.mark.exhaustive
 def test_g8_a_refusal_names_the_leader_that_the_gateway_does_not_reach():
     world = start_world()
     leader = world.leader()
@@ -125,6 +129,7 @@ def test_g8_a_refusal_names_the_leader_that_the_gateway_does_not_reach():
     assert f"this gateway is not connected to leader {leader}: " in run_job(world).message
 
 
+@pytest.mark.exhaustive
 def test_g8_a_refusal_names_why_no_worker_has_slots():
     world = start_world()
     for peer in world.peers:
@@ -136,6 +141,7 @@ def test_g8_a_refusal_names_why_no_worker_has_slots():
     assert read_health(world).outage == "no node has a usable slot (nodes 1, 2, 3: no memory)"
 
 
+@pytest.mark.exhaustive
 @pytest.mark.parametrize("direction", ["to the leader", "from the leader", "both"])
 @pytest.mark.parametrize("role", ["peer", "worker"])
 def test_g8_a_broken_link_to_the_leader_is_named_and_forgotten_after_its_repair(role, direction):
@@ -181,6 +187,7 @@ def test_g8_a_crashed_worker_is_listed_until_its_retention_ends(monkeypatch):
     assert read_health(world).condition is Condition.HEALTHY
 
 
+@pytest.mark.exhaustive
 def test_g8_a_stopped_worker_does_not_degrade_the_cluster_but_a_stopped_peer_does():
     world = start_world()
     join_worker(world)

@@ -40,6 +40,7 @@ def test_g8_a_lost_database_host_degrades_the_cluster_until_it_returns():
     assert read_health(world).tolerated_failures == 1
 
 
+@pytest.mark.exhaustive
 @pytest.mark.parametrize(
     "damage",
     [World.crash, World.stop, lambda world, node: world.feed(node, FaultChanged(Cause.STORE, "it fails"))],
@@ -62,6 +63,7 @@ def test_g8_a_single_gateway_counts_only_beside_a_replicated_database():
     assert read_health(world).tolerated_failures == 0
 
 
+@pytest.mark.exhaustive
 def test_g8_both_gateways_report_that_they_hold_the_address_together():
     world = start_world()
     set_holders(world, *world.gateways)
@@ -77,6 +79,7 @@ def test_g8_both_gateways_report_that_they_hold_the_address_together():
     assert read_health(world, 1).condition is Condition.HEALTHY
 
 
+@pytest.mark.exhaustive
 def test_g8_a_crashed_holder_of_the_address_is_no_duplicate():
     world = start_world()
     survivor, crashed = world.gateways

@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+import pytest
+
 from cluster.core import events as ev
 from cluster.core.health.faults import TROUBLE_MAX
 from cluster.ids import NodeId
@@ -16,6 +18,7 @@ def get_published_fault(world: World, node: NodeId, seen_by: NodeId) -> str:
     return metadata.trouble
 
 
+@pytest.mark.exhaustive
 def test_leader_with_a_host_fault_keeps_leading_and_publishes_the_fault() -> None:
     world = World(3)
     assert world.run_until(lambda: world.leader() is not None, 5.0)
@@ -37,6 +40,7 @@ def test_leader_with_a_host_fault_keeps_leading_and_publishes_the_fault() -> Non
     assert world.leader() == leader
 
 
+@pytest.mark.exhaustive
 def test_node_publishes_its_host_fault_before_its_startup_progress() -> None:
     """G5: the text travels where old nodes expect what a host lacks."""
     world = World(3)
@@ -58,6 +62,7 @@ def test_node_publishes_its_host_fault_before_its_startup_progress() -> None:
         assert get_published_fault(world, node, gateway) == fault
 
 
+@pytest.mark.exhaustive
 def test_job_that_no_worker_can_start_expires_at_its_deadline() -> None:
     """W10: every worker hands the job back, again and again, for as long as its client waits."""
     world = World(3)
@@ -83,6 +88,7 @@ def test_job_that_no_worker_can_start_expires_at_its_deadline() -> None:
     assert len(started_on) < 3 * 20 * world.now, "no worker is asked again at once"
 
 
+@pytest.mark.exhaustive
 def test_job_that_one_worker_cannot_start_runs_on_another() -> None:
     world = World(3)
     assert world.run_until(lambda: world.leader() is not None, 5.0)

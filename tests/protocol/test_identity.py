@@ -70,6 +70,7 @@ def test_n1_nodes_that_do_not_vote_are_never_counted() -> None:
     assert voter_set.is_quorum([NodeId(1), NodeId(3)])
 
 
+@pytest.mark.exhaustive
 def test_n1_gossip_changes_neither_the_voters_nor_the_quorum() -> None:
     """Three of five voters have failed, and gossip tells of four more peers: two of five are no quorum."""
     world, _leader = settled(5)
@@ -258,6 +259,7 @@ def test_n4_a_broken_disk_is_tried_again_and_the_voter_comes_back() -> None:
     assert world.core(NodeId(1)).snapshot(world.now).storage_ok
 
 
+@pytest.mark.exhaustive
 def test_a_broken_disk_is_logged_once_when_it_fails_and_once_when_it_recovers():
     world = World(3)
     world.disks[NodeId(1)].failing = True
@@ -286,6 +288,7 @@ def test_n5_a_new_cluster_waits_for_every_configured_voter() -> None:
     assert world.run_until(world.settled, 5)
 
 
+@pytest.mark.exhaustive
 def test_n5_a_voter_that_lost_its_disk_observes_and_then_comes_back_by_itself() -> None:
     world = World(3)
     assert world.run_until(world.settled, 5)
@@ -301,6 +304,7 @@ def test_n5_a_voter_that_lost_its_disk_observes_and_then_comes_back_by_itself() 
     assert world.disks[lost].record.accepted >= 1
 
 
+@pytest.mark.exhaustive
 def test_n5_voter_with_a_lost_disk_counts_for_no_quorum() -> None:
     """Two of three voters are needed; one of the two left has forgotten everything: nobody leads (M6)."""
     world = World(3)

@@ -51,6 +51,7 @@ def build_world_with_far_epoch() -> World:
     return world
 
 
+@pytest.mark.exhaustive
 @pytest.mark.parametrize("above", [1, MAX_EPOCH_JUMP // 2, MAX_EPOCH_JUMP - 1, MAX_EPOCH_JUMP, HUGE])
 def test_n6_an_accepted_epoch_of_any_size_shuts_no_gateway_out(above: int) -> None:
     """The leader raises its own epoch in steps that all of its followers still accept."""
@@ -73,6 +74,7 @@ def test_n6_longest_resend_period_causes_no_gap_in_far_reports(profile: str) -> 
     assert 3 * timing.resend_max_s * (1 + JITTER) <= GAP_SHARE * timing.rejoin_s
 
 
+@pytest.mark.exhaustive
 def test_n6_a_voter_that_is_far_ahead_is_reached_in_steps() -> None:
     """The voter's record holds a bad number; it announces that again and again, and follows in the end."""
     world, _ = settled(3)
@@ -86,6 +88,7 @@ def test_n6_a_voter_that_is_far_ahead_is_reached_in_steps() -> None:
     assert is_served(world)
 
 
+@pytest.mark.exhaustive
 @pytest.mark.parametrize("ahead", [2**40, 2**50, 2**60])
 def test_n6_l5_a_record_that_is_out_of_reach_disturbs_nobody(ahead: int) -> None:
     """The voter announces its epoch for ever; the others work on, and a wiped one votes again (N5)."""
@@ -149,6 +152,7 @@ def test_n6_near_epoch_restarts_that_voters_wait_for_a_far_one() -> None:
             assert is_admitted == (near or moment >= (19 if voter == 2 else 10))
 
 
+@pytest.mark.exhaustive
 def test_n5_n6_voter_with_a_lost_disk_regains_its_vote_at_a_far_epoch() -> None:
     world = build_world_with_far_epoch()
     voter = followers_of(world)[0]
@@ -161,6 +165,7 @@ def test_n5_n6_voter_with_a_lost_disk_regains_its_vote_at_a_far_epoch() -> None:
     assert world.settled()
 
 
+@pytest.mark.exhaustive
 def test_n6_new_node_follows_a_far_epoch_after_the_wait() -> None:
     world = build_world_with_far_epoch()
     gateway = world.gateways[0]
@@ -177,6 +182,7 @@ def test_n6_new_node_follows_a_far_epoch_after_the_wait() -> None:
     assert is_served(world)
 
 
+@pytest.mark.exhaustive
 def test_gateway_explains_that_it_has_accepted_a_higher_epoch_than_its_cluster() -> None:
     """The peers were set up anew and the gateway was not: its clients are told why it waits (W11)."""
     world, _ = settled(3)
@@ -193,6 +199,7 @@ def test_gateway_explains_that_it_has_accepted_a_higher_epoch_than_its_cluster()
     assert "50" in result.message
 
 
+@pytest.mark.exhaustive
 def test_n6_occasional_far_heartbeat_is_not_admitted() -> None:
     """A far heartbeat is not admitted either from a voter that has named a nearer epoch in between."""
     world, leader = settled(3)
@@ -208,6 +215,7 @@ def test_n6_occasional_far_heartbeat_is_not_admitted() -> None:
     assert epoch_of(world) == before
 
 
+@pytest.mark.exhaustive
 def test_n6_l5_resignation_of_a_far_epoch_does_not_affect_the_current_one() -> None:
     """A RESIGN concerns its own epoch only, and counts only when a voter sends it."""
     world, leader = settled(3)
@@ -233,6 +241,7 @@ def test_n6_l5_resignation_of_a_far_epoch_does_not_affect_the_current_one() -> N
     assert all(len(kept) < 10 for kept in world.core(first).consensus.follower._resigned_epochs.values())
 
 
+@pytest.mark.exhaustive
 @pytest.mark.parametrize("above", [MAX_EPOCH_JUMP - 1, MAX_EPOCH_JUMP, 3 * MAX_EPOCH_JUMP])
 def test_n6_election_ends_despite_a_high_round(above: int) -> None:
     """Rounds are kept in memory only: a restarted voter has many to catch up, and is heard meanwhile."""
@@ -251,6 +260,7 @@ def test_n6_election_ends_despite_a_high_round(above: int) -> None:
     assert world.run_until(world.has_leader, 10)
 
 
+@pytest.mark.exhaustive
 @pytest.mark.parametrize("above", [3 * MAX_EPOCH_JUMP, 1000 * MAX_EPOCH_JUMP, HUGE])
 def test_n6_majority_elects_a_leader_despite_an_unreachable_round(above: int) -> None:
     """Voters with rounds near each other finish their election between two steps towards the far one (E5)."""

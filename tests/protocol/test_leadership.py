@@ -439,6 +439,7 @@ def test_l4_a_following_voter_refuses_every_proposal_but_its_own_leaders() -> No
     assert propose(follower, THREE, 6, AFTER_STARTUP + 0.01) == [Promise(6, 77, VOTER_SET.hash)]
 
 
+@pytest.mark.exhaustive
 def test_l4_a_broken_channel_never_shortens_the_guard() -> None:
     """M4: channels are reset while the leader is alive and its lease valid: nobody else leads meanwhile."""
     for seed in range(20):
@@ -528,6 +529,7 @@ def test_l5_a_planned_hand_over_serves_within_300_ms() -> None:
     assert world.run_until(lambda: leader in world.stopped, 2)
 
 
+@pytest.mark.exhaustive
 @pytest.mark.parametrize("seed", range(5))
 def test_l5_leader_renews_its_epoch_above_a_voters_accepted_one(seed: int) -> None:
     """M7: otherwise the voter would stay LOOKING for ever; the leader leads on within milliseconds."""
@@ -594,6 +596,7 @@ def test_l5_a_voter_that_proves_a_higher_established_epoch_deposes_the_leader(cl
     assert world.run_until(world.answered(world.ask("and work goes on")), 5)
 
 
+@pytest.mark.exhaustive
 @pytest.mark.parametrize("claim", ["HELLO", "FENCED"])
 @pytest.mark.parametrize("role", ["gateway", "worker"])
 def test_l5_epoch_reported_by_a_non_voter_deposes_no_leader(role: str, claim: str) -> None:
@@ -663,6 +666,7 @@ def test_l7_silent_leader_is_replaced_after_the_follower_timeout() -> None:
     assert world.run_until(lambda: world.leader() not in {None, leader}, 1.2)
 
 
+@pytest.mark.exhaustive
 def test_l7_failure_in_gossip_ends_following_but_not_the_guard() -> None:
     """The timeouts are so long here that gossip notices first; that is a hint, like a broken channel."""
     timing = TimingSettings(lease_s=3.0, guard_s=3.3, follower_timeout_s=6.0)
@@ -681,6 +685,7 @@ def test_l7_failure_in_gossip_ends_following_but_not_the_guard() -> None:
         assert promised >= acknowledged + timing.guard_s
 
 
+@pytest.mark.exhaustive
 def test_l7_a_follower_cut_only_from_the_leader_deposes_nobody() -> None:
     """The follower claims nothing, disturbs nobody, and follows again when the link is back."""
     world = World(5)
@@ -718,6 +723,7 @@ def test_l7_without_a_quorum_nobody_leads_and_clients_are_told_so() -> None:
     assert isinstance(world.answers[request].result, JobResult)
 
 
+@pytest.mark.exhaustive
 def test_two_leaders_in_a_row_die_and_every_client_gets_one_answer() -> None:
     world = World(5)
     assert world.run_until(world.settled, 5)

@@ -21,11 +21,13 @@ def unreached(world):
     return {node: fault.detail for node, fault in faults if fault.cause is Cause.UNREACHED}
 
 
+@pytest.mark.exhaustive
 @pytest.mark.parametrize("seed", range(len(link_sweep.SCENARIOS)))
 def test_i15_i16_service_returns_and_leadership_settles_with_a_broken_link(seed):
     assert link_sweep.run_seed(seed) == ""
 
 
+@pytest.mark.exhaustive
 def test_l9_status_names_the_broken_link_after_the_handover_until_it_heals():
     world, leader = settled(3)
     world.cut_datagrams.add((leader, world.gateways[0]))
@@ -39,6 +41,7 @@ def test_l9_status_names_the_broken_link_after_the_handover_until_it_heals():
     assert unreached(world) == {}
 
 
+@pytest.mark.exhaustive
 def test_l9_follower_that_the_gateway_does_not_reach_is_named_and_not_elected():
     world, leader = settled(3)
     low, high = followers_of(world)
@@ -51,6 +54,7 @@ def test_l9_follower_that_the_gateway_does_not_reach_is_named_and_not_elected():
     assert leader_of(world) == low
 
 
+@pytest.mark.exhaustive
 @pytest.mark.parametrize("down_s", [1.6, 4.0])
 def test_l9_peer_that_is_down_when_a_check_starts_is_no_broken_link(down_s):
     world, _ = settled(3)
@@ -63,6 +67,7 @@ def test_l9_peer_that_is_down_when_a_check_starts_is_no_broken_link(down_s):
     assert not [text for _, _, text in world.logs if "does not reach" in text]
 
 
+@pytest.mark.exhaustive
 def test_l8_drained_peer_leads_until_the_link_of_the_only_other_peer_stops_flapping():
     world, flapping = settled(3)
     for follower in followers_of(world):
@@ -88,6 +93,7 @@ def test_l9_silent_leader_is_checked_only_if_its_channel_survives_that(features,
     assert CheckLink(followers_of(world)[0]) in effects
 
 
+@pytest.mark.exhaustive
 def test_i16_link_that_heals_during_the_handover_causes_one_election(monkeypatch):
     world, leader = settled(3)
     world.cut_datagrams.add((leader, world.gateways[0]))

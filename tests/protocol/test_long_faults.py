@@ -19,6 +19,7 @@ from tests.simulation.simulation import Simulation
 GATEWAY = 101
 
 
+@pytest.mark.exhaustive
 def test_w11_without_a_quorum_each_client_learns_why_after_ten_seconds_and_none_before(
     monkeypatch: pytest.MonkeyPatch,
 ) -> None:
@@ -51,6 +52,7 @@ def test_w11_without_a_quorum_each_client_learns_why_after_ten_seconds_and_none_
         assert outcome.verdict is Verdict.OK
 
 
+@pytest.mark.exhaustive
 @pytest.mark.parametrize("again", ["", "wiped again", "cut off as it regains"])
 def test_n5_a_voter_that_regained_its_vote_is_counted_in_the_next_election(again: str) -> None:
     """The leader dies then, and two of three voters are left: no new epoch without this voter's promise."""

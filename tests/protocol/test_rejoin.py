@@ -172,6 +172,7 @@ def test_n5_n1_only_voters_with_the_same_list_prove_a_new_cluster(voters: str) -
     assert durable_state.record.may_vote == (voters == VOTERS.hash)
 
 
+@pytest.mark.exhaustive
 @pytest.mark.parametrize("seed", range(1, 6))
 def test_m6_isolated_voter_with_a_lost_disk_promises_no_epoch_twice(seed: int) -> None:
     """N5: node 2 promises epoch 2 to node 3 and loses its disk while node 5 still has its lease of epoch 1.

@@ -58,6 +58,7 @@ def test_m1_a_leader_without_lease_that_promises_another_has_resigned() -> None:
     assert world.run_until(world.settled, 4)
 
 
+@pytest.mark.exhaustive
 @pytest.mark.parametrize("cut_s", [0.65, 0.76, 0.9, 1.1])
 def test_m1_cut_off_leader_and_its_successor_never_act_at_once(cut_s: float) -> None:
     """`World` checks I6 at each event, and that no node promises another an epoch while it leads."""
@@ -98,6 +99,7 @@ def test_m3_a_restarted_candidate_promises_itself_nothing_inside_its_guard() -> 
     assert world.run_until(world.has_leader, 2)
 
 
+@pytest.mark.exhaustive
 @pytest.mark.parametrize("silent_s", [0.32, 0.36, 0.4])
 def test_m4_a_broken_channel_shortens_no_guard(silent_s: float) -> None:
     """A live leader's datagrams are lost for a while and its channels break.
@@ -140,6 +142,7 @@ def test_m5_two_voter_lists_elect_no_two_leaders_of_one_epoch() -> None:
     assert Promise(1, 7, hash_of(world)) in list_sent_by(world, one), "of its own list it promises at once"
 
 
+@pytest.mark.exhaustive
 def test_m6_a_wiped_voter_promises_no_epoch_twice() -> None:
     """Node 3 leads epoch 1 with {3, 2}; 2 loses its disk; {1, 2} must not make another leader of epoch 1."""
     world = World(3)
@@ -185,6 +188,7 @@ def test_m8_a_resignation_voids_the_heartbeat_that_it_overtook() -> None:
     assert follower.on_heartbeat(THREE, Boot(1), Heartbeat(6, 3, TIMING.lease_s), 10.3) != ()
 
 
+@pytest.mark.exhaustive
 @pytest.mark.parametrize("seed", range(3))
 def test_m9_vote_is_withdrawn_when_its_candidate_dies(seed: int) -> None:
     """The leader is killed, and the best candidate 200 ms later."""
@@ -258,6 +262,7 @@ def _has_collected_reports(world: World, leader: NodeId) -> bool:
     return scheduler is not None and not scheduler.snapshot().awaits_hellos
 
 
+@pytest.mark.exhaustive
 def test_m13_channels_that_break_alone_lose_no_worker() -> None:
     """Channels are reset, but no node dies: 467 jobs of 200 seeds once ended as `worker_lost`."""
     resets = tuple(Reset(600 + 90 * i, (1 + i % 2, 3)) for i in range(20))
@@ -271,6 +276,7 @@ def test_m13_channels_that_break_alone_lose_no_worker() -> None:
     assert all(isinstance(result, JobResult) and result.verdict is Verdict.OK for result in results)
 
 
+@pytest.mark.exhaustive
 def test_m13_short_absence_of_a_worker_counts_as_no_loss() -> None:
     cut = Cut(1000, 1500, ((1, 3), (3, 1)))
     requests = tuple(ScheduledRequest(700 + 50 * i, 101, 900) for i in range(6))

@@ -28,6 +28,7 @@ from tests.support.world import World
 TIMING = TimingSettings()
 
 
+@pytest.mark.exhaustive
 def test_s30_a_pair_that_can_not_hear_each_other_causes_no_churn() -> None:
     """Cloudflare 2020-11-02: two nodes cut from each other, both heard by the rest."""
     world, _leader = settled(3)
@@ -38,6 +39,7 @@ def test_s30_a_pair_that_can_not_hear_each_other_causes_no_churn() -> None:
     assert keeps_leader(world, 6), "one that hears nobody deposes nobody"
 
 
+@pytest.mark.exhaustive
 def test_s30_only_node_that_hears_a_quorum_becomes_the_leader() -> None:
     """Omni-Paxos' quorum-loss case: four of five hear only the fifth."""
     world, leader = settled(5)
@@ -59,6 +61,7 @@ def test_s30_in_a_chain_the_middle_leads_and_stays() -> None:
     assert keeps_leader(world, 4)
 
 
+@pytest.mark.exhaustive
 def test_s31_a_follower_cut_only_from_the_leader_deposes_nobody_and_claims_nothing() -> None:
     """Etcd 8129."""
     world, leader = settled(5)
@@ -72,6 +75,7 @@ def test_s31_a_follower_cut_only_from_the_leader_deposes_nobody_and_claims_nothi
     assert serves_requests(world, "one")
 
 
+@pytest.mark.exhaustive
 def test_s32_paused_leader_with_a_stalled_disk_does_not_act() -> None:
     """Etcd 13527: the check for a quorum hung behind the disk, and two leaders were visible."""
     world, leader = settled(5)
@@ -98,6 +102,7 @@ def test_s33_paused_leader_does_not_act_on_its_expired_lease(pause: float) -> No
     assert world.run_until(world.answered(*requests), 8)
 
 
+@pytest.mark.exhaustive
 def test_s34_a_flapping_best_node_does_not_take_the_lead_back_and_forth() -> None:
     """Etcd 13665, 9241, 14893: leadership went to and fro for hours."""
     world, leader = settled(5)
@@ -119,6 +124,7 @@ def test_s34_a_flapping_best_node_does_not_take_the_lead_back_and_forth() -> Non
     assert epoch_of(world) <= epoch + 1
 
 
+@pytest.mark.exhaustive
 def test_s35_node_that_receives_nothing_raises_no_epoch() -> None:
     """old-raft-rs 27: such a node raised terms for ever."""
     world, leader = settled(5)

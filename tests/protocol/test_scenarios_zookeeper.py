@@ -83,6 +83,7 @@ def test_s01_vote_in_a_higher_round_goes_to_the_best_known_candidate() -> None:
     assert election.vote == ME
 
 
+@pytest.mark.exhaustive
 def test_s02_the_order_of_votes_is_total_so_five_nodes_agree_in_one_round() -> None:
     """ZOOKEEPER-1419: ids were compared when only half of the order tied; five nodes never agreed."""
     for fences in itertools.islice(itertools.permutations((0, 1, 1, 2, 2)), 0, 120, 29):
@@ -110,6 +111,7 @@ def test_s03_reports_of_a_leader_do_not_end_the_election() -> None:
     assert not any(isinstance(step, ElectionDecided) for step in steps)
 
 
+@pytest.mark.exhaustive
 @pytest.mark.parametrize("seed", range(3))
 def test_s04_a_joiner_never_leads_while_a_majority_follows_another(seed: int) -> None:
     """ZOOKEEPER-975: the election ended as soon as all had been heard, and the joiner led."""
@@ -136,6 +138,7 @@ def test_s05_stale_notifications_neither_lower_the_round_nor_elect_a_leader() ->
     assert election.round == 20
 
 
+@pytest.mark.exhaustive
 @pytest.mark.parametrize("again", range(5))
 def test_s06_any_follower_restarted_at_any_time_joins_within_a_second(again: int) -> None:
     """ZOOKEEPER-1732, 1805, 1818: members told different rounds of one leader, and nobody could join."""
@@ -341,6 +344,7 @@ def test_s19_leader_whose_disk_fails_resigns_and_reports_it() -> None:
     assert not world.core(leader).consensus.election.is_eligible()
 
 
+@pytest.mark.exhaustive
 def test_s20_many_jobs_to_report_cause_no_second_election() -> None:
     """ZOOKEEPER-87, 1521, 1697: a large state sent at joining exceeded the limits of normal operation."""
     world, leader = settled(3, slots=60)
@@ -362,6 +366,7 @@ def test_s21_a_stored_result_outlives_the_leader_that_ordered_it() -> None:
     assert sum(world.runs.values()) <= 3 + 1, "only what ran on the dead leader's own slots may run again"
 
 
+@pytest.mark.exhaustive
 def test_s22_wall_clock_affects_only_the_next_boot(monkeypatch: pytest.MonkeyPatch) -> None:
     """ZOOKEEPER-1366. Two followers' clocks are set back and forth; the followers restart each time (N3)."""
     hours = {1: (1, -2, -2, 5), 2: (-3, 4, -1, -1)}

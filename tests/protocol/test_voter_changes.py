@@ -82,6 +82,7 @@ class ChangingWorld(World):
         return self.core(node or self.gateways[0]).snapshot(self.now)
 
 
+@pytest.mark.exhaustive
 def test_r5_a_dead_peer_is_replaced_without_an_election():
     world = ChangingWorld(3)
     world.crash(1)
@@ -96,6 +97,7 @@ def test_r5_a_dead_peer_is_replaced_without_an_election():
     assert world.run_until(world.settled, 5)
 
 
+@pytest.mark.exhaustive
 @pytest.mark.parametrize("changes", [0, 1, 2])
 def test_r5_the_failure_of_a_dead_peers_replacement_costs_no_majority_after_any_step(changes):
     world = ChangingWorld(3)
@@ -116,6 +118,7 @@ def test_r5_the_failure_of_a_dead_peers_replacement_costs_no_majority_after_any_
     assert world.leader() == 3
 
 
+@pytest.mark.exhaustive
 def test_r2_a_peer_that_missed_the_stamp_completes_a_majority_once_it_knows_the_new_peer():
     world = ChangingWorld(3)
     world.crash(1)
@@ -129,6 +132,7 @@ def test_r2_a_peer_that_missed_the_stamp_completes_a_majority_once_it_knows_the_
     assert world.run_until(world.has_leader, 5)
 
 
+@pytest.mark.exhaustive
 def test_r5_the_leader_is_replaced_with_one_election():
     world = ChangingWorld(3)
     assert world.leader() == 3
@@ -138,6 +142,7 @@ def test_r5_the_leader_is_replaced_with_one_election():
     assert len(world.led) == 2
 
 
+@pytest.mark.exhaustive
 def test_r5_a_cluster_grows_from_one_peer_to_five_and_shrinks_to_another_one():
     world = ChangingWorld(1)
     for peers in ((1, 2, 3), (1, 2, 3, 4, 5), (2,)):
@@ -163,6 +168,7 @@ def test_r1_a_request_for_the_present_voters_stamps_no_record():
     assert all(disk.record.voter_list is None for disk in world.disks.values())
 
 
+@pytest.mark.exhaustive
 def test_r1_a_peer_is_not_added_while_a_gateway_does_not_know_it():
     world = ChangingWorld(3)
     gateway = world.gateways[0]
@@ -196,6 +202,7 @@ def test_r2_a_voter_of_an_earlier_release_that_missed_the_stamp_counts_for_no_to
     assert health.tolerated_failures == 0
 
 
+@pytest.mark.exhaustive
 def test_r2_a_peer_that_missed_two_changes_takes_the_list_and_votes_again():
     world = ChangingWorld(3)
     world.set_voters(None)
@@ -209,6 +216,7 @@ def test_r2_a_peer_that_missed_two_changes_takes_the_list_and_votes_again():
     assert world.run_until(world.settled, 5)
 
 
+@pytest.mark.exhaustive
 def test_r3_removed_peers_with_a_majority_of_the_first_list_elect_no_leader():
     world = ChangingWorld(3)
     world.set_voters(None)
@@ -243,6 +251,7 @@ def test_r6_a_removed_peer_acknowledges_but_gives_no_lease():
     assert world.leader() is None
 
 
+@pytest.mark.exhaustive
 def test_r7_a_peer_with_a_lost_disk_stores_vote_and_list_in_one_write():
     world = ChangingWorld(3)
     world.change_peers((2, 3, 4))

@@ -29,6 +29,7 @@ def p99(world, names):
     return sorted(world.latencies[name] for name in names)[len(names) * 99 // 100]
 
 
+@pytest.mark.exhaustive
 def test_w17_one_starved_worker_of_three_changes_no_verdict_and_then_no_latency():
     healthy = DegradedWorkers(followers=2)
     expected = healthy.load("short", 25, 20)
@@ -70,6 +71,7 @@ def test_w17_worker_that_passes_probes_is_ejected_for_a_far_higher_failure_rate(
     assert {result.verdict for result in world.results.values()} == {Verdict.OK}
 
 
+@pytest.mark.exhaustive
 @pytest.mark.parametrize(
     "failure", [build_host_fault(HostFault.STARVED, "starved"), JobResult(Verdict.INTERNAL_ERROR, "error")]
 )
@@ -157,6 +159,7 @@ def test_w17_programs_that_fail_everywhere_eject_nobody():
     assert not any("is ejected" in line for line in world.summary)
 
 
+@pytest.mark.exhaustive
 def test_w17_ten_minutes_of_mixed_jobs_on_healthy_workers_eject_nobody():
     world = DegradedWorkers()
     rng = random.Random(1)

@@ -6,6 +6,7 @@ import heapq
 
 import attrs
 import msgspec
+import pytest
 
 from cluster.config import CacheSettings, GatewaySettings, WorkSettings
 from cluster.core.events import RequestArrived
@@ -94,6 +95,7 @@ def test_flood_of_one_tenant_does_not_raise_the_latency_of_others() -> None:
     assert max(beside.done.values()) > 500 * RUN_S / WORKERS, "the flood itself waited its time"
 
 
+@pytest.mark.exhaustive
 def test_accepted_jobs_keep_their_latency_under_tenfold_overload() -> None:
     patience = 2.0
     full_speed = WORKERS / RUN_S

@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+import pytest
+
 from cluster.ids import NodeId, State, Status
 from tests.support.world import World
 
@@ -38,6 +40,7 @@ def test_worker_in_nobodys_member_list_is_given_jobs() -> None:
     assert count_runs_at(world, NEW) == 1
 
 
+@pytest.mark.exhaustive
 def test_joined_worker_neither_votes_nor_changes_the_quorum() -> None:
     world = make_grown_cluster(4, NodeId(50), NodeId(51), NodeId(52), NodeId(53))
     for node in (NodeId(50), NodeId(53)):
@@ -62,6 +65,7 @@ def test_next_leader_finds_a_joined_worker_and_its_job_runs_once() -> None:
     assert world.run_until(world.settled, 5.0), "the worker follows the next leader"
 
 
+@pytest.mark.exhaustive
 def test_dead_workers_jobs_move_and_the_cluster_forgets_it() -> None:
     world = make_grown_cluster(6)
     requests = [world.ask(f"sleep 1 {number}") for number in range(3)]

@@ -169,6 +169,7 @@ def test_third_loss_with_a_leader_ends_the_job() -> None:
     assert verdicts == [Verdict.WORKER_LOST]
 
 
+@pytest.mark.exhaustive
 def test_poison_job_that_also_kills_its_leaders_is_given_up() -> None:
     world = World(5, seed=11, slots=2)
     assert world.run_until(world.settled, 20)
@@ -194,6 +195,7 @@ def test_poison_job_that_also_kills_its_leaders_is_given_up() -> None:
 # --- which workers a new leader waits for (W7) -------------------------------------------------------
 
 
+@pytest.mark.exhaustive
 @pytest.mark.parametrize("seed", range(4))
 def test_w7_worker_that_is_merely_suspected_is_waited_for(seed: int) -> None:
     """The worker stood still for two seconds, and its leader died meanwhile: its job is not run again."""

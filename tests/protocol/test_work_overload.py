@@ -35,6 +35,7 @@ def test_w17_failures_of_a_throttled_tenant_cause_no_probes():
     assert world.count("probes") == probes
 
 
+@pytest.mark.exhaustive
 def test_w16_programs_that_fail_everywhere_among_many_others_soon_get_no_retries():
     world = DegradedWorkers()
     for _ in range(100):
@@ -43,6 +44,7 @@ def test_w16_programs_that_fail_everywhere_among_many_others_soon_get_no_retries
     assert world.count("retried") < 15
 
 
+@pytest.mark.exhaustive
 @pytest.mark.parametrize("bad_workers", [(1,), (1, 2, 3)])
 def test_w16_retries_around_bad_workers_are_not_throttled(bad_workers):
     world = DegradedWorkers(slots=16, ejected_percent_max=0)
@@ -98,6 +100,7 @@ def test_w16_the_only_worker_retries_again_once_it_completes_jobs():
     assert world.results[name].verdict is Verdict.OK
 
 
+@pytest.mark.exhaustive
 def test_w16_a_throttled_tenant_recovers_while_another_tenant_breaks_every_streak():
     world = DegradedWorkers(ejected_percent_max=0)
     throttle(world)

@@ -256,6 +256,7 @@ def test_w13_progress_of_an_unknown_dispatch_is_dropped() -> None:
 # --- all together ------------------------------------------------------------------------------------
 
 
+@pytest.mark.exhaustive
 @pytest.mark.parametrize("first", range(0, 20, 5))
 def test_w13_progress_is_monotonic_and_precedes_the_response_under_random_faults(first: int) -> None:
     told = 0

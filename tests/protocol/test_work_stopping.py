@@ -30,6 +30,7 @@ def verdicts(world: World, *requests: int) -> list[Verdict]:
     return [result.verdict for result in results if isinstance(result, JobResult)]
 
 
+@pytest.mark.exhaustive
 @pytest.mark.parametrize("seed", range(5))
 def test_w10_stopping_worker_finishes_its_job_and_takes_no_new_one(seed: int) -> None:
     world = make_serving_cluster(seed)
@@ -45,6 +46,7 @@ def test_w10_stopping_worker_finishes_its_job_and_takes_no_new_one(seed: int) ->
     assert world.run_until(lambda: worker in world.stopped, 2.0), "with nothing left it goes"
 
 
+@pytest.mark.exhaustive
 @pytest.mark.parametrize("seed", range(5))
 def test_w10_leader_hands_over_within_300_ms_and_jobs_run_on(seed: int) -> None:
     world = make_serving_cluster(seed, peers=5)
@@ -63,6 +65,7 @@ def test_w10_leader_hands_over_within_300_ms_and_jobs_run_on(seed: int) -> None:
     assert leader in world.stopped
 
 
+@pytest.mark.exhaustive
 @pytest.mark.parametrize("seed", range(5))
 def test_w10_leader_that_still_runs_a_job_from_before_finishes_it(seed: int) -> None:
     world = make_serving_cluster(seed, peers=5)
@@ -97,6 +100,7 @@ def test_w10_stopping_gateway_serves_waiting_requests_and_refuses_new_ones() -> 
     assert world.run_until(lambda: one in world.stopped, 1.0)
 
 
+@pytest.mark.exhaustive
 @pytest.mark.parametrize("seed", range(3))
 def test_w10_rolling_restart_loses_nothing(seed: int) -> None:
     world = make_serving_cluster(seed, peers=5)
@@ -111,6 +115,7 @@ def test_w10_rolling_restart_loses_nothing(seed: int) -> None:
     assert verdicts(world, *requests) == [Verdict.OK] * len(requests)
 
 
+@pytest.mark.exhaustive
 def test_w10_job_that_outlives_the_drain_is_handed_back_and_runs_elsewhere() -> None:
     world = make_serving_cluster(2)
     request = world.ask("sleep 25 long")

@@ -80,6 +80,7 @@ def find_last_nonce(steps: Effects) -> int:
     return frames(steps, Ping)[-1].nonce
 
 
+@pytest.mark.exhaustive
 def test_w14_new_leader_gets_all_jobs_at_the_rate_that_it_reads() -> None:
     client_requests = gateway()
     for number in range(9):
@@ -94,6 +95,7 @@ def test_w14_new_leader_gets_all_jobs_at_the_rate_that_it_reads() -> None:
     assert seen == list(range(9)), "the oldest first"
 
 
+@pytest.mark.exhaustive
 def test_w14_small_jobs_go_at_once_and_share_their_pings() -> None:
     client_requests = gateway()
     client_requests.on_welcome(CHANNEL, LEADER, EPOCH, 0.0)
@@ -107,6 +109,7 @@ def test_w14_small_jobs_go_at_once_and_share_their_pings() -> None:
     client_requests.validate()
 
 
+@pytest.mark.exhaustive
 def test_w14_job_overtakes_the_unsent_jobs_of_another_tenant() -> None:
     client_requests = gateway()
     client_requests.on_welcome(CHANNEL, LEADER, EPOCH, 0.0)

@@ -25,6 +25,7 @@ def test_each_difference_from_the_last_release_is_explained(step):
         pytest.fail("\n".join(report), pytrace=False)
 
 
+@pytest.mark.exhaustive
 def test_cases_have_distinct_names_and_each_row_applies_to_one():
     names = [case.name for case in list_cases(LAST, TODAY)]
     assert len(set(names)) == len(names)

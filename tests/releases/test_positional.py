@@ -39,6 +39,7 @@ def list_misassigned(struct, parameters):
             yield parameters[count - 1]
 
 
+@pytest.mark.exhaustive
 @pytest.mark.parametrize("version", RELEASES)
 def test_the_positional_parameters_of_a_release_keep_their_meaning(version, today):
     released = read_recorded_signatures(version)

@@ -4,6 +4,8 @@ import json
 import subprocess
 import sys
 
+import pytest
+
 from cluster.assessment.published.version import encode_version
 from tests.support.exercise_world import build_version
 from tests.support.releases import RELEASES, source_of
@@ -16,6 +18,7 @@ print(json.dumps([loaded.statement, [file.name for file in loaded.files]]))
 """
 
 
+@pytest.mark.exhaustive
 def test_a_gateway_of_0_4_0_skips_the_attachments():
     content = encode_version(build_version("![Plan](plan.png)"))
     tree = source_of(RELEASES["0.4.0"])

@@ -65,6 +65,7 @@ def test_the_last_release_has_a_recorded_store():
     assert LAST in DECODERS
 
 
+@pytest.mark.exhaustive
 @pytest.mark.parametrize("version", DECODERS)
 def test_each_field_of_a_stored_exercise_has_the_value_that_its_release_read(version):
     with contextlib.closing(sqlite3.connect(":memory:")) as database:

@@ -43,6 +43,7 @@ def read_link_seeds() -> list[int]:
     return [int(line.split()[0]) for line in lines if line and not line.startswith("#")]
 
 
+@pytest.mark.exhaustive
 @pytest.mark.parametrize("seed", read_link_seeds())
 def test_seed_of_broken_links_violates_no_invariant(seed: int) -> None:
     assert link_sweep.run_seed(seed) == ""

@@ -20,6 +20,7 @@ SLOW_WORKER = 11
 """Seeds, by their faults. The slow worker fails no job."""
 
 
+@pytest.mark.exhaustive
 def test_i17_degraded_hosts_change_no_result():
     probes = Counter()
     for seed in (STARVED_DIALOGUE, FULL_DISK, SLOW_WORKER):

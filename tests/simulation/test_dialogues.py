@@ -23,6 +23,7 @@ def generate_canary_schedule(seed):
     return dialogues.mix(Chance(seed), generate(seed, peers=3), share=1.0)
 
 
+@pytest.mark.exhaustive
 def test_i13_dialogues_survive_faults():
     probes = Counter()
     for seed in SEEDS:

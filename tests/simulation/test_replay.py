@@ -19,6 +19,7 @@ def replay(monkeypatch: pytest.MonkeyPatch, *words: str) -> int:
     return cli.main()
 
 
+@pytest.mark.exhaustive
 def test_replay_prints_and_shrinks_the_violation_of_a_canary(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch, capsys: pytest.CaptureFixture[str]
 ) -> None:

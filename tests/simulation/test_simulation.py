@@ -83,6 +83,7 @@ def test_a_schedule_survives_json() -> None:
         assert load(dump(generate(seed))) == generate(seed)
 
 
+@pytest.mark.exhaustive
 def test_a_seed_has_the_same_trace_under_another_hash_seed() -> None:
     """Fresh processes are compared: nothing may depend on the order of a set of strings."""
     command = [sys.executable, "-m", "tests.simulation", "traces", "--seeds", "1"]
@@ -193,6 +194,7 @@ print(*filter(None, (getattr(sys.modules[name], "__file__", None) for name in na
 """
 
 
+@pytest.mark.exhaustive
 def test_the_hash_of_the_sources_covers_every_file_that_a_run_loads() -> None:
     """Otherwise an old compiled copy, and old parts of a sweep, would be used for code that has changed."""
     command = [sys.executable, "-c", LOADED]
@@ -257,6 +259,7 @@ def test_only_a_bad_disk_refuses_a_write(monkeypatch: pytest.MonkeyPatch) -> Non
         disk.start(1000)
 
 
+@pytest.mark.exhaustive
 def test_a_node_with_a_bad_disk_retries_its_start_as_its_systemd_unit_does() -> None:
     faults = (Crash(1000, 1, 100), BadDisk(1050, 2500, 1, "full"))
     schedule = Schedule(seed=1, peers=3, faults=faults)
@@ -267,11 +270,13 @@ def test_a_node_with_a_bad_disk_retries_its_start_as_its_systemd_unit_does() -> 
     assert f"\nRestartSec={RESTART_NS // SECOND}\n" in unit
 
 
+@pytest.mark.exhaustive
 def test_a_bad_disk_is_bad_for_as_long_as_the_last_fault_says() -> None:
     faults = (BadDisk(1000, 500, 1, "full"), BadDisk(1200, 5000, 1, "error"), Crash(2000, 1, 100))
     assert run(Schedule(seed=1, peers=3, faults=faults)).probes["start put off by a bad disk"] >= 2
 
 
+@pytest.mark.exhaustive
 def test_a_few_schedules_are_long_and_lose_one_disk_at_most() -> None:
     """With more lost disks a majority of votes might be missing (N5)."""
     long = [schedule for seed in range(1000) if (schedule := generate(seed)).chaos_ms == LONG_MS]
@@ -301,6 +306,7 @@ def test_the_response_watch_detects_early_refusals_and_late_responses() -> None:
             check(result, waited)
 
 
+@pytest.mark.exhaustive
 def test_a_schedule_without_a_violation_is_not_shrunk() -> None:
     """Shrinking would leave nothing of the schedule."""
     with pytest.raises(ValueError, match="nothing to shrink"):
@@ -364,6 +370,7 @@ def test_a_failing_schedule_is_shrunk_to_what_it_needs() -> None:
     assert small.seed == whole.seed
 
 
+@pytest.mark.exhaustive
 @pytest.mark.parametrize("seed", range(10))
 def test_gossip_keeps_its_invariants_while_members_join_and_leave(seed: int) -> None:
     """I12, G2, G3: `python -m tests.simulation gossip` for more."""
@@ -379,6 +386,7 @@ def test_a_stale_mutation_counts_as_missed(monkeypatch: pytest.MonkeyPatch) -> N
     assert "TypeError" in found.violation
 
 
+@pytest.mark.exhaustive
 def test_the_page_of_mutations_lists_each_as_found() -> None:
     """After adding a mutation, run `canaries --table docs/internals/benchmarks/canaries.md`."""
     kept = msgspec.json.decode((ROOT / "docs/internals/benchmarks/canaries.json").read_bytes())
@@ -416,12 +424,14 @@ def test_the_gossip_watch_detects_a_falling_heartbeat_and_a_dead_node_shown_aliv
     watch.check(1, shown(3, Status.UNKNOWN), 9 * SECOND)
 
 
+@pytest.mark.exhaustive
 @pytest.mark.parametrize("seed", range(8))
 def test_a_gateway_that_returns_at_its_absence_timeout_gets_each_result(seed: int) -> None:
     """The gateway sends its jobs again to workers that are just stopping them (W5, W9)."""
     assert absence_sweep.run_seed(seed) == ""
 
 
+@pytest.mark.exhaustive
 @pytest.mark.parametrize("seed", range(2))
 def test_jobs_of_a_dead_gateway_are_taken_over_and_run_once(seed: int) -> None:
     """W1, W8, W9."""
@@ -449,27 +459,14 @@ SHOWN_EARLY = (
 )
 
 
-SHOWN_LATER = frozenset(
-    {
-        "fsync after the rename",
-        "acts without lease",
-        "a leader's features ignored",
-        "a worker's JDKs ignored",
-        "one worker's jobs hold up all",
-    }
-)
-"""Mutations of `SHOWN_EARLY` that take more than five seeds, or long ones."""
-
-
-@pytest.mark.parametrize(
-    "name",
-    [pytest.param(name, marks=[pytest.mark.exhaustive] * (name in SHOWN_LATER)) for name in SHOWN_EARLY],
-)
+@pytest.mark.exhaustive
+@pytest.mark.parametrize("name", SHOWN_EARLY)
 def test_a_mutation_is_noticed(name: str) -> None:
     """Only mutations that show early are tested here; `python -m tests.simulation canaries` tests all."""
     assert search_canary(name, 60).seeds, CANARIES[name].breaks
 
 
+@pytest.mark.exhaustive
 def test_a_compiled_copy_is_used_only_for_the_same_sources_and_equal_traces(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:

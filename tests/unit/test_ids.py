@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
@@ -10,6 +11,7 @@ from cluster.ids import NodeId, voters_hash
 VOTERS = st.lists(st.integers(0, 2**31 - 1).map(NodeId), min_size=1, max_size=9, unique=True)
 
 
+@pytest.mark.exhaustive
 @given(VOTERS, st.randoms())
 def test_the_order_of_voters_does_not_matter(voters: list[NodeId], rng: st.DataObject) -> None:
     shuffled = list(voters)
@@ -17,6 +19,7 @@ def test_the_order_of_voters_does_not_matter(voters: list[NodeId], rng: st.DataO
     assert voters_hash("c", shuffled) == voters_hash("c", voters)
 
 
+@pytest.mark.exhaustive
 @given(VOTERS, VOTERS)
 def test_another_list_has_another_hash(one: list[NodeId], other: list[NodeId]) -> None:
     assert (voters_hash("c", one) == voters_hash("c", other)) == (set(one) == set(other))

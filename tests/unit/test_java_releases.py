@@ -44,6 +44,7 @@ SYMBOLS = {
 }
 
 
+@pytest.mark.exhaustive
 @pytest.mark.parametrize("programs", [SYNTAX, SYMBOLS], ids=["syntax", "symbols"])
 def test_javacs_errors_name_the_release(programs, tmp_path):
     home = newest_by_release(list_standard_homes()).get(17)

@@ -30,6 +30,7 @@ def _lines(text: bytes) -> list[bytes]:
     return [line.rstrip() for line in text.rstrip().split(b"\n")]
 
 
+@pytest.mark.exhaustive
 @given(TEXTS, TEXTS)
 def test_an_output_is_right_as_the_mode_defines_it(expected: bytes, output: bytes) -> None:
     same = {
@@ -47,6 +48,7 @@ def test_an_output_is_right_as_the_mode_defines_it(expected: bytes, output: byte
             assert found.isprintable()
 
 
+@pytest.mark.exhaustive
 @given(NUMBERS, NUMBERS, TOLERANCES, TOLERANCES)
 def test_a_number_is_right_within_one_of_the_tolerances(
     expected: str, output: str, relative: float, absolute: float

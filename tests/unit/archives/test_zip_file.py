@@ -41,6 +41,7 @@ def test_corrupt_data_fails_only_its_member(method):
     assert good.read(MIB) == b"b"
 
 
+@pytest.mark.exhaustive
 @pytest.mark.parametrize("method", METHODS[1:])
 def test_understated_size_is_refused_without_decompressing_the_rest(method, request):
     (member,) = list_zip(with_record(zip_bytes({"a": bytes(16 * MIB)}, method), size=100), 1)

@@ -95,6 +95,7 @@ main(["node", "--config", sys.argv[1]])
 """The `node` command with a stand-in for the node itself; in a process of its own, as it runs the reactor."""
 
 
+@pytest.mark.exhaustive
 @pytest.mark.parametrize(
     ("ending", "status", "said"),
     [

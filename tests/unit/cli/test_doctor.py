@@ -49,6 +49,7 @@ def read_statuses(result):
     return {row[1]: row[0] for row in rows}
 
 
+@pytest.mark.exhaustive
 def test_a_usable_host_passes_every_check_and_no_cluster_is_made(tmp_path, free_ports):
     result = run_doctor(tmp_path)
     assert result.exit_code == 0, result.output

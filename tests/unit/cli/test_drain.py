@@ -53,6 +53,7 @@ def test_the_only_peer_needs_force_and_goes_on_leading(cluster, drain):
     assert "no other peer can take over" in drain("1", "--force").stdout
 
 
+@pytest.mark.exhaustive
 @pytest.mark.parametrize(
     ("node", "status", "message"),
     [
@@ -79,6 +80,7 @@ def test_a_remote_cluster_needs_the_authority():
     assert "--authority" in invoke("drain", "1", "--gateway", URL).stderr
 
 
+@pytest.mark.exhaustive
 @pytest.mark.parametrize(("passphrase", "status"), [("right", 0), ("wrong", 78), ("", 78)])
 def test_an_encrypted_key_needs_its_passphrase(cluster, drain, tmp_path, monkeypatch, passphrase, status):
     write_key(tmp_path, b"right")

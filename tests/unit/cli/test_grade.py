@@ -123,7 +123,8 @@ def test_mistakes_are_one_line_each(url: str, course: Path) -> None:
         assert (ran.exit_code, told in ran.stderr) == (status, True), ran.output
 
 
-@pytest.mark.parametrize("system", [pytest.param("darwin", marks=pytest.mark.exhaustive), "win32"])
+@pytest.mark.exhaustive
+@pytest.mark.parametrize("system", ["darwin", "win32"])
 def test_it_needs_nothing_that_only_linux_has(url: str, course: Path, system: str) -> None:
     (course / "command.py").write_text(COMMAND)
     done = subprocess.run(
@@ -159,6 +160,7 @@ react(lambda *arguments: ensureDeferred(main(*arguments)), sys.argv[1:])
 """
 
 
+@pytest.mark.exhaustive
 def test_the_client_for_twisted_grades_too(url: str, course: Path) -> None:
     command = [sys.executable, "-c", ON_TWISTED, url, str(course / "bank"), str(course / "class")]
     done = subprocess.run(command, cwd=ROOT, capture_output=True, text=True, check=False)

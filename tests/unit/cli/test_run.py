@@ -234,6 +234,7 @@ def test_run_reports_a_second_attempt_that_prints_less(gateway, program, monkeyp
     assert (ran.stdout, "its output differs" in ran.stderr) == ("1231", True)
 
 
+@pytest.mark.exhaustive
 def test_run_keeps_the_order_of_stdout_and_stderr_in_a_pipe_and_marks_cached_times(
     gateway, program, monkeypatch
 ):

@@ -238,6 +238,7 @@ def test_the_log_of_a_node_that_hangs_is_read_from_its_file(tmp_path, monkeypatc
     assert invoke("logs", "1", "--follow", "--directory", str(tmp_path / "c")).exit_code == 75
 
 
+@pytest.mark.exhaustive
 def test_status_fits_80_columns_and_names_the_libraries_once(
     gateway: str, monkeypatch: pytest.MonkeyPatch
 ) -> None:

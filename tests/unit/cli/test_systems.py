@@ -44,6 +44,7 @@ def test_help_lists_all_commands_on_every_system(monkeypatch: pytest.MonkeyPatch
     assert [name for name in listed if f"\n  {name} " not in shown] == []
 
 
+@pytest.mark.exhaustive
 def test_client_commands_import_no_node_modules() -> None:
     """The parts of a node import modules that only Linux has."""
     statement = "import sys, cluster.cli.run, cluster.cli.status, cluster.client; print(*sys.modules)"

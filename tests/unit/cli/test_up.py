@@ -30,6 +30,7 @@ def test_an_invalid_setting_is_a_usage_error(text: str, tmp_path: Path) -> None:
     assert not (tmp_path / "c").exists()
 
 
+@pytest.mark.exhaustive
 def test_a_new_cluster_keeps_the_java_that_it_was_made_with(ports, dead_port, tmp_path):
     cluster = LocalCluster(tmp_path / "c")
 
@@ -59,6 +60,7 @@ def test_missing_libraries_are_reported_with_the_install_command(
     assert "apt-get update; apt-get install -y --no-install-recommends junit5 libassertj-core" in ran.stdout
 
 
+@pytest.mark.exhaustive
 def test_a_distribution_without_junit_packages_gets_a_download_command(ports, tmp_path, monkeypatch):
     monkeypatch.setattr(host_packages, "this_release", lambda: {"ID": "fedora"})
     up = ("up", *ports, "--peers", "1")

@@ -32,6 +32,7 @@ def serve():
         yield start
 
 
+@pytest.mark.exhaustive
 @pytest.mark.parametrize(("status", "cause"), [(404, "update the gateway"), (426, "forward WebSockets")])
 def test_run_in_a_terminal_falls_back_where_there_is_no_web_socket(serve, tmp_path, status, cause):
     url, requests = serve(response(status, "{}"), events(("verdict", FINISHED)))

@@ -146,6 +146,7 @@ def test_grading_does_not_wait_for_a_gateway_that_is_down():
         attempts.fail(Unreachable(attempts.url, "refused"))
 
 
+@pytest.mark.exhaustive
 def test_the_connect_timeout_limits_neither_upload_nor_response(monkeypatch):
     monkeypatch.setattr(transport, "CONNECT_S", 0.1)
 
@@ -217,6 +218,7 @@ react(main)
 """
 
 
+@pytest.mark.exhaustive
 def test_both_clients_work_through_a_proxy(serve, tmp_path):
     url, requests = serve(*[BAD_GATEWAY, OK[:-5], OK] * 2, OK, OK)
     proxy = url.replace("//", "//ann:p%40ss@")

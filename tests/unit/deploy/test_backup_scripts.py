@@ -13,6 +13,8 @@ from cluster.exercises.store.exercises import read_key
 from cluster.gateway.store.backup import back_up, restore
 from cluster.gateway.store.sqlite import SqliteEngine
 
+pytestmark = pytest.mark.exhaustive
+
 RECEIVE = Path(__file__).resolve().parents[3] / "roles/backup/files/receive-backup"
 DATA = b"a backup"
 CHECKSUM = hashlib.sha256(DATA).hexdigest()

@@ -21,6 +21,8 @@ import yaml
 
 from boxes.download import DEBIAN_IMAGES, locate_debian_image
 
+pytestmark = pytest.mark.exhaustive
+
 ROOT = Path(__file__).resolve().parents[3]
 KEY = "ssh-ed25519 AAAA a key: of #the test"
 DISK = bytes(510) + b"\x55\xaa" + bytes(3 << 20) + b"the last sector".ljust(512)
@@ -346,7 +348,6 @@ def test_vagrant_up_reports_a_failure_once_for_all_machines(tmp_path, mirror, va
     assert [*(tmp_path / "home" / "boxes").iterdir(), *(tmp_path / "home" / "tmp").iterdir()] == []
 
 
-@pytest.mark.exhaustive
 def test_missing_ansible_is_reported_before_any_download(mirror, vagrant):
     path = [each for each in os.get_exec_path() if not shutil.which("ansible-playbook", path=each)]
     if not shutil.which("vagrant", path=os.pathsep.join(path)):
@@ -361,7 +362,6 @@ WRONG_FORMAT = "Wrong image format specified for box"
 UNBOOTABLE = {"provider": "libvirt", "format": "none"}
 
 
-@pytest.mark.exhaustive
 @pytest.mark.parametrize(("metadata", "used"), [({}, True), ({"architecture": "s390x"}, False)])
 def test_a_box_from_the_registry_is_still_used(tmp_path, mirror, vagrant, metadata, used):
     box = tmp_path / "home" / "boxes" / "cloud-image-VAGRANTSLASH-debian-12"
@@ -375,7 +375,6 @@ def test_a_box_from_the_registry_is_still_used(tmp_path, mirror, vagrant, metada
     assert mirror.requests == ([] if used else [SUMS])
 
 
-@pytest.mark.exhaustive
 @pytest.mark.parametrize("intact", [True, False])
 def test_an_own_box_is_verified_and_used(mirror, vagrant, intact):
     box = mirror.files["/own.box"] = pack(json.dumps(UNBOOTABLE).encode(), "metadata.json")

@@ -56,6 +56,7 @@ def flat(tasks: list[dict[str, Any]]) -> Iterator[dict[str, Any]]:
             yield task
 
 
+@pytest.mark.exhaustive
 @pytest.mark.parametrize("role", ROLES, ids=lambda role: role.name)
 def test_a_rehearsal_reads_nothing_that_no_command_has_said(role: Path) -> None:
     """Under `--check` a command is skipped, so there is no output of it that a task could compare."""
@@ -83,6 +84,7 @@ def test_no_backreference_is_escaped_twice(role: Path) -> None:
         assert [value for value in values if r"\\1" in value] == [], file.name
 
 
+@pytest.mark.exhaustive
 @pytest.mark.parametrize("role", ROLES, ids=lambda role: role.name)
 def test_a_preview_lists_deleted_paths_without_their_contents(role: Path) -> None:
     for file in (role / "tasks").glob("*.yml"):
@@ -152,6 +154,7 @@ def test_an_earlier_release_gets_no_section_that_it_lacks() -> None:
     assert fitted(document, source_of()) == expected
 
 
+@pytest.mark.exhaustive
 def test_an_earlier_release_gets_what_it_knows_and_mistakes_stay() -> None:
     document = {"node": 1, "java": {"compiler_warmup_rounds": 3, "home": "/j"}, "work": {"slotz": 1}}
     old = fitted(document, source_of())
@@ -171,6 +174,7 @@ NODE = {
 }
 
 
+@pytest.mark.exhaustive
 def test_a_misspelt_setting_is_a_problem():
     (problem,) = validate(NODE | {"work": {"slotz": 5}}, FITTED.parents[3])["problems"]
     assert "slotz" in problem
@@ -180,6 +184,7 @@ def test_a_misspelt_limit_is_reported_although_nodes_accept_it():
     assert validate(NODE | {"limits": {"wal_s": 5, "cpu_s": 5}}, FITTED.parents[3])["ignored"] == ["wal_s"]
 
 
+@pytest.mark.exhaustive
 @pytest.mark.parametrize(
     ("installed", "differs"),
     [({"profile": "slow"}, True), ({"timing": {"heartbeat_s": 0.1}, "limits": {"wall_s": 3}}, False)],

@@ -8,7 +8,7 @@ from pathlib import Path
 import pytest
 
 ROOT = Path(__file__).resolve().parents[3]
-pytestmark = pytest.mark.skipif(not shutil.which("ruby"), reason="needs ruby")
+pytestmark = [pytest.mark.exhaustive, pytest.mark.skipif(not shutil.which("ruby"), reason="needs ruby")]
 
 STAND_IN = """
 class Settings

@@ -8,6 +8,7 @@ from cluster.gateway.cluster_view import view_of
 from tests.support.world import World
 
 
+@pytest.mark.exhaustive
 @pytest.mark.parametrize(
     ("gateway_host", "follower_hosts", "own_cores", "cores"),
     [

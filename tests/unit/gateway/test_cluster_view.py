@@ -65,6 +65,7 @@ def test_a_node_shows_the_present_step_of_its_start_whatever_it_published_before
     assert shown("making an image") == (both, f"this host can't run programs: {both}")
 
 
+@pytest.mark.exhaustive
 @pytest.mark.parametrize("leads", [False, True])
 def test_a_node_that_is_stopped_is_shown_so_until_it_starts_again(*, leads: bool) -> None:
     """W10: a follower stops at once, before its next round of gossip; a leader resigns and is LOOKING."""
@@ -92,6 +93,7 @@ def test_a_node_that_is_stopped_is_shown_so_until_it_starts_again(*, leads: bool
         assert f"Server {node} " not in text
 
 
+@pytest.mark.exhaustive
 def test_a_new_cluster_gains_its_votes_and_a_peer_with_a_new_disk_lacks_one_for_a_while() -> None:
     world = World(3, new=True)
 

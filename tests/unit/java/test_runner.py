@@ -85,6 +85,7 @@ def test_a_node_that_starts_without_threads_is_tried_again_until_a_person_is_nee
     assert entered == [1]
 
 
+@pytest.mark.exhaustive
 def test_each_step_of_a_start_is_reported_and_a_second_attempt_from_its_beginning(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch, logged_failures: LoggedFailures
 ) -> None:
@@ -274,6 +275,7 @@ def test_c5_only_jobs_of_one_known_tenant_share_classes(work, first, second, hit
     assert work.java._own.classes.hits == hits
 
 
+@pytest.mark.exhaustive
 def test_a_runner_starts_again_when_the_user_cache_was_removed(tmp_path, monkeypatch, logged_failures):
     host, capacities, starts = Host(), [], []
     removed = [True, False]

@@ -286,6 +286,7 @@ def test_a_node_that_ended_before_the_first_look_is_told(starting: Starting) -> 
         starting.cluster.wait_until_serving(started=(0, 1))
 
 
+@pytest.mark.exhaustive
 def test_a_started_node_is_waited_for_until_it_serves(starting: Starting) -> None:
     starting.peer = [
         ("", "silent"),

@@ -42,6 +42,7 @@ def test_what_is_missing_is_said(monkeypatch: pytest.MonkeyPatch) -> None:
     assert namespaces.missing() == "nft not on the PATH"
 
 
+@pytest.mark.exhaustive
 @pytest.mark.skipif(bool(namespaces.missing()), reason="needs root, ip and nft")
 def test_a_cut_is_one_way_and_silent_and_heals() -> None:
     with namespaces.namespaces((0, 1)) as network:

@@ -64,6 +64,7 @@ def _running(directory: Path, layout: Layout, *, by_old_release: bool = False) -
     return cluster
 
 
+@pytest.mark.exhaustive
 @pytest.mark.parametrize("by_old_release", [False, True])
 @pytest.mark.parametrize(
     ("setting", "nodes"),

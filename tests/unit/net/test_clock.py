@@ -6,6 +6,8 @@ import subprocess
 import sys
 import time
 
+import pytest
+
 from twisted.internet.task import Clock
 
 from cluster.net import clock as reactor
@@ -31,6 +33,7 @@ print("timers run by the node's clock")
 """
 
 
+@pytest.mark.exhaustive
 def test_the_reactors_timers_run_by_the_nodes_clock() -> None:
     """Run the reactor in a process of its own, with a wall clock that is days ahead."""
     done = subprocess.run(

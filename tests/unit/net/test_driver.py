@@ -206,6 +206,7 @@ def test_n4_all_dependent_effects_precede_the_events_that_they_cause(world: Worl
     assert world.core.asked == ["start", caused, ev.Persisted(1)]
 
 
+@pytest.mark.exhaustive
 def test_n4_dependent_effects_are_dropped_after_a_failed_write(
     world: World, logged_failures: LoggedFailures
 ) -> None:
@@ -233,6 +234,7 @@ def test_a_synchronous_write_is_handled(world: World) -> None:
     assert world.core.asked == ["start", ev.Persisted(1)]
 
 
+@pytest.mark.exhaustive
 def test_an_effect_that_raises_is_logged_and_the_others_are_performed(
     world: World, logged_failures: LoggedFailures
 ) -> None:
@@ -249,6 +251,7 @@ def test_an_effect_that_raises_is_logged_and_the_others_are_performed(
     assert len(logged_failures.take(Broken)) == 1
 
 
+@pytest.mark.exhaustive
 def test_a_run_that_can_not_be_started_is_finished(world: World, logged_failures: LoggedFailures) -> None:
     def broken() -> None:
         raise Broken
@@ -263,6 +266,7 @@ def test_a_run_that_can_not_be_started_is_finished(world: World, logged_failures
     logged_failures.take(Broken)
 
 
+@pytest.mark.exhaustive
 def test_a_core_that_raises_at_each_tick_is_asked_again_and_does_not_spin(
     world: World, logged_failures: LoggedFailures
 ) -> None:
@@ -278,6 +282,7 @@ def test_a_core_that_raises_at_each_tick_is_asked_again_and_does_not_spin(
     assert len(world.clock.getDelayedCalls()) == 1
 
 
+@pytest.mark.exhaustive
 def test_an_event_that_raises_does_not_postpone_the_deadline(
     world: World, logged_failures: LoggedFailures
 ) -> None:

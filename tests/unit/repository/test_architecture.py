@@ -28,6 +28,7 @@ def _name(file: Path) -> str:
     return ".".join(file.relative_to(ROOT).with_suffix("").parts).removesuffix(".__init__")
 
 
+@pytest.mark.exhaustive
 @pytest.mark.parametrize("package", ["cluster.core", "cluster.wire"])
 def test_the_pure_floors_load_no_framework(package: str) -> None:
     floor = ROOT / package.replace(".", "/")
@@ -41,6 +42,7 @@ def test_the_command_line_leaves_the_choice_of_the_reactor_to_the_node() -> None
     assert "twisted.internet.reactor" not in _loaded("import cluster.cli")
 
 
+@pytest.mark.exhaustive
 def test_a_node_imports_the_parts_of_its_role_alone() -> None:
     loaded = _loaded("from cluster.net import reactor; reactor.install(); import cluster.node_process")
     assert {"cluster.core.node", "cluster.gateway.routes.app"} < loaded
@@ -49,6 +51,7 @@ def test_a_node_imports_the_parts_of_its_role_alone() -> None:
     )
 
 
+@pytest.mark.exhaustive
 def test_a_gateway_without_exercises_loads_nothing_of_teaching() -> None:
     loaded = _loaded(
         "from cluster.net import reactor; reactor.install()\n"

@@ -19,6 +19,8 @@ from tests.documentation.figures import readme_with_figures
 from tests.documentation.reference import DOCS, PAGES, STATIC, metrics_page
 from tests.support.repository import text_files
 
+pytestmark = pytest.mark.exhaustive
+
 ROOT = DOCS.parent
 PAGES_ALL = sorted([*DOCS.rglob("*.md"), ROOT / "README.md", ROOT / "CONTRIBUTING.md"])
 _LINK = re.compile(r"!?\[[^\]]*\]\(([^)\s]+)\)|<img[^>]* src=\"([^\"]+)\"")

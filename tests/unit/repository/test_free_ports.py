@@ -7,7 +7,11 @@ import subprocess
 import sys
 from pathlib import Path
 
+import pytest
+
 from cluster.local.cluster import HTTP_PORT
+
+pytestmark = pytest.mark.exhaustive
 
 
 def _choose_http_port():

@@ -19,6 +19,8 @@ import pytest
 from frontend import bundle, npmrc, packages
 from frontend.packages import BuildError, Package
 
+pytestmark = pytest.mark.exhaustive
+
 
 def tarball(files):
     buffer = io.BytesIO()

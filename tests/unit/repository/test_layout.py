@@ -38,6 +38,7 @@ def test_each_form_of_import_is_detected(source: str) -> None:
     assert list(_imported_test_modules(source))
 
 
+@pytest.mark.exhaustive
 def test_no_test_module_is_imported() -> None:
     imports = [
         f"{file.relative_to(ROOT)}: {name}"

@@ -26,6 +26,7 @@ def _lowest_python() -> str:
     return f"{bound.version}.0"
 
 
+@pytest.mark.exhaustive
 def test_what_is_installed_takes_the_oldest_python() -> None:
     lowest = _lowest_python()
     needs = {
@@ -118,6 +119,7 @@ def _resolve(lines: list[str], environment: dict[str, str]) -> set[str]:
     return {name for name, _ in seen}
 
 
+@pytest.mark.exhaustive
 @pytest.mark.parametrize("platform", [LINUX, INTEL_MAC])
 def test_build_wheels_omits_no_package_that_an_older_python_on_the_hosts_needs(host_installation, platform):
     """pip evaluates markers for the controller, also with `--python-version`."""

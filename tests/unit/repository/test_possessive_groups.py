@@ -2,6 +2,8 @@
 
 import re
 
+import pytest
+
 from tests.support.repository import ROOT
 
 POSSESSIVE_END = re.compile(r"(?<![\\(])\)(?:[*+?]|\{[\w,{}]+\})\+")
@@ -28,6 +30,7 @@ def test_a_possessive_group_is_unsafe_unless_it_is_atomic():
     assert not list_unsafe_groups("(?>a(?:b)[(])*+")
 
 
+@pytest.mark.exhaustive
 def test_all_possessive_groups_of_the_source_are_atomic():
     for path in (ROOT / "cluster").rglob("*.py"):
         assert list_unsafe_groups(path.read_text(encoding="utf-8")) == [], path

@@ -15,6 +15,8 @@ import yaml
 from cluster.java.host import libraries, packages
 from cluster.java.sandbox import apparmor
 
+pytestmark = pytest.mark.exhaustive
+
 ROOT = Path(__file__).parents[3]
 PREPARE = ROOT / "scripts" / "prepare"
 RELEASES = {

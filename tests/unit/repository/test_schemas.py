@@ -110,6 +110,7 @@ def list_schemas():
     return schemas
 
 
+@pytest.mark.exhaustive
 def test_no_schema_has_an_unsafe_union():
     schemas = list_schemas()
     assert [name for name, kind in schemas.items() if is_unsafe(kind)] == []

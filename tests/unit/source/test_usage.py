@@ -28,6 +28,7 @@ def test_roots_are_part_of_the_result():
     assert SourceIndex(SOURCES).find_used(roots=["unused", "tax"]) == ["unused", "tax"]
 
 
+@pytest.mark.exhaustive
 @pytest.mark.timeout(20)
 def test_a_long_chain_is_searched_in_linear_time():
     """A search that tests all remaining sources in each round would take minutes here."""

@@ -16,6 +16,7 @@ def framed(*bodies: bytes) -> bytes:
     return b"".join(encode_length_prefix(body) + body for body in bodies)
 
 
+@pytest.mark.exhaustive
 @given(st.lists(st.binary(max_size=50), max_size=8), st.integers(1, 30))
 def test_frames_are_decoded_whole_and_in_order_from_any_chunks(bodies: list[bytes], step: int) -> None:
     stream = framed(*bodies)

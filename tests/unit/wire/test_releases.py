@@ -91,6 +91,7 @@ def run_in_release(version: str, script: str, stdin: str = "") -> list[str]:
     return done.stdout.splitlines()
 
 
+@pytest.mark.exhaustive
 @pytest.mark.parametrize("version", RELEASES)
 def test_this_release_reads_each_message_of_an_earlier_one(version: str) -> None:
     lines = run_in_release(version, WRITES)

@@ -31,6 +31,7 @@ gossips = st.builds(
 )
 
 
+@pytest.mark.exhaustive
 @given(gossips)
 def test_g6_rows_survive_the_round_trip(message: Gossip) -> None:
     assert decode_datagram(encode_datagram(message)) == message
@@ -74,6 +75,7 @@ def test_x3_impossible_rows_are_refused(numbers: tuple[int, ...]) -> None:
         decode_datagram(encode(r.PackedGossip(numbers)))
 
 
+@pytest.mark.exhaustive
 @given(st.lists(entries, max_size=100), entries, st.integers(1, 10_000))
 def test_g6_the_parts_of_a_split_table_fit_and_have_all_rows(
     table: list[GossipEntry], own: GossipEntry, interval: int

@@ -51,6 +51,7 @@ def test_a_python_validator_gets_the_formats_arguments(build):
     assert "ValueError" in validator.validate(TEST, b"x").message
 
 
+@pytest.mark.exhaustive
 @pytest.mark.skipif(not shutil.which("c++"), reason="needs a C++ compiler")
 def test_a_cpp_validator_is_compiled(build):
     validator = build({"v.cc": CPP})
@@ -59,6 +60,7 @@ def test_a_cpp_validator_is_compiled(build):
         build({"v.cc": "nonsense"})
 
 
+@pytest.mark.exhaustive
 @pytest.mark.parametrize(
     ("convention", "script", "verdict", "share"),
     [
@@ -92,6 +94,7 @@ sys.exit(42)
         assert build({"v.py": source}).validate(TEST, b"") == Validation("ok")
 
 
+@pytest.mark.exhaustive
 @pytest.mark.parametrize(
     "code", ["import time; time.sleep(60)", "bytearray(3 << 30)", "print('x' * (9 << 20))"]
 )

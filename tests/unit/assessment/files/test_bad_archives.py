@@ -92,6 +92,7 @@ def test_corrupt_package_member_is_a_configuration_error(tmp_path):
         list_files(tmp_path / "a.zip")["Bank.java"].read()
 
 
+@pytest.mark.exhaustive
 @pytest.mark.parametrize("count", [5, 20])
 @pytest.mark.parametrize("name", ["A{}.java", "{}/onlinetext.html"])
 def test_oversized_sources_are_refused_before_parsing(tmp_path, monkeypatch, name, count):
@@ -102,6 +103,7 @@ def test_oversized_sources_are_refused_before_parsing(tmp_path, monkeypatch, nam
         contents_of(tree_of(tmp_path / "a.zip"))
 
 
+@pytest.mark.exhaustive
 def test_identical_copies_of_a_source_count_once(tmp_path):
     files = {f"v{number}/Bank.java": BANK.ljust(2_000_000) for number in range(5)}
     (tmp_path / "a.zip").write_bytes(zip_bytes(files, zipfile.ZIP_DEFLATED))

@@ -1,6 +1,7 @@
 """The exports keep their released columns, and agree on each of them."""
 
 import msgspec
+import pytest
 
 from cluster.api.gradebook import Gradebook
 from cluster.assessment.gradebook.grade_tables import tabulate_students
@@ -8,6 +9,7 @@ from tests.support.gradebook_world import GradebookWorld
 from tests.support.two_courses import ClassList
 
 
+@pytest.mark.exhaustive
 def test_page_and_command_have_their_released_columns_with_equal_values():
     world = GradebookWorld()
     world.solve(world.first, "v2=3")

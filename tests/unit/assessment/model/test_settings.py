@@ -69,6 +69,7 @@ def test_yaml_aliases_of_a_long_text_are_bounded():
         read_settings(f"title: &a {'x' * 40_000}\nhidden: [{'*a, ' * 1000}]".encode())
 
 
+@pytest.mark.exhaustive
 def test_yaml_merge_keys_within_the_limit_are_resolved():
     text = "tests:\n- &a {stdin: 1.10, points: 2}\n" + "- {<<: *a, name: b}\n" * 1000
     last = read_settings(text.encode()).tests[-1]

@@ -16,6 +16,7 @@ def test_an_empty_submission_may_time_out_only_if_no_provided_code_is_in_doubt(g
         grade({"Audit.java": "class Audit { }"})
 
 
+@pytest.mark.exhaustive
 @pytest.mark.parametrize(
     ("change", "message"),
     [

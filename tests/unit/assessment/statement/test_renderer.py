@@ -91,6 +91,7 @@ def test_a_part_that_cannot_be_shown_gets_a_warning(markdown, words):
     assert words in warning
 
 
+@pytest.mark.exhaustive
 def test_all_tables_together_have_a_limited_number_of_cells():
     table = "|a" * 200 + "|\n" + "|-" * 200 + "|\n" + "x\n" * 69 + "\n"
     assert not render_statement(table, {}).warnings

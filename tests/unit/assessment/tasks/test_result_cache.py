@@ -43,6 +43,7 @@ def test_an_interrupted_grading_resumes(url: str, gateway: GradingGateway, cours
     assert (first.name, gateway.ran) == ("ann", {"1": 2, "2": 2, "3": 2})
 
 
+@pytest.mark.exhaustive
 def test_two_gradings_at_once_need_two_folders(tmp_path: Path) -> None:
     """A message to delete the file would cost the answers of the other one."""
     store = Store(tmp_path / "answers")

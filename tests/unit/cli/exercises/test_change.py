@@ -74,6 +74,7 @@ def test_closing_a_course_leaves_other_students_their_attempts(teacher):
     teacher.submit(teacher.world.first, passed=2)
 
 
+@pytest.mark.exhaustive
 @pytest.mark.parametrize(
     ("options", "error"),
     [

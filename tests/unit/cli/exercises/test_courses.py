@@ -77,6 +77,7 @@ def test_deleted_course_leaves_its_exercises(teacher):
     assert (teacher.courses.list(), teacher.exercises.find("week1").students) == ((), 0)
 
 
+@pytest.mark.exhaustive
 @pytest.mark.parametrize("name", ["Java", "aaaaaaaa", "bbbbbbbb", ""])
 def test_name_or_id_of_another_course_creates_no_class_list(teacher, monkeypatch, name):
     known = (Course("a" * 32, "Java", "https://lms.test", 0, 0), Course("b" * 32, "winter", "", 0, 0))

@@ -38,6 +38,7 @@ def teacher(tmp_path, monkeypatch):
     return ListingTeacher(tmp_path, monkeypatch)
 
 
+@pytest.mark.exhaustive
 @pytest.mark.parametrize("is_old", [False, True])
 @pytest.mark.parametrize(
     ("first", "second"),
@@ -54,6 +55,7 @@ def test_student_keeps_the_link_when_the_list_changes(teacher, first, second, is
     assert teacher.run(first).links["Ida Berg"] == teacher.run(second).links["Ida Berg"]
 
 
+@pytest.mark.exhaustive
 @pytest.mark.parametrize("is_old", [False, True])
 @pytest.mark.parametrize(
     ("text", "identifier", "name"),
@@ -94,6 +96,7 @@ def test_known_id_with_another_name_needs_confirmation(teacher):
         assert teacher.run("Login,Name\nida,Eva Lund\n", *options).links == {"Eva Lund": link}
 
 
+@pytest.mark.exhaustive
 @pytest.mark.parametrize("is_old", [False, True])
 def test_script_gets_a_new_link_and_a_warning_for_a_known_name_with_a_new_id(teacher, is_old):
     link = teacher.store("ida", "Ida Berg")
@@ -110,6 +113,7 @@ def test_confirmed_student_keeps_the_link_with_a_new_id(teacher):
         assert teacher.run("Login,Name\nberg,Ida Berg\n", *options).links == {"Ida Berg": link}
 
 
+@pytest.mark.exhaustive
 @pytest.mark.parametrize(
     ("heading", "rows", "status"),
     [("ID", "71,Ida Lund\n", 0), ("Number", "71,Ida Lund\n", 78), ("ID", "71,Ida Lund\n72,Ida Berg\n", 78)],

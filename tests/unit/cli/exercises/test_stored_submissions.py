@@ -31,6 +31,7 @@ def regrade(teacher, results, *options):
     return {student.id: grade.points for student, grade in select_counted(reversed(grades), work)}
 
 
+@pytest.mark.exhaustive
 @pytest.mark.parametrize(
     ("results", "counts", "points"),
     [
@@ -49,6 +50,7 @@ def test_late_penalty_applies_to_the_new_points(teacher):
     assert regrade(teacher, [5], "--deadline", "1960-01-01 10:00 Z", "--late-penalty", "20%") == {"s1": 4}
 
 
+@pytest.mark.exhaustive
 @pytest.mark.parametrize(("student", "points"), [("s1", {"s1": 5}), ("s2", {"s1": 7, "s2": 5})])
 def test_manual_points_are_scaled_to_the_new_maximum_even_without_an_attempt(teacher, student, points):
     assert regrade(teacher, [7], "--student", student, "--points", "1") == points

@@ -30,6 +30,7 @@ def test_link_for_a_course_is_refused_with_the_way_to_the_link_for_an_exercise(t
     )
 
 
+@pytest.mark.exhaustive
 @pytest.mark.parametrize(
     "command", ["close", "reopen", "change", "change --counts last", "regrade --yes", "delete --yes", "open"]
 )
@@ -38,6 +39,7 @@ def test_personal_link_names_its_exercise_with_a_warning(teacher, command):
     assert "one student's link, but the command applies to the whole exercise" in ran.stderr
 
 
+@pytest.mark.exhaustive
 @pytest.mark.parametrize("own", ["--attempts 2", "--deadline none", "--points 1"])
 def test_personal_link_with_options_for_the_student_and_the_class_is_refused(teacher, own):
     link = f"{teacher.link}#{teacher.world.first}"
@@ -101,6 +103,7 @@ def test_courses_of_one_name_are_selected_by_id():
         select_course(courses, "X", "it")
 
 
+@pytest.mark.exhaustive
 @pytest.mark.parametrize(
     "command",
     [

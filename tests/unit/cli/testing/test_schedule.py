@@ -98,6 +98,7 @@ def test_names_of_the_build_apply_unless_the_command_names_tests():
     assert plan("Checks", default_filter=names).classes == {"other.Checks": 1}
 
 
+@pytest.mark.exhaustive
 @pytest.mark.parametrize(("count", "requests"), [(3, 3), (95, BATCHES), (2400, 2400 // CLASSES_MAX)])
 def test_each_class_is_in_one_of_a_few_requests(count, requests):
     sources = {f"T{at}.java": f"class T{at} {{ @Test void t() {{}} }}" for at in range(count)}

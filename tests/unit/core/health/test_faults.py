@@ -1,5 +1,6 @@
 """The encoding of a node's faults in its metadata."""
 
+import pytest
 from hypothesis import example, given
 from hypothesis import strategies as st
 
@@ -9,6 +10,7 @@ from cluster.wire.health import Cause
 DETAILS = st.lists(st.sampled_from(["x" * 70, "é", "; ", "disk: ", "; jdk: ", " "]), max_size=6).map("".join)
 
 
+@pytest.mark.exhaustive
 @example({Cause.HOST: " disk: "})
 @given(st.dictionaries(st.sampled_from(Cause), DETAILS, max_size=6))
 def test_no_detail_adds_or_displaces_a_cause(details):

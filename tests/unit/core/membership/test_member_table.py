@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import itertools
 
+import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
@@ -31,6 +32,7 @@ def merge(table: MemberTable, entries: list[Entry], now: float = 1.0) -> dict[No
     return {member.node: member.key for member in table}
 
 
+@pytest.mark.exhaustive
 @given(st.lists(any_entry, max_size=12), st.randoms(use_true_random=False))
 def test_merging_is_commutative_and_associative_g2(entries: list[Entry], rng: object) -> None:
     shuffled = list(entries)
@@ -38,6 +40,7 @@ def test_merging_is_commutative_and_associative_g2(entries: list[Entry], rng: ob
     assert merge(build_table(), entries) == merge(build_table(), shuffled)
 
 
+@pytest.mark.exhaustive
 @given(st.lists(any_entry, max_size=12))
 def test_merging_is_idempotent_and_keeps_the_highest_g2(entries: list[Entry]) -> None:
     table = build_table()
@@ -47,6 +50,7 @@ def test_merging_is_idempotent_and_keeps_the_highest_g2(entries: list[Entry]) ->
     assert once == {node: max(key for _, key in group) for node, group in by_node}
 
 
+@pytest.mark.exhaustive
 @given(st.lists(st.tuples(st.integers(), st.tuples(st.integers(), st.integers())), max_size=20))
 def test_no_numbers_break_the_table_s41(entries: list[Entry]) -> None:
     table = build_table(size_max=5)

@@ -14,6 +14,7 @@ from cluster.wire.messages import FactsWanted, NodeMetadata
 from tests.support.gossip_net import GossipNet
 
 
+@pytest.mark.exhaustive
 @pytest.mark.parametrize(("count", "loss"), [(2, 0.0), (3, 0.0), (5, 0.2), (30, 0.0)])
 def test_all_members_find_each_other_and_their_metadata(count: int, loss: float) -> None:
     net = GossipNet(count, loss=loss)
@@ -30,6 +31,7 @@ def test_two_configured_neighbours_are_enough_to_meet_all() -> None:
     assert net.all_alive()
 
 
+@pytest.mark.exhaustive
 @pytest.mark.parametrize(("count", "loss", "bound"), [(3, 0.0, 13), (5, 0.2, 16), (30, 0.0, 13)])
 def test_all_members_detect_a_crash_in_time_without_false_failures(
     count: int, loss: float, bound: float
@@ -151,6 +153,7 @@ def test_lone_survivor_detects_the_failures_late() -> None:
     assert {whom for _, _, whom in net.failed} == {1, 2}
 
 
+@pytest.mark.exhaustive
 def test_a_mass_restart_leaves_nobody_dead_s39() -> None:
     """Half of the nodes restart while the others still hold and spread their old, high heartbeats."""
     net = GossipNet(10)

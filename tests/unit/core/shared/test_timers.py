@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
@@ -12,6 +13,7 @@ ACTIONS = st.lists(
 )
 
 
+@pytest.mark.exhaustive
 @given(ACTIONS)
 def test_latest_deadline_of_each_key_fires_once_and_in_order(actions: list[tuple[str, int, float]]) -> None:
     timers: Timers[int] = Timers()

@@ -42,6 +42,7 @@ def measure_backlog(world):
     return backlog.grades, backlog.refused
 
 
+@pytest.mark.exhaustive
 def test_canvas_records_the_time_of_the_attempt_and_not_that_of_the_delivery():
     world = LtiWorld(vendor=Canvas)
     credential, submitted = world.admit(), world.gateway.utc()
@@ -53,6 +54,7 @@ def test_canvas_records_the_time_of_the_attempt_and_not_that_of_the_delivery():
     assert world.platform.submissions == {"u1": [pytest.approx(submitted, abs=0.01)]}
 
 
+@pytest.mark.exhaustive
 def test_canvas_gets_a_better_grade_at_its_own_limit_of_attempts():
     world = LtiWorld(vendor=Canvas)
     world.platform.attempts_max = 2
@@ -61,6 +63,7 @@ def test_canvas_gets_a_better_grade_at_its_own_limit_of_attempts():
     assert world.list_undelivered() == {}
 
 
+@pytest.mark.exhaustive
 def test_a_retry_does_not_replace_a_later_grade_of_a_teacher_in_canvas():
     world = LtiWorld(vendor=Canvas)
     credential = world.admit()
@@ -80,6 +83,7 @@ def test_the_teacher_sees_why_canvas_refuses_a_grade():
     assert world.list_undelivered()["u1"].endswith("status 422: This user is not a student of the course")
 
 
+@pytest.mark.exhaustive
 @pytest.mark.parametrize(("vendor", "rejection"), [(Sakai, 403), (Sakai, 400), (LearningPlatform, 401)])
 def test_a_rejected_token_is_renewed_within_the_delivery(vendor, rejection):
     world = LtiWorld(vendor=vendor)
@@ -91,6 +95,7 @@ def test_a_rejected_token_is_renewed_within_the_delivery(vendor, rejection):
     assert (world.platform.grades(world.id), count_tokens(world)) == ({"u1": 2}, 2)
 
 
+@pytest.mark.exhaustive
 def test_grades_that_a_new_token_does_not_help_are_refused_and_share_one_renewal():
     world = LtiWorld()
     intercept(world, "/scores", lambda _request: succeed((401, b"")))
@@ -100,6 +105,7 @@ def test_grades_that_a_new_token_does_not_help_are_refused_and_share_one_renewal
     assert (measure_backlog(world), count_tokens(world)) == ((0, 10), 2)
 
 
+@pytest.mark.exhaustive
 @pytest.mark.parametrize("vendor", [OpenEdx, Canvas, Sakai, LearningPlatform])
 def test_a_retry_after_a_lost_response_has_a_later_timestamp_and_ends_as_a_delivery(vendor):
     world = LtiWorld(vendor=vendor)
@@ -114,6 +120,7 @@ def test_a_retry_after_a_lost_response_has_a_later_timestamp_and_ends_as_a_deliv
     assert (world.platform.grades(world.id), world.list_undelivered()) == ({"u1": 1}, {})
 
 
+@pytest.mark.exhaustive
 @pytest.mark.parametrize("skew_s", [1 - LEEWAY_S, LEEWAY_S - 1])
 def test_a_grade_arrives_when_the_clocks_differ_as_much_as_a_launch_tolerates(skew_s):
     world = LtiWorld(vendor=OpenEdx)
@@ -122,6 +129,7 @@ def test_a_grade_arrives_when_the_clocks_differ_as_much_as_a_launch_tolerates(sk
     assert world.platform.grades(world.id) == {"u1": 1}
 
 
+@pytest.mark.exhaustive
 @pytest.mark.parametrize("path", ["/token", "/scores"])
 def test_retry_after_pauses_all_grades_of_the_platform(path):
     world = LtiWorld()
@@ -140,6 +148,7 @@ def test_retry_after_pauses_all_grades_of_the_platform(path):
     assert len(world.platform.grades(world.id)) == 10
 
 
+@pytest.mark.exhaustive
 def test_an_outage_gets_one_request_for_each_step_of_the_backoff():
     world = LtiWorld()
     credentials = [world.admit(f"u{user}") for user in range(10)]
@@ -150,6 +159,7 @@ def test_an_outage_gets_one_request_for_each_step_of_the_backoff():
     assert len(requests) == 7  # after 0, 1, 3, 7, 15, 31 and 63 s
 
 
+@pytest.mark.exhaustive
 @pytest.mark.parametrize(("remaining", "backlog"), [("0.0", (1, 0)), ("699.5", (0, 1))])
 def test_a_403_with_an_exhausted_rate_limit_is_no_refusal(remaining, backlog):
     world = LtiWorld(vendor=Canvas)

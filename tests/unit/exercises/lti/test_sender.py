@@ -34,6 +34,7 @@ def intercept_scores(world, respond):
     return times
 
 
+@pytest.mark.exhaustive
 def test_the_counted_attempt_is_sent_also_when_the_rule_changes(world):
     credential = world.admit()
     for points in (1, 2, 0):
@@ -49,6 +50,7 @@ def test_the_counted_attempt_is_sent_also_when_the_rule_changes(world):
     assert sum(url.endswith("/token") for _method, url in world.platform.requests) == 1
 
 
+@pytest.mark.exhaustive
 def test_a_grade_outlasts_a_long_outage_and_is_shown_meanwhile(world):
     world.earn(world.admit(), 1)
     times = intercept_scores(world, lambda _request: fail(ConnectionRefusedError()))
@@ -96,6 +98,7 @@ def test_a_grade_of_a_stopped_gateway_is_sent_after_its_claim_expires(world):
     assert list_scores(world) == [1]
 
 
+@pytest.mark.exhaustive
 @pytest.mark.parametrize(
     ("status", "waiting", "refused"), [(404, 0, 1), (412, 0, 1), (302, 1, 0), (500, 1, 0), (503, 1, 0)]
 )

@@ -52,6 +52,7 @@ def test_a_login_works_by_get_and_only_for_registered_platforms(world):
     assert world.browse("GET", f"{query}https://lms.test&iss=https://lms.test")[0] == 400
 
 
+@pytest.mark.exhaustive
 @pytest.mark.parametrize(
     ("changes", "reason"),
     [
@@ -112,6 +113,7 @@ def test_the_exercise_of_another_tenant_is_not_found():
     assert "no exercise yet" in world.platform.launch(TOOL, None, "t", role=INSTRUCTOR)[2]
 
 
+@pytest.mark.exhaustive
 @pytest.mark.parametrize(
     "url", ["https://other.test/1", "https://lms.test@other.test/", "https://lms.test:8/"]
 )
@@ -187,6 +189,7 @@ def test_an_activity_says_whether_its_exercise_was_deleted_or_never_selected(wor
     assert (status, "was deleted" in text) == (404, True)
 
 
+@pytest.mark.exhaustive
 def test_a_new_key_of_the_platform_is_fetched_but_not_for_each_launch(world):
     world.admit()
     world.platform.key_id = "second"

@@ -4,6 +4,7 @@ import hashlib
 from datetime import UTC, datetime
 
 import attrs
+import pytest
 
 from cluster.exercises.routes.attachment_route import BYTES_PER_DOWNLOAD
 from tests.support.exercise_world import (
@@ -48,6 +49,7 @@ def test_the_opening_time_of_the_students_course_applies():
     assert download(world)[0].code == 404
 
 
+@pytest.mark.exhaustive
 def test_large_downloads_are_limited_and_leave_the_other_requests_alone():
     world, content = ExerciseWorld(), bytes(10 * BYTES_PER_DOWNLOAD)
     version = attrs.evolve(build_version(), attachments=(("a.pdf", content),))

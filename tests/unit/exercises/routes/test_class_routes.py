@@ -174,6 +174,7 @@ def test_dropped_student_of_a_platform_can_launch_no_exercise(world):
     assert read_status(world, world.admit("u1")) == 200
 
 
+@pytest.mark.exhaustive
 @pytest.mark.parametrize("action", ["adopt", "drop", "erase", "remove"])
 def test_dry_run_stores_nothing_and_responds_like_the_change(world, action):
     course = DoubledClass(world)
@@ -250,6 +251,7 @@ def erase_marked_students(world, course):
     )
 
 
+@pytest.mark.exhaustive
 def test_backup_after_erasure_has_no_byte_of_the_student(tmp_path):
     file = tmp_path / "jobs.db"
     world = GradebookWorld(JobStore(SqliteEngine(file, GatewaySettings())))

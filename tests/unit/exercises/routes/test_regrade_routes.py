@@ -26,6 +26,7 @@ def summarize(regrade):
     }
 
 
+@pytest.mark.exhaustive
 def test_the_preview_changes_nothing_and_the_confirmation_reaches_students_and_the_platform(world, students):
     assert world.ask("POST", "/regrade")["state"] == "running"
     world.work()
@@ -65,6 +66,7 @@ def test_a_regrade_of_all_attempts_leaves_out_those_that_wait_for_their_first_re
     assert world.ask("POST", "/regrade?all=1")["state"] == "none"
 
 
+@pytest.mark.exhaustive
 def test_higher_grades_are_kept_and_attempts_given_back_if_the_teacher_asks(world, students):
     world.regrade(keep_higher=True, give_back=True)
     assert world.read_platform() == {"right": 4, "wrong": 4}
@@ -72,12 +74,14 @@ def test_higher_grades_are_kept_and_attempts_given_back_if_the_teacher_asks(worl
     assert [(each["grade"]["kept"], each["attempts_left"]) for each in views] == [(False, 2), (True, 2)]
 
 
+@pytest.mark.exhaustive
 def test_kept_points_follow_a_new_maximum(world, students):
     world.publish(tests=8)
     world.regrade(keep_higher=True)
     assert world.read_platform() == {"right": 6, "wrong": 8}
 
 
+@pytest.mark.exhaustive
 def test_manual_points_stay(world, students):
     world.adjust(students[1], points=2)
     world.regrade()
@@ -133,6 +137,7 @@ def test_an_attempt_that_is_pending_with_the_old_version_is_regraded_too(world):
     assert world.list_points()["s1"] == 4
 
 
+@pytest.mark.exhaustive
 def test_a_new_version_or_a_deletion_discards_the_regrade(world, students):
     world.ask("POST", "/regrade")
     world.work(programs=3)

@@ -101,6 +101,7 @@ def enrol(world, *students, **fields):
     )
 
 
+@pytest.mark.exhaustive
 @pytest.mark.parametrize(
     ("student", "expected"),
     [

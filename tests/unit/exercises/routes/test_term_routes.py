@@ -121,6 +121,7 @@ def test_copy_has_the_version_and_shifted_rules_and_is_open(world, winter):
     assert copied["warnings"] == ["twice has version 2, as in winter; the newest is 3"]
 
 
+@pytest.mark.exhaustive
 @pytest.mark.parametrize("zone", ["Mars/Olympus", "Europe", "/etc/passwd", "../UTC"])
 def test_copy_refuses_an_unknown_zone(world, winter, zone):
     assert (
@@ -168,6 +169,7 @@ def test_archiving_lists_only_an_extension_that_still_runs(world, winter, days, 
     assert winter.archive().get("warnings", []) == expected
 
 
+@pytest.mark.exhaustive
 @pytest.mark.parametrize(
     ("method", "route", "body"),
     [

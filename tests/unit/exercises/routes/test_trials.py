@@ -105,6 +105,7 @@ def test_a_run_gets_the_jars_and_queries_are_refused():
     assert world.call("GET", "/v1/student", world.first)[1]["has_jars"]
 
 
+@pytest.mark.exhaustive
 @pytest.mark.parametrize(
     "fields",
     [

@@ -10,6 +10,7 @@ from cluster.exercises.service.catalog import load_version
 from tests.support.exercise_world import build_version
 
 
+@pytest.mark.exhaustive
 @pytest.mark.parametrize("shape", [(1, VALUES_MAX + 1), (2, VALUES_MAX - 1)])
 def test_a_version_with_too_many_values_is_refused_before_it_is_decoded(shape):
     content = b"exercise 1\n" + msgspec.msgpack.encode([[[]] * shape[1]] * shape[0])

@@ -55,6 +55,7 @@ def test_a_submission_that_breaks_the_checker_is_free_only_a_few_times():
     assert "4711" not in str(world.call("GET", "/v1/student/attempts/1", world.first))
 
 
+@pytest.mark.exhaustive
 @pytest.mark.parametrize("verdict", [Verdict.EXPIRED, Verdict.WORKER_LOST, Verdict.INTERNAL_ERROR])
 def test_a_submission_that_never_finishes_shows_no_test_and_is_free_only_a_few_times(verdict):
     world = ExerciseWorld(attempts=1)
@@ -131,6 +132,7 @@ def test_a_later_grading_tells_the_leader_that_it_is_a_retry():
     assert {request.is_client_retry for request in world.list_waiting()} == {True}
 
 
+@pytest.mark.exhaustive
 def test_attempts_that_starve_in_all_retries_never_count():
     world = ExerciseWorld(attempts=1)
     for _each in range(FREE_FAILURES + 1):

@@ -154,15 +154,15 @@ def play(world, seed):
     term.check()
 
 
-@pytest.mark.parametrize(
-    "seed", [*range(4), *(pytest.param(each, marks=pytest.mark.exhaustive) for each in range(4, 20))]
-)
+@pytest.mark.exhaustive
+@pytest.mark.parametrize("seed", range(20))
 def test_the_platform_ends_with_the_grade_that_the_function_gives(seed):
     world = GradebookWorld()
     play(world, seed)
     world.check_quota()
 
 
+@pytest.mark.exhaustive
 def test_each_database_ends_with_the_grade_that_the_function_gives(world):
     play(world, 100)
 
@@ -239,14 +239,14 @@ class TwoCourses:
         self.world.ask("POST", f"{course.path}/copies", asked)
 
 
-@pytest.mark.parametrize(
-    "seed", [*range(2), *(pytest.param(each, marks=pytest.mark.exhaustive) for each in range(2, 8))]
-)
+@pytest.mark.exhaustive
+@pytest.mark.parametrize("seed", range(8))
 def test_no_operation_on_one_course_changes_the_table_of_another(seed):
     world = GradebookWorld()
     TwoCourses(world, seed).run()
     world.check_quota()
 
 
+@pytest.mark.exhaustive
 def test_each_database_keeps_two_courses_apart(world):
     TwoCourses(world, 100).run()

@@ -99,6 +99,7 @@ def begin(site: BoundedSite, method: str, path: str, token: str) -> tuple[int, d
     return int(first.split()[1]), dict(line.split(": ", 1) for line in lines), body
 
 
+@pytest.mark.exhaustive
 @pytest.mark.parametrize(("method", "path", "stranger", "limited", "kind"), ENTRANCES + QUERIES)
 @pytest.mark.parametrize(
     "token", ["", "Authorization: \xd7\r\n", "Authorization: Bearer wrong\r\n", "X-API-KEY: wrong\r\n"]

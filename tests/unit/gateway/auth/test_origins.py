@@ -93,6 +93,7 @@ def test_a_page_that_is_listed_may_call_every_route(path: str) -> None:
     assert "Access-Control-Allow-Credentials" not in headers
 
 
+@pytest.mark.exhaustive
 @pytest.mark.parametrize("path", ROUTES)
 def test_no_other_page_may(path: str) -> None:
     for site in (site_of(BLOG)[0], site_of()[0], site_of(BLOG, tokens=True)[0]):
@@ -240,6 +241,7 @@ NAMES = [
 ]
 
 
+@pytest.mark.exhaustive
 @pytest.mark.parametrize(("host", "refused"), NAMES)
 def test_a_page_can_not_make_this_machine_its_own_server(host: str, refused: bool) -> None:
     """DNS rebinding: the page's name has this machine's address, and the browser sees one origin."""

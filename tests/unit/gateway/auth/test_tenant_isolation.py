@@ -56,6 +56,7 @@ def test_every_route_is_in_the_table(gateway):
     assert routes == ROUTES.keys() | STUDENT_ROUTES.keys() | PUBLIC
 
 
+@pytest.mark.exhaustive
 @pytest.mark.parametrize("route", ROUTES, ids=" ".join)
 def test_only_the_owner_sees_or_changes_its_data(gateway, route):
     row = ROUTES[route]
@@ -102,6 +103,7 @@ def test_only_the_student_sees_their_own_work(gateway, route):
     assert call_route(gateway, CREDENTIALS["student"], route)[0] == row.owner
 
 
+@pytest.mark.exhaustive
 @pytest.mark.parametrize("route", LINK_ROUTES, ids=" ".join)
 def test_a_teachers_link_opens_only_its_exercise_and_course_and_gets_no_credential(gateway, route):
     call(gateway, "ann", "PATCH", "/v1/exercises/<exercise>", {"practice": True})
@@ -135,6 +137,7 @@ def test_a_courses_link_cannot_select_another_course(gateway):
         assert call(gateway, LINKS["another course"], "GET", path)[0] == 404
 
 
+@pytest.mark.exhaustive
 def test_public_routes_show_nothing_of_a_tenant(gateway):
     gateway.access.needed = True
     for method, path in PUBLIC:

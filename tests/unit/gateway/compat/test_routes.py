@@ -153,6 +153,7 @@ def test_more_than_any_program_has_is_refused_before_it_is_looked_at(
     assert (response.code, words in answer.decode()) == (status, True)
 
 
+@pytest.mark.exhaustive
 def test_a_form_has_a_thousand_fields_at_most() -> None:
     form = {"Content-Type": "application/x-www-form-urlencoded"}
     body = f"language_id=62&source_code={SOURCE}".encode()

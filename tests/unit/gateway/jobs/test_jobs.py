@@ -229,6 +229,7 @@ def test_live_output_counts_towards_the_quota_until_the_end(scene: Scene) -> Non
     assert scene.jobs._live.held == 0
 
 
+@pytest.mark.exhaustive
 def test_queued_jobs_take_no_memory(scene: Scene) -> None:
     for _ in range(25):
         scene.send()
@@ -236,6 +237,7 @@ def test_queued_jobs_take_no_memory(scene: Scene) -> None:
     assert len(scene.jobs._active) == 4, "two for each slot"
 
 
+@pytest.mark.exhaustive
 def test_a_large_outcome_is_in_memory_once_however_many_ask(scene: Scene) -> None:
     job = scene.send(key="k")
     scene.end(job, returned(b"x" * 100_000))

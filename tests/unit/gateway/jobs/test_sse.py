@@ -281,6 +281,7 @@ def test_a_silent_stream_says_that_it_lives(gateway: Gateway, connect: Connect) 
     assert gateway.clock.getDelayedCalls() == []
 
 
+@pytest.mark.exhaustive
 def test_what_a_log_holds_is_bounded_and_nothing_is_lost(gateway: Gateway, connect: Connect) -> None:
     post(connect())
     many = EVENTS_MAX + 50

@@ -62,6 +62,7 @@ def test_the_last_steps_end_with_the_variables_where_the_exception_was_thrown():
     )
 
 
+@pytest.mark.exhaustive
 @pytest.mark.parametrize(
     ("requested", "start"), [(AT_LINE, "The first 9 of 100"), (LAST, "The last 10 of 100")]
 )

@@ -36,6 +36,7 @@ HOSTILE = {
 }
 
 
+@pytest.mark.exhaustive
 @pytest.mark.parametrize("route", JSON_ROUTES, ids=" ".join)
 def test_every_route_refuses_deep_and_huge_json(gateway, route):
     for name, make in HOSTILE.items():
@@ -77,6 +78,7 @@ def test_the_largest_real_requests_pass():
     check_json_limits(b"[" * DEPTH_MAX + b"]" * DEPTH_MAX)
 
 
+@pytest.mark.exhaustive
 @pytest.mark.parametrize(
     "test",
     [{"name": "a", "points": 1, "args": ["1", "2"], "stdin": "1", "expected": "2"}, {"args": ["a"] * 35}],
@@ -110,6 +112,7 @@ DOCUMENTS = st.recursive(
 )
 
 
+@pytest.mark.exhaustive
 @given(DOCUMENTS, st.sampled_from([None, 1]))
 def test_decoding_in_steps_gives_the_same_value(document, indent):
     with pytest.MonkeyPatch.context() as patch:
@@ -118,6 +121,7 @@ def test_decoding_in_steps_gives_the_same_value(document, indent):
         assert parse_json(b" " + json.dumps({"a": document}, indent=indent).encode()) == {"a": document}
 
 
+@pytest.mark.exhaustive
 @given(st.lists(DOCUMENTS, max_size=4), st.integers(1, 9))
 def test_values_are_counted_exactly_wherever_chunks_end(document, chunk_bytes):
     data, values = json.dumps(document).encode(), count_values(document)

@@ -256,6 +256,7 @@ def test_what_may_be_megabytes_is_matched_against_no_pattern() -> None:
 _NAMES = ("source", "files", "main_class", "args", "stdin", "stdin_base64", "tests", "limits", "tenant")
 
 
+@pytest.mark.exhaustive
 @given(st.dictionaries(st.sampled_from(_NAMES), _JSON, max_size=4))
 def test_any_json_is_read_or_refused(body: dict[str, Any]) -> None:
     """The refusal has none of the decoder's own words: Python's types, patterns, `[...]`."""

@@ -28,6 +28,7 @@ LINKED = ["/teach", f"/exercises/{'0' * 32}", f"/courses/{'0' * 32}"]
 """The pages that read a credential from their address."""
 
 
+@pytest.mark.exhaustive
 @pytest.mark.parametrize("start", ["/", "/dashboard", *LINKED])
 def test_a_browser_gets_the_page_and_nothing_from_elsewhere(gateway: Gateway, start: str) -> None:
     """Every file that the page names is served by this node, and its policy allows no other source."""

@@ -32,6 +32,7 @@ def test_a_disconnect_cancels_a_run(gateway: Gateway, logged_failures: LoggedFai
     logged_failures.take()
 
 
+@pytest.mark.exhaustive
 def test_a_keyed_run_goes_on_and_its_response_waits(
     gateway: Gateway, logged_failures: LoggedFailures
 ) -> None:

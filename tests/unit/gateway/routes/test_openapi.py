@@ -60,6 +60,7 @@ def test_every_route_is_described_and_nothing_else(interfaces: tuple[Name, ...])
     assert set(operations(described(gateway))) == set(routes) - with_slash - lti
 
 
+@pytest.mark.exhaustive
 @pytest.mark.parametrize("interfaces", SWITCHED_ON, ids=lambda names: "-".join(names) or "none")
 def test_names_and_variables_are_complete(interfaces: tuple[Name, ...]) -> None:
     told = described(a_gateway(*interfaces))
@@ -91,6 +92,7 @@ def test_cited_pages_exist() -> None:
     assert [page for page in cited if not (DOCS / page).is_file()] == []
 
 
+@pytest.mark.exhaustive
 def test_a_token_is_described_where_one_is_needed_and_nowhere_else() -> None:
     """Requests without a token are refused exactly where the description requires one."""
     gateway = a_gateway("jobe", "piston", "judge0")
@@ -104,6 +106,7 @@ def test_a_token_is_described_where_one_is_needed_and_nowhere_else() -> None:
         assert needed == refused, f"{method} {path}: {code}"
 
 
+@pytest.mark.exhaustive
 @pytest.mark.parametrize("interfaces", SWITCHED_ON, ids=lambda names: "-".join(names) or "none")
 def test_the_methods_that_a_path_reports_are_those_that_are_described(interfaces: tuple[Name, ...]) -> None:
     gateway = a_gateway(*interfaces)

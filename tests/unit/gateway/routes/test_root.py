@@ -27,6 +27,7 @@ def test_a_path_with_that_prefix_is_another_path(gateway: Gateway, path: str) ->
     assert gateway.observer.responses == [("other", 404)]
 
 
+@pytest.mark.exhaustive
 def test_an_error_of_ours_is_500_without_its_trace(gateway: Gateway, logged_failures: LoggedFailures) -> None:
     """The traceback goes to the log, not to the client."""
 

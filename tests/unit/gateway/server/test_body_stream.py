@@ -202,6 +202,7 @@ def test_the_compileandrun_response_in_chunks_is_the_same(verdict: Verdict, entr
 # --- sending ------------------------------------------------------------------------------------------
 
 
+@pytest.mark.exhaustive
 def test_a_response_that_nobody_reads_is_not_even_made(gateway: Gateway, connect: Connect) -> None:
     """An unread response takes only a chunk or two of memory, however large the whole would be."""
     ended(gateway, connect, BINARY)
@@ -218,6 +219,7 @@ def test_a_response_that_nobody_reads_is_not_even_made(gateway: Gateway, connect
     assert readers[7].transport.take_all().endswith(b"alive\n")
 
 
+@pytest.mark.exhaustive
 @pytest.mark.parametrize("path", ["/v1/run", "/compileandrun"])
 def test_so_is_the_response_of_a_run(gateway: Gateway, connect: Connect, path: str) -> None:
     reader = connect()
@@ -263,6 +265,7 @@ def test_a_head_of_it_makes_nothing(gateway: Gateway, connect: Connect) -> None:
     assert b"Content-Length" not in answer
 
 
+@pytest.mark.exhaustive
 def test_a_client_that_closes_its_sending_side_gets_all_of_it(
     gateway: Gateway, connect: Connect, clock: Clock
 ) -> None:
@@ -327,6 +330,7 @@ def remade() -> JobResult:
     return msgspec.structs.replace(BINARY)
 
 
+@pytest.mark.exhaustive
 def test_a_response_counts_once_however_often_it_is_read(gateway: Gateway, connect: Connect) -> None:
     """Only data in memory counts, and all these responses are made from the same data."""
     ended(gateway, connect, BINARY)

@@ -109,6 +109,7 @@ def test_the_core_never_hears_of_a_request_that_is_cancelled_during_its_scan():
 TEXTS = st.text('\\"\0a😀', max_size=9)
 
 
+@pytest.mark.exhaustive
 @given(
     st.recursive(
         TEXTS | st.none() | st.floats() | st.booleans(),

@@ -49,6 +49,7 @@ def fill(ours: socket.socket) -> tuple[int, int]:
     raise AssertionError("it never rests")
 
 
+@pytest.mark.exhaustive
 def test_what_a_slow_reader_takes_is_seen_and_nothing_else(ends: tuple[socket.socket, socket.socket]) -> None:
     """The kernel reports it long before it tells the transport that there is capacity."""
     ours, client = ends

@@ -101,6 +101,7 @@ DAMAGES = {
 }
 
 
+@pytest.mark.exhaustive
 @pytest.mark.parametrize("damage", DAMAGES)
 def test_an_unusable_backup_changes_nothing(store, tmp_path, damage):
     jobs, backup = open_store(store), tmp_path / "backup"
@@ -139,6 +140,7 @@ def change_byte(path, part):
     path.write_bytes(data[: found.start()] + b"?" + data[found.start() + 1 :])
 
 
+@pytest.mark.exhaustive
 @pytest.mark.parametrize("sealed", [True, False])
 @pytest.mark.parametrize(
     ("part", "message", "rest"),
@@ -209,6 +211,7 @@ def run_release_0_3_0(store, statement):
     return subprocess.run(command, cwd=source, capture_output=True, text=True, check=True).stdout.strip()
 
 
+@pytest.mark.exhaustive
 def test_a_store_of_0_3_0_gets_exercises_which_survive_a_rollback_and_a_restore(store, tmp_path):
     assert run_release_0_3_0(store, "jobs.put_file('ann', 'a' * 64, b'', 1.0)") == "True"
     jobs = open_store(store)

@@ -146,6 +146,7 @@ def store(request, tmp_path):
             yield request.getfixturevalue("gateway")(address=address, settings=settings)
 
 
+@pytest.mark.exhaustive
 @pytest.mark.parametrize("transactions", [LIFE_OF_A_JOB, LIFE_OF_AN_EXERCISE], ids=["jobs", "exercises"])
 def test_store_recovers_from_an_error_in_each_of_the_first_executions_of_each_transaction(
     store, transactions

@@ -99,6 +99,7 @@ def test_the_order_survives_a_restart(tmp_path: Path) -> None:
 # --- capacity --------------------------------------------------------------------------------------------
 
 
+@pytest.mark.exhaustive
 @pytest.mark.parametrize("largest_has_results", [True, False])
 def test_eviction_does_not_scan_other_jobs(largest_has_results: bool) -> None:
     """The cost is counted in steps of SQLite's virtual machine."""
@@ -146,6 +147,7 @@ def test_expired_jobs_are_purged(jobs: JobStore) -> None:
 # --- faults of the disk ----------------------------------------------------------------------------------
 
 
+@pytest.mark.exhaustive
 def test_a_crash_at_any_step_loses_nothing_that_was_committed(tmp_path: Path) -> None:
     """The file is copied before each statement, and each copy is opened as after a crash."""
     jobs = JobStore(SqliteEngine(tmp_path / "jobs", SETTINGS))

@@ -183,6 +183,7 @@ program = Program((Source("", "x"),), options=Options({}), unit_tests=UnitTests(
 sys.stdout.buffer.write(pack(JobSpec(program)))"""
 
 
+@pytest.mark.exhaustive
 @pytest.mark.parametrize(
     ("release", "options", "assertions", "sharing"),
     [

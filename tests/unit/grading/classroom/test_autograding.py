@@ -64,6 +64,7 @@ def test_a_grader_that_the_workflow_does_not_report_gives_no_points(grade):
     assert grade(files, ann=HALF) == {"ann": (3, 3)}
 
 
+@pytest.mark.exhaustive
 @pytest.mark.parametrize(
     ("files", "points", "warning"),
     [

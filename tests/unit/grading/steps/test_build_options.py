@@ -61,6 +61,7 @@ def test_options_reach_the_request_and_the_rest_is_named(run, gateway):
     assert ("PMD is not graded" in warnings, "-Xmx is 1024 MiB" in warnings) == (True, True)
 
 
+@pytest.mark.exhaustive
 @pytest.mark.parametrize(
     ("tags", "settings", "maximum", "warning"),
     [

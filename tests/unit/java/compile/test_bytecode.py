@@ -11,6 +11,8 @@ from cluster.java.compile.bytecode import DUP, CannotInsert, Hook, Member, inser
 from cluster.java.compile.classfile import run_steps
 from cluster.java.jdk.find import find
 
+pytestmark = pytest.mark.exhaustive
+
 SOURCE = """
 public class Sample {
     static int field;

@@ -63,6 +63,7 @@ def heir() -> bytes:
     return class_file((text(b"B"), b"\7" + u2(5)), u2(0, 6, 2, 0, 0, 0, 0))
 
 
+@pytest.mark.exhaustive
 @pytest.mark.parametrize(
     "steps",
     [

@@ -198,6 +198,7 @@ START_S = 1.5
 """Seconds in which a process of the model below starts and warms up."""
 
 
+@pytest.mark.exhaustive
 @pytest.mark.parametrize("seed", range(20))
 def test_another_tenant_waits_for_two_seconds_and_one_start_whatever_a_tenant_sends(seed):
     """The slow tenant keeps eight jobs on the worker, with any limits, and cancels some."""

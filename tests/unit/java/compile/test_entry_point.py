@@ -24,6 +24,8 @@ from cluster.java.vm.protocol import SUCCEEDED, CompilerResponse
 from cluster.wire.jobs import DataFile, Options, Source, Support
 from tests.support.plain_javac import compile_each
 
+pytestmark = pytest.mark.exhaustive
+
 MAIN = "public static void main(String[] a) {}"
 RUN = 'public String run() { return ""; }'
 

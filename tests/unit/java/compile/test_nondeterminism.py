@@ -15,6 +15,8 @@ import pytest
 
 from cluster.java.compile.nondeterminism import detect_nondeterminism
 
+pytestmark = pytest.mark.exhaustive
+
 VARIES = """
 Math.random()
 new Random().nextInt(6)

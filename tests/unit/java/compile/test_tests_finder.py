@@ -9,6 +9,8 @@ import pytest
 from cluster.java.compile.classfile import MalformedClass
 from cluster.java.compile.tests_finder import TestClasses, finding
 
+pytestmark = pytest.mark.exhaustive
+
 JUNIT = {
     "org.junit.jupiter.api": "Test Nested BeforeEach TestFactory",
     "org.junit.jupiter.params": "ParameterizedTest",

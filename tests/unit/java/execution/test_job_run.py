@@ -85,6 +85,7 @@ def test_a_killed_program_runs_again_in_a_newly_started_jvm(
     assert work.java.snapshot().struck == 1
 
 
+@pytest.mark.exhaustive
 def test_many_classes_are_searched_once_and_without_blocking_the_reactor(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:

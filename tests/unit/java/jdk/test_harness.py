@@ -82,6 +82,7 @@ def test_without_the_harness_itself_there_is_no_jar_and_the_error_says_why(tmp_p
     assert list(tmp_path.glob("harness-*.jar")) == []
 
 
+@pytest.mark.exhaustive
 def test_the_linkage_of_other_jdks_is_left_as_it_is(tmp_path: Path) -> None:
     """Patched classes would call methods that this JDK lacks, when a program runs (decision 13)."""
     for version, patched in (("17.0.1", True), ("18", False), ("", False)):

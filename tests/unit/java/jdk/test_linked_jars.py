@@ -13,6 +13,8 @@ from cluster.java.jdk.compilation import LAMBDAS, QUICK, access
 from cluster.java.jdk.find import find
 from cluster.wire.runtimes import feature_release
 
+pytestmark = pytest.mark.exhaustive
+
 SAMPLE = """package org.junit; import java.util.*; import java.util.function.*;
 public class Sample extends ArrayList<String> {
     interface Named { default Supplier<String> name() { return () -> "named " + (this != null); } }

@@ -11,6 +11,8 @@ from cluster.java.jdk.find import find
 from cluster.java.jdk.modules_image import modules_of
 from cluster.java.jdk.shutdown_patch import SHUTDOWN_CLASS, patch_shutdown
 
+pytestmark = pytest.mark.exhaustive
+
 
 @pytest.fixture(scope="module")
 def shutdown_class(tmp_path_factory):

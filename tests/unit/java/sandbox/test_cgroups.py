@@ -103,6 +103,7 @@ def test_the_kernels_counts_become_its_usage() -> None:
     assert usage_of("", "", "", "") == CgroupUsage()
 
 
+@pytest.mark.exhaustive
 @given(st.lists(st.text(), min_size=4, max_size=4))
 def test_no_text_is_too_strange_to_be_read(texts: list[str]) -> None:
     assert usage_of(*texts).out_of_memory >= 0

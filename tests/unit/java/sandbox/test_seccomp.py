@@ -177,6 +177,7 @@ def test_what_tells_of_others_and_a_large_pipe_are_refused_and_locks_are_not() -
     assert answer("fcntl", 1031, 3, 1031) == ALLOW
 
 
+@pytest.mark.exhaustive
 @given(_BITS)
 def test_memory_that_no_limit_counts_is_refused(flags: int) -> None:
     """Such memory is shared and anonymous, or a stack that grows."""

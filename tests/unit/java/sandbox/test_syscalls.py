@@ -65,6 +65,7 @@ def test_memfd_create_names_the_remedy_on_an_unknown_architecture(monkeypatch):
         syscalls.memfd_create("sample")
 
 
+@pytest.mark.exhaustive
 def test_no_other_module_uses_functions_that_conda_forge_builds_lack():
     lacking = re.compile(
         r"\b(os\.(memfd_create|pidfd_open|copy_file_range|P_PIDFD|MFD_|RWF_)|signal\.pidfd_|fcntl\.F_\w*SEAL)"

@@ -108,6 +108,7 @@ def test_no_class_has_two_rules(table):
     assert sum(len(names.split()) for _, names, _ in table) == len(allowlist.index(table))
 
 
+@pytest.mark.exhaustive
 def test_every_listed_class_exists_in_the_jdk():
     releases = Path("/usr/lib/jvm").glob("*/release")
     homes = [each.parent for each in releases if f'JAVA_VERSION="{NEWEST_RELEASE}' in each.read_text()]

@@ -56,6 +56,7 @@ def test_the_directory_of_a_killed_node_is_removed(tmp_path: Path) -> None:
     new.close()
 
 
+@pytest.mark.exhaustive
 @pytest.mark.parametrize("for_tests", [False, True])
 def test_a_damaged_jar_raises_nothing_but_invalid_jar(for_tests) -> None:
     packed, chance = io.BytesIO(), random.Random(1)

@@ -1,5 +1,6 @@
 """The order of stdout and stderr holds from the JVM's pipe to the gateway's events."""
 
+import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
@@ -49,6 +50,7 @@ def _merged(assembler, happenings):
     )
 
 
+@pytest.mark.exhaustive
 @given(st.lists(st.tuples(st.sampled_from(Stream), st.sampled_from(["send", "lose", "wait", "again"]))))
 def test_events_keep_the_order_whatever_is_lost_or_repeated(steps):
     clock = Clock()

@@ -7,6 +7,7 @@ from collections.abc import Iterable, Sequence
 from random import Random
 
 import attrs
+import pytest
 from hypothesis import given, settings
 from hypothesis import strategies as st
 
@@ -58,6 +59,7 @@ class Waiting:
             self.settle()
 
 
+@pytest.mark.exhaustive
 @given(SIZES, ASKED)
 def test_the_pool_stays_full_and_keeps_one_jvm_with_the_default_key(
     size: int, asked: Sequence[PoolKey]

@@ -529,6 +529,7 @@ def test_n4_close_reports_the_result_of_each_queued_write(
     assert load(directory).accepted == (1 if fails else 3)
 
 
+@pytest.mark.exhaustive
 def test_a_node_that_fails_at_start_up_does_not_hang_on_its_store(directory: Path) -> None:
     code = (
         "import pathlib\n"

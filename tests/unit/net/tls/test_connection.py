@@ -34,6 +34,7 @@ def pair() -> Iterator[tuple[socket.socket, socket.socket]]:
             yield one, other
 
 
+@pytest.mark.exhaustive
 def test_w2_keepalive_detects_a_lost_peer_on_an_idle_connection(
     pair: tuple[socket.socket, socket.socket],
 ) -> None:

@@ -328,6 +328,7 @@ def five_large_jobs() -> list[Submit]:
     return [Submit(Job(f"{n:032x}", 100, program), True, 0, 10.0, 60.0) for n in range(5)]
 
 
+@pytest.mark.exhaustive
 def test_a_peer_that_reads_is_kept_however_much_is_sent_to_it(net: Net) -> None:
     leader, gateway = net.node(1), net.node(100, Role.GATEWAY)
     gateway.channels.dial(NodeId(1))

@@ -209,6 +209,7 @@ def test_an_address_that_the_socket_can_not_use_is_counted(world: World) -> None
     assert world.port.failed == {"ValueError": 1}
 
 
+@pytest.mark.exhaustive
 def test_an_oversized_message_is_logged_as_a_bug_and_not_sent(
     world: World, logged_failures: LoggedFailures
 ) -> None:
@@ -231,6 +232,7 @@ def test_sending_before_the_socket_is_bound_is_counted() -> None:
     assert world.port.failed == {"unbound": 1}
 
 
+@pytest.mark.exhaustive
 def test_an_observer_that_raises_does_not_stop_the_traffic(
     world: World, logged_failures: LoggedFailures
 ) -> None:

@@ -131,6 +131,7 @@ def test_the_students_side_of_a_request_is_the_same_in_all_runs():
     assert len({str(replace(task.request, unit_tests=False)) for task in cluster.tasks}) == 1
 
 
+@pytest.mark.exhaustive
 @pytest.mark.parametrize("rate", [0.05, 0.2, 0.5, 0.8])
 @pytest.mark.parametrize("undecided", [None, set()])
 def test_coin_flips_earn_nothing_and_leave_an_honest_test_its_point(rate, undecided):
@@ -215,6 +216,7 @@ def exclude_each_value(version, method, _job, verdict="failed"):
     return verdict if int(method[1:]) - 1 == version else "passed"
 
 
+@pytest.mark.exhaustive
 @pytest.mark.parametrize("verdict", ["failed", "crashed", "time_limit"])
 @pytest.mark.parametrize(("template", "count"), [(assert_each_bit, 8), (exclude_each_value, 11)])
 @pytest.mark.parametrize("limit", [0, 2, 100])

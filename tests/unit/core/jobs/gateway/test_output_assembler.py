@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import msgspec
+import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
@@ -142,6 +143,7 @@ def test_character_is_emitted_whole() -> None:
     assert texts(assembler, assembler.on_progress(build_progress((2, both[2:])))) == ["€".encode()]
 
 
+@pytest.mark.exhaustive
 @given(st.text(), st.integers(0, 5))
 def test_cut_text_loses_less_than_a_character(text: str, cut: int) -> None:
     data = text.encode()[: max(0, len(text.encode()) - cut)]
@@ -150,6 +152,7 @@ def test_cut_text_loses_less_than_a_character(text: str, cut: int) -> None:
     data[:kept].decode()
 
 
+@pytest.mark.exhaustive
 @given(st.binary())
 def test_invalid_utf8_is_emitted_at_the_end(data: bytes) -> None:
     assembler = OutputAssembler(1, MAX)

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections import Counter
 
+import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 from msgspec.structs import replace
@@ -58,6 +59,7 @@ def make_leader(*workers: int, slots: int = 1, settings: WorkSettings | None = N
     return scheduler
 
 
+@pytest.mark.exhaustive
 @given(
     workers=st.sets(st.integers(10, 40), min_size=1, max_size=8),
     jobs=st.integers(1, 60),

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import msgspec
+import pytest
 
 from cluster.config import WorkSettings
 from cluster.core.durable_state import DurableState
@@ -221,6 +222,7 @@ def test_job_that_cannot_start_before_its_deadline_expires() -> None:
     assert finished.outcome.verdict is Verdict.EXPIRED
 
 
+@pytest.mark.exhaustive
 def test_w5_results_are_bounded_by_number_too_so_that_hello_can_list_them() -> None:
     """Store many small results that no gateway acknowledges: a HELLO above its limit would never be read."""
     executor = make()

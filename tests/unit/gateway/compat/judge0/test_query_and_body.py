@@ -71,6 +71,7 @@ def test_what_is_no_object_is_refused(gateway: Gateway, sent: bytes) -> None:
     assert (response.code, list(json.loads(answer))) == (400, ["error"])
 
 
+@pytest.mark.exhaustive
 @given(
     st.lists(st.sampled_from(["a", "é", "+", "=", "&", "%", "%2B", "%C3", "%A9", "%FF", "0"])).map("".join)
 )
