@@ -50,11 +50,19 @@ def find_data(
     Args:
         confirm: decides on the files of a folder or a pattern, unless one of the `arguments` names it.
     """
-    if not (texts.read or texts.written) or any(map(_needs_empty_folder, sources.values())):
+    if not (texts.read or texts.written or texts.mentioned) or any(
+        map(_needs_empty_folder, sources.values())
+    ):
         return FoundData()
     search = _Search(sources.values(), texts, selection, confirm, arguments)
     roots = [_CURRENT, *(_list_source_roots(sources) if texts.reads_resources else ())]
-    for step in (search.add_files, search.add_matches, search.add_folders, search.add_media):
+    for step in (
+        search.add_files,
+        search.add_matches,
+        search.add_folders,
+        search.add_media,
+        search.add_mentioned,
+    ):
         for root in roots:
             step(root)
     search.create_folders()
@@ -134,6 +142,13 @@ class _Search:
             named = [path for path in files if posixpath.basename(path) in names]
             is_explained = named or any(path.endswith(ending) for path in self._computed)
             self._add_group(root, named if is_explained else files)
+
+    def add_mentioned(self, root: Path) -> None:
+        """Add the files whose names may reach the program from outside, as through its user."""
+        for path in _normalize(self._texts.mentioned):
+            for package in self._starts:
+                if os.path.isfile(root / package / path):
+                    self._selection.add(root, [package + path])
 
     def create_folders(self) -> None:
         """Create the folders in which the program may write, and those that are empty here too."""

@@ -52,6 +52,9 @@ PRINTERS = frozenset(
 )
 """They print their arguments. If they have a result, it is the program's input."""
 
+INPUTS = frozenset({"console", "readln", "showInputDialog", "getText", "StdIn", "TextIO"})
+"""With one of these, or with `System.in`, a program may get a text from its user."""
+
 COMPARISONS = frozenset(
     {"equals", "equalsIgnoreCase", "contentEquals", "compareTo", "compareToIgnoreCase", "matches", "contains"}
     | {"containsKey", "startsWith", "endsWith", "indexOf", "lastIndexOf", "assertEquals", "assertNotEquals"}

@@ -18,6 +18,9 @@ _FOLDED_MAX = 257
 _NAME = re.compile(rf"(?![0-9]){WORD}")
 _OPERATORS = frozenset({"==", "!=", "<=", ">=", "+=", "->", "::", "..", "..."})
 _PATH_CALLS = (["File", "("], ["Path", ".", "of", "("], ["Paths", ".", "get", "("])
+_PATH_DELIMITERS = frozenset(" :='>\\")
+"""Literals that meet at one of these are not joined, because one may be a whole path: `"file:" + NAME`."""
+
 _PADDING = [";"] * 4
 """Surrounds each source, so that a token's neighbours always exist."""
 
@@ -107,7 +110,8 @@ def _join_texts(tokens: Sequence[str]) -> list[str]:
         if is_second and len(joined[-2]) <= _FOLDED_MAX:
             # The last branch of a conditional is not the only text that the next part may follow.
             is_part = joined[-1] == "," and in_path[-1] and joined[-3] in {"(", ","}
-            if joined[-1] == "+" or is_part:
+            is_separate = not _PATH_DELIMITERS.isdisjoint(joined[-2][-2:-1] + token[1:2])
+            if is_part or (joined[-1] == "+" and not is_separate):
                 first = joined[-2].strip('"')
                 separator = "/" if is_part and first else ""
                 joined[-2:] = [f'"{first}{separator}{token[1:]}']

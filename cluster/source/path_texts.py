@@ -12,16 +12,19 @@ import attrs
 from cluster.source import file_api
 from cluster.source.declarations import find_identifiers
 from cluster.source.folded_tokens import fold_tokens, is_text
+from cluster.source.java_text import find_literals
 from cluster.source.text_flow import ANYWHERE, Call, Compared, Expression, Node, TextFlow
 
 _READ: Node = object()
 _WRITTEN: Node = object()
+_INPUT_LINE: Node = object()
 
 _CONVERSION = re.compile(r"%(?:\d\$)?\d{0,3}[sdc]|\{\w{0,20}\}")
 _ENDING = re.compile(r"\.\w+")
 _FILE_URL = re.compile(r"""["'=:]file:(?! )""")
 _GAP_TOKENS_MAX = 200
 _CONSOLES = frozenset({"out", "err", "IO", "StdOut", "JOptionPane"})
+_CURRENT_FOLDER = frozenset({"", ".", "./", "user.dir"})
 _CLASS_PATH_USES = file_api.RESOURCE_READERS | {"getPackage", "getPackageName"}
 _OPENERS = file_api.READERS | file_api.WRITERS | file_api.PATH_MAKERS | file_api.PATH_CLASSES
 
@@ -43,6 +46,8 @@ class PathTexts:
         written: those that it may use in a path to write.
         patterns: the computed names that it may read.
         reads_resources: it may read from the class path.
+        mentioned: all texts, if it gets names from its input or by listing the current folder. A prompt may
+            suggest one of them. They stand only for files, because many a word is the name of a folder.
     """
 
     read: tuple[str, ...] = ()
@@ -50,6 +55,7 @@ class PathTexts:
     written: tuple[str, ...] = ()
     patterns: tuple[Pattern, ...] = ()
     reads_resources: bool = False
+    mentioned: tuple[str, ...] = ()
 
 
 @attrs.frozen
@@ -97,13 +103,37 @@ def find_path_texts(
         texts = [tokens[position].strip('"') for position in literals if position in nodes]
         return tuple(dict.fromkeys([*arguments, *texts] if ANYWHERE in nodes else texts))
 
+    read_texts = list_texts(read)
+    patterns = list(_find_patterns(tokens, [at for at in literals if at in read]))
+    mentioned: list[str] = []
+    if _may_open_input(tokens, read) or _may_list_current_folder(flow.calls, read_texts):
+        mentioned = sorted(set(arguments).union(*map(find_literals, sources)))
+        patterns += filter(_is_file_name, _find_patterns(tokens, literals))
     return PathTexts(
-        read=list_texts(read),
+        read=read_texts,
         certain=frozenset(list_texts(certain)),
         written=list_texts(written),
-        patterns=tuple(dict.fromkeys(_find_patterns(tokens, [at for at in literals if at in read]))),
+        patterns=tuple(dict.fromkeys(patterns)),
         reads_resources=has_libraries or not _CLASS_PATH_USES.isdisjoint(tokens),
+        mentioned=tuple(mentioned),
     )
+
+
+def _may_open_input(tokens: Sequence[str], read: Set[Node]) -> bool:
+    """Whether a path to read may be a line that the program has read, or anything that its user types."""
+    if ANYWHERE not in read:
+        return _INPUT_LINE in read
+    has_stdin = ("System", ".", "in") in zip(tokens, tokens[1:], tokens[2:], strict=False)
+    return has_stdin or not file_api.INPUTS.isdisjoint(tokens)
+
+
+def _may_list_current_folder(calls: Sequence[Call], read: Sequence[str]) -> bool:
+    return not _CURRENT_FOLDER.isdisjoint(read) and any(call.name in file_api.LISTERS for call in calls)
+
+
+def _is_file_name(pattern: Pattern) -> bool:
+    """Whether a computed text has the start of a name and an ending, unlike a sentence."""
+    return bool(pattern.start.strip("./") and _ENDING.search(pattern.end))
 
 
 def _list_opened_entries(calls: Sequence[Call]) -> set[str]:
@@ -169,6 +199,8 @@ class _CallEdges:
             self._add(call)
 
     def _add(self, call: Call) -> None:
+        if call.name in file_api.PRINTERS:
+            self._flow.connect(_INPUT_LINE, call.result)
         is_console = call.qualifier in _CONSOLES and call.name in {"format", *file_api.PRINTERS}
         if is_console and (call.name not in self._names or call.name.startswith("print")):
             return

@@ -67,6 +67,8 @@ def run(gateway, monkeypatch, code, *arguments, stdin=b"", source="A.java", **ou
         ('Files.createDirectory(Path.of("out"))', []),
         ('Files.createFile(Path.of("a.txt"))', []),
         ('var a = Path.of("a.txt"); if (!Files.exists(a)) Files.createFile(a);', ["a.txt"]),
+        ('String name = "a.txt"; new URL("file:" + name)', ["a.txt"]),
+        ('String name = "a.txt"; new JLabel("<html><img src=file:" + name + ">")', ["a.txt"]),
         ('println("data")', []),
         ('File file; // "a.txt"', []),
     ],
@@ -74,6 +76,24 @@ def run(gateway, monkeypatch, code, *arguments, stdin=b"", source="A.java", **ou
 def test_a_program_gets_the_files_that_it_names(code, sent):
     found = find(code)
     assert (sorted(found.files), found.withheld) == (sent, ())
+
+
+@pytest.mark.parametrize(
+    ("opening", "is_in_doubt"),
+    [
+        ("new File(in.nextLine())", True),
+        ("new FileReader(new Scanner(System.in).next())", True),
+        ('Path.of(JOptionPane.showInputDialog("Name?"))', True),
+        ('new File(".").list()', True),
+        ("new PrintWriter(new Scanner(System.in).nextLine())", False),
+        ('new Scanner(System.in).nextLine(); new File("other.txt")', False),
+        ("list.add(new Scanner(new File(args[0])).nextLine())", False),
+    ],
+)
+def test_printed_files_but_no_folders_are_sent_if_a_path_comes_from_outside(opening, is_in_doubt):
+    menu = 'println("1)" + "a.txt"); println("day" + n + ".txt"); println("data"); println(".env");'
+    sent = ["a.txt", "day1.txt", "day2.txt"] if is_in_doubt else []
+    assert sorted(find(f"{menu} {opening};").files) == sent
 
 
 def test_an_argument_names_a_file():
