@@ -1,5 +1,7 @@
 """`javacluster run` with the sources of a project, on a real cluster."""
 
+import re
+
 import pytest
 from click.testing import CliRunner
 
@@ -56,7 +58,8 @@ def test_a_corrupt_library_of_the_project_is_left_out_with_a_warning(run, tmp_pa
     made(tmp_path, **{"lib/broken.jar": "text"})
     (tmp_path / "own.jar").write_bytes(make_jar({"greeting.txt": "jar"}))
     result = run("src/main/java/app/Main.java", "own.jar")
-    assert (result.stdout, "\nwarning: ran without the project's " in result.stderr) == ("jar", True)
+    assert result.stdout == "jar"
+    assert re.match("(sending .*\n)+warning: ran without the project's ", result.stderr)
 
 
 def test_a_source_in_windows_1252_runs_with_one_warning(run, tmp_path):

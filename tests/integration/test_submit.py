@@ -55,6 +55,16 @@ def test_late_work_is_reported_with_the_grade_after_its_penalty(submit):
     )
 
 
+def test_only_a_link_that_leaves_the_folder_gets_a_warning(submit, tmp_path, tmp_path_factory):
+    outside = made(tmp_path_factory.mktemp("outside"), **{"diary.txt": "private"}) / "diary.txt"
+    (tmp_path / "far.txt").symlink_to(outside)
+    (tmp_path / "near.txt").symlink_to("own.txt")
+    result = submit({"Main.java": RIGHT, "own.txt": "1"}, "--dry-run")
+    warnings = [line for line in result.stderr.splitlines() if "is a link" in line]
+    assert warnings == [f"warning: {tmp_path}/far.txt is a link to {outside}, whose content is submitted"]
+    assert "near.txt" in result.stderr
+
+
 def test_several_versions_are_listed_and_need_a_confirmation(submit):
     result = submit(VERSIONS, answer="\n")
     assert result.stderr.splitlines()[1:5] == [f"  {name}" for name in VERSIONS]

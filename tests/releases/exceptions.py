@@ -36,6 +36,7 @@ UNANNOUNCED = "`run` and `test` sent files that the command line did not name, w
 BREAKING_ADDITION = (
     "test_run_dependencies.py::test_an_addition_that_breaks_the_program_is_left_out_with_a_warning"
 )
+WARNING_AFTER_LIST = r"^assert False .* = .sending List.java \(\d+ B\)\\nwarning: ran without further sources"
 
 CORRECTIONS = (
     Correction(
@@ -105,11 +106,11 @@ CORRECTIONS = (
     Correction(
         ("0.3.0", "0.7.0"),
         "test_run_dependencies.py::test_a_coordinate_and_a_build_file_bring_a_library",
-        r"^assert \('txt', 'resolving dependencies with Maven\\nsending \S+commons-io",
+        r"^assert \('txt', 'resolving dependencies with Maven\\nsending \S+commons-io[^\\]*\\n'\) ==",
         UNANNOUNCED,
     ),
-    Correction(("0.7.0",), f"{BREAKING_ADDITION}[unrelated source]", "^assert False$", UNANNOUNCED),
-    Correction(("0.7.0",), f"{BREAKING_ADDITION}[broken source]", "^assert False$", UNANNOUNCED),
+    Correction(("0.7.0",), f"{BREAKING_ADDITION}[unrelated source]", WARNING_AFTER_LIST, UNANNOUNCED),
+    Correction(("0.7.0",), f"{BREAKING_ADDITION}[broken source]", WARNING_AFTER_LIST, UNANNOUNCED),
     Correction(
         ("0.7.0",),
         "test_run_dependencies.py::test_a_source_beside_the_program_shadows_a_wildcard_import",
@@ -131,7 +132,7 @@ CORRECTIONS = (
     Correction(
         ("0.7.0",),
         "test_terminal.py::test_file_selects_its_tests_which_get_the_properties_of_the_build",
-        r"^assert 'CalcTest' not in 'sending [^\\]*CalcTest.java",
+        r"^assert 'CalcTest' not in '(sending [^\\]*\\n)+(?!.*CalcTest)",
         UNANNOUNCED,
     ),
     Correction(

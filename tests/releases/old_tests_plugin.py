@@ -61,6 +61,8 @@ def pytest_runtest_makereport(item, call):
         )
         message = list(itertools.takewhile(lambda line: not line.startswith("assert "), lines))
         failures = message or lines[:1] or ["failed"]
+        if failures == ["assert False"]:  # only the following lines have the values
+            failures = [" ".join(lines)]
     row = {"test": item.nodeid, "passed": report.passed and call.when == "call", "failures": failures}
     with open(PLAN["report"], "a") as file:
         print(json.dumps(row), file=file)
