@@ -28,6 +28,9 @@ FILE_MODE = 0o600
 SQLITE_MIN = (3, 34)
 """The oldest SQLite that the statements are written for: RHEL 9 has it. It lacks `RETURNING`."""
 
+BUSY_MS = 1000
+"""How long a statement waits for another connection's lock."""
+
 STATEMENTS_MAX = 512
 """Compiled statements that are kept; a statement with a list has one for each length."""
 
@@ -71,7 +74,7 @@ class SqliteEngine:
                 path,
                 isolation_level=None,
                 check_same_thread=False,
-                timeout=1.0,
+                timeout=BUSY_MS / 1000,
                 cached_statements=STATEMENTS_MAX,
             )
             try:
@@ -156,10 +159,20 @@ class SqliteEngine:
             self.usage.changed.clear()
             if version is not None:
                 self.data_version = version
-        if self._scrub:
-            self._scrub = False
-            with suppress(sqlite3.Error):  # the commit is durable, and the cleaner retries in a minute
-                self.execute("PRAGMA wal_checkpoint(TRUNCATE)")
+        self._finish_scrub(wait_ms=0)
+
+    def _finish_scrub(self, wait_ms: int) -> None:
+        """Empty the write-ahead log after `scrub`. While a report reads it, each transaction tries again."""
+        if not self._scrub:
+            return
+        self._scrub = False
+        with suppress(sqlite3.Error):  # the commit is durable, and the cleaner retries in a minute
+            self.execute(f"PRAGMA busy_timeout = {wait_ms}")
+            try:
+                is_busy, *_pages = self.execute("PRAGMA wal_checkpoint(TRUNCATE)").fetchone()
+                self._scrub = bool(is_busy)
+            finally:
+                self.execute(f"PRAGMA busy_timeout = {BUSY_MS}")
 
     def _follow_other_writers(self) -> int | None:
         """Correct what this connection alone knows, if a purge wrote meanwhile; return the new version."""
@@ -211,6 +224,7 @@ class SqliteEngine:
         self._scrub = True
 
     def close(self) -> None:
+        self._finish_scrub(BUSY_MS)
         self._db.close()
 
 
