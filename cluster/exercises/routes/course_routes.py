@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 from collections.abc import Container, Iterable
-from datetime import UTC, datetime
 from functools import partial
 from http import HTTPStatus
 
@@ -22,18 +21,14 @@ from cluster.api.gradebook import (
     CourseList,
     CourseStudent,
     CourseTable,
-    CourseView,
-    OwnExercise,
     Score,
 )
 from cluster.assessment.gradebook.grade_tables import scale_scores, tabulate_term
 from cluster.exercises.routes.gradebook_routes import ROW_BYTES, Rendering, wants_export
 from cluster.exercises.service.adoption import count_adoptable
-from cluster.exercises.service.credentials import CourseCredential, Credential, Sign
+from cluster.exercises.service.credentials import CourseCredential, Sign
 from cluster.exercises.service.documents import parse_number, read_course, read_course_exercises
 from cluster.exercises.service.enrolment import find_changed_ids, list_people, refuse_known
-from cluster.exercises.service.rules import count_left, explain_refusal
-from cluster.exercises.service.standings import read_own_standings
 from cluster.exercises.service.students import Students
 from cluster.exercises.service.teachers import QUOTA_FULL, Teacher, Teachers, refuse_archived
 from cluster.exercises.store import courses, drafts, exercises, rosters, standings
@@ -42,7 +37,7 @@ from cluster.exercises.store.exercises import OVERHEAD, Selection
 from cluster.gateway.problems import HttpProblem, Reply, line_reply
 from cluster.gateway.routes.context import RouteContext
 from cluster.gateway.routes.endpoint import Endpoint
-from cluster.gateway.store.engine import Engine, Execute
+from cluster.gateway.store.engine import Engine
 from cluster.gateway.store.lanes import Lane
 
 COURSE = f"{COURSES}/<course>"
@@ -153,19 +148,7 @@ class CourseRoutes:
     async def show_own(self, request: Request) -> Reply:
         """Return a student's exercises, with their deadlines, grades and credentials."""
         credential = self._students.authenticate_member(request)
-        sign = self._students.sign
-
-        def read(engine: Engine, now: float) -> CourseView | None:
-            if (owner := self._students.find_member(engine.execute, credential)) is None:
-                return None
-            course, member = owner
-            found = tuple(_list_own_exercises(engine.execute, course, member, sign, now))
-            time = datetime.fromtimestamp(round(now, 3), UTC)
-            return CourseView(course.id, course.name, member.name or member.external, found, time)
-
-        if (view := await self._teachers.transact(read, Lane.STUDENTS)) is None:
-            raise self._students.refuse()
-        return line_reply(view)
+        return line_reply(await self._students.read_course(credential))
 
     def _tabulate(
         self,
@@ -242,30 +225,3 @@ def _list_rows(
         )
         for each in members
     )
-
-
-def _list_own_exercises(
-    execute: Execute, course: CourseRecord, member: MemberRecord, sign: Sign, now: float
-) -> Iterable[OwnExercise]:
-    records = {exercise.id: exercise for _offering, exercise in courses.list_exercises(execute, course)}
-    students = exercises.list_of_course(execute, list(records), course.key, member.external)
-    own = read_own_standings(execute, records, students)
-    drafted = drafts.list_own_unsubmitted(execute, list(own))
-    admitted = {student.exercise: student for student in students if not student.revoked}
-    for exercise in records.values():
-        if (student := admitted.get(exercise.id)) is None:
-            continue
-        standing = own[student.id]
-        yield OwnExercise(
-            exercise.id,
-            standing.version.title,
-            standing.version.points_max,
-            standing.rules,
-            refusal=explain_refusal(standing.rules, standing.attempts, now),
-            attempts=len(standing.attempts),
-            attempts_left=count_left(standing.rules, standing.attempts),
-            grade=standing.grade,
-            comment=student.adjustments.comment,
-            credential=sign(Credential(exercise.id, student.id, student.generation)),
-            unsubmitted=drafted.get(student.id, UNSET),
-        )

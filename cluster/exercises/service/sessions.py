@@ -30,7 +30,7 @@ class Session:
     Attributes:
         exercise: with this student's version in place of the newest.
         student: None for practice.
-        now: Unix time by the store's clock, which all gateways share.
+        now: Unix time by the store's clock, which all gateways share. A write has that of its arrival.
     """
 
     exercise: ExerciseRecord
@@ -64,11 +64,17 @@ Operation = Callable[[Engine, Sequence[Call[AskedT]]], Sequence[ResultT]]
 
 @attrs.frozen
 class StudentRequest:
-    """A request whose credential has a valid signature; `now` is the gateway's Unix time."""
+    """A request whose credential has a valid signature.
+
+    Attributes:
+        now: the gateway's Unix time when the whole request had arrived.
+        arrived_at: the same moment in monotonic seconds.
+    """
 
     credential: Credential
     asked: Any
     now: float
+    arrived_at: float
 
 
 @attrs.frozen
@@ -87,7 +93,7 @@ class StudentBatch:
         results: list[Any] = [REFUSED] * len(requests)
         remaining = list(range(len(requests)))
         while remaining:
-            sessions = self._open_sessions(store.engine, [requests[position] for position in remaining])
+            sessions = self._open_sessions(store, [requests[position] for position in remaining])
             calls = {}
             writers = set()
             postponed = []
@@ -107,7 +113,8 @@ class StudentBatch:
             remaining = postponed
         return results
 
-    def _open_sessions(self, engine: Engine, requests: Sequence[StudentRequest]) -> list[Session | None]:
+    def _open_sessions(self, store: JobStore, requests: Sequence[StudentRequest]) -> list[Session | None]:
+        engine = store.engine
         credentials = [request.credential for request in requests]
         records = exercises.find_all(engine.execute, {credential.exercise for credential in credentials})
         links = [_to_link(credential) for credential in credentials if credential.student != PRACTICE]
@@ -125,7 +132,10 @@ class StudentBatch:
                 cohort = Cohort.resolve(exercise, None)
             else:
                 return None
-            return Session(exercise.with_version(cohort.version), student, cohort, engine.now(request.now))
+            now = engine.now(request.now)
+            if self.is_writing and engine.is_shared:  # an outage must not make punctual work late
+                now -= max(0.0, store.began_at - request.arrived_at)
+            return Session(exercise.with_version(cohort.version), student, cohort, now)
 
         return [open_session(request) for request in requests]
 

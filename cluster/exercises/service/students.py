@@ -10,6 +10,8 @@ from typing import TypeVar, cast
 from twisted.web.server import Request
 
 from cluster.api.exercises import SUBMISSION_BYTES_MAX
+from cluster.api.gradebook import CourseView
+from cluster.exercises.service.course_views import CourseViewBatch, ViewRequest
 from cluster.exercises.service.credentials import (
     PRACTICE,
     AnyCredential,
@@ -18,15 +20,14 @@ from cluster.exercises.service.credentials import (
     read_bearer,
 )
 from cluster.exercises.service.sessions import REFUSED, Call, Operation, Session, StudentBatch, StudentRequest
-from cluster.exercises.store import courses, exercises
-from cluster.exercises.store.courses import CourseRecord, MemberRecord
+from cluster.exercises.store import exercises
 from cluster.gateway.auth.early_check import GuardedRoute
 from cluster.gateway.auth.tokens_and_rate_limits import Access, Caller, Header, bearer
 from cluster.gateway.jobs.jobs import shielded, unavailable
 from cluster.gateway.problems import HttpProblem, problem_reply
 from cluster.gateway.routes.context import RouteContext
 from cluster.gateway.server.requests import address_of
-from cluster.gateway.store.engine import Engine, Execute
+from cluster.gateway.store.engine import Engine
 from cluster.gateway.store.lanes import Lane
 from cluster.gateway.store.store import JobStore
 from cluster.gateway.store.work_queue import Batched
@@ -61,6 +62,7 @@ class Students:
     def __init__(self, context: RouteContext) -> None:
         self._access = context.access
         self._jobs = context.jobs
+        self._clock = context.node.clock
         self.key = b""
         """Signs all credentials; empty until the store has been read."""
 
@@ -111,15 +113,16 @@ class Students:
         self._access.spend_own(caller, READS, *_RATES[READS])
         return credential
 
-    def find_member(
-        self, execute: Execute, credential: CourseCredential
-    ) -> tuple[CourseRecord, MemberRecord] | None:
-        """Return the owner of a course's link; None if it was revoked, or its course deleted."""
-        course = courses.find(execute, credential.course)
-        member = courses.find_member(execute, credential.course, credential.member)
-        if course is None or member is None or not self._access.has_tenant(course.tenant):
-            return None
-        return None if member.revoked or member.generation != credential.generation else (course, member)
+    async def read_course(self, credential: CourseCredential) -> CourseView:
+        """Return the page of a course's link; raises as `read` does."""
+        batch = CourseViewBatch(credential.course, self._access.has_tenant, self.sign)
+        work = Batched(batch, ViewRequest(credential, self._jobs.now()))
+        view: CourseView | None = await shielded(
+            self._jobs.store.do_in(Lane.STUDENTS, work).addErrback(unavailable)
+        )
+        if view is None:
+            raise self.refuse()
+        return view
 
     def refuse(self) -> HttpProblem:
         """Return the response to a credential that the store does not confirm."""
@@ -175,7 +178,7 @@ class Students:
         self, lane: Lane, credential: Credential, operation: Operation[AskedT, T | HttpProblem], asked: AskedT
     ) -> T:
         batch = StudentBatch(operation, self._access.has_tenant, is_writing=lane is Lane.EXERCISES)
-        work = Batched(batch, StudentRequest(credential, asked, self._jobs.now()))
+        work = Batched(batch, StudentRequest(credential, asked, self._jobs.now(), self._clock.seconds()))
         result = await shielded(self._jobs.store.do_in(lane, work).addErrback(unavailable))
         if result is REFUSED:
             raise self.refuse()

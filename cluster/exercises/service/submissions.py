@@ -70,7 +70,7 @@ def accept_submissions(engine: Engine, calls: Sequence[Call[Submission]]) -> lis
     results = [accept(call) for call in calls]
     attempts.add(execute, accepted)
     if late:
-        record_students(execute, late, max(call.session.now for call in calls))
+        record_students(execute, late, engine.now(max(call.session.now for call in calls)))
     return results
 
 

@@ -249,6 +249,11 @@ def find_member(execute: Execute, course: str, member: int) -> MemberRecord | No
     return next(iter(_select_members(execute, "course = ? AND id = ?", course, member)), None)
 
 
+def find_members(execute: Execute, course: str, members: list[int]) -> list[MemberRecord]:
+    """Return some students of this class list."""
+    return _select_members(execute, "course = ? AND id IN ?", course, members)
+
+
 def enrol(
     engine: Engine, course: CourseRecord, people: Sequence[tuple[str, str]], changed_ids: Mapping[str, str]
 ) -> bool:

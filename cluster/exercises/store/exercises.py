@@ -398,13 +398,13 @@ def find_enrolled(
 
 
 def list_of_course(
-    execute: Execute, ids: list[str], course: tuple[str, str], external: str | None = None
+    execute: Execute, ids: list[str], course: tuple[str, str], externals: list[str] | None = None
 ) -> list[StudentRecord]:
-    """Return the rows of a course's students for several exercises, or those of one student."""
+    """Return the rows of a course's students for several exercises, or those of some students."""
     condition = "exercise IN ? AND platform = ? AND context = ?"
-    if external is None:
+    if externals is None:
         return _select_students(execute, f"{condition} ORDER BY id", ids, *course)
-    return _select_students(execute, f"{condition} AND external = ?", ids, *course, external)
+    return _select_students(execute, f"{condition} AND external IN ?", ids, *course, externals)
 
 
 def list_students(execute: Execute, exercise: str) -> list[StudentRecord]:

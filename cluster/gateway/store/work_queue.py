@@ -135,6 +135,7 @@ class WorkQueue:
         batch = self._queued[:count]
         try:
             with self._database.transaction():
+                self._database.began_at = self._clock()
                 completions = _perform_together(self._database, batch)
         except ConnectionLost:
             return False

@@ -3,6 +3,7 @@
 import itertools
 from collections import Counter
 from contextlib import contextmanager
+from datetime import UTC, datetime
 
 import attrs
 import pytest
@@ -16,7 +17,7 @@ from cluster.gateway.store.postgres_session import PostgresSession
 from cluster.gateway.store.records import Addition, Ending, Lookup
 from cluster.gateway.store.store import JobStore
 from cluster.gateway.store.work_queue import Batched, StoreRequest, WorkQueue
-from tests.support.exercise_world import describe_publication
+from tests.support.exercise_world import FILES, describe_publication
 from tests.support.gradebook_world import GradebookWorld
 from tests.support.job_store import add, claim, ended, ending, hash_of, job, perform
 from tests.support.postgres import needed
@@ -130,7 +131,7 @@ class LaneWorld(GradebookWorld):
 
     def _perform(self, lane, requests):
         completions = []
-        WorkQueue(self._stores[lane], lambda: 0, completions.extend).run(requests)
+        WorkQueue(self._stores[lane], self.gateway.clock.seconds, completions.extend).run(requests)
         for request, result in completions:
             request.on_result(result)
 
@@ -240,3 +241,33 @@ def test_drafts_of_one_batch_share_the_quota(world):
     world._stores[Lane.EXERCISES].engine.settings = GatewaySettings(exercises_bytes=2 * (int(used) + 15_000))
     drafts = [(credential, make_draft("a", text="x" * 10_000)) for credential in credentials]
     assert world.send_together("POST", "/v1/student/draft", drafts) == [200, 413]
+
+
+def test_course_pages_share_their_round_trips_and_show_only_their_own_students(world, trips):
+    course = world.ask("POST", "/v1/courses", {"name": "term"})["id"]
+    world.ask("POST", "/v1/exercises", describe_publication("task") | {"course": "term"})
+    people = {"students": [{"id": f"m{number}"} for number in range(12)]}
+    members = world.ask("POST", f"/v1/courses/{course}/students", people)["students"]
+    world.ask("DELETE", f"/v1/courses/{course}/students/{members[0]['number']}")
+    alone = [world.call("GET", OWN_COURSE, member["credential"]) for member in members]
+    assert [status for status, _view in alone] == [401] + [200] * 11
+    for size in (2, 12):
+        with trips.of(size), world.batched():
+            sent = [world.send("GET", OWN_COURSE, member["credential"]) for member in members[:size]]
+        refused, *shown = map(world.read, sent)
+        assert refused[0] == 401
+        assert shown == alone[1:size]
+    assert trips.counts[2] == trips.counts[12]
+
+
+@pytest.mark.parametrize(("deadline_s", "status"), [(10, 202), (-10, 403)], ids=["punctual", "late"])
+def test_submission_that_waits_for_the_database_counts_from_its_arrival(world, deadline_s, status):
+    jobs = world.gateway.jobs
+    world._stores[Lane.EXERCISES].engine.now = lambda _local: jobs.now()
+    credential = world.enrol("a")[-1]["credential"]
+    world.ask("PATCH", "", {"deadline": datetime.fromtimestamp(jobs.now() + deadline_s, UTC).isoformat()})
+    with world.batched():
+        sent = world.send("POST", "/v1/student/attempts", credential, FILES)
+        world.gateway.clock.advance(0)
+        world.gateway.clock.advance(30)
+    assert world.read(sent)[0] == status
