@@ -21,6 +21,7 @@ from twisted.protocols.basic import LineOnlyReceiver
 
 from cluster.config import JavaSettings, SandboxSettings
 from cluster.config.dialogues import DialogueSettings
+from cluster.core.events import RunProgressed
 from cluster.java.runner import JavaRunner
 from cluster.java.snapshot import JavaSnapshot
 from cluster.limits import Limits
@@ -69,9 +70,13 @@ class Driver(LineOnlyReceiver):
             setup.slots,
             setup.caps,
             self._capacities.append,
-            lambda report: self._write(id=report.job, report=report),
+            self._write_progress,
             dialogues=setup.dialogues,
         )
+
+    def _write_progress(self, report: RunProgressed) -> None:
+        if not report.has_uploads:  # that report is for a leader, and any job with uploads has one
+            self._write(id=report.job, report=report)
 
     def connectionMade(self) -> None:
         """Start the runner, and report how that went."""
