@@ -88,6 +88,18 @@ def test_e8_the_backoff_of_a_distant_peer_doubles_and_ends_with_its_cause():
     assert not fitness.is_too_distant(0)
 
 
+def test_l8_a_link_is_bad_from_its_limit_until_its_warning_ends():
+    fitness = Fitness(TIMING)
+    for link, is_bad in (
+        (LinkQuality.NEAR_LIMIT, False),
+        (LinkQuality.LOSSY, True),
+        (LinkQuality.NEAR_LIMIT, True),
+        (LinkQuality.GOOD, False),
+    ):
+        fitness.update(link, has_slow_disk=False, last_write_s=0)
+        assert fitness.has_bad_link == is_bad
+
+
 @pytest.mark.parametrize(
     ("priority", "is_slow", "resigns"),
     [(Priority.NORMAL, False, True), (Priority.NORMAL, True, False), (Priority.DRAINED, False, False)],

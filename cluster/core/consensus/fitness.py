@@ -41,6 +41,7 @@ class Fitness:
         self._backoff_s = 0.0
         self._backoff_until = -math.inf
         self.is_slow = False
+        self._has_bad_link = False
         self.write_wait_min_s = WRITE_WAIT_MIN_HANDSHAKES * timing.handshake_s
         self.write_wait_s = self.write_wait_min_s
 
@@ -52,11 +53,18 @@ class Fitness:
         self.write_wait_s = min(max(self.write_wait_min_s, 2 * last_write_s), wait_max_s)
         if link is LinkQuality.GOOD:
             self._backoff_s = 0.0
+            self._has_bad_link = False
+        elif link >= LinkQuality.LOSSY:
+            self._has_bad_link = True
 
     @property
     def has_bad_link(self) -> bool:
-        """Whether a leader should hand over. The step from `is_slow` keeps equal peers from taking turns."""
-        return self._link >= LinkQuality.LOSSY
+        """Whether a leader should hand over.
+
+        That begins only at a limit, so that equal peers do not take turns. It ends only below the warning,
+        because a measured loss varies widely.
+        """
+        return self._has_bad_link
 
     def on_lease_lost(self, now: float) -> None:
         """Lengthen the backoff, as this leader has resigned for want of its lease."""
