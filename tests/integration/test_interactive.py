@@ -130,9 +130,8 @@ def test_a_program_without_input_is_cached_and_finds_its_neighbour(run):
     }
     for where in ("node", "from the cache"):
         with run("--time", **sources) as terminal:
-            assert (terminal.finish(), terminal.screen.startswith(f"123\nok, {where}")) == (0, True), (
-                terminal.screen
-            )
+            assert terminal.finish() == 0, terminal.screen
+            assert terminal.screen.startswith(f"sending Main.java (80 B)\n123\nok, {where}")
 
 
 def test_each_failed_unit_test_is_printed(run):
