@@ -7,6 +7,7 @@ import typing
 from contextlib import suppress
 from typing import cast
 
+from twisted.internet.error import ConnectionClosed
 from twisted.internet.interfaces import IDelayedCall, IHandshakeListener, IPushProducer, IReactorTime
 from twisted.internet.protocol import Protocol, connectionDone
 from twisted.internet.tcp import Connection
@@ -147,6 +148,7 @@ class Channel(Protocol):
         self._abort_timer: IDelayedCall | None = None
         self._stall_timer: IDelayedCall | None = None
         self._progress_reported_at = 0.0
+        self._connected_at = reactor.seconds()
 
     @property
     def is_incoming(self) -> bool:
@@ -208,7 +210,12 @@ class Channel(Protocol):
         self._clear_timers()
         self._queue = FrameQueue()
         fault = "handshake" if self.peer is None else ""
-        self._report_broken(reason.getErrorMessage(), fault)
+        # Both ends time the handshake, and the other one may give up first.
+        has_stalled = self.peer is None and self._reactor.seconds() - self._connected_at > HANDSHAKE_S / 2
+        if has_stalled and reason.check(ConnectionClosed):
+            self._report_broken(STALLED_HANDSHAKE, fault)
+        else:
+            self._report_broken(reason.getErrorMessage(), fault)
 
     # --- sending -----------------------------------------------------------------------------------
 

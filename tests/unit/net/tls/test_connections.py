@@ -8,10 +8,12 @@ from pathlib import Path
 
 import pytest
 
+from twisted.internet.error import ConnectionLost
 from twisted.internet.protocol import Factory, Protocol
 from twisted.internet.ssl import CertificateOptions, TLSVersion
 from twisted.internet.test.test_endpoints import deterministicResolvingReactor
 from twisted.internet.testing import MemoryReactorClock
+from twisted.python.failure import Failure
 
 from cluster.config import Member
 from cluster.core.events import (
@@ -626,6 +628,17 @@ def test_a_stalled_handshake_suggests_the_mtu_and_a_refused_connection_does_not(
     net.reactor.advance(connections.REDIAL_MAX_S)
     net.reactor.advance(connection.HANDSHAKE_S)
     assert "MTU" in worker.channels.dial_error
+
+
+@pytest.mark.parametrize(("seconds", "has_stalled"), [(0.1, False), (connection.HANDSHAKE_S - 0.01, True)])
+def test_a_handshake_that_the_other_end_aborts_suggests_the_mtu_only_after_a_stall(net, seconds, has_stalled):
+    net.node(1)
+    worker = net.node(2)
+    worker.channels.dial(NodeId(1))
+    net.reactor.advance(seconds)
+    net.pumps[0].client.connectionLost(Failure(ConnectionLost()))
+    (failed,) = worker.of(DialFailed)
+    assert ("MTU" in failed.reason) is has_stalled
 
 
 @pytest.mark.parametrize("is_silent", [False, True])
