@@ -4,13 +4,13 @@ import asyncio
 import time
 
 import psycopg
-from tests.support.ports import free_base_port
-from tests.support.waiting import eventually
 
+from tests.support.ports import free_base_port
 from tests.support.postgres import needed, running
 from tests.support.releases import RELEASES, ROOT, source_of
 from tests.support.simulated_cluster import simulated_cluster
 from tests.support.store_load import call, survive
+from tests.support.waiting import eventually
 
 pytestmark = needed
 

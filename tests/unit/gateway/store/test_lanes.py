@@ -5,7 +5,6 @@ from contextlib import closing, suppress
 
 import psycopg
 import pytest
-from tests.support.waiting import eventually
 
 from cluster.errors import StorageError
 from cluster.gateway.store import postgres_connection, watchdog
@@ -18,6 +17,7 @@ from cluster.gateway.store.store import JobStore
 from tests.support.job_store import SETTINGS, add, ended, job
 from tests.support.postgres import needed, pooled, pooler_needed
 from tests.support.postgres_store import lanes_fixture  # noqa: F401 (fixture)
+from tests.support.waiting import eventually
 
 pytestmark = [pytest.mark.exhaustive, needed]
 
