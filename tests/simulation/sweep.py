@@ -36,10 +36,13 @@ COMMIT = "commit.txt"
 
 _CODE = (
     "cluster/*.py",
-    *(f"cluster/{folder}/**/*.py" for folder in ("config", "core", "net", "source", "wire")),
+    *(
+        f"cluster/{folder}/**/*.py"
+        for folder in ("api", "config", "core", "gateway", "net", "source", "wire")
+    ),
     "tests/simulation/*.py",
 )
-"""Patterns for all files that a run loads; `net` is there as nodes write with the product's own store."""
+"""Patterns for all files that a run loads; simulated nodes use the product's record store and submitter."""
 
 
 class Summary(msgspec.Struct):
