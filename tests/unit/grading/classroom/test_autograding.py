@@ -110,7 +110,7 @@ def test_each_part_of_the_courses_grading_is_applied_or_named(command, tmp_path,
     made(tmp_path / "task", **{"Checks.java": TESTS, **files})
     made(tmp_path, **{"class/ann/Bank.java": HALF})
     result = command("task", "class")
-    warnings = result.stderr.splitlines()[1:]
+    _progress, *warnings = [line for line in result.stderr.splitlines() if not line.startswith("sending ")]
     assert result.stdout.split("ann")[1].split()[0] == points
     assert [warning in each for each in warnings] == [True] * bool(warning), warnings
 
