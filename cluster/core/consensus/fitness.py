@@ -1,4 +1,4 @@
-"""What a peer's own links and disk mean for its part in elections (E8). `core/latency` measures them."""
+"""The effect of a peer's own links and disk on elections (E8). `core/latency` measures them."""
 
 from __future__ import annotations
 

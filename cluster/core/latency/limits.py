@@ -16,7 +16,7 @@ PAUSES_WARNING = 3
 
 
 class Subject(enum.Enum):
-    """What a warning is about."""
+    """The subject of a warning."""
 
     LINK = "links"
     DISK = "disk"

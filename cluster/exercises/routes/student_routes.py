@@ -55,7 +55,7 @@ PRACTICE_MAX = 64
 
 
 class _Overview(NamedTuple):
-    """What a student's page shows; `standing` is None for practice."""
+    """The content of a student's page; `standing` is None for practice."""
 
     session: Session
     standing: Standing | None

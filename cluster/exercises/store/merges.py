@@ -21,7 +21,7 @@ LINKS_MAX = 8
 
 
 class Link(NamedTuple):
-    """What a student's credential names."""
+    """The records that a student's credential names."""
 
     exercise: str
     number: int

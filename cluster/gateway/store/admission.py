@@ -55,7 +55,7 @@ def add_jobs(engine: Engine, additions: Sequence[Addition]) -> list[JobRecord | 
 
 
 class _Batch:
-    """What the decisions need from the tables, and what they add to them."""
+    """The rows that the decisions need, and those that they add."""
 
     def __init__(self, engine: Engine, size: int) -> None:
         self._engine = engine

@@ -30,7 +30,7 @@ class WriteRefused(Exception):
 
 
 class Topic(enum.StrEnum):
-    """What a gateway tells the others."""
+    """The subject of a gateway's notification to the others."""
 
     QUEUED = "queued"
     """Jobs wait for a gateway to claim them."""

@@ -1,4 +1,4 @@
-"""What the engines of all lanes have in common in PostgreSQL (`lanes`)."""
+"""The common part of all lanes' engines for PostgreSQL (`lanes`)."""
 
 from __future__ import annotations
 
