@@ -281,7 +281,7 @@ class LinkRules(msgspec.Struct, frozen=True, forbid_unknown_fields=True):
 
 
 class ProgressRules(msgspec.Struct, frozen=True, forbid_unknown_fields=True):
-    """What must hold while nodes are slow, beside I22, which always does.
+    """The invariants while nodes are slow, beside I22, which always holds.
 
     Attributes:
         serves: each client gets its result within 10 s (I21).

@@ -47,7 +47,7 @@ SMALL_JOB_MAX_MS = 1000
 
 
 class Load(enum.StrEnum):
-    """What is large in a job."""
+    """The large part of a job."""
 
     NOTHING = enum.auto()
     INPUT = enum.auto()

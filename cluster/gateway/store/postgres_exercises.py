@@ -28,7 +28,7 @@ class ExercisesEngine(PostgresWriter):
         super().__init__(connection, settings, cluster, node)
         self._last_commit = Query(_LAST_COMMIT, (str(node),))
         self._outcomes: dict[int | None, CommitOutcome] = {}
-        """What each number in that row would say about the last commit."""
+        """The outcome of the last commit, for each number in that row."""
 
     @contextmanager
     def transaction(self) -> Iterator[None]:

@@ -15,7 +15,7 @@ SHUTDOWN_S = 4.0
 
 
 class Watchdog:
-    """It has a thread, because the reactor waits for the store's threads when the gateway stops."""
+    """A thread is needed, as the reactor waits for the store's threads when the gateway stops."""
 
     def __init__(self, interrupt: Callable[[float], None]) -> None:
         """`interrupt` aborts the transactions that have waited for so many seconds."""
