@@ -7,14 +7,17 @@ share.
 
 from __future__ import annotations
 
+import contextlib
 import math
 import os
 import platform
 import subprocess
+from pathlib import Path
 
 import msgspec
 
 from cluster.errors import ClusterError
+from cluster.version import __version__
 
 HTTP_ABOVE_BASE = 888
 """The gateway's HTTP port above the base port, as 8888 is above 8000."""
@@ -53,10 +56,21 @@ class Percentiles(msgspec.Struct, frozen=True):
 
 
 def machine() -> str:
-    """Describe this machine: number of CPU cores, Python and JDK."""
+    """Describe this machine: CPU, Python, JDK and the release of javacluster."""
     try:
         output = subprocess.run(["java", "-version"], capture_output=True, text=True, check=False).stderr
     except OSError as error:
         raise ClusterError("no java on the PATH: install a JDK, 17 or newer") from error
     jdk = output.partition("\n")[0]
-    return f"{os.cpu_count()} CPU cores, Python {platform.python_version()}, {jdk}"
+    cpu = f"{os.cpu_count()} CPU cores ({_read_cpu_model()})"
+    return f"{cpu}, Python {platform.python_version()}, {jdk}, javacluster {__version__}"
+
+
+def _read_cpu_model() -> str:
+    """Return the CPU's model, or its architecture where Linux names no model, as on Arm."""
+    with contextlib.suppress(OSError):
+        for line in Path("/proc/cpuinfo").read_text(encoding="utf-8").splitlines():
+            key, _, value = line.partition(":")
+            if key.strip() == "model name":
+                return value.strip()
+    return platform.machine()

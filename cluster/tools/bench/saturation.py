@@ -1,4 +1,4 @@
-"""Measures whether a healthy cluster ejects workers when all its slots are busy for a long time."""
+"""Measures whether a healthy cluster ejects, elects or warns when all its slots are busy for a long time."""
 
 from __future__ import annotations
 
@@ -36,6 +36,7 @@ class Report(msgspec.Struct, frozen=True):
     Attributes:
         results: how often each verdict occurred, and each HTTP status and cause of a response without one.
         ejected: the nodes that status showed as ejected in one of its `readings`; it `missed` others.
+        warnings: how often status showed each warning about a node.
     """
 
     machine: str
@@ -46,6 +47,8 @@ class Report(msgspec.Struct, frozen=True):
     ejected: tuple[int, ...]
     readings: int
     missed: int
+    elections: int = 0
+    warnings: dict[str, int] = {}
 
 
 def measure(minutes: float, base_port: int, log: Callable[[str], None]) -> Report:
@@ -66,9 +69,18 @@ def measure(minutes: float, base_port: int, log: Callable[[str], None]) -> Repor
         with watch.observe(), ThreadPoolExecutor(clients) as threads:
             until = time.monotonic() + 60 * minutes
             results = sum(threads.map(partial(_send_until, gateway, until), range(clients)), Counter[str]())
-    ejected = tuple(sorted(watch.ejected))
-    loads = (before, load())
-    return Report(machine(), loads, minutes, slots, dict(results), ejected, watch.readings, watch.missed)
+    return Report(
+        machine=machine(),
+        load=(before, load()),
+        minutes=minutes,
+        slots=slots,
+        results=dict(results),
+        ejected=tuple(sorted(watch.ejected)),
+        readings=watch.readings,
+        missed=watch.missed,
+        elections=len(watch.epochs - {view.epoch}),
+        warnings=dict(watch.warnings),
+    )
 
 
 def _send_until(gateway: str, until: float, number: int) -> Counter[str]:
@@ -102,6 +114,9 @@ def _describe_problem(status: int, body: str) -> str:
 
 def format_page(report: Report) -> str:
     """Format the report as a Markdown page."""
+    warnings = "Status showed no warning."
+    if report.warnings:
+        warnings = markdown.table(("warning", "times shown"), sorted(report.warnings.items()))
     return markdown.page(
         "A saturated cluster, measured",
         f"{CLIENTS_PER_SLOT * report.slots} clients keep the {report.slots} slots of three workers busy for "
@@ -111,6 +126,7 @@ def format_page(report: Report) -> str:
         "--output docs/internals/benchmarks`",
         markdown.machine_line(report.machine, report.load),
         markdown.table(("result", "programs"), sorted(report.results.items())),
-        f"Workers ejected: {len(report.ejected)}. Status was read {report.readings} times, {POLL_S:g} s "
-        f"apart, and {report.missed} further requests for it failed.",
+        f"Workers ejected: {len(report.ejected)}. Elections: {report.elections}. Status was read "
+        f"{report.readings} times, {POLL_S:g} s apart, and {report.missed} further requests for it failed.",
+        warnings,
     )
