@@ -111,9 +111,14 @@ class Restarted(RestartedEvent, frozen=True, tag="restarted"):
 
 
 class Frame(ScreenFrame, frozen=True, tag="frame"):
-    """The program's windows have changed."""
+    """The program's windows have changed.
+
+    Attributes:
+        key_locations: events may have `location`, which a gateway without this field refuses.
+    """
 
     job: str
+    key_locations: bool = True
 
 
 class Result(msgspec.Struct, frozen=True, tag="result"):

@@ -88,6 +88,7 @@ class Window(msgspec.Struct, frozen=True):
         blocked: a modal dialog keeps it from getting input.
         cursor: a type of `java.awt.Cursor`.
         text_input: it is focused, and an editable text component has its focus.
+        maximized: it wants all the room, which a client with less than the screen reports with `resize`.
     """
 
     id: WindowId
@@ -104,6 +105,7 @@ class Window(msgspec.Struct, frozen=True):
     blocked: bool = False
     cursor: Annotated[int, Meta(ge=0, le=13)] = 0
     text_input: bool = False
+    maximized: bool = False
 
 
 class Patch(msgspec.Struct, frozen=True):
@@ -157,6 +159,7 @@ class WindowEvent(msgspec.Struct, frozen=True, omit_defaults=True):
         key: a key code of `java.awt.event.KeyEvent`.
         text: the character of a key, which `key_down` also types; for `text`, characters without keys.
         modifiers: the sum of 1 for Shift, 2 for Ctrl, 4 for Meta and 8 for Alt.
+        location: of a key: 1 for standard, 2 for left, 3 for right and 4 for the number pad.
     """
 
     kind: EventKind
@@ -168,6 +171,7 @@ class WindowEvent(msgspec.Struct, frozen=True, omit_defaults=True):
     key: Annotated[int, Meta(ge=0, le=0xFFFF)] = 0
     text: Annotated[str, Meta(max_length=64)] = ""
     modifiers: Annotated[int, Meta(ge=0, le=15)] = 0
+    location: Annotated[int, Meta(ge=1, le=4)] = 1
 
 
 class ScreenReport(msgspec.Struct, frozen=True, omit_defaults=True):

@@ -89,6 +89,9 @@ def test_frame_without_components_gets_the_keys(screen):
     screen.open("keys")
     screen.press(VK_DOWN, modifiers=SHIFT)
     screen.expect("shift released DOWN")
+    screen.expect("location 1")
+    screen.press(VK_DOWN, location=4)
+    screen.expect("location 4")
 
 
 def test_tab_and_clipboard_work_within_a_burst_of_keys(screen):
@@ -233,6 +236,17 @@ def test_moving_resizing_and_maximizing_reach_the_listeners(screen):
     screen.call("maximize")
     screen.expect("state 6")
     screen.wait(lambda: screen.windows[-1].width == wire.SCREEN_WIDTH)
+
+
+def test_frame_stays_maximized_until_the_program_chooses_a_size(screen):
+    screen.open("keys")
+    assert not screen.windows[0].maximized
+    screen.call("maximize")
+    screen.wait(lambda: screen.windows[0].maximized)
+    screen.send(EventKind.RESIZE, x=700, y=300)
+    screen.wait(lambda: screen.windows[0].width == 700 and screen.windows[0].maximized)
+    screen.call("oversize")
+    screen.wait(lambda: not screen.windows[0].maximized)
 
 
 def test_bounds_and_title_are_clamped(screen):

@@ -43,7 +43,7 @@ def encode_frame(
         payload += prefix_length(window.title.encode())
         payload += struct.pack(">5i", window.x, window.y, window.width, window.height, window.owner)
         payload += bytes((window.decorated, window.resizable, window.focused, window.blocked))
-        payload += struct.pack(">i?", window.cursor, window.text_input)
+        payload += struct.pack(">i??", window.cursor, window.text_input, window.maximized)
     payload += struct.pack(">I", len(patches))
     for patch in patches:
         payload += struct.pack(">3i", patch.window, patch.x, patch.y) + prefix_length(patch.png)

@@ -43,7 +43,7 @@ _WINDOW_BYTES_MAX = 4 * TITLE_MAX + 128
 """A window and its patch in a frame, without the PNG."""
 
 _HEAD = struct.Struct(">cI")
-_EVENT = struct.Struct(">c9i")
+_EVENT = struct.Struct(">c10i")
 _EVENT_KINDS = {kind: number for number, kind in enumerate(EventKind)}
 _WINDOW_KINDS = dict(enumerate(WindowKind))
 
@@ -108,7 +108,7 @@ def encode_event(event: WindowEvent) -> bytes:
     """Return the command that delivers an event."""
     text = event.text.encode("utf-8", "replace")
     numbers = (event.window, event.x, event.y, event.button, event.count, event.key, event.modifiers)
-    return _EVENT.pack(b"e", _EVENT_KINDS[event.kind], *numbers, len(text)) + text
+    return _EVENT.pack(b"e", _EVENT_KINDS[event.kind], *numbers, event.location, len(text)) + text
 
 
 def decode_limit(payload: bytes) -> str:
@@ -179,6 +179,7 @@ def _read_window(cursor: Cursor) -> dict[str, object]:
         **{name: _read_flag(cursor) for name in ("decorated", "resizable", "focused", "blocked")},
         "cursor": cursor.read_number(),
         "text_input": _read_flag(cursor),
+        "maximized": _read_flag(cursor),
     }
 
 

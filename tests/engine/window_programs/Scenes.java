@@ -87,6 +87,7 @@ public class Scenes {
         frame.addKeyListener(new KeyAdapter() {
             public void keyReleased(KeyEvent event) {
                 say(KeyStroke.getKeyStrokeForEvent(event));
+                say("location " + event.getKeyLocation());
             }
         });
     }

@@ -6,7 +6,7 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 
 /** An action of a person: {@code WindowEvent} of {@code cluster/wire/windows.py}. */
-record Input(Kind kind, int window, int x, int y, int button, int count, int key, int modifiers, String text) {
+record Input(Kind kind, int window, int x, int y, int button, int count, int key, int modifiers, int location, String text) {
     private static final int[] MODIFIER_MASKS = {
         InputEvent.SHIFT_DOWN_MASK, InputEvent.CTRL_DOWN_MASK, InputEvent.META_DOWN_MASK, InputEvent.ALT_DOWN_MASK,
     };
@@ -23,8 +23,9 @@ record Input(Kind kind, int window, int x, int y, int button, int count, int key
         int count = stream.readInt();
         int key = stream.readInt();
         int modifiers = convertModifiers(stream.readInt());
+        int location = stream.readInt();
         String text = new String(stream.readNBytes(stream.readInt()), StandardCharsets.UTF_8);
-        return new Input(kind, window, x, y, button, count, key, modifiers, text);
+        return new Input(kind, window, x, y, button, count, key, modifiers, location, text);
     }
 
     private static int convertModifiers(int bits) {

@@ -84,7 +84,7 @@ final class InputQueue implements Runnable {
             case MOVE -> peer.window.setLocation(input.x(), input.y());
             case RESIZE -> {
                 if (peer.isResizable()) {
-                    peer.window.setSize(input.x(), input.y());
+                    peer.resize(input.x(), input.y());
                 }
             }
             case CLOSE -> {

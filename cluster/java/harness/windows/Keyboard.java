@@ -18,12 +18,12 @@ final class Keyboard {
     }
 
     void press(Input input, long time) {
-        post(KeyEvent.KEY_PRESSED, time, input.modifiers(), input.key(), findCharacter(input));
+        post(KeyEvent.KEY_PRESSED, time, input.modifiers(), input.key(), findCharacter(input), input.location());
         type(findText(input), input.modifiers(), time);
     }
 
     void release(Input input, long time) {
-        post(KeyEvent.KEY_RELEASED, time, input.modifiers(), input.key(), findCharacter(input));
+        post(KeyEvent.KEY_RELEASED, time, input.modifiers(), input.key(), findCharacter(input), input.location());
     }
 
     /** Types text that has no keys. Text components ignore typed line breaks and tabs, so such text is inserted. */
@@ -39,7 +39,7 @@ final class Keyboard {
     private void type(String text, int modifiers, long time) {
         for (char character : text.toCharArray()) {
             if (character != KeyEvent.CHAR_UNDEFINED) {
-                post(KeyEvent.KEY_TYPED, time, modifiers, KeyEvent.VK_UNDEFINED, character);
+                post(KeyEvent.KEY_TYPED, time, modifiers, KeyEvent.VK_UNDEFINED, character, KeyEvent.KEY_LOCATION_UNKNOWN);
             }
         }
     }
@@ -58,10 +58,10 @@ final class Keyboard {
         return text.length() == 1 ? text.charAt(0) : KeyEvent.CHAR_UNDEFINED;
     }
 
-    private void post(int id, long time, int modifiers, int key, char character) {
+    private void post(int id, long time, int modifiers, int key, char character, int location) {
         Window window = focus.getCurrentFocusedWindow();
         if (window != null) {
-            KeyEvent event = new ScreenKeyEvent(window, id, time, modifiers, key, character);
+            KeyEvent event = new ScreenKeyEvent(window, id, time, modifiers, key, character, location);
             AWTAccessor.getKeyEventAccessor().setExtendedKeyCode(event, key);
             ScreenToolkit.post(event);
         }
@@ -71,8 +71,8 @@ final class Keyboard {
     private static final class ScreenKeyEvent extends KeyEvent {
         private static final long serialVersionUID = 1;
 
-        ScreenKeyEvent(Window window, int id, long time, int modifiers, int key, char character) {
-            super(window, id, time, modifiers, key, character, id == KEY_TYPED ? KEY_LOCATION_UNKNOWN : KEY_LOCATION_STANDARD);
+        ScreenKeyEvent(Window window, int id, long time, int modifiers, int key, char character, int location) {
+            super(window, id, time, modifiers, key, character, location);
         }
 
         @Override

@@ -26,7 +26,7 @@ final class MessageWriter {
             data.addInt(bounds.x).addInt(bounds.y).addInt(bounds.width).addInt(bounds.height);
             data.addInt(window.owner()).addBoolean(window.decorated()).addBoolean(window.resizable());
             data.addBoolean(window.focused()).addBoolean(window.blocked());
-            data.addInt(window.cursor()).addBoolean(window.textInput());
+            data.addInt(window.cursor()).addBoolean(window.textInput()).addBoolean(window.maximized());
         }
         return data.toArray();
     }

@@ -1,5 +1,6 @@
 package javacluster.windows;
 
+import java.awt.Dimension;
 import java.awt.Frame;
 import java.awt.MenuBar;
 import java.awt.Rectangle;
@@ -11,6 +12,8 @@ final class ScreenFramePeer extends ScreenWindowPeer implements FramePeer {
     private final Frame frame;
     private volatile int state = Frame.NORMAL;
     private Rectangle normalBounds;
+    /** The size of the screen, and later of the client's room. A maximized frame of another size has chosen that itself. */
+    private volatile Dimension roomSize;
 
     ScreenFramePeer(Frame frame, WindowManager manager) {
         super(frame, manager);
@@ -42,12 +45,29 @@ final class ScreenFramePeer extends ScreenWindowPeer implements FramePeer {
         if (wanted == Frame.MAXIMIZED_BOTH) {
             normalBounds = getBounds();
             Rectangle screen = getGraphicsConfiguration().getBounds();
+            roomSize = screen.getSize();
             Rectangle limit = frame.getMaximizedBounds();
             frame.setBounds(limit == null ? screen : screen.intersection(limit));
         } else {
             frame.setBounds(normalBounds);
         }
         ScreenToolkit.post(new WindowEvent(frame, WindowEvent.WINDOW_STATE_CHANGED, previous, wanted));
+        manager.signalChange();
+    }
+
+    @Override
+    boolean isMaximized() {
+        return state == Frame.MAXIMIZED_BOTH && getBounds().getSize().equals(roomSize);
+    }
+
+    @Override
+    void resize(int width, int height) {
+        boolean wasMaximized = isMaximized();
+        super.resize(width, height);
+        if (wasMaximized) {
+            roomSize = getBounds().getSize();
+            manager.signalChange();
+        }
     }
 
     @Override

@@ -80,7 +80,18 @@ class ScreenWindowPeer extends SurfacePeer implements DialogPeer {
         boolean focused = manager.focus.getCurrentFocusedWindow() == window;
         int ownerId = owner != null && owner.isVisible() ? owner.id : 0;
         return new WindowState(
-                id, kind, title, getBounds(), ownerId, decorated, resizable, focused, isBlocked(), cursor, focused && editing);
+                id, kind, title, getBounds(), ownerId, decorated, resizable, focused, isBlocked(), cursor, focused && editing,
+                isMaximized());
+    }
+
+    /** Returns whether the window wants all the room that the client has. */
+    boolean isMaximized() {
+        return false;
+    }
+
+    /** Gives the window the size that the client has chosen. */
+    void resize(int width, int height) {
+        window.setSize(width, height);
     }
 
     boolean isBlocked() {

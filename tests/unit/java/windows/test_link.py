@@ -144,4 +144,4 @@ def test_events_are_sent_only_while_the_jvm_reads_them():
     assert link.send_events(events)
     pipe.is_congested = True
     assert not link.send_events(events)
-    assert pipe.written == b"e" + struct.pack(">9i", 5, 1, -2, 3, 2, 4, 65, 8, 2) + "é".encode()
+    assert pipe.written == b"e" + struct.pack(">10i", 5, 1, -2, 3, 2, 4, 65, 8, 1, 2) + "é".encode()
