@@ -185,6 +185,11 @@ class DataFile:
     module: str = ""
 
     @property
+    def path(self) -> str:
+        """The path at which every job has it. The other `paths` are aliases."""
+        return self.paths[0]
+
+    @property
     def project_path(self) -> str:
         """Its path in the assignment."""
         return self.module + self.paths[-1]
@@ -256,6 +261,10 @@ class Assignment:
     def select(self, *roles: Role) -> list[SourceFile]:
         """Return the sources that have one of these roles."""
         return [source for source in self.sources if source.role in roles]
+
+    def list_types(self, *roles: Role) -> set[str]:
+        """Return the simple names of the classes whose sources have one of these roles."""
+        return {name for source in self.select(*roles) for name in source.types}
 
     @property
     def locked(self) -> list[SourceFile]:

@@ -36,10 +36,10 @@ def verify_visible_part(rubric: Rubric, requests: ModuleRequests) -> Rounds[Rubr
         return rubric
     program = contents_of(assignment.solution) if assignment.solution else starter_of(assignment) or EMPTY
     try:
-        (_whole, alone, *_cases), _notes = requests.for_submissions(rubric).tasks(program)
+        tasks = requests.for_submissions(rubric).build_tasks(program)
     except JobError:
         return rubric
-    (result,) = yield [alone]
+    (result,) = yield tasks.visible_tests
     return attrs.evolve(rubric, may_omit_visible_job=_compiles_silently(result))
 
 

@@ -238,6 +238,11 @@ class RunResult(msgspec.Struct, frozen=True, omit_defaults=True):
     host_fault: str = ""
 
     @property
+    def has_compile_errors(self) -> bool:
+        """Whether javac reported an error. The unit tests that do not reach it may still have run."""
+        return self.compilation is not None and ": error:" in self.compilation.text
+
+    @property
     def student_hint(self) -> str:
         """The hint about what the cluster lacks, without the remedy for a teacher or an operator."""
         # In input/output tests, the note about a missing screen depends on the assignment's `dialogs`.

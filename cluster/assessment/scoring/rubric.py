@@ -36,6 +36,11 @@ class TestId(NamedTuple):
     parameters: int
     ordinal: int
 
+    @property
+    def overload_key(self) -> tuple[str, str, int]:
+        """The id without its ordinal, which overloads with equally many parameters share."""
+        return self.test_class, self.method, self.parameters
+
 
 @attrs.frozen
 class Item:

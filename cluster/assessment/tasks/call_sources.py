@@ -11,6 +11,7 @@ from importlib.resources import files
 from itertools import pairwise
 
 from cluster.assessment.model.assignment import Call
+from cluster.assessment.scoring.java_names import get_package, strip_package
 from cluster.source.lexer import tokenize
 
 MAIN_CLASS = "GradedCalls"
@@ -32,9 +33,12 @@ def is_balanced(text: str) -> bool:
     for token in tokens:
         if token in _CLOSING:
             expected.append(_CLOSING[token])
-        elif token in _CLOSING.values() and (not expected or expected.pop() != token):
-            return False
-    return not expected and bool({*tokens} - {";"})
+        elif token in _CLOSING.values():
+            if not expected or expected[-1] != token:
+                return False
+            expected.pop()
+    has_code = any(word != ";" for word in tokens)
+    return has_code and not expected
 
 
 def split_call(text: str) -> tuple[str, str]:
@@ -43,25 +47,33 @@ def split_call(text: str) -> tuple[str, str]:
     while tokens[-1].text == ";":
         tokens.pop()
     depth = 0
-    start = 0
+    expression_start = 0
     for token, following in pairwise(tokens):
         if token.text in _CLOSING:
             depth += 1
         elif token.text in _CLOSING.values():
             depth -= 1
-        first = following.text[0]
-        starts_statement = (first.isalnum() or first in "_$\"'(") and following.text != "instanceof"
-        if not depth and (token.text == ";" or (token.text == "}" and starts_statement)):
-            start = following.start
-    return text[:start], text[start : tokens[-1].end]
+        if depth == 0 and _ends_statement(token.text, following.text):
+            expression_start = following.start
+    return text[:expression_start], text[expression_start : tokens[-1].end]
+
+
+def _ends_statement(current: str, following: str) -> bool:
+    """Whether a statement ends here. An expression may go on after a brace: `new int[] {1}.length`."""
+    if current == "}":
+        initial = following[0]
+        return (initial.isalnum() or initial in "_$\"'(") and following != "instanceof"
+    return current == ";"
 
 
 def find_class(name: str, declared: Sequence[str]) -> str:
     """Return the declared class of this qualified name, or else one of its simple name; empty if none is."""
     if name in declared:
         return name
-    simple = name.rpartition(".")[2]
-    return next((each for each in declared if each.rpartition(".")[2] == simple), "")
+    for candidate in declared:
+        if strip_package(candidate) == strip_package(name):
+            return candidate
+    return ""
 
 
 class CallSource:
@@ -73,12 +85,9 @@ class CallSource:
     """
 
     def __init__(self, number: int, call: Call, classes: Sequence[str]) -> None:
-        packages = [name.rpartition(".")[0] for name in classes]
-        package = packages[0] if packages and all(packages) else ""  # the unnamed package cannot be imported
+        package = _choose_package(classes)
         simple_name = f"GradedCall{number}"
         qualified_name = f"{package}.{simple_name}" if package else simple_name
-        imports = [f"java.{each}.*" for each in _PACKAGES]
-        imports += {name.rpartition(".")[2]: name for name in classes if "." in name}.values()
         statements, expression = split_call(call.text)
         if call.is_void:
             result_type = "void"
@@ -91,11 +100,26 @@ class CallSource:
         self.name = qualified_name.replace(".", "/") + ".java"
         self.text = (
             (f"package {package};\n" if package else "")
-            + "".join(f"import {each};\n" for each in imports)
+            + "".join(f"import {name};\n" for name in _list_imports(classes))
             + f"public final class {simple_name} {{\n"
             + f"public static {result_type} evaluate() throws java.lang.Throwable {{\n{body}\n}}\n}}\n"
         )
         self.dispatch = f"if (number == {number}) {{ {dispatch} }}"
+
+
+def _choose_package(classes: Sequence[str]) -> str:
+    """Return the first class's package, or the unnamed one if a class is there: it cannot be imported."""
+    packages = [get_package(name) for name in classes]
+    if not packages or "" in packages:
+        return ""
+    return packages[0]
+
+
+def _list_imports(classes: Sequence[str]) -> list[str]:
+    """Return the imports of a call. Java allows only one for each simple name."""
+    by_simple_name = {strip_package(name): name for name in classes if "." in name}
+    standard = [f"java.{package}.*" for package in _PACKAGES]
+    return [*standard, *by_simple_name.values()]
 
 
 def create_sources(calls: Iterable[CallSource], supplied: Iterable[str]) -> Mapping[str, str]:

@@ -17,17 +17,21 @@ from cluster.api.schemas import RunRequest, TestInput
 from cluster.assessment.model.assignment import Assignment, Case, Role
 from cluster.assessment.scoring.case_review import CaseReview
 from cluster.assessment.scoring.grades import split_messages
+from cluster.assessment.scoring.java_names import collect_literals, strip_nested, strip_package
 from cluster.assessment.scoring.responses import CaseResult, Compilation, RunResult
 from cluster.assessment.tasks.call_sources import MAIN_CLASS, CallSource, create_sources, find_class
 from cluster.assessment.tasks.rounds import Rounds
 from cluster.assessment.tasks.task import Task, hash_json, select_sources
 from cluster.source.declarations import list_classes
-from cluster.source.java_text import find_literals, find_main_classes, find_words
+from cluster.source.java_text import find_main_classes, find_words
 from cluster.source.usage import SourceIndex
 
 _ERROR = ": error: "
 _DETAILS = ("symbol:", "location:", "required:", "found:")
 """The starts of the lines with which javac explains an error."""
+
+_EXCERPT_LINES = 2
+"""Below the headline of an error, javac prints the line of the source, and a line with a caret."""
 
 
 @attrs.frozen
@@ -71,7 +75,7 @@ class Program:
     @cached_property
     def literals(self) -> set[str]:
         """The strings in its sources."""
-        return {literal for text in self.sources.values() for literal in find_literals(text)}
+        return collect_literals(self.sources.values())
 
     @cached_property
     def index(self) -> SourceIndex[str]:
@@ -80,7 +84,7 @@ class Program:
 
 
 class CaseJob:
-    """Runs tests that start the same class.
+    """Runs tests that start the same class. A test's number is its position in `tests`.
 
     Args:
         options: the request without files and tests.
@@ -104,20 +108,19 @@ class CaseJob:
         self._missing: dict[int, str] = {}
         self._main_class = options.main_class
         self._named_class = self._choose_main_class(tests[0].case)
-        for at, case in enumerate(each.case for each in tests):
-            names = case.call.classes if case.call else filter(None, [self._named_class])
-            classes = {name: self._find_class(name) for name in names}
-            if missing := [name.rpartition(".")[2] for name, found in classes.items() if not found]:
-                self._missing[at] = f"the class {missing[0]} is missing"
-            if case.call:
-                self._calls[at] = CallSource(at, case.call, list(filter(None, classes.values())))
+        for number, test in enumerate(tests):
+            if call := test.case.call:
+                classes = self._resolve_classes(number, call.classes)
+                self._calls[number] = CallSource(number, call, classes)
                 self._main_class = MAIN_CLASS
             elif self._named_class:
-                self._main_class = classes[self._named_class] or self._named_class
+                classes = self._resolve_classes(number, [self._named_class])
+                self._main_class = classes[0] if classes else self._named_class
 
     def create_task(self) -> Task:
         """Return the task of all tests."""
-        return attrs.evolve(self._build(range(len(self._tests)), ()), run=self._run)
+        task = self._build(range(len(self._tests)), omitted=())
+        return attrs.evolve(task, run=self._run)
 
     def _choose_main_class(self, case: Case) -> str:
         """Return a test's own main class; empty if it has none, or if the program may and does lack it."""
@@ -125,12 +128,24 @@ class CaseJob:
             return ""
         return case.main_class
 
+    def _resolve_classes(self, number: int, names: Iterable[str]) -> list[str]:
+        """Return the program's classes that a test names. The first missing one fails that test."""
+        classes = []
+        for name in dict.fromkeys(names):
+            if found := self._find_class(name):
+                classes.append(found)
+            else:
+                self._missing.setdefault(number, f"the class {strip_package(name)} is missing")
+        return classes
+
     def _find_class(self, name: str) -> str:
+        """Return the binary name that a class has in the program; empty if it is missing."""
         outer, dollar, inner = name.partition("$")
-        found = find_class(outer, self._program.classes)
-        if not found and f"{name}.java" in self._program.sources:  # a compact source file declares no class
+        if found := find_class(outer, self._program.classes):
+            return f"{found}{dollar}{inner}"
+        if f"{name}.java" in self._program.sources:  # a compact source file declares no class
             return name
-        return found and f"{found}{dollar}{inner}"
+        return ""
 
     def _build(self, wanted: Sequence[int], omitted: Iterable[str]) -> Task:
         """Return the task of the tests at these positions, without some sources."""
@@ -138,16 +153,15 @@ class CaseJob:
         for name in omitted:
             del files[name]
         tests = []
-        for at in wanted:
-            files |= self._tests[at].files
-            test = self._tests[at].test
-            tests.append(replace(test, args=(str(at),)) if at in self._calls else test)
+        for number in wanted:
+            files |= self._tests[number].files
+            test = self._tests[number].test
+            if number in self._calls:
+                test = replace(test, args=(str(number),))
+            tests.append(test)
         uses = self._options.uses
         if self._calls:
-            supplied = list_classes(
-                each.text for each in self._assignment.select(Role.PROVIDED, Role.FALLBACK)
-            )
-            generated = create_sources((self._calls[at] for at in wanted), supplied)
+            generated = self._generate_sources(wanted)
             files |= generated
             if uses is not UNSET:
                 uses = replace(uses, provided=(*uses.provided, *generated))
@@ -155,13 +169,20 @@ class CaseJob:
             uses = replace(uses, provided=tuple(name for name in uses.provided if name in files))
         request = replace(self._options, files=files, main_class=self._main_class, uses=uses)
         key = hash_json([self._identity, request])
-        keys = tuple(hash_json([key, self._tests[at].key]) for at in wanted)
+        keys = tuple(hash_json([key, self._tests[number].key]) for number in wanted)
+        cases = [self._tests[number].case for number in wanted]
 
-        def review(numbers: Sequence[int], result: RunResult) -> RunResult:
-            return self._review([self._tests[wanted[each]].case for each in numbers], result)
+        def review(uncached: Sequence[int], result: RunResult) -> RunResult:
+            return self._review([cases[position] for position in uncached], result)
 
         is_probe = self._tests[0].case.awaits_solution
         return Task(request, key, self._program.uploads, tuple(tests), keys, review, keeps_output=is_probe)
+
+    def _generate_sources(self, wanted: Sequence[int]) -> Mapping[str, str]:
+        supplied = self._assignment.select(Role.PROVIDED, Role.FALLBACK)
+        supplied_classes = list_classes(source.text for source in supplied)
+        calls = [self._calls[number] for number in wanted]
+        return create_sources(calls, supplied_classes)
 
     def _review(self, cases: Sequence[Case], result: RunResult) -> RunResult:
         if cases[0].awaits_solution:
@@ -172,46 +193,58 @@ class CaseJob:
         return replace(result, runs=tuple(map(review.judge, cases, result.runs)))
 
     def _run(self) -> Rounds[RunResult]:
+        """Run the tests. After compile errors, fail those that reach one, and run the others again."""
+        numbers = range(len(self._tests))
         failures = dict(self._missing)
         omitted: set[str] = set()
         results: list[RunResult] = []
         runs: dict[int, CaseResult] = {}
-        while wanted := [at for at in range(len(self._tests)) if at not in failures]:
+        while wanted := [number for number in numbers if number not in failures]:
             (result,) = yield [self._build(wanted, omitted)]
             results.append(result)
-            errors = _find_errors(result)
-            found = {at: text for at in wanted if errors and (text := self._explain_failure(at, errors))}
-            failures |= found
-            needed = {name for at in wanted if errors and at not in found for name in self._list_needed(at)}
-            unneeded = self._program.sources.keys() - needed - omitted if errors else set()
-            if not found and not unneeded:
-                runs = dict(zip(wanted, result.runs, strict=True))
-                break
-            omitted |= unneeded
-        runs |= {at: CaseResult("compile_error", message=text) for at, text in failures.items()}
-        return self._merge(results, tuple(runs[at] for at in range(len(self._tests))))
+            if errors := _find_errors(result):
+                new_failures = self._explain_failures(wanted, errors)
+                remaining = [number for number in wanted if number not in new_failures]
+                unneeded = self._find_unneeded(remaining) - omitted
+                if new_failures or unneeded:  # otherwise, the next job would be the same
+                    failures |= new_failures
+                    omitted |= unneeded
+                    continue
+            runs = dict(zip(wanted, result.runs, strict=True))
+            break
+        for number, message in failures.items():
+            runs[number] = CaseResult("compile_error", message=message)
+        return self._merge(results, tuple(runs[number] for number in numbers))
 
-    def _list_needed(self, at: int) -> list[str]:
+    def _find_unneeded(self, numbers: Iterable[int]) -> set[str]:
+        """Return the sources that none of these tests reaches."""
+        unneeded = set(self._program.sources)
+        for number in numbers:
+            unneeded.difference_update(self._list_needed(number))
+        return unneeded
+
+    def _list_needed(self, number: int) -> list[str]:
         """Return the sources that a test reaches: all of them, unless it names its classes."""
-        case = self._tests[at].case
+        case = self._tests[number].case
         if not (case.call or self._named_class):
             return list(self._program.sources)
-        words = find_words(case.call.text if case.call else self._named_class.partition("$")[0])
+        words = find_words(case.call.text if case.call else strip_nested(self._named_class))
         compact = {f"{self._named_class}.java"} & self._program.sources.keys()
         return self._program.index.find_used(words, compact)
 
-    def _explain_failure(self, at: int, errors: Mapping[str, str]) -> str:
-        """Return why a test cannot be compiled; empty if it reaches no error."""
-        if broken := [name for name in self._list_needed(at) if name in errors]:
-            return f"{broken[0]} does not compile"
-        error = errors.get(self._calls[at].name) if at in self._calls else None
-        if error is None:
-            return ""
-        first, *rest = map(str.strip, error.splitlines())
-        details = (" ".join(line.split()) for line in rest[2:] if line.startswith(_DETAILS))
-        return ", ".join(
-            [first.partition(_ERROR)[2].rstrip(";"), *(each for each in details if "GradedCall" not in each)]
-        )
+    def _explain_failures(self, numbers: Iterable[int], errors: Mapping[str, str]) -> dict[int, str]:
+        """Return a message for each of these tests that reaches a compile error."""
+        messages = {number: self._explain_failure(number, errors) for number in numbers}
+        return {number: message for number, message in messages.items() if message}
+
+    def _explain_failure(self, number: int, errors: Mapping[str, str]) -> str:
+        for name in self._list_needed(number):
+            if name in errors:
+                return f"{name} does not compile"
+        call = self._calls.get(number)
+        if call is not None and call.name in errors:
+            return _summarize_error(errors[call.name])
+        return ""
 
     def _merge(self, results: Sequence[RunResult], runs: tuple[CaseResult, ...]) -> RunResult:
         """Return the last result with the messages of all. Those on generated sources quote hidden calls."""
@@ -219,26 +252,50 @@ class CaseJob:
             return RunResult("compile_error", runs[0].message, runs=runs)
         first = results[0]
         last = results[-1]
-        texts = (each.compilation.text for each in results if each.compilation)
-        messages = (message for text in texts for message in split_messages(text))
-        own = dict.fromkeys(text for file, text in messages if file in self._program.quotable)
-        diagnostics = first.compilation.diagnostics if first.compilation else ()
+        quotable = self._program.quotable
+        has_secret_source = quotable != self._program.sources.keys()
+        text = self._join_quotable_messages(results)
+        all_diagnostics = first.compilation.diagnostics if first.compilation else ()
+        diagnostics = tuple(diagnostic for diagnostic in all_diagnostics if diagnostic.file in quotable)
         return replace(
             last,
             message="" if _find_errors(last) else last.message,
-            compilation=Compilation(
-                "".join(own), tuple(each for each in diagnostics if each.file in self._program.quotable)
-            ),
+            compilation=Compilation(text, diagnostics),
             runs=runs,
-            hint=first.hint if own and self._program.quotable == self._program.sources.keys() else "",
-            library_hint=first.library_hint if own else "",
-            hints=tuple(hint for hint in first.hints if hint.file in self._program.quotable),
+            hint=first.hint if text and not has_secret_source else "",
+            library_hint=first.library_hint if text else "",
+            hints=tuple(hint for hint in first.hints if hint.file in quotable),
         )
+
+    def _join_quotable_messages(self, results: Sequence[RunResult]) -> str:
+        messages = []
+        for result in results:
+            if result.compilation is None:
+                continue
+            for file, message in split_messages(result.compilation.text):
+                if file in self._program.quotable:
+                    messages.append(message)
+        return "".join(dict.fromkeys(messages))
 
 
 def _find_errors(result: RunResult) -> dict[str, str]:
     """Return the first compile error of each file."""
     if result.verdict != "compile_error" or result.compilation is None:
         return {}
-    messages = reversed(list(split_messages(result.compilation.text)))
-    return {file: text for file, text in messages if _ERROR in text.partition("\n")[0]}
+    errors: dict[str, str] = {}
+    for file, message in split_messages(result.compilation.text):
+        headline = message.partition("\n")[0]
+        if _ERROR in headline:
+            errors.setdefault(file, message)
+    return errors
+
+
+def _summarize_error(error: str) -> str:
+    """Return javac's error about a call in one line, without the generated source and its name."""
+    headline, *lines = map(str.strip, error.splitlines())
+    _place, _separator, summary = headline.partition(_ERROR)
+    parts = [summary.rstrip(";")]
+    for line in lines[_EXCERPT_LINES:]:
+        if line.startswith(_DETAILS) and "GradedCall" not in line:
+            parts.append(" ".join(line.split()))
+    return ", ".join(parts)

@@ -19,16 +19,22 @@ _NO_DETAILS = "there are no details, because its result differs without the file
 def run_cases(visible: Task, complete: Task) -> Rounds[RunResult]:
     """Return the result of the same tests without and with the secret files."""
     shown = yield from run_task(visible)
-    if all(run.verdict in PASSED and run.points == run.points_max for run in shown.runs):
+    if all(_has_full_points(run) for run in shown.runs):
         return shown
     scored = yield from run_task(complete)
-    runs = tuple(_choose_details(*pair) for pair in zip(scored.runs, shown.runs, strict=True))
+    pairs = zip(scored.runs, shown.runs, strict=True)
+    runs = tuple(_choose_details(scored_run, shown_run) for scored_run, shown_run in pairs)
     if scored.verdict in INCONCLUSIVE:  # its message is only for the teacher
         shown = replace(shown, verdict=scored.verdict, message=scored.message)
     return replace(shown, runs=runs, uses=scored.uses, public_uses=shown.uses)
 
 
+def _has_full_points(run: CaseResult) -> bool:
+    return run.verdict in PASSED and run.points == run.points_max
+
+
 def _choose_details(scored: CaseResult, shown: CaseResult) -> CaseResult:
-    if (scored.verdict, scored.points) == (shown.verdict, shown.points):
+    """Return the verdict of `scored`, with the texts of `shown` if these explain it."""
+    if scored.verdict == shown.verdict and scored.points == shown.points:
         return shown
     return CaseResult(scored.verdict, message=_NO_DETAILS, points=scored.points, points_max=scored.points_max)

@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 from collections.abc import Iterator, Mapping, Sequence, Set
-from itertools import groupby
 
 import attrs
 from msgspec import UNSET, UnsetType
@@ -18,8 +17,18 @@ from cluster.api.requests import (
     encode_files,
     merge,
 )
-from cluster.api.schemas import TESTS_MAX, CompareAsked, HelperAsked, JavaAsked, RunRequest
-from cluster.assessment.model.assignment import ANY_FILE, Assignment, Case, Environment, ProvidedFiles, Role
+from cluster.api.schemas import TESTS_MAX, CompareAsked, HelperAsked, JavaAsked, RunRequest, TestInput
+from cluster.assessment.model.assignment import (
+    ANY_FILE,
+    Assignment,
+    Case,
+    Environment,
+    ProvidedFiles,
+    Role,
+    SourceFile,
+)
+from cluster.assessment.model.scheme import Launch
+from cluster.assessment.scoring.java_names import collect_words, strip_nested
 from cluster.assessment.scoring.output_files import can_share_job
 from cluster.assessment.scoring.rubric import list_hidden_cases, may_share_jvm
 from cluster.assessment.scoring.source_roles import find_reachable
@@ -28,11 +37,17 @@ from cluster.assessment.tasks.case_job import CaseJob, PreparedCase, Program
 from cluster.assessment.tasks.options import choose_comparison, choose_display
 from cluster.assessment.tasks.output_checker import create_checker
 from cluster.assessment.tasks.runners import find_unstarted_runners
-from cluster.assessment.tasks.task import NAME_MAX, Task, encode_unnamed, hash_json, select_sources
+from cluster.assessment.tasks.task import (
+    NAME_MAX,
+    Task,
+    encode_unnamed,
+    hash_json,
+    omit_files,
+    select_sources,
+)
 from cluster.assessment.tasks.visible_part import find_given
 from cluster.limits import MIB
 from cluster.source.declarations import list_classes
-from cluster.source.java_text import find_words
 
 INPUT_FILES_BYTES = 4 * MIB
 """Bytes of the input files of one job: each run gets all of them. A larger file has a job of its own."""
@@ -69,32 +84,33 @@ class CaseTasks:
         self, own: Mapping[str, Content], supplied: Mapping[str, Content], uploads: Uploads
     ) -> Iterator[Task]:
         """Yield the tasks of a submission, in the order of the tests."""
-        programs: dict[frozenset[str], Program] = {}
-        identity = self._environment.identity
         # A file that a run at home has left in a submission must not pass for the program's output.
-        outputs = self._assignment.settings.output_paths
-        own = {name: each for name, each in own.items() if name not in outputs}
+        own = omit_files(own, self._assignment.settings.output_paths)
         secret = frozenset(self._hidden_drivers.values())
+        programs: dict[frozenset[str], Program] = {}  # by the omitted files, so that each is analyzed once
         for batch in self._batches:
-            withheld = frozenset() if batch[0].case.main_class in self._hidden_drivers else secret
-            given = {name: each for name, each in supplied.items() if name not in withheld}
+            case = batch[0].case  # all tests of a batch start alike
+            withheld = frozenset() if case.main_class in self._hidden_drivers else secret
+            given = omit_files(supplied, withheld)
             uses = self._common.uses
             if uses is not UNSET:
                 uses = replace(uses, provided=tuple(sorted(select_sources(given))))
-            options = replace(self._choose_options(batch[0].case), uses=uses)
-            runners = self._find_runners(batch[0].case, options, own, given)
+            options = replace(self._choose_options(case), uses=uses)
+            runners = self._find_runners(case, options, own, given)
             omitted = runners | withheld
             if omitted not in programs:
-                files = {name: each for name, each in own.items() if name not in runners}
-                programs[omitted] = Program({**files, **given}, uploads, secret)
-            program = programs[omitted]
-            if not all(each.case.is_plain for each in batch):
-                yield CaseJob(self._assignment, options, identity, batch, program).create_task()
-                continue
-            request = replace(options, files=dict(program.files))
-            key = hash_json([identity, request])
-            keys = tuple(hash_json([key, each.key]) for each in batch)
-            yield Task(request, key, uploads, tuple(each.test for each in batch), keys)
+                programs[omitted] = Program(omit_files(own, runners) | given, uploads, secret)
+            yield self._create_task(batch, options, programs[omitted])
+
+    def _create_task(self, batch: Sequence[PreparedCase], options: RunRequest, program: Program) -> Task:
+        identity = self._environment.identity
+        if not all(prepared.case.is_plain for prepared in batch):
+            return CaseJob(self._assignment, options, identity, batch, program).create_task()
+        request = replace(options, files=dict(program.files))
+        key = hash_json([identity, request])
+        tests = tuple(prepared.test for prepared in batch)
+        keys = tuple(hash_json([key, prepared.key]) for prepared in batch)
+        return Task(request, key, program.uploads, tests, keys)
 
     def _find_runners(
         self, case: Case, options: RunRequest, own: Mapping[str, Content], supplied: Mapping[str, Content]
@@ -122,7 +138,7 @@ class CaseTasks:
         elif self._has_own_jobs and case.expected is None:
             options = replace(options, compare=UNSET)  # the gateway refuses it if there is nothing to compare
         if paths := tuple(file.path for file in case.output_files):
-            options = replace(options, return_files=ANY_FILE in paths or paths)
+            options = replace(options, return_files=True if ANY_FILE in paths else paths)
         return options
 
     def _create_judging_options(self) -> RunRequest:
@@ -150,6 +166,11 @@ class CaseTasks:
         stdin = given if case.stdin and not case.input_path else None
         expected = None if case.expected is None else encode_data(case.expected, self._uploads)
         test = create_test(case.name[:NAME_MAX], case.args, stdin, expected, points=1)
+        files = {case.input_path: given} if case.input_path else {}
+        return PreparedCase(case, test, self._hash_test(case, test), files)
+
+    def _hash_test(self, case: Case, test: TestInput) -> str:
+        """Return a test's key. The cache has reviewed verdicts, so the key covers the review's inputs too."""
         key = hash_json(encode_unnamed(test))
         if not case.is_plain:
             comparison = self._assignment.settings.comparison
@@ -157,67 +178,89 @@ class CaseTasks:
             key = hash_json([key, case.call and case.call.text, case.prompts, case.contains, tolerances])
         if case.output_files:
             key = hash_json([key, [attrs.astuple(file) for file in case.output_files]])
-        return PreparedCase(case, test, key, {case.input_path: given} if case.input_path else {})
+        return key
 
 
 def _find_hidden_drivers(assignment: Assignment) -> dict[str, str]:
     """Return the names of the sources that only hidden tests start or use, by these tests' main classes."""
-    tests = list(zip(assignment.cases, list_hidden_cases(assignment), strict=True))
-    started = {case.main_class for case, is_hidden in tests if is_hidden and case.main_class}
-    if not started:
+    hidden_mains = set()
+    visible_mains = {assignment.settings.common_main_class}
+    for case, is_hidden in zip(assignment.cases, list_hidden_cases(assignment), strict=True):
+        if not is_hidden:
+            visible_mains.add(case.main_class)
+        elif case.main_class:
+            hidden_mains.add(case.main_class)
+    if not hidden_mains:
         return {}
     provided = assignment.select(Role.PROVIDED)
-    drivers = {
-        name: source
-        for source in provided
-        for name in started
-        if find_class(name.partition("$")[0], sorted(list_classes([source.text])))
-    }
-    public = [assignment.settings.common_main_class]
-    public += (case.main_class for case, is_hidden in tests if not is_hidden)
-    public += (case.call.text for case in assignment.cases if case.call)
-    public += (source.text for source in provided if source not in drivers.values())
-    words = {word for text in public for word in find_words(text.replace("$", " "))}
-    needed = {*find_given(assignment), *find_reachable(provided, words)}
+    drivers = _locate_classes(hidden_mains, provided)
+    calls = [case.call.text for case in assignment.cases if case.call]
+    other_sources = [source.text for source in provided if source not in drivers.values()]
+    public_words = collect_words(text.replace("$", " ") for text in (*visible_mains, *calls, *other_sources))
+    needed = {*find_given(assignment), *find_reachable(provided, public_words)}
     return {name: source.name for name, source in drivers.items() if source not in needed}
 
 
-def _divide(assignment: Assignment) -> Iterator[Sequence[Case]]:
-    """Yield the tests of each job. A program can read its job's files, so hidden ones are kept apart."""
-    has_own_jobs = not all(case.is_plain for case in assignment.cases)
+def _locate_classes(names: Set[str], sources: Sequence[SourceFile]) -> dict[str, SourceFile]:
+    """Return the source of each class that one of the sources declares."""
+    located = {}
+    for source in sources:
+        declared = sorted(list_classes([source.text]))
+        for name in names:
+            if find_class(strip_nested(name), declared):
+                located[name] = source
+    return located
 
-    def describe_job(test: tuple[Case, bool]) -> object:
-        case, is_hidden = test
-        has_secret_file = is_hidden and bool(case.call or case.input_path)
-        is_compared = not has_own_jobs or case.expected is not None
-        return (
-            case.launch,
-            case.main_class,
-            case.is_main_optional,
-            case.call is None,
-            has_secret_file,
-            is_compared,
-            [file.path for file in case.output_files],
+
+@attrs.frozen
+class _JobProfile:
+    """The properties in which all tests of a job agree.
+
+    Attributes:
+        has_secret_file: a program can read its job's files, so hidden calls and input files are kept apart.
+    """
+
+    launch: Launch | None
+    main_class: str
+    is_main_optional: bool
+    is_call: bool
+    has_secret_file: bool
+    is_compared: bool
+    output_paths: tuple[str, ...]
+
+
+def _divide(assignment: Assignment) -> list[list[Case]]:
+    """Return the tests of each job. Only neighbours share one, so that the results keep their order."""
+    are_all_plain = all(case.is_plain for case in assignment.cases)
+    batches: list[list[Case]] = []
+    previous_profile = None
+    for case, is_hidden in zip(assignment.cases, list_hidden_cases(assignment), strict=True):
+        profile = _JobProfile(
+            launch=case.launch,
+            main_class=case.main_class,
+            is_main_optional=case.is_main_optional,
+            is_call=case.call is not None,
+            has_secret_file=is_hidden and bool(case.call or case.input_path),
+            is_compared=are_all_plain or case.expected is not None,
+            output_paths=tuple(file.path for file in case.output_files),
         )
-
-    for _job, tests in groupby(
-        zip(assignment.cases, list_hidden_cases(assignment), strict=True), describe_job
-    ):
-        batch: list[Case] = []
-        for case, _is_hidden in tests:
-            if batch and not _fits(batch, case):
-                yield batch
-                batch = []
-            batch.append(case)
-        yield batch
+        if profile == previous_profile and _fits(batches[-1], case):
+            batches[-1].append(case)
+        else:
+            batches.append([case])
+        previous_profile = profile
+    return batches
 
 
 def _fits(batch: Sequence[Case], case: Case) -> bool:
+    """Whether a job stays within its limits with one more test."""
     if len(batch) == TESTS_MAX:
         return False
-    if case.output_files and not can_share_job([each.output_files for each in (*batch, case)]):
+    if case.output_files and not can_share_job([member.output_files for member in (*batch, case)]):
         return False
     if not case.input_path:
         return True
-    files = {each.input_path: len(each.stdin) for each in batch if each.input_path}
-    return case.input_path not in files and sum(files.values()) + len(case.stdin) <= INPUT_FILES_BYTES
+    input_sizes = {member.input_path: len(member.stdin) for member in batch if member.input_path}
+    if case.input_path in input_sizes:  # a job has one content for each path
+        return False
+    return sum(input_sizes.values()) + len(case.stdin) <= INPUT_FILES_BYTES

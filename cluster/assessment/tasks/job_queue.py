@@ -8,7 +8,7 @@ from __future__ import annotations
 
 import hashlib
 from collections import deque
-from collections.abc import Generator, Mapping, Sequence
+from collections.abc import Generator, Sequence
 from contextlib import suppress
 from functools import partial
 from http import HTTPStatus
@@ -20,12 +20,13 @@ import msgspec
 from cluster.api.requests import encode_fields
 from cluster.api.steps import Interact, Pause, Send, StepLoop, Work
 from cluster.api.uploads import upload_missing
-from cluster.assessment.scoring.grades import INCONCLUSIVE, PASSED, Grade
+from cluster.assessment.scoring.grades import Grade
 from cluster.assessment.scoring.protection import UNSUPPORTED, keep_failures
-from cluster.assessment.scoring.responses import Accepted, CaseResult, Job, Problem, RunResult, truncate
+from cluster.assessment.scoring.responses import Accepted, Job, Problem, RunResult
 from cluster.assessment.tasks.result_cache import Kept
 from cluster.assessment.tasks.rounds import Rounds
 from cluster.assessment.tasks.task import Task
+from cluster.assessment.tasks.task_results import look_up_result, store_result
 from cluster.errors import (
     RETRYABLE,
     ConfigError,
@@ -87,7 +88,7 @@ Steps = Generator[Step, Any, None]
 
 
 @attrs.define
-class _Batch:
+class _Computation:
     """A computation, with the results of its current round.
 
     Attributes:
@@ -122,7 +123,7 @@ class _Program:
         size: bytes of its request, without the tests, which all submissions share.
     """
 
-    owner: _Batch
+    owner: _Computation
     number: int
     task: Task
     wanted: list[int]
@@ -143,9 +144,10 @@ class _Program:
     @property
     def has_timed_out(self) -> bool:
         """Whether a protected test reached a time limit in an unfinished job, which explains its end."""
-        return any(
-            test.name and test.verdict == "time_limit" for each in self.earlier for test in each.unit_tests
-        )
+        for result in self.earlier:
+            if any(test.name and test.verdict == "time_limit" for test in result.unit_tests):
+                return True
+        return False
 
     def body(self, label: str, round_: str) -> bytes:
         """Encode it, with its `Idempotency-Key`."""
@@ -169,13 +171,14 @@ class JobQueue:
 
     def add(self, grading: Rounds[Grade | None]) -> Steps:
         """Start to grade a submission. This call or a later one yields any grade, at the latest `drain`."""
-        yield from self._finish(_Batch(grading, None))
-        yield from self.drain(0 if any(each.task.interact for each in self._waiting) else IN_FLIGHT_MAX - 1)
+        yield from self._advance(_Computation(grading, values=None))
+        is_interactive = any(program.task.interact for program in self._waiting)
+        yield from self.drain(remaining=0 if is_interactive else IN_FLIGHT_MAX - 1)
 
     def run(self, rounds: Rounds[T]) -> Generator[Step, Any, T]:
         """Run all rounds, and return their value."""
         values: list[T] = []
-        yield from self._finish(_Batch(rounds, values))
+        yield from self._advance(_Computation(rounds, values))
         yield from self.drain()
         return values[0]
 
@@ -192,7 +195,7 @@ class JobQueue:
 
     def _exceeds(self, remaining: int) -> bool:
         programs = (*self._waiting, *self._in_flight)
-        return len(programs) > remaining or sum(each.size for each in programs) > IN_FLIGHT_BYTES
+        return len(programs) > remaining or sum(program.size for program in programs) > IN_FLIGHT_BYTES
 
     def delete_uploads(self) -> Steps:
         """Delete the files that this queue uploaded, unless another job still needs them."""
@@ -202,17 +205,10 @@ class JobQueue:
         self._uploaded -= self._created
         self._created.clear()
 
-    def _look_up(self, owner: _Batch, number: int, task: Task) -> list[_Program]:
-        """Take a task's result from the cache, or return the program that must run."""
-        known = _cached(task, self._kept, {})
-        if isinstance(known, RunResult):
-            owner.results[number] = known
-            return []
-        return [_Program(owner, number, task, known)]
-
-    def _finish(self, owner: _Batch) -> Steps:
+    def _advance(self, owner: _Computation) -> Steps:
         """Continue with the next round if this one is complete, and yield the grade after the last."""
-        while len(results := [each for each in owner.results if each is not None]) == len(owner.results):
+        while None not in owner.results:
+            results = [result for result in owner.results if result is not None]
             outcome = yield Work(partial(self._begin_round, owner, results))
             if isinstance(outcome, _End):
                 if owner.values is not None:
@@ -222,7 +218,7 @@ class JobQueue:
                 return
             self._waiting += outcome
 
-    def _begin_round(self, owner: _Batch, results: list[RunResult]) -> list[_Program] | _End:
+    def _begin_round(self, owner: _Computation, results: list[RunResult]) -> list[_Program] | _End:
         """Return the programs of the next round that are not cached, or the end of the rounds."""
         try:
             tasks = owner.rounds.send(results) if owner.has_begun else next(owner.rounds)
@@ -230,7 +226,14 @@ class JobQueue:
             return _End(end.value)
         owner.has_begun = True
         owner.results = [None] * len(tasks)
-        return [each for number, task in enumerate(tasks) for each in self._look_up(owner, number, task)]
+        programs = []
+        for number, task in enumerate(tasks):
+            known = look_up_result(task, self._kept, fresh={})
+            if isinstance(known, RunResult):
+                owner.results[number] = known
+            else:
+                programs.append(_Program(owner, number, task, wanted=known))
+        return programs
 
     def _interact(self, program: _Program, step: Interact) -> Steps:
         """Run a program whose interactor is on this machine. A grading has only these, or only jobs."""
@@ -267,10 +270,13 @@ class JobQueue:
             batch.append(program)
             bodies.append(body)
             size += len(body)
-        if not batch:
-            return
+        if batch:
+            results = yield from self._post(bodies)
+            yield from self._handle_admissions(batch, results)
+
+    def _handle_admissions(self, batch: Sequence[_Program], results: Sequence[Accepted]) -> Steps:
+        """Note the jobs of the accepted programs, and queue those again that may be accepted later."""
         pause = 0.0
-        results = yield from self._post(bodies)
         for program, result in zip(batch, results, strict=True):
             if result.problem is None:
                 program.job = result.job
@@ -280,7 +286,8 @@ class JobQueue:
                 self._waiting.append(program)
             elif result.problem.status == HTTPStatus.REQUEST_ENTITY_TOO_LARGE and len(batch) > 1:
                 # The gateway limits the uploaded data files of a whole batch, so this one may fit another.
-                self._batch_max = max(1, sum(each.problem is None for each in results))
+                accepted = [other for other in results if other.problem is None]
+                self._batch_max = max(1, len(accepted))
                 self._waiting.append(program)
             else:
                 yield from self._handle_rejection(program, result.problem)
@@ -300,28 +307,17 @@ class JobQueue:
                 return [Accepted(problem=Problem(error.detail, error.status))]
             results = []
             for body in bodies:
-                results = [*results, *(yield from self._post([body]))]
+                single = yield from self._post([body])
+                results = [*results, *single]
         return results
 
     def _handle_rejection(self, program: _Program, problem: Problem) -> Steps:
-        """Retry a program with another key or with its uploads; give up where that does not help.
-
-        Raises:
-            ConfigError: the reason is the assignment, and would be the same for all submissions.
-        """
-        is_required = not program.task.is_optional
-        # Old gateways name an unknown field only in words, and a submission chooses the names of its files.
-        detail = "" if problem.path.startswith("$.files") else problem.detail
-        if 'no field "jars"' in detail and is_required:
-            raise ConfigError("the gateway's release does not support jars: update it, or use `leave_out`")
-        if 'no field "protected"' in detail or 'no field "trusted"' in detail:
-            raise ConfigError(UNSUPPORTED)
-        is_expired = program.tries < 1 and problem.path.startswith("$.jars")  # an upload may have expired
-        if problem.path.startswith(_ASSIGNMENT_FIELDS) and not is_expired and is_required:
-            raise ConfigError(f"{problem.path.removeprefix('$.')} of the assignment: {problem.detail}")
+        """Retry a program with another key or with its uploads; give up where that does not help."""
+        _check_assignment(program, problem)
         program.tries += 1
-        forgotten = problem.status == HTTPStatus.UNPROCESSABLE_ENTITY and program.task.uploads
-        if program.tries < ATTEMPTS_MAX and (forgotten or problem.status == HTTPStatus.CONFLICT):
+        may_lack_upload = problem.status == HTTPStatus.UNPROCESSABLE_ENTITY and bool(program.task.uploads)
+        is_key_taken = problem.status == HTTPStatus.CONFLICT
+        if program.tries < ATTEMPTS_MAX and (may_lack_upload or is_key_taken):
             self._uploaded -= program.task.uploads.keys()
             self._waiting.append(program)
         else:
@@ -334,7 +330,8 @@ class JobQueue:
                 continue
             read = partial(task.uploads.__getitem__, name)
             try:
-                if (yield from _retry_requests(upload_missing(name, read))):
+                is_new = yield from _retry_requests(upload_missing(name, read))
+                if is_new:
                     self._created.add(name)
             except Rejected as error:
                 if error.status == HTTPStatus.NOT_FOUND:
@@ -370,29 +367,53 @@ class JobQueue:
     def _handle_failure(self, program: _Program, problem: Problem) -> Steps:
         """Retry a program that the cluster did not finish; after the last attempt, use its partial result."""
         program.tries += 1
-        part = problem.result or RunResult("")
-        is_final = program.task.accepts_partial and any(t.verdict == "time_limit" for t in part.unit_tests)
+        partial_result = problem.result or RunResult("")
+        has_timed_out = any(test.verdict == "time_limit" for test in partial_result.unit_tests)
+        is_final = program.task.accepts_partial and has_timed_out
         if program.tries < ATTEMPTS_MAX and not is_final:
             self._waiting.append(program)
         else:
-            whole = msgspec.structs.replace(
-                part, verdict="expired", message=problem.detail, host_fault=problem.host_fault
+            expired = msgspec.structs.replace(
+                partial_result, verdict="expired", message=problem.detail, host_fault=problem.host_fault
             )
-            yield from self._handle_result(program, whole)
+            yield from self._handle_result(program, expired)
 
     def _handle_result(self, program: _Program, result: RunResult) -> Steps:
         """Store a result, and yield the grade if it was the last one."""
         result = keep_failures(program.earlier, result)
-        store = partial(_store_result, program.task, program.wanted, result, self._kept)
+        store = partial(store_result, program.task, program.wanted, result, self._kept)
         program.owner.results[program.number] = yield Work(store)
-        yield from self._finish(program.owner)
+        yield from self._advance(program.owner)
+
+
+def _check_assignment(program: _Program, problem: Problem) -> None:
+    """End the grading if the gateway would reject every submission as it did this program.
+
+    Raises:
+        ConfigError: the reason is the assignment.
+    """
+    is_required = not program.task.is_optional
+    # Old gateways name an unknown field only in words, and a submission chooses the names of its files.
+    detail = "" if problem.path.startswith("$.files") else problem.detail
+    if 'no field "jars"' in detail and is_required:
+        raise ConfigError("the gateway's release does not support jars: update it, or use `leave_out`")
+    if 'no field "protected"' in detail or 'no field "trusted"' in detail:
+        raise ConfigError(UNSUPPORTED)
+    if program.tries == 0 and problem.path.startswith("$.jars"):
+        return  # the upload may have expired, and the retry repeats it
+    if problem.path.startswith(_ASSIGNMENT_FIELDS) and is_required:
+        raise ConfigError(f"{problem.path.removeprefix('$.')} of the assignment: {problem.detail}")
 
 
 def _retry_requests(steps: Generator[Send[Any] | Work, Any, T]) -> Generator[Step, Any, T]:
     """Yield these steps, and retry each request among them after server errors."""
-    for step in (loop := StepLoop(steps)):
+    loop = StepLoop(steps)
+    for step in loop:
         with loop.catch_error():
-            loop.result = (yield from _send_with_retry(step)) if isinstance(step, Send) else (yield step)
+            if isinstance(step, Send):
+                loop.result = yield from _send_with_retry(step)
+            else:
+                loop.result = yield step
     return loop.value
 
 
@@ -409,61 +430,3 @@ def _send_with_retry(call: Send[T]) -> Generator[Step, Any, T]:
                 raise
         yield Pause(min(number + 1.0, 15.0))
     raise AssertionError("the last attempt returns or raises")
-
-
-def _cached(task: Task, kept: Kept, fresh: Mapping[int, CaseResult]) -> RunResult | list[int]:
-    """Return the result of a task if all of it is known, else the numbers of the tests that must be run.
-
-    Args:
-        fresh: results that were just computed, and may be of a kind that is not kept.
-    """
-    whole = kept.get(task.key)
-    if not task.tests:
-        return [] if whole is None else whole
-    if whole is not None:
-        return _fill_runs(task, whole, {})
-    runs = dict(fresh)
-    missing = []
-    for number, key in enumerate(task.keys):
-        run = runs.get(number)
-        if run is None and (result := kept.get(key)) is not None:
-            run = runs[number] = result.runs[0]
-        if run is None:
-            missing.append(number)
-        elif task.request.stop and run.verdict not in PASSED:
-            break
-    shared = kept.get(task.uses_key) if task.request.uses else None
-    return missing or _fill_runs(task, shared or RunResult("ok"), runs)
-
-
-def _store_result(task: Task, wanted: Sequence[int], result: RunResult, kept: Kept) -> RunResult:
-    """Store the cacheable parts of a result, and return the result of the whole task."""
-    result = truncate(task.review(wanted, result) if task.review else result, keeps_output=task.keeps_output)
-    fresh = dict(zip(wanted, result.runs, strict=False))
-    verdicts = {result.verdict, *(test.verdict for test in result.unit_tests)}
-    if not result.runs and not verdicts & INCONCLUSIVE:
-        kept.put(task.key, result)
-    if result.runs and result.uses:
-        kept.put(task.uses_key, RunResult("ok", uses=result.uses))
-    for number, run in fresh.items():
-        if run.verdict not in INCONCLUSIVE:
-            kept.put(task.keys[number], RunResult(run.verdict, runs=(run,)))
-    if not task.tests:
-        return result
-    known = _cached(task, kept, fresh)
-    if isinstance(known, RunResult):
-        return msgspec.structs.replace(known, compilation=result.compilation)
-    runs = {number: old.runs[0] for number, key in enumerate(task.keys) if (old := kept.get(key)) is not None}
-    return _fill_runs(task, result, runs | fresh)
-
-
-def _fill_runs(task: Task, result: RunResult, runs: Mapping[int, CaseResult]) -> RunResult:
-    """Return a result with a run for each test; one that was not run says why."""
-    why = CaseResult(
-        "not_run"
-        if result.verdict in PASSED or (runs and result.verdict not in INCONCLUSIVE)
-        else result.verdict
-    )
-    return msgspec.structs.replace(
-        result, runs=tuple(runs.get(number, why) for number in range(len(task.tests)))
-    )

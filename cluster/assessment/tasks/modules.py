@@ -9,49 +9,52 @@ from __future__ import annotations
 import copy
 from collections.abc import Collection, Iterable, Sequence
 from contextlib import suppress
+from itertools import chain
 from typing import TypeVar
 
 import attrs
 import msgspec
 
-from cluster.assessment.model.assignment import Assignment, Environment, Role
+from cluster.assessment.model.assignment import Assignment, DataFile, Environment, Role, SourceFile
 from cluster.assessment.model.submission import Contents
 from cluster.assessment.scoring.grades import INCONCLUSIVE, split_messages
+from cluster.assessment.scoring.java_names import collect_words, strip_nested
 from cluster.assessment.scoring.protection import Policy
 from cluster.assessment.scoring.responses import Compilation, RunResult, merge_uses
 from cluster.assessment.scoring.rubric import Item, Rubric
 from cluster.assessment.tasks.requests import Requests
 from cluster.assessment.tasks.rounds import Rounds
-from cluster.assessment.tasks.task import Task
+from cluster.assessment.tasks.task import SubmissionTasks, Task, TaskKind
 from cluster.assessment.tasks.visible_part import VisiblePart, find_visible_part
 from cluster.errors import JobError
-from cluster.source.declarations import read_declarations
-from cluster.source.java_text import find_words
+from cluster.source.declarations import list_classes
 from cluster.source.usage import find_used
 
 T = TypeVar("T")
 
 
 @attrs.frozen
-class _Part:
-    """A module with tests. `foreign` are the test classes of other modules, which its own may extend."""
+class _Module:
+    """A module with tests. `foreign_tests` are other modules' test classes, which its own may extend."""
 
-    module: str
+    name: str
     assignment: Assignment
-    foreign: frozenset[str]
+    foreign_tests: frozenset[str]
     requests: Requests
 
-    def build_tasks(
-        self, contents: Contents, unlocked: Collection[str]
-    ) -> tuple[list[Task], tuple[str, ...]]:
+    def configure(self, policy: Policy, visible: VisiblePart | None = None) -> _Module:
+        """Return the module with this policy and this visible part."""
+        return attrs.evolve(self, requests=self.requests.configure(policy, visible))
+
+    def build_tasks(self, contents: Contents, unlocked: Collection[str]) -> SubmissionTasks:
         """Return the module's tasks. If it has only provided classes, the other modules are the program."""
         with suppress(JobError):
-            return self.requests.tasks(contents.modules.get(self.module, contents), unlocked)
-        return self.requests.tasks(contents, unlocked)
+            return self.requests.build_tasks(contents.modules.get(self.name, contents), unlocked)
+        return self.requests.build_tasks(contents, unlocked)
 
     def owns(self, test_class: str) -> bool:
         """Whether the results of a test class count in this module's job."""
-        return test_class.partition("$")[0] not in self.foreign
+        return strip_nested(test_class) not in self.foreign_tests
 
 
 class ModuleRequests(Requests):
@@ -59,23 +62,23 @@ class ModuleRequests(Requests):
 
     def __init__(self, assignment: Assignment, environment: Environment) -> None:
         super().__init__(assignment, environment)
-        tested = (
-            sorted({source.module for source in assignment.select(Role.TEST)}) if assignment.modules else []
-        )
-        self._parts = [_create_part(assignment, environment, module) for module in tested]
+        self._modules: list[_Module] = []
+        if assignment.modules:
+            tested = {source.module for source in assignment.select(Role.TEST)}
+            self._modules = [_create_module(assignment, environment, name) for name in sorted(tested)]
 
     @property
     def module_words(self) -> dict[str, set[str]]:
         """The `tested_names` of each module."""
-        untested = {module: set[str]() for module in self._assignment.modules}
-        return untested | {part.module: part.requests.tested_names for part in self._parts}
+        untested = {name: set[str]() for name in self._assignment.modules}
+        return untested | {module.name: module.requests.tested_names for module in self._modules}
 
     def configure(self, policy: Policy, visible: VisiblePart | None = None) -> ModuleRequests:
         """Return a builder with this policy for all modules."""
         other = copy.copy(self)
         other._policy = policy
         other._visible = visible
-        other._parts = [attrs.evolve(part, requests=part.requests.configure(policy)) for part in self._parts]
+        other._modules = [module.configure(policy) for module in self._modules]
         return other
 
     def for_submissions(self, rubric: Rubric) -> ModuleRequests:
@@ -84,97 +87,149 @@ class ModuleRequests(Requests):
             return self.configure(rubric.policy)
         visible = find_visible_part(self._assignment, rubric.items)
         other = self.configure(rubric.policy, visible)
-        other._parts = [
-            attrs.evolve(
-                part, requests=part.requests.configure(rubric.policy, _hide(part, rubric.items, visible))
-            )
-            for part in self._parts
-        ]
+        other._modules = []
+        for module in self._modules:
+            visible_in_module = _narrow_visible_part(module, rubric.items, visible)
+            other._modules.append(module.configure(rubric.policy, visible_in_module))
         return other
 
-    def tasks(self, contents: Contents, unlocked: Collection[str] = ()) -> tuple[list[Task], tuple[str, ...]]:
-        """Return the tasks in the order of `Requests.tasks`, with one for each module in place of one."""
-        if not self._parts:
-            return super().tasks(contents, unlocked)
-        built = [part.build_tasks(contents, unlocked) for part in self._parts]
-        units = [
-            task for same_kind in zip(*(tasks for tasks, _notes in built), strict=True) for task in same_kind
-        ]
-        cases = super().tasks(contents, unlocked)[0][len(built[0][0]) :] if self._assignment.cases else []
-        return [*units, *cases], _unite(notes for _tasks, notes in built)
+    def build_tasks(self, contents: Contents, unlocked: Collection[str] = ()) -> SubmissionTasks:
+        """Return the unit tests' tasks of each module. Input/output tests run the whole project."""
+        if not self._modules:
+            return super().build_tasks(contents, unlocked)
+        by_module = [module.build_tasks(contents, unlocked) for module in self._modules]
+        cases: Sequence[Task] = ()
+        if self._assignment.cases:
+            cases = super().build_tasks(contents, unlocked).cases
+        return SubmissionTasks(
+            unit_tests=_concatenate(tasks.unit_tests for tasks in by_module),
+            visible_tests=_concatenate(tasks.visible_tests for tasks in by_module),
+            cases=cases,
+            notes=_unite(tasks.notes for tasks in by_module),
+        )
 
     def run(self, tasks: Sequence[Task]) -> Rounds[list[RunResult]]:
         """Run the tasks of a submission, and return their results as those of a single module."""
         results = yield from super().run(tasks)
-        if not self._parts:
+        if not self._modules:
             return results
-        count = len(self._parts)
-        end = 2 * count if self._visible else count
-        return [
-            *(_merge(self._parts, results[at : at + count]) for at in range(0, end, count)),
-            *results[end:],
-        ]
+        by_kind: dict[TaskKind, list[RunResult]] = {kind: [] for kind in TaskKind}
+        for task, result in zip(tasks, results, strict=True):
+            by_kind[task.kind].append(result)
+        merged = []
+        for kind in (TaskKind.ALL_UNIT_TESTS, TaskKind.VISIBLE_UNIT_TESTS):
+            if by_kind[kind]:
+                merged.append(_merge(self._modules, by_kind[kind]))
+        return merged + by_kind[TaskKind.OTHER]
 
 
-def _create_part(assignment: Assignment, environment: Environment, module: str) -> _Part:
-    """Return a module with the sources of others that it uses, their resources, and the top-level data."""
+def _create_module(assignment: Assignment, environment: Environment, name: str) -> _Module:
+    sources = _select_sources(assignment, name)
+    data = _select_data(assignment, name)
+    narrowed = attrs.evolve(assignment, sources=sources, data=data, cases=())
+    foreign_tests = [source.text for source in assignment.select(Role.TEST) if source.module != name]
+    return _Module(name, narrowed, frozenset(list_classes(foreign_tests)), Requests(narrowed, environment))
+
+
+def _select_sources(assignment: Assignment, module: str) -> tuple[SourceFile, ...]:
+    """Return a module's sources, and those of other modules that it may use."""
     own = [source for source in assignment.sources if source.module == module]
+    # Among sources of the same name, the module's own counts, or else the first.
     others = {source.name: source for source in reversed(assignment.sources)}
     for source in own:
         others.pop(source.name, None)
-    words = set[str]().union(*(find_words(source.text) for source in own))
+    words = collect_words(source.text for source in own)
     used = find_used({source: source.text for source in others.values()}, words)
     # The submission's code may use further classes, but never another module's test utilities.
-    used += [each for each in others.values() if each.in_main and each not in used]
+    usable = [source for source in others.values() if source.in_main and source not in used]
+    return (*own, *used, *usable)
 
+
+def _select_data(assignment: Assignment, module: str) -> tuple[DataFile, ...]:
+    """Return a module's data, and at the remaining paths the others' resources and the top-level data."""
     data = [file for file in assignment.data if file.module == module]
-    taken = {path for file in data for path in file.paths}
+    taken = set(_concatenate(file.paths for file in data))
     for file in assignment.data:
         is_shared = file.replaceable or file.module not in assignment.modules
-        if is_shared and taken.isdisjoint(file.paths[:1]):
-            data.append(attrs.evolve(file, paths=tuple(path for path in file.paths if path not in taken)))
-            taken.update(file.paths)
-
-    part = attrs.evolve(assignment, sources=(*own, *used), data=tuple(data), cases=())
-    tests = (source for source in assignment.select(Role.TEST) if source.module != module)
-    foreign = frozenset(name for source in tests for name in read_declarations(source.text).names())
-    return _Part(module, part, foreign, Requests(part, environment))
+        if is_shared and file.path not in taken:
+            free_paths = tuple(path for path in file.paths if path not in taken)
+            data.append(attrs.evolve(file, paths=free_paths))
+            taken.update(free_paths)
+    return tuple(data)
 
 
-def _hide(part: _Part, items: Sequence[Item], whole: VisiblePart) -> VisiblePart:
+def _narrow_visible_part(module: _Module, items: Sequence[Item], whole: VisiblePart) -> VisiblePart:
     """Return a module's visible part. It also lacks the shared files of other modules' hidden tests."""
-    classes = {name for text in part.assignment.tests.values() for name in read_declarations(text).names()}
-    own = [item for item in items if item.unit and item.unit.test_class.partition("$")[0] in classes]
-    visible = find_visible_part(part.assignment, own)
-    helpers = [each for each in whole.helpers if each not in visible.helpers]
-    return VisiblePart(visible.tests, [*visible.helpers, *helpers], visible.data | whole.data, whole.withheld)
-
-
-def _merge(parts: Sequence[_Part], results: Sequence[RunResult]) -> RunResult:
-    worst = min(results, key=lambda each: (each.verdict not in INCONCLUSIVE, each.verdict == "ok"))
-    compilations = [each.compilation for each in results if each.compilation]
-    messages = _unite([text for _file, text in split_messages(each.text)] for each in compilations)
-    analyzed = [each.unverified for each in results if each.unverified is not None]
-    return msgspec.structs.replace(
-        worst,
-        compilation=Compilation("".join(messages), _unite(each.diagnostics for each in compilations)),
-        unit_tests=tuple(
-            test
-            for part, result in zip(parts, results, strict=True)
-            for test in result.unit_tests
-            if part.owns(test.test_class)
-        ),
-        left_out=_unite(each.left_out for each in results),
-        hint=max(each.hint for each in results),
-        library_hint=max(each.library_hint for each in results),
-        hints=tuple(hint for each in results for hint in each.hints),
-        unverified=_unite(analyzed) if analyzed else None,
-        namesakes=_unite(each.namesakes for each in results),
-        doubtful=_unite(each.doubtful for each in results),
-        hidden=_unite(each.hidden for each in results),
-        uses=merge_uses([each.uses for each in results]),
+    classes = list_classes(module.assignment.tests.values())
+    own_items = [item for item in items if item.unit and strip_nested(item.unit.test_class) in classes]
+    own = find_visible_part(module.assignment, own_items)
+    other_helpers = [helper for helper in whole.helpers if helper not in own.helpers]
+    return VisiblePart(
+        tests=own.tests,
+        helpers=[*own.helpers, *other_helpers],
+        data=own.data | whole.data,
+        withheld=whole.withheld,
     )
 
 
+def _merge(modules: Sequence[_Module], results: Sequence[RunResult]) -> RunResult:
+    """Return the results of all modules as one."""
+    tests = []
+    for module, result in zip(modules, results, strict=True):
+        tests += [test for test in result.unit_tests if module.owns(test.test_class)]
+    analyzed = [result.unverified for result in results if result.unverified is not None]
+    return msgspec.structs.replace(
+        _choose_decisive_result(results),
+        compilation=_merge_compilations([result.compilation for result in results if result.compilation]),
+        unit_tests=tuple(tests),
+        left_out=_unite(result.left_out for result in results),
+        hint=_choose_hint(result.hint for result in results),
+        library_hint=_choose_hint(result.library_hint for result in results),
+        hints=_concatenate(result.hints for result in results),
+        unverified=_unite(analyzed) if analyzed else None,
+        namesakes=_unite(result.namesakes for result in results),
+        doubtful=_unite(result.doubtful for result in results),
+        hidden=_unite(result.hidden for result in results),
+        uses=merge_uses([result.uses for result in results]),
+    )
+
+
+def _choose_decisive_result(results: Sequence[RunResult]) -> RunResult:
+    """Return the module's result whose verdict and message stand for the project.
+
+    A fault of the cluster comes before a failure. Tests without a result inherit that verdict, and must stay
+    ungraded instead of failing.
+    """
+    for result in results:
+        if result.verdict in INCONCLUSIVE:
+            return result
+    for result in results:
+        if result.verdict != "ok":
+            return result
+    return results[0]
+
+
+def _choose_hint(hints: Iterable[str]) -> str:
+    """Return one of the modules' hints, as feedback has room for only one; empty if all are empty.
+
+    Any would do. The last in the alphabet does not depend on the order of the modules.
+    """
+    return max(hints)
+
+
+def _merge_compilations(compilations: Sequence[Compilation]) -> Compilation:
+    """Return each message once, although several modules compile a shared source."""
+    messages = []
+    for compilation in compilations:
+        messages.append([message for _file, message in split_messages(compilation.text)])
+    diagnostics = _unite(compilation.diagnostics for compilation in compilations)
+    return Compilation("".join(_unite(messages)), diagnostics)
+
+
+def _concatenate(groups: Iterable[Iterable[T]]) -> tuple[T, ...]:
+    return tuple(chain.from_iterable(groups))
+
+
 def _unite(groups: Iterable[Iterable[T]]) -> tuple[T, ...]:
-    return tuple(dict.fromkeys(each for group in groups for each in group))
+    """Concatenate the groups without duplicates."""
+    return tuple(dict.fromkeys(_concatenate(groups)))

@@ -5,6 +5,8 @@ It runs in a sandbox, where the time limit bounds a regular expression that back
 
 from __future__ import annotations
 
+import attrs
+
 from cluster.api.schemas import HelperAsked
 from cluster.assessment.model.scheme import Launch
 
@@ -21,26 +23,38 @@ public class OutputChecker {
     public static void main(String[] files) throws Exception {
         byte[] printed = Files.readAllBytes(Paths.get("output.txt"));
         for (int i = 0; i < printed.length; i++) {
-            if (%s && printed[i] >= 'A' && printed[i] <= 'Z') printed[i] += 'a' - 'A';
+            if (%(lower_case)s && printed[i] >= 'A' && printed[i] <= 'Z') printed[i] += 'a' - 'A';
         }
         byte[] answer = Files.readAllBytes(Paths.get("answer.txt"));
         String whole = new String(printed, "UTF-8"), expected = new String(answer, "UTF-8");
         String output = whole.replace("\\r\\n", "\\n").trim();
-        if (%s) return;
-        System.err.println("expected %s" + show(expected) + ", got " + show(%s));
+        if (%(condition)s) return;
+        System.err.println("expected %(wording)s" + show(expected) + ", got " + show(%(shown)s));
         System.exit(1);
     }
 }
 """
+
+
+@attrs.frozen
+class _Rule:
+    """A comparison: the Java condition for a pass, and the wording and variable of a failure's message."""
+
+    condition: str
+    wording: str = ""
+    shown: str = "output"
+
+
 _RULES = {
-    "identical": ("Arrays.equals(printed, answer)", "", "whole"),
-    "exact": ("output.equals(expected)", "", "output"),
-    "contains": ("output.contains(expected)", "output that contains ", "output"),
-    "regex": ("Pattern.compile(expected).matcher(output).find()", "output that matches ", "output"),
+    "identical": _Rule("Arrays.equals(printed, answer)", shown="whole"),
+    "exact": _Rule("output.equals(expected)"),
+    "contains": _Rule("output.contains(expected)", wording="output that contains "),
+    "regex": _Rule("Pattern.compile(expected).matcher(output).find()", wording="output that matches "),
 }
 
 
 def create_checker(launch: Launch) -> HelperAsked:
     """Return the checker that judges the program's output."""
-    source = _SOURCE % (str(launch.lower_case).lower(), *_RULES[launch.comparison])
-    return HelperAsked(files={"OutputChecker.java": source})
+    fields = attrs.asdict(_RULES[launch.comparison])
+    fields["lower_case"] = "true" if launch.lower_case else "false"
+    return HelperAsked(files={"OutputChecker.java": _SOURCE % fields})

@@ -8,6 +8,7 @@ from __future__ import annotations
 
 import copy
 from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
+from posixpath import basename
 
 import attrs
 import msgspec
@@ -28,31 +29,35 @@ from cluster.api.schemas import (
     RunRequest,
     UnitTestsAsked,
 )
-from cluster.assessment.model.assignment import Assignment, Environment, Role
+from cluster.assessment.model.assignment import Assignment, Environment, Role, SourceFile
 from cluster.assessment.model.paths import find_clashing
 from cluster.assessment.model.submission import Contents
 from cluster.assessment.scoring import protection
 from cluster.assessment.scoring.helper_classes import list_unit_helpers, select_helpers
-from cluster.assessment.scoring.responses import Reason, RunResult
+from cluster.assessment.scoring.java_names import collect_types, collect_words
+from cluster.assessment.scoring.responses import RunResult
 from cluster.assessment.scoring.source_roles import find_reachable, find_test_words
 from cluster.assessment.tasks.case_runs import run_cases
 from cluster.assessment.tasks.case_tasks import CaseTasks
 from cluster.assessment.tasks.options import add_unit_options, build_options, choose_uses
-from cluster.assessment.tasks.rounds import Rounds, gather, run_task
+from cluster.assessment.tasks.rounds import Rounds, gather
 from cluster.assessment.tasks.runners import find_runners
 from cluster.assessment.tasks.starter_code import StarterCode
-from cluster.assessment.tasks.task import Task, hash_json, select_sources
+from cluster.assessment.tasks.task import (
+    SubmissionTasks,
+    Task,
+    TaskKind,
+    omit_files,
+)
+from cluster.assessment.tasks.unit_runs import UnitRunner, hash_unit_tests
 from cluster.assessment.tasks.visible_part import VisiblePart
 from cluster.errors import JobError
 from cluster.formatting import abbreviate
 from cluster.projects.layout import JUNIT_JAR
 from cluster.source.declarations import find_identifiers, list_classes, read_declarations
-from cluster.source.java_text import find_imports, find_words, fingerprint
+from cluster.source.java_text import find_imports, fingerprint
 from cluster.source.junit_source import declares_tests
 from cluster.source.usage import find_used
-
-_UNIT_TESTS_REVISION = 2
-"""Part of the key of unit tests' results. Those of release 0.3.0 may count a test whose class failed."""
 
 _BUNDLE = ".properties"
 _SHOWN_MAX = 40
@@ -82,6 +87,23 @@ class NoProgram(JobError):
     """A submission has no source that the teacher's tests could run."""
 
 
+@attrs.define
+class _OwnFiles:
+    """The files of a submission that count, and why the others do not.
+
+    Attributes:
+        replaced: names of the changed files for which the assignment's version counts.
+        clashing: names of the data files that are a folder elsewhere, or the reverse.
+        notes: remarks on the other ignored sources.
+    """
+
+    sources: dict[str, str] = attrs.Factory(dict)
+    data: dict[str, bytes] = attrs.Factory(dict)
+    replaced: list[str] = attrs.Factory(list)
+    clashing: Collection[str] = ()
+    notes: list[str] = attrs.Factory(list)
+
+
 class Requests:
     """Builds the tasks of each submission. The parts that all submissions share are built once."""
 
@@ -93,29 +115,20 @@ class Requests:
         self._starter = StarterCode(assignment)
         provided = assignment.select(Role.PROVIDED)
         self._provided = {source.name: source.text for source in provided}
-        self._reserved = {
-            name: fingerprint(source.text)
-            for source in assignment.locked
-            for name in read_declarations(source.text).names()
-        }
-        self._unit_tests = {**_graded_test_sources(assignment), **assignment.tests}
+        self._locked_fingerprints = _fingerprint_classes(assignment.locked)
+        self._unit_tests = {**_supply_graded_test(assignment), **assignment.tests}
         helpers = select_helpers(assignment)
         self._unit_helpers = list_unit_helpers(assignment) if helpers and assignment.cases else set()
-        self._test_classes = {
-            name for each in (*assignment.select(Role.TEST), *helpers) for name in each.types
-        }
+        self._test_classes = assignment.list_types(Role.TEST)
+        for helper in helpers:
+            self._test_classes.update(helper.types)
         self._test_words = find_test_words(assignment)
         self._uploads: Uploads = {}
         self._data = [(file, encode_data(file.content, self._uploads)) for file in assignment.data]
-        self.fixed_data = {
-            path: file.content
-            for file in assignment.data
-            if not assignment.can_replace(file)
-            for path in file.paths
-        }
+        self.fixed_data = _find_fixed_data(assignment)
         self._common = build_options(assignment, environment, self._uploads)
         self._common = replace(self._common, uses=choose_uses(assignment, environment))
-        self._unit_common = self._unit_options()
+        self._unit_common = self._build_unit_options()
         self._cases = CaseTasks(assignment, environment, self._common, self._uploads, self._test_classes)
 
     @property
@@ -136,9 +149,12 @@ class Requests:
         return {**msgspec.structs.asdict(defaults), **list_given(options.limits)}
 
     def tasks(self, contents: Contents, unlocked: Collection[str] = ()) -> tuple[list[Task], tuple[str, ...]]:
-        """Return the tasks that grade a submission, and remarks on files that the assignment replaces.
+        """Return all tasks of `build_tasks` as `run` takes them, and the notes."""
+        tasks = self.build_tasks(contents, unlocked)
+        return tasks.list_all(), tasks.notes
 
-        The order is: all unit tests, the visible unit tests if some are hidden, the input/output tests.
+    def build_tasks(self, contents: Contents, unlocked: Collection[str] = ()) -> SubmissionTasks:
+        """Return the tasks that grade a submission.
 
         Args:
             unlocked: names of the locked fallback sources for which the submission's version counts.
@@ -146,74 +162,103 @@ class Requests:
         Raises:
             JobError: it has no source of its own, or too many files.
         """
+        assignment = self._assignment
+        own = self._select_own_files(contents, unlocked)
+        uploads = dict(self._uploads)
+        files: dict[str, Content] = {
+            assignment.source_root + name: text for name, text in own.sources.items()
+        }
+        files |= encode_files(own.data, uploads)
+        supplied = self._select_supplied_files(own.sources, files, unlocked)
+        runners = self._find_runners(own.sources)
+        jdk_stubs = protection.create_stubs(assignment, self._policy.namesakes, own.sources.values())
+        jar_stubs = protection.create_jar_stubs(assignment, self._policy.in_jars, own.sources.values())
+
+        unit_tests = []
+        visible_tests = []
+        if assignment.tests:
+            tests = {**supplied, **jdk_stubs, **jar_stubs, **self._unit_tests}
+            unit_tests.append(self._build_unit_task(TaskKind.ALL_UNIT_TESTS, files, tests, runners, uploads))
+            if self._visible:
+                tests = self._visible.select_files(tests, own.sources.values())
+                task = self._build_unit_task(TaskKind.VISIBLE_UNIT_TESTS, files, tests, runners, uploads)
+                visible_tests.append(task)
+        cases = list(self._build_case_tasks(files, supplied, uploads))
+
+        notes = list(self._describe_own_files(own, runners))
+        if jdk_stubs:
+            notes.append(f"{abbreviate([*jdk_stubs])} is missing, and the JDK's class does not count")
+        if jar_stubs:
+            notes.append(f"{abbreviate([*jar_stubs])} is missing, and the jar's class does not count")
+        if jars := [path for path in contents.jars if self._is_students_jar(basename(path))]:
+            notes.append(f"{abbreviate(jars)} ignored: only the assignment's jars are on the class path")
+        return SubmissionTasks(unit_tests, visible_tests, cases, tuple(notes))
+
+    def run(self, tasks: Sequence[Task]) -> Rounds[list[RunResult]]:
+        """Run the tasks of a submission, and return the result that counts for each."""
+        return gather([self._run_task(task) for task in tasks])
+
+    def _run_task(self, task: Task) -> Rounds[RunResult]:
+        if task.complete:
+            return run_cases(task, task.complete)
+        return UnitRunner(self._environment, self._policy, self._starter).run(task)
+
+    def _select_own_files(self, contents: Contents, unlocked: Collection[str]) -> _OwnFiles:
         if not contents.sources:
             raise NoProgram(contents.trouble)
-        own, replaced, notes = self._select_own(contents.sources, unlocked)
-        if not own:
-            raise NoProgram(self._describe_no_program(contents.sources, replaced))
-        data = {name: each for name, each in contents.data.items() if name not in self.fixed_data}
-        replaced += [name for name, each in contents.data.items() if self.fixed_data.get(name, each) != each]
-        clashing = find_clashing(data, (path for file in self._assignment.data for path in file.paths))
-        data = {name: each for name, each in data.items() if name not in clashing}
-        uploads = dict(self._uploads)
-        files: dict[str, Content] = {self._assignment.source_root + name: own[name] for name in own}
-        files |= encode_files(data, uploads)
-        supplied = self._supplied_files(own, files, unlocked)
-        if runners := self._find_runners(own):
-            notes.append(
-                f"{abbreviate(sorted(runners))} ignored: it names a test class, and no test needs it"
-            )
-        stubs = protection.create_stubs(self._assignment, self._policy.namesakes, own.values())
-        if replaced:
-            notes.append(f"{', '.join(replaced)} ignored: the assignment provides its own version")
-        if clashing:
-            notes.append(f"{abbreviate(sorted(clashing))} ignored: a file and a folder have the same name")
-        if added := self._find_added_data(data):
-            notes.append(f"{abbreviate(added)} is in a folder of the assignment, where the tests may read it")
-        if stubs:
-            notes.append(f"{abbreviate([*stubs])} is missing, and the JDK's class does not count")
-        if in_jars := protection.create_jar_stubs(self._assignment, self._policy.in_jars, own.values()):
-            notes.append(f"{abbreviate([*in_jars])} is missing, and the jar's class does not count")
-        if jars := [name for name in contents.jars if self._is_students_jar(name.rpartition("/")[2])]:
-            notes.append(f"{abbreviate(jars)} ignored: only the assignment's jars are on the class path")
-        tests = [{**supplied, **stubs, **in_jars, **self._unit_tests}] if self._assignment.tests else []
-        if self._visible:
-            tests.append(self._visible.select_files(tests[0], own.values()))
-        left_out = {self._assignment.source_root + name for name in runners}
-        program = {name: each for name, each in files.items() if name not in left_out}
-        units = [self._unit_task(program, each, uploads) for each in tests]
-        if runners and units and self._common.uses is not UNSET:
-            units[-1] = attrs.evolve(units[-1], with_runners=self._unit_task(files, tests[-1], uploads))
-        return [*units, *self._visible_case_tasks(files, supplied, uploads)], tuple(notes)
+        own = self._select_own_sources(contents.sources, unlocked)
+        if not own.sources:
+            raise NoProgram(self._describe_no_program(contents.sources, own.replaced))
+        for name, content in contents.data.items():
+            if name not in self.fixed_data:
+                own.data[name] = content
+            elif content != self.fixed_data[name]:
+                own.replaced.append(name)
+        supplied_paths = (path for file in self._assignment.data for path in file.paths)
+        own.clashing = find_clashing(own.data, supplied_paths)
+        own.data = omit_files(own.data, own.clashing)
+        return own
 
-    def _select_own(
-        self, sources: Mapping[str, str], unlocked: Collection[str]
-    ) -> tuple[dict[str, str], list[str], list[str]]:
-        """Return the sources to send, the names of changed locked ones, and remarks on the others."""
-        own = {}
-        tests = {}
-        replaced = []
-        notes = []
-        released = list_classes(each.text for each in self._assignment.locked if each.name in unlocked)
-        reserved = self._reserved.keys() - released
+    def _select_own_sources(self, sources: Mapping[str, str], unlocked: Collection[str]) -> _OwnFiles:
+        """Leave out tests, and copies of the classes that the assignment locks."""
+        own = _OwnFiles()
+        own_tests = {}
+        released = list_classes(source.text for source in self._assignment.locked if source.name in unlocked)
+        locked = self._locked_fingerprints.keys() - released
         for name, text in sources.items():
-            declarations = read_declarations(text)
-            if originals := {self._reserved[each] for each in declarations.names() & reserved}:
+            if copied_classes := read_declarations(text).names() & locked:
+                originals = {self._locked_fingerprints[copied] for copied in copied_classes}
                 if originals != {fingerprint(text)}:
-                    replaced.append(name)
+                    own.replaced.append(name)
             elif len(self._assignment.source_root + name) > FILE_NAME_CHARACTERS_MAX:
-                notes.append(f"{name[:_SHOWN_MAX]}... ignored: shorten the name of its package or class")
+                own.notes.append(f"{name[:_SHOWN_MAX]}... ignored: shorten the name of its package or class")
             elif not self._is_students_test(name, text):
-                own[name] = text
+                own.sources[name] = text
             elif name not in self._unit_tests:
-                tests[name] = text
-        if tests and (used := find_used(tests, set().union(*map(find_identifiers, own.values())))):
-            notes.append(f"{abbreviate(used)} ignored as a test: move what other classes need out of it")
-        return own, replaced, notes
+                own_tests[name] = text
+        if own_tests:
+            identifiers = set[str]().union(*map(find_identifiers, own.sources.values()))
+            if used := find_used(own_tests, identifiers):
+                own.notes.append(
+                    f"{abbreviate(used)} ignored as a test: move what other classes need out of it"
+                )
+        return own
+
+    def _describe_own_files(self, own: _OwnFiles, runners: Collection[str]) -> Iterator[str]:
+        yield from own.notes
+        if runners:
+            yield f"{abbreviate(sorted(runners))} ignored: it names a test class, and no test needs it"
+        if own.replaced:
+            yield f"{', '.join(own.replaced)} ignored: the assignment provides its own version"
+        if own.clashing:
+            yield f"{abbreviate(sorted(own.clashing))} ignored: a file and a folder have the same name"
+        if added := self._find_added_data(own.data):
+            yield f"{abbreviate(added)} is in a folder of the assignment, where the tests may read it"
 
     def _describe_no_program(self, sources: Mapping[str, str], replaced: Iterable[str]) -> str:
         message = f"there are only tests and provided classes: {abbreviate([*sources])}"
-        if locked := sorted(list_classes(sources[name] for name in replaced) & self._reserved.keys()):
+        replaced_classes = list_classes(sources[name] for name in replaced)
+        if locked := sorted(replaced_classes & self._locked_fingerprints.keys()):
             return f"{message}. The assignment has {abbreviate(locked)}: remove or rename yours"
         return message
 
@@ -221,73 +266,9 @@ class Requests:
         """Return the sources that would stop protected tests, and that these do not reach."""
         if not self._policy.is_protected or not self._assignment.tests:
             return set()
-        supplied = (find_words(each.text) for each in self._assignment.locked)
-        return find_runners(
-            own, self._test_classes, self._policy.select_public(self._test_words.union(*supplied))
-        )
-
-    def run(self, tasks: Sequence[Task]) -> Rounds[list[RunResult]]:
-        """Run the tasks of a submission, and return the result that counts for each."""
-        return gather(
-            [run_cases(task, task.complete) if task.complete else self._run_task(task) for task in tasks]
-        )
-
-    def _run_task(self, task: Task) -> Rounds[RunResult]:
-        """Run a task. If protected tests refuse it for an API, run it again in a way that lets them run.
-
-        Only such a submission needs a worker that knows stubs, so grading goes on during an update.
-        """
-        result = yield from self._run_with_names(task)
-        tests = task.request.unit_tests
-        sources = select_sources(task.request.files)
-        if isinstance(tests, bool) or not result.unverified:
-            return result
-        excused: list[Reason] = []
-        while self._policy.is_protected and not self._policy.is_strict:
-            reasons = result.unverified or ()
-            unchanged = self._starter.find_unchanged(sources, reasons)
-            if not unchanged or len(unchanged) == len(sources):
-                break
-            excused += [
-                replace(each, allowed=True, is_starter=True) for each in reasons if each.file in unchanged
-            ]
-            sources = {name: text for name, text in sources.items() if name not in unchanged}
-            files = {name: each for name, each in (task.request.files or {}).items() if name not in unchanged}
-            originals = {original.name: original.text for original in unchanged.values()}
-            tests = replace(tests, files={**originals, **(tests.files or {})})
-            task = self._vary(task, replace(task.request, files=files, unit_tests=tests))
-            result = yield from self._run_with_names(task)
-        result = self._mark_starter(result, sources)
-        if self._environment.forbidden_stubs and self._policy.needs_stubs(result):
-            task = self._vary(task, replace(task.request, unit_tests=replace(tests, on_forbidden="stub")))
-            result = self._mark_starter((yield from self._run_with_names(task)), sources)
-        return replace(result, unverified=(*(result.unverified or ()), *excused)) if excused else result
-
-    def _mark_starter(self, result: RunResult, sources: Mapping[str, str]) -> RunResult:
-        if not result.unverified:
-            return result
-        has_errors = result.compilation is not None and ": error:" in result.compilation.text
-        return replace(
-            result, unverified=self._starter.mark(sources, result.unverified, has_errors=has_errors)
-        )
-
-    def _vary(self, task: Task, request: RunRequest) -> Task:
-        return attrs.evolve(task, request=request, key=self._hash_unit_tests(request))
-
-    def _run_with_names(self, task: Task) -> Rounds[RunResult]:
-        """Run a task. If its classes clash with others, run it again with the students' classes named."""
-        first = yield from run_task(task)
-        request = task.request
-        tests = task.request.unit_tests
-        if isinstance(tests, bool) or tests.submitted_classes is not UNSET:
-            return first
-        if not protection.find_clashes(first):
-            return first
-        named = replace(request, unit_tests=self._policy.name_classes(tests))
-        (second,) = yield [self._vary(task, named)]
-        sources = select_sources(request.files).values()
-        declared = {name for text in sources for name in read_declarations(text).types}
-        return protection.settle_clashes(self._policy, declared, first, second)
+        locked_words = collect_words(source.text for source in self._assignment.locked)
+        used = self._policy.select_public(self._test_words | locked_words)
+        return find_runners(own, self._test_classes, used)
 
     def _find_added_data(self, names: Iterable[str]) -> list[str]:
         """Return a protected submission's files that a test may read in place of the assignment's.
@@ -298,7 +279,7 @@ class Requests:
             return []
         paths = {path: file for file in self._assignment.data for path in file.paths}
         read_only = [path for path, file in paths.items() if not self._policy.is_writable(file, path)]
-        folders = {f"{path.partition('/')[0]}/" for path in read_only} - {"META-INF/"}
+        folders = {f"{_get_top_folder(path)}/" for path in read_only} - {"META-INF/"}
         bundles = (f"{path.removesuffix(_BUNDLE)}_" for path in read_only if path.endswith(_BUNDLE))
         prefixes = (*folders, *bundles)
         return [name for name in names if name not in paths and name.startswith(prefixes)]
@@ -309,106 +290,169 @@ class Requests:
 
     def _is_students_test(self, name: str, text: str) -> bool:
         """Whether a source is a copy of the teacher's tests, or a test that the student wrote."""
+        if name in self._unit_tests:
+            return True
         declarations = read_declarations(text)
+        if not declarations.imports_junit:
+            return False
+        if not self.tested_names.isdisjoint(declarations.types):  # the teacher's tests need it
+            return False
         # Students who are asked for tests also write helpers, for which protected tests would refuse them.
-        is_test = declarations.imports_junit and bool(
-            self._assignment.faulty or declares_tests(text) or self._runs_protected_tests(text)
-        )
-        return name in self._unit_tests or (is_test and self.tested_names.isdisjoint(declarations.types))
+        if self._assignment.faulty:
+            return True
+        return declares_tests(text) or self._runs_protected_tests(text)
 
     def _runs_protected_tests(self, text: str) -> bool:
         """Whether a source names a test class, as a suite does. Sending it would stop all tests."""
         return self._policy.is_protected and not self._test_classes.isdisjoint(find_identifiers(text))
 
-    def _supplied_files(
+    def _select_supplied_files(
         self, sources: Mapping[str, str], files: Mapping[str, Content], unlocked: Collection[str]
     ) -> dict[str, Content]:
         """Return the assignment's sources and data for a submission that has these sources and files."""
-        declared = {name for text in sources.values() for name in read_declarations(text).types}
-        locked = {each.path for each in self._assignment.locked if each.name not in unlocked}
-        fallback = [
-            each
-            for each in self._assignment.select(Role.FALLBACK)
-            if each.path in locked or not each.types & declared
-        ]
-        if fallback:
-            fallback = find_reachable(fallback, self._test_words.union(*map(find_words, sources.values())))
-        supplied: dict[str, Content] = {**self._provided, **{each.name: each.text for each in fallback}}
-        data = [(file, content) for file, content in self._data if files.keys().isdisjoint(file.paths)]
-        supplied |= {file.paths[0]: content for file, content in data}
-        aliases = {path: content for file, content in data for path in file.paths[1:]}
-        count = len(files) + len(supplied) + len(self._unit_tests)
+        supplied: dict[str, Content] = dict(self._provided)
+        for source in self._select_fallback(sources, unlocked):
+            supplied[source.name] = source.text
+        aliases: dict[str, Content] = {}
+        for file, content in self._data:
+            if files.keys().isdisjoint(file.paths):
+                path, *other_paths = file.paths
+                supplied[path] = content
+                aliases |= dict.fromkeys(other_paths, content)
+        file_count = len(files) + len(supplied) + len(self._unit_tests)
+        return self._fit_aliases(aliases, file_count) | supplied
+
+    def _select_fallback(self, sources: Mapping[str, str], unlocked: Collection[str]) -> list[SourceFile]:
+        """Return the fallback sources that are needed, and that the submission does not replace."""
+        declared = collect_types(sources.values())
+        locked = {source.path for source in self._assignment.locked if source.name not in unlocked}
+        candidates = []
+        for source in self._assignment.select(Role.FALLBACK):
+            if source.path in locked or source.types.isdisjoint(declared):
+                candidates.append(source)
+        if not candidates:
+            return []
+        return find_reachable(candidates, self._test_words | collect_words(sources.values()))
+
+    def _fit_aliases(self, aliases: dict[str, Content], file_count: int) -> dict[str, Content]:
+        """Return the data files' further paths; if all are too many, those in folders that the tests name."""
         limit = self._environment.files_max
         # An omitted path is not read-only, so under strict tests a submission's size must not decide this.
-        if (self._count_usual_files() if self._policy.is_strict else count + len(aliases)) > limit:
-            aliases = {path: each for path, each in aliases.items() if path.split("/")[0] in self._test_words}
-        if count + len(aliases) > limit:
+        expected_count = self._count_usual_files() if self._policy.is_strict else file_count + len(aliases)
+        if expected_count > limit:
+            unnamed = {path for path in aliases if _get_top_folder(path) not in self._test_words}
+            aliases = omit_files(aliases, unnamed)
+        if file_count + len(aliases) > limit:
             raise JobError(
-                f"the submission and the assignment have {count + len(aliases)} files, and the gateway "
+                f"the submission and the assignment have {file_count + len(aliases)} files, and the gateway "
                 f"accepts {limit}: list unused files under `leave_out` in assignment.yml"
             )
-        return aliases | supplied
+        return aliases
 
     def _count_usual_files(self) -> int:
         """Return the number of the assignment's paths, with room for an ordinary submission."""
         paths = sum(len(file.paths) for file in self._assignment.data)
         return paths + len(self._assignment.sources) + len(self._policy.own) + _EXTRA_FILES
 
-    def _unit_task(self, files: dict[str, Content], tests: dict[str, Content], uploads: Uploads) -> Task:
+    def _build_unit_task(
+        self,
+        kind: TaskKind,
+        files: dict[str, Content],
+        tests: dict[str, Content],
+        runners: set[str],
+        uploads: Uploads,
+    ) -> Task:
+        """Return a task without the student's test runners. Code rules still apply to these."""
+        program = omit_files(files, {self._assignment.source_root + name for name in runners})
+        task = self._assemble_unit_task(program, tests, uploads)
+        # Students see the rules' findings, so these must not come from a job with hidden tests.
+        has_hidden_tests = self._visible is not None and kind is TaskKind.ALL_UNIT_TESTS
+        with_runners = None
+        if runners and self._common.uses is not UNSET and not has_hidden_tests:
+            with_runners = self._assemble_unit_task(files, tests, uploads)
+        return attrs.evolve(task, kind=kind, with_runners=with_runners)
+
+    def _assemble_unit_task(
+        self, files: dict[str, Content], tests: dict[str, Content], uploads: Uploads
+    ) -> Task:
         policy = self._policy
         unit = self._environment.unit
         # The worker guards only the tests' files, so the writable ones go with the program.
-        data = self._assignment.data if policy.writable else ()
-        writable = {path for file in data for path in file.paths if policy.is_writable(file, path)}
-        files = files | {name: each for name, each in tests.items() if name in writable}
-        tests = {name: each for name, each in tests.items() if name not in writable}
+        guarded = omit_files(tests, self._find_writable_paths())
+        writable = omit_files(tests, guarded)
         unit_tests = UnitTestsAsked(
-            files=tests, junit=tuple(unit.junit_jars), limits_per_invocation=unit.limits_per_invocation
+            files=guarded, junit=tuple(unit.junit_jars), limits_per_invocation=unit.limits_per_invocation
         )
-        request = replace(self._unit_common, files=files, unit_tests=policy.apply(unit_tests))
+        request = replace(self._unit_common, files=files | writable, unit_tests=policy.apply(unit_tests))
 
         def review(_wanted: Sequence[int], result: RunResult) -> RunResult:
             return protection.require_analysis(policy, result)
 
-        return Task(request, self._hash_unit_tests(request), uploads, review=review)
+        return Task(request, hash_unit_tests(self._environment, request), uploads, review=review)
 
-    def _hash_unit_tests(self, request: RunRequest) -> str:
-        return hash_json([self._environment.identity, _UNIT_TESTS_REVISION, request])
+    def _find_writable_paths(self) -> set[str]:
+        paths: set[str] = set()
+        if self._policy.writable:
+            for file in self._assignment.data:
+                paths.update(path for path in file.paths if self._policy.is_writable(file, path))
+        return paths
 
-    def _visible_case_tasks(
+    def _build_case_tasks(
         self, own: dict[str, Content], supplied: dict[str, Content], uploads: Uploads
     ) -> Iterator[Task]:
         """Yield the input/output tests without the secret files, each with the task that has them."""
-        supplied = {name: each for name, each in supplied.items() if name not in self._unit_helpers}
+        supplied = omit_files(supplied, self._unit_helpers)
         withheld = self._visible.withheld if self._visible else frozenset()
-        public = {name: each for name, each in supplied.items() if name not in withheld}
+        public = omit_files(supplied, withheld)
         if self._assignment.shown is not None:  # in an exercise, no student has a secret class
-            supplied = {
-                name: each for name, each in supplied.items() if name in public or not name.endswith(".java")
-            }
+            secret_sources = {name for name in withheld if name.endswith(".java")}
+            supplied = omit_files(supplied, secret_sources)
         tasks = self._cases.build(own, public, uploads)
-        if len(public) == len(supplied):
+        if public.keys() == supplied.keys():
             yield from tasks
             return
-        for task, complete in zip(tasks, self._cases.build(own, supplied, uploads), strict=True):
+        complete_tasks = self._cases.build(own, supplied, uploads)
+        for task, complete in zip(tasks, complete_tasks, strict=True):
             yield attrs.evolve(task, complete=complete)
 
-    def _unit_options(self) -> RunRequest:
+    def _build_unit_options(self) -> RunRequest:
         options = add_unit_options(self._common, self._environment)
         junit = self._environment.unit.junit_jars
         jars = {name: add_upload(data, self._uploads) for name, data in junit.items()}
         return replace(options, jars={**(options.jars or {}), **jars} or UNSET)
 
 
-def _graded_test_sources(assignment: Assignment) -> dict[str, str]:
+def _fingerprint_classes(sources: Iterable[SourceFile]) -> dict[str, str]:
+    """Return the fingerprint of each class's source, by the class's qualified name."""
+    fingerprints = {}
+    for source in sources:
+        for name in read_declarations(source.text).names():
+            fingerprints[name] = fingerprint(source.text)
+    return fingerprints
+
+
+def _find_fixed_data(assignment: Assignment) -> dict[str, bytes]:
+    """Return the data that no submission can replace, by each of its paths."""
+    fixed: dict[str, bytes] = {}
+    for file in assignment.data:
+        if not assignment.can_replace(file):
+            fixed |= dict.fromkeys(file.paths, file.content)
+    return fixed
+
+
+def _get_top_folder(path: str) -> str:
+    return path.partition("/")[0]
+
+
+def _supply_graded_test(assignment: Assignment) -> dict[str, str]:
     """Return the source of `@GradedTest` if the tests import it and the assignment lacks it."""
     imports = {name for text in assignment.tests.values() for name in find_imports(text)}
     sources = {}
     for package in _GRADED_TEST_PACKAGES:
         path = f"{package.replace('.', '/')}/GradedTest"
-        is_present = any(source.name == f"{path}.java" for source in assignment.sources) or any(
-            f"{path}.class".encode() in jar for jar in assignment.jars.values()
-        )
-        if imports & {f"{package}.GradedTest", f"{package}.*"} and not is_present:
+        is_imported = f"{package}.GradedTest" in imports or f"{package}.*" in imports
+        has_source = any(source.name == f"{path}.java" for source in assignment.sources)
+        has_class = any(f"{path}.class".encode() in jar for jar in assignment.jars.values())
+        if is_imported and not has_source and not has_class:
             sources[f"{path}.java"] = _GRADED_TEST.format(package=package)
     return sources

@@ -82,52 +82,61 @@ class Store:
 
     def __init__(self, path: Path, *, again: bool = False) -> None:
         self._path = path
-        self._new = 0
+        self._put_count = 0
         with self._translate_errors():
             # One thread uses it at a time: the one that takes the steps of the grading.
-            self._file = sqlite3.connect(path, timeout=LOCK_TIMEOUT_S, check_same_thread=False)
-            self._file.executescript(_TABLES)
-            (self._number,) = self._file.execute("SELECT coalesce(max(used), 0) + 1 FROM answers").fetchone()
+            self._database = sqlite3.connect(path, timeout=LOCK_TIMEOUT_S, check_same_thread=False)
+            self._database.executescript(_TABLES)
+            (self._grading_number,) = self._database.execute(
+                "SELECT coalesce(max(used), 0) + 1 FROM answers"
+            ).fetchone()
             if again:
-                self._file.execute("DELETE FROM answers")
-                self._file.execute("DELETE FROM round")
-            row = self._file.execute("SELECT name FROM round").fetchone()
-            self.round: str = row[0] if row else self._begin()
-            self._file.commit()
+                self._database.execute("DELETE FROM answers")
+                self._database.execute("DELETE FROM round")
+            row = self._database.execute("SELECT name FROM round").fetchone()
+            self.round: str = row[0] if row else self._begin_round()
+            self._database.commit()
 
     def get(self, key: str) -> RunResult | None:
         """Return the cached result of a request, by its hash."""
         with self._translate_errors():
-            row = self._file.execute("SELECT answer FROM answers WHERE key = ?", (key,)).fetchone()
-            self._file.execute("UPDATE answers SET used = ? WHERE key = ?", (self._number, key))
-            return None if row is None else msgspec.json.decode(zlib.decompress(row[0]), type=RunResult)
+            row = self._database.execute("SELECT answer FROM answers WHERE key = ?", (key,)).fetchone()
+            self._database.execute("UPDATE answers SET used = ? WHERE key = ?", (self._grading_number, key))
+            if row is None:
+                return None
+            (compressed,) = row
+            return msgspec.json.decode(zlib.decompress(compressed), type=RunResult)
 
     def put(self, key: str, result: RunResult) -> None:
         """Cache a result."""
-        self._new += 1
+        self._put_count += 1
         data = zlib.compress(msgspec.json.encode(result))
         with self._translate_errors():
-            self._file.execute("INSERT OR REPLACE INTO answers VALUES (?, ?, ?)", (key, data, self._number))
-            if self._new % COMMIT_INTERVAL == 0:
-                self._file.commit()
+            self._database.execute(
+                "INSERT OR REPLACE INTO answers VALUES (?, ?, ?)", (key, data, self._grading_number)
+            )
+            if self._put_count % COMMIT_INTERVAL == 0:
+                self._database.commit()
 
     def finish(self) -> None:
         """Begin a new round, so that requests without a cached result get new jobs."""
         with self._translate_errors():
-            self.round = self._begin()
+            self.round = self._begin_round()
 
-    def _begin(self) -> str:
+    def _begin_round(self) -> str:
         name = secrets.token_hex(8)
-        self._file.execute("DELETE FROM round")
-        self._file.execute("INSERT INTO round VALUES (?)", (name,))
+        self._database.execute("DELETE FROM round")
+        self._database.execute("INSERT INTO round VALUES (?)", (name,))
         return name
 
     def close(self) -> None:
         """Evict unused results, and close the file."""
         with self._translate_errors():
-            self._file.execute("DELETE FROM answers WHERE used <= ?", (self._number - UNUSED_RUNS_MAX,))
-            self._file.commit()
-            self._file.close()
+            self._database.execute(
+                "DELETE FROM answers WHERE used <= ?", (self._grading_number - UNUSED_RUNS_MAX,)
+            )
+            self._database.commit()
+            self._database.close()
 
     @contextmanager
     def _translate_errors(self) -> Iterator[None]:

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Generator, Sequence
+from itertools import chain, islice
 from typing import TypeVar
 
 from cluster.assessment.scoring.responses import RunResult
@@ -25,15 +26,18 @@ def run_task(task: Task) -> Rounds[RunResult]:
 def gather(computations: Sequence[Rounds[T]]) -> Rounds[list[T]]:
     """Run several computations with common rounds, and return their values in order."""
     values: dict[int, T] = {}
+    # The results for each unfinished computation, by its number; None before its first round.
     received: dict[int, Sequence[RunResult] | None] = dict.fromkeys(range(len(computations)))
     while True:
         wanted: dict[int, Sequence[Task]] = {}
-        for at, results in received.items():
+        for number, results in received.items():
+            computation = computations[number]
             try:
-                wanted[at] = next(computations[at]) if results is None else computations[at].send(results)
+                wanted[number] = next(computation) if results is None else computation.send(results)
             except StopIteration as end:
-                values[at] = end.value
+                values[number] = end.value
         if not wanted:
-            return [values[at] for at in range(len(computations))]
-        remaining = iter((yield [task for tasks in wanted.values() for task in tasks]))
-        received = {at: [next(remaining) for _task in tasks] for at, tasks in wanted.items()}
+            return [values[number] for number in range(len(computations))]
+        all_results = yield list(chain.from_iterable(wanted.values()))
+        unassigned = iter(all_results)
+        received = {number: list(islice(unassigned, len(tasks))) for number, tasks in wanted.items()}

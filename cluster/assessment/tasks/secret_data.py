@@ -45,18 +45,22 @@ def classify_data(
     files: Sequence[DataFile], visible: set[str], hidden: set[str], shown: Sequence[str]
 ) -> DataUse:
     """Classify the files, given the literals of the visible code and those that only hidden code has."""
-    counts = Counter(_split(file.paths[0])[-1] for file in files)
-    names = {file.paths: _list_names(file, counts) for file in files}
-    literals = {_split(literal) for literal in visible}
-    exact = literals.intersection(name for each in names.values() for name in each)
+    name_counts = Counter(_split(file.path)[-1] for file in files)
+    visible_paths = {_split(literal) for literal in visible}
+    exact_paths: set[tuple[str, ...]] = set()
+    candidates = []
+    for file in files:
+        mentions = visible_paths & _list_names(file, name_counts)
+        exact_paths |= mentions
+        if not mentions and not is_shown_data(file, shown):
+            candidates.append(file)
     # A literal that names one file says nothing about the other files in its folder.
-    only_hidden = _collect_parts(map(_split, hidden)) - _collect_parts(literals - exact)
+    visible_parts = _collect_parts(visible_paths - exact_paths)
+    hidden_parts = _collect_parts(map(_split, hidden)) - visible_parts
     secret = []
     unknown = []
-    for file in files:
-        if is_shown_data(file, shown) or not exact.isdisjoint(names[file.paths]):
-            continue
-        if only_hidden.isdisjoint(_list_parts(file.paths[0])):
+    for file in candidates:
+        if hidden_parts.isdisjoint(_list_parts(file.path)):
             unknown.append(file)
         else:
             secret.append(file)
@@ -69,13 +73,23 @@ def _split(path: str) -> tuple[str, ...]:
 
 def _list_names(file: DataFile, counts: Counter[str]) -> set[tuple[str, ...]]:
     """Return the literals that mean this file: its paths, and their ends if no other file has its name."""
-    paths = {_split(path) for path in file.paths}
-    return paths | {path[at:] for path in paths if counts[path[-1]] == 1 for at in range(len(path))}
+    names = set()
+    for path in map(_split, file.paths):
+        names.add(path)
+        file_name = path[-1]
+        if counts[file_name] == 1:
+            names.update(path[start:] for start in range(len(path)))
+    return names
 
 
 def _collect_parts(literals: Iterable[tuple[str, ...]]) -> set[str]:
-    parts = {part for literal in literals for part in literal}
-    return parts | {_PLACEHOLDER.split(part)[0] for part in parts}
+    """Return the names in these paths, and their starts before a placeholder: `case` of `case%d.txt`."""
+    parts: set[str] = set()
+    for literal in literals:
+        for part in literal:
+            fixed_start, *_rest = _PLACEHOLDER.split(part)
+            parts |= {part, fixed_start}
+    return parts
 
 
 def _list_parts(path: str) -> Iterator[str]:

@@ -7,6 +7,7 @@ from bisect import bisect_right
 from collections.abc import Iterator, Mapping, Sequence
 from functools import cached_property
 
+import attrs
 from msgspec.structs import replace
 
 from cluster.assessment.model.assignment import Assignment, Role, SourceFile
@@ -20,8 +21,14 @@ _LINE_END = re.compile(r"\r\n?|\n")
 _LINES_MAX = 65_535
 """A class file has no number for a later line, so a use there seems to be elsewhere."""
 
-_Member = tuple[str, ...]
-"""The tokens of a member of a top-level class, or of the class's head."""
+
+@attrs.frozen
+class _Member:
+    """A member of a top-level class, or the class's head, with the offsets of its first and last token."""
+
+    tokens: tuple[str, ...]
+    first_offset: int
+    last_offset: int
 
 
 class StarterCode:
@@ -36,16 +43,12 @@ class StarterCode:
 
     def find_unchanged(self, sources: Mapping[str, str], reasons: Sequence[Reason]) -> dict[str, SourceFile]:
         """Return the originals of the submitted files that are unchanged and have a forbidden use."""
-        files = {
-            place.file
-            for reason in reasons
-            if reason.kind == UnverifiedKind.API and not reason.allowed
-            for place in reason.places
-        }
-        originals = {
-            name: self._by_fingerprint.get(_identify(sources[name])) for name in files & sources.keys()
-        }
-        return {name: original for name, original in sorted(originals.items()) if original}
+        forbidden = [reason for reason in reasons if reason.kind == UnverifiedKind.API and not reason.allowed]
+        originals = {}
+        for name in sorted(_collect_files(forbidden) & sources.keys()):
+            if original := self._by_fingerprint.get(_identify(sources[name])):
+                originals[name] = original
+        return originals
 
     def mark(
         self, sources: Mapping[str, str], reasons: Sequence[Reason], *, has_errors: bool = False
@@ -55,19 +58,20 @@ class StarterCode:
         After a syntax error, javac may see code that the lexer does not. So with errors, a use that runs is
         the student's.
         """
-        files = {place.file for reason in reasons for place in reason.places} & sources.keys()
-        unchanged = {
-            SourceLine(name, line) for name in files for line in self._list_unchanged_lines(sources[name])
-        }
+        unchanged: set[SourceLine] = set()
+        for name in _collect_files(reasons) & sources.keys():
+            unchanged.update(SourceLine(name, line) for line in self._list_unchanged_lines(sources[name]))
         marked = []
         for reason in reasons:
-            own = [place for place in reason.places if place not in unchanged]
+            own_places = [place for place in reason.places if place not in unchanged]
             if reason.kind != UnverifiedKind.API or (has_errors and reason.allowed):
                 marked.append(reason)
-            elif own:
-                marked.append(replace(reason, file=own[0].file, line=own[0].line, others=tuple(own[1:])))
-            else:  # a full list may lack the student's use
-                marked.append(replace(reason, is_starter=len(reason.others) < OTHER_PLACES_MAX))
+            elif own_places:
+                first, *others = own_places
+                marked.append(replace(reason, file=first.file, line=first.line, others=tuple(others)))
+            else:
+                lists_all_places = len(reason.others) < OTHER_PLACES_MAX  # or the student's may be missing
+                marked.append(replace(reason, is_starter=lists_all_places))
         return tuple(marked)
 
     def _list_unchanged_lines(self, text: str) -> set[int]:
@@ -77,26 +81,41 @@ class StarterCode:
         line_ends = [found.end() for found in _LINE_END.finditer(text)]
         if not originals or len(line_ends) >= _LINES_MAX:
             return set()
-        given = {member for original in originals for member, _start, _end in _split_members(original)}
+        given: set[tuple[str, ...]] = set()
+        for original in originals:
+            given.update(member.tokens for member in _split_members(original))
         unchanged: set[int] = set()
         changed: set[int] = set()
-        for member, start, end in _split_members(text):
-            lines = range(bisect_right(line_ends, start) + 1, bisect_right(line_ends, end) + 2)
-            (unchanged if member in given else changed).update(lines)
+        for member in _split_members(text):
+            first_line = bisect_right(line_ends, member.first_offset) + 1
+            last_line = bisect_right(line_ends, member.last_offset) + 1
+            lines = range(first_line, last_line + 1)
+            if member.tokens in given:
+                unchanged.update(lines)
+            else:
+                changed.update(lines)
         return unchanged - changed
+
+
+def _collect_files(reasons: Sequence[Reason]) -> set[str]:
+    return {place.file for reason in reasons for place in reason.places}
 
 
 def _identify(text: str) -> tuple[str, str]:
     return read_declarations(text).package, fingerprint(text)
 
 
-def _split_members(text: str) -> Iterator[tuple[_Member, int, int]]:
-    """Yield each member with the offsets of its first and its last token."""
+def _split_members(text: str) -> Iterator[_Member]:
     tokens = tokenize(text)
-    first = 0
+    start = 0
     depth = 0
-    for at, token in enumerate(tokens):
-        depth += {"{": 1, "}": -1}.get(token.text, 0)
-        if (depth <= 1 and token.text in {"{", "}", ";"}) or at == len(tokens) - 1:
-            yield tuple(each.text for each in tokens[first : at + 1]), tokens[first].start, token.start
-            first = at + 1
+    for end, token in enumerate(tokens, start=1):
+        if token.text == "{":
+            depth += 1
+        elif token.text == "}":
+            depth -= 1
+        ends_member = depth <= 1 and token.text in {"{", "}", ";"}
+        if ends_member or end == len(tokens):
+            texts = tuple(part.text for part in tokens[start:end])
+            yield _Member(texts, first_offset=tokens[start].start, last_offset=token.start)
+            start = end

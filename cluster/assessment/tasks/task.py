@@ -3,8 +3,9 @@
 from __future__ import annotations
 
 import hashlib
-from collections.abc import Callable, Generator, Mapping, Sequence
-from typing import Any
+from collections.abc import Callable, Container, Generator, Mapping, Sequence
+from enum import Enum, auto
+from typing import Any, TypeVar
 
 import attrs
 import msgspec
@@ -15,8 +16,18 @@ from cluster.api.requests import Content, encode_fields
 from cluster.api.schemas import RunRequest, TestInput
 from cluster.assessment.scoring.responses import RunResult
 
+T = TypeVar("T")
+
 NAME_MAX = 200
 """Characters of a test's name that a request may have."""
+
+
+class TaskKind(Enum):
+    """Tells the two runs of the teacher's unit tests from each other, and from all other tasks."""
+
+    ALL_UNIT_TESTS = auto()
+    VISIBLE_UNIT_TESTS = auto()
+    OTHER = auto()
 
 
 @attrs.frozen
@@ -54,6 +65,7 @@ class Task:
     run: Callable[[], Generator[Sequence[Task], Sequence[RunResult], RunResult]] | None = None
     keeps_output: bool = False
     with_runners: Task | None = None
+    kind: TaskKind = TaskKind.OTHER
 
     @property
     def uses_key(self) -> str:
@@ -62,12 +74,33 @@ class Task:
 
     def build_request(self, wanted: Sequence[int]) -> RunRequest:
         """Return the request with the tests that have these numbers."""
-        tests = tuple(self.tests[at] for at in wanted)
+        tests = tuple(self.tests[number] for number in wanted)
         request = replace(self.request, tests=tests or UNSET)
         has_expected = any(test.expected is not UNSET or test.expected_base64 is not UNSET for test in tests)
         if self.has_default_compare and not has_expected:
             return replace(request, compare=UNSET)  # the gateway refuses it if there is nothing to compare
         return request
+
+
+@attrs.frozen
+class SubmissionTasks:
+    """The tasks that grade one submission.
+
+    Attributes:
+        unit_tests: all unit tests, with one task for each module. They decide the points.
+        visible_tests: the same without the hidden tests, for the texts of feedback. Empty if none is hidden.
+        cases: the input/output tests.
+        notes: remarks on the submitted files that do not count.
+    """
+
+    unit_tests: Sequence[Task]
+    visible_tests: Sequence[Task]
+    cases: Sequence[Task]
+    notes: tuple[str, ...]
+
+    def list_all(self) -> list[Task]:
+        """Return the tasks in the order in which scoring expects their results."""
+        return [*self.unit_tests, *self.visible_tests, *self.cases]
 
 
 def select_sources(files: Mapping[str, Content] | UnsetType) -> dict[str, str]:
@@ -76,10 +109,15 @@ def select_sources(files: Mapping[str, Content] | UnsetType) -> dict[str, str]:
     return {name: text for name, text in texts.items() if name.endswith(".java")}
 
 
+def omit_files(files: Mapping[str, T], names: Container[str]) -> dict[str, T]:
+    """Return the files without those of these names."""
+    return {name: content for name, content in files.items() if name not in names}
+
+
 def hash_json(value: object) -> str:
     """Return a hash that does not depend on the order of keys. A list may have requests."""
     if isinstance(value, list):
-        value = [encode_fields(each) if isinstance(each, RunRequest) else each for each in value]
+        value = [encode_fields(element) if isinstance(element, RunRequest) else element for element in value]
     return hashlib.sha256(msgspec.json.encode(value, order="sorted")).hexdigest()
 
 

@@ -8,6 +8,7 @@ The rule is the same for `grade` and for exercises.
 from __future__ import annotations
 
 from collections.abc import Iterable, Iterator, Mapping, Sequence
+from posixpath import basename
 
 import attrs
 
@@ -15,13 +16,15 @@ from cluster.api.requests import Content
 from cluster.assessment.model.assignment import IN_TEST_FOLDER, Assignment, DataFile, Role, SourceFile
 from cluster.assessment.model.paths import matches_pattern
 from cluster.assessment.scoring.helper_classes import select_helpers
+from cluster.assessment.scoring.java_names import collect_literals, collect_words
 from cluster.assessment.scoring.protection import JUNIT_FILES
 from cluster.assessment.scoring.rubric import Item
 from cluster.assessment.scoring.source_roles import INTERFACE, find_reachable
 from cluster.assessment.tasks.secret_data import classify_data
+from cluster.assessment.tasks.task import omit_files
 from cluster.source.declarations import read_declarations
 from cluster.source.hidden_tests import blank_hidden_tests
-from cluster.source.java_text import find_literals, find_main_classes, find_words
+from cluster.source.java_text import find_main_classes
 from cluster.source.junit_source import Outline
 from cluster.source.lexer import blank_comments
 from cluster.text_files import NotText, text_of
@@ -58,61 +61,86 @@ class VisiblePart:
 
     def select_files(self, files: Mapping[str, Content], own: Iterable[str]) -> dict[str, Content]:
         """Return the visible tests' files, given those of all tests and the submission's sources."""
-        usable = [each for each in self.helpers if not _is_test_utility(each)]
-        used = find_reachable(usable, _find_all_words(own)) if usable else []
-        secret = self.data | self.withheld | {each.name for each in self.helpers if each not in used}
-        return {**{name: each for name, each in files.items() if name not in secret}, **self.tests}
+        usable = [helper for helper in self.helpers if not _is_test_utility(helper)]
+        used = find_reachable(usable, collect_words(own)) if usable else []
+        unused = {helper.name for helper in self.helpers if helper not in used}
+        public = omit_files(files, self.data | self.withheld | unused)
+        return {**public, **self.tests}
 
 
 def find_visible_part(assignment: Assignment, items: Sequence[Item]) -> VisiblePart:
     """Separate the hidden tests from an assignment."""
-    hidden = {item.unit[:3] for item in items if item.unit and item.hidden}
-    visible = {item.unit[:3] for item in items if item.unit and not item.hidden}
+    tests = _remove_hidden_tests(assignment, items)
+    supplied = assignment.select(Role.PROVIDED, Role.FALLBACK)
+    tested = find_reachable(supplied, collect_words(assignment.tests.values()))
+
+    # A source that the tests use is a helper of the hidden ones, unless public code needs it too.
+    public_code = list(tests.values())
+    public_code += [source.text for source in supplied if source not in tested]
+    if assignment.settings.strict:  # each job needs what a submission may use
+        public_code += [source.text for source in set(tested).difference(select_helpers(assignment))]
+    needed = find_reachable(tested, collect_words(public_code))
+    helpers = [source for source in tested if source not in needed]
+
+    # Likewise, a data file is secret unless public code names it.
+    public_code += [source.text for source in (*needed, *assignment.select(Role.STUDENT))]
+    public_literals = collect_literals(public_code)
+    test_code = [*assignment.tests.values(), *(helper.text for helper in helpers)]
+    hidden_literals = collect_literals(test_code) - public_literals
+    data = classify_data(assignment.data, public_literals, hidden_literals, assignment.shown or ())
+
+    withheld = _find_withheld(assignment, helpers, data.secret)
+    doubtful = _find_doubtful_sources(assignment, tested, tests)
+    doubtful |= {file.path for file in data.unknown if not file.path.startswith(JUNIT_FILES)}
+    secret_paths = frozenset(path for file in data.secret for path in file.paths)
+    return VisiblePart(tests, helpers, secret_paths, withheld, frozenset(doubtful - withheld))
+
+
+def _remove_hidden_tests(assignment: Assignment, items: Sequence[Item]) -> dict[str, str]:
+    """Return the test sources without the hidden tests, and with a filler if no test remains."""
+    hidden = {item.unit.overload_key for item in items if item.unit and item.hidden}
+    visible = {item.unit.overload_key for item in items if item.unit and not item.hidden}
     tests = blank_hidden_tests(assignment.tests, hidden, visible)
     if not visible:
         first = read_declarations(next(iter(assignment.tests.values())))
         header = f"package {first.package}; " if first.package else ""
-        test = f"{header}public class {_FILLER} {{ @org.junit.jupiter.api.Test void compiles() {{ }} }}"
-        tests[f"{first.folder}{_FILLER}.java"] = test
-    supplied = assignment.select(Role.PROVIDED, Role.FALLBACK)
-    tested = find_reachable(supplied, _find_all_words(assignment.tests.values()))
-    public = [*tests.values(), *(source.text for source in supplied if source not in tested)]
-    if assignment.settings.strict:  # each job needs what a submission may use
-        public += [source.text for source in set(tested).difference(select_helpers(assignment))]
-    needed = find_reachable(tested, _find_all_words(public))
-    helpers = [source for source in tested if source not in needed]
-    public += [source.text for source in (*needed, *assignment.select(Role.STUDENT))]
-    literals = _find_all_literals(public)
-    only_hidden = (
-        _find_all_literals([*assignment.tests.values(), *(each.text for each in helpers)]) - literals
-    )
-    data = classify_data(assignment.data, literals, only_hidden, assignment.shown or ())
-    withheld = _find_withheld(assignment, helpers, data.secret)
-    used = find_reachable(tested, _find_all_words(tests.values()))
-    doubtful = {each.name for each in tested if each not in used and not _is_declared(each, assignment)}
-    hidden_words = _find_all_words(assignment.tests.values()) - _find_all_words(tests.values())
-    doubtful |= {each.name for each in used if _is_test_utility(each) and _declares(each, hidden_words)}
-    doubtful |= {file.paths[0] for file in data.unknown if not file.paths[0].startswith(JUNIT_FILES)}
-    paths = frozenset(path for file in data.secret for path in file.paths)
-    return VisiblePart(tests, helpers, paths, withheld, frozenset(doubtful - withheld))
+        filler = f"{header}public class {_FILLER} {{ @org.junit.jupiter.api.Test void compiles() {{ }} }}"
+        tests[f"{first.folder}{_FILLER}.java"] = filler
+    return tests
+
+
+def _find_doubtful_sources(
+    assignment: Assignment, tested: Sequence[SourceFile], visible_tests: Mapping[str, str]
+) -> set[str]:
+    """Return the sources that may hold a secret: only hidden tests use them, or one of their members."""
+    visible_words = collect_words(visible_tests.values())
+    hidden_words = collect_words(assignment.tests.values()) - visible_words
+    used_by_visible = find_reachable(tested, visible_words)
+    doubtful = set()
+    for source in tested:
+        if source in used_by_visible:
+            is_doubtful = _is_test_utility(source) and _declares_member(source, hidden_words)
+        else:
+            is_doubtful = not _is_handed_out(source, assignment)
+        if is_doubtful:
+            doubtful.add(source.name)
+    return doubtful
 
 
 def find_given(assignment: Assignment) -> list[SourceFile]:
     """Return the supplied sources that are meant for students. The others may be the tests' own oracle."""
-    supplied = [
-        each
-        for each in assignment.select(Role.PROVIDED, Role.FALLBACK)
-        if each.reason not in {IN_TEST_FOLDER, REFERENCE}
-    ]
-    starter = [source.text for source in assignment.select(Role.STUDENT)]
-    known = [
-        each for each in supplied if each.reason in {INTERFACE, NEEDED} or _is_declared(each, assignment)
-    ]
-    words = {word for text in (*starter, *(each.text for each in known)) for word in find_words(text)}
-    return [*known, *find_reachable(supplied, words)]
+    supplied = assignment.select(Role.PROVIDED, Role.FALLBACK)
+    candidates = [source for source in supplied if source.reason not in {IN_TEST_FOLDER, REFERENCE}]
+    known = []
+    for source in candidates:
+        if source.reason in {INTERFACE, NEEDED} or _is_handed_out(source, assignment):
+            known.append(source)
+    starter = assignment.select(Role.STUDENT)
+    words = collect_words(source.text for source in (*starter, *known))
+    return [*known, *find_reachable(candidates, words)]
 
 
-def _is_declared(source: SourceFile, assignment: Assignment) -> bool:
+def _is_handed_out(source: SourceFile, assignment: Assignment) -> bool:
     """Whether the layout or a setting says that students have a source."""
     return source.in_main or matches_pattern(source.path, assignment.settings.provided_files)
 
@@ -121,30 +149,36 @@ def _find_withheld(
     assignment: Assignment, helpers: Sequence[SourceFile], data: Sequence[DataFile]
 ) -> frozenset[str]:
     """Return the names of the hidden tests' files that neither students nor input/output tests need."""
-    shown = assignment.shown or ()
-    needed = [*find_given(assignment), *(each for each in helpers if matches_pattern(each.path, shown))]
-    if assignment.shown is None:  # no list says what students have, but they need what the solution needs
-        usable = [each for each in helpers if not _is_test_utility(each)]
-        needed += find_reachable(usable, _find_all_words(read_solution(assignment)))
-    if assignment.cases:
-        needed += [each for each in helpers if find_main_classes(each.text)]
-    needed += find_reachable(helpers, _find_all_words(each.text for each in needed))
-    named = _find_path_parts(each.text for each in needed)
-    named.update(part for case in assignment.cases for each in case.args for part in each.split("/"))
+    needed = _find_needed_sources(assignment, helpers)
+    withheld = {helper.name for helper in helpers if helper not in needed}
+    mentions = collect_literals(source.text for source in needed)
+    for case in assignment.cases:
+        mentions.update(case.args)
+    named_parts = {part for mention in mentions for part in mention.split("/")}
     inputs = b"\n".join(case.stdin for case in assignment.cases)
-    secret = [
-        file
-        for file in data
-        if named.isdisjoint(file.paths[0].split("/"))
-        and file.paths[0].rpartition("/")[2].encode() not in inputs
-    ]
-    paths = (path for file in secret for path in file.paths)
-    return frozenset([*paths, *(each.name for each in helpers if each not in needed)])
+    for file in data:
+        is_named = not named_parts.isdisjoint(file.path.split("/"))
+        if not is_named and basename(file.path).encode() not in inputs:
+            withheld.update(file.paths)
+    return frozenset(withheld)
+
+
+def _find_needed_sources(assignment: Assignment, helpers: Sequence[SourceFile]) -> list[SourceFile]:
+    """Return the supplied sources that students have, or that an input/output test may start."""
+    needed = find_given(assignment)
+    if assignment.shown is None:  # no list says what students have, but they need what the solution needs
+        usable = [helper for helper in helpers if not _is_test_utility(helper)]
+        needed += find_reachable(usable, collect_words(read_solution(assignment)))
+    else:
+        needed += [helper for helper in helpers if matches_pattern(helper.path, assignment.shown)]
+    if assignment.cases:
+        needed += [helper for helper in helpers if find_main_classes(helper.text)]
+    return needed + find_reachable(helpers, collect_words(source.text for source in needed))
 
 
 def read_solution(assignment: Assignment) -> Iterator[str]:
     """Yield the solution's versions of the students' classes. Its folder may also have the tests."""
-    others = {name for each in assignment.select(Role.TEST, Role.PROVIDED) for name in each.types}
+    teachers_classes = assignment.list_types(Role.TEST, Role.PROVIDED)
     for file in assignment.solution:
         if file.name.endswith(".java"):
             try:
@@ -152,26 +186,14 @@ def read_solution(assignment: Assignment) -> Iterator[str]:
             except NotText:
                 text = file.read().decode("latin-1")
             declarations = read_declarations(text)
-            if not declarations.imports_junit and others.isdisjoint(declarations.types):
+            if not declarations.imports_junit and teachers_classes.isdisjoint(declarations.types):
                 yield text
 
 
-def _declares(source: SourceFile, names: set[str]) -> bool:
+def _declares_member(source: SourceFile, names: set[str]) -> bool:
     (members,) = Outline([blank_comments(source.text)]).members
     return any(not names.isdisjoint(member.names) for member in members)
 
 
 def _is_test_utility(source: SourceFile) -> bool:
     return source.reason == IN_TEST_FOLDER or read_declarations(source.text).imports_junit
-
-
-def _find_all_words(sources: Iterable[str]) -> set[str]:
-    return {word for text in sources for word in find_words(text)}
-
-
-def _find_all_literals(sources: Iterable[str]) -> set[str]:
-    return {literal for text in sources for literal in find_literals(text)}
-
-
-def _find_path_parts(sources: Iterable[str]) -> set[str]:
-    return {part for literal in _find_all_literals(sources) for part in literal.split("/")}

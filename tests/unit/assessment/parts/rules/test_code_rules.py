@@ -10,9 +10,9 @@ from cluster.assessment.parts.rules.code_rules import RuleScorer
 from cluster.assessment.parts.rules.equivalents import find_equivalents
 from cluster.assessment.scoring.responses import CaseResult, RunResult
 from cluster.assessment.scoring.rubric import Item, Rubric
-from cluster.assessment.tasks.job_queue import _cached, _store_result
 from cluster.assessment.tasks.requests import Requests
 from cluster.assessment.tasks.result_cache import InMemory
+from cluster.assessment.tasks.task_results import look_up_result, store_result
 from cluster.wire.uses import ApiUse, UseReport
 
 RULES = (RuleSettings("java.util", allow="java.util.Scanner", penalty=2),)
@@ -61,8 +61,8 @@ def test_a_use_that_only_the_job_with_hidden_tests_has_costs_points_and_shows_no
 def test_cached_input_output_tests_keep_their_uses():
     (task,), _notes = Requests(ASSIGNMENT, environment()).tasks(PROGRAM)
     cache, report = InMemory(), UseReport((LIST,))
-    _store_result(task, [0], RunResult("ok", runs=(CaseResult("ok"),), uses=report), cache)
-    assert _cached(task, cache, {}).uses == report
+    store_result(task, [0], RunResult("ok", runs=(CaseResult("ok"),), uses=report), cache)
+    assert look_up_result(task, cache, {}).uses == report
 
 
 def test_a_result_of_an_old_worker_is_followed_by_the_scanners_job():
