@@ -183,7 +183,7 @@ class StudentRoutes:
         correlation = msgspec.structs.replace(correlation_of(request), attempt=exercise.id)
         with within_quota(self._practice, self._context.holder(request), "submissions"):
             results = (await self._runner.grade(exercise.tenant, loaded, submitted, correlation)).results
-        result = (_is_revealed(session) and results.revealed) or results.public
+        result = results.select(reveal=_is_revealed(session))
         created = datetime.fromtimestamp(round(session.now, 3), UTC)
         attempt = Attempt(0, exercise.version, created, "graded", result.points, result.points_max, result)
         return line_reply(

@@ -12,7 +12,6 @@ from msgspec import UNSET
 
 from cluster.api.exercises import (
     Attempt,
-    AttemptResult,
     Exercise,
     ExerciseCourse,
     Student,
@@ -87,20 +86,13 @@ def parse_number(text: str) -> int:
 
 
 def describe_attempt(stored: StoredAttempt, *, reveal: bool, late: bool) -> Attempt:
-    """Return an attempt with its files and its result."""
-    summary, files, encoded = stored
-    result = _decode_result(encoded, reveal=reveal)
-    fields = msgspec.structs.asdict(summary) | {"late": late}
-    return Attempt(**fields, result=result, submission=decode_files(files))
-
-
-def _decode_result(encoded: bytes | None, *, reveal: bool) -> AttemptResult | None:
-    if not encoded:
-        return None
-    results = msgspec.msgpack.decode(encoded, type=StoredResults)
-    if reveal and results.revealed:
-        return results.revealed
-    return results.public
+    """Return an attempt with its files and its result; with `reveal`, also the details of hidden tests."""
+    result = None
+    if stored.results:  # a pending attempt has none
+        results = msgspec.msgpack.decode(stored.results, type=StoredResults)
+        result = results.select(reveal=reveal)
+    fields = msgspec.structs.asdict(stored.summary) | {"late": late}
+    return Attempt(**fields, result=result, submission=decode_files(stored.files))
 
 
 def read_totals(execute: Execute, record: ExerciseRecord, offering: Offering | None = None) -> Totals:

@@ -48,6 +48,15 @@ class StoredResults(msgspec.Struct, frozen=True, omit_defaults=True):
     public: AttemptResult
     revealed: AttemptResult | None = None
 
+    def select(self, *, reveal: bool) -> AttemptResult:
+        """Return the result with the details of hidden tests only if they are revealed to its reader.
+
+        A teacher always sees them. For a student, `rules.is_revealed` decides at the time of each request.
+        """
+        if reveal and self.revealed is not None:
+            return self.revealed
+        return self.public
+
 
 @attrs.frozen
 class ClaimedAttempt:
