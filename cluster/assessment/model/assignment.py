@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Mapping
+from collections.abc import Iterable, Mapping
 from enum import StrEnum
 
 import attrs
@@ -190,9 +190,14 @@ class DataFile:
         return self.paths[0]
 
     @property
+    def module_path(self) -> str:
+        """The file's path in its module."""
+        return self.paths[-1]
+
+    @property
     def project_path(self) -> str:
         """Its path in the assignment."""
-        return self.module + self.paths[-1]
+        return self.module + self.module_path
 
 
 @attrs.frozen
@@ -265,6 +270,24 @@ class Assignment:
     def list_types(self, *roles: Role) -> set[str]:
         """Return the simple names of the classes whose sources have one of these roles."""
         return {name for source in self.select(*roles) for name in source.types}
+
+    def with_warnings(self, *warnings: str) -> Assignment:
+        """Return the assignment with further warnings. Empty ones are skipped."""
+        return attrs.evolve(self, warnings=(*self.warnings, *filter(None, warnings)))
+
+    def with_cases(self, changed: Iterable[Case]) -> Assignment:
+        """Return the assignment with these tests in place of those of the same names."""
+        by_name = {case.name: case for case in changed}
+        return attrs.evolve(self, cases=tuple(by_name.get(case.name, case) for case in self.cases))
+
+    def without_data(self, removed: DataFile) -> Assignment:
+        """Return the assignment without one of its data files."""
+        return attrs.evolve(self, data=tuple(file for file in self.data if file is not removed))
+
+    @property
+    def data_paths(self) -> set[str]:
+        """The paths at which programs find the data files."""
+        return {path for file in self.data for path in file.paths}
 
     @property
     def locked(self) -> list[SourceFile]:

@@ -9,9 +9,11 @@ from collections.abc import Callable, Iterator, Mapping, Sequence
 from pathlib import Path
 from xml.etree import ElementTree
 
+import attrs
+
 from cluster.assessment.files.trees import entry_of
 from cluster.assessment.model.files import DOCUMENT_MAX
-from cluster.assessment.model.style import SEVERITIES, StyleRun
+from cluster.assessment.model.style import StyleRun
 from cluster.errors import ConfigError
 from cluster.projects.checkstyle import MAIN, ROOT, CheckstyleRun
 from cluster.projects.files import read_entries
@@ -21,10 +23,20 @@ _CHECKS = re.escape("com.puppycrawl.tools.checkstyle.checks")
 _FILE_PROPERTIES = frozenset({"file", "headerFile", "url"})
 _PROPERTY = re.compile(r"\$\{([^${}]*)\}")
 _URL = re.compile(r"(?:https?|ftp)://", re.IGNORECASE)
-_ESCAPE = re.compile(r"\\u([0-9a-fA-F]{4})|\\(.)")
+_ESCAPE = re.compile(r"\\u(?P<code>[0-9a-fA-F]{4})|\\(?P<character>.)")
+_CONTROL_CHARACTERS = {"t": "\t", "n": "\n", "r": "\r", "f": "\f"}
 _ENCODING = re.compile(rb"""<\?xml[^>]{0,200}?\sencoding\s*=\s*["']([\w.-]{1,40})""")
 _VALUE_MAX = 4000
 _FILES_MAX = 100
+
+
+@attrs.frozen
+class _Property:
+    """A `property` element of a module, with the variables in its value expanded."""
+
+    module: ElementTree.Element
+    name: str
+    value: str
 
 
 def normalize_location(location: str, folder: str = "") -> str:
@@ -54,43 +66,49 @@ class ConfigurationReader:
             ConfigError: a file is missing, malformed or at a URL.
             Unreadable: a file is too large.
         """
-        self._files = {_INLINE: run.rules.encode()} if run.rules else {}
-        config = _INLINE if run.rules else self._require(run.config, search_path)
-        suppressions = run.suppressions and self._require(run.suppressions, search_path)
-        properties = {}
-        if run.properties_file:
-            text = self._files.pop(self._require(run.properties_file, search_path)).decode("latin-1")
-            properties = {name: _unescape(value) for name, value in read_entries(text)}
-        properties |= run.properties
-        for name, location in run.file_properties.items():
-            if location and (path := self._find(location, search_path)):
-                properties[name] = f"{ROOT}/{path}"
+        self._files = {}
+        if run.rules:
+            config = _INLINE
+            self._files[config] = run.rules.encode()
+        else:
+            config = self._require(run.config, search_path)
+        suppressions = self._require(run.suppressions, search_path) if run.suppressions else ""
+        variables = self._read_variables(run, search_path)
         checker = self._parse(config)
-        values = (*properties.values(), *(each.get("value", "") for each in checker.iter("property")))
-        used = {name for value in values for name in _PROPERTY.findall(value)}
-        properties = {
-            name: each for name, each in run.implicit_properties.items() if name in used
-        } | properties
-        for module, name, value in _list_properties(checker, properties):
-            if name in _FILE_PROPERTIES:
-                self._add_named(config, module, value)
-        own = {
-            name: value for module, name, value in _list_properties(checker, properties) if module is checker
-        }
-        self.severities[config] = own.get("severity", SEVERITIES[-1]).lower()
+        variables = _select_implicit(run, checker, variables) | variables
+        top_level = {}
+        for setting in _list_properties(checker, variables):
+            if setting.name in _FILE_PROPERTIES:
+                self._add_named(config, setting.module, setting.value)
+            if setting.module is checker:
+                top_level[setting.name] = setting.value
+        self.severities[config] = top_level.get("severity", "error").lower()
         return StyleRun(
-            config,
-            self._files,
-            folders,
-            properties,
-            suppressions,
-            run.includes,
-            run.excludes,
-            own.get("charset") or run.encoding or "UTF-8",
-            run.severity,
-            "|".join(map(_translate_ignored, run.ignored)),
+            config=config,
+            files=self._files,
+            folders=folders,
+            properties=variables,
+            suppressions=suppressions,
+            includes=run.includes,
+            excludes=run.excludes,
+            encoding=top_level.get("charset") or run.encoding or "UTF-8",
+            severity=run.severity,
+            ignored="|".join(map(_translate_ignored, run.ignored)),
             skips_tests=run.folders == (MAIN,),
         )
+
+    def _read_variables(self, run: CheckstyleRun, search_path: Sequence[str]) -> dict[str, str]:
+        """Return the values that the build defines for `${…}` in the configuration."""
+        variables = {}
+        if run.properties_file:
+            path = self._require(run.properties_file, search_path)
+            content = self._files.pop(path)  # the job gets the values, and not their file
+            variables = {name: _unescape(value) for name, value in read_entries(content.decode("latin-1"))}
+        variables |= run.properties
+        for name, location in run.file_properties.items():
+            if location and (path := self._find(location, search_path)):
+                variables[name] = f"{ROOT}/{path}"
+        return variables
 
     def _parse(self, config: str) -> ElementTree.Element:
         content = _decode_xml(config, self._files[config])
@@ -125,7 +143,8 @@ class ConfigurationReader:
     def _find(self, location: str, search_path: Sequence[str]) -> str:
         """Add the file at a location, and return its path; empty if there is none."""
         _refuse_url(location)
-        for path in (normalize_location(location, folder) for folder in search_path):
+        for folder in search_path:
+            path = normalize_location(location, folder)
             if (content := self._read_file(path)) is not None:
                 self._files[path] = content
                 return path
@@ -139,7 +158,9 @@ class ConfigurationReader:
         """Return a file of the project. A build file must not make `grade` send any other to the cluster."""
         file = self._top / path
         is_inside = not posixpath.isabs(path) and ":" not in path and path.split("/")[0] != ".."
-        return entry_of(file, path).read(DOCUMENT_MAX) if is_inside and os.path.isfile(file) else None
+        if not is_inside or not os.path.isfile(file):
+            return None
+        return entry_of(file, path).read(DOCUMENT_MAX)
 
 
 def _decode_xml(name: str, content: bytes) -> str:
@@ -162,25 +183,47 @@ def _refuse_url(location: str) -> None:
         )
 
 
-def _list_properties(
-    checker: ElementTree.Element, properties: Mapping[str, str]
-) -> Iterator[tuple[ElementTree.Element, str, str]]:
-    """Yield each module with the names and the expanded values of its properties."""
+def _select_implicit(
+    run: CheckstyleRun, checker: ElementTree.Element, variables: Mapping[str, str]
+) -> dict[str, str]:
+    """Return those of the build tool's own variables that the configuration or another variable uses."""
+    values = list(variables.values())
+    values += [element.get("value", "") for element in checker.iter("property")]
+    used: set[str] = set()
+    for value in values:
+        used.update(_PROPERTY.findall(value))
+    return {name: value for name, value in run.implicit_properties.items() if name in used}
+
+
+def _list_properties(checker: ElementTree.Element, variables: Mapping[str, str]) -> Iterator[_Property]:
+    """Yield the properties of all modules, unless they are empty."""
     for module in checker.iter("module"):
         for element in module.iterfind("property"):
-            value = element.get("value", "")[:_VALUE_MAX]
-            if all(f"${{{name}}}" == ROOT or name in properties for name in _PROPERTY.findall(value)):
-                value = _PROPERTY.sub(lambda found: properties.get(found[1], ROOT)[:_VALUE_MAX], value)
-            else:
-                value = element.get("default", "")
-            if value:
-                yield module, element.get("name", ""), value[:_VALUE_MAX]
+            if value := _expand(element, variables):
+                yield _Property(module, element.get("name", ""), value[:_VALUE_MAX])
+
+
+def _expand(element: ElementTree.Element, variables: Mapping[str, str]) -> str:
+    """Return a property's value. As in Checkstyle, its default counts if a variable is undefined."""
+    value = element.get("value", "")[:_VALUE_MAX]
+    for name in _PROPERTY.findall(value):
+        is_root = "${" + name + "}" == ROOT
+        if name not in variables and not is_root:
+            return element.get("default", "")
+    return _PROPERTY.sub(lambda variable: variables.get(variable[1], ROOT)[:_VALUE_MAX], value)
 
 
 def _unescape(text: str) -> str:
-    special = {"t": "\t", "n": "\n", "r": "\r", "f": "\f"}
-    text = _ESCAPE.sub(lambda each: chr(int(each[1], 16)) if each[1] else special.get(each[2], each[2]), text)
+    """Return a value of a properties file. The detour through UTF-16 joins escaped surrogate pairs."""
+    text = _ESCAPE.sub(_decode_escape, text)
     return text.encode("utf-16", "surrogatepass").decode("utf-16", "replace")
+
+
+def _decode_escape(escape: re.Match[str]) -> str:
+    if escape["code"]:
+        return chr(int(escape["code"], 16))
+    character = escape["character"]
+    return _CONTROL_CHARACTERS.get(character, character)
 
 
 def _translate_ignored(item: str) -> str:
@@ -189,7 +232,10 @@ def _translate_ignored(item: str) -> str:
         return rf"(?:.*\.)?{re.escape(item)}(?:Check)?"
     if item == "extension":
         return rf"(?!{_CHECKS}).*"
-    package = (
-        _CHECKS if item == "misc" else re.escape(item) if "." in item else rf"{_CHECKS}\.{re.escape(item)}"
-    )
+    if item == "misc":
+        package = _CHECKS
+    elif "." in item:
+        package = re.escape(item)
+    else:  # a category, such as `naming`
+        package = rf"{_CHECKS}\.{re.escape(item)}"
     return rf"{package}\.[^.]+"

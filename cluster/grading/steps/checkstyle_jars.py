@@ -104,19 +104,30 @@ def _load(paths: Sequence[Path], version: str) -> CheckstyleJars:
     for path in paths:
         try:
             jars[path.name] = path.read_bytes()
-            members = {each.name: each for each in list_jar(jars[path.name])} | members
+            added = {member.name: member for member in list_jar(jars[path.name])}
         except (OSError, InvalidJar) as error:
             raise DependencyError(f"{path.name} cannot be read: {error}") from error
+        members = added | members  # as on a class path, the first jar with a name wins
     checker = _read(members, _CHECKER)
     if not checker:
         raise DependencyError("its jars lack the class Checker: use another version")
-    stated = re.search(rb"(?m)^version=([\w.-]+)", _read(members, _POM_PROPERTIES) or b"")
-    release = int.from_bytes(checker[6:8], "big") - _RELEASE_TO_MAJOR
-    return CheckstyleJars(stated[1].decode() if stated else version, jars, release, members)
+    pom_properties = _read(members, _POM_PROPERTIES) or b""
+    if stated := re.search(rb"(?m)^version=([\w.-]+)", pom_properties):
+        version = stated[1].decode()
+    return CheckstyleJars(version, jars, _read_release(checker), members)
+
+
+def _read_release(class_file: bytes) -> int:
+    """Return the Java release for which a class was compiled."""
+    major_version = int.from_bytes(class_file[6:8], "big")
+    return major_version - _RELEASE_TO_MAJOR
 
 
 def _read(members: Mapping[str, Member], name: str) -> bytes | None:
+    member = members.get(name)
+    if member is None or member.is_folder:
+        return None
     try:
-        return members[name].read(_RESOURCE_MAX) if name in members and not members[name].is_folder else None
+        return member.read(_RESOURCE_MAX)
     except ArchiveError as error:
         raise DependencyError(f"{name} in Checkstyle's jars cannot be read: {error}") from error

@@ -39,12 +39,30 @@ def resolve_junit(
 ) -> UnitOptions:
     """Add the newest declared JUnit, unless the cluster's is as new: that one starts faster."""
     version = max(versions, key=parse_version, default="")
-    offered = next((each.versions for each in runtimes.libraries if each.name == "junit5"), ())
-    if not assignment.tests or not offered or parse_version(version)[:2] <= parse_version(offered[0])[:2]:
+    if not assignment.tests or not _is_newer_than_offered(version, runtimes):
         return options
     options = attrs.evolve(options, junit_version=version)
     if assignment.settings.protected is not False:
         return attrs.evolve(options, junit_error="protected tests run only on the cluster's JUnit")
+    try:
+        jars = resolver.resolve(_declare_junit(assignment, version))
+    except DependencyError as error:
+        return attrs.evolve(options, junit_error=str(error))
+    return attrs.evolve(options, junit_jars={jar.name: jar.read_bytes() for jar in jars})
+
+
+def _is_newer_than_offered(version: str, runtimes: Runtimes) -> bool:
+    offered = next((library.versions for library in runtimes.libraries if library.name == "junit5"), ())
+    return bool(offered) and _parse_minor_release(version) > _parse_minor_release(offered[0])
+
+
+def _parse_minor_release(version: str) -> tuple[int, ...]:
+    """Return a version without its patch number: a patch adds no API."""
+    return parse_version(version)[:2]
+
+
+def _declare_junit(assignment: Assignment, version: str) -> Declarations:
+    """Return the modules that run the tests. Those of JUnit 3 and 4 need the vintage engine."""
     wanted = [
         Dependency(_JUPITER, "junit-jupiter"),
         Dependency("org.junit.platform", "junit-platform-launcher"),
@@ -52,11 +70,7 @@ def resolve_junit(
     if any(_OLD_TESTS.search(source.text) for source in assignment.select(Role.TEST, Role.PROVIDED)):
         wanted.append(Dependency("org.junit.vintage", "junit-vintage-engine", exclusions=(("junit", "*"),)))
     bom = Dependency("org.junit", "junit-bom", version, type="pom", scope="import")
-    try:
-        jars = resolver.resolve(Declarations(tuple(wanted), (bom,)))
-    except DependencyError as error:
-        return attrs.evolve(options, junit_error=str(error))
-    return attrs.evolve(options, junit_jars={jar.name: jar.read_bytes() for jar in jars})
+    return Declarations(tuple(wanted), managed=(bom,))
 
 
 def probe_options(
@@ -64,19 +78,18 @@ def probe_options(
 ) -> Generator[Step, Any, tuple[Assignment, Environment]]:
     """Drop the options with which the cluster can't run a trivial test, as with nodes of release 0.3.0."""
     unit = environment.unit
-    if unit.junit_jars and (
-        error := (yield from _probe(environment, UnitOptions(junit_jars=unit.junit_jars), cache))
-    ):
-        unit = attrs.evolve(unit, junit_jars={}, junit_error=f"the cluster can't run it: {error}")
-    if unit.limits_per_invocation and (
-        yield from _probe(environment, UnitOptions(limits_per_invocation=True), cache)
-    ):
-        unit = attrs.evolve(unit, limits_per_invocation=False)
-        warning = (
-            "the invocations of a test share one time limit, although each has its own timeout: "
-            "update all nodes of the cluster, or set `limits: {cpu_s: …}` in assignment.yml"
-        )
-        assignment = attrs.evolve(assignment, warnings=(*assignment.warnings, warning))
+    if unit.junit_jars:
+        error = yield from _probe(environment, UnitOptions(junit_jars=unit.junit_jars), cache)
+        if error:
+            unit = attrs.evolve(unit, junit_jars={}, junit_error=f"the cluster can't run it: {error}")
+    if unit.limits_per_invocation:
+        error = yield from _probe(environment, UnitOptions(limits_per_invocation=True), cache)
+        if error:
+            unit = attrs.evolve(unit, limits_per_invocation=False)
+            assignment = assignment.with_warnings(
+                "the invocations of a test share one time limit, although each has its own timeout: "
+                "update all nodes of the cluster, or set `limits: {cpu_s: …}` in assignment.yml"
+            )
     return assignment, attrs.evolve(environment, unit=unit)
 
 
@@ -86,7 +99,9 @@ def _probe(environment: Environment, unit: UnitOptions, cache: Kept) -> Generato
     requests = Requests(Assignment("", Settings(), "", (test,)), attrs.evolve(environment, unit=unit))
     tasks, _notes = requests.tasks(Contents({"Probe.java": "class Probe { }"}, {}, ()))
     try:
-        results = yield from JobQueue("probe", cache).run(requests.run(tasks))
+        (result,) = yield from JobQueue("probe", cache).run(requests.run(tasks))
     except (ConfigError, JobError) as error:
         return str(error)
-    return "" if results[0].verdict == "ok" else results[0].message or results[0].verdict
+    if result.verdict == "ok":
+        return ""
+    return result.message or result.verdict

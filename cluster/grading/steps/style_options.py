@@ -21,11 +21,11 @@ from cluster.assessment.model.style import SEVERITIES, Style, StyleRun
 from cluster.assessment.parts.style.scorer import give_up
 from cluster.errors import ConfigError, JobError
 from cluster.grading.steps.checkstyle_files import ConfigurationReader, normalize_location
-from cluster.grading.steps.checkstyle_jars import find_checkstyle
+from cluster.grading.steps.checkstyle_jars import CheckstyleJars, find_checkstyle
 from cluster.limits import MIB
 from cluster.projects.build import read_checkstyle_settings
 from cluster.projects.checkstyle import MAIN, ROOT, TEST, CheckstyleRun, CheckstyleSettings
-from cluster.projects.dependencies import DependencyError
+from cluster.projects.dependencies import Dependency, DependencyError
 from cluster.projects.gradle.checkstyle import LATEST_DEFAULT
 from cluster.projects.layout import GRADLE, MAVEN, find_build_file
 from cluster.projects.plan import plan_java
@@ -33,6 +33,18 @@ from cluster.wire.runtimes import parse_version
 
 _LIMITS = {"cpu_s": 60, "wall_s": 120, "compile_s": 60, "memory_bytes": 256 * MIB, "output_bytes": MIB}
 """The limits of a job, where the cluster's default is lower and its maximum allows them."""
+
+_NAMED_ELEMENTS_MAX = 30
+_ANY_JDK = 99
+"""Stands for the newest JDK while the cluster reports none."""
+
+
+@attrs.frozen
+class _Roots:
+    """The folders of a module's sources and tests, from the project's top folder."""
+
+    main: str
+    tests: str
 
 
 @attrs.frozen
@@ -64,64 +76,88 @@ def prepare_style(assignment: Assignment, runtimes: Runtimes, java: JavaSettings
 
 
 def _read_modules(assignment: Assignment) -> Iterator[_Module]:
-    root = Path(assignment.folder)
-    own = assignment.settings.style_settings
-    is_requested = assignment.settings.style is not UNSET
-    files = [Path(file).relative_to(root).as_posix() for file in assignment.build_files]
+    """Yield the modules whose style is checked."""
     has_plugin = False
     for name in _list_modules(assignment):
-        file = find_build_file(name, files)
-        top = Path(os.path.abspath(root))
-        settings = None
-        try:
-            if file:
-                top, settings = read_checkstyle_settings(root / file, root)
-        except DependencyError:
-            if is_requested:  # otherwise the warning of the test settings names the file
-                raise
-        if settings is None and own.config:
-            run = CheckstyleRun("", (MAIN,), severity="warning")
-            settings = CheckstyleSettings(LATEST_DEFAULT, (run,))
-        if settings and (is_requested or not settings.is_skipped):
+        if module := _read_module(assignment, name):
             has_plugin = True
-            folder = f"{ROOT}/{Path(os.path.relpath(root, top)).as_posix()}"
-            yield _Module(name, file or FILE, top, _override(settings, own, folder))
-    if is_requested and not has_plugin:
+            yield module
+    if assignment.settings.style is not UNSET and not has_plugin:
         raise ConfigError("no build file has Checkstyle's plugin: name a file in `style: {config: …}`")
 
 
+def _read_module(assignment: Assignment, name: str) -> _Module | None:
+    """Return None if a module has no configuration, or if its build skips it and `style` is not set."""
+    root = Path(assignment.folder)
+    own = assignment.settings.style_settings
+    is_requested = assignment.settings.style is not UNSET
+    build_files = [Path(file).relative_to(root).as_posix() for file in assignment.build_files]
+    file = find_build_file(name, build_files)
+    top = Path(os.path.abspath(root))
+    settings = None
+    if file:
+        try:
+            top, settings = read_checkstyle_settings(root / file, root)
+        except DependencyError:
+            if is_requested:  # otherwise the warning of the test settings names the file
+                raise
+    if settings is None and own.config:
+        run = CheckstyleRun("", (MAIN,), severity="warning")
+        settings = CheckstyleSettings(LATEST_DEFAULT, (run,))
+    if settings is None or (settings.is_skipped and not is_requested):
+        return None
+    folder = f"{ROOT}/{_locate_assignment(assignment, top)}"
+    return _Module(name, file or FILE, top, _override(settings, own, folder))
+
+
 def _list_modules(assignment: Assignment) -> Sequence[str]:
-    return assignment.modules or sorted({source.module for source in assignment.sources})[:1] or [""]
+    if assignment.modules:
+        return assignment.modules
+    only_module = min((source.module for source in assignment.sources), default="")
+    return [only_module]
+
+
+def _locate_assignment(assignment: Assignment, top: Path) -> str:
+    """Return the assignment's folder from the top of its project, of which it may be one module."""
+    return Path(os.path.relpath(Path(assignment.folder), top)).as_posix()
 
 
 def _override(settings: CheckstyleSettings, own: StyleSettings, folder: str) -> CheckstyleSettings:
     """Apply the keys of `assignment.yml`, whose paths are relative to `folder`."""
     runs = list(settings.runs)
     if own.tests is not UNSET:
-        runs = [
-            attrs.evolve(run, folders=tuple(each for each in run.folders if each != TEST)) for run in runs
-        ]
-        runs[0] = attrs.evolve(runs[0], folders=runs[0].folders + ((TEST,) if own.tests else ()))
-    for at, run in enumerate(runs):
-        properties = dict(run.properties)
-        if own.config:
-            run = attrs.evolve(run, config=own.config, rules="")
-            properties["config_loc"] = posixpath.dirname(f"{folder}/{own.config}".replace("\\", "/"))
-        if own.suppressions:
-            files = {**run.file_properties, "checkstyle.suppressions.file": own.suppressions}
-            run = attrs.evolve(run, suppressions=own.suppressions, file_properties=files)
-        runs[at] = attrs.evolve(
-            run,
-            properties=properties | own.properties,
-            excludes=run.excludes + own.exclude,
-            severity=own.severity or run.severity,
-        )
+        runs = [_skip_tests(run) for run in runs]
+        if own.tests:  # one run is enough to check them
+            runs[0] = attrs.evolve(runs[0], folders=(*runs[0].folders, TEST))
+    search_path = settings.search_path
+    if own.config or own.suppressions:
+        search_path = (folder, *search_path)
     return attrs.evolve(
         settings,
         version=own.version or settings.version,
-        runs=tuple(run for run in runs if run.folders),
-        search_path=((folder,) if own.config or own.suppressions else ()) + settings.search_path,
+        runs=tuple(_override_run(run, own, folder) for run in runs if run.folders),
+        search_path=search_path,
         error="" if own.config else settings.error,
+    )
+
+
+def _skip_tests(run: CheckstyleRun) -> CheckstyleRun:
+    return attrs.evolve(run, folders=tuple(folder for folder in run.folders if folder != TEST))
+
+
+def _override_run(run: CheckstyleRun, own: StyleSettings, folder: str) -> CheckstyleRun:
+    properties = dict(run.properties)
+    if own.config:
+        run = attrs.evolve(run, config=own.config, rules="")
+        properties["config_loc"] = posixpath.dirname(f"{folder}/{own.config}".replace("\\", "/"))
+    if own.suppressions:
+        files = {**run.file_properties, "checkstyle.suppressions.file": own.suppressions}
+        run = attrs.evolve(run, suppressions=own.suppressions, file_properties=files)
+    return attrs.evolve(
+        run,
+        properties=properties | own.properties,
+        excludes=run.excludes + own.exclude,
+        severity=own.severity or run.severity,
     )
 
 
@@ -132,8 +168,35 @@ def _create_style(
     java: JavaSettings,
     warnings: list[str],
 ) -> Style:
-    first = modules[0]
     has_points = bool(assignment.settings.style_settings.points)
+    warnings += dict.fromkeys(_check_modules(modules))
+    jars = _find_jars(modules, runtimes, warnings, has_points=has_points)
+    top = modules[0].top
+    prefix = _as_folder(_locate_assignment(assignment, top))
+    roots_by_module = {name: _find_roots(assignment, name, prefix) for name in _list_modules(assignment)}
+    reader = ConfigurationReader(top, jars.read)
+    runs = _read_runs(reader, modules, roots_by_module)
+    if has_points:
+        warnings += dict.fromkeys(_check_runs(runs, roots_by_module, reader.severities))
+    return Style(
+        version=jars.version,
+        jars=jars.jars,
+        runs=tuple(runs),
+        roots={name: (roots.main, roots.tests) for name, roots in roots_by_module.items()},
+        descriptors=_read_descriptors(assignment, prefix),
+        limits=_choose_limits(runtimes),
+        java=plan_java(jars.release, runtimes, default=java.version or None).version,
+        has_starter=_has_starter(assignment),
+    )
+
+
+def _check_modules(modules: Sequence[_Module]) -> Iterator[str]:
+    """Yield warnings about settings that do not apply. All modules share the first one's Checkstyle.
+
+    Raises:
+        ConfigError: a module's settings are unusable, or it belongs to another project.
+    """
+    first = modules[0]
     for module in modules:
         if module.settings.error:
             raise ConfigError(f"{module.file}: {module.settings.error}")
@@ -141,94 +204,121 @@ def _create_style(
             raise ConfigError(
                 f"{first.file} and {module.file} are separate projects: grade each folder alone"
             )
-        skipped = [*module.settings.not_applied]
+        skipped = list(module.settings.not_applied)
         if module.settings.version != first.settings.version:
             skipped.append(f"version {module.settings.version}, because {first.file} has another")
-        warning = f"{module.file}: not applied to Checkstyle: {', '.join(skipped[:30])}"
-        if skipped and warning not in warnings:
-            warnings.append(warning)
-    jdks = {(parse_version(each.version) or (0,))[0] for each in runtimes.runtimes}
-    extensions = tuple(dict.fromkeys(each for module in modules for each in module.settings.extensions))
+        if skipped:
+            yield f"{module.file}: not applied to Checkstyle: {', '.join(skipped[:_NAMED_ELEMENTS_MAX])}"
+
+
+def _find_jars(
+    modules: Sequence[_Module], runtimes: Runtimes, warnings: list[str], *, has_points: bool
+) -> CheckstyleJars:
+    """Return the first module's version of Checkstyle, with the extensions of all modules."""
+    extensions: list[Dependency] = []
+    for module in modules:
+        extensions += module.settings.extensions
+    distinct_extensions = tuple(dict.fromkeys(extensions))
+    newest_jdk = max((_parse_release(runtime.version) for runtime in runtimes.runtimes), default=_ANY_JDK)
     # Without points, a machine that is offline should not wait for Maven in each run.
     now = None if has_points else time.time()  # noqa: TID251 - compared with the time of a file
-    jars, warning = find_checkstyle(first.settings.version, extensions, max(jdks, default=99), now)
-    warnings += filter(None, [warning])
-    if large := [name for name, data in jars.jars.items() if len(data) > runtimes.request.request_bytes]:
-        raise ConfigError(f"{large[0]} is larger than the gateway accepts: raise its `gateway.request_bytes`")
-    prefix = _as_folder(Path(os.path.relpath(assignment.folder, first.top)).as_posix())
-    roots = {name: _find_roots(assignment, name, prefix) for name in _list_modules(assignment)}
-    reader = ConfigurationReader(first.top, jars.read)
-    runs: list[StyleRun] = []
+    jars, warning = find_checkstyle(modules[0].settings.version, distinct_extensions, newest_jdk, now)
+    if warning:
+        warnings.append(warning)
+    for name, content in jars.jars.items():
+        if len(content) > runtimes.request.request_bytes:
+            raise ConfigError(f"{name} is larger than the gateway accepts: raise its `gateway.request_bytes`")
+    return jars
+
+
+def _parse_release(version: str) -> int:
+    numbers = parse_version(version)
+    return numbers[0] if numbers else 0
+
+
+def _read_runs(
+    reader: ConfigurationReader, modules: Sequence[_Module], roots_by_module: Mapping[str, _Roots]
+) -> list[StyleRun]:
+    """Return each distinct run once, although several modules may inherit it."""
+    runs = []
     for module in modules:
-        for run in module.settings.runs:
-            folders = (_locate_folder(each, roots[module.name], module.settings) for each in run.folders)
-            runs.append(reader.read(run, module.settings.search_path, tuple(folders)))
-    runs = [run for at, run in enumerate(runs) if run not in runs[:at]]
-    if has_points:
-        warnings += dict.fromkeys(_check_runs(runs, roots, reader.severities))
+        roots = roots_by_module[module.name]
+        for declared in module.settings.runs:
+            folders = tuple(_locate_folder(folder, roots, module.settings) for folder in declared.folders)
+            run = reader.read(declared, module.settings.search_path, folders)
+            if run not in runs:
+                runs.append(run)
+    return runs
+
+
+def _read_descriptors(assignment: Assignment, prefix: str) -> dict[str, bytes]:
+    descriptors = {}
+    for file in assignment.other_files:
+        if file.role is Role.IGNORED and file.path.endswith("/package-info.java"):
+            descriptors[prefix + file.path] = entry_of(Path(assignment.folder, file.path)).read(DOCUMENT_MAX)
+    return descriptors
+
+
+def _choose_limits(runtimes: Runtimes) -> dict[str, float]:
     highest = runtimes.limits_max or runtimes.limits
-    return Style(
-        jars.version,
-        jars.jars,
-        tuple(runs),
-        roots,
-        {
-            prefix + file.path: entry_of(Path(assignment.folder, file.path)).read(DOCUMENT_MAX)
-            for file in assignment.other_files
-            if file.role is Role.IGNORED and file.path.endswith("/package-info.java")
-        },
-        {
-            name: min(value, getattr(highest, name))
-            for name, value in _LIMITS.items()
-            if value > getattr(runtimes.limits, name)
-        },
-        plan_java(jars.release, runtimes, default=java.version or None).version,
-        _has_starter(assignment),
-    )
+    limits: dict[str, float] = {}
+    for name, wanted in _LIMITS.items():
+        if wanted > getattr(runtimes.limits, name):
+            limits[name] = min(wanted, getattr(highest, name))
+    return limits
 
 
 def _as_folder(path: str) -> str:
     return "" if path == "." else f"{path}/"
 
 
-def _find_roots(assignment: Assignment, module: str, prefix: str) -> tuple[str, str]:
-    """Return the folders of a module's sources and tests: the assignment's, or the usual ones."""
-    is_standard = assignment.layout in {MAVEN, GRADLE}
-
-    def find(usual: str, *roles: Role) -> str:
-        sources = (each for each in assignment.select(*roles) if each.module == module)
-        found = [each.path.removesuffix(each.name) for each in sources if each.path.endswith(each.name)]
-        standard = module + usual if is_standard else module
-        return prefix + (standard if standard in found else next(iter(found), standard))
-
-    main = find("src/main/java/", Role.STUDENT, Role.UNDECIDED, Role.FALLBACK)
-    return main, find("src/test/java/", Role.TEST)
+def _find_roots(assignment: Assignment, module: str, prefix: str) -> _Roots:
+    main = _find_root(assignment, module, "src/main/java/", [Role.STUDENT, Role.UNDECIDED, Role.FALLBACK])
+    tests = _find_root(assignment, module, "src/test/java/", [Role.TEST])
+    return _Roots(prefix + main, prefix + tests)
 
 
-def _locate_folder(folder: str, roots: tuple[str, str], settings: CheckstyleSettings) -> str:
-    for marker, root in zip((MAIN, TEST), roots, strict=True):
-        folder = folder.replace(marker, f"{ROOT}/{root}")
+def _find_root(assignment: Assignment, module: str, maven_root: str, roles: Sequence[Role]) -> str:
+    """Return the layout's usual folder for sources of these roles, unless all of them are elsewhere."""
+    usual = module + maven_root if assignment.layout in {MAVEN, GRADLE} else module
+    actual = []
+    for source in assignment.select(*roles):
+        if source.module == module and source.path.endswith(source.name):
+            actual.append(source.path.removesuffix(source.name))
+    if not actual or usual in actual:
+        return usual
+    return actual[0]
+
+
+def _locate_folder(folder: str, roots: _Roots, settings: CheckstyleSettings) -> str:
+    folder = folder.replace(MAIN, f"{ROOT}/{roots.main}")
+    folder = folder.replace(TEST, f"{ROOT}/{roots.tests}")
     return _as_folder(normalize_location(folder, settings.search_path[0]))
 
 
 def _check_runs(
-    runs: Sequence[StyleRun], roots: Mapping[str, tuple[str, str]], severities: Mapping[str, str]
+    runs: Sequence[StyleRun], roots_by_module: Mapping[str, _Roots], severities: Mapping[str, str]
 ) -> Iterator[str]:
     """Warn of settings with which violations cost nothing."""
     for run in runs:
         severity = severities[run.config]
-        if severity in SEVERITIES[: SEVERITIES.index(run.severity)]:
+        free_severities = SEVERITIES[: SEVERITIES.index(run.severity)]
+        if severity in free_severities:
             yield (
                 f"the checks of {run.config} have the severity `{severity}`, which costs no points: "
                 f"set `style: {{severity: {severity}}}` in {FILE}"
             )
-    folders = [folder for run in runs for folder in run.folders]
-    for main, _tests in roots.values():
-        if not any(main.startswith(each) or each.startswith(main) for each in folders):
-            yield f"the build does not run Checkstyle on {main}, so its style costs no points"
+    for roots in roots_by_module.values():
+        if not any(_checks_part_of(run, roots.main) for run in runs):
+            yield f"the build does not run Checkstyle on {roots.main}, so its style costs no points"
+
+
+def _checks_part_of(run: StyleRun, root: str) -> bool:
+    return any(root.startswith(folder) or folder.startswith(root) for folder in run.folders)
 
 
 def _has_starter(assignment: Assignment) -> bool:
+    """Whether the solution differs from the assignment's sources, which are then starter code."""
     if not assignment.solution:
         return False
     starter = {source.text for source in assignment.sources}

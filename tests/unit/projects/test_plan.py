@@ -12,7 +12,8 @@ from cluster.assessment.scoring.rubric import build_items
 from cluster.cli.project_tests import read_module_files
 from cluster.cli.testing.schedule import Schedule
 from cluster.grading.assignment import read_assignment
-from cluster.grading.steps.build_options import read_builds, select_tests
+from cluster.grading.steps.build_options import read_builds
+from cluster.grading.steps.excluded_tests import select_tests
 from cluster.limits import MIB
 from cluster.projects.build import read_build_settings
 from cluster.projects.model import read_project
