@@ -5,8 +5,7 @@ This module sends nothing itself: it yields steps, which the blocking client and
 
 from __future__ import annotations
 
-from collections.abc import Generator, Iterator, Mapping, Sequence
-from contextlib import suppress
+from collections.abc import Generator, Sequence
 from pathlib import Path
 from typing import Any
 
@@ -15,45 +14,31 @@ import attrs
 from cluster.api.schemas import Runtimes
 from cluster.api.steps import Send, Work
 from cluster.assessment.contest.judging import judging_steps
-from cluster.assessment.files.contents import contents_of
-from cluster.assessment.model.assignment import Assignment, Environment, Role
-from cluster.assessment.model.submission import Contents, Student, Submission
+from cluster.assessment.model.assignment import Assignment, Environment
+from cluster.assessment.model.submission import Student, Submission
 from cluster.assessment.parts.registry import verify_parts
 from cluster.assessment.parts.submission_grader import SubmissionGrader
 from cluster.assessment.parts.visible_run import verify_visible_part
-from cluster.assessment.scoring import baseline
-from cluster.assessment.scoring.data_size import describe_data_size
 from cluster.assessment.scoring.evidence import Evidence
-from cluster.assessment.scoring.grades import INCONCLUSIVE, Grade
-from cluster.assessment.scoring.helper_classes import describe_helpers
-from cluster.assessment.scoring.protection import (
-    UNSUPPORTED,
-    Policy,
-    create_policy,
-    create_stubs,
-    extend_policy,
-    narrow_policy,
-    select_tests,
-)
+from cluster.assessment.scoring.grades import Grade
 from cluster.assessment.scoring.replaceable_files import describe_replaceable_files
-from cluster.assessment.scoring.responses import RunResult
 from cluster.assessment.scoring.rubric import Rubric
-from cluster.assessment.scoring.source_roles import Survey, find_test_words, resolve_roles, survey_submissions
+from cluster.assessment.scoring.source_roles import resolve_roles
 from cluster.assessment.tasks.exposure import describe_exposure
 from cluster.assessment.tasks.job_queue import JobQueue, Step, Steps
 from cluster.assessment.tasks.modules import ModuleRequests
 from cluster.assessment.tasks.result_cache import InMemory, Kept
-from cluster.assessment.tasks.rounds import Rounds, gather
-from cluster.errors import ConfigError, JobError
+from cluster.assessment.tasks.rounds import Rounds
+from cluster.errors import ConfigError
 from cluster.grading.assignment import read_assignment
 from cluster.grading.steps.environment import prepare_environment
 from cluster.grading.steps.junit_options import probe_options
-from cluster.grading.steps.read_only_data import check_read_only_data
 from cluster.grading.steps.solution_outputs import complete_cases
 from cluster.grading.steps.solution_runs import SolutionUnfinished
-from cluster.grading.steps.strict_settings import Proposal, propose_settings
+from cluster.grading.steps.strict_settings import propose_settings
 from cluster.grading.steps.trusted_jars import review_trusted_jars
 from cluster.grading.steps.trusted_sources import describe_reflecting_sources
+from cluster.grading.steps.verification import Verifier, survey_class
 from cluster.grading.students.submissions import submissions_in
 
 
@@ -69,38 +54,59 @@ def grading_steps(
         Unavailable: no gateway responds for a long time; finished results are cached.
         JobError: the gateway refuses all requests.
     """
-    given = (submissions,) if isinstance(submissions, str | Path) else tuple(submissions)
-    found = [each for each in given if isinstance(each, Submission)]
-    paths = [Path(each) for each in given if not isinstance(each, Submission)]
-    if isinstance(assignment, Assignment):
-        model = assignment
-    else:
-        folder = Path(assignment)
-        model = yield Work(lambda: read_assignment(folder, paths))
-    if paths:
-        apart = [] if isinstance(assignment, Assignment) else [Path(assignment)]
-        found += yield Work(lambda: submissions_in(paths, apart))
+    model, found = yield from _read_arguments(assignment, submissions)
     cache = kept or InMemory()
     queue = JobQueue(model.title, cache)
     runtimes = yield Send("GET", "/v1/runtimes", Runtimes, is_first=True)
     model, environment = yield Work(lambda: prepare_environment(model, runtimes))
-    if problem := model.problem:
+    if model.problem:
         try:
-            yield from judging_steps(queue, model, problem, environment, runtimes, found)
+            yield from judging_steps(queue, model, model.problem, environment, runtimes, found)
         except ConfigError:
             yield Work(cache.finish)
             raise
-        yield Work(cache.finish)
-        return
-    model, environment = yield from probe_options(model, environment, cache)
-    if any(source.inferred for source in model.sources):
-        model = yield Work(lambda: resolve_roles(model, _survey(model, found)))
-    proposal = yield Work(lambda: propose_settings(model))
-    model = proposal.assignment
+    else:
+        model, environment = yield from probe_options(model, environment, cache)
+        yield from _verify_and_grade(queue, cache, model, environment, runtimes, submissions=found)
+    yield Work(cache.finish)
+
+
+def _read_arguments(
+    assignment: str | Path | Assignment, submissions: str | Path | Sequence[str | Path | Submission]
+) -> Generator[Step, Any, tuple[Assignment, list[Submission]]]:
+    """Read the arguments that are paths. Each excludes the other, since one folder may contain the other."""
+    arguments = [submissions] if isinstance(submissions, str | Path) else list(submissions)
+    found = [argument for argument in arguments if isinstance(argument, Submission)]
+    paths = [Path(argument) for argument in arguments if not isinstance(argument, Submission)]
+    excluded = []
+    if isinstance(assignment, Assignment):
+        model = assignment
+    else:
+        folder = Path(assignment)
+        excluded.append(folder)
+        model = yield Work(lambda: read_assignment(folder, paths))
+    if paths:
+        found += yield Work(lambda: submissions_in(paths, excluded))
+    return model, found
+
+
+def _verify_and_grade(
+    queue: JobQueue,
+    cache: Kept,
+    assignment: Assignment,
+    environment: Environment,
+    runtimes: Runtimes,
+    *,
+    submissions: Sequence[Submission],
+) -> Steps:
+    if any(source.inferred for source in assignment.sources):
+        survey = yield Work(lambda: survey_class(assignment, submissions))
+        assignment = yield Work(lambda: resolve_roles(assignment, survey))
+    proposal = yield Work(lambda: propose_settings(assignment))
     try:
-        model = yield from queue.run(complete_cases(model, environment))
-        requests = yield Work(lambda: ModuleRequests(model, environment))
-        rubric = yield from _verify(queue, model, environment, requests, found, proposal)
+        assignment = yield from queue.run(complete_cases(proposal.assignment, environment))
+        requests = yield Work(lambda: ModuleRequests(assignment, environment))
+        rubric = yield from Verifier(queue, assignment, environment, requests).verify(submissions, proposal)
         rubric = yield Work(lambda: _review(rubric))
         rubric = yield from queue.run(verify_parts(rubric, environment))
         rubric = yield from queue.run(verify_visible_part(rubric, requests))
@@ -110,8 +116,7 @@ def grading_steps(
     requests = yield Work(lambda: requests.for_submissions(rubric))
     rubric = attrs.evolve(rubric, environment=environment, limits=requests.list_limits(runtimes.limits))
     grader = yield Work(lambda: SubmissionGrader(requests, rubric, environment))
-    yield from _grade_class(queue, grader, rubric.assignment, environment, found)
-    yield Work(cache.finish)
+    yield from _grade_class(queue, grader, rubric.assignment, environment, submissions)
 
 
 def _grade_class(
@@ -121,170 +126,33 @@ def _grade_class(
     environment: Environment,
     submissions: Sequence[Submission],
 ) -> Steps:
-    """Yield each grade as soon as there is evidence that its failed tests can pass."""
+    """Yield each grade as soon as there is evidence that its failed tests can pass.
+
+    Evidence is needed only if a dependency is unresolved: a test may then fail for every program.
+    """
     evidence = Evidence(environment.unresolved)
     if environment.unresolved and assignment.solution:
         solution = Submission(Student("the solution"), assignment.solution, is_reference=True)
-        evidence.record((yield from queue.run(grader.grade(solution))))
+        solution_grade = yield from queue.run(grader.grade(solution))
+        evidence.record(solution_grade)
 
-    def grade(submission: Submission) -> Rounds[Grade | None]:
-        return evidence.admit((yield from grader.grade(submission)))
+    def grade_or_withhold(submission: Submission) -> Rounds[Grade | None]:
+        grade = yield from grader.grade(submission)
+        return evidence.admit(grade)
 
     for submission in submissions:
-        yield from queue.add(grade(submission))
+        yield from queue.add(grade_or_withhold(submission))
     yield from queue.drain()
     yield from evidence.release()
 
 
 def _review(rubric: Rubric) -> Rubric:
-    """Add the warnings about what a submission can reach. `publish` adds them for its own version."""
+    """Add the warnings about what a submission can reach."""
     rubric = review_trusted_jars(rubric)
-    warnings = (*describe_reflecting_sources(rubric), *describe_replaceable_files(rubric.assignment))
-    rubric = attrs.evolve(rubric, warnings=(*rubric.warnings, *warnings))
-    if rubric.assignment.shown is None:
-        return attrs.evolve(rubric, warnings=(*rubric.warnings, *describe_exposure(rubric)))
-    return rubric
-
-
-def _survey(assignment: Assignment, submissions: Sequence[Submission]) -> Survey:
-    words = find_test_words(assignment)
-    modules = dict.fromkeys(assignment.modules, ())
-
-    def read() -> Iterator[Mapping[str, str]]:
-        for submission in submissions:
-            with suppress(JobError):  # reported when the submission is graded
-                if not submission.is_reference:
-                    contents = contents_of(submission.files, words, modules=modules)
-                    yield from filter(None, [contents.sources])
-
-    return survey_submissions(assignment, read())
-
-
-def _verify(
-    queue: JobQueue,
-    assignment: Assignment,
-    environment: Environment,
-    requests: ModuleRequests,
-    submissions: Sequence[Submission],
-    proposal: Proposal,
-) -> Generator[Step, Any, Rubric]:
-    """Run the teacher's own code, and return the rubric if the assignment is sound."""
-    if not assignment.tests and not assignment.cases:  # students write only tests
-        return baseline.build_rubric(assignment, baseline.Baseline([], []), Policy())
-    programs: dict[str, Contents] = {}
-    if assignment.solution:
-        programs["solution"] = yield Work(
-            lambda: contents_of(assignment.solution, modules=requests.module_words)
-        )
-    elif assignment.tests and (starter := baseline.starter_of(assignment)):
-        programs["starter code"] = starter
-    if assignment.tests or assignment.select(Role.PROVIDED, Role.FALLBACK):
-        programs["empty submission"] = baseline.EMPTY
-    policy, results = yield from _learn_policy(queue, assignment, requests, programs)
-    for name in list(programs):
-        for result in results[name]:
-            if result.message == UNSUPPORTED:
-                raise ConfigError(UNSUPPORTED)
-            if result.verdict == "refused":
-                raise ConfigError(
-                    f"the gateway refuses the assignment: {result.message}",
-                    *describe_data_size(assignment, result.message),
-                )
-        problem = next(
-            (each for each in results[name] if each.verdict in INCONCLUSIVE and not each.runs), None
-        )
-        if problem is None:
-            continue
-        message = f"the {name} has no result: {problem.message}"
-        # Without any student class, each test has a compile error, which can make javac time out.
-        if name != "empty submission" or len(programs) == 1 or baseline.find_suspects(assignment):
-            raise SolutionUnfinished(message, problem)
-        assignment = attrs.evolve(assignment, warnings=(*assignment.warnings, message))
-        del results[name], programs[name]
-    solution = programs["solution"].sources.values() if assignment.solution else ()
-    runs = baseline.Baseline(
-        next((results[name] for name in programs), []), results.get("empty submission", []), solution
-    )
-    if policy.is_strict:
-        yield Work(lambda: proposal.add_solution_needs(policy, runs.reference[0]))
-        proposal.require()
-    baseline.check_environment(assignment, environment, runs)
-    if missing := baseline.find_missing_packages(assignment, runs):
-        survey = Survey() if assignment.solution else (yield Work(lambda: _survey(assignment, submissions)))
-        doubts = baseline.check_libraries(assignment, missing, survey, environment, solution)
-        assignment = attrs.evolve(assignment, warnings=(*assignment.warnings, *doubts))
-    rubric: Rubric = yield Work(lambda: baseline.build_rubric(assignment, runs, policy))
-    if assignment.tests:
-
-        def run_solution(other: Policy) -> Generator[Step, Any, RunResult]:
-            rerun = yield from _run(queue, requests.configure(other), {"solution": programs["solution"]})
-            return rerun["solution"][0]
-
-        causes = yield from check_read_only_data(
-            assignment, policy, solution, runs.reference[0], run_solution
-        )
-        helpers = yield Work(lambda: [*describe_helpers(assignment, solution)])
-        rubric = attrs.evolve(rubric, warnings=(*rubric.warnings, *causes, *helpers))
-    if starter := baseline.starter_of(assignment):
-        if "starter code" not in results:
-            with suppress(ConfigError):  # too large to run: grading does not depend on it
-                results |= yield from _run(queue, requests.configure(policy), {"starter code": starter})
-        if "starter code" in results:
-            warnings = baseline.check_starter(rubric, results["starter code"])
-            rubric = attrs.evolve(rubric, warnings=(*rubric.warnings, *warnings))
-    return rubric
-
-
-def _learn_policy(
-    queue: JobQueue, assignment: Assignment, requests: ModuleRequests, programs: Mapping[str, Contents]
-) -> Generator[Step, Any, tuple[Policy, dict[str, list[RunResult]]]]:
-    """Run the teacher's programs until their results add nothing to the policy; return it and the results."""
-    solution = programs["solution"].sources.values() if assignment.solution else ()
-    policy: Policy = yield Work(lambda: create_policy(assignment, solution))
-    results = yield from _run(queue, requests.configure(policy), programs)
-    if not assignment.tests:
-        return policy, results
-    policy = narrow_policy(policy, assignment, results[next(iter(programs))][0])
-    while True:
-        learned = extend_policy(policy, assignment, results[next(iter(programs))][0])
-        if not assignment.solution:
-            empty = results["empty submission"][0]
-            learned = yield from _find_namesakes(queue, assignment, requests, learned, empty)
-        if learned == policy or (learned.namesakes == policy.namesakes and not policy.is_protected):
-            return learned, results
-        policy = learned
-        results = yield from _run(queue, requests.configure(policy), programs)
-
-
-def _find_namesakes(
-    queue: JobQueue, assignment: Assignment, requests: ModuleRequests, policy: Policy, empty: RunResult
-) -> Generator[Step, Any, Policy]:
-    """Add the students' classes that the JDK has too: a test passes without them, and not with a stub."""
-    passed = select_tests(empty, "passed")
-    if not passed or empty.unverified is None:
-        return policy
-    stubs = {
-        name: create_stubs(assignment, [name], ()) for name in sorted(policy.simple_names - policy.namesakes)
-    }
-    programs = {name: Contents(sources, {}, ()) for name, sources in stubs.items() if sources}
-    results = yield from _run(queue, requests.configure(policy), programs)
-    found = {
-        name
-        for name, (result, *_cases) in results.items()
-        if result.verdict not in INCONCLUSIVE and not passed <= select_tests(result, "passed")
-    }
-    return attrs.evolve(policy, namesakes=policy.namesakes | found)
-
-
-def _run(
-    queue: JobQueue, requests: ModuleRequests, programs: Mapping[str, Contents]
-) -> Generator[Step, Any, dict[str, list[RunResult]]]:
-    def run_program(name: str) -> Rounds[list[RunResult]]:
-        try:
-            tasks, _notes = requests.tasks(programs[name])
-        except JobError as error:
-            raise ConfigError(f"the {name} cannot be run: {error}") from error
-        return (yield from requests.run(tasks))
-
-    results = yield from queue.run(gather([run_program(name) for name in programs]))
-    return dict(zip(programs, results, strict=True))
+    warnings = list(rubric.warnings)
+    warnings += describe_reflecting_sources(rubric)
+    warnings += describe_replaceable_files(rubric.assignment)
+    is_exercise = rubric.assignment.shown is not None
+    if not is_exercise:  # `publish` describes the exposure of the version that it creates
+        warnings += describe_exposure(rubric)
+    return attrs.evolve(rubric, warnings=tuple(warnings))

@@ -9,6 +9,7 @@ import attrs
 
 from cluster.assessment.model.assignment import Assignment, Case, Role
 from cluster.assessment.model.settings import ARGUMENT, ARGUMENT_FILE, FILE, STDOUT, is_file_name
+from cluster.assessment.scoring.case_review import CaseReview, decode_output
 from cluster.assessment.scoring.output_files import compare_content
 from cluster.assessment.tasks.rounds import Rounds
 from cluster.formatting import abbreviate
@@ -25,75 +26,137 @@ _INPUT = "input.txt"
 _PLAIN_YAML = re.compile(r"[A-Za-z_][\w./-]*")
 
 
+@attrs.frozen
+class _Wiring:
+    """A way to connect a program with its test.
+
+    Attributes:
+        input_file: as the setting; empty for standard input.
+        passes_output: the last argument is the path of an output file.
+    """
+
+    input_file: str
+    passes_output: bool
+
+
 def list_written(runs: Sequence[SolutionRun]) -> list[str]:
     """Return the files that runs of `Solution.observe` have written, if `output_file` can name them."""
-    names = {name for run in runs for name in run.result.written}
-    names.update(file.name for run in runs for file in run.result.files_omitted)
+    names: set[str] = set()
+    for run in runs:
+        names.update(run.result.written)
+        names.update(file.name for file in run.result.files_omitted)
     return sorted(filter(is_file_name, names))
 
 
-def observe_files(assignment: Assignment, solution: Solution) -> Rounds[list[SolutionRun]]:
-    """Return the runs of the first programs with the files that they write; none if that is not needed."""
-    cases = [case for case in assignment.cases if not (case.call or case.launch)][:OBSERVED_MAX]
+def describe_missed_files(assignment: Assignment, solution: Solution) -> Rounds[str]:
+    """Return a warning if the tests miss files that the solution reads or writes."""
+    cases = _select_programs(assignment.cases)[:OBSERVED_MAX]
     if not cases or not solution.may_use_files or assignment.checker or assignment.interactor:
-        return []
-    return (yield from solution.observe(assignment, cases))
+        return ""
+    runs = yield from solution.observe(assignment, cases)
+    if _may_miss_input(assignment, runs):
+        return (yield from find_remedy(assignment, solution, cases))
+    return _describe_uncompared(assignment, runs)
 
 
-def describe_uncompared(assignment: Assignment, runs: Sequence[SolutionRun]) -> str:
+def _select_programs(cases: Sequence[Case]) -> list[Case]:
+    """Return the tests to which `input_file` and `output_file` apply."""
+    return [case for case in cases if not (case.call or case.launch)]
+
+
+def _may_miss_input(assignment: Assignment, runs: Sequence[SolutionRun]) -> bool:
+    """Whether the solution neither prints one of the teacher's outputs nor writes a file."""
+    if assignment.settings.outputs or any(run.case.is_derived for run in runs):
+        return False
+    review = CaseReview(assignment.settings.comparison)
+    for run in runs:
+        if run.result.verdict == "ok" and not review.find_difference(run.case, decode_output(run.output)):
+            return False
+    return not list_written(runs)
+
+
+def _describe_uncompared(assignment: Assignment, runs: Sequence[SolutionRun]) -> str:
     """Return the warning about written files that no test compares; empty if there are none."""
-    listed = assignment.settings.outputs
-    compared = {file.path for run in runs for file in run.case.output_files}
+    compared: set[str] = set()
+    for run in runs:
+        compared.update(file.path for file in run.case.output_files)
     names = [name for name in list_written(runs) if name not in compared]
     if not names:
         return ""
     problem = f"the solution writes {abbreviate(names)}, which no test compares"
-    if listed:
+    if listed := assignment.settings.outputs:
         return f"{problem}: to compare all files, write {format_setting([*listed, *names])} in {FILE}"
     both = format_setting([*names, STDOUT])
-    given = [run for run in runs if run.case.expected and not run.case.is_derived]
-    if not given:
+    example = next((run for run in runs if _has_given_output(run.case)), None)
+    if example is None:
         return f"{problem}: write {format_setting(names)} in {FILE}, or {both} to compare standard output too"
-    compare = assignment.settings.comparison
-    expected = given[0].case.expected or b""
-    if not compare_content(expected, given[0].output, compare):
+    if _is_given_output(assignment, example.case, example.output):
         return f"{problem}: write {both} in {FILE}"
-    # The expected outputs belong to the first file of the list.
-    names.sort(
-        key=lambda name: bool(compare_content(expected, given[0].result.written.get(name, b""), compare))
-    )
-    return f"{problem}: write {format_setting(names)} in {FILE}"
+    return f"{problem}: write {format_setting(_put_expected_first(assignment, example, names))} in {FILE}"
+
+
+def _put_expected_first(assignment: Assignment, run: SolutionRun, names: Sequence[str]) -> list[str]:
+    """Order the entries of `output_file`: a file such as `1.out` belongs to the first one."""
+    written = run.result.written
+    matching = [name for name in names if _is_given_output(assignment, run.case, written.get(name, b""))]
+    others = [name for name in names if name not in matching]
+    return matching + others
+
+
+def _has_given_output(case: Case) -> bool:
+    return bool(case.expected) and not case.is_derived
+
+
+def _is_given_output(assignment: Assignment, case: Case, content: bytes) -> bool:
+    """Whether the teacher has written down this text as the output of a test."""
+    if not _has_given_output(case):
+        return False
+    difference = compare_content(case.expected or b"", content, assignment.settings.comparison)
+    return not difference
 
 
 def find_remedy(assignment: Assignment, solution: Solution, cases: Sequence[Case]) -> Rounds[str]:
     """Return other settings with which the solution's result depends on its input; empty if none helps."""
-    settings = assignment.settings
-    programs = [case for case in cases if not (case.call or case.launch)]
+    programs = _select_programs(cases)[:OBSERVED_MAX]
     if not programs or not solution.may_use_files or assignment.interactor:
         return ""
-    case = max(programs[:OBSERVED_MAX], key=lambda each: len(each.stdin.strip()))
-    has_argument = ARGUMENT in settings.outputs
-    for input_file in _list_inputs(assignment, solution, case):
-        for passes_output in (has_argument, not has_argument):
-            probe = _connect(assignment, case, input_file, passes_output=passes_output)
-            run, control = yield from solution.observe(assignment, [probe, attrs.evolve(probe, stdin=b"")])
-            written = list_written([run])
-            is_ignored = bool(case.stdin.strip()) and run.outcome == control.outcome
-            if run.result.verdict != "ok" or is_ignored or (passes_output and ARGUMENT_FILE not in written):
-                continue
-            if not written and not case.stdin.strip():  # nothing shows that this run is better
-                continue
-            if written and len(programs) > 1:  # each input may name its own file
-                others = [
-                    _connect(assignment, each, input_file, passes_output=passes_output)
-                    for each in programs[:OBSERVED_MAX]
-                ]
-                written = list_written([run, *(yield from solution.observe(assignment, others))])
-            outputs = [ARGUMENT if passes_output and name == ARGUMENT_FILE else name for name in written]
-            if outputs and _expects_stdout(assignment, run, case):
-                outputs.append(STDOUT)
-            return _describe_change(assignment, input_file, outputs)
+    example = max(programs, key=_measure_input)  # the longest input is the most likely to have an effect
+    for wiring in _list_wirings(assignment, solution, example):
+        probe = _connect(assignment, example, wiring)
+        run, without_input = yield from solution.observe(assignment, [probe, attrs.evolve(probe, stdin=b"")])
+        if not _is_connected(wiring, run, without_input):
+            continue
+        outputs = list_written([run])
+        if outputs and len(programs) > 1:  # each input may name its own file
+            runs = yield from solution.observe(
+                assignment, [_connect(assignment, case, wiring) for case in programs]
+            )
+            outputs = list_written([run, *runs])
+        if wiring.passes_output:
+            outputs[outputs.index(ARGUMENT_FILE)] = ARGUMENT
+        expects_stdout = STDOUT in assignment.settings.outputs or _is_given_output(
+            assignment, example, run.output
+        )
+        if outputs and expects_stdout:
+            outputs.append(STDOUT)
+        return _describe_change(assignment, wiring.input_file, outputs)
     return ""
+
+
+def _measure_input(case: Case) -> int:
+    return len(case.stdin.strip())
+
+
+def _is_connected(wiring: _Wiring, run: SolutionRun, without_input: SolutionRun) -> bool:
+    """Whether a run shows that the solution has got its input, and has used the path for its output."""
+    written = list_written([run])
+    if run.result.verdict != "ok":
+        return False
+    if wiring.passes_output and ARGUMENT_FILE not in written:
+        return False
+    if not run.case.stdin.strip():  # only a file can show that this run is better
+        return bool(written)
+    return run.outcome != without_input.outcome
 
 
 def find_uncompared_results(assignment: Assignment, solution: Solution, case: Case) -> Rounds[list[str]]:
@@ -110,7 +173,8 @@ def find_uncompared_results(assignment: Assignment, solution: Solution, case: Ca
     data = tuple(attrs.evolve(file, content=b"") if file in inputs else file for file in assignment.data)
     (control,) = yield from solution.observe(attrs.evolve(assignment, data=data), [case])
     is_same_output = control.result.verdict == "ok" and control.output == run.output
-    return written if is_same_output and control.result.written != run.result.written else []
+    are_same_files = control.result.written == run.result.written
+    return written if is_same_output and not are_same_files else []
 
 
 def format_setting(names: Sequence[str]) -> str:
@@ -123,33 +187,40 @@ def _quote(name: str) -> str:
     return name if _PLAIN_YAML.fullmatch(name) else f'"{name}"'
 
 
-def _list_inputs(assignment: Assignment, solution: Solution, case: Case) -> Iterator[str]:
-    """Yield the values of `input_file` to try, the current one first."""
+def _list_wirings(assignment: Assignment, solution: Solution, case: Case) -> Iterator[_Wiring]:
+    """Yield the candidates, beginning with those that change the fewest settings."""
+    passes_output = ARGUMENT in assignment.settings.outputs
+    for input_file in _list_inputs(assignment, solution, case):
+        yield _Wiring(input_file, passes_output)
+        yield _Wiring(input_file, not passes_output)
+
+
+def _list_inputs(assignment: Assignment, solution: Solution, case: Case) -> list[str]:
+    """Return the values of `input_file` to try, the current one first."""
     current = assignment.settings.input_file
-    yield current
-    if not case.stdin.strip() or not any(file.role is Role.CASE for file in assignment.other_files):
-        return
-    supplied = {path for file in assignment.data for path in file.paths}
-    names = sorted(filter(is_file_name, {each.removeprefix("./") for each in solution.literals} - supplied))
-    names.sort(key=lambda name: "out" in name.lower())
-    yield from (each for each in ("", ARGUMENT, *names[:_NAMES_MAX]) if each != current)
+    has_input_files = any(file.role is Role.CASE for file in assignment.other_files)
+    if not case.stdin.strip() or not has_input_files:
+        return [current]
+    strings = {literal.removeprefix("./") for literal in solution.literals}
+    missing_files = sorted(filter(is_file_name, strings - assignment.data_paths))
+    likely = [name for name in missing_files if "out" not in name.lower()]
+    unlikely = [name for name in missing_files if "out" in name.lower()]
+    names = [*likely, *unlikely][:_NAMES_MAX]
+    return list(dict.fromkeys([current, "", ARGUMENT, *names]))
 
 
-def _connect(assignment: Assignment, case: Case, input_file: str, *, passes_output: bool) -> Case:
+def _connect(assignment: Assignment, case: Case, wiring: _Wiring) -> Case:
     """Return a test as it would be with other settings."""
-    args = case.args[: len(case.args) - assignment.settings.outputs.count(ARGUMENT)]
-    if input_file != assignment.settings.input_file:
-        args = (_INPUT,) if input_file == ARGUMENT else ()
-        case = attrs.evolve(case, input_path=_INPUT if input_file == ARGUMENT else input_file)
-    return attrs.evolve(case, args=(*args, ARGUMENT_FILE) if passes_output else args)
-
-
-def _expects_stdout(assignment: Assignment, run: SolutionRun, case: Case) -> bool:
-    """Whether the teacher has asked for standard output, or has written it down."""
-    if STDOUT in assignment.settings.outputs:
-        return True
-    is_given = bool(case.expected) and not case.is_derived
-    return is_given and not compare_content(case.expected or b"", run.output, assignment.settings.comparison)
+    if wiring.input_file == assignment.settings.input_file:
+        own_count = len(case.args) - assignment.settings.outputs.count(ARGUMENT)
+        case = attrs.evolve(case, args=case.args[:own_count])
+    elif wiring.input_file == ARGUMENT:
+        case = attrs.evolve(case, args=(_INPUT,), input_path=_INPUT)
+    else:
+        case = attrs.evolve(case, args=(), input_path=wiring.input_file)
+    if wiring.passes_output:
+        case = attrs.evolve(case, args=(*case.args, ARGUMENT_FILE))
+    return case
 
 
 def _describe_change(assignment: Assignment, input_file: str, outputs: Sequence[str]) -> str:
@@ -164,5 +235,9 @@ def _describe_change(assignment: Assignment, input_file: str, outputs: Sequence[
         added.append(format_setting(outputs))
     elif not outputs and settings.outputs:
         removed.append("`output_file`")
-    steps = [f"{verb} {' and '.join(keys)}" for verb, keys in (("write", added), ("remove", removed)) if keys]
+    steps = []
+    if added:
+        steps.append(f"write {' and '.join(added)}")
+    if removed:
+        steps.append(f"remove {' and '.join(removed)}")
     return f"The solution works if you {' and '.join(steps)} in {FILE}" if steps else ""

@@ -16,7 +16,7 @@ from pathlib import Path
 import attrs
 
 from cluster.assessment.files.contents import is_valid_path
-from cluster.assessment.model.assignment import Assignment, Case, DataFile, Role
+from cluster.assessment.model.assignment import Assignment, DataFile, Role
 from cluster.assessment.model.paths import find_clashing
 from cluster.assessment.model.settings import FILE
 from cluster.assessment.tasks.rounds import Rounds
@@ -35,6 +35,7 @@ _JOB_BYTES = MIB
 """Copies of one job. Of a larger file, the start is copied."""
 
 _FOLDER_ARGUMENT = re.compile(r'\b(?:File|Path\s*\.\s*of|Paths\s*\.\s*get)\s*\(\s*"([\w./-]+)"\s*[,)]')
+_PROSE_OR_URL = re.compile(r"\s|://")
 _DECOY = ".unused"
 
 
@@ -57,76 +58,113 @@ def check_files_found(
     """
     if not solution.may_use_files or any(run.result.verdict == "compile_error" for run in runs):
         return
-    names = {name for run in runs for name in _list_names(run.case)} | solution.literals
-    copies = _list_copies(assignment, solution, names)
+    copies = _list_copies(assignment, solution, _list_names(runs) | solution.literals)
     room = solution.environment.files_max - _count_files(assignment, solution) - len(runs)
     for batch in _divide(copies, min(room, _JOB_COPIES)):
-        again = yield from solution.run(_add_copies(assignment, batch), [run.case for run in runs])
-        check_finished(again)
-        run = next(
-            (one for one, other in zip(runs, again, strict=True) if one.outcome != other.outcome), None
-        )
-        if run is None:
+        affected = yield from _select_affected(_add_copies(assignment, batch), solution, runs)
+        if not affected:
             continue
+        run = affected[0]
         # Chance, or a listing of the folder, also changes the result with files of other names.
         decoys = [attrs.evolve(copy, target=copy.target + _DECOY) for copy in batch]
-        if not (yield from _changes_result(_add_copies(assignment, decoys), solution, run)):
+        affected_by_decoys = yield from _select_affected(_add_copies(assignment, decoys), solution, [run])
+        if not affected_by_decoys:
             wanted = yield from _find_wanted(assignment, solution, run, batch)
             raise ConfigError(_describe(assignment, run, wanted, copies))
-    yield from _check_foreign_paths(assignment, solution, runs, names)
+    yield from _check_foreign_paths(assignment, solution, runs)
 
 
-def _list_names(case: Case) -> set[str]:
-    """Return the texts of a test that may be paths."""
-    return list_input_words([case]) | find_literals(case.call.text if case.call else "")
+def _list_names(runs: Sequence[SolutionRun]) -> set[str]:
+    """Return the texts of some tests that may be paths."""
+    names = list_input_words(run.case for run in runs)
+    for run in runs:
+        if run.case.call:
+            names.update(find_literals(run.case.call.text))
+    return names
+
+
+def _fold_file_name(path: str) -> str:
+    """Return the last part of a path in lower case: Windows and macOS ignore the case."""
+    return posixpath.basename(path).lower()
 
 
 def _index_by_file_name(names: Iterable[str]) -> Mapping[str, list[str]]:
-    """Ignore the case, as Windows and macOS do."""
     index = defaultdict(list)
     for name in sorted(names):
-        index[name.replace("\\", "/").rpartition("/")[2].lower()].append(name)
+        index[_fold_file_name(name.replace("\\", "/"))].append(name)
     return index
 
 
 def _list_copies(assignment: Assignment, solution: Solution, names: set[str]) -> list[_Copy]:
+    """Return the copies to try, the likeliest first."""
     named = _index_by_file_name(names)
+    folders = _list_named_folders(assignment, solution)
     files = {file.project_path: file.content for file in assignment.data}
     files |= {f"solution/{path}": content for path, content in solution.contents.data.items()}
-    folders = {posixpath.dirname(each) for each in solution.literals if "/" in each and " " not in each}
-    folders.update(found for text in solution.texts for found in _FOLDER_ARGUMENT.findall(text))
-    file_names = {posixpath.basename(file.path).lower() for file in assignment.other_files}
-    folders = {each for each in folders if posixpath.basename(each).lower() not in file_names}
-    guessed: list[_Copy] = []
+    ignored_files = _read_ignored(assignment, named)
+    copies = list(_copy_to_named_paths(files | ignored_files, named, folders))
+    copies += _copy_to_other_folders(files, folders)
+    return _select_possible(copies, _list_taken_paths(assignment, solution))[:COPIES_MAX]
+
+
+def _list_named_folders(assignment: Assignment, solution: Solution) -> list[str]:
+    """Return the strings of the solution that it may put before the name of a file."""
+    folders = set()
+    for literal in solution.literals:
+        if "/" in literal and " " not in literal:
+            folders.add(posixpath.dirname(literal))
+    for text in solution.texts:
+        folders.update(_FOLDER_ARGUMENT.findall(text))
+    file_names = {_fold_file_name(file.path) for file in assignment.other_files}
+    return sorted(folder for folder in folders if _fold_file_name(folder) not in file_names)
+
+
+def _copy_to_named_paths(
+    files: Mapping[str, bytes], named: Mapping[str, list[str]], folders: Sequence[str]
+) -> Iterator[_Copy]:
+    """Yield each file at the paths in tests and strings that end with its name."""
     for path, content in files.items():
-        parts = path.split("/")
-        targets = ["/".join(parts[start:]) for start in range(1, len(parts))]
-        targets += (posixpath.join(folder, parts[-1]) for folder in sorted(folders))
-        guessed += (_Copy(path, target, content) for target in targets)
-    files |= _read_ignored(assignment, named)
-    copies = [
-        _Copy(path, posixpath.join(folder, name), content)
-        for path, content in files.items()
-        for name in named.get(posixpath.basename(path).lower(), ())
-        for folder in ("", *sorted(folders))
-    ]
-    taken = {path for file in assignment.data for path in file.paths} | solution.contents.data.keys()
-    taken.update(case.input_path for case in assignment.cases)
-    taken.update(file.path for case in assignment.cases for file in case.output_files)
+        for name in named.get(_fold_file_name(path), ()):
+            for folder in ("", *folders):
+                yield _Copy(path, posixpath.join(folder, name), content)
+
+
+def _copy_to_other_folders(files: Mapping[str, bytes], folders: Sequence[str]) -> Iterator[_Copy]:
+    """Yield each file without its outer folders, and in the named ones: the solution may compute its name."""
+    for path, content in files.items():
+        shortened = path
+        while "/" in shortened:
+            _outer_folder, shortened = shortened.split("/", 1)
+            yield _Copy(path, shortened, content)
+        for folder in folders:
+            yield _Copy(path, posixpath.join(folder, posixpath.basename(path)), content)
+
+
+def _list_taken_paths(assignment: Assignment, solution: Solution) -> set[str]:
+    taken = assignment.data_paths.union(solution.contents.data)
+    for case in assignment.cases:
+        taken.add(case.input_path)
+        taken.update(file.path for file in case.output_files)
+    return taken
+
+
+def _select_possible(copies: Iterable[_Copy], taken: set[str]) -> list[_Copy]:
+    """Return the first copy for each path at which a job can have a further data file."""
     by_target: dict[str, _Copy] = {}
-    for copy in (*copies, *guessed):
+    for copy in copies:
         target = posixpath.normpath(copy.target)
-        if target not in taken and not _is_foreign(target) and not target.endswith(ENDING):
-            by_target.setdefault(target, attrs.evolve(copy, target=target, content=copy.content[:_JOB_BYTES]))
+        is_free = target not in taken and target not in by_target
+        if is_free and not _is_foreign(target) and not target.endswith(ENDING):
+            by_target[target] = _Copy(copy.source, target, copy.content[:_JOB_BYTES])
     clashing = find_clashing(by_target, taken)
-    return [copy for target, copy in by_target.items() if target not in clashing][:COPIES_MAX]
+    return [copy for target, copy in by_target.items() if target not in clashing]
 
 
 def _read_ignored(assignment: Assignment, named: Mapping[str, list[str]]) -> dict[str, bytes]:
     """Return the files that programs do not get, if a test or a string names them."""
     files = {}
     for file in assignment.other_files:
-        if file.role is Role.IGNORED and posixpath.basename(file.path).lower() in named:
+        if file.role is Role.IGNORED and _fold_file_name(file.path) in named:
             with suppress(OSError), Path(assignment.folder, file.path).open("rb") as stream:
                 files[file.path] = stream.read(_JOB_BYTES)
     return files
@@ -143,9 +181,13 @@ def _count_files(assignment: Assignment, solution: Solution) -> int:
 
 
 def _divide(copies: Sequence[_Copy], count_max: int) -> Iterator[list[_Copy]]:
+    """Yield the copies in batches that fit into one job."""
+    if count_max <= 0:
+        return
     batch: list[_Copy] = []
-    for copy in copies if count_max > 0 else ():
-        if len(batch) == count_max or sum(len(each.content) for each in batch) > _JOB_BYTES:
+    for copy in copies:
+        batch_bytes = sum(len(added.content) for added in batch)
+        if len(batch) == count_max or batch_bytes > _JOB_BYTES:
             yield batch
             batch = []
         batch.append(copy)
@@ -158,10 +200,13 @@ def _add_copies(assignment: Assignment, copies: Iterable[_Copy]) -> Assignment:
     return attrs.evolve(assignment, data=(*assignment.data, *added))
 
 
-def _changes_result(changed: Assignment, solution: Solution, run: SolutionRun) -> Rounds[bool]:
-    (other,) = yield from solution.run(changed, [run.case])
-    check_finished([other])
-    return other.outcome != run.outcome
+def _select_affected(
+    changed: Assignment, solution: Solution, runs: Sequence[SolutionRun]
+) -> Rounds[list[SolutionRun]]:
+    """Return the runs that have another outcome with the data files of a changed assignment."""
+    reruns = yield from solution.run(changed, [run.case for run in runs])
+    check_finished(reruns)
+    return [run for run, rerun in zip(runs, reruns, strict=True) if run.outcome != rerun.outcome]
 
 
 def _find_wanted(
@@ -172,7 +217,8 @@ def _find_wanted(
     enough = len(copies)
     while enough - too_few > 1:
         middle = (too_few + enough) // 2
-        if (yield from _changes_result(_add_copies(assignment, copies[:middle]), solution, run)):
+        affected = yield from _select_affected(_add_copies(assignment, copies[:middle]), solution, [run])
+        if affected:
             enough = middle
         else:
             too_few = middle
@@ -188,16 +234,13 @@ def _describe(assignment: Assignment, run: SolutionRun, wanted: _Copy, copies: I
         reason = next(file.reason for file in assignment.other_files if file.path == wanted.source)
         key = "remove it from `leave_out`" if reason == "`leave_out`" else "list it under `files`"
         return f"{problem}, which is ignored: {key} in {FILE}"
-    source, name = posixpath.split(wanted.source)
-    target, wanted_name = posixpath.split(wanted.target)
+    source_folder, name = posixpath.split(wanted.source)
+    target_folder, wanted_name = posixpath.split(wanted.target)
     if name != wanted_name:
         return f"{problem}: rename it to {wanted.target}"
-    moved = {
-        copy.source
-        for copy in copies
-        if (posixpath.dirname(copy.source), posixpath.dirname(copy.target)) == (source, target)
-    }
-    place = f"the folder {target}" if target else "the top of the assignment"
+    neighbours = [copy for copy in copies if posixpath.dirname(copy.source) == source_folder]
+    moved = {copy.source for copy in neighbours if posixpath.dirname(copy.target) == target_folder}
+    place = f"the folder {target_folder}" if target_folder else "the top of the assignment"
     return (
         f"{problem}: move {abbreviate(sorted(moved))} to {place}. To test a missing file, use a name that "
         "the assignment lacks"
@@ -205,23 +248,27 @@ def _describe(assignment: Assignment, run: SolutionRun, wanted: _Copy, copies: I
 
 
 def _check_foreign_paths(
-    assignment: Assignment, solution: Solution, runs: Sequence[SolutionRun], names: set[str]
+    assignment: Assignment, solution: Solution, runs: Sequence[SolutionRun]
 ) -> Rounds[None]:
     """Refuse a path such as `../may.txt`, unless the solution also reads that file where it is."""
-    if all(run.case.call for run in runs):  # the solution's `main` does not run, and often has such a path
-        names = {name for run in runs for name in _list_names(run.case)}
+    names = _list_names(runs)
+    if not all(run.case.call for run in runs):  # calls do not run `main`, which often has such a path
+        names |= solution.literals
     named = _index_by_file_name(
-        name for name in names if _is_foreign(name) and not re.search(r"\s|://", name)
+        name for name in names if _is_foreign(name) and not _PROSE_OR_URL.search(name)
     )
     for file in assignment.data:
-        paths = named.get(posixpath.basename(file.project_path).lower())
-        if not paths or all(path[1:] in file.paths for path in paths):  # a resource begins with a slash
+        paths = named.get(_fold_file_name(file.project_path), [])
+        if all(_is_resource_name(path, file) for path in paths):
             continue
-        without = attrs.evolve(assignment, data=tuple(each for each in assignment.data if each is not file))
-        again = yield from solution.run(without, [run.case for run in runs])
-        check_finished(again)
-        if [run.outcome for run in runs] == [run.outcome for run in again]:
+        readers = yield from _select_affected(assignment.without_data(file), solution, runs)
+        if not readers:
             raise ConfigError(
                 f"the solution does not find {paths[0]}, but the assignment has {file.project_path}: "
-                f"write that path as {file.paths[0]}"
+                f"write that path as {file.path}"
             )
+
+
+def _is_resource_name(path: str, file: DataFile) -> bool:
+    """Whether a path is the file's own after a leading slash, as `getResource` takes it."""
+    return path[1:] in file.paths

@@ -31,23 +31,20 @@ def check_read_only_data(
 
     A solution that fails a test runs again with all data writable, which shows whether that is the cause.
     """
-    paths = [file.paths[-1] for file in assignment.data if not policy.is_writable(file, file.paths[-1])]
-    if not policy.is_protected or not paths:
+    read_only = [
+        file.module_path for file in assignment.data if not policy.is_writable(file, file.module_path)
+    ]
+    if not policy.is_protected or not read_only:
         return []
-    example = ", ".join(_suggest(paths, [*solution, *(source.text for source in assignment.sources)]))
-    remedy = (
-        "write to a new folder instead, or list the files and folders that may change in assignment.yml, as "
-        f"in `writable_files: [{example}]`"
-    )
+    texts = [source.text for source in assignment.sources]
+    remedy = _describe_remedy(read_only, [*solution, *texts])
     if not assignment.solution:
-        literals = (literal for source in assignment.sources for literal in find_literals(source.text))
-        named = [*filter(NamedPaths(literals, paths).has, paths)]
-        return (
-            [f"Tests fail if they change {abbreviate(named)}, because {_READ_ONLY}: {remedy}"]
-            if named
-            else []
-        )
-    if not select_tests(reference, "failed") | select_tests(reference, "error"):
+        named = _select_named(read_only, texts)
+        if not named:
+            return []
+        return [f"Tests fail if they change {abbreviate(named)}, because {_READ_ONLY}: {remedy}"]
+    failed = select_tests(reference, "failed") | select_tests(reference, "error")
+    if not failed:
         return []
     writable = yield from run_solution(attrs.evolve(policy, writable=("*",)))
     gained = sorted(select_tests(writable, "passed") - select_tests(reference, "passed"))
@@ -57,8 +54,25 @@ def check_read_only_data(
     return [f"The solution fails {tests} because {_READ_ONLY}: {remedy}"]
 
 
-def _suggest(paths: Sequence[str], sources: Sequence[str]) -> list[str]:
-    """Return the top-level files and folders with which a string literal begins, or else the first."""
+def _select_named(paths: Sequence[str], sources: Sequence[str]) -> list[str]:
+    """Return the paths that a string in the sources names."""
+    literals: list[str] = []
+    for text in sources:
+        literals += find_literals(text)
+    named = NamedPaths(literals, paths)
+    return [path for path in paths if named.has(path)]
+
+
+def _describe_remedy(paths: Sequence[str], sources: Sequence[str]) -> str:
+    """Suggest the top-level files and folders with which a string begins, or else the first one."""
     roots = sorted({path.partition("/")[0] for path in paths})
-    named = (root for root in roots if any(f'"{root}' in text or f'"./{root}' in text for text in sources))
-    return list(islice(named, _SUGGESTED_MAX)) or roots[:1]
+    named = (root for root in roots if _begins_a_string(root, sources))
+    suggested = list(islice(named, _SUGGESTED_MAX)) or [roots[0]]
+    return (
+        "write to a new folder instead, or list the files and folders that may change in assignment.yml, as "
+        f"in `writable_files: [{', '.join(suggested)}]`"
+    )
+
+
+def _begins_a_string(path: str, sources: Sequence[str]) -> bool:
+    return any(f'"{path}' in text or f'"./{path}' in text for text in sources)

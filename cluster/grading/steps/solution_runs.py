@@ -34,6 +34,9 @@ from cluster.wire.jobs import HostFault
 _FILE_CLASSES = ("File", "Path", "RandomAccessFile", "PrintWriter", "PrintStream", "Formatter", "getResource")
 """A program can open a file only through a name that begins with one of these, or through a library."""
 
+_LIBRARY_FILE_CLASSES = frozenset({"In", "Out"})
+"""The classes for files in Princeton's library, which a program gets without asking for it."""
+
 _WRITING = re.compile(r"[Ww]rite|OutputStream|PrintStream|Formatter|^(?:Out|copy|move)$")
 """Matches a name that a program needs to write a file."""
 
@@ -52,6 +55,15 @@ class SolutionUnfinished(Unavailable):
 
 
 @attrs.frozen
+class RunOutcome:
+    """All that a test can observe of a run."""
+
+    verdict: str
+    output: bytes
+    written: Mapping[str, bytes]
+
+
+@attrs.frozen
 class SolutionRun:
     """The solution's run of a test, and the result of its job."""
 
@@ -65,9 +77,9 @@ class SolutionRun:
         return self.result.output
 
     @property
-    def outcome(self) -> tuple[str, bytes, Mapping[str, bytes]]:
-        """The verdict, the output and the files, for a comparison with another run."""
-        return self.result.verdict, self.output, self.result.written
+    def outcome(self) -> RunOutcome:
+        """The result without times and messages, for a comparison with another run."""
+        return RunOutcome(self.result.verdict, self.output, self.result.written)
 
     @property
     def is_cut(self) -> bool:
@@ -88,6 +100,33 @@ class SolutionRun:
         result = msgspec.structs.replace(self.result, files=(*self.result.files, *added))
         return attrs.evolve(self, result=result)
 
+    def complete_case(self) -> Case:
+        """Return the test with this run's results in place of the expected ones that it lacks."""
+        files = tuple(map(self._complete_file, self.case.output_files))
+        case = attrs.evolve(self.case, output_files=files)
+        expects_a_file = any(not file.may_be_missing for file in files)
+        if case.ignores_stdout and expects_a_file:
+            return case
+        # Without any file, as after an invalid input, only the message tells a program from an empty one.
+        expected = self.output if case.expected is None else case.expected
+        return attrs.evolve(case, expected=expected, ignores_stdout=False)
+
+    def _complete_file(self, file: OutputFile) -> OutputFile:
+        if file.expected is not None:
+            return file
+        content = self.result.written.get(file.path)
+        if content is None:
+            return OutputFile(file.path, b"", may_be_missing=True)
+        return OutputFile(file.path, content)
+
+
+@attrs.frozen
+class _Suspect:
+    """A data file that may be the solution's own output, and the test that is most likely to write it."""
+
+    file: DataFile
+    case: Case
+
 
 class Solution:
     """The solution's files.
@@ -107,14 +146,18 @@ class Solution:
         except JobError as error:
             raise ConfigError(f"the solution cannot be run: {error}") from error
         self.sources = list(self.contents.sources.values())
-        self.texts = [*self.sources, *(each.text for each in assignment.select(Role.PROVIDED, Role.FALLBACK))]
-        self.literals = {literal for text in self.texts for literal in find_literals(text)}
-        calls = (case.call.text for case in assignment.cases if case.call)
-        self.words = set().union(*map(find_identifiers, [*self.texts, *calls]))
-        has_library = bool(assignment.jars or assignment.settings.libraries) or bool(
-            {"In", "Out"} & self.words
-        )
-        self.may_use_files = has_library or any(word.startswith(_FILE_CLASSES) for word in self.words)
+        supplied = [source.text for source in assignment.select(Role.PROVIDED, Role.FALLBACK)]
+        self.texts = self.sources + supplied
+        self.literals: set[str] = set()
+        self.words: set[str] = set()
+        for text in self.texts:
+            self.literals.update(find_literals(text))
+            self.words.update(find_identifiers(text))
+        for case in assignment.cases:
+            if case.call:
+                self.words.update(find_identifiers(case.call.text))
+        has_library = bool(assignment.jars or assignment.settings.libraries)
+        self.may_use_files = has_library or any(map(_can_open_files, self.words))
         self._may_write = any(map(_WRITING.search, self.words))
 
     def run(
@@ -122,10 +165,12 @@ class Solution:
     ) -> Rounds[list[SolutionRun]]:
         """Run some tests. Each value of `repeat` has its own entries in the result cache."""
         runs = yield from self._run_together(assignment, cases, repeat)
-        for at, run in enumerate(runs):
+        complete_runs = []
+        for run in runs:
             if run.is_cut and len(runs) > 1:  # the tests of a job share the room for outputs
-                (runs[at],) = yield from self._run_together(assignment, [run.case], repeat)
-        return runs
+                (run,) = yield from self._run_together(assignment, [run.case], repeat)
+            complete_runs.append(run)
+        return complete_runs
 
     def observe(self, assignment: Assignment, cases: Sequence[Case]) -> Rounds[list[SolutionRun]]:
         """Run some tests, and return each run with all files that it has written."""
@@ -134,38 +179,45 @@ class Solution:
             return runs
         # Workers omit a data file that still has its content, as the result of an earlier run has.
         suspects = self._list_suspects(assignment, runs)
-        probes = [self._find_rewritten(assignment, runs[at].case, file) for file, at in suspects]
-        for (_file, at), rewritten in zip(suspects, (yield from gather(probes)), strict=True):
-            runs[at] = runs[at].add_written(rewritten)
+        findings = yield from gather([self._find_rewritten(assignment, suspect) for suspect in suspects])
+        for suspect, rewritten in zip(suspects, findings, strict=True):
+            position = cases.index(suspect.case)
+            runs[position] = runs[position].add_written(rewritten)
         return runs
 
-    def _find_rewritten(self, assignment: Assignment, case: Case, file: DataFile) -> Rounds[dict[str, bytes]]:
+    def _find_rewritten(self, assignment: Assignment, suspect: _Suspect) -> Rounds[dict[str, bytes]]:
         """Return the paths at which a test without a data file creates it."""
-        data = tuple(each for each in assignment.data if each is not file)
-        (run,) = yield from self._watch(attrs.evolve(assignment, data=data), [case])
+        file = suspect.file
+        (run,) = yield from self._watch(assignment.without_data(file), [suspect.case])
         return {path: file.content for path in file.paths if run.result.written.get(path) == file.content}
 
-    def _list_suspects(
-        self, assignment: Assignment, runs: Sequence[SolutionRun]
-    ) -> list[tuple[DataFile, int]]:
-        """Return the data files that may be outputs, named ones first, each with the index of a run."""
-        words = {
-            at: list_input_words([run.case]) for at, run in enumerate(runs) if run.result.verdict == "ok"
-        }
-        written = {path for run in runs for path in run.result.written}
+    def _list_suspects(self, assignment: Assignment, runs: Sequence[SolutionRun]) -> list[_Suspect]:
+        """Return the data files that may be outputs; first those that a test or a string names."""
+        cases = [run.case for run in runs if run.result.verdict == "ok"]
+        if not cases:
+            return []
+        input_words = [list_input_words([case]) for case in cases]
+        written: set[str] = set()
+        for run in runs:
+            written.update(run.result.written)
         named = []
-        others = []
-        for file in assignment.data if words else ():
-            if not written.isdisjoint(file.paths):
+        unnamed = []
+        for file in assignment.data:
+            if written.intersection(file.paths):
                 continue
-            naming = [at for at in words if not words[at].isdisjoint(file.paths)]
-            if naming or not self.literals.isdisjoint(file.paths):
-                named.append((file, min(naming or words)))
+            naming_cases = [
+                case for case, words in zip(cases, input_words, strict=True) if words.intersection(file.paths)
+            ]
+            if naming_cases:
+                named.append(_Suspect(file, naming_cases[0]))
+            elif self.literals.intersection(file.paths):
+                named.append(_Suspect(file, cases[0]))
             else:
-                others.append((file, min(words)))
-        return [*named, *others][:_SUSPECTS_MAX]
+                unnamed.append(_Suspect(file, cases[0]))
+        return [*named, *unnamed][:_SUSPECTS_MAX]
 
     def _watch(self, assignment: Assignment, cases: Sequence[Case]) -> Rounds[list[SolutionRun]]:
+        """Run some tests, and ask for every file that is new or has changed."""
         watched = [attrs.evolve(case, output_files=(OutputFile(ANY_FILE),)) for case in cases]
         runs = yield from self._run_together(assignment, watched, 0)
         return [attrs.evolve(run, case=case) for run, case in zip(runs, cases, strict=True)]
@@ -183,7 +235,11 @@ class Solution:
             raise ConfigError(f"the solution cannot be run: {error}") from error
         jobs = yield from requests.run([task for task in tasks if task.tests])
         results = [(result, job) for job in jobs for result in job.runs]
-        return [SolutionRun(case, *each) for case, each in zip(cases, results, strict=True)]
+        return [SolutionRun(case, result, job) for case, (result, job) in zip(cases, results, strict=True)]
+
+
+def _can_open_files(identifier: str) -> bool:
+    return identifier.startswith(_FILE_CLASSES) or identifier in _LIBRARY_FILE_CLASSES
 
 
 def check_finished(runs: Sequence[SolutionRun]) -> None:

@@ -7,7 +7,7 @@ assignment as the earlier ones would change it.
 from __future__ import annotations
 
 import glob
-from collections.abc import Sequence
+from collections.abc import Iterable, Sequence
 
 import attrs
 import msgspec
@@ -50,7 +50,8 @@ class Proposal:
         """Replace a setting."""
         settings = msgspec.structs.replace(self.assignment.settings, **{key: value})
         self.assignment = attrs.evolve(self.assignment, settings=settings)
-        self.comments[key] = "; ".join(filter(None, (self.comments.get(key), comment)))
+        comments = [self.comments.get(key, ""), comment]
+        self.comments[key] = "; ".join(filter(None, comments))
 
     def add_solution_needs(self, policy: Policy, solution: RunResult) -> None:
         """Add what a run of the solution with these settings shows: the jars and the APIs that it uses."""
@@ -58,7 +59,8 @@ class Proposal:
         self.extend("trusted", used, "; ".join(describe_used_jars(self.assignment.jars, used)))
         reasons = list_forbidden(policy, solution)
         are_apis = {reason.kind for reason in reasons} == {UnverifiedKind.API}
-        if self.comments and are_apis and not is_unreached(reasons, solution):
+        is_refused_anyway = bool(self.comments)  # otherwise `build_rubric` explains these uses
+        if is_refused_anyway and are_apis and not is_unreached(reasons, solution):
             uses = abbreviate([f"{reason.api} ({reason.file}:{reason.line})" for reason in reasons])
             self.set("protected", tuple(list_allowance(policy, reasons)), f"the solution uses {uses}")
 
@@ -70,17 +72,23 @@ class Proposal:
         """
         lines = []
         for key, comment in self.comments.items():
-            value = msgspec.to_builtins(getattr(self.assignment.settings, key))
-            flow = yaml.safe_dump(
-                [value], default_flow_style=True, sort_keys=False, allow_unicode=True, width=float("inf")
-            )
-            lines += [f"# {comment}", f"{key}: {flow.strip()[1:-1]}"]
+            value = getattr(self.assignment.settings, key)
+            lines += [f"# {comment}", f"{key}: {format_yaml(value)}"]
         if lines:
             raise DetailedConfigError(
                 f"strict tests trust nothing unasked: check these settings, and paste them into {FILE}, in "
                 "place of the same keys there",
                 *lines,
             )
+
+
+def format_yaml(value: object) -> str:
+    """Return a setting's value on one line."""
+    in_list = [msgspec.to_builtins(value)]  # PyYAML would end a single scalar with a line `...`
+    text = yaml.safe_dump(
+        in_list, default_flow_style=True, sort_keys=False, allow_unicode=True, width=float("inf")
+    )
+    return text.strip().removeprefix("[").removesuffix("]")
 
 
 def propose_settings(assignment: Assignment) -> Proposal:
@@ -100,15 +108,25 @@ def propose_settings(assignment: Assignment) -> Proposal:
         list_untrusted(proposal.assignment, solution),
         "submissions may use these: none may have a solution, expected values or a generator of inputs",
     )
-    if programs := list_unnamed_programs(proposal.assignment):
-        own = [name for text in solution for name in find_main_classes(text) if name not in programs]
-        comment = f"the class that input/output tests start: {abbreviate([*own, *programs])} has `main`"
-        main_class = (own or programs)[0]
-        by_test = assignment.settings.main_class
-        proposal.set(
-            "main_class", {**by_test, "*": main_class} if isinstance(by_test, dict) else main_class, comment
-        )
+    _propose_main_class(proposal, solution)
     return proposal
+
+
+def _propose_main_class(proposal: Proposal, solution: Iterable[str]) -> None:
+    """Name the class to start if a supplied one has `main`. The solution's own is the likelier choice."""
+    supplied = list_unnamed_programs(proposal.assignment)
+    if not supplied:
+        return
+    candidates = []
+    for text in solution:
+        candidates += [name for name in find_main_classes(text) if name not in supplied]
+    candidates += supplied
+    comment = f"the class that input/output tests start: {abbreviate(candidates)} has `main`"
+    configured = proposal.assignment.settings.main_class
+    if isinstance(configured, dict):
+        proposal.set("main_class", {**configured, "*": candidates[0]}, comment)
+    else:
+        proposal.set("main_class", candidates[0], comment)
 
 
 def _propose_roles(assignment: Assignment) -> Proposal:
@@ -116,12 +134,11 @@ def _propose_roles(assignment: Assignment) -> Proposal:
     paths = list_replaceable_files(assignment)
     changed = {source.path for source in assignment.select(Role.STUDENT) if not source.inferred}
     locked = [path for path in paths if path not in changed]
-    sources = (
-        attrs.evolve(source, role=Role.PROVIDED, reason=FILE, inferred=False)
-        if source.path in locked
-        else source
-        for source in assignment.sources
-    )
+    sources = []
+    for source in assignment.sources:
+        if source.path in locked:
+            source = attrs.evolve(source, role=Role.PROVIDED, reason=FILE, inferred=False)
+        sources.append(source)
     proposal = Proposal(attrs.evolve(assignment, sources=tuple(sources)))
     proposal.extend(
         "student_files",
@@ -130,7 +147,7 @@ def _propose_roles(assignment: Assignment) -> Proposal:
     )
     proposal.extend(
         "provided_files",
-        [*map(glob.escape, locked)],
+        [glob.escape(path) for path in locked],
         "locked, and shown in an exercise: move those that students may change to `student_files`",
     )
     return proposal

@@ -14,11 +14,15 @@ import attrs
 
 from cluster.api.jars import InvalidJar, list_jar
 from cluster.archives.member import ArchiveError
+from cluster.assessment.scoring.protection import Policy
 from cluster.assessment.scoring.rubric import Rubric
 from cluster.formatting import abbreviate
 from cluster.source.usage import find_closure
 
 _CLASS = ".class"
+_PREFIX_DEPTH = 3
+"""Parts of a package's name that identify a library, as in `com/google/gson`."""
+
 _REFLECTION = re.compile(
     rb"java/lang/reflect/(?:Field|Method|Constructor|AccessibleObject|Proxy)"
     rb"|java/io/Object(?:In|Out)putStream|java/beans/|javax/(?:script|xml/bind)/|sun/misc/|jdk/internal/"
@@ -40,7 +44,8 @@ def review_trusted_jars(rubric: Rubric) -> Rubric:
     warnings = []
     unverified = []
     for jar in rubric.assignment.jars:
-        if not (classes := jars.select_classes(jar, derived)):
+        classes = jars.select_classes(jar, derived)
+        if not classes:
             continue
         names = abbreviate(classes)
         setting = f"`trusted: [{', '.join(classes)}]` in assignment.yml"
@@ -57,12 +62,15 @@ def review_trusted_jars(rubric: Rubric) -> Rubric:
                 f"submission can reach the tests through them, write {setting}"
             )
     if unverified:
-        allowed = () if isinstance(policy.protected, bool) else policy.protected
-        trusted = policy.trusted.difference(unverified)
-        policy = attrs.evolve(
-            policy, protected=tuple(dict.fromkeys([*allowed, *unverified])), trusted=trusted
-        )
+        policy = _allow_without_trust(policy, unverified)
     return attrs.evolve(rubric, policy=policy, warnings=(*rubric.warnings, *warnings))
+
+
+def _allow_without_trust(policy: Policy, classes: Collection[str]) -> Policy:
+    """Return a policy under which uses of these classes run, but make a submission unverified."""
+    allowed_before = () if isinstance(policy.protected, bool) else policy.protected
+    allowed = dict.fromkeys([*allowed_before, *classes])
+    return attrs.evolve(policy, protected=tuple(allowed), trusted=policy.trusted.difference(classes))
 
 
 def describe_used_jars(contents: Mapping[str, bytes], used: Collection[str]) -> Iterator[str]:
@@ -70,8 +78,10 @@ def describe_used_jars(contents: Mapping[str, bytes], used: Collection[str]) -> 
     jars = _Jars(contents)
     for jar in contents:
         if classes := jars.select_classes(jar, used):
-            risk = ", with whose reflection a submission could read the tests' objects"
-            yield f"the solution uses {abbreviate(classes)} of {jar}{risk if jars.reflects(jar) else ''}"
+            line = f"the solution uses {abbreviate(classes)} of {jar}"
+            if jars.reflects(jar):
+                line += ", with whose reflection a submission could read the tests' objects"
+            yield line
 
 
 class _Jars:
@@ -83,31 +93,42 @@ class _Jars:
 
     def select_classes(self, jar: str, names: Iterable[str]) -> list[str]:
         """Return those of the classes that a jar has."""
-        return sorted(
-            name for name in names if f"{name.replace('.', '/')}{_CLASS}".encode() in self._jars[jar]
-        )
+        return sorted(name for name in names if self._has_class(jar, name))
 
     def reflects(self, jar: str) -> bool:
         """Whether a jar reflects, or one that it uses. An unreadable one may."""
         try:
-            return any(
-                _REFLECTION.search(self._read_code(each)) for each in find_closure([jar], self._list_used)
-            )
+            reachable = find_closure([jar], self._list_used)
+            return any(map(self._reflects_itself, reachable))
         except (InvalidJar, ArchiveError):
             return True
 
+    def _has_class(self, jar: str, name: str) -> bool:
+        path = name.replace(".", "/") + _CLASS
+        return path.encode() in self._jars[jar]  # an archive does not compress the names of its files
+
+    def _reflects_itself(self, jar: str) -> bool:
+        return bool(_REFLECTION.search(self._read_code(jar)))
+
     def _list_used(self, jar: str) -> list[str]:
+        if self._reflects_itself(jar):
+            return []  # no further jar can change the answer
+        return [other for other in self._jars if self._uses(jar, other)]
+
+    def _uses(self, jar: str, other: str) -> bool:
         code = self._read_code(jar)
-        if _REFLECTION.search(code):
-            return []  # that decides it
-        return [other for other in self._jars if any(each in code for each in self._list_prefixes(other))]
+        return any(prefix in code for prefix in self._list_prefixes(other))
 
     def _list_prefixes(self, jar: str) -> set[bytes]:
-        """Return how the names of a jar's classes begin: with up to three parts of their packages."""
-        paths = (each.name for each in list_jar(self._jars[jar]) if each.name.endswith(_CLASS))
-        names = (path.removesuffix(_CLASS).split("/") for path in paths if path != f"module-info{_CLASS}")
-        return {"/".join(parts[:-1][:3] or parts).encode() for parts in names}
+        """Return how the names of a jar's classes begin."""
+        prefixes = set()
+        for member in list_jar(self._jars[jar]):
+            if member.name.endswith(_CLASS) and member.name != f"module-info{_CLASS}":
+                *package, simple_name = member.name.removesuffix(_CLASS).split("/")
+                prefix = "/".join(package[:_PREFIX_DEPTH]) if package else simple_name
+                prefixes.add(prefix.encode())
+        return prefixes
 
     def _unpack(self, jar: str) -> bytes:
         members = list_jar(self._jars[jar])
-        return b"".join(each.read(each.size) for each in members if each.name.endswith(_CLASS))
+        return b"".join(member.read(member.size) for member in members if member.name.endswith(_CLASS))

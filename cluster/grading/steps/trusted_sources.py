@@ -28,9 +28,9 @@ def describe_reflecting_sources(rubric: Rubric) -> Iterator[str]:
         return
     sources = rubric.assignment.select(Role.STUDENT, Role.FALLBACK, Role.PROVIDED, Role.TEST)
     if rubric.policy.is_strict:
-        sources = find_reachable(
-            rubric.assignment.locked, (name.rpartition(".")[2] for name in rubric.policy.trusted)
-        )
+        # A submission can call only the classes under `trusted`, and through them those that they use.
+        simple_names = [name.rpartition(".")[2] for name in rubric.policy.trusted]
+        sources = find_reachable(rubric.assignment.locked, simple_names)
         if paths := _search(sources, _STACK_TRACE):
             yield (
                 f"Strict tests trust {abbreviate(paths)}, which can show a submission its stack trace: "
@@ -45,8 +45,6 @@ def describe_reflecting_sources(rubric: Rubric) -> Iterator[str]:
 
 
 def _search(sources: Iterable[SourceFile], pattern: re.Pattern[str]) -> list[str]:
-    return [
-        each.path
-        for each in sources
-        if pattern.search(mask_code(each.text)) and not declares_tests(each.text)
-    ]
+    """Return the paths of the sources whose code matches, apart from test classes."""
+    matching = [source for source in sources if pattern.search(mask_code(source.text))]
+    return [source.path for source in matching if not declares_tests(source.text)]

@@ -1,0 +1,120 @@
+"""Refuses tests for which the solution defines one and the same output, because it misses their inputs."""
+
+from __future__ import annotations
+
+from collections import defaultdict
+from collections.abc import Sequence
+
+import attrs
+
+from cluster.assessment.model.assignment import Assignment, Case
+from cluster.assessment.model.settings import FILE
+from cluster.assessment.scoring.case_review import decode_output
+from cluster.assessment.scoring.dialogs import suggest_dialogs
+from cluster.assessment.scoring.outputs import shorten
+from cluster.assessment.tasks.rounds import Rounds
+from cluster.errors import ConfigError
+from cluster.formatting import abbreviate
+from cluster.grading.steps.file_settings import (
+    OBSERVED_MAX,
+    find_remedy,
+    find_uncompared_results,
+    format_setting,
+    list_written,
+)
+from cluster.grading.steps.solution_runs import Solution, check_finished, clear_expected
+
+
+@attrs.frozen
+class _Finding:
+    """The reason why some tests can't judge a program, and the advice if no setting is found that helps."""
+
+    problem: str
+    advice: str
+
+
+def check_input_matters(assignment: Assignment, solution: Solution) -> Rounds[None]:
+    """Refuse a solution that has no output, or the same as without any input, such as its usage."""
+    if assignment.checker:
+        return
+    for cases in _group_by_program(assignment):
+        derived = [case for case in cases if case.is_derived]
+        distinct_outputs = {_strip_outputs(case) for case in cases}
+        if not derived or len(distinct_outputs) > 1:
+            continue
+        finding = yield from _explain_constant(assignment, solution, cases, derived)
+        if finding is None:
+            continue
+        remedy = yield from find_remedy(assignment, solution, derived)
+        remedy = remedy or suggest_dialogs(assignment.settings, solution.texts)
+        if remedy:
+            raise ConfigError(f"{finding.problem}. {remedy}")
+        raise ConfigError(f"{finding.problem}: {finding.advice}")
+
+
+def _group_by_program(assignment: Assignment) -> list[list[Case]]:
+    by_main_class: dict[str, list[Case]] = defaultdict(list)
+    for case in assignment.cases:
+        if not case.call and None not in case.expected_outputs:
+            by_main_class[case.main_class].append(case)
+    return list(by_main_class.values())
+
+
+def _strip_outputs(case: Case) -> tuple[bytes, ...]:
+    return tuple((output or b"").strip() for output in case.expected_outputs)
+
+
+def _explain_constant(
+    assignment: Assignment, solution: Solution, cases: Sequence[Case], derived: Sequence[Case]
+) -> Rounds[_Finding | None]:
+    """Return None if equal outputs may be right, as if the answer to each input is `yes`."""
+    names = abbreviate([case.name for case in derived])
+    example = derived[0]
+    outputs = _strip_outputs(example)
+    verb = "writes" if example.output_files else "prints"
+    if not any(outputs):
+        return _Finding(
+            f"the solution {verb} nothing for {names}, so an empty program would pass", "print the results"
+        )
+
+    distinct_inputs = {case.stdin for case in cases}
+    if solution.may_use_files and len(distinct_inputs) > 1:
+        runs = yield from solution.observe(assignment, derived[:OBSERVED_MAX])
+        if any(run.result.written != runs[0].result.written for run in runs):
+            return _Finding(
+                f"the solution {verb} the same for {names}, and no test compares the files that differ",
+                _advise_comparing(list_written(runs)),
+            )
+
+    result_files = yield from find_uncompared_results(assignment, solution, example)
+    if result_files:
+        return _Finding(
+            f"the solution prints the same for {names} if its data files are empty, and no test compares "
+            "the files that differ",
+            _advise_comparing(result_files),
+        )
+
+    ignores_input = yield from _is_same_without_input(assignment, solution, derived)
+    if ignores_input:
+        words = decode_output(b" ".join(outputs)).split()
+        return _Finding(
+            f"the solution {verb} the same for {names} as without any input ({shorten(' '.join(words))})",
+            "add an input that changes its output, or empty the inputs if it reads none",
+        )
+    return None
+
+
+def _advise_comparing(files: Sequence[str]) -> str:
+    return f"write {format_setting(files)} in {FILE}" if files else "print the results"
+
+
+def _is_same_without_input(assignment: Assignment, solution: Solution, cases: Sequence[Case]) -> Rounds[bool]:
+    with_input = next((case for case in cases if case.stdin.strip()), None)
+    if with_input is None:
+        return False
+    without_input = clear_expected(attrs.evolve(with_input, stdin=b""))
+    (control,) = yield from solution.run(assignment, [without_input])
+    check_finished([control])
+    if control.result.verdict != "ok":
+        return False
+    return _strip_outputs(control.complete_case()) == _strip_outputs(with_input)
