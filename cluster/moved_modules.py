@@ -10,7 +10,7 @@ from importlib.machinery import ModuleSpec
 from types import ModuleType
 from typing import Any
 
-_GRADES = ("cluster.assessment.scoring.grades",)
+_GRADES = tuple(f"cluster.assessment.scoring.{name}" for name in ("grades", "scorer", "withholding"))
 _SUBMISSIONS = ("cluster.assessment.model.submission", "cluster.grading.students.submissions")
 
 

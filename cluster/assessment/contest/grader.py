@@ -12,9 +12,10 @@ from cluster.assessment.contest.tasks import Tasks
 from cluster.assessment.files.contents import contents_of
 from cluster.assessment.model.settings import overrides_scoring
 from cluster.assessment.model.submission import Submission
-from cluster.assessment.scoring.grades import Grade, scale_points, score, ungraded
+from cluster.assessment.scoring.grades import Grade, scale_points, ungraded
 from cluster.assessment.scoring.responses import CaseResult, RunResult
 from cluster.assessment.scoring.rubric import Rubric
+from cluster.assessment.scoring.scorer import score
 from cluster.assessment.tasks.rounds import Rounds
 from cluster.errors import JobError
 

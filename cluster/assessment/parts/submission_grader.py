@@ -15,9 +15,10 @@ from cluster.assessment.parts.registry import create_scorers
 from cluster.assessment.parts.rules import code_rules
 from cluster.assessment.parts.visible_run import run_tasks
 from cluster.assessment.scoring.baseline import EMPTY
-from cluster.assessment.scoring.grades import Grade, add_parts, grade_submission, ungraded
+from cluster.assessment.scoring.grades import Grade, add_parts, ungraded
 from cluster.assessment.scoring.own_versions import compiles_better, find_own_versions
 from cluster.assessment.scoring.rubric import Rubric
+from cluster.assessment.scoring.scorer import grade_submission
 from cluster.assessment.tasks.modules import ModuleRequests
 from cluster.assessment.tasks.requests import NoProgram
 from cluster.assessment.tasks.rounds import Rounds, gather

@@ -16,9 +16,9 @@ import attrs
 from cluster.assessment.files.contents import contents_of
 from cluster.assessment.model.submission import Student, Submission
 from cluster.assessment.scoring.baseline import EMPTY, starter_of
-from cluster.assessment.scoring.grades import score
 from cluster.assessment.scoring.responses import Compilation, RunResult
 from cluster.assessment.scoring.rubric import Rubric
+from cluster.assessment.scoring.scorer import score
 from cluster.assessment.tasks.modules import ModuleRequests
 from cluster.assessment.tasks.rounds import Rounds
 from cluster.assessment.tasks.task import Task, select_sources

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import re
+from collections import deque
 from collections.abc import Collection, Iterable, Iterator, Sequence
 
 import attrs
@@ -11,22 +12,15 @@ from cluster.api.points import points_in
 from cluster.api.protection import NOT_ALLOWED, is_covered, list_allowed
 from cluster.assessment.model.assignment import Assignment, Environment, Role, SourceFile
 from cluster.assessment.model.submission import Contents, Student, Submission
-from cluster.assessment.scoring.dialogs import lacks_screen, suggest_dialogs
-from cluster.assessment.scoring.grades import (
-    MISSING_PACKAGE,
-    Grade,
-    find_junit_gap,
-    find_mock_limit,
-    find_preview_gap,
-    list_missing_packages,
-    score,
-    split_messages,
-)
+from cluster.assessment.scoring.dialogs import has_missed_screen, suggest_dialogs
+from cluster.assessment.scoring.grades import Grade, split_messages
+from cluster.assessment.scoring.java_names import collect_words, get_top_level_name
 from cluster.assessment.scoring.missing_packages import describe_missing_packages
 from cluster.assessment.scoring.overloads import check_overloads
 from cluster.assessment.scoring.protection import Policy, describe_allowance, sort_reasons
-from cluster.assessment.scoring.responses import Reason, RunResult
+from cluster.assessment.scoring.responses import Compilation, Reason, RunResult, UnitResult, summarize_reasons
 from cluster.assessment.scoring.rubric import Item, Rubric, build_items, check_patterns
+from cluster.assessment.scoring.scorer import score
 from cluster.assessment.scoring.source_roles import (
     INTERFACE,
     Survey,
@@ -35,11 +29,18 @@ from cluster.assessment.scoring.source_roles import (
     find_test_words,
 )
 from cluster.assessment.scoring.weights import check_weights
-from cluster.assessment.scoring.zeros import USE_CALLS, Cause, diagnose, earns_nothing, find_start_faults
+from cluster.assessment.scoring.withholding import (
+    MISSING_PACKAGE,
+    find_junit_gap,
+    find_mock_limit,
+    find_preview_gap,
+    list_missing_packages,
+)
+from cluster.assessment.scoring.zeros import USE_CALLS, Cause, diagnose, earns_nothing, find_start_fault
 from cluster.errors import ConfigError, DetailedConfigError
 from cluster.formatting import abbreviate, number
 from cluster.source.declarations import read_declarations
-from cluster.source.java_text import find_imports, find_words
+from cluster.source.java_text import find_imports
 from cluster.source.lexer import tokenize
 from cluster.wire.hints import NO_ENTRY_POINT
 from cluster.wire.jobs import UnverifiedKind
@@ -52,6 +53,8 @@ _LINKAGE_ERROR = re.compile("NoClassDefFoundError|UnsupportedClassVersionError")
 _TAG_OPENING = ["@", "Tag", "("]
 _POINTS = re.compile(r"po?i?nts?|pts", re.IGNORECASE)
 _COMPILER_LINES = 12
+_EXCEPTION_CHARACTERS = 200
+"""The start of a trace, which names the exception."""
 
 
 def starter_of(assignment: Assignment) -> Contents | None:
@@ -77,24 +80,33 @@ class Baseline:
 
 def find_missing_packages(assignment: Assignment, baseline: Baseline) -> dict[str, set[str]]:
     """Return the packages that the compiler missed, with the classes that the tests import from them."""
-    test_words = find_test_words(assignment)
     others = [source for source in assignment.sources if source.role is not Role.TEST]
-    used = [*assignment.select(Role.TEST), *find_reachable(others, test_words)]
+    used = [*assignment.select(Role.TEST), *find_reachable(others, find_test_words(assignment))]
     imports = {name for source in used for name in find_imports(source.text)}
-    results = baseline.reference
-    text = "\n".join(
-        f"{each.compilation.text if each.compilation else ''}\n{each.message}" for each in results
-    )
-    missing = {
-        package: {
-            name[len(package) + 1 :].partition(".")[0] for name in imports if name.startswith(f"{package}.")
-        }
-        for package in list_missing_packages(text)
-    }
-    # A qualified name needs no import. It counts if a test reaches it, not if it is only in a `main` method.
-    failures = "\n".join(test.message for each in results for test in each.unit_tests)
-    reached = {package for package in MISSING_PACKAGE.findall(failures) if "." in package}
-    return {package: classes for package, classes in missing.items() if classes or package in reached}
+    messages = []
+    reached: set[str] = set()
+    for result in baseline.reference:
+        messages.append(result.message)
+        if result.compilation:
+            messages.append(result.compilation.text)
+        for test in result.unit_tests:
+            reached.update(MISSING_PACKAGE.findall(test.message))
+    missing = {}
+    for package in list_missing_packages("\n".join(messages)):
+        classes = _select_imported_classes(package, imports)
+        # A qualified name needs no import. It counts if a test reaches it, not if it is only in `main`.
+        if classes or (package in reached and "." in package):
+            missing[package] = classes
+    return missing
+
+
+def _select_imported_classes(package: str, imports: Iterable[str]) -> set[str]:
+    classes = set()
+    for name in imports:
+        if name.startswith(f"{package}."):
+            class_name, _dot, _member = name.removeprefix(f"{package}.").partition(".")
+            classes.add(class_name)
+    return classes
 
 
 def check_environment(assignment: Assignment, environment: Environment, baseline: Baseline) -> None:
@@ -131,7 +143,9 @@ def check_libraries(
     # Without submissions there is no evidence, and release 0.4.0 published such exercises.
     if not assignment.solution and not survey.names and _may_be_students(unknown, assignment, environment):
         return [problem]
-    raise ConfigError(problem, *filter(None, [environment.unresolved or environment.resolution_error]))
+    if cause := environment.unresolved or environment.resolution_error:
+        raise ConfigError(problem, cause)
+    raise ConfigError(problem)
 
 
 def _may_be_students(packages: Sequence[str], assignment: Assignment, environment: Environment) -> bool:
@@ -152,48 +166,83 @@ def build_rubric(assignment: Assignment, baseline: Baseline, policy: Policy) -> 
             teacher's code earns points.
     """
     units = baseline.reference[0] if assignment.tests else None
-    _check_lombok(assignment)
-    if assignment.solution:
-        if units and any(each.kind == UnverifiedKind.TEST_CLASS for each in units.unverified or ()):
-            _check_reasons(policy, units)  # the compiler only says that it cannot find the test class
-        _check_solution_starts(assignment, baseline)
-        _check_solution_compiles(baseline.reference)
-        if units and (limit := find_mock_limit(assignment, units)):
-            raise ConfigError(limit)
-    reasons = []
-    if units:
-        reasons = (
-            _check_reasons(policy, units) if assignment.solution else _check_starter_reasons(policy, units)
-        )
     has_solution = bool(assignment.solution)
+    _check_lombok(assignment)
+    api_warnings = []
+    if has_solution:
+        api_warnings = _check_solution_runs(assignment, baseline, policy, units)
+    elif units:
+        api_warnings = _check_starter_reasons(policy, units)
+
     items = build_items(assignment, units, is_solution=has_solution)
     if not items and (assignment.tests or not assignment.faulty):
         raise ConfigError(f"{assignment.title}: JUnit finds no test in {abbreviate([*assignment.tests])}")
-    disabled = _check_disabled(items) if items else []
-    supplied = assignment.select(Role.PROVIDED, Role.FALLBACK)
-    used = find_reachable(supplied, find_test_words(assignment)) if assignment.tests else supplied
-    unused = {source.name for source in supplied if source not in used}
-    rubric = Rubric(assignment, items, frozenset(unused), policy=policy, is_from_solution=has_solution)
-    warnings = [*assignment.warnings, *_check_tags(assignment), *check_patterns(assignment.settings, items)]
-    warnings += [*check_weights(rubric), *check_overloads(items), *disabled, *reasons]
+    disabled_warnings = _check_disabled(items) if items else []
+    unused = _find_unused_sources(assignment)
+    rubric = Rubric(assignment, items, private_files=unused, policy=policy, is_from_solution=has_solution)
+
+    warnings = [
+        *assignment.warnings,
+        *_check_tags(assignment),
+        *check_patterns(assignment.settings, items),
+        *check_weights(rubric),
+        *check_overloads(items),
+        *disabled_warnings,
+        *api_warnings,
+    ]
     if policy.is_protected and not (assignment.tests or assignment.faulty or policy.is_strict):
         warnings.append("assignment.yml: `protected` has no effect, because there are no unit tests")
     if units and units.compilation:
-        warnings += units.compilation.ignored_tests
-        messages = split_messages(units.compilation.text)
-        if broken := sorted({file for file, text in messages if file in unused and ": error:" in text}):
-            warnings.append(f"no test uses {abbreviate(broken)}, which the compiler rejects: see `leave_out`")
-    if assignment.solution:
+        warnings += _check_compilation(units.compilation, unused)
+    if has_solution:
         solution = _score(rubric, baseline.reference)
-        warnings += _check_solution(solution)
+        warnings += _check_solution_points(solution)
         if earns_nothing(solution):
             diagnosis = diagnose(solution, baseline.solution)
             rubric = attrs.evolve(rubric, solution_failure=diagnosis.describe())
-        elif any(lacks_screen(run.message) for result in baseline.reference for run in result.runs):
-            warnings += filter(None, [suggest_dialogs(assignment.settings, baseline.solution)])
+        else:
+            warnings += _check_dialogs(assignment, baseline)
     if baseline.empty:
         warnings += _check_empty(rubric, _score(rubric, baseline.empty))
     return attrs.evolve(rubric, warnings=tuple(warnings))
+
+
+def _check_solution_runs(
+    assignment: Assignment, baseline: Baseline, policy: Policy, units: RunResult | None
+) -> list[str]:
+    """Refuse a solution with which the tests cannot run, and return warnings about the APIs that it uses."""
+    if units and any(reason.kind == UnverifiedKind.TEST_CLASS for reason in units.unverified or ()):
+        _check_reasons(policy, units)  # the compiler only says that it cannot find the test class
+    _check_solution_starts(assignment, baseline)
+    _check_solution_compiles(baseline.reference)
+    if units is None:
+        return []
+    if limit := find_mock_limit(assignment, units):
+        raise ConfigError(limit)
+    return _check_reasons(policy, units)
+
+
+def _find_unused_sources(assignment: Assignment) -> frozenset[str]:
+    """Return the supplied sources that no test reaches. Without unit tests, a program may use any."""
+    if not assignment.tests:
+        return frozenset()
+    supplied = assignment.select(Role.PROVIDED, Role.FALLBACK)
+    used = find_reachable(supplied, find_test_words(assignment))
+    return frozenset(source.name for source in supplied if source not in used)
+
+
+def _check_compilation(compilation: Compilation, unused: Collection[str]) -> Iterator[str]:
+    yield from compilation.ignored_tests
+    broken = {file for file, message in split_messages(compilation.text) if ": error:" in message}
+    if names := sorted(broken.intersection(unused)):
+        yield f"no test uses {abbreviate(names)}, which the compiler rejects: see `leave_out`"
+
+
+def _check_dialogs(assignment: Assignment, baseline: Baseline) -> Iterator[str]:
+    if not any(map(has_missed_screen, baseline.reference)):
+        return
+    if remedy := suggest_dialogs(assignment.settings, baseline.solution):
+        yield remedy
 
 
 def check_starter(rubric: Rubric, results: Sequence[RunResult]) -> Iterator[str]:
@@ -219,10 +268,6 @@ def _score(rubric: Rubric, results: Sequence[RunResult]) -> Grade:
     return score(rubric, Submission(Student(""), ()), results, ())
 
 
-def _top_level(test_class: str) -> str:
-    return test_class.rpartition(".")[2].partition("$")[0]
-
-
 def list_forbidden(policy: Policy, solution: RunResult) -> list[Reason]:
     """Return the solution's reasons that no setting allows."""
     return [reason for reason in policy.select_reasons(solution) if not reason.allowed]
@@ -240,7 +285,7 @@ def _check_reasons(policy: Policy, solution: RunResult) -> list[str]:
     if not reasons:
         return []
     remedy = describe_allowance(policy, reasons)
-    uses = abbreviate([f"{reason.api} ({reason.file}:{reason.line})" for reason in reasons])
+    uses = summarize_reasons(reasons)
     if is_unreached(reasons, solution):
         return [f"protected tests forbid what the solution uses where no test reaches it: {uses}"]
     if policy.is_protected:
@@ -261,7 +306,7 @@ def _check_starter_reasons(policy: Policy, starter: RunResult) -> list[str]:
     ]
     if not reasons:
         return []
-    uses = abbreviate([f"{reason.api} ({reason.file}:{reason.line})" for reason in reasons])
+    uses = summarize_reasons(reasons)
     remedy = describe_allowance(policy, reasons)
     return [
         f"once a student changes its file, a test fails if it reaches {uses} of the starter code; {remedy}"
@@ -289,11 +334,13 @@ def _check_lombok(assignment: Assignment) -> None:
 
 
 def _check_solution_starts(assignment: Assignment, baseline: Baseline) -> None:
-    for result in (each for each in baseline.reference if each.verdict == "compile_error"):
+    for result in baseline.reference:
+        if result.verdict != "compile_error":
+            continue
         codes = {hint.code for hint in result.hints}
-        remedies = [remedy for _cause, remedy in find_start_faults(assignment, codes, baseline.solution)]
-        if remedies or NO_ENTRY_POINT in codes:
-            remedy = remedies[0] if remedies else USE_CALLS
+        fault = find_start_fault(assignment, codes, baseline.solution)
+        if fault or NO_ENTRY_POINT in codes:
+            remedy = fault.remedy if fault else USE_CALLS
             raise ConfigError(
                 f"the solution does not start, so nothing is graded: {result.message}. {remedy}"
             )
@@ -301,30 +348,38 @@ def _check_solution_starts(assignment: Assignment, baseline: Baseline) -> None:
 
 def _check_solution_compiles(results: Sequence[RunResult]) -> None:
     for result in results:
-        text = result.compilation.text if result.compilation else ""
-        failures = [
-            test.message
-            for test in result.unit_tests
-            if test.verdict == "compile_error" or _LINKAGE_ERROR.search(f"{test.message} {test.trace[:200]}")
-        ]
-        if failures or result.verdict == "compile_error":
-            lines = text.splitlines()[:_COMPILER_LINES] or failures[:1] or [result.message]
-            lines += filter(None, [result.hint, result.library_hint])
-            raise DetailedConfigError(
-                "the tests do not compile or link with the solution, so nothing is graded:", *lines
-            )
-
-
-def _check_solution(solution: Grade) -> Iterator[str]:
-    if solution.points != solution.points_max:
-        failed = ", ".join(test.name for test in solution.tests if test.is_failure) or solution.trouble
-        earned = (
-            "no" if solution.points is None else f"{number(solution.points)} of {number(solution.points_max)}"
+        failures = [test for test in result.unit_tests if _fails_to_build(test)]
+        if not failures and result.verdict != "compile_error":
+            continue
+        if result.compilation and result.compilation.text:
+            lines = result.compilation.text.splitlines()[:_COMPILER_LINES]
+        elif failures:
+            lines = [failures[0].message]
+        else:
+            lines = [result.message]
+        lines += [hint for hint in (result.hint, result.library_hint) if hint]
+        raise DetailedConfigError(
+            "the tests do not compile or link with the solution, so nothing is graded:", *lines
         )
-        yield f"The solution has {earned} points: {failed}"
+
+
+def _fails_to_build(test: UnitResult) -> bool:
+    exception = f"{test.message} {test.trace[:_EXCEPTION_CHARACTERS]}"
+    return test.verdict == "compile_error" or _LINKAGE_ERROR.search(exception) is not None
+
+
+def _check_solution_points(solution: Grade) -> Iterator[str]:
+    if solution.points == solution.points_max:
+        return
+    failed = ", ".join(test.name for test in solution.tests if test.is_failure)
+    earned = "no"
+    if solution.points is not None:
+        earned = f"{number(solution.points)} of {number(solution.points_max)}"
+    yield f"The solution has {earned} points: {failed or solution.trouble}"
 
 
 def _check_empty(rubric: Rubric, empty: Grade) -> Iterator[str]:
+    """Warn of tests that need no submission; refuse them if a solution may be among the supplied sources."""
     assignment = rubric.assignment
     passed = [
         item for item, test in zip(rubric.items, empty.tests, strict=True) if test.share and item.points
@@ -334,9 +389,9 @@ def _check_empty(rubric: Rubric, empty: Grade) -> Iterator[str]:
     names = abbreviate([item.key for item in passed])
     suspects = find_suspects(assignment)
     if all(item.unit for item in passed):
-        classes = {_top_level(item.unit.test_class) for item in passed if item.unit}
+        classes = {get_top_level_name(item.unit.test_class) for item in passed if item.unit}
         tests = (source for source in assignment.select(Role.TEST) if source.types & classes)
-        suspects = find_reachable(suspects, {word for source in tests for word in find_words(source.text)})
+        suspects = find_reachable(suspects, collect_words(source.text for source in tests))
     if suspects:
         raise ConfigError(
             f"an empty submission passes {names}, so the assignment's own code would earn points",
@@ -361,7 +416,9 @@ def _check_tags(assignment: Assignment) -> Iterator[str]:
 
 def _find_tags(source: str) -> Iterator[tuple[int, str]]:
     """Yield the line and the value of each `@Tag` in the code of a source."""
-    tokens = tokenize(source)
-    for at, token in enumerate(tokens):
-        if token.text.startswith('"') and [each.text for each in tokens[max(at - 3, 0) : at]] == _TAG_OPENING:
-            yield source.count("\n", 0, token.start) + 1, token.text.strip('"')
+    preceding: deque[str] = deque(maxlen=len(_TAG_OPENING))
+    for token in tokenize(source):
+        if token.text.startswith('"') and list(preceding) == _TAG_OPENING:
+            line = source.count("\n", 0, token.start) + 1
+            yield line, token.text.strip('"')
+        preceding.append(token.text)

@@ -51,9 +51,10 @@ class Outcome:
 
     def find_opaque_class(self) -> str | None:
         """Return the class of an object in the value that cannot be compared."""
-        return next(
-            (each["opaque"] for each in _TOKEN.finditer(self.line) if each["opaque"] is not None), None
-        )
+        for token in _TOKEN.finditer(self.line):
+            if token["opaque"] is not None:
+                return token["opaque"]
+        return None
 
 
 def compare_endings(expected: Outcome, found: Outcome, compare: CompareSettings) -> str:
@@ -62,9 +63,9 @@ def compare_endings(expected: Outcome, found: Outcome, compare: CompareSettings)
     found_verb, _space, found_value = found.line.partition(" ")
     if verb == found_verb == "returns":
         return _compare_values(value, found_value, compare)
-    if verb == "throws":
-        value = value.partition(" ")[0]
-    if verb == found_verb and value == found_value.partition(" ")[0]:
+    if verb == "throws":  # students word their own messages
+        value = _strip_message(value)
+    if verb == found_verb and value == _strip_message(found_value):
         return ""
     endings = {
         "": "it ended the program",
@@ -72,6 +73,11 @@ def compare_endings(expected: Outcome, found: Outcome, compare: CompareSettings)
         "throws": f"it threw {shorten(found_value)}",
     }
     return f"expected {shorten(value) or 'no exception'}, but {endings[found_verb]}"
+
+
+def _strip_message(exception: str) -> str:
+    class_name, _space, _message = exception.partition(" ")
+    return class_name
 
 
 def _compare_values(expected: str, found: str, compare: CompareSettings) -> str:
@@ -85,23 +91,31 @@ def _compare_values(expected: str, found: str, compare: CompareSettings) -> str:
 def _is_same_token(expected: re.Match[str], found: re.Match[str], compare: CompareSettings) -> bool:
     if expected[0] == found[0]:
         return True
-    if not (expected["number"] and found["number"] and (expected["fraction"] or found["fraction"])):
+    if not expected["number"] or not found["number"]:
         return False
-    wanted, number = (float(each[0].removesuffix("f")) for each in (expected, found))
-    if not expected["fraction"]:
+    if not expected["fraction"] and not found["fraction"]:  # `float` would round long integers
+        return False
+    wanted = float(expected["number"].removesuffix("f"))
+    number = float(found["number"].removesuffix("f"))
+    if not expected["fraction"]:  # an expected integer has no rounding error to allow for
         return wanted == number
     if compare.relative or compare.absolute:
         return is_near(wanted, number, compare.relative, compare.absolute)
     return is_near(wanted, number, FLOAT_RELATIVE if expected["float"] else RELATIVE, ABSOLUTE)
 
 
-def _count_common(one: str, other: str) -> int:
-    return next((at for at, pair in enumerate(zip(one, other, strict=False)) if pair[0] != pair[1]), 0)
+def _count_common(expected: str, found: str) -> int:
+    """Return the offset of the first different character; 0 if one text is the start of the other."""
+    for offset in range(min(len(expected), len(found))):
+        if expected[offset] != found[offset]:
+            return offset
+    return 0
 
 
 def _excerpt(value: str, token: re.Match[str] | None, offset: int) -> str:
     """Return a value from shortly before a place in one of its tokens, or before its end."""
-    start = (token.start() + offset if token else len(value)) - _BEFORE_DIFFERENCE
+    difference = token.start() + offset if token else len(value)
+    start = difference - _BEFORE_DIFFERENCE
     if start <= 0 or shorten(value) == value:
         return shorten(value) or "no value"
     return f"...{shorten(value[start:])}"

@@ -10,6 +10,9 @@ LINES_MAX = 20
 CHARACTERS_MAX = 1000
 """The start of a longer text is shown."""
 
+_BYTES_MAX = 4 * CHARACTERS_MAX
+"""A character has up to four bytes in UTF-8."""
+
 
 def describe_input(case: Case) -> str:
     """Return the call, or the class, arguments and input with which a program starts."""
@@ -27,9 +30,11 @@ def describe_input(case: Case) -> str:
 
 def label_text(label: str, content: bytes) -> list[str]:
     """Return a label with the start of a text: beside it if that has one line, or else below."""
-    start = content[: 4 * CHARACTERS_MAX].decode(errors="replace").replace("\r\n", "\n").removesuffix("\n")
+    start = content[:_BYTES_MAX].decode(errors="replace")
+    start = start.replace("\r\n", "\n").removesuffix("\n")
     lines = start[:CHARACTERS_MAX].split("\n")[:LINES_MAX]
-    if len("\n".join(lines)) < len(start) or len(content) > 4 * CHARACTERS_MAX:
+    is_shortened = "\n".join(lines) != start or len(content) > _BYTES_MAX
+    if is_shortened:
         lines.append(f"... ({len(content)} bytes in all)")
     if len(lines) == 1:
         return [f"{label}: {lines[0] or '(an empty line)'}"]

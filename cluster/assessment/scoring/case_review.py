@@ -40,11 +40,10 @@ class CaseReview:
         return compare_files(case.output_files, run.written, run.files_omitted, self._compare)
 
     def _judge_output(self, case: Case, run: CaseResult) -> CaseResult:
-        if (
-            run.verdict != "wrong_answer"
-            or not case.needs_review
-            or (run.stdout_truncated and not case.contains)
-        ):
+        """Accept an output that only the worker's stricter comparison rejects."""
+        if run.verdict != "wrong_answer" or not case.needs_review:
+            return run
+        if run.stdout_truncated and not case.contains:  # the missing rest may be wrong
             return run
         if message := self.find_difference(case, decode_output(run.output)):
             return replace(run, message=message)
@@ -62,7 +61,7 @@ class CaseReview:
         if not wanted.printed.strip():  # so lines for debugging cost no points
             return ""
         difference = self._compare_text(case, wanted.printed, case.prompts, found.printed)
-        return difference and f"its output: {difference}"
+        return f"its output: {difference}" if difference else ""
 
     def _compare_text(
         self, case: Case, expected: str, prompts: Sequence[tuple[int, int]], output: str

@@ -14,8 +14,10 @@ def describe_data_size(assignment: Assignment, refusal: str) -> list[str]:
     sizes: Counter[str] = Counter()
     for file in assignment.data:
         folder, slash, name = file.paths[-1].rpartition("/")
-        sizes[file.module + (folder + slash or name)] += len(file.content)
-    if not sizes or not ("bytes" in refusal or "too large" in refusal):
+        place = f"{folder}/" if slash else name
+        sizes[file.module + place] += len(file.content)
+    is_about_size = "bytes" in refusal or "too large" in refusal
+    if not sizes or not is_about_size:
         return []
     largest = ", ".join(f"{place} ({size / MIB:.1f} MiB)" for place, size in sizes.most_common(3))
     remedy = "grade the assignment in parts, each with some tests and only their data"

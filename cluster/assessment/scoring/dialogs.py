@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterable
 
 from cluster.assessment.model.settings import FILE, Settings
+from cluster.assessment.scoring.responses import RunResult
 from cluster.source.declarations import find_identifiers
 
 _EXCEPTION = "HeadlessException"
@@ -12,7 +13,13 @@ _EXCEPTION = "HeadlessException"
 
 def lacks_screen(exception: str) -> bool:
     """Whether the first line of an exception is that of a dialog or a window in a headless JVM."""
-    return exception.partition(":")[0].strip().removeprefix("java.awt.") == _EXCEPTION
+    class_name, _colon, _message = exception.partition(":")
+    return class_name.strip().removeprefix("java.awt.") == _EXCEPTION
+
+
+def has_missed_screen(result: RunResult) -> bool:
+    """Whether one of a job's input/output tests ended with such an exception."""
+    return any(lacks_screen(run.message) for run in result.runs)
 
 
 def suggest_dialogs(settings: Settings, sources: Iterable[str]) -> str:

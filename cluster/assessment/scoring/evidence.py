@@ -65,6 +65,9 @@ class Evidence:
             yield grade
 
     def _list_unproven(self, grade: Grade) -> list[str]:
-        if not self._unresolved or grade.submission.is_reference or grade.points in {None, grade.points_max}:
+        """Return the tests that cost a student points, and that no program has passed yet."""
+        if not self._unresolved or grade.submission.is_reference:
+            return []
+        if grade.points is None or grade.points == grade.points_max:
             return []
         return [test.key for test in grade.tests if test.is_failure and test.key not in self._passed]

@@ -12,7 +12,7 @@ from cluster.assessment.scoring.rubric import Rubric
 from cluster.source.junit_source import Outline
 from cluster.source.lexer import blank_comments
 
-_HEADER = re.compile(r"([^:\s]+\.java):(\d{1,9}): ")
+_HEADER = re.compile(r"(?P<file>[^:\s]+\.java):(?P<line>\d{1,9}): ")
 """The start of a message. Its next line is the excerpt; the caret after that may have been cut off."""
 
 
@@ -21,20 +21,29 @@ def hide_excerpts(messages: str, rubric: Rubric) -> str:
     tests = {source.name for source in rubric.assignment.select(Role.TEST, Role.PROVIDED)}
     if not rubric.has_hidden_units or not any(name in messages for name in tests):
         return messages
-    shown = _list_visible_lines(rubric)
-    lines = messages.split("\n")
-    headers = {at: found for at, found in enumerate(map(_HEADER.match, lines)) if found}
-    places = {at: (found[1], int(found[2])) for at, found in headers.items() if found[1] in tests}
-    hidden = {at + 1 for at, place in places.items() if place not in shown} - headers.keys()
-    carets = {at for at, line in enumerate(lines) if at - 1 in hidden and line.strip() == "^"}
-    return "\n".join(line for at, line in enumerate(lines) if at not in hidden and at not in carets)
+    visible_lines = _list_visible_lines(rubric)
+    kept = []
+    follows_secret_header = False
+    follows_excerpt = False
+    for line in messages.split("\n"):
+        header = _HEADER.match(line)
+        is_excerpt = follows_secret_header and header is None
+        is_caret = follows_excerpt and line.strip() == "^"
+        if not is_excerpt and not is_caret:
+            kept.append(line)
+        follows_excerpt = is_excerpt
+        follows_secret_header = False
+        if header and header["file"] in tests:
+            follows_secret_header = (header["file"], int(header["line"])) not in visible_lines
+    return "\n".join(kept)
 
 
 def _list_visible_lines(rubric: Rubric) -> set[tuple[str, int]]:
+    """Return the file and the number of each line of the visible test methods."""
     texts = {name: blank_comments(text) for name, text in rubric.assignment.tests.items()}
     outline = Outline(texts.values())
     visible = (item.unit for item in rubric.items if item.unit and not item.hidden)
-    methods = {method for unit in visible for method in outline.find_methods(*unit[:3])}
+    methods = {method for unit in visible for method in outline.find_methods(*unit.overload_key)}
     lines = set()
     for (name, text), members in zip(texts.items(), outline.members, strict=True):
         for method in methods.intersection(members):

@@ -28,6 +28,11 @@ def get_package(name: str) -> str:
     return name.rpartition(".")[0]
 
 
+def list_test_names(name: str) -> list[str]:
+    """Return the usual names of the class that tests a class."""
+    return [f"{name}Test", f"{name}Tests", f"Test{name}"]
+
+
 def collect_words(texts: Iterable[str]) -> set[str]:
     """Return the words of all these sources."""
     return {word for text in texts for word in find_words(text)}

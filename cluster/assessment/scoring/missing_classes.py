@@ -8,11 +8,11 @@ from cluster.assessment.model.assignment import Role
 from cluster.assessment.scoring.grades import Grade, Test, split_messages
 
 _UNKNOWN_CLASS = re.compile(
-    r"cannot find symbol.*?symbol: +(?:class|variable(?= \S*[a-z])) ([A-Z][\w$]*)"
-    r"(?:,?\s+location: (?:(?:class|interface) ([\w$.]+)|package)|\s*\Z)",
+    r"cannot find symbol.*?symbol: +(?:class|variable(?= \S*[a-z])) (?P<name>[A-Z][\w$]*)"
+    r"(?:,?\s+location: (?:(?:class|interface) (?P<location>[\w$.]+)|package)|\s*\Z)",
     re.DOTALL,
 )
-_UNKNOWN_OWNER = re.compile(r": package (?:[a-z_][\w$]*\.)*([A-Z][\w$]*)[\w$.]* does not exist")
+_UNKNOWN_OWNER = re.compile(r": package (?:[a-z_][\w$]*\.)*(?P<name>[A-Z][\w$]*)[\w$.]* does not exist")
 """javac takes an unknown class for a package in `Bank.accounts.size()` and `Bank.Account`."""
 
 
@@ -32,16 +32,23 @@ class MissingClasses:
         messages = [(file, text) for file, text in split_messages(grade.compiler) if ".java:" in text]
         # A class in a file with a syntax error is unknown to javac, but it is not missing.
         is_broken = any(file not in files and ": error:" in text for file, text in messages)
-        found = [(text, "" if is_broken else self._find_name(text)) for _file, text in messages]
-        self.names = list(dict.fromkeys(name for _text, name in found if name))
-        others = "".join(text for text, name in found if not name)
-        self.other_messages = others if self.names else grade.compiler
+        names = []
+        others = []
+        for _file, text in messages:
+            if not is_broken and (name := self._find_name(text)):
+                names.append(name)
+            else:
+                others.append(text)
+        self.names = list(dict.fromkeys(names))
+        self.other_messages = "".join(others) if names else grade.compiler
 
     def describe(self) -> str:
         """Return a sentence for the student; empty if no class is missing."""
         if len(self.names) > 1:
             return f"The classes {', '.join(self.names)} are missing: check their names and packages"
-        return "".join(f"The class {name} is missing: check its name and package" for name in self.names)
+        if self.names:
+            return f"The class {self.names[0]} is missing: check its name and package"
+        return ""
 
     def explains(self, test: Test) -> bool:
         """Whether a test failed because one of them is missing."""
@@ -50,8 +57,9 @@ class MissingClasses:
     def _find_name(self, message: str) -> str:
         """Return the unknown class of a message, unless it is a member of a class of the submission."""
         if owner := _UNKNOWN_OWNER.search(message):
-            return owner[1]
+            return owner["name"]
         found = _UNKNOWN_CLASS.search(message)
-        if found is None or (found[2] and self._types.isdisjoint(found[2].split("."))):
+        if found is None:
             return ""
-        return found[1]
+        is_in_submission = found["location"] and self._types.isdisjoint(found["location"].split("."))
+        return "" if is_in_submission else found["name"]

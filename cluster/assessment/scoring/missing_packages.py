@@ -34,18 +34,24 @@ def describe_missing_packages(
             "`solution`"
         )
     dependent = _find_dependent(assignment, importing)
-    solved = {
-        name for text in solution if not _is_given(assignment, text) for name in find_declared_types(text)
-    }
-    is_separate = all(solved.isdisjoint(find_identifiers(source.text)) for source in dependent)
-    has_other_tests = assignment.cases or not set(assignment.select(Role.TEST)) <= set(dependent)
-    if not (dependent and is_separate and has_other_tests):
+    if not dependent or not _can_leave_out(assignment, dependent, solution):
         return f"{problem}: {_ADD_LIBRARY}"
     paths = ", ".join(_shorten_paths(assignment, dependent))
     return (
         f"{problem}. The solution does not cover that part: write `leave_out: [{paths}]` in assignment.yml. "
         f"To grade it too, {_ADD_LIBRARY}"
     )
+
+
+def _can_leave_out(assignment: Assignment, sources: Sequence[SourceFile], solution: Collection[str]) -> bool:
+    """Whether these sources use no class of the solution, and some test remains without them."""
+    solved: set[str] = set()
+    for text in solution:
+        if not _is_given(assignment, text):
+            solved.update(find_declared_types(text))
+    is_separate = all(solved.isdisjoint(find_identifiers(source.text)) for source in sources)
+    other_tests = set(assignment.select(Role.TEST)).difference(sources)
+    return is_separate and bool(other_tests or assignment.cases)
 
 
 def _is_given(assignment: Assignment, text: str) -> bool:
@@ -56,12 +62,12 @@ def _is_given(assignment: Assignment, text: str) -> bool:
 def _find_dependent(assignment: Assignment, importing: Sequence[SourceFile]) -> list[SourceFile]:
     """Return the sources that do not compile without these."""
     broken = set(importing)
-    return [
-        source
-        for source in assignment.sources
-        if source in broken
-        or not broken.isdisjoint(find_reachable(assignment.sources, set(find_identifiers(source.text))))
-    ]
+    dependent = []
+    for source in assignment.sources:
+        used = find_reachable(assignment.sources, find_identifiers(source.text))
+        if source in broken or not broken.isdisjoint(used):
+            dependent.append(source)
+    return dependent
 
 
 def _shorten_paths(assignment: Assignment, sources: Sequence[SourceFile]) -> list[str]:

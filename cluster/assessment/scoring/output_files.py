@@ -17,9 +17,13 @@ _SPARE_BYTES = 64 * 1024
 
 def can_share_job(tests: Sequence[Sequence[OutputFile]]) -> bool:
     """Whether one job can return the files of these tests. Its runs get equal shares of the limits."""
-    largest = max(sum(len(file.expected or b"") for file in files) for files in tests)
-    has_room = len(tests) * (2 * largest + _SPARE_BYTES) <= BYTES_MAX
-    return has_room and len(tests) * max(map(len, tests)) <= REQUEST_FILES_MAX
+    bytes_per_run = 2 * max(map(_count_expected_bytes, tests)) + _SPARE_BYTES
+    files_per_run = max(map(len, tests))
+    return len(tests) * bytes_per_run <= BYTES_MAX and len(tests) * files_per_run <= REQUEST_FILES_MAX
+
+
+def _count_expected_bytes(files: Sequence[OutputFile]) -> int:
+    return sum(len(file.expected or b"") for file in files)
 
 
 def compare_files(
@@ -30,20 +34,24 @@ def compare_files(
 ) -> str:
     """Return the first difference, with the name of its file; empty if there is none."""
     for file in expected:
-        if file.path not in written:
-            problem = _describe_missing(file, omitted)
-        elif file.expected is None:
-            problem = ""
-        elif found := compare_content(file.expected, written[file.path], compare):
-            is_empty = not written[file.path]
-            problem = (
-                f"{file.path} is empty: is it closed at the end?" if is_empty else f"{file.path}: {found}"
-            )
+        if file.path in written:
+            problem = _compare_file(file, written[file.path], compare)
         else:
-            problem = ""
+            problem = _describe_missing(file, omitted)
         if problem:
             return problem
     return ""
+
+
+def _compare_file(file: OutputFile, written: bytes, compare: CompareSettings) -> str:
+    if file.expected is None:
+        return ""
+    problem = compare_content(file.expected, written, compare)
+    if not problem:
+        return ""
+    if not written:
+        return f"{file.path} is empty: is it closed at the end?"
+    return f"{file.path}: {problem}"
 
 
 def compare_content(expected: bytes, written: bytes, compare: CompareSettings) -> str:
@@ -51,14 +59,16 @@ def compare_content(expected: bytes, written: bytes, compare: CompareSettings) -
     if b"\0" in expected:
         return "" if expected == written else f"byte {_count_common(expected, written) + 1} differs"
     if compare.mode == "contains" and expected.strip():
-        return compare_contained(*(each.decode("utf-8-sig", "replace") for each in (expected, written)))
+        expected_text = expected.decode("utf-8-sig", "replace")
+        written_text = written.decode("utf-8-sig", "replace")
+        return compare_contained(expected_text, written_text)
     if compare.mode == "tokens" or compare.relative or compare.absolute:
         return difference(expected, written, Comparison.TOKENS, compare.relative, compare.absolute)
     return difference(expected, written, Comparison.EXACT if compare.mode == "exact" else Comparison.LINES)
 
 
 def _describe_missing(file: OutputFile, omitted: Sequence[OmittedFile]) -> str:
-    omission = next((each for each in omitted if each.name == file.path), None)
+    omission = next((entry for entry in omitted if entry.name == file.path), None)
     if omission and omission.reason is OmissionReason.TOO_LARGE:
         return f"{file.path} is much longer than expected"
     if omission:
@@ -66,6 +76,9 @@ def _describe_missing(file: OutputFile, omitted: Sequence[OmittedFile]) -> str:
     return "" if file.may_be_missing else f"the program did not write the file {file.path}"
 
 
-def _count_common(one: bytes, other: bytes) -> int:
-    differing = (at for at, pair in enumerate(zip(one, other, strict=False)) if pair[0] != pair[1])
-    return next(differing, min(len(one), len(other)))
+def _count_common(expected: bytes, written: bytes) -> int:
+    length = min(len(expected), len(written))
+    for offset in range(length):
+        if expected[offset] != written[offset]:
+            return offset
+    return length

@@ -54,6 +54,14 @@ class _Part:
     is_inline: bool
 
 
+@attrs.frozen
+class _PromptEnd:
+    """A place at which a submission's prompt may end; `is_free` if it stands for no expected prompt."""
+
+    position: int
+    is_free: bool
+
+
 def shorten(text: str) -> str:
     """Return the start of a text for a message."""
     return text if len(text) <= _SHOWN_MAX else f"{text[:_SHOWN_MAX]}..."
@@ -61,12 +69,15 @@ def shorten(text: str) -> str:
 
 def describe_mismatch(expected: str | None, found: str | None) -> str:
     """Return two different lines or words in a sentence. None stands for the end of an output."""
-    texts = [
-        "nothing more" if each is None else shorten(each) or "an empty line" for each in (expected, found)
-    ]
-    if expected and found and expected.split() == found.split():
-        texts = [f'"{each}"' for each in texts]
-    return f"expected {texts[0]}, got {texts[1]}"
+    if expected and found and expected.split() == found.split():  # quotes show the white space
+        return f'expected "{shorten(expected)}", got "{shorten(found)}"'
+    return f"expected {_describe_text(expected)}, got {_describe_text(found)}"
+
+
+def _describe_text(text: str | None) -> str:
+    if text is None:
+        return "nothing more"
+    return shorten(text) or "an empty line"
 
 
 def is_same_word(expected: str, found: str, compare: CompareSettings) -> bool:
@@ -94,7 +105,7 @@ def compare_contained(expected: str, output: str) -> str:
         position = text.find(units, position)
         if position < 0:
             return f"expected output that contains {shorten(line.strip())}"
-        position += len(units) - 1
+        position += len(units) - 1  # the last space also begins the next unit
     return ""
 
 
@@ -124,8 +135,8 @@ class PromptComparison:
     def __init__(self, compare: CompareSettings, literals: Collection[str] = ()) -> None:
         self._compare = compare
         self._by_words = compare.mode == "tokens" or bool(compare.relative or compare.absolute)
-        texts = {each.replace("\\n", " ").replace("%n", " ").strip() for each in literals}
-        self._literals = frozenset(each for each in texts if 0 < len(each) <= PROMPT_MAX)
+        texts = {literal.replace("\\n", " ").replace("%n", " ").strip() for literal in literals}
+        self._literals = frozenset(literal for literal in texts if 0 < len(literal) <= PROMPT_MAX)
         self._lengths = frozenset(map(len, self._literals))
 
     def compare(self, expected: str, prompts: Sequence[tuple[int, int]], output: str) -> str:
@@ -134,20 +145,31 @@ class PromptComparison:
         parts = list(_split_at_prompts(expected, prompts))
         position = 0
         for part in parts:
-            differences = []
-            for start in islice(self._find_starts(output, position, part.prompts), _STARTS_MAX):
-                end = self._match(part, output, start)
-                if isinstance(end, int) and part is parts[-1] and (extra := output[end:].strip()):
-                    end = Difference(len(part.text), describe_mismatch(None, extra.partition("\n")[0]))
-                if isinstance(end, int):
-                    position = end
-                    break
-                differences.append(end)
-            else:
-                message = max(reversed(differences), key=lambda each: each.matched).message
-                has_no_prompt = part.prompts and len(differences) == 1 and output[position:].strip()
-                return f"{message} ({_PROMPT_RULE})" if has_no_prompt else message
+            end = self._match_after_prompts(part, output, position, is_last=part is parts[-1])
+            if isinstance(end, Difference):
+                return end.message
+            position = end
         return ""
+
+    def _match_after_prompts(
+        self, part: _Part, output: str, position: int, *, is_last: bool
+    ) -> int | Difference:
+        """Try a part after each possible prompt, and return the place after its first match."""
+        differences = []
+        for start in islice(self._find_starts(output, position, part.prompts), _STARTS_MAX):
+            end = self._match(part, output, start)
+            if isinstance(end, Difference):
+                differences.append(end)
+            elif is_last and (extra := output[end:].strip()):
+                extra_line = extra.partition("\n")[0]
+                differences.append(Difference(len(part.text), describe_mismatch(None, extra_line)))
+            else:
+                return end
+        closest = _choose_closest(differences)
+        has_no_prompt = part.prompts and len(differences) == 1 and output[position:].strip()
+        if has_no_prompt:
+            return Difference(closest.matched, f"{closest.message} ({_PROMPT_RULE})")
+        return closest
 
     def _find_starts(self, output: str, position: int, count: int) -> Iterator[int]:
         """Yield a place, and those after up to `count` prompts. Lines that end like a prompt do not count."""
@@ -156,28 +178,35 @@ class PromptComparison:
         while waiting:
             start = waiting.popleft()
             yield start
-            for end, cost in self._list_prompts(output, start) if remaining[start] else ():
-                if end not in remaining:
-                    waiting.append(end)
-                remaining[end] = max(remaining.get(end, 0), remaining[start] - cost)
+            if remaining[start] == 0:
+                continue
+            for end in self._list_prompts(output, start):
+                if end.position not in remaining:
+                    waiting.append(end.position)
+                prompts_left = remaining[start] if end.is_free else remaining[start] - 1
+                remaining[end.position] = max(remaining.get(end.position, 0), prompts_left)
 
-    def _list_prompts(self, output: str, position: int) -> list[tuple[int, int]]:
-        """Return the places at which the next prompt may end, each with 1 if it counts."""
+    def _list_prompts(self, output: str, position: int) -> list[_PromptEnd]:
+        """Return the places at which the next prompt may end."""
         start = _skip(_SPACE, output, position)
         line = output[start : start + PROMPT_MAX].partition("\n")[0].rstrip()
         marked = set(_find_prompt_ends(line))
         literals = {end for end in self._lengths if line[:end] in self._literals and end <= len(line)}
         ends = marked | {end for end in literals if end == len(line) or " " in line[:end]}
-        return [(start + end, int(end < len(line) or end not in marked)) for end in sorted(ends)]
+        return [_PromptEnd(start + end, is_free=end == len(line) and end in marked) for end in sorted(ends)]
 
     def _match(self, part: _Part, output: str, position: int) -> int | Difference:
         """Return the place in the output after an expected part."""
         if self._by_words:
             return self._match_words(part.text, output, position)
+        return self._match_lines(part, output, position)
+
+    def _match_lines(self, part: _Part, output: str, position: int) -> int | Difference:
         lines = part.text.rstrip().split("\n") if part.text.strip() else []
         if part.prompts and lines:
             position = _skip(_BLANK_LINES, output, position)
-            if part.is_inline or output[position - 1 : position] not in {"", "\n"}:
+            is_line_start = output[position - 1 : position] in {"", "\n"}
+            if part.is_inline or not is_line_start:
                 position = _skip(_SPACE, output, position)  # its end cannot be told from an indentation
                 lines[0] = lines[0].lstrip()
         for number, line in enumerate(lines):
@@ -187,7 +216,7 @@ class PromptComparison:
             wanted = line.rstrip()
             is_unfinished = number == len(lines) - 1 and not part.text.rstrip(" \t").endswith("\n")
             if is_unfinished and found and found.startswith(f"{wanted} "):
-                return position + len(wanted)
+                return position + len(wanted)  # the next prompt may follow on this line
             if found != wanted:
                 return Difference(number, describe_mismatch(wanted, found))
             position = end + 1
@@ -201,6 +230,13 @@ class PromptComparison:
                 return Difference(number, describe_mismatch(word, found and found[0]))
             position = found.end()
         return position
+
+
+def _choose_closest(differences: Sequence[Difference]) -> Difference:
+    """Return the difference after the longest match. Among equals, the last quotes the fewest prompts."""
+    longest = max(difference.matched for difference in differences)
+    closest = [difference for difference in differences if difference.matched == longest]
+    return closest[-1]
 
 
 def _find_prompt_ends(line: str) -> Iterator[int]:

@@ -5,9 +5,18 @@ from __future__ import annotations
 from collections import Counter, defaultdict
 from collections.abc import Iterable, Mapping
 from itertools import product
+from typing import NamedTuple
 
 from cluster.assessment.scoring.responses import UnitResult
 from cluster.assessment.scoring.rubric import Item, TestId
+
+
+class _Mismatch(NamedTuple):
+    """The differences between a test and a result. In a comparison, each outweighs all later ones."""
+
+    in_signature: bool
+    in_tags: bool
+    in_name: bool
 
 
 def match_overloads(
@@ -19,23 +28,24 @@ def match_overloads(
     """
     groups: dict[tuple[str, str, int], list[TestId]] = defaultdict(list)
     for unit in sorted(items):
-        groups[unit[:3]].append(unit)
+        groups[unit.overload_key].append(unit)
     matched = {unit: result for unit, result in listed.items() if unit not in items}
     for units in groups.values():
         unused = {unit: listed[unit] for unit in units if unit in listed}
-        pairs = sorted(product(units, unused), key=lambda pair: _compare(items[pair[0]], listed[pair[1]]))
-        for unit, position in pairs:
+        candidates = []
+        for unit, position in product(units, unused):
+            candidates.append((_compare(items[unit], listed[position]), unit, position))
+        for _mismatch, unit, position in sorted(candidates):  # the most similar pairs are matched first
             if unit not in matched and position in unused:
                 matched[unit] = unused.pop(position)
     return matched
 
 
-def _compare(item: Item, result: UnitResult) -> tuple[bool, bool, bool]:
-    """Return whether the signatures differ, whether the tags do, and whether the names do."""
-    return (
-        item.signature != result.signature,
-        item.tags != frozenset(result.tags),
-        item.name != result.display_name.removesuffix("()"),
+def _compare(item: Item, result: UnitResult) -> _Mismatch:
+    return _Mismatch(
+        in_signature=item.signature != result.signature,
+        in_tags=item.tags != frozenset(result.tags),
+        in_name=item.name != result.display_name.removesuffix("()"),
     )
 
 

@@ -20,18 +20,29 @@ def find_own_versions(
     assignment: Assignment, sources: Mapping[str, str], results: Sequence[RunResult]
 ) -> dict[str, Reason]:
     """Return a reason for each locked source that a submission changes, if a test did not compile."""
-    verdicts = {result.verdict for result in results}
-    verdicts.update(test.verdict for result in results for test in result.unit_tests)
-    if not assignment.allows_own_versions or "compile_error" not in verdicts:
+    if not assignment.allows_own_versions or not any(map(_has_uncompiled_test, results)):
         return {}
-    files = {name: file for file, text in sources.items() for name in read_declarations(text).types}
-    found = {}
+    files_by_class: dict[str, str] = {}
+    for file, text in sources.items():
+        files_by_class |= dict.fromkeys(read_declarations(text).types, file)
+    reasons = {}
     for source in assignment.locked:
-        for name in sorted(source.types & files.keys()) if source.role is Role.FALLBACK else ():
-            if fingerprint(sources[files[name]]) != fingerprint(source.text):
+        if source.role is not Role.FALLBACK:
+            continue
+        for name in sorted(source.types & files_by_class.keys()):
+            file = files_by_class[name]
+            if fingerprint(sources[file]) != fingerprint(source.text):
                 message = f"replaces the assignment's {name}, which the tests may rely on"
-                found[source.name] = Reason(UnverifiedKind.HIDES, files[name], 1, name, message, allowed=True)
-    return found
+                reasons[source.name] = Reason(
+                    UnverifiedKind.HIDES, file, line=1, api=name, message=message, allowed=True
+                )
+    return reasons
+
+
+def _has_uncompiled_test(result: RunResult) -> bool:
+    return result.verdict == "compile_error" or any(
+        test.verdict == "compile_error" for test in result.unit_tests
+    )
 
 
 def compiles_better(results: Sequence[RunResult], others: Sequence[RunResult]) -> bool:
@@ -40,5 +51,8 @@ def compiles_better(results: Sequence[RunResult], others: Sequence[RunResult]) -
 
 
 def _count_errors(results: Sequence[RunResult]) -> int:
-    texts = (result.compilation.text for result in results if result.compilation)
-    return sum(": error:" in message for text in texts for _file, message in split_messages(text))
+    errors = []
+    for result in results:
+        if result.compilation:
+            errors += [text for _file, text in split_messages(result.compilation.text) if ": error:" in text]
+    return len(errors)

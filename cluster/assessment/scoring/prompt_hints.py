@@ -28,14 +28,17 @@ def split_prompts(assignment: Assignment, case: Case) -> tuple[list[str], str]:
     """
     settings = assignment.settings
     is_judged = settings.checker or settings.interactor or settings.comparison.mode in {"exact", "contains"}
-    if settings.prompts or is_judged or case.launch or case.call or case.input_path or not case.stdin:
+    reads_console = case.stdin and not (case.launch or case.call or case.input_path)
+    if settings.prompts or is_judged or not reads_console:
         return [], ""
     text = decode_output((case.expected or b"")[:OUTPUT_MAX])
     found = _PROMPTS.match(text)
     if found is None:
         return [], ""
-    prompts = [each.strip() for each in _PROMPT.findall(found[0])]
-    return prompts[:-1] or prompts, text[found.end() :].strip()
+    prompts = [prompt.strip() for prompt in _PROMPT.findall(found[0])]
+    if len(prompts) > 1:
+        prompts.pop()
+    return prompts, text[found.end() :].strip()
 
 
 def find_reworded_prompts(grade: Grade) -> list[str]:
@@ -47,7 +50,11 @@ def find_reworded_prompts(grade: Grade) -> list[str]:
     for case in assignment.cases:
         if output := outputs.get(case.name):
             prompts, result = split_prompts(assignment, case)
-            has_result = result and f" {' '.join(output.split())}".endswith(f" {' '.join(result.split())}")
-            if has_result and not all(prompt in output for prompt in prompts):
+            if _ends_with_words(output, result) and not all(prompt in output for prompt in prompts):
                 return prompts
     return []
+
+
+def _ends_with_words(text: str, ending: str) -> bool:
+    words = ending.split()
+    return bool(words) and text.split()[-len(words) :] == words

@@ -7,7 +7,7 @@ therefore sends none of them until a result has reasons, which shows that the cl
 from __future__ import annotations
 
 import re
-from collections.abc import Collection, Iterable, Sequence
+from collections.abc import Collection, Iterable, Iterator, Sequence
 
 import attrs
 import msgspec
@@ -20,6 +20,7 @@ from cluster.assessment.model.assignment import Assignment, DataFile, Role
 from cluster.assessment.model.paths import matches_pattern
 from cluster.assessment.model.storage import IGNORABLE
 from cluster.assessment.scoring.helper_classes import check_strict, list_students_classes
+from cluster.assessment.scoring.java_names import collect_types, collect_words, strip_nested, strip_package
 from cluster.assessment.scoring.responses import Reason, RunResult, UnitResult
 from cluster.source.declarations import Declarations, is_identifier, list_classes, read_declarations
 from cluster.source.java_text import find_words
@@ -101,7 +102,7 @@ class Policy:
     @property
     def simple_names(self) -> set[str]:
         """The submitted classes, without their packages."""
-        return set(map(_simplify, self.submitted))
+        return set(map(strip_package, self.submitted))
 
     def select_public(self, words: set[str]) -> set[str]:
         """Return the words of the teacher's sources by which a submission's files may be chosen.
@@ -109,7 +110,7 @@ class Policy:
         A submission sees which of its files were kept. With one for each guess, it would find the tests'
         expected strings, so strict tests use only the names of the students' classes.
         """
-        return words.intersection(map(_simplify, self.own)) if self.is_strict else words
+        return words.intersection(map(strip_package, self.own)) if self.is_strict else words
 
     def is_writable(self, file: DataFile, path: str) -> bool:
         """Return whether protected tests leave a data file unguarded at one of its paths."""
@@ -143,21 +144,23 @@ class Policy:
 
     def select_suspicious(self, result: RunResult) -> tuple[Reason, ...]:
         """Return the reasons that stopped the tests, or by which the student may have influenced them."""
-        return tuple(
-            reason
-            for reason in self.select_reasons(result)
-            if (self.is_protected and reason.stops_tests) or not (reason.stubbed or reason.is_starter)
-        )
+        suspicious = []
+        for reason in self.select_reasons(result):
+            has_stopped_tests = self.is_protected and reason.stops_tests
+            is_harmless = reason.stubbed or reason.is_starter
+            if has_stopped_tests or not is_harmless:
+                suspicious.append(reason)
+        return tuple(suspicious)
 
     def select_reasons(self, result: RunResult) -> tuple[Reason, ...]:
         """Return a result's reasons without trusted uses, which an unprotected request does not exclude."""
-        return tuple(
-            reason
-            for reason in result.unverified or ()
-            if self.is_protected
-            or reason.kind != UnverifiedKind.API
-            or not is_covered(reason.api, self.trusted)
-        )
+        reasons = result.unverified or ()
+        if self.is_protected:
+            return reasons
+        return tuple(reason for reason in reasons if not self._is_trusted(reason))
+
+    def _is_trusted(self, reason: Reason) -> bool:
+        return reason.kind == UnverifiedKind.API and is_covered(reason.api, self.trusted)
 
 
 def create_policy(assignment: Assignment, solution: Collection[str]) -> Policy:
@@ -180,32 +183,45 @@ def create_policy(assignment: Assignment, solution: Collection[str]) -> Policy:
     )
     if not isinstance(settings.submitted_classes, UnsetType):
         return attrs.evolve(policy, submitted=frozenset(settings.submitted_classes), is_complete=True)
-    tests = {name for source in assignment.select(Role.TEST) for name in source.types}
-    declared = [read_declarations(text) for text in solution]
-    names = {name for each in declared for name in each.types}
-    names |= {name for source in assignment.select(Role.FALLBACK) for name in source.types}
-    names -= {name for source in assignment.locked for name in source.types}
-    if policy.is_protected:  # a locked namesake in another package does not stand for the solution's class
-        names |= set(map(_simplify, list_students_classes(assignment, solution)))
-    names |= {name for source in assignment.select(Role.STUDENT) for name in source.types}
-    guessed = set()
+    tests = assignment.list_types(Role.TEST)
+    known = _find_submitted_classes(policy, assignment, solution) - tests
+    guessed: set[str] = set()
     if not assignment.solution:
-        guessed = {
-            name
-            for test in tests
-            for name in (test.removesuffix("Test"), test.removesuffix("Tests"), test.removeprefix("Test"))
-            if is_identifier(name) and name not in names
-        }
-    names = (names | guessed) - tests
+        guessed = _guess_tested_classes(tests) - known - tests
+    names = known | guessed
     if policy.is_protected and assignment.jars:  # only a qualified name may replace a class of a jar
-        declared += _read_starter(assignment)
-        names |= {each.qualify(name) for each in declared for name in names.intersection(each.types)}
+        names |= _qualify(names, [*map(read_declarations, solution), *_read_starter(assignment)])
     return attrs.evolve(
         policy,
         submitted=frozenset(names),
         is_complete=bool(assignment.solution),
-        guessed=frozenset(guessed - tests if policy.is_protected else ()),
+        guessed=frozenset(guessed if policy.is_protected else ()),
     )
+
+
+def _find_submitted_classes(policy: Policy, assignment: Assignment, solution: Collection[str]) -> set[str]:
+    """Return the simple names of the unlocked classes of the solution and the starter code."""
+    names = collect_types(solution) | assignment.list_types(Role.FALLBACK)
+    for source in assignment.locked:
+        names -= source.types
+    if policy.is_protected:  # a locked namesake in another package does not stand for the solution's class
+        names.update(map(strip_package, list_students_classes(assignment, solution)))
+    return names | assignment.list_types(Role.STUDENT)
+
+
+def _guess_tested_classes(test_classes: Iterable[str]) -> set[str]:
+    names = []
+    for test in test_classes:
+        names += [test.removesuffix("Test"), test.removesuffix("Tests"), test.removeprefix("Test")]
+    return set(filter(is_identifier, names))
+
+
+def _qualify(simple_names: set[str], sources: Iterable[Declarations]) -> set[str]:
+    """Return the qualified names that these classes have in the sources."""
+    qualified: set[str] = set()
+    for source in sources:
+        qualified.update(map(source.qualify, simple_names.intersection(source.types)))
+    return qualified
 
 
 def narrow_policy(policy: Policy, assignment: Assignment, solution: RunResult) -> Policy:
@@ -218,13 +234,10 @@ def narrow_policy(policy: Policy, assignment: Assignment, solution: RunResult) -
     if not policy.is_protected or not is_derived:
         return policy
     exact = {name for name in policy.submitted.intersection(solution.hidden) if "." in name}
-    hiding = set(map(_simplify, solution.hidden))
-    names = {name for name in policy.submitted if _simplify(name) in hiding} - set(map(_simplify, exact))
-    starter = {
-        each.qualify(name)
-        for each in _read_starter(assignment)
-        for name in policy.simple_names.intersection(each.types)
-    }
+    hiding = set(map(strip_package, solution.hidden))
+    names = {name for name in policy.submitted if strip_package(name) in hiding}
+    names -= set(map(strip_package, exact))  # the qualified name suffices, and allows less
+    starter = _qualify(policy.simple_names, _read_starter(assignment))
     return attrs.evolve(policy, submitted=frozenset(names | starter))
 
 
@@ -232,19 +245,16 @@ def upgrade_policy(policy: Policy, assignment: Assignment) -> Policy:
     """Add qualified names to a policy of release 0.4.0, where a simple name could replace a jar's class."""
     if policy.is_qualified or not policy.is_protected or not assignment.jars:
         return policy
-    packages = {each.package for each in _read_starter(assignment)}
+    packages = {source.package for source in _read_starter(assignment)}
     for text in assignment.tests.values():
         packages |= {read_declarations(text).package, *_QUALIFIER.findall(strip_code(text))}
-    names = {f"{package}.{name}" for package in packages if package for name in policy.submitted}
+    packages.discard("")
+    names = {f"{package}.{name}" for package in packages for name in policy.submitted}
     return attrs.evolve(policy, submitted=policy.submitted | _select_in_jars(names, assignment))
 
 
 def _read_starter(assignment: Assignment) -> list[Declarations]:
-    return [read_declarations(each.text) for each in assignment.select(Role.FALLBACK, Role.STUDENT)]
-
-
-def _simplify(name: str) -> str:
-    return name.rpartition(".")[2]
+    return [read_declarations(source.text) for source in assignment.select(Role.FALLBACK, Role.STUDENT)]
 
 
 def _select_in_jars(names: Iterable[str], assignment: Assignment) -> set[str]:
@@ -257,22 +267,25 @@ def _is_in_jar(name: str, assignment: Assignment) -> bool:
 
 def extend_policy(policy: Policy, assignment: Assignment, result: RunResult) -> Policy:
     """Add what the result of the teacher's own code shows: the jars' classes that it uses, and namesakes."""
-    used = {
-        reason.api
-        for reason in result.unverified or ()
-        if assignment.solution
-        and reason.kind == UnverifiedKind.API
-        and not (policy.is_strict and reason.allowed)
-        and not is_covered(reason.api, _NEVER_DERIVED)
-        and _is_in_jar(reason.api, assignment)
-    }
+    used = set(_list_used_jar_classes(policy, assignment, result)) if assignment.solution else set()
     namesakes = policy.simple_names.intersection(result.namesakes)
     policy = attrs.evolve(policy, trusted=policy.trusted | used, namesakes=policy.namesakes | namesakes)
     if not policy.is_protected or not policy.is_complete:
         return policy
-    asked = {name for name in (*policy.submitted, *result.hidden) if _simplify(name) in policy.simple_names}
-    in_jars = _select_in_jars((name for name in asked if "." in name or name in result.hidden), assignment)
-    return attrs.evolve(policy, in_jars=policy.in_jars | in_jars)
+    qualified = {name for name in policy.submitted if "." in name}
+    qualified |= {name for name in result.hidden if strip_package(name) in policy.simple_names}
+    return attrs.evolve(policy, in_jars=policy.in_jars | _select_in_jars(qualified, assignment))
+
+
+def _list_used_jar_classes(policy: Policy, assignment: Assignment, solution: RunResult) -> Iterator[str]:
+    """Yield the jars' classes that submissions may use because the solution does."""
+    for reason in solution.unverified or ():
+        if reason.kind != UnverifiedKind.API or is_covered(reason.api, _NEVER_DERIVED):
+            continue
+        if policy.is_strict and reason.allowed:  # the setting covers it, and its use stays reported
+            continue
+        if _is_in_jar(reason.api, assignment):
+            yield reason.api
 
 
 def require_analysis(policy: Policy, result: RunResult) -> RunResult:
@@ -285,11 +298,11 @@ def require_analysis(policy: Policy, result: RunResult) -> RunResult:
 def keep_failures(earlier: Iterable[RunResult], result: RunResult) -> RunResult:
     """Return a retry's result with the failures of the unfinished jobs before it."""
     failures: dict[tuple[str, str], UnitResult] = {}
-    for each in earlier:
-        unlisted = {test.test_class for test in each.unit_tests if test.discovery_timed_out}
-        for test in each.unit_tests:
-            has_run = test.verdict != "not_run" and test.test_class.partition("$")[0] not in unlisted
-            if has_run and test.verdict not in {"passed", "skipped"}:
+    for unfinished in earlier:
+        unlisted = {test.test_class for test in unfinished.unit_tests if test.discovery_timed_out}
+        for test in unfinished.unit_tests:
+            has_run = test.verdict != "not_run" and strip_nested(test.test_class) not in unlisted
+            if has_run and test.is_failure:
                 failures.setdefault((test.test_class, test.name), test)
     tests = tuple(failures.get((test.test_class, test.name), test) for test in result.unit_tests)
     if tests == result.unit_tests:
@@ -300,7 +313,10 @@ def keep_failures(earlier: Iterable[RunResult], result: RunResult) -> RunResult:
 
 def sort_reasons(reasons: Iterable[Reason]) -> list[Reason]:
     """Put the reasons first that no stub removes, so that a shortened list names them."""
-    return sorted(reasons, key=lambda each: each.kind == UnverifiedKind.API)
+    reasons = list(reasons)
+    api_uses = [reason for reason in reasons if reason.kind == UnverifiedKind.API]
+    others = [reason for reason in reasons if reason.kind != UnverifiedKind.API]
+    return others + api_uses
 
 
 def find_clashes(result: RunResult) -> list[Reason]:
@@ -318,32 +334,40 @@ def settle_clashes(
         declared: simple names of its classes.
         first, named: its results without and with `submitted_classes`.
     """
-    hidden = {each.api.replace("$", ".") for each in find_clashes(first)}
-    clashes = {_simplify(each.api): each for each in find_clashes(first) if is_covered(each.api, _JDK)}
-    namesakes = tuple(sorted(clashes.keys() & declared))
-    unconfirmed = (policy.guessed - policy.namesakes).intersection(
-        declared, map(_simplify, hidden - _HARMLESS)
-    )
-    doubtful = () if policy.is_complete else tuple(sorted({*namesakes} - policy.simple_names | unconfirmed))
-    if not policy.is_protected and {clashes[name].kind for name in doubtful} == {UnverifiedKind.HIDES}:
-        if len(namesakes) == 1 and select_tests(named, "compile_error") > select_tests(
-            first, "compile_error"
-        ):
+    clashes = find_clashes(first)
+    hidden = {clash.api.replace("$", ".") for clash in clashes}
+    jdk_clashes = {strip_package(clash.api): clash for clash in clashes if is_covered(clash.api, _JDK)}
+    namesakes = jdk_clashes.keys() & declared
+    doubtful = _find_doubtful_classes(policy, declared, namesakes, hidden)
+    if not policy.is_protected and {jdk_clashes[name].kind for name in doubtful} == {UnverifiedKind.HIDES}:
+        compiles_worse = select_tests(named, "compile_error") > select_tests(first, "compile_error")
+        if len(namesakes) == 1 and compiles_worse:
             return first  # the tests do not compile with the JDK's class, so they mean the student's
         if select_tests(named, "passed") == select_tests(first, "passed"):
-            doubtful = ()
+            doubtful = set()  # both classes give the same grade
     return msgspec.structs.replace(
-        named, namesakes=namesakes, doubtful=doubtful, hidden=tuple(sorted(hidden))
+        named,
+        namesakes=tuple(sorted(namesakes)),
+        doubtful=tuple(sorted(doubtful)),
+        hidden=tuple(sorted(hidden)),
     )
+
+
+def _find_doubtful_classes(
+    policy: Policy, declared: Collection[str], namesakes: set[str], hidden: set[str]
+) -> set[str]:
+    """Return the clashing classes of which the assignment does not say whether students write them."""
+    if policy.is_complete:
+        return set()
+    unexpected = namesakes - policy.simple_names
+    only_guessed = policy.guessed - policy.namesakes
+    hiding = {strip_package(name) for name in hidden - _HARMLESS}
+    return unexpected | only_guessed.intersection(declared, hiding)
 
 
 def select_tests(result: RunResult, verdict: str) -> set[tuple[str, str]]:
     """Return the class and the method of each test with this verdict."""
-    return {
-        (test.test_class, test.name.partition("(")[0])
-        for test in result.unit_tests
-        if test.verdict == verdict
-    }
+    return {(test.test_class, test.method) for test in result.unit_tests if test.verdict == verdict}
 
 
 def describe_doubt(policy: Policy, names: Sequence[str]) -> str:
@@ -366,10 +390,12 @@ def create_stubs(assignment: Assignment, names: Collection[str], own: Iterable[s
     if not names:
         return {}
     declared = [read_declarations(text) for text in own]
-    if len({each.package for each in declared}) == 1:  # the worker moves it to the tests' package
-        names = set(names).difference(*(each.types for each in declared))
-    declared += [read_declarations(each.text) for each in assignment.select(Role.PROVIDED, Role.FALLBACK)]
-    present = {name for each in declared for name in each.names()}
+    if len({source.package for source in declared}) == 1:  # the worker moves it to the tests' package
+        names = set(names).difference(*(source.types for source in declared))
+    supplied = assignment.select(Role.PROVIDED, Role.FALLBACK)
+    present = list_classes(source.text for source in supplied)
+    for declarations in declared:
+        present.update(declarations.names())
     stubs = {}
     for text in assignment.tests.values():
         test = read_declarations(text)
@@ -389,9 +415,9 @@ def create_jar_stubs(assignment: Assignment, names: Collection[str], own: Iterab
     """
     if not names:
         return {}
-    supplied = (each.text for each in assignment.select(Role.PROVIDED, Role.FALLBACK))
-    present = {name for text in (*own, *supplied) for name in read_declarations(text).types}
-    wanted = {word for text in assignment.tests.values() for word in find_words(text)} - present
+    supplied = (source.text for source in assignment.select(Role.PROVIDED, Role.FALLBACK))
+    present = collect_types([*own, *supplied])
+    wanted = collect_words(assignment.tests.values()) - present
     stubs = {}
     for qualified in sorted(names):
         package, _, name = qualified.rpartition(".")
@@ -405,10 +431,14 @@ def _write_stub(name: str) -> str:
     return f"final class {name} {{ private {name}() {{ }} }}"
 
 
-def _name_class(api: str) -> str:
-    """Return the class of an API: a right solution may call other members of it than the teacher's does."""
-    owner = api.rpartition(".")[0]
-    return owner if owner.rpartition(".")[2][:1].isupper() else api
+def _widen_api(api: str) -> str:
+    """Return an API's group or class: a right solution may call other members than the teacher's does."""
+    for group in GROUPS:
+        if is_covered(api, [group]):
+            return group
+    owner, _dot, _member = api.rpartition(".")
+    is_owner_a_class = strip_package(owner)[:1].isupper()
+    return owner if is_owner_a_class else api
 
 
 def describe_allowance(policy: Policy, reasons: Sequence[Reason]) -> str:
@@ -431,8 +461,5 @@ def describe_allowance(policy: Policy, reasons: Sequence[Reason]) -> str:
 
 def list_allowance(policy: Policy, reasons: Iterable[Reason]) -> list[str]:
     """Return the value of `protected` that also allows these uses of APIs."""
-    groups = (
-        next((name for name in GROUPS if is_covered(reason.api, [name])), _name_class(reason.api))
-        for reason in reasons
-    )
-    return list(dict.fromkeys([*policy.allowed, *groups]))
+    needed = [_widen_api(reason.api) for reason in reasons]
+    return list(dict.fromkeys([*policy.allowed, *needed]))

@@ -8,6 +8,7 @@ from functools import reduce
 
 import msgspec
 
+from cluster.formatting import abbreviate
 from cluster.wire.hints import JAVAFX, NEEDS_DISPLAY, Hint, quote_code
 from cluster.wire.jobs import IGNORED_TEST_CODE, MOVED_PACKAGE_CODE, OmittedFile, SourceLine
 from cluster.wire.uses import UseReport
@@ -86,6 +87,11 @@ class Reason(msgspec.Struct, frozen=True, omit_defaults=True):
         return f"{self.file}:{self.line}: {self.message}"
 
 
+def summarize_reasons(reasons: Sequence[Reason]) -> str:
+    """Return the first APIs with their places, in one line."""
+    return abbreviate([f"{reason.api} ({reason.file}:{reason.line})" for reason in reasons])
+
+
 class WrittenFile(msgspec.Struct, frozen=True):
     """A file that a run has returned."""
 
@@ -149,7 +155,9 @@ def _simplify_type(name: str) -> str:
     if element != name:
         element = _PRIMITIVES.get(element) or element.removeprefix("L")
     element = element.removesuffix(";")
-    return element.rpartition("$")[2] + ("" if element == name else "[]")
+    is_array = element != name
+    _outer, _dollar, simple_name = element.rpartition("$")
+    return f"{simple_name}[]" if is_array else simple_name
 
 
 class UnitResult(msgspec.Struct, frozen=True, omit_defaults=True):
@@ -173,6 +181,11 @@ class UnitResult(msgspec.Struct, frozen=True, omit_defaults=True):
     def is_failure(self) -> bool:
         """Whether it neither passed nor was skipped."""
         return self.verdict not in {"passed", "skipped"}
+
+    @property
+    def method(self) -> str:
+        """Its name without the parameters."""
+        return self.name.partition("(")[0]
 
     @property
     def signature(self) -> str:
@@ -247,9 +260,12 @@ class RunResult(msgspec.Struct, frozen=True, omit_defaults=True):
         """The hint about what the cluster lacks, without the remedy for a teacher or an operator."""
         # In input/output tests, the note about a missing screen depends on the assignment's `dialogs`.
         codes = {JAVAFX, NEEDS_DISPLAY} if self.unit_tests else {JAVAFX}
-        about_windows = next((each.message for each in self.hints if each.code in codes), "")
+        about_windows = next((hint.message for hint in self.hints if hint.code in codes), "")
         text = self.hint or self.library_hint or about_windows
-        return quote_code(next((each.message for each in self.hints if text.startswith(each.message)), text))
+        for hint in self.hints:
+            if text.startswith(hint.message):  # the remedy follows
+                return quote_code(hint.message)
+        return quote_code(text)
 
     @property
     def unfinished(self) -> str:
@@ -257,8 +273,33 @@ class RunResult(msgspec.Struct, frozen=True, omit_defaults=True):
         for test in self.unit_tests:
             if test.discovery_timed_out:
                 return f"JUnit did not list the tests of {test.test_class}: {test.message}"
-        ran = self.unit_tests or any(run.detail != "compile" for run in self.runs)
-        return "" if ran or self.verdict in {"ok", "compile_error"} else self.message or self.verdict
+        has_run = self.unit_tests or any(run.detail != "compile" for run in self.runs)
+        if has_run or self.verdict in {"ok", "compile_error"}:
+            return ""
+        return self.message or self.verdict
+
+
+class SubmissionResults(msgspec.Struct, frozen=True):
+    """The results of the jobs of one submission.
+
+    Attributes:
+        unit_tests: that of all unit tests, which decides their points; None if there are none.
+        visible_tests: that of the visible unit tests alone; None if no unit test is hidden.
+        cases: those of the input/output tests.
+    """
+
+    unit_tests: RunResult | None
+    visible_tests: RunResult | None
+    cases: Sequence[RunResult]
+
+    def list_all(self) -> list[RunResult]:
+        """Return the results of all jobs."""
+        return [result for result in (self.unit_tests, self.visible_tests, *self.cases) if result]
+
+    def list_public(self) -> list[RunResult]:
+        """Return the results of the jobs without hidden unit tests. Feedback may quote only these."""
+        units = self.visible_tests or self.unit_tests
+        return [result for result in (units, *self.cases) if result]
 
 
 class Problem(msgspec.Struct, frozen=True, omit_defaults=True):
@@ -294,7 +335,7 @@ class Accepted(msgspec.Struct, frozen=True):
 
 def merge_uses(reports: Sequence[UseReport | None]) -> UseReport | None:
     """Return the uses of several jobs of a program; None if one is unknown, or if there is no job."""
-    known = [each for each in reports if each is not None]
+    known = [report for report in reports if report is not None]
     if not known or len(known) < len(reports):
         return None
     return reduce(UseReport.merge, known)
@@ -304,27 +345,24 @@ def truncate(result: RunResult, *, keeps_output: bool = False) -> RunResult:
     """Drop the fields that no report shows, and truncate long output unless it is to be kept."""
     compilation = result.compilation
     if compilation is not None:
-        own = tuple(each for each in compilation.diagnostics if each.code in _KEPT_CODES)
-        compilation = msgspec.structs.replace(compilation, diagnostics=own, main_class="")
+        kept = tuple(diagnostic for diagnostic in compilation.diagnostics if diagnostic.code in _KEPT_CODES)
+        compilation = msgspec.structs.replace(compilation, diagnostics=kept, main_class="")
+    runs = result.runs if keeps_output else tuple(map(_truncate_run, result.runs))
+    unit_tests = tuple(map(_truncate_unit_test, result.unit_tests))
+    return msgspec.structs.replace(result, compilation=compilation, runs=runs, unit_tests=unit_tests)
+
+
+def _truncate_run(run: CaseResult) -> CaseResult:
     return msgspec.structs.replace(
-        result,
-        compilation=compilation,
-        runs=tuple(
-            run
-            if keeps_output
-            else msgspec.structs.replace(
-                run,
-                stdout=run.stdout[:OUTPUT_MAX],
-                stderr=run.stderr[:OUTPUT_MAX],
-                stdout_base64="",
-                value=None,
-                files=(),
-                files_omitted=(),
-            )
-            for run in result.runs
-        ),
-        unit_tests=tuple(
-            msgspec.structs.replace(test, stdout=test.stdout[:OUTPUT_MAX], trace=test.trace[:OUTPUT_MAX])
-            for test in result.unit_tests
-        ),
+        run,
+        stdout=run.stdout[:OUTPUT_MAX],
+        stderr=run.stderr[:OUTPUT_MAX],
+        stdout_base64="",
+        value=None,
+        files=(),
+        files_omitted=(),
     )
+
+
+def _truncate_unit_test(test: UnitResult) -> UnitResult:
+    return msgspec.structs.replace(test, stdout=test.stdout[:OUTPUT_MAX], trace=test.trace[:OUTPUT_MAX])

@@ -13,9 +13,11 @@ from msgspec import UnsetType
 
 from cluster.api.points import DEFAULT_POINTS, points_in
 from cluster.assessment.model.assignment import Assignment, Case, Environment, Role
+from cluster.assessment.model.scheme import Selection
 from cluster.assessment.model.settings import GroupSettings, Settings
 from cluster.assessment.model.settings_errors import SettingError
 from cluster.assessment.model.storage import IGNORABLE
+from cluster.assessment.scoring.java_names import get_package, get_top_level_name, strip_nested, strip_package
 from cluster.assessment.scoring.protection import Policy
 from cluster.assessment.scoring.responses import RunResult, UnitResult
 from cluster.errors import ConfigError
@@ -123,23 +125,34 @@ class Rubric:
         return any(item.unit and item.hidden for item in self.items)
 
 
+def collect_members(groups: Iterable[Group]) -> set[int]:
+    """Return the positions of the tests that are in one of the groups."""
+    return {position for group in groups for position in group.members}
+
+
 def may_share_jvm(assignment: Assignment, secret: Collection[int] = ()) -> bool:
     """Return whether the input/output tests may share a JVM; `secret` has positions of further hidden ones.
 
     In a shared JVM, a program can pass data to later tests, so no visible test may follow a hidden one.
     """
-    hidden = [is_hidden or at in secret for at, is_hidden in enumerate(list_hidden_cases(assignment))]
-    return assignment.settings.share_jvm and hidden == sorted(hidden)
+    follows_hidden = False
+    for position, is_hidden in enumerate(list_hidden_cases(assignment)):
+        if is_hidden or position in secret:
+            follows_hidden = True
+        elif follows_hidden:
+            return False
+    return assignment.settings.share_jvm
 
 
 def list_hidden_cases(assignment: Assignment) -> list[bool]:
     """Return for each input/output test whether it is hidden."""
     return [
-        case.is_secret or _case_item(case).matches(assignment.settings.hidden) for case in assignment.cases
+        case.is_secret or _create_case_item(case).matches(assignment.settings.hidden)
+        for case in assignment.cases
     ]
 
 
-def _case_item(case: Case) -> Item:
+def _create_case_item(case: Case) -> Item:
     points = DEFAULT_POINTS if case.points is None else case.points
     return Item(case.name, case.name, (case.name, *case.aliases), points, hidden=case.is_secret)
 
@@ -150,22 +163,28 @@ def index_results(results: Iterable[UnitResult], expected: Collection[TestId]) -
     A test that did not compile or was refused is listed as `method()`, whatever its parameters. That result
     stands for all expected tests of this name.
     """
-    methods = sorted((each for each in results if not each.is_class_failure), key=lambda each: each.name)
-    signatures = []
-    for result in methods:
-        name, _parenthesis, parameters = result.name.partition("(")
-        count = parameters.count(",") + 1 if parameters.strip(")") else 0
-        signatures.append((result.test_class, name, count))
-    listed = dict(zip(_number(signatures), methods, strict=True))
-    stand_ins = {each: TestId(each.test_class, each.method, 0, 0) for each in expected if each not in listed}
-    stand_ins = {each: bare for each, bare in stand_ins.items() if bare in listed and listed[bare].is_failure}
-    replaced = set(stand_ins.values()).difference(expected)
-    return {each: result for each, result in listed.items() if each not in replaced} | {
-        each: listed[bare] for each, bare in stand_ins.items() if bare in replaced
-    }
+    methods = [result for result in results if not result.is_class_failure]
+    methods.sort(key=lambda result: result.name)  # the ordinals must not depend on the order of execution
+    ids = _number_overloads(
+        (result.test_class, result.method, _count_parameters(result)) for result in methods
+    )
+    listed = dict(zip(ids, methods, strict=True))
+    indexed = dict(listed)
+    for unit in expected:
+        bare = TestId(unit.test_class, unit.method, parameters=0, ordinal=0)
+        has_stand_in = bare in listed and listed[bare].is_failure and bare not in expected
+        if unit not in listed and has_stand_in:
+            indexed.pop(bare, None)
+            indexed[unit] = listed[bare]
+    return indexed
 
 
-def _number(signatures: Iterable[tuple[str, str, int]]) -> Iterator[TestId]:
+def _count_parameters(result: UnitResult) -> int:
+    _method, _parenthesis, parameters = result.name.partition("(")
+    return parameters.count(",") + 1 if parameters.strip(")") else 0
+
+
+def _number_overloads(signatures: Iterable[tuple[str, str, int]]) -> Iterator[TestId]:
     seen: Counter[tuple[str, str, int]] = Counter()
     for signature in signatures:
         yield TestId(*signature, seen[signature])
@@ -176,20 +195,24 @@ def _index_declared(
     tests: Sequence[DeclaredTest], of_solution: Sequence[UnitResult]
 ) -> dict[TestId, DeclaredTest]:
     """Return the tests by id in the order of the sources, but overloads in the order of their results."""
-    names = {(each.test_class, each.signature): each.name for each in of_solution}
+    names = {(result.test_class, result.signature): result.name for result in of_solution}
+
+    def get_result_name(test: DeclaredTest) -> str:
+        return names.get((test.test_class, test.signature), test.signature)
+
     overloads: dict[tuple[str, str, int], list[DeclaredTest]] = defaultdict(list)
-    for test in sorted(tests, key=lambda each: names.get((each.test_class, each.signature), each.signature)):
+    for test in sorted(tests, key=get_result_name):
         overloads[test.test_class, test.method, test.parameters].append(test)
-    ids = _number((test.test_class, test.method, test.parameters) for test in tests)
-    return {each: overloads[each[:3]][each.ordinal] for each in ids}
+    ids = _number_overloads((test.test_class, test.method, test.parameters) for test in tests)
+    return {unit: overloads[unit.overload_key][unit.ordinal] for unit in ids}
 
 
 def _list_overloads(
     ids: Sequence[TestId], described: Mapping[TestId, DeclaredTest | UnitResult]
 ) -> dict[TestId, str]:
     """Return the signature of each test whose id differs from another only in its ordinal."""
-    overloaded = {each[:3] for each in ids if each.ordinal}
-    return {each: test.signature for each, test in described.items() if each[:3] in overloaded}
+    overloaded = {unit.overload_key for unit in ids if unit.ordinal > 0}
+    return {unit: test.signature for unit, test in described.items() if unit.overload_key in overloaded}
 
 
 def build_items(assignment: Assignment, baseline: RunResult | None, *, is_solution: bool) -> tuple[Item, ...]:
@@ -202,43 +225,52 @@ def build_items(assignment: Assignment, baseline: RunResult | None, *, is_soluti
     Raises:
         ConfigError: the points of a test cannot be read, or the solution has no result for a test.
     """
-    settings = assignment.settings
-    test_types = {name for source in assignment.select(Role.TEST) for name in source.types}
-    found = [
-        test
-        for test in find_tests(source.text for source in assignment.select(Role.TEST, Role.PROVIDED))
-        if test.test_class.rpartition(".")[2].partition("$")[0] in test_types
-    ]
-    results = baseline.unit_tests if baseline else ()
-    declared = _index_declared(found, results if is_solution else ())
-    listed = index_results(results, declared)
-    broken = {each.test_class for each in results if each.is_class_failure}
-    ids = [each for each in declared if each in listed or not is_solution or each.test_class in broken]
-    ids += [each for each in listed if each not in declared]
-    ignored = "\n".join(baseline.compilation.ignored_tests) if baseline and baseline.compilation else ""
-    if is_solution:
-        _check_reported(assignment, [test for test in found if f".{test.method} " not in ignored], ids)
-    else:  # the sources do not show that a test is TestNG's
-        ids = [each for each in ids if each in listed or f" {each.test_class}.{each.method} " not in ignored]
-    keys = _unique_keys(ids)
-    signatures = _list_overloads(ids, {**declared, **listed} if is_solution else declared)
-    # An empty submission lacks the types of parameters, so a result may be that of another overload.
-    listed = {each: test for each, test in listed.items() if signatures.get(each) in {None, test.signature}}
-    items = [
-        attrs.evolve(
-            _unit_item(
-                each, keys[each], declared.get(each), listed.get(each), settings, is_solution=is_solution
-            ),
-            signature=signatures.get(each, ""),
-        )
-        for each in ids
-    ]
-    items += map(_case_item, assignment.cases)
-    items = [_apply_settings(item, settings) for item in items]
+    items = list(_build_unit_items(assignment, baseline or RunResult("ok"), is_solution=is_solution))
+    items += map(_create_case_item, assignment.cases)
+    items = [_apply_settings(item, assignment.settings) for item in items]
     if assignment.scheme and (groups := _build_groups(assignment, items)):
-        members = {at for group in groups if group.points for at in group.members}
-        items = [item if at in members else attrs.evolve(item, points=0.0) for at, item in enumerate(items)]
+        counted = collect_members(group for group in groups if group.points)
+        for position, item in enumerate(items):
+            if position not in counted:  # a scheme gives points only through its criteria
+                items[position] = attrs.evolve(item, points=0.0)
     return tuple(items)
+
+
+def _build_unit_items(assignment: Assignment, baseline: RunResult, *, is_solution: bool) -> Iterator[Item]:
+    """Yield the unit tests. The sources declare them, and the baseline lists those that JUnit has found."""
+    found = _find_declared_tests(assignment)
+    declared = _index_declared(found, baseline.unit_tests if is_solution else ())
+    listed = index_results(baseline.unit_tests, declared)
+    undeclared = [unit for unit in listed if unit not in declared]
+    ignored = "\n".join(baseline.compilation.ignored_tests) if baseline.compilation else ""
+    if is_solution:
+        failed_classes = {result.test_class for result in baseline.unit_tests if result.is_class_failure}
+        ids = [unit for unit in declared if unit in listed or unit.test_class in failed_classes]
+        ids += undeclared
+        _check_reported(assignment, [test for test in found if f".{test.method} " not in ignored], ids)
+        signatures = _list_overloads(ids, {**declared, **listed})
+    else:
+        # The sources do not show that a test is TestNG's, but the compiler's warnings do.
+        foreign = {unit for unit in declared if f" {unit.test_class}.{unit.method} " in ignored}
+        ids = [unit for unit in declared if unit in listed or unit not in foreign]
+        ids += undeclared
+        signatures = _list_overloads(ids, declared)
+    for unit, key in _choose_keys(ids).items():
+        result = listed.get(unit)
+        # An empty submission lacks the types of parameters, so a result may be that of another overload.
+        if result and unit in signatures and result.signature != signatures[unit]:
+            result = None
+        item = _create_unit_item(
+            unit, key, declared.get(unit), result, assignment.settings, is_solution=is_solution
+        )
+        yield attrs.evolve(item, signature=signatures.get(unit, ""))
+
+
+def _find_declared_tests(assignment: Assignment) -> list[DeclaredTest]:
+    """Return the tests of the test classes, which may inherit them from provided classes."""
+    test_classes = assignment.list_types(Role.TEST)
+    tests = find_tests(source.text for source in assignment.select(Role.TEST, Role.PROVIDED))
+    return [test for test in tests if get_top_level_name(test.test_class) in test_classes]
 
 
 def _check_reported(assignment: Assignment, declared: Sequence[DeclaredTest], ids: Sequence[TestId]) -> None:
@@ -246,7 +278,7 @@ def _check_reported(assignment: Assignment, declared: Sequence[DeclaredTest], id
 
     A runner of JUnit 4, or a method `suite`, may choose not to run a test.
     """
-    reported = {(each.test_class, each.method) for each in ids}
+    reported = {(unit.test_class, unit.method) for unit in ids}
     missing = [
         test
         for test in declared
@@ -264,24 +296,31 @@ def _check_reported(assignment: Assignment, declared: Sequence[DeclaredTest], id
 
 def list_criteria(assignment: Assignment, items: Sequence[Item]) -> Iterator[Group]:
     """Yield each criterion of the assignment's scheme; without members if a command selects no test."""
-    paths = {
-        name: source.path
-        for source in assignment.select(Role.TEST)
-        for name in read_declarations(source.text).names()
-    }
-    units = [(at, item.unit, item.tags) for at, item in enumerate(items) if item.unit and not item.disabled]
-    cases = {item.key: at for at, item in enumerate(items) if not item.unit}
-    for criterion in assignment.scheme.criteria if assignment.scheme else ():
-        selected = [
-            {
-                at
-                for at, (test_class, method, *_overload), tags in units
-                if selection.contains(paths.get(test_class.partition("$")[0], ""), test_class, method, tags)
-            }
-            for selection in criterion.selections
-        ]
-        members = {cases[name] for name in criterion.cases}.union(*selected) if all(selected) else set()
+    if not assignment.scheme:
+        return
+    paths: dict[str, str] = {}
+    for source in assignment.select(Role.TEST):
+        paths |= dict.fromkeys(read_declarations(source.text).names(), source.path)
+    cases = {item.key: position for position, item in enumerate(items) if not item.unit}
+    for criterion in assignment.scheme.criteria:
+        selected = [_select_units(selection, items, paths) for selection in criterion.selections]
+        members: set[int] = set()
+        if all(selected):
+            members.update(cases[name] for name in criterion.cases)
+            members.update(*selected)
         yield Group(criterion.name, criterion.points, tuple(sorted(members)))
+
+
+def _select_units(selection: Selection, items: Sequence[Item], paths: Mapping[str, str]) -> set[int]:
+    """Return the positions of the enabled unit tests that a command runs. `paths` locates test classes."""
+    positions = set()
+    for position, item in enumerate(items):
+        if item.unit is None or item.disabled:
+            continue
+        path = paths.get(strip_nested(item.unit.test_class), "")
+        if selection.contains(path, item.unit.test_class, item.unit.method, item.tags):
+            positions.add(position)
+    return positions
 
 
 def _build_groups(assignment: Assignment, items: Sequence[Item]) -> tuple[Group, ...]:
@@ -290,28 +329,33 @@ def _build_groups(assignment: Assignment, items: Sequence[Item]) -> tuple[Group,
     if any(group.points for group in criteria):
         return criteria
     groups = []
-    taken = {at for at, item in enumerate(items) if item.disabled}
+    ungrouped = {position: item for position, item in enumerate(items) if not item.disabled}
     for group in assignment.settings.groups:
-        patterns = _patterns_of(group)
-        members = tuple(at for at, item in enumerate(items) if at not in taken and item.matches(patterns))
-        taken.update(members)
+        patterns = _list_patterns(group)
+        members = tuple(position for position, item in ungrouped.items() if item.matches(patterns))
+        for position in members:  # a test belongs to the first group that names it
+            del ungrouped[position]
         groups.append(Group(", ".join(patterns), group.points, members))
     return tuple(groups)
 
 
-def _unique_keys(ids: Sequence[TestId]) -> dict[TestId, str]:
-    classes = Counter(name.rpartition(".")[2] for name in {each.test_class for each in ids})
+def _choose_keys(ids: Sequence[TestId]) -> dict[TestId, str]:
+    """Return `Item.key` of each test. Later tests of the same name get a number."""
+    classes = {unit.test_class for unit in ids}
+    class_counts = Counter(map(strip_package, classes))
     seen: Counter[str] = Counter()
     keys = {}
-    for each in ids:
-        short = each.test_class.rpartition(".")[2]
-        key = f"{short if classes[short] == 1 else each.test_class}.{each.method}"
+    for unit in ids:
+        class_name = strip_package(unit.test_class)
+        if class_counts[class_name] > 1:
+            class_name = unit.test_class
+        key = f"{class_name}.{unit.method}"
         seen[key] += 1
-        keys[each] = key if seen[key] == 1 else f"{key} ({seen[key]})"
+        keys[unit] = key if seen[key] == 1 else f"{key} ({seen[key]})"
     return keys
 
 
-def _unit_item(
+def _create_unit_item(
     unit: TestId,
     key: str,
     declared: DeclaredTest | None,
@@ -322,40 +366,84 @@ def _unit_item(
 ) -> Item:
     declared = declared or DeclaredTest(unit.test_class, unit.method, unit.parameters, ())
     aliases = (key, *_list_aliases(unit.test_class, unit.method, declared.nested_class))
-    graded = declared.find("GradedTest")
-    tags = listed.tags if listed else [a.text("value") for a in declared.annotations if a.name == "Tag"]
-    points = next((each for each in map(points_in, tags) if each is not None), None)
-    if points is None and graded and _configured_points(aliases, settings) is None:
-        points = _parse_weight(key, graded.elements.get("max_score") or graded.elements.get("points") or "1")
-    depends_on_submission = not is_solution and declared.find("EnabledIf", "DisabledIf", "ExtendWith")
-    is_skipped = listed is not None and listed.verdict == "skipped" and not depends_on_submission
-    visibility = (graded.text("visibility") if graded else "").rpartition(".")[2].lower() or VISIBLE
+    tags = _list_tags(declared, listed)
+    is_configured = _find_configured_points(aliases, settings) is not None
+    visibility = _read_visibility(declared)
+    class_name, _dot, _method = key.rpartition(".")
     return Item(
         key,
-        (graded and graded.text("name"))
-        or ((listed and listed.display_name) or unit.method).removesuffix("()"),
-        aliases,
-        DEFAULT_POINTS if points is None else points,
-        group=key.rpartition(".")[0],
+        name=_choose_name(declared, listed),
+        aliases=aliases,
+        points=DEFAULT_POINTS if is_configured else _read_points(key, declared, tags),
+        group=class_name,
         unit=unit,
-        disabled=is_skipped or declared.find("Disabled", "Ignore") is not None,
+        disabled=_is_disabled(declared, listed, is_solution=is_solution),
         hidden=visibility != VISIBLE,
-        visibility=visibility if visibility in _VISIBILITIES else "hidden",
+        visibility=visibility,
         tags=frozenset(tags),
     )
 
 
+def _list_tags(declared: DeclaredTest, listed: UnitResult | None) -> Sequence[str]:
+    if listed:
+        return listed.tags
+    return [annotation.text("value") for annotation in declared.annotations if annotation.name == "Tag"]
+
+
+def _choose_name(declared: DeclaredTest, listed: UnitResult | None) -> str:
+    graded = declared.find("GradedTest")
+    if graded and graded.text("name"):
+        return graded.text("name")
+    if listed and listed.display_name:
+        return listed.display_name.removesuffix("()")
+    return declared.method
+
+
+def _read_points(key: str, declared: DeclaredTest, tags: Sequence[str]) -> float:
+    """Return the points that a test states itself. `_apply_settings` lets assignment.yml override them."""
+    for tag in tags:
+        points = points_in(tag)
+        if points is not None:
+            return points
+    if graded := declared.find("GradedTest"):
+        return _parse_weight(key, graded.elements.get("max_score") or graded.elements.get("points") or "1")
+    return DEFAULT_POINTS
+
+
+def _read_visibility(declared: DeclaredTest) -> str:
+    """Return the visibility in `@GradedTest`. An unknown value hides the test, as that reveals nothing."""
+    graded = declared.find("GradedTest")
+    if not graded:
+        return VISIBLE
+    _enum, _dot, constant = graded.text("visibility").rpartition(".")
+    visibility = constant.lower() or VISIBLE
+    return visibility if visibility in _VISIBILITIES else "hidden"
+
+
+def _is_disabled(declared: DeclaredTest, listed: UnitResult | None, *, is_solution: bool) -> bool:
+    if declared.find("Disabled", "Ignore"):
+        return True
+    if listed is None or listed.verdict != "skipped":
+        return False
+    # A condition that skips a test for unfinished code may enable it for a submission.
+    return is_solution or not declared.find("EnabledIf", "DisabledIf", "ExtendWith")
+
+
 def _list_aliases(test_class: str, method: str, nested_class: str = "") -> tuple[str, ...]:
-    package, _dot, short = test_class.rpartition(".")
-    names = (short, test_class, nested_class.rpartition(".")[2], nested_class)
-    classes = dict.fromkeys(name.replace("$", each) for name in names if name for each in "$.")
-    return method, *classes, *(f"{name}.{method}" for name in classes), package
+    """Return the names of a test's method, class and package, in each spelling that settings may use."""
+    spellings = []
+    for name in (strip_package(test_class), test_class, strip_package(nested_class), nested_class):
+        if name:
+            spellings += [name, name.replace("$", ".")]
+    classes = list(dict.fromkeys(spellings))
+    qualified_methods = [f"{name}.{method}" for name in classes]
+    return (method, *classes, *qualified_methods, get_package(test_class))
 
 
 def has_named_points(settings: Settings, test_class: str, method: str) -> bool:
     """Whether `points` or `groups` gives a unit test points by a name. A bare `*` names no test."""
     aliases = _list_aliases(test_class, method)
-    named = [(pattern, group.points) for group in settings.groups for pattern in _patterns_of(group)]
+    named = [(pattern, group.points) for group in settings.groups for pattern in _list_patterns(group)]
     if isinstance(settings.points, Mapping):
         named += settings.points.items()
     for pattern, points in named:
@@ -376,21 +464,26 @@ def _parse_weight(key: str, text: str) -> float:
     return weight
 
 
-def _configured_points(aliases: Sequence[str], settings: Settings) -> float | None:
-    points = settings.points
-    if isinstance(points, Mapping):
-        return next((points[key] for key in points if any(fnmatchcase(each, key) for each in aliases)), None)
-    return None if isinstance(points, UnsetType) else points
+def _find_configured_points(aliases: Sequence[str], settings: Settings) -> float | None:
+    """Return the points that assignment.yml gives a test. The first matching pattern counts."""
+    if isinstance(settings.points, UnsetType):
+        return None
+    if not isinstance(settings.points, Mapping):
+        return settings.points
+    for pattern, points in settings.points.items():
+        if any(fnmatchcase(alias, pattern) for alias in aliases):
+            return points
+    return None
 
 
 def _apply_settings(item: Item, settings: Settings) -> Item:
-    configured = _configured_points(item.aliases, settings)
+    configured = _find_configured_points(item.aliases, settings)
     points = item.points if configured is None else configured
     hidden = item.hidden or item.matches(settings.hidden)
     return attrs.evolve(item, points=0.0 if item.disabled else points, hidden=hidden)
 
 
-def _patterns_of(group: GroupSettings) -> tuple[str, ...]:
+def _list_patterns(group: GroupSettings) -> tuple[str, ...]:
     return (group.tests,) if isinstance(group.tests, str) else group.tests
 
 
@@ -404,7 +497,7 @@ def check_patterns(settings: Settings, items: Sequence[Item]) -> list[str]:
         if not any(item.matches([pattern]) for item in items):
             raise SettingError("hidden", f"no test is called `{pattern}`: correct the name, or remove it")
     patterns = [*settings.points] if isinstance(settings.points, Mapping) else []
-    patterns += [pattern for group in settings.groups for pattern in _patterns_of(group)]
+    patterns += [pattern for group in settings.groups for pattern in _list_patterns(group)]
     return [
         f"assignment.yml: no test is called `{pattern}`, so its points are not given"
         for pattern in patterns

@@ -7,11 +7,12 @@ Conflicting evidence is an error that names the setting.
 from __future__ import annotations
 
 from collections import Counter, defaultdict
-from collections.abc import Collection, Iterable, Mapping, Sequence
+from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
 
 import attrs
 
 from cluster.assessment.model.assignment import Assignment, Role, SourceFile
+from cluster.assessment.scoring.java_names import collect_words, list_test_names
 from cluster.errors import ConfigError
 from cluster.formatting import abbreviate
 from cluster.projects.layout import PLAIN
@@ -38,7 +39,7 @@ def infer_role(
     """
     supplied = Role.FALLBACK if source.in_main else Role.PROVIDED
     versions = {solution[name] for name in source.types if name in solution}
-    test_names = {form.format(name) for name in source.types for form in ("{}Test", "{}Tests", "Test{}")}
+    test_names = {test for name in source.types for test in list_test_names(name)}
     if versions - {fingerprint(source.text)}:
         return attrs.evolve(source, role=Role.STUDENT, reason="the solution has another version")
     if is_pure_interface(source.text):
@@ -63,11 +64,11 @@ def find_reachable(sources: Iterable[SourceFile], words: Iterable[str]) -> list[
 
 def find_test_words(assignment: Assignment) -> set[str]:
     """Return the words in the tests and in the provided sources that they use."""
-    words = {word for text in assignment.tests.values() for word in find_words(text)}
+    words = collect_words(assignment.tests.values())
     for case in assignment.cases:
         words |= find_words(case.call.text if case.call else case.main_class)
     utilities = find_reachable(assignment.select(Role.PROVIDED), words)
-    return words.union(*(find_words(source.text) for source in utilities))
+    return words | collect_words(source.text for source in utilities)
 
 
 @attrs.define
@@ -88,6 +89,10 @@ class Survey:
     adding: int = 0
     names: set[str] = attrs.Factory(set)
 
+    def is_changed_by_most(self, source: SourceFile) -> bool:
+        """Whether more than half of the submissions have another version of a source."""
+        return 2 * self.changed[source.path] > self.total
+
 
 def survey_submissions(assignment: Assignment, submissions: Iterable[Mapping[str, str]]) -> Survey:
     """Compare the sources of each submission with those of the assignment."""
@@ -96,21 +101,24 @@ def survey_submissions(assignment: Assignment, submissions: Iterable[Mapping[str
     test_words = find_test_words(assignment)
     known = {name for source in assignment.sources for name in source.types}
     for sources in submissions:
-        declared = [(read_declarations(text), text) for text in sources.values()]
-        texts = {name: text for declarations, text in declared for name in declarations.types}
         survey.total += 1
-        survey.names.update(texts, (declarations.package for declarations, _text in declared))
-        added = texts.keys() - known
+        by_class: dict[str, str] = {}
+        for text in sources.values():
+            declarations = read_declarations(text)
+            by_class |= dict.fromkeys(declarations.types, text)
+            survey.names.update(declarations.types)
+            survey.names.add(declarations.package)
+        added = by_class.keys() - known
         relevant = added & test_words if assignment.tests else added
         if relevant:
             survey.adding += 1
-        absent = [source for source in inferred if not source.types & texts.keys()]
+        absent = [source for source in inferred if not source.types & by_class.keys()]
         if absent:
-            words = test_words.union(*map(find_words, sources.values()))
+            words = test_words | collect_words(sources.values())
             needed = absent if assignment.cases else find_reachable(absent, words)
             survey.missing.update(source.path for source in needed)
         for source, original in inferred.items():
-            if versions := {fingerprint(texts[name]) for name in source.types & texts.keys()}:
+            if versions := {fingerprint(by_class[name]) for name in source.types & by_class.keys()}:
                 survey.present[source.path] += 1
                 if versions != {original}:
                     survey.changed[source.path] += 1
@@ -123,54 +131,69 @@ def resolve_roles(assignment: Assignment, survey: Survey) -> Assignment:
     Raises:
         ConfigError: a role is ambiguous.
     """
-    is_plain = assignment.layout == PLAIN
-    roles = [_resolve(source, survey, is_plain=is_plain) for source in assignment.sources]
-    if ambiguous := [source for source, role in zip(assignment.sources, roles, strict=True) if role is None]:
-        paths: defaultdict[tuple[int, int], list[str]] = defaultdict(list)
-        for source in ambiguous:
-            paths[survey.changed[source.path], survey.missing[source.path]].append(source.path)
-        counts = (
-            f"{abbreviate(names)}: is it provided, or do students write it? Of {survey.total} submissions, "
+    resolved = []
+    ambiguous = []
+    warnings = list(assignment.warnings)
+    for source in assignment.sources:
+        role = _resolve(source, survey, is_plain=assignment.layout == PLAIN)
+        if role is None:
+            ambiguous.append(source)
+            continue
+        resolved.append(attrs.evolve(source, role=role))
+        if source.role is Role.UNDECIDED and role is Role.STUDENT and not source.in_main:
+            warnings += _check_rare_changes(source, survey)
+    if ambiguous:
+        raise ConfigError(*_describe_ambiguity(ambiguous, survey))
+    warnings += _check_locked_changes(assignment, survey)
+    return attrs.evolve(assignment, sources=tuple(resolved), warnings=tuple(warnings))
+
+
+def _describe_ambiguity(sources: Sequence[SourceFile], survey: Survey) -> Iterator[str]:
+    """Yield one line for all sources with the same counts, and then the remedy."""
+    paths_by_counts: defaultdict[tuple[int, int], list[str]] = defaultdict(list)
+    for source in sources:
+        paths_by_counts[survey.changed[source.path], survey.missing[source.path]].append(source.path)
+    for (changed, missing), paths in paths_by_counts.items():
+        yield (
+            f"{abbreviate(paths)}: is it provided, or do students write it? Of {survey.total} submissions, "
             f"{changed} change it and {missing} lack it"
-            for (changed, missing), names in paths.items()
         )
-        written = [each for each in ambiguous if survey.changed[each.path] > survey.missing[each.path]]
-        provided = [each for each in ambiguous if each not in written]
-        raise ConfigError(*counts, describe_settings(written, provided))
-    sources = (
-        attrs.evolve(source, role=role) if role else source
-        for source, role in zip(assignment.sources, roles, strict=True)
-    )
-    edited = [
-        source.path
-        for source, role in zip(assignment.sources, roles, strict=True)
-        if (source.role, role, source.in_main) == (Role.UNDECIDED, Role.STUDENT, False)
-        and 0 < 2 * survey.changed[source.path] <= survey.total
-    ]
-    warnings = [
-        f"{path}: {survey.changed[path]} of {survey.total} submissions change it, and each is graded with "
-        f"its own version. If students must not change it, write `provided_files: [{path}]` in "
-        "assignment.yml; otherwise list it under `student_files`"
-        for path in edited
-    ]
+    written = [source for source in sources if survey.changed[source.path] > survey.missing[source.path]]
+    provided = [source for source in sources if source not in written]
+    yield describe_settings(written, provided)
+
+
+def _check_rare_changes(source: SourceFile, survey: Survey) -> Iterator[str]:
+    """Warn if only some students change a source that counts as theirs: it may be meant as provided."""
+    path = source.path
+    if survey.changed[path] and not survey.is_changed_by_most(source):
+        yield (
+            f"{path}: {survey.changed[path]} of {survey.total} submissions change it, and each is graded "
+            f"with its own version. If students must not change it, write `provided_files: [{path}]` in "
+            "assignment.yml; otherwise list it under `student_files`"
+        )
+
+
+def _check_locked_changes(assignment: Assignment, survey: Survey) -> Iterator[str]:
+    """Warn of starter code that students change, although protected tests ignore their versions."""
     exception = ", unless a submission compiles only with its own" if assignment.allows_own_versions else ""
-    warnings += [
-        f"{source.path}: {survey.changed[source.path]} of {survey.total} submissions change it, and "
-        f"protected tests use your version{exception}. If students may change it, write "
-        f"`student_files: [{source.path}]` in assignment.yml"
-        for source in assignment.locked
-        if source.role is Role.FALLBACK and survey.changed[source.path]
-    ]
-    return attrs.evolve(assignment, sources=tuple(sources), warnings=(*assignment.warnings, *warnings))
+    for source in assignment.locked:
+        if source.role is Role.FALLBACK and survey.changed[source.path]:
+            yield (
+                f"{source.path}: {survey.changed[source.path]} of {survey.total} submissions change it, and "
+                f"protected tests use your version{exception}. If students may change it, write "
+                f"`student_files: [{source.path}]` in assignment.yml"
+            )
 
 
 def describe_settings(written: Sequence[SourceFile], provided: Sequence[SourceFile] = ()) -> str:
     """Return the remedy for ambiguous sources, given those that students seem to write, and the others."""
-    keys = " and ".join(
-        f"`{key}: [{', '.join(source.path for source in sources)}]`"
-        for key, sources in (("student_files", written), ("provided_files", provided))
-        if sources
-    )
+    settings = []
+    for key, sources in (("student_files", written), ("provided_files", provided)):
+        if sources:
+            paths = ", ".join(source.path for source in sources)
+            settings.append(f"`{key}: [{paths}]`")
+    keys = " and ".join(settings)
     if written:
         return (
             f"write {keys} in assignment.yml, but list those that students must not change under "
@@ -185,11 +208,14 @@ def _resolve(source: SourceFile, survey: Survey, *, is_plain: bool) -> Role | No
         return source.role
     changed = survey.changed[source.path]
     missing = survey.missing[source.path]
-    most_change_it = 2 * changed > survey.total
+    most_change_it = survey.is_changed_by_most(source)
+    # A single submission may be wrong, so it takes several to contradict the assignment's own evidence.
     if source.role is Role.STUDENT:
-        return None if missing > 1 and not survey.present[source.path] else Role.STUDENT
+        is_contradicted = missing > 1 and not survey.present[source.path]
+        return None if is_contradicted else Role.STUDENT
     if source.role is Role.PROVIDED:
-        return None if most_change_it and changed > 1 else Role.PROVIDED
+        is_contradicted = changed > 1 and most_change_it
+        return None if is_contradicted else Role.PROVIDED
     if is_plain and survey.adding:  # tests with the classes that they need, for students to add theirs
         if not most_change_it:
             return Role.PROVIDED

@@ -7,10 +7,10 @@ from collections.abc import Iterator
 from msgspec import UNSET
 
 from cluster.api.points import DEFAULT_POINTS
-from cluster.assessment.model.assignment import Role
-from cluster.assessment.model.scheme import Criterion, describe_ungraded
+from cluster.assessment.model.assignment import Assignment, Role
+from cluster.assessment.model.scheme import Criterion, Scheme, describe_ungraded
 from cluster.assessment.model.settings import FILE
-from cluster.assessment.scoring.rubric import Rubric, list_criteria
+from cluster.assessment.scoring.rubric import Rubric, collect_members, list_criteria
 from cluster.formatting import abbreviate, number
 from cluster.source.junit_source import find_tests
 
@@ -48,17 +48,29 @@ def describe_points(rubric: Rubric) -> str:
 def check_weights(rubric: Rubric) -> Iterator[str]:
     """Yield a warning for each weight that the assignment states and that is not applied."""
     assignment = rubric.assignment
-    if scheme := assignment.scheme:
-        groups = list_criteria(assignment, rubric.items)
-        if empty := [Criterion(group.name, group.points) for group in groups if not group.members]:
-            reason = "the command selects no enabled test of the assignment"
-            yield f"{scheme.file}: {describe_ungraded(empty, reason)}"
-        counted = {at for group in rubric.groups if group.points for at in group.members}
-        unused = [item.key for at, item in enumerate(rubric.items) if at not in counted and not item.disabled]
-        if rubric.groups and unused:
-            yield f"{scheme.file} gives no points for {abbreviate(unused)}"
+    if assignment.scheme:
+        yield from _check_scheme(rubric, assignment.scheme)
     if assignment.settings.points is UNSET and not rubric.groups:
-        tests = find_tests(source.text for source in assignment.select(Role.TEST, Role.PROVIDED))
-        names = {each.name for test in tests for each in test.annotations if each.elements}
-        if unknown := [f"@{name}" for name in sorted(names - _HARMLESS_ANNOTATIONS)]:
-            yield f"{', '.join(unknown)} is not applied: if it has weights, set `points` in {FILE}"
+        yield from _check_annotations(assignment)
+
+
+def _check_scheme(rubric: Rubric, scheme: Scheme) -> Iterator[str]:
+    """Warn of criteria without tests, and of tests without a criterion."""
+    groups = list_criteria(rubric.assignment, rubric.items)
+    if empty := [Criterion(group.name, group.points) for group in groups if not group.members]:
+        reason = "the command selects no enabled test of the assignment"
+        yield f"{scheme.file}: {describe_ungraded(empty, reason)}"
+    counted = collect_members(group for group in rubric.groups if group.points)
+    uncounted = [item for position, item in enumerate(rubric.items) if position not in counted]
+    keys = [item.key for item in uncounted if not item.disabled]
+    if rubric.groups and keys:
+        yield f"{scheme.file} gives no points for {abbreviate(keys)}"
+
+
+def _check_annotations(assignment: Assignment) -> Iterator[str]:
+    """Warn of unknown annotations with values, which may be the weights of another grader."""
+    names: set[str] = set()
+    for test in find_tests(source.text for source in assignment.select(Role.TEST, Role.PROVIDED)):
+        names.update(annotation.name for annotation in test.annotations if annotation.elements)
+    if unknown := [f"@{name}" for name in sorted(names - _HARMLESS_ANNOTATIONS)]:
+        yield f"{', '.join(unknown)} is not applied: if it has weights, set `points` in {FILE}"

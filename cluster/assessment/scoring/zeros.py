@@ -6,22 +6,26 @@ import re
 from collections import Counter
 from collections.abc import Collection, Iterable, Iterator, Sequence
 from enum import Enum, auto
-from typing import NamedTuple
+from posixpath import basename
+from typing import NamedTuple, TypeVar
 
 from cluster.assessment.model.assignment import Assignment, Case, Role
 from cluster.assessment.model.paths import normalize_path
 from cluster.assessment.model.settings import is_file_name
 from cluster.assessment.scoring.dialogs import lacks_screen, suggest_dialogs
 from cluster.assessment.scoring.grades import Grade, Test
+from cluster.assessment.scoring.java_names import collect_literals, strip_package
 from cluster.assessment.scoring.missing_classes import MissingClasses
 from cluster.assessment.scoring.protection import describe_allowance
 from cluster.assessment.scoring.rubric import Rubric
 from cluster.formatting import shown
 from cluster.projects.data_files import NamedPaths
 from cluster.source.declarations import has_entry_point
-from cluster.source.java_text import find_literals, find_main_classes
+from cluster.source.java_text import find_main_classes
 from cluster.source.lexer import strip_code
 from cluster.wire.hints import NO_ENTRY_POINT, SEVERAL_MAINS
+
+T = TypeVar("T")
 
 LIMIT_VERDICTS = frozenset({"time_limit", "memory_limit", "output_limit"})
 RAISE_LIMITS = "To give the tests more time, memory or output, raise `limits` in assignment.yml"
@@ -56,6 +60,13 @@ class Cause(Enum):
     """The program itself may be wrong. All other causes are faults of the assignment."""
 
 
+class Fault(NamedTuple):
+    """A fault of the assignment that fails right programs too."""
+
+    cause: Cause
+    remedy: str
+
+
 class Diagnosis(NamedTuple):
     """The failure of one or several programs. `remedy` is empty if no setting is known to help."""
 
@@ -70,9 +81,9 @@ class Diagnosis(NamedTuple):
 
 def earns_nothing(grade: Grade) -> bool:
     """Whether tests ran, and gave no points. Other parts, such as style, do not count."""
-    has_failure = any(test.is_failure for test in grade.tests)
-    has_share = any(test.share for test in grade.tests)
-    return grade.points is not None and has_failure and not (has_share and grade.points)
+    if grade.points is None or not any(test.is_failure for test in grade.tests):
+        return False
+    return grade.points == 0 or not any(test.share for test in grade.tests)
 
 
 def diagnose(grade: Grade, sources: Collection[str]) -> Diagnosis:
@@ -80,37 +91,43 @@ def diagnose(grade: Grade, sources: Collection[str]) -> Diagnosis:
     assert grade.rubric is not None  # noqa: S101 (for the type checker)
     failed = [test for test in grade.tests if test.is_failure]
     failures = [_describe_failure(grade, test) for test in failed]
-    ((failure, _count),) = Counter(failures).most_common(1)
+    failure = _find_most_common(failures)
     test = failed[failures.index(failure)]
-    for cause, remedy in _find_faults(grade, grade.rubric, test, sources):
-        return Diagnosis(cause, failure, remedy)
-    return Diagnosis(Cause.OTHER, failure, next(_suggest(grade, grade.rubric, test, sources), ""))
+    if fault := _find_fault(grade, grade.rubric, test, sources):
+        return Diagnosis(fault.cause, failure, fault.remedy)
+    suggestions = _suggest(grade, grade.rubric, test, sources)
+    return Diagnosis(Cause.OTHER, failure, remedy=next(suggestions, ""))
 
 
 def summarize(diagnoses: Sequence[Diagnosis]) -> Diagnosis:
     """Return the most common diagnosis. The assignment is the cause only if that holds for most programs."""
-    ((cause, count),) = Counter(each.cause for each in diagnoses).most_common(1)
-    is_majority = 2 * count > len(diagnoses)
-    candidates = [each for each in diagnoses if each.cause is cause or not is_majority]
-    ((common, _count),) = Counter(candidates).most_common(1)
-    return common if is_majority else common._replace(cause=Cause.OTHER)
+    cause = _find_most_common(diagnosis.cause for diagnosis in diagnoses)
+    with_cause = [diagnosis for diagnosis in diagnoses if diagnosis.cause is cause]
+    if 2 * len(with_cause) > len(diagnoses):
+        return _find_most_common(with_cause)
+    return _find_most_common(diagnoses)._replace(cause=Cause.OTHER)
 
 
-def find_start_faults(
+def _find_most_common(values: Iterable[T]) -> T:
+    ((value, _count),) = Counter(values).most_common(1)
+    return value
+
+
+def find_start_fault(
     assignment: Assignment, hint_codes: Collection[str], sources: Collection[str]
-) -> Iterator[tuple[Cause, str]]:
-    """Yield the cause and the remedy if the setting `main_class` keeps a program from starting."""
+) -> Fault | None:
+    """Return the fault if the setting `main_class` keeps a program from starting."""
     if SEVERAL_MAINS in hint_codes:
-        first = next((name for text in sources for name in find_main_classes(text)), "Main")
-        yield (
+        main_classes = (name for text in sources for name in find_main_classes(text))
+        example = next(main_classes, "Main")
+        return Fault(
             Cause.SEVERAL_PROGRAMS,
-            f"Set `main_class` in assignment.yml: one class, or one by the tests' names, as in "
-            f"`main_class: {{'{first.rpartition('.')[2].lower()}*': {first}}}`",
+            "Set `main_class` in assignment.yml: one class, or one by the tests' names, as in "
+            f"`main_class: {{'{strip_package(example).lower()}*': {example}}}`",
         )
-    elif (
-        NO_ENTRY_POINT in hint_codes and assignment.settings.main_class and any(map(has_entry_point, sources))
-    ):
-        yield Cause.WRONG_MAIN_CLASS, "Correct `main_class` in assignment.yml, with its package"
+    if NO_ENTRY_POINT in hint_codes and assignment.settings.main_class and any(map(has_entry_point, sources)):
+        return Fault(Cause.WRONG_MAIN_CLASS, "Correct `main_class` in assignment.yml, with its package")
+    return None
 
 
 def _describe_failure(grade: Grade, test: Test) -> str:
@@ -121,24 +138,25 @@ def _describe_failure(grade: Grade, test: Test) -> str:
     return shown(text.partition("\n")[0][:_FAILURE_MAX])
 
 
-def _find_faults(
-    grade: Grade, rubric: Rubric, test: Test, sources: Collection[str]
-) -> Iterator[tuple[Cause, str]]:
-    """Yield the faults of the assignment that would fail a right program in this way."""
+def _find_fault(grade: Grade, rubric: Rubric, test: Test, sources: Collection[str]) -> Fault | None:
+    """Return a fault of the assignment that would fail a right program in this way."""
     assignment = rubric.assignment
-    yield from find_start_faults(assignment, grade.hint_codes, sources)
+    if fault := find_start_fault(assignment, grade.hint_codes, sources):
+        return fault
     if lacks_screen(test.message) and (remedy := _suggest_dialogs(assignment, test, sources)):
-        yield Cause.UNANSWERED_DIALOGS, remedy
-    if _starts_program(assignment, test) and _lacks_arguments(assignment, sources):
-        yield Cause.NO_ARGUMENTS, _describe_arguments(sources)
-    if _starts_program(assignment, test) and _needs_second_argument(assignment, test, sources):
-        yield (
-            Cause.NO_ARGUMENTS,
-            "The program reads a second argument, but gets only the input's path: to pass that of an output "
-            "file too, write `output_file: argument` in assignment.yml",
-        )
+        return Fault(Cause.UNANSWERED_DIALOGS, remedy)
+    if _starts_program(assignment, test):
+        if _lacks_arguments(assignment, sources):
+            return Fault(Cause.NO_ARGUMENTS, _describe_arguments(sources))
+        if _needs_second_argument(assignment, test, sources):
+            return Fault(
+                Cause.NO_ARGUMENTS,
+                "The program reads a second argument, but gets only the input's path: to pass that of an "
+                "output file too, write `output_file: argument` in assignment.yml",
+            )
     if path := _find_failed_path(test):
-        yield from _find_data_faults(rubric, path)
+        return _find_data_fault(rubric, path)
+    return None
 
 
 def _suggest_dialogs(assignment: Assignment, test: Test, sources: Collection[str]) -> str:
@@ -171,7 +189,8 @@ def _lacks_arguments(assignment: Assignment, sources: Collection[str]) -> bool:
     for code in codes:
         for name in map(re.escape, _ARGUMENTS.findall(code)):
             is_read = re.search(rf"(?<![\w$.]){name}\s*\[\s*[^\s\]]", code)
-            if is_read and (has_input or not re.search(rf"(?<![\w$.]){name}\s*\.\s*length\b", code)):
+            is_counted = re.search(rf"(?<![\w$.]){name}\s*\.\s*length\b", code)
+            if is_read and (has_input or not is_counted):
                 return True
     return False
 
@@ -185,11 +204,11 @@ def _needs_second_argument(assignment: Assignment, test: Test, sources: Collecti
 
 
 def _reads_second_argument(sources: Collection[str]) -> bool:
-    return any(
-        re.search(rf"(?<![\w$.]){re.escape(name)}\s*\[\s*1\s*\]", code)
-        for code in map(strip_code, sources)
-        for name in _ARGUMENTS.findall(code)
-    )
+    for code in map(strip_code, sources):
+        for name in map(re.escape, _ARGUMENTS.findall(code)):
+            if re.search(rf"(?<![\w$.]){name}\s*\[\s*1\s*\]", code):
+                return True
+    return False
 
 
 def _describe_arguments(sources: Collection[str]) -> str:
@@ -208,21 +227,43 @@ def _suggest_files(assignment: Assignment, test: Test, sources: Collection[str])
     if case is None or case.call or test.verdict not in {"wrong_answer", "runtime_error"}:
         return
     codes = [strip_code(text) for text in sources]
-    supplied = {case.input_path, *(path for file in assignment.data for path in file.paths)}
-    literals = {normalize_path(each) for text in sources for each in find_literals(text)}
-    names = sorted(filter(is_file_name, literals - supplied - set(assignment.settings.output_paths)))
-    written = {normalize_path(name) for text in sources for name in _WRITTEN_NAME.findall(text)} & set(names)
-    read = [name for name in names if name not in written]
+    names = _list_unknown_files(assignment, case, sources)
+    opened_for_writing = {normalize_path(name) for text in sources for name in _WRITTEN_NAME.findall(text)}
+    written = [name for name in names if name in opened_for_writing]
+    others = [name for name in names if name not in opened_for_writing]
     keys = []
-    if case.stdin and not case.input_path and read and not any(map(_STANDARD_INPUT.search, codes)):
-        missed = _find_failed_path(test)
-        given = missed if missed in read else min(read, key=lambda name: "out" in name.lower())
-        keys.append(f"`input_file: {given}`")
-        read.remove(given)
-    if not case.output_files and any(map(_WRITER.search, codes)) and len(outputs := [*written] or read) == 1:
+    ignores_input = case.stdin and not case.input_path and not any(map(_STANDARD_INPUT.search, codes))
+    if ignores_input and others:
+        input_file = _choose_input_file(others, test)
+        keys.append(f"`input_file: {input_file}`")
+        others.remove(input_file)
+    elif test.verdict == "runtime_error":
+        return  # an output file alone explains no crash
+    outputs = written or others
+    if len(outputs) == 1 and not case.output_files and any(map(_WRITER.search, codes)):
         keys.append(f"`output_file: {outputs[0]}`")
-    if keys and (test.verdict == "wrong_answer" or keys[0].startswith("`input_file")):
+    if keys:
         yield f"If programs are to use files as this one does, write {' and '.join(keys)} in assignment.yml"
+
+
+def _list_unknown_files(assignment: Assignment, case: Case, sources: Collection[str]) -> list[str]:
+    """Return the file names in a program that a test neither supplies nor compares."""
+    known = {case.input_path, *assignment.settings.output_paths}
+    for file in assignment.data:
+        known.update(file.paths)
+    literals = set(map(normalize_path, collect_literals(sources)))
+    return sorted(filter(is_file_name, literals - known))
+
+
+def _choose_input_file(names: Sequence[str], test: Test) -> str:
+    """Return the file that the program failed to open, or else one that is not named like an output."""
+    missed = _find_failed_path(test)
+    if missed in names:
+        return missed
+    for name in names:
+        if "out" not in name.lower():
+            return name
+    return names[0]
 
 
 def _find_failed_path(test: Test) -> str:
@@ -230,29 +271,30 @@ def _find_failed_path(test: Test) -> str:
     return shown(normalize_path(found[1].strip())[:_FAILURE_MAX]) if found else ""
 
 
-def _find_data_faults(rubric: Rubric, path: str) -> Iterator[tuple[Cause, str]]:
+def _find_data_fault(rubric: Rubric, path: str) -> Fault | None:
+    """Return why a program could not open a file that the assignment has."""
     assignment = rubric.assignment
-    if file := next((file for file in assignment.data if path in file.paths), None):
+    for file in assignment.data:
+        if path not in file.paths:
+            continue
         if rubric.policy.is_protected and assignment.tests and not rubric.policy.is_writable(file, path):
-            yield (
-                Cause.READ_ONLY_DATA,
-                f"Protected data is read-only: write `writable_files: [{path}]` in assignment.yml",
-            )
-        return
+            remedy = f"Protected data is read-only: write `writable_files: [{path}]` in assignment.yml"
+            return Fault(Cause.READ_ONLY_DATA, remedy)
+        return None
     for other in _list_unnamed_files(assignment):
         if other == path:
-            yield (
-                Cause.MISPLACED_DATA,
-                f"The tests do not get {path}: list it under `files` in assignment.yml",
-            )
-        elif other.rpartition("/")[2] == path.rpartition("/")[2]:
-            yield Cause.MISPLACED_DATA, f"The assignment has {other}: move it to {path}"
+            remedy = f"The tests do not get {path}: list it under `files` in assignment.yml"
+            return Fault(Cause.MISPLACED_DATA, remedy)
+        if basename(other) == basename(path):
+            return Fault(Cause.MISPLACED_DATA, f"The assignment has {other}: move it to {path}")
+    return None
 
 
 def _list_unnamed_files(assignment: Assignment) -> Iterable[str]:
     """Return the paths that may be meant by another. A test may compare `out.txt` with `expected/out.txt`."""
     paths = [file.path for file in assignment.other_files if file.role in {Role.DATA, Role.IGNORED}]
-    literals = {normalize_path(each) for source in assignment.sources for each in find_literals(source.text)}
+    texts = [source.text for source in assignment.sources]
+    literals = set(map(normalize_path, collect_literals(texts)))
     named = NamedPaths(literals, paths)
     data = {file.project_path for file in assignment.data if not literals.isdisjoint(file.paths)}
     return (path for path in paths if path not in data and not named.find_folder(path))
@@ -260,10 +302,12 @@ def _list_unnamed_files(assignment: Assignment) -> Iterable[str]:
 
 def _suggest(grade: Grade, rubric: Rubric, test: Test, sources: Collection[str]) -> Iterator[str]:
     """Yield the settings that would help if the program is right, the most likely first."""
-    if rubric.policy.is_protected and (reasons := [each for each in grade.unverified if not each.allowed]):
+    reasons = [reason for reason in grade.unverified if not reason.allowed]
+    if rubric.policy.is_protected and reasons:
         allowance = describe_allowance(rubric.policy, reasons)
         yield f"Protected tests forbid {reasons[0].api}: {allowance}"
-    yield from filter(None, [_suggest_dialogs(rubric.assignment, test, sources)])
+    if remedy := _suggest_dialogs(rubric.assignment, test, sources):
+        yield remedy
     if test.verdict in LIMIT_VERDICTS:
         yield RAISE_LIMITS
     if NO_ENTRY_POINT in grade.hint_codes:
@@ -271,7 +315,12 @@ def _suggest(grade: Grade, rubric: Rubric, test: Test, sources: Collection[str])
     yield from _suggest_files(rubric.assignment, test, sources)
     if path := _find_failed_path(test):
         yield f"If programs are to read {path}, add it to the assignment's folder"
-    case = _find_case(rubric.assignment, test)
+    yield from _suggest_comparison(rubric.assignment, test)
+
+
+def _suggest_comparison(assignment: Assignment, test: Test) -> Iterator[str]:
+    """Yield a more lenient comparison that may accept a wrong answer."""
+    case = _find_case(assignment, test)
     if case and case.expected and not case.call and test.verdict == "wrong_answer":
         text = case.expected.decode(errors="replace").strip()
         if text.split() == test.stdout.split():

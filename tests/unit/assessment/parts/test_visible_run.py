@@ -9,9 +9,9 @@ from cluster.assessment.model.settings import JavaSettings
 from cluster.assessment.model.submission import Contents, Student, Submission
 from cluster.assessment.parts.visible_run import run_tasks, verify_visible_part
 from cluster.assessment.published.results import describe_grade
-from cluster.assessment.scoring.grades import grade_submission
 from cluster.assessment.scoring.responses import Compilation, RunResult, UnitResult
 from cluster.assessment.scoring.rubric import Rubric, build_items
+from cluster.assessment.scoring.scorer import grade_submission
 from cluster.assessment.tasks.modules import ModuleRequests
 from cluster.grading.assignment import read_assignment
 from tests.support.grading_course import FULL, TESTS

@@ -9,10 +9,11 @@ import pytest
 from cluster.assessment.model.assignment import Environment
 from cluster.assessment.model.settings import JavaSettings
 from cluster.assessment.model.submission import Student, Submission
-from cluster.assessment.scoring.grades import find_mock_limit, grade_submission, score
 from cluster.assessment.scoring.protection import Policy
 from cluster.assessment.scoring.responses import RunResult, UnitResult
 from cluster.assessment.scoring.rubric import Rubric, build_items
+from cluster.assessment.scoring.scorer import grade_submission, score
+from cluster.assessment.scoring.withholding import find_mock_limit
 from cluster.assessment.tasks.result_cache import InMemory
 from cluster.client import Client
 from cluster.grading.assignment import read_assignment

@@ -8,7 +8,6 @@ import attrs
 import pytest
 
 from cluster.assessment.model.submission import Student, Submission
-from cluster.assessment.scoring.grades import score
 from cluster.assessment.scoring.protection import (
     Policy,
     create_jar_stubs,
@@ -23,6 +22,7 @@ from cluster.assessment.scoring.protection import (
 )
 from cluster.assessment.scoring.responses import Reason, RunResult, UnitResult
 from cluster.assessment.scoring.rubric import Rubric, build_items
+from cluster.assessment.scoring.scorer import score
 from cluster.assessment.tasks.result_cache import InMemory
 from cluster.errors import ConfigError
 from cluster.grading.assignment import read_assignment

@@ -7,9 +7,9 @@ from contextlib import nullcontext
 import pytest
 
 from cluster.assessment.model.submission import Student, Submission
-from cluster.assessment.scoring.grades import score
 from cluster.assessment.scoring.responses import Compilation, Diagnostic, RunResult, UnitResult
 from cluster.assessment.scoring.rubric import Rubric, build_items
+from cluster.assessment.scoring.scorer import score
 from cluster.errors import ConfigError
 from cluster.grading.assignment import read_assignment
 from cluster.wire.jobs import IGNORED_TEST_CODE

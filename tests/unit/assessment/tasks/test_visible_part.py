@@ -11,10 +11,10 @@ from cluster.assessment.model.assignment import Environment
 from cluster.assessment.model.settings import JavaSettings
 from cluster.assessment.model.submission import Student, Submission
 from cluster.assessment.parts.faulty.verification import verify
-from cluster.assessment.scoring.grades import grade_submission
 from cluster.assessment.scoring.protection import Policy
 from cluster.assessment.scoring.responses import Compilation, Reason, RunResult, UnitResult
 from cluster.assessment.scoring.rubric import Rubric, build_items
+from cluster.assessment.scoring.scorer import grade_submission
 from cluster.assessment.tasks.exposure import describe_exposure
 from cluster.grading.assignment import read_assignment
 from tests.support.grading_course import FULL, TESTS
