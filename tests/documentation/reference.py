@@ -21,7 +21,7 @@ from cluster.exercises.routes.openapi import describe_api
 from cluster.gateway.routes.openapi import TYPES, document
 from cluster.limits import HIGHEST
 from cluster.telemetry.metrics import Metrics
-from cluster.telemetry.readings import access_readings, database_readings, store_readings
+from cluster.telemetry.readings import access_readings, database_readings, https_readings, store_readings
 from cluster.wire.layout_health import DatabaseHealth, DatabaseHostHealth
 from tests.documentation.assignment_yml import assignment_page
 from tests.documentation.markdown import GENERATED, read_attributes, to_cell
@@ -211,11 +211,12 @@ def _paragraphs(text: str) -> str:
 
 
 def expose_optional_metrics() -> str:
-    """Return the metrics that need tokens, PostgreSQL or scheduled backups, as `/metrics` would."""
+    """Return the metrics that need tokens, HTTPS, PostgreSQL or scheduled backups, as `/metrics` would."""
     store = JobStoreStatus(True, "", True, 0, 0, ReplicationStatus(1, 1, 0), BackupStatus(0, False))
     readings = [*access_readings(1, {("course", "taken"): 1}), *store_readings(store)]
     host = DatabaseHostHealth("db", "standby", 0, True, 0, 0, False)
     readings += database_readings(DatabaseHealth(1, 1, 0, (host,)))
+    readings += https_readings(0, reload_ok=True)
     return Metrics(lambda: readings).exposition().decode()
 
 

@@ -22,7 +22,8 @@ from tests.support.repository import text_files
 pytestmark = pytest.mark.exhaustive
 
 ROOT = DOCS.parent
-PAGES_ALL = sorted([*DOCS.rglob("*.md"), ROOT / "README.md", ROOT / "CONTRIBUTING.md"])
+TOP_PAGES = ("README.md", "CHANGELOG.md", "CONTRIBUTING.md", "SECURITY.md")
+PAGES_ALL = sorted([*DOCS.rglob("*.md"), *(ROOT / name for name in TOP_PAGES)])
 _LINK = re.compile(r"!?\[[^\]]*\]\(([^)\s]+)\)|<img[^>]* src=\"([^\"]+)\"")
 _CITED = re.compile(r"(?<![\w/])(docs/[\w/.-]*\w)(?:#([\w-]+))?")
 _CODE = re.compile(r"```.*?```|`[^`\n]*`|<!--.*?-->", re.DOTALL)
@@ -158,6 +159,14 @@ def test_the_readme_has_the_table_of_the_benchmark() -> None:
     assert (DOCS.parent / "README.md").read_text(encoding="utf-8") == readme_with_figures(DOCS), (
         "run `python -m tests.documentation` and commit what it writes"
     )
+
+
+def test_the_reference_has_each_metric_that_an_alert_uses() -> None:
+    rules = (ROOT / "roles/monitoring/files/javacluster.rules.yml").read_text(encoding="utf-8")
+    used = set(re.findall(r"\b(javacluster_\w+?)(?:_bucket|_sum|_count)?\b", rules))
+    listed = set(re.findall(r"`(javacluster_\w+)`", (PAGES / "metrics.md").read_text(encoding="utf-8")))
+    assert used
+    assert used - listed == set()
 
 
 def test_metrics_are_told_with_type_labels_and_words() -> None:
