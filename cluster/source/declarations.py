@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import re
-from collections.abc import Iterable
+from collections.abc import Iterable, Sequence
 
 import attrs
 
@@ -12,11 +12,11 @@ from cluster.source.lexer import KEYWORDS, WORD, strip_code
 _NAME = rf"(?![0-9]){WORD}"
 _IDENTIFIER = re.compile(_NAME)
 # A pattern that begins with a keyword is searched ten times as fast as one that begins with a lookbehind.
-_PACKAGE = re.compile(r"package(?<![\w$]package)\s([^;{}]*+)(;?)")
+_PACKAGE = re.compile(r"package(?<![\w$]package)\s(?P<name>[^;{}]*+)(?P<semicolon>;?)")
 _QUALIFIED_NAME = re.compile(rf"{_NAME}(?:\.{_NAME})*")
 _TYPE = re.compile(
     r"(?:class(?<![\w$.]class)|interface(?<![\w$.]interface)|enum(?<![\w$.]enum)|record(?<![\w$.]record))"
-    rf"\s++({_NAME})"
+    rf"\s++(?P<name>{_NAME})"
 )
 _MAIN = re.compile(r"void(?<![\w$]void)\s++main\s*+\(")
 ENTRY_POINT = re.compile(r"\bvoid\s++main\s*+\(|\bString\s++run\s*+\(\s*+\)")
@@ -62,6 +62,16 @@ class Declarations:
         return set(map(self.qualify, self.types))
 
 
+def unqualify(name: str) -> str:
+    """Return the part of a name after its last dot: `List` for `java.util.List`."""
+    return name.rpartition(".")[2]
+
+
+def list_prefixes(parts: Sequence[str]) -> list[str]:
+    """Return `a.b` and `a.b.c` for the parts of `a.b.c`; each may be a class in a package."""
+    return [".".join(parts[:count]) for count in range(2, len(parts) + 1)]
+
+
 def is_identifier(text: str) -> bool:
     """Whether a text can be the name of a type, keywords aside."""
     return text.replace("$", "_").isidentifier()
@@ -84,8 +94,12 @@ def find_declared_types(source: str) -> set[str]:
 
 def find_qualified_names(source: str) -> set[str]:
     """Return the dotted names in the code of a source, with their prefixes of two to `_PARTS_MAX` parts."""
-    names = (name.split(".")[:_PARTS_MAX] for name in set(_QUALIFIED_NAME.findall(strip_code(source))))
-    return {".".join(parts[: end + 1]) for parts in names for end in range(1, len(parts))}
+    whole_names = set(_QUALIFIED_NAME.findall(strip_code(source)))
+    names: set[str] = set()
+    for name in whole_names:
+        parts = name.split(".")
+        names.update(list_prefixes(parts[:_PARTS_MAX]))
+    return names
 
 
 def has_type(source: str) -> bool:
@@ -103,7 +117,8 @@ def has_entry_point(source: str) -> bool:
 def has_top_level_main(source: str) -> bool:
     """Whether a source declares `main` outside any class, as a compact source file does (JEP 512)."""
     depth = 0
-    for before in _MAIN.split(strip_code(source))[:-1]:
+    *before_each_main, _rest = _MAIN.split(strip_code(source))
+    for before in before_each_main:
         depth += before.count("{") - before.count("}")
         if depth == 0:
             return True
@@ -123,30 +138,36 @@ def read_declarations(source: str) -> Declarations:
         if "{" in before or "}" in before:
             depth = max(0, depth + before.count("{") - before.count("}"))
         if depth == 0:
-            types.append(found[1])
+            types.append(found["name"])
             if not public and "public" in before and _has_public_modifier(before):
-                public = found[1]
-    uses_junit = _JUNIT_IMPORT.search(code) is not None or any(each in code for each in _JUNIT_QUALIFIED)
-    return Declarations(_read_package(code), tuple(types), public, uses_junit)
+                public = found["name"]
+    return Declarations(_read_package(code), tuple(types), public, _uses_junit(code))
+
+
+def _uses_junit(code: str) -> bool:
+    return _JUNIT_IMPORT.search(code) is not None or any(prefix in code for prefix in _JUNIT_QUALIFIED)
 
 
 def _has_public_modifier(before: str) -> bool:
     """Whether `public` is among the modifiers at the end of the code that precedes a type's keyword."""
-    last = before.rfind("public")
-    between = before[last:]
-    after_annotations = between.rpartition(")")[2]  # their arguments may have braces
-    adjacent = ";" not in between and "}" not in after_annotations
-    return adjacent and _PUBLIC.match(before, last) is not None
+    start = before.rfind("public")
+    modifiers = before[start:]
+    after_annotations = modifiers.rpartition(")")[2]  # their arguments may have braces
+    is_same_declaration = ";" not in modifiers and "}" not in after_annotations
+    return is_same_declaration and _PUBLIC.match(before, start) is not None
 
 
 def _read_package(code: str) -> str:
     found = _PACKAGE.search(code)
-    if found is None or not found[2] or len(found[1]) > _PACKAGE_MAX:
+    if found is None or not found["semicolon"] or len(found["name"]) > _PACKAGE_MAX:
         return ""
-    name = ".".join(part.strip() for part in found[1].split("."))
+    name = ".".join(part.strip() for part in found["name"].split("."))
     return name if _QUALIFIED_NAME.fullmatch(name) else ""
 
 
 def list_classes(sources: Iterable[str]) -> set[str]:
     """Return the qualified names of the top-level types of some sources."""
-    return {name for text in sources for name in read_declarations(text).names()}
+    names: set[str] = set()
+    for source in sources:
+        names |= read_declarations(source).names()
+    return names

@@ -22,7 +22,7 @@ DESCRIPTORS = frozenset({"module-info.java", "package-info.java"})
 _WORD = re.compile(r"[\w$]+")
 _IMPORT = re.compile(r"(?<![\w$])import\s++(?>static\s++)?+([\w$.*\s]++);")
 _MAIN = re.compile(r"\bvoid\s+main\s*\(")
-_SCOPE = re.compile(r"[{}]|\b(?:class|interface|enum|record)\s+([\w$]+)|\bvoid\s+main\s*\(")
+_SCOPE = re.compile(r"[{}]|\b(?:class|interface|enum|record)\s+(?P<type>[\w$]+)|\bvoid\s+main\s*\(")
 _CONSTANT = re.compile(r"\b(?:String|int|long|Integer|Long|Duration)\s++([\w$]++)\s*+=([^;]{1,200});")
 _HEADER = re.compile(r"(?<![\w$])(?:import|package)\s[\w$.*\s]++;")
 
@@ -45,8 +45,10 @@ def expected_path(declarations: Declarations, file: str) -> str:
         file: the name of its file, which is kept if there is no public type and the name is valid.
     """
     stem = stem_of(file.rpartition("/")[2])
-    if declarations.public or not is_identifier(stem):
-        stem = declarations.public or next(iter(declarations.types), "Main")
+    if declarations.public:
+        stem = declarations.public
+    elif not is_identifier(stem):
+        stem = declarations.types[0] if declarations.types else "Main"
     return f"{declarations.folder}{stem}{ENDING}"
 
 
@@ -77,16 +79,25 @@ def find_constants(sources: Iterable[str]) -> dict[str, set[str]]:
 def fingerprint(source: str) -> str:
     """Return a text that is equal for sources that differ only in comments, layout, package and imports."""
     code = strip_comments(source)
-    literals = (line.strip() for token in scan_tokens(code) for line in token.text.splitlines())
-    return "".join((*_HEADER.sub("", code).split(), *literals))  # spaces in a literal are no layout
+    parts = _HEADER.sub("", code).split()
+    # Spaces in a literal are no layout, except for the indentation of a text block.
+    for literal in scan_tokens(code):
+        parts += [line.strip() for line in literal.text.splitlines()]
+    return "".join(parts)
 
 
 def is_pure_interface(source: str) -> bool:
     """Whether a source declares only interfaces and annotations, without method bodies."""
     code = strip_code(source)
-    keywords = set(_WORD.findall(code.partition("{")[0]))
-    is_annotation = "@interface" in code and not keywords & {"enum", "record"} and "public class" not in code
-    return "interface" in keywords and (is_annotation or code.count("{") == 1)
+    header, _brace, _body = code.partition("{")
+    keywords = set(_WORD.findall(header))
+    if "interface" not in keywords:
+        return False
+    if code.count("{") == 1:
+        return True
+    # In an annotation type, further braces belong to arrays.
+    has_class = bool(keywords & {"enum", "record"}) or "public class" in code
+    return "@interface" in code and not has_class
 
 
 def find_main_classes(source: str) -> list[str]:
@@ -95,17 +106,18 @@ def find_main_classes(source: str) -> list[str]:
     if not _MAIN.search(code):
         return []
     declarations = read_declarations(source)
-    found = []
-    declared = ""
-    scopes: list[str] = []
-    for token in _SCOPE.finditer(code):
-        if token[0] == "{":
-            scopes.append(declared)
-            declared = ""
-        elif token[0] == "}":
-            del scopes[-1:]
-        elif token[1]:
-            declared = token[1]
-        elif scopes and all(scopes):
-            found.append(declarations.qualify("$".join(scopes)))
-    return list(dict.fromkeys(found))
+    main_classes = []
+    next_scope = ""
+    scopes: list[str] = []  # for each open brace, the name of its type; empty for a block
+    for match in _SCOPE.finditer(code):
+        if match.group() == "{":
+            scopes.append(next_scope)
+            next_scope = ""
+        elif match.group() == "}":
+            if scopes:
+                scopes.pop()
+        elif match["type"]:
+            next_scope = match["type"]
+        elif scopes and all(scopes):  # a `main`, but not of a local or anonymous class
+            main_classes.append(declarations.qualify("$".join(scopes)))
+    return list(dict.fromkeys(main_classes))

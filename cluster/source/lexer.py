@@ -13,6 +13,8 @@ from bisect import bisect_left
 from collections.abc import Callable, Iterator
 from typing import NamedTuple
 
+from cluster.source.edits import Edit, apply_edits
+
 WORD = r"[^\s\x00-#%-/:-@\[-^`{-\xa0\ufeff]++"
 """An identifier, a keyword or a number. In valid code, only identifiers have non-ASCII characters."""
 
@@ -25,7 +27,7 @@ KEYWORDS = frozenset(_KEYWORDS.split())
 
 _HEX_DIGIT = r"(?=[\x00-\uffff])[\da-fA-F\uff21-\uff26\uff41-\uff46]"
 """Unlike the JLS, javac accepts the digits of all scripts, and fullwidth letters."""
-_BACKSLASHES = re.compile(rf"(\\++)(?:u++((?:{_HEX_DIGIT}){{4}}))?")
+_BACKSLASHES = re.compile(rf"(?P<backslashes>\\++)(?:u++(?P<digits>(?:{_HEX_DIGIT}){{4}}))?")
 
 # These patterns are for the result of `_blank_escapes`, in which no quote is escaped.
 _COMMENT = r"//[^\r\n]*|/\*.*?(?:\*/|\Z)"
@@ -92,7 +94,14 @@ def blank(text: str) -> str:
 
 def blank_comments(source: str) -> str:
     """Return a source with spaces in place of its comments, at the same offsets."""
-    return _replace_tokens(source, lambda token, text: blank(text) if token.is_comment else text)
+    comments = (token for token in scan_tokens(source) if token.is_comment)
+    edits = (blank_range(source, comment.start, comment.end) for comment in comments)
+    return apply_edits(source, edits)
+
+
+def blank_range(source: str, start: int, end: int) -> Edit:
+    """Return the edit that blanks a range of a source."""
+    return Edit(start, end, blank(source[start:end]))
 
 
 def mask_code(source: str, *, literal_mark: str = " ") -> str:
@@ -101,78 +110,83 @@ def mask_code(source: str, *, literal_mark: str = " ") -> str:
     Args:
         literal_mark: replaces the first character of each literal.
     """
-    return _replace_tokens(
-        source, lambda token, text: blank(text) if token.is_comment else literal_mark + blank(text[1:])
-    )
+
+    def mask(token: Token) -> Edit:
+        mark = " " if token.is_comment else literal_mark
+        rest = source[token.start + 1 : token.end]
+        return Edit(token.start, token.end, mark + blank(rest))
+
+    return apply_edits(source, map(mask, scan_tokens(source)))
 
 
 def blank_tokens(source: str) -> str:
     """Return the normalized code with its lines. A literal becomes a quote, and a comment a space."""
-    return _COMMENT_OR_LITERAL.sub(
-        lambda found: (" " if found[0].startswith("/") else '"') + "\n" * found[0].count("\n"),
-        normalize(source),
-    )
+    return _COMMENT_OR_LITERAL.sub(_abbreviate_token, normalize(source))
 
 
-def _replace_tokens(source: str, replace: Callable[[Token, str], str]) -> str:
-    parts = []
-    position = 0
-    for token in scan_tokens(source):
-        parts += [source[position : token.start], replace(token, source[token.start : token.end])]
-        position = token.end
-    return "".join([*parts, source[position:]])
+def _abbreviate_token(match: re.Match[str]) -> str:
+    text = match.group()
+    mark = " " if text.startswith(_COMMENT_STARTS) else '"'
+    return mark + "\n" * text.count("\n")
 
 
 def _scan(pattern: re.Pattern[str], source: str) -> Iterator[Token]:
-    first = len(_BYTE_ORDER_MARK) if source.startswith(_BYTE_ORDER_MARK) else 0
-    if "\\u" not in source:
-        for found in pattern.finditer(_blank_escapes(source), first):
-            start, end = found.span()
+    code_start = len(_BYTE_ORDER_MARK) if source.startswith(_BYTE_ORDER_MARK) else 0
+    if "\\u" not in source:  # the usual case, which needs no translation of offsets
+        for match in pattern.finditer(_blank_escapes(source), code_start):
+            start, end = match.span()
             yield Token(start, end, source[start:end])
         return
-    text = _translate(source)
+    translated = _translate(source)
     locate = _map_offsets(source)
-    for found in pattern.finditer(_blank_escapes(text), first):
-        start, end = found.span()
-        yield Token(locate(start), locate(end), _join_surrogates(text[start:end]))
+    for match in pattern.finditer(_blank_escapes(translated), code_start):
+        start, end = match.span()
+        yield Token(locate(start), locate(end), _join_surrogates(translated[start:end]))
 
 
-def _find_escapes(source: str) -> Iterator[tuple[int, int, str]]:
+def _find_escapes(source: str) -> Iterator[Edit]:
     """Yield the offsets and the character of each Unicode escape.
 
     The second backslash of a pair cannot begin one (JLS 3.3). An escaped backslash begins a pair too, but an
     escape may follow it directly.
     """
-    unpaired = -1  # where the last escaped backslash that began a pair ends
-    for found in _BACKSLASHES.finditer(source):
-        backslashes = len(found[1])
-        if found.start() == unpaired:
-            backslashes += 1
-        is_odd = backslashes % 2 == 1
-        if found[2] and (is_odd or len(found[1]) == 1):
-            character = chr(int(unicodedata.normalize("NFKC", found[2]), 16))
-            unpaired = found.end() if is_odd and character == "\\" else -1
-            yield found.end(1) - 1, found.end(), character
+    unpaired_end = -1  # of the last escaped backslash that began a pair
+    for match in _BACKSLASHES.finditer(source):
+        if not match["digits"]:
+            continue
+        written_count = len(match["backslashes"])
+        count = written_count + 1 if match.start() == unpaired_end else written_count
+        begins_pair = count % 2 == 1
+        if not begins_pair and written_count > 1:
+            continue
+        digits = unicodedata.normalize("NFKC", match["digits"])
+        character = chr(int(digits, 16))
+        if begins_pair and character == "\\":
+            unpaired_end = match.end()
+        last_backslash = match.end("backslashes") - 1
+        yield Edit(last_backslash, match.end(), character)
 
 
 def _translate(source: str) -> str:
     """Replace each Unicode escape by one character, which may be a surrogate."""
-    parts = []
-    position = 0
-    for start, end, character in _find_escapes(source):
-        parts += [source[position:start], character]
-        position = end
-    return "".join([*parts, source[position:]])
+    return apply_edits(source, _find_escapes(source))
 
 
 def _map_offsets(source: str) -> Callable[[int], int]:
     """Return the function from an offset in `_translate(source)` to that in the source."""
-    escapes = []
-    shifts = [0]
-    for start, end, _character in _find_escapes(source):
-        escapes.append(start - shifts[-1])
-        shifts.append(shifts[-1] + end - start - 1)
-    return lambda offset: offset + shifts[bisect_left(escapes, offset)]
+    translated_starts = []
+    removed = 0
+    removed_by_count = [0]  # the characters that the first 0, 1, ... escapes lose
+    for escape in _find_escapes(source):
+        translated_starts.append(escape.start - removed)
+        removed += escape.end - escape.start - 1
+        removed_by_count.append(removed)
+
+    def locate(offset: int) -> int:
+        escapes_before = bisect_left(translated_starts, offset)
+        return offset + removed_by_count[escapes_before]
+
+    return locate
 
 
 def _join_surrogates(text: str) -> str:
@@ -188,7 +202,10 @@ def _blank_escapes(text: str) -> str:
 def _split(pattern: re.Pattern[str], text: str) -> list[str]:
     """Split as `pattern.split` does, in steps: `re` holds the GIL for a whole call."""
     parts: list[str] = []
-    while len(step := pattern.split(text, _STEP_TOKENS)) > _STEP_TOKENS * (1 + pattern.groups):
-        text = step.pop()
-        parts += step
-    return parts + step
+    parts_per_token = 1 + pattern.groups
+    while True:
+        step_parts = pattern.split(text, _STEP_TOKENS)
+        parts += step_parts
+        if len(step_parts) <= _STEP_TOKENS * parts_per_token:
+            return parts
+        text = parts.pop()  # the rest, which this step has not searched

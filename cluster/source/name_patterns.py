@@ -14,26 +14,39 @@ def is_named(patterns: Sequence[str], test_class: str, name: str = "") -> bool:
 
     Patterns are such as `CalcTest`, `CalcTest#adds`, `adds` or `app.*`; without any, all tests count.
     """
-    return not patterns or any(matches(each, test_class, name) for each in patterns)
+    return not patterns or any(matches(pattern, test_class, name) for pattern in patterns)
 
 
 def matches(pattern: str, test_class: str, name: str) -> bool:
     """Whether a pattern matches consecutive parts of a test's name: packages, classes and method."""
-    parts = _dotted(pattern.removesuffix(ENDING))
-    return fnmatchcase(_dotted(f"{test_class}.{name}"), f"*{parts}*".replace("[", "[[]"))
+    wanted = _delimit_parts(pattern.removesuffix(ENDING))
+    escaped = wanted.replace("[", "[[]")  # only `*` and `?` are wildcards
+    full_name = _delimit_parts(f"{test_class}.{name}")
+    return fnmatchcase(full_name, f"*{escaped}*")
 
 
 def describe_mismatch(patterns: Sequence[str], names: Collection[str]) -> str:
     """Return the error for patterns that match no test, with similar `names` of classes and methods."""
-    known = {name.lower(): name for name in sorted(names)}
-    parts = (part for each in patterns for part in _dotted(each).split(".") if part and part not in names)
-    similar = [known[name] for part in parts for name in get_close_matches(part.lower(), known, n=1)]
-    remedy = f"did you mean {', '.join(dict.fromkeys(similar))}?" if similar else "name a class or a method"
+    similar = _find_similar_names(patterns, names)
+    remedy = f"did you mean {', '.join(similar)}?" if similar else "name a class or a method"
     return f"no test matches {', '.join(patterns)}: {remedy}"
 
 
-def _dotted(name: str) -> str:
-    dotted = name.partition("(")[0].replace("#", ".").replace("$", ".").replace("/", ".")
+def _find_similar_names(patterns: Sequence[str], names: Collection[str]) -> list[str]:
+    """Return the closest name, in any case, to each unknown part of the patterns."""
+    by_lower_case = {name.lower(): name for name in sorted(names)}
+    similar = []
+    for pattern in patterns:
+        for part in _delimit_parts(pattern).split("."):
+            if part and part not in names:
+                similar += get_close_matches(part.lower(), by_lower_case, n=1)
+    return [by_lower_case[name] for name in dict.fromkeys(similar)]
+
+
+def _delimit_parts(name: str) -> str:
+    """Return `.app.CalcTest.adds.` for `app/CalcTest#adds(int)`, so that only whole parts can match."""
+    without_parameters = name.partition("(")[0]
+    dotted = without_parameters.replace("#", ".").replace("$", ".").replace("/", ".")
     return f".{dotted.strip('.')}."
 
 

@@ -6,7 +6,8 @@ callers that read a source only when the code names it.
 
 from __future__ import annotations
 
-from collections.abc import Callable, Collection, Hashable, Iterable, Iterator, Mapping, Set
+from collections import deque
+from collections.abc import Callable, Collection, Hashable, Iterable, Mapping, Set
 from typing import Generic, TypeVar
 
 from cluster.source.declarations import (
@@ -14,6 +15,7 @@ from cluster.source.declarations import (
     find_identifiers,
     find_qualified_names,
     read_declarations,
+    unqualify,
 )
 from cluster.source.java_text import find_imports, find_words
 
@@ -24,11 +26,13 @@ def find_closure(roots: Iterable[K], list_used: Callable[[K], Iterable[K]]) -> l
     """Return the roots and all that they use, the nearest first. `list_used` is called once for each."""
     found = list(dict.fromkeys(roots))
     seen = set(found)
-    for user in found:
-        for used in list_used(user):
+    queue = deque(found)
+    while queue:
+        for used in list_used(queue.popleft()):
             if used not in seen:
                 seen.add(used)
                 found.append(used)
+                queue.append(used)
     return found
 
 
@@ -45,14 +49,16 @@ class SourceIndex(Generic[K]):
 
     def __init__(self, sources: Mapping[K, str], *, any_package: bool = False) -> None:
         self._sources = sources
-        self._positions = {key: at for at, key in enumerate(sources)}
+        self._positions = {key: position for position, key in enumerate(sources)}
         self._used: dict[K, list[K]] = {}
-        self._by_type: dict[str, list[tuple[K, frozenset[str]]]] = {}
+        self._keys_by_type: dict[str, list[K]] = {}
+        self._package_words: dict[K, set[str]] = {}
         for key, text in sources.items():
             declarations = read_declarations(text)
-            package = frozenset(() if any_package else filter(None, declarations.package.split(".")))
+            if declarations.package and not any_package:
+                self._package_words[key] = set(declarations.package.split("."))
             for name in declarations.types:
-                self._by_type.setdefault(name, []).append((key, package))
+                self._keys_by_type.setdefault(name, []).append(key)
 
     def find_used(self, words: Set[str] = frozenset(), roots: Iterable[K] = ()) -> list[K]:
         """Return the keys of `roots`, of the sources that code with these words uses, and of all they use."""
@@ -64,13 +70,15 @@ class SourceIndex(Generic[K]):
         return self._used[key]
 
     def _list_named(self, words: Set[str]) -> list[K]:
-        return sorted(set(self._match(words)), key=self._positions.__getitem__)
-
-    def _match(self, words: Set[str]) -> Iterator[K]:
+        """Return the sources that code with these words uses directly, in their given order."""
+        candidates: set[K] = set()
         for word in words:
-            for key, package in self._by_type.get(word, ()):
-                if all(part in words for part in package):
-                    yield key
+            candidates.update(self._keys_by_type.get(word, ()))
+        named = [key for key in candidates if self._is_package_named(key, words)]
+        return sorted(named, key=lambda key: self._positions[key])
+
+    def _is_package_named(self, key: K, words: Set[str]) -> bool:
+        return all(word in words for word in self._package_words.get(key, ()))
 
 
 def find_used(sources: Mapping[K, str], words: Set[str], *, any_package: bool = False) -> list[K]:
@@ -82,10 +90,14 @@ def find_named_classes(source: str, classes: Collection[str]) -> set[str]:
     """Return those of some qualified names that a source's code means, by the order of scopes (JLS 6.4.1)."""
     declarations = read_declarations(source)
     imports = find_imports(source)
-    shadowed = find_declared_types(source) | {name.rpartition(".")[2] for name in imports}
+    shadowed = find_declared_types(source) | {unqualify(name) for name in imports}
     packages = [name.removesuffix("*") for name in imports if name.endswith(".*")]
     named = {name for name in find_qualified_names(source) if name in classes}
     for word in find_identifiers(source) - shadowed:
-        candidates = (declarations.qualify(word), *(package + word for package in packages))
-        named.update([name for name in candidates if name in classes][:1])
+        # A class of the source's own package shadows those that are imported with `*`.
+        imported = [package + word for package in packages]
+        for candidate in (declarations.qualify(word), *imported):
+            if candidate in classes:
+                named.add(candidate)
+                break
     return named

@@ -16,15 +16,24 @@ _SCREEN_CHECKS = ("HeadlessException", "isHeadless", "java.awt.headless")
 
 def may_open_windows(sources: Collection[str]) -> bool:
     """Whether sources mention AWT or Swing, or import a library, which may draw as StdDraw does."""
-    if any(name in text for text in sources for name in _TOOLKITS):
-        return True
-    imports = {found[1] for text in sources for found in _OTHER_IMPORT.finditer(text)}
-    if not imports:
-        return False
-    own = tuple({f"{read_declarations(text).package}." for text in sources})
-    return not all(name.startswith(own) for name in imports)
+    return any(_mentions(source, _TOOLKITS) for source in sources) or _imports_library(sources)
 
 
 def may_check_screen(sources: Collection[str]) -> bool:
     """Whether sources mention one of the ways to notice a missing screen."""
-    return any(name in text for text in sources for name in _SCREEN_CHECKS)
+    return any(_mentions(source, _SCREEN_CHECKS) for source in sources)
+
+
+def _mentions(source: str, names: Collection[str]) -> bool:
+    return any(name in source for name in names)
+
+
+def _imports_library(sources: Collection[str]) -> bool:
+    imports: set[str] = set()
+    for source in sources:
+        imports.update(match[1] for match in _OTHER_IMPORT.finditer(source))
+    if not imports:
+        return False
+    own_packages = {read_declarations(source).package for source in sources}
+    own_prefixes = tuple(f"{package}." for package in own_packages)
+    return not all(name.startswith(own_prefixes) for name in imports)
