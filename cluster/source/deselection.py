@@ -6,15 +6,19 @@ The code stays, because the other tests may use it, and lines keep their numbers
 from __future__ import annotations
 
 import re
-from collections.abc import Callable, Collection, Iterator, Mapping
+from collections.abc import Callable, Collection, Iterable, Iterator, Mapping
 
 import attrs
 
+from cluster.source.declarations import unqualify
+from cluster.source.edits import Edit, apply_edits
 from cluster.source.java_text import find_constants, find_imports
-from cluster.source.junit_source import DeclaredTest, Member, Outline, find_annotation_spans, uses_jupiter
-from cluster.source.lexer import blank, mask_code, strip_code
+from cluster.source.junit_source import DeclaredTest, Outline, uses_jupiter
+from cluster.source.lexer import blank_range, mask_code, strip_code
+from cluster.source.members import Member, find_annotation_spans
 
 _TAG_VALUE = re.compile(r'"([^"]*)"|(?<![@\w.$])([\w.$]++)(?!=)')
+_STRING = re.compile(r'"(?P<content>[^"]*)"')
 _CREATION = re.compile(r"\bnew\s+([\w$]+)")
 _CATEGORY = re.compile(r"([\w$]+)\.class")
 
@@ -36,12 +40,22 @@ class TaggedTest:
 
     def __str__(self) -> str:
         """Return its name in messages."""
-        return f"{self.test_class.rpartition('.')[2]}.{self.method}"
+        return f"{unqualify(self.test_class)}.{self.method}"
+
+
+@attrs.frozen
+class _Selection:
+    """The declarations of some tests: their methods, and their outermost classes."""
+
+    methods: set[Member] = attrs.Factory(set)
+    classes: set[Member] = attrs.Factory(set)
 
 
 def list_tagged_tests(sources: Mapping[str, str]) -> list[TaggedTest]:
     """Return the tests of some sources."""
-    return [tagged for tagged, _declared in _Index(sources).tests]
+    outline = Outline(sources.values())
+    reader = _TagReader(sources, outline)
+    return [reader.describe(test) for test in outline.list_tests()]
 
 
 def deselect_tests(sources: Mapping[str, str], is_excluded: Callable[[TaggedTest], bool]) -> dict[str, str]:
@@ -49,78 +63,110 @@ def deselect_tests(sources: Mapping[str, str], is_excluded: Callable[[TaggedTest
 
     A method that an included test inherits too stays, unless its class has only excluded tests.
     """
-    index = _Index(sources)
-    methods: dict[bool, set[Member]] = {True: set(), False: set()}
-    classes: dict[bool, set[Member]] = {True: set(), False: set()}
-    for tagged, test in index.tests:
-        excluded = is_excluded(tagged)
-        methods[excluded].update(index.outline.find_methods(test.test_class, test.method, test.parameters))
-        classes[excluded].add(index.outline.find_outermost(test.test_class))
-    created = {name for text in sources.values() for name in _CREATION.findall(strip_code(text))}
-    unused = {each for each in classes[True] - classes[False] if created.isdisjoint(each.names)}
-    plain = methods[True] - methods[False]
+    outline = Outline(sources.values())
+    reader = _TagReader(sources, outline)
+    included = _Selection()
+    excluded = _Selection()
+    for test in outline.list_tests():
+        selection = excluded if is_excluded(reader.describe(test)) else included
+        selection.methods.update(outline.find_methods(test.test_class, test.method, test.parameters))
+        selection.classes.add(outline.find_outermost(test.test_class))
+    disabled = _Selection(
+        methods=excluded.methods - included.methods,
+        classes=_drop_instantiated(excluded.classes - included.classes, sources.values()),
+    )
     return {
-        name: _edit(text, members, plain, unused)
-        for (name, text), members in zip(sources.items(), index.outline.members, strict=True)
+        file: _disable(sources[file], members, disabled)
+        for file, members in zip(sources, outline.members, strict=True)
     }
 
 
-def _edit(text: str, members: list[Member], plain: Collection[Member], abstract: Collection[Member]) -> str:
-    edits = [
-        (start, end, blank(text[start:end]))
-        for member in members
-        if member in plain
-        for start, end in find_annotation_spans(text, member)
-    ]
-    code = mask_code(text)
+def _drop_instantiated(classes: Collection[Member], sources: Iterable[str]) -> set[Member]:
+    """Return the classes that can become abstract: `new` would no longer compile for the others."""
+    instantiated: set[str] = set()
+    for source in sources:
+        instantiated.update(_CREATION.findall(strip_code(source)))
+    return {test_class for test_class in classes if instantiated.isdisjoint(test_class.names)}
+
+
+def _disable(source: str, members: Iterable[Member], disabled: _Selection) -> str:
+    """Hide tests from JUnit: methods lose their annotations, and classes become abstract."""
+    code = mask_code(source)
+    edits = []
     for member in members:
-        if member in abstract:
-            declaration = re.compile(
-                rf"(?:\bfinal(\s+(?:\w+\s+)?))?\b(class\s+{re.escape(member.names[0])})\b"
-            )
-            if found := declaration.search(code, member.start, member.header_end):
-                edits.append((found.start(), found.end(), f"{found[1] or ''}abstract {found[2]}"))
-    parts = []
-    position = 0
-    for start, end, replacement in sorted(edits):
-        parts += [text[position:start], replacement]
-        position = end
-    return "".join(parts) + text[position:]
+        if member in disabled.methods:
+            for start, end in find_annotation_spans(source, member):
+                edits.append(blank_range(source, start, end))
+        if member in disabled.classes and (edit := _make_abstract(code, member)):
+            edits.append(edit)
+    return apply_edits(source, sorted(edits))
 
 
-class _Index:
-    def __init__(self, sources: Mapping[str, str]) -> None:
-        self.outline = Outline(sources.values())
+def _make_abstract(code: str, test_class: Member) -> Edit | None:
+    """Return the edit that adds `abstract` to a class, and removes `final`, which contradicts it."""
+    (name,) = test_class.names
+    pattern = re.compile(rf"(?:\bfinal(?P<between>\s+(?:\w+\s+)?))?\b(?P<head>class\s+{re.escape(name)})\b")
+    match = pattern.search(code, test_class.start, test_class.header_end)
+    if match is None:
+        return None
+    between = match["between"] or ""
+    return Edit(match.start(), match.end(), f"{between}abstract {match['head']}")
+
+
+class _TagReader:
+    """Finds the file, the tags and the engine of tests."""
+
+    def __init__(self, sources: Mapping[str, str], outline: Outline) -> None:
+        self._outline = outline
         self._constants = find_constants(sources.values())
-        self._imports = {name: find_imports(text) for name, text in sources.items()}
-        self._files = {
-            member: name for name, each in zip(sources, self.outline.members, strict=True) for member in each
-        }
-        self._old = {name for name, text in sources.items() if not uses_jupiter(text)}
-        self.tests = [(self._describe(test), test) for test in self.outline.list_tests()]
+        self._imports = {file: find_imports(text) for file, text in sources.items()}
+        self._jupiter_files = {file for file, text in sources.items() if uses_jupiter(text)}
+        self._files: dict[Member, str] = {}
+        for file, members in zip(sources, outline.members, strict=True):
+            for member in members:
+                self._files[member] = file
 
-    def _describe(self, test: DeclaredTest) -> TaggedTest:
-        file = self._files[self.outline.find_outermost(test.test_class)]
-        methods = self.outline.find_methods(test.test_class, test.method, test.parameters)
-        is_jupiter = not methods or self._files[methods[-1]] not in self._old
-        tags = list(self._list_tags(test, file))
-        known = frozenset(tag for tag in tags if tag is not None)
-        return TaggedTest(file, test.test_class, test.method, None if None in tags else known, is_jupiter)
+    def describe(self, test: DeclaredTest) -> TaggedTest:
+        file = self._files[self._outline.find_outermost(test.test_class)]
+        tags = self._find_tags(test, file)
+        return TaggedTest(file, test.test_class, test.method, tags, self._is_jupiter(test))
 
-    def _list_tags(self, test: DeclaredTest, file: str) -> Iterator[str | None]:
-        for annotation in self.outline.find_annotations(test):
+    def _is_jupiter(self, test: DeclaredTest) -> bool:
+        """Decide by the file that first declares the method, because a subclass need not import JUnit."""
+        methods = self._outline.find_methods(test.test_class, test.method, test.parameters)
+        if not methods:
+            return True
+        base_method = methods[-1]
+        return self._files[base_method] in self._jupiter_files
+
+    def _find_tags(self, test: DeclaredTest, file: str) -> frozenset[str] | None:
+        tags: set[str] = set()
+        for annotation in self._outline.find_annotations(test):
             value = annotation.elements.get("value", "")
-            if annotation.name in {"Tag", "Tags"}:
-                yield from (
-                    self._resolve(name) if name else text.strip() for text, name in _TAG_VALUE.findall(value)
-                )
-            elif annotation.name == "Category":
-                for name in _CATEGORY.findall(value):
-                    yield name
-                    yield from self.outline.find_supertypes(name)
-                    yield from (each for each in self._imports[file] if each.endswith(f".{name}"))
+            if annotation.name == "Category":
+                tags.update(self._list_categories(value, file))
+            elif annotation.name in {"Tag", "Tags"}:
+                for literal, constant in _TAG_VALUE.findall(value):
+                    tag = self._resolve(constant) if constant else literal.strip()
+                    if tag is None:
+                        return None
+                    tags.add(tag)
+        return frozenset(tags)
+
+    def _list_categories(self, value: str, file: str) -> Iterator[str]:
+        """Yield the names by which a filter may select the classes in a `@Category`."""
+        for name in _CATEGORY.findall(value):
+            yield name
+            yield from self._outline.find_supertypes(name)
+            for imported in self._imports[file]:
+                if imported.endswith(f".{name}"):
+                    yield imported
 
     def _resolve(self, constant: str) -> str | None:
-        values = self._constants.get(constant.rpartition(".")[2], ())
-        found = re.fullmatch(r'"([^"]*)"', next(iter(values))) if len(values) == 1 else None
-        return found[1] if found else None
+        """Return the text of a constant; None if it is unknown, ambiguous or computed."""
+        values = self._constants.get(unqualify(constant), set())
+        if len(values) != 1:
+            return None
+        (value,) = values
+        literal = _STRING.fullmatch(value)
+        return literal["content"] if literal else None

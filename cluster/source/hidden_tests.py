@@ -5,11 +5,15 @@ Members are matched by simple name, so one that shares its name with a visible t
 
 from __future__ import annotations
 
-from collections.abc import Collection, Iterator, Mapping, Sequence
+from collections.abc import Collection, Iterable, Mapping, Sequence
 
+import attrs
+
+from cluster.source.edits import apply_edits
 from cluster.source.java_text import find_words
-from cluster.source.junit_source import Member, Outline
-from cluster.source.lexer import blank, blank_comments
+from cluster.source.junit_source import Outline
+from cluster.source.lexer import blank_comments, blank_range
+from cluster.source.members import Member
 
 Signature = tuple[str, str, int]
 """A test: the class that runs it, its method, and the number of parameters."""
@@ -17,73 +21,115 @@ Signature = tuple[str, str, int]
 _CALLED_IMPLICITLY = frozenset({"setUp", "tearDown", "suite", "toString", "equals", "hashCode"})
 
 
+@attrs.frozen
+class _Selection:
+    """The declarations of some tests: their methods, and the types that their classes consist of."""
+
+    methods: set[Member] = attrs.Factory(set)
+    classes: set[Member] = attrs.Factory(set)
+
+
 def blank_hidden_tests(
     sources: Mapping[str, str], hidden: Collection[Signature], visible: Collection[Signature]
 ) -> dict[str, str]:
     """Return the sources with spaces in place of the hidden tests, of their helpers and of all comments."""
-    texts = {name: blank_comments(text) for name, text in sources.items()}
+    texts = {file: blank_comments(text) for file, text in sources.items()}
     outline = Outline(texts.values())
-    members = [member for each in outline.members for member in each]
-    words = {
-        member: find_words(text[member.start : member.header_end])
-        for text, each in zip(texts.values(), outline.members, strict=True)
-        for member in each
-    }
-    classes = {signature: outline.find_classes(signature[0]) for signature in (*hidden, *visible)}
-    shown_classes = {each for signature in visible for each in classes[signature]}
-    shown_methods = {each for signature in visible for each in outline.find_methods(*signature)}
-    hidden_classes = {each for signature in hidden for each in classes[signature]} - shown_classes
-    secret = {
-        method
-        for signature in hidden
-        for method in outline.find_methods(*signature)
+    shown = _select_visible(outline, visible)
+    secret = _select_secret(outline, hidden, shown)
+    words = _index_words(texts.values(), outline)
+    kept = _find_kept(words, shown, secret)
+    blanked = {}
+    for file, members in zip(texts, outline.members, strict=True):
+        removed = [member for member in members if member not in kept]
+        blanked[file] = _blank_members(texts[file], removed)
+    return blanked
+
+
+def _select_visible(outline: Outline, visible: Collection[Signature]) -> _Selection:
+    shown = _Selection()
+    for test_class, method, parameters in visible:
+        shown.classes.update(outline.find_classes(test_class))
+        shown.methods.update(outline.find_methods(test_class, method, parameters))
+    return shown
+
+
+def _select_secret(outline: Outline, hidden: Collection[Signature], shown: _Selection) -> _Selection:
+    """Return the methods that must go, and the classes that only hidden tests consist of."""
+    secret = _Selection()
+    for test_class, method, parameters in hidden:
+        own_classes = outline.find_classes(test_class) - shown.classes
+        methods = set(outline.find_methods(test_class, method, parameters))
         # A visible test may inherit the same method. It stays if the hidden test's whole class goes.
-        if method not in shown_methods or hidden_classes.isdisjoint(classes[signature])
-    }
-    owners = {None, *shown_classes, *hidden_classes}
-    helpers = {
-        member
-        for member in members
-        if member.owner in owners and member.is_plain and _CALLED_IMPLICITLY.isdisjoint(member.names)
-    } - {*shown_classes, *hidden_classes, *shown_methods, *secret}
-    used = _find_used(members, words, helpers, ())
-    optional = (
-        hidden_classes | (used - _find_used(members, words, helpers | hidden_classes, secret)) & helpers
-    )
-    kept = _find_used(members, words, optional, secret)
-    return {
-        name: "".join(_blank(text, [member for member in each if member not in kept]))
-        for (name, text), each in zip(texts.items(), outline.members, strict=True)
-    }
+        if own_classes:
+            methods = methods - shown.methods
+        secret.classes.update(own_classes)
+        secret.methods.update(methods)
+    return secret
+
+
+def _index_words(texts: Iterable[str], outline: Outline) -> dict[Member, set[str]]:
+    """Return the words of every member, in source order. A type has only those of its header."""
+    words = {}
+    for text, members in zip(texts, outline.members, strict=True):
+        for member in members:
+            words[member] = find_words(text[member.start : member.header_end])
+    return words
+
+
+def _find_kept(words: Mapping[Member, set[str]], shown: _Selection, secret: _Selection) -> set[Member]:
+    """Return the members that students see.
+
+    A helper goes if it loses its last user with the hidden tests. A helper that never had a user stays, and
+    so does all that it names, or it would not compile.
+    """
+    helpers = _find_helpers(words.keys(), shown, secret)
+    used_by_any_test = _find_used(words, optional=helpers, removed=())
+    used_by_visible_tests = _find_used(words, optional=helpers | secret.classes, removed=secret.methods)
+    secret_helpers = helpers & (used_by_any_test - used_by_visible_tests)
+    return _find_used(words, optional=secret_helpers | secret.classes, removed=secret.methods)
+
+
+def _find_helpers(members: Iterable[Member], shown: _Selection, secret: _Selection) -> set[Member]:
+    """Return the imports, top-level types and members of test classes that matter only if code names them."""
+    test_classes = shown.classes | secret.classes
+    test_methods = shown.methods | secret.methods
+    helpers = set()
+    for member in members:
+        is_beside_tests = member.owner is None or member.owner in test_classes
+        is_used_by_name = member.is_plain and _CALLED_IMPLICITLY.isdisjoint(member.names)
+        if is_beside_tests and is_used_by_name:
+            helpers.add(member)
+    return helpers - test_classes - test_methods
 
 
 def _find_used(
-    members: Sequence[Member],
-    words: Mapping[Member, set[str]],
-    optional: Collection[Member],
-    removed: Collection[Member],
+    words: Mapping[Member, set[str]], *, optional: Collection[Member], removed: Collection[Member]
 ) -> set[Member]:
     """Return the members that remain, where an optional one remains only if a remaining one names it."""
     used: set[Member] = set()
-    names: set[str] = set()
-    pending = [member for member in members if member not in removed]
+    used_words: set[str] = set()
+    pending = [member for member in words if member not in removed]
     while True:
-        count = len(used)
+        still_pending = []
         for member in pending:
-            is_wanted = member not in optional or not names.isdisjoint(member.names)
-            if is_wanted and (member.owner is None or member.owner in used):
+            is_wanted = member not in optional or not used_words.isdisjoint(member.names)
+            is_owner_used = member.owner is None or member.owner in used
+            if is_wanted and is_owner_used:
                 used.add(member)
-                names |= words[member]
-        if len(used) == count:
+                used_words |= words[member]
+            else:
+                still_pending.append(member)
+        if len(still_pending) == len(pending):
             return used
-        pending = [member for member in pending if member not in used]
+        pending = still_pending
 
 
-def _blank(text: str, members: Sequence[Member]) -> Iterator[str]:
-    position = 0
+def _blank_members(text: str, members: Sequence[Member]) -> str:
+    edits = []
+    blanked_to = 0
     for member in members:
-        if member.start >= position:  # otherwise its class is blank already
-            yield text[position : member.start]
-            yield blank(text[member.start : member.end])
-            position = member.end
-    yield text[position:]
+        if member.start >= blanked_to:  # otherwise its class is blank already
+            edits.append(blank_range(text, member.start, member.end))
+            blanked_to = member.end
+    return apply_edits(text, edits)

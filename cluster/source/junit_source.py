@@ -6,36 +6,36 @@ the submissions' results.
 
 from __future__ import annotations
 
-import re
-from collections.abc import Iterable, Iterator, Mapping, Sequence
+from collections import deque
+from collections.abc import Collection, Iterable, Iterator
 
 import attrs
 
-from cluster.source.declarations import read_declarations
 from cluster.source.java_text import find_imports, find_words
 from cluster.source.junit_marks import JUNIT3_CLASS, JUNIT3_PREFIX, TEST_MARKS
-from cluster.source.lexer import WORD, Token, tokenize
+from cluster.source.members import (
+    Annotation,
+    DeclaredMethod,
+    DeclaredType,
+    Member,
+    find_annotation_spans,
+    parse_members,
+)
 
-_WORD = re.compile(WORD)
-_TYPE_KEYWORDS = frozenset({"class", "interface", "enum", "record"})
-_CLOSING = {"(": ")", "{": "}"}
-_NESTED = frozenset({"Nested"})
-_SUITES = frozenset({"Suite", "SuiteClasses"})
-_NESTING_MAX = 50
+__all__ = [
+    "Annotation",
+    "DeclaredTest",
+    "Member",
+    "Outline",
+    "declares_tests",
+    "find_annotation_spans",
+    "find_tests",
+    "uses_jupiter",
+]
+
+_SUITE_MARKS = frozenset({"Suite", "SuiteClasses"})
 _INHERITED_MAX = 10_000
 """Inherited `@Nested` classes that are listed. Their number can grow exponentially with the sources."""
-
-
-@attrs.frozen
-class Annotation:
-    """An annotation: its simple name, and the source text of each element, with constants resolved."""
-
-    name: str
-    elements: Mapping[str, str] = attrs.Factory(dict)
-
-    def text(self, element: str) -> str:
-        """Return the value of a string element; empty if it is absent."""
-        return self.elements.get(element, "").removeprefix('"').removesuffix('"').replace('\\"', '"')
 
 
 @attrs.frozen
@@ -63,82 +63,31 @@ class DeclaredTest:
 
     def find(self, *names: str) -> Annotation | None:
         """Return the first annotation with one of these names."""
-        return next((each for each in self.annotations if each.name in names), None)
-
-
-@attrs.define(eq=False)
-class Member:
-    """A declaration in a source: an import, a type, or a member of a type.
-
-    Attributes:
-        start, end: its offsets in the source, with its annotations.
-        header_end: where a type's body begins; `end` for other members.
-        owner: the type that declares it.
-        names: what it declares; nothing for a constructor, an initialiser or an import with `*`.
-        is_plain: it has a name, and no annotation by which a framework could find it.
-        parameters: their number, if it is a method.
-    """
-
-    start: int
-    header_end: int
-    end: int
-    owner: Member | None
-    names: tuple[str, ...]
-    is_plain: bool
-    parameters: int | None = None
+        for annotation in self.annotations:
+            if annotation.name in names:
+                return annotation
+        return None
 
 
 @attrs.frozen
-class _Method:
+class _TestClass:
+    """A class as JUnit runs it. A `@Nested` class runs once in each class that declares or inherits it.
+
+    Attributes:
+        name: such as `Sub$Inner`, also if `Sub` only inherits `Inner`.
+        nesting: the class itself, then the classes in which it runs, from the inside out.
+    """
+
     name: str
-    types: tuple[str, ...]
-    modifiers: frozenset[str]
-    annotations: tuple[Annotation, ...]
+    nesting: tuple[DeclaredType, ...]
 
     @property
-    def parameters(self) -> int:
-        """Their number."""
-        return len(self.types)
-
-
-@attrs.define(eq=False)
-class _Type:
-    name: str
-    binary_name: str
-    header: Sequence[str]
-    annotations: tuple[Annotation, ...]
-    outer: _Type | None
-    member: Member
-    is_jupiter: bool
-    methods: list[_Method] = attrs.Factory(list)
-    members: list[Member] = attrs.Factory(list)
-    inner: list[_Type] = attrs.Factory(list)
+    def innermost(self) -> DeclaredType:
+        return self.nesting[0]
 
     @property
-    def supertypes(self) -> list[str]:
-        """Simple names after `extends` and `implements`, without type arguments."""
-        names = []
-        depth = 0
-        for token in self.header[self.header.index(self.name) + 1 :]:
-            if token == "permits":  # noqa: S105  (a Java token)
-                break
-            if token == "<":  # noqa: S105  (a Java token)
-                depth += 1
-            elif token == ">":  # noqa: S105  (a Java token)
-                depth -= 1
-            if not depth:
-                names.append(token.rpartition(".")[2])
-        return names
-
-    @property
-    def is_concrete(self) -> bool:
-        """Whether JUnit can instantiate it."""
-        return "class" in self.header and not {"abstract", "private"} & {*self.header}
-
-    @property
-    def is_inner(self) -> bool:
-        """Whether it needs an instance of its enclosing class."""
-        return self.outer is not None and "static" not in self.header
+    def outermost(self) -> DeclaredType:
+        return self.nesting[-1]
 
 
 class Outline:
@@ -149,117 +98,200 @@ class Outline:
     """
 
     def __init__(self, sources: Iterable[str]) -> None:
-        parsed = [_parse(source) for source in sources]
-        self.members = [members for _types, members in parsed]
-        self._types = [each for types, _members in parsed for each in types]
-        self._by_name: dict[str, list[_Type]] = {}
-        for each in self._types:
-            self._by_name.setdefault(each.name, []).append(each)
-        # Each class that runs, with the classes around it. A list, as two sources may declare the same class.
-        self._runs: list[tuple[str, tuple[_Type, ...]]] = [
-            (each.binary_name, (each,)) for each in self._types if each.is_concrete and not each.is_inner
-        ]
-        for name, chain in self._runs:
-            if len(self._runs) < len(self._types) + _INHERITED_MAX:
-                self._runs += [(f"{name}${each.name}", (each, *chain)) for each in self._find_nested(chain)]
-        self._chains = dict(self._runs)
+        self.members: list[list[Member]] = []
+        self._types: list[DeclaredType] = []
+        self._types_by_name: dict[str, list[DeclaredType]] = {}
+        self._jupiter_types: set[DeclaredType] = set()
+        for source in sources:
+            self._add_source(source)
+        # Two sources may declare the same class. The list has both, and the index the last.
+        self._classes = self._discover_classes()
+        self._classes_by_name = {test_class.name: test_class for test_class in self._classes}
 
     def list_tests(self) -> Iterator[DeclaredTest]:
         """Yield the tests of all classes, including inherited tests."""
-        markers = TEST_MARKS | {
-            each.name for each in self._types if "@" in each.header and _has(each.annotations, TEST_MARKS)
-        }
-        order = {each: at for at, each in enumerate(self._types)}
-        for name, chain in sorted(self._runs, key=lambda run: [order[each] for each in reversed(run[1])]):
-            hierarchy = self._find_hierarchy(chain[0])
-            is_junit3 = any(JUNIT3_CLASS in each.supertypes for each in hierarchy)
-            enclosing = [annotation for each in chain for annotation in each.annotations]
-            nested_class = "" if name == chain[0].binary_name else chain[0].binary_name
-            overridden: set[tuple[str, int]] = set()
-            declared: set[tuple[str, int]] = set()
-            for each in hierarchy:
-                tests = [method for method in each.methods if _is_test(method, markers, is_junit3=is_junit3)]
-                for method in tests:
-                    # In Jupiter, even a method without a mark replaces the test that it overrides.
-                    if (method.name, method.parameters) not in (declared if each.is_jupiter else overridden):
-                        annotations = (*method.annotations, *enclosing)
-                        yield DeclaredTest(
-                            name, method.name, method.parameters, annotations, nested_class, method.types
-                        )
-                overridden |= {(method.name, method.parameters) for method in tests}
-                declared |= {(method.name, method.parameters) for method in each.methods}
+        marks = TEST_MARKS | self._find_composed_marks()
+        for test_class in self._sort_classes():
+            yield from self._list_tests_of(test_class, marks)
 
     def list_classes(self) -> dict[str, bool]:
         """Return the classes that JUnit can run by themselves, and whether each is a suite."""
         return {
-            each.binary_name: _has(each.annotations, _SUITES)
-            for each in self._types
-            if each.is_concrete and not each.is_inner
+            java_type.binary_name: _has_annotation(java_type.annotations, _SUITE_MARKS)
+            for java_type in self._list_standalone_types()
         }
 
     def find_classes(self, test_class: str) -> set[Member]:
         """Return the types that a test class consists of: itself, its supertypes, and those around them."""
-        types = [each for part in self._chains.get(test_class, ()) for each in self._find_hierarchy(part)]
-        for each in types:
-            types += [each.outer] if each.outer else []
-        return {each.member for each in types}
+        declarations: set[Member] = set()
+        for nested_type in self._get_nesting(test_class):
+            for java_type in self._find_hierarchy(nested_type):
+                declarations.update(_list_with_owners(java_type.member))
+        return declarations
 
     def find_methods(self, test_class: str, method: str, parameters: int) -> list[Member]:
-        """Return the declarations of a test's method in its class and the supertypes."""
-        return [
-            member
-            for part in self._chains.get(test_class, ())[:1]
-            for each in self._find_hierarchy(part)
-            for member in each.members
-            if (member.names, member.parameters) == ((method,), parameters)
-        ]
+        """Return the declarations of a test's method in its class and the supertypes, the nearest first."""
+        known_class = self._classes_by_name.get(test_class)
+        if known_class is None:
+            return []
+        declarations = []
+        for java_type in self._find_hierarchy(known_class.innermost):
+            for member in java_type.members:
+                if member.names == (method,) and member.parameters == parameters:
+                    declarations.append(member)
+        return declarations
 
     def find_annotations(self, test: DeclaredTest) -> list[Annotation]:
         """Return a test's annotations, with those of its supertypes and those on the annotations' types."""
-        types = [
-            each for part in self._chains.get(test.test_class, ()) for each in self._find_hierarchy(part)[1:]
-        ]
-        annotations = [*test.annotations, *(annotation for each in types for annotation in each.annotations)]
-        expanded: set[str] = set()
-        for annotation in annotations:
-            if annotation.name not in expanded:
-                expanded.add(annotation.name)
-                declared = [each for each in self._by_name.get(annotation.name, ()) if "@" in each.header]
-                annotations += [meta for each in declared for meta in each.annotations]
-        return annotations
+        annotations = list(test.annotations)
+        for nested_type in self._get_nesting(test.test_class):
+            _itself, *supertypes = self._find_hierarchy(nested_type)
+            annotations += _collect_annotations(supertypes)
+        return annotations + self._find_meta_annotations(annotations)
 
     def has_runner(self, test: DeclaredTest) -> bool:
         """Whether a test's class chooses which tests run: with `@RunWith`, or with a method `suite`."""
-        has_suite = bool(self.find_methods(test.test_class, "suite", 0))
-        return has_suite or _has(self.find_annotations(test), frozenset({"RunWith"}))
+        if self.find_methods(test.test_class, "suite", parameters=0):
+            return True
+        return _has_annotation(self.find_annotations(test), {"RunWith"})
 
     def find_supertypes(self, name: str) -> list[str]:
         """Return the binary names of the types with this simple name, and of their supertypes."""
-        return [each.binary_name for own in self._by_name.get(name, ()) for each in self._find_hierarchy(own)]
+        types = []
+        for named_type in self._types_by_name.get(name, ()):
+            types += self._find_hierarchy(named_type)
+        return [java_type.binary_name for java_type in types]
 
     def find_outermost(self, test_class: str) -> Member:
         """Return the declaration of a test class, or of the class in which it is `@Nested`."""
-        return self._chains[test_class][-1].member
+        return self._classes_by_name[test_class].outermost.member
 
-    def _find_nested(self, chain: Sequence[_Type]) -> list[_Type]:
-        """Return the `@Nested` classes that the first class declares or inherits."""
-        inner = {each.name: each for part in reversed(self._find_hierarchy(chain[0])) for each in part.inner}
-        return [
-            each
-            for each in inner.values()
-            if each.is_concrete and each.is_inner and each not in chain and _has(each.annotations, _NESTED)
-        ]
+    def _add_source(self, source: str) -> None:
+        parsed = parse_members(source)
+        self.members.append(parsed.members)
+        self._types += parsed.types
+        for java_type in parsed.types:
+            self._types_by_name.setdefault(java_type.name, []).append(java_type)
+        if uses_jupiter(source):
+            self._jupiter_types.update(parsed.types)
 
-    def _find_hierarchy(self, test_class: _Type) -> list[_Type]:
-        hierarchy = [test_class]
-        for each in hierarchy:
-            for name in each.supertypes:
-                candidates = [other for other in self._by_name.get(name, ()) if other not in hierarchy]
-                package = each.binary_name.rpartition(".")[0]
-                hierarchy += sorted(candidates, key=lambda it: it.binary_name.rpartition(".")[0] != package)[
-                    :1
-                ]
+    def _get_nesting(self, test_class: str) -> tuple[DeclaredType, ...]:
+        known_class = self._classes_by_name.get(test_class)
+        return known_class.nesting if known_class else ()
+
+    def _list_standalone_types(self) -> list[DeclaredType]:
+        return [java_type for java_type in self._types if java_type.is_concrete and not java_type.is_inner]
+
+    def _discover_classes(self) -> list[_TestClass]:
+        """Return the classes that run by themselves, then their `@Nested` classes, breadth first."""
+        classes = [_TestClass(root.binary_name, (root,)) for root in self._list_standalone_types()]
+        classes_max = len(self._types) + _INHERITED_MAX
+        queue = deque(classes)
+        while queue and len(classes) < classes_max:
+            nested_classes = self._find_nested(queue.popleft())
+            classes.extend(nested_classes)
+            queue.extend(nested_classes)
+        return classes
+
+    def _find_nested(self, parent: _TestClass) -> list[_TestClass]:
+        """Return the `@Nested` classes that a class declares or inherits."""
+        member_types = {}
+        # A subclass comes last, because its member hides an inherited one of the same name.
+        for owner in reversed(self._find_hierarchy(parent.innermost)):
+            for member_type in owner.member_types:
+                member_types[member_type.name] = member_type
+        nested_classes = []
+        for name, member_type in member_types.items():
+            is_cycle = member_type in parent.nesting  # a class that extends its outer class inherits itself
+            if _is_nested_test_class(member_type) and not is_cycle:
+                nested_classes.append(_TestClass(f"{parent.name}${name}", (member_type, *parent.nesting)))
+        return nested_classes
+
+    def _sort_classes(self) -> list[_TestClass]:
+        """Return the classes in source order, each followed by its `@Nested` classes."""
+        positions = {java_type: position for position, java_type in enumerate(self._types)}
+
+        def locate_from_outside(test_class: _TestClass) -> list[int]:
+            return [positions[java_type] for java_type in reversed(test_class.nesting)]
+
+        return sorted(self._classes, key=locate_from_outside)
+
+    def _find_composed_marks(self) -> set[str]:
+        """Return the sources' own annotations that mark tests, such as `@Test @interface Graded {}`."""
+        return {
+            java_type.name
+            for java_type in self._types
+            if java_type.is_annotation and _has_annotation(java_type.annotations, TEST_MARKS)
+        }
+
+    def _list_tests_of(self, test_class: _TestClass, marks: Collection[str]) -> Iterator[DeclaredTest]:
+        class_annotations = _collect_annotations(test_class.nesting)
+        declared_name = test_class.innermost.binary_name
+        is_inherited = declared_name != test_class.name
+        for method in self._list_test_methods(test_class.innermost, marks):
+            yield DeclaredTest(
+                test_class=test_class.name,
+                method=method.name,
+                parameters=method.arity,
+                annotations=(*method.annotations, *class_annotations),
+                nested_class=declared_name if is_inherited else "",
+                types=method.parameter_types,
+            )
+
+    def _list_test_methods(self, subclass: DeclaredType, marks: Collection[str]) -> Iterator[DeclaredMethod]:
+        """Yield a class's own tests, then the inherited ones that are not overridden."""
+        hierarchy = self._find_hierarchy(subclass)
+        is_junit3 = any(JUNIT3_CLASS in java_type.supertypes for java_type in hierarchy)
+        subtype_tests: set[tuple[str, int]] = set()
+        subtype_methods: set[tuple[str, int]] = set()
+        for java_type in hierarchy:
+            tests = [method for method in java_type.methods if _is_test(method, marks, is_junit3=is_junit3)]
+            # In Jupiter, even a method without a mark replaces the test that it overrides.
+            overriding = subtype_methods if java_type in self._jupiter_types else subtype_tests
+            for method in tests:
+                if (method.name, method.arity) not in overriding:
+                    yield method
+            subtype_tests.update((method.name, method.arity) for method in tests)
+            subtype_methods.update((method.name, method.arity) for method in java_type.methods)
+
+    def _find_meta_annotations(self, annotations: Iterable[Annotation]) -> list[Annotation]:
+        """Return the annotations on the types of these annotations, and so on, breadth first."""
+        meta_annotations: list[Annotation] = []
+        expanded_names = set()
+        queue = deque(annotations)
+        while queue:
+            name = queue.popleft().name
+            if name in expanded_names:
+                continue
+            expanded_names.add(name)
+            for java_type in self._types_by_name.get(name, ()):
+                if java_type.is_annotation:
+                    meta_annotations.extend(java_type.annotations)
+                    queue.extend(java_type.annotations)
+        return meta_annotations
+
+    def _find_hierarchy(self, java_type: DeclaredType) -> list[DeclaredType]:
+        """Return a type, then those of its supertypes that the sources declare, breadth first."""
+        hierarchy = [java_type]
+        queue = deque(hierarchy)
+        while queue:
+            subtype = queue.popleft()
+            for name in subtype.supertypes:
+                if supertype := self._resolve_type(name, subtype.package, excluded=hierarchy):
+                    hierarchy.append(supertype)
+                    queue.append(supertype)
         return hierarchy
+
+    def _resolve_type(
+        self, name: str, package: str, excluded: Collection[DeclaredType]
+    ) -> DeclaredType | None:
+        """Return the type with this simple name in a package, or else the first one. Imports are not read."""
+        named_types = self._types_by_name.get(name, ())
+        candidates = [java_type for java_type in named_types if java_type not in excluded]
+        for candidate in candidates:
+            if candidate.package == package:
+                return candidate
+        return candidates[0] if candidates else None
 
 
 def find_tests(sources: Iterable[str]) -> list[DeclaredTest]:
@@ -267,214 +299,60 @@ def find_tests(sources: Iterable[str]) -> list[DeclaredTest]:
     return list(Outline(sources).list_tests())
 
 
-def find_annotation_spans(source: str, member: Member) -> Iterator[tuple[int, int]]:
-    """Yield the offsets of the annotations before a method's name."""
-    spans = _read_tokens(source[member.start : member.end])
-    tokens = [token.text for token in spans]
-    at = 0
-    while at < len(tokens) - 2 and tokens[at] != "(":
-        end = at + 1
-        if tokens[at] == "@":
-            end = _skip(tokens, at + 2) if tokens[at + 2] == "(" else at + 2
-            yield member.start + spans[at].start, member.start + spans[end - 1].end
-        at = end
-
-
 def uses_jupiter(source: str) -> bool:
     """Whether a source's tests are not those of JUnit 3 or 4."""
     imports = find_imports(source)
+    # An import by name shadows those with `*`.
     if "org.junit.jupiter.api.Test" in imports:
         return True
-    is_old = not imports.isdisjoint({"org.junit.Test", "org.junit.*"}) or JUNIT3_CLASS in find_words(source)
-    return not is_old or ("org.junit.Test" not in imports and "org.junit.jupiter.api.*" in imports)
+    if "org.junit.Test" in imports:
+        return False
+    if "org.junit.jupiter.api.*" in imports:
+        return True
+    if "org.junit.*" in imports:
+        return False
+    return JUNIT3_CLASS not in find_words(source)
 
 
 def declares_tests(source: str) -> bool:
     """Whether a source has test methods of its own, even in an abstract class."""
-    return any(
-        _is_test(method, TEST_MARKS, is_junit3=JUNIT3_CLASS in each.supertypes)
-        for each in _parse(source)[0]
-        for method in each.methods
-    )
+    for java_type in parse_members(source).types:
+        is_junit3 = JUNIT3_CLASS in java_type.supertypes
+        if any(_is_test(method, TEST_MARKS, is_junit3=is_junit3) for method in java_type.methods):
+            return True
+    return False
 
 
-def _is_test(method: _Method, markers: frozenset[str], *, is_junit3: bool) -> bool:
+def _is_test(method: DeclaredMethod, marks: Collection[str], *, is_junit3: bool) -> bool:
     if method.modifiers & {"private", "static"}:
         return False
-    if _has(method.annotations, markers):
-        return "void" in method.modifiers or _has(method.annotations, frozenset({"TestFactory"}))
+    if _has_annotation(method.annotations, marks):
+        # Only a factory has a result. JUnit does not run other tests with one.
+        return "void" in method.modifiers or _has_annotation(method.annotations, {"TestFactory"})
+    return is_junit3 and _is_junit3_test(method)
+
+
+def _is_junit3_test(method: DeclaredMethod) -> bool:
     is_public_void = method.modifiers >= {"public", "void"}
-    return is_junit3 and is_public_void and method.name.startswith(JUNIT3_PREFIX) and not method.parameters
+    return is_public_void and method.name.startswith(JUNIT3_PREFIX) and method.arity == 0
 
 
-def _has(annotations: Iterable[Annotation], names: frozenset[str]) -> bool:
-    return any(each.name in names for each in annotations)
+def _is_nested_test_class(java_type: DeclaredType) -> bool:
+    return java_type.is_concrete and java_type.is_inner and _has_annotation(java_type.annotations, {"Nested"})
 
 
-def _read_tokens(source: str) -> list[Token]:
-    """Return the tokens of a source, with one for each qualified name: `Foo.class` has no keyword."""
-    groups: list[list[Token]] = []
-    previous = ""
-    for token in tokenize(source):
-        is_name_part = previous == "." and _WORD.match(token.text)
-        if is_name_part or (token.text == "." and _WORD.match(previous)):
-            groups[-1].append(token)
-        else:
-            groups.append([token])
-        previous = token.text
-    return [
-        Token(group[0].start, group[-1].end, "".join(each.text for each in group)) if group[1:] else group[0]
-        for group in groups
-    ]
+def _has_annotation(annotations: Iterable[Annotation], names: Collection[str]) -> bool:
+    return any(annotation.name in names for annotation in annotations)
 
 
-def _parse(source: str) -> tuple[list[_Type], list[Member]]:
-    """Return the types and all declarations of a source. Method bodies and initialisers are skipped."""
-    spans = _read_tokens(source)
-    tokens = [token.text for token in spans]
-    constants = {
-        tokens[at - 1]: tokens[at + 1]
-        for at in range(3, len(tokens) - 2)
-        if (tokens[at], tokens[at + 2]) == ("=", ";") and tokens[at - 3] == "final"
-    }
-    declarations = read_declarations(source)
-    is_jupiter = uses_jupiter(source)
-    types: list[_Type] = []
-    stack: list[_Type] = []
-    header: list[str] = []
+def _collect_annotations(types: Iterable[DeclaredType]) -> list[Annotation]:
     annotations: list[Annotation] = []
-    method: _Method | None = None
-    members: list[Member] = []
-    at = first = assigns = 0  # also where the current member begins, and where the last `=` ends
-    while at < len(tokens):
-        lexeme = tokens[at]
-        at += 1
-        if lexeme == "@" and tokens[at : at + 1] not in ([], ["interface"]):
-            end = _skip(tokens, at + 1) if tokens[at + 1 : at + 2] == ["("] else at + 1
-            elements = _elements(tokens[at + 2 : end - 1], constants)
-            annotations.append(Annotation(tokens[at].rpartition(".")[2], elements))
-            at = end
-        elif lexeme == "(":
-            end = _skip(tokens, at - 1)
-            if header and method is None and assigns <= first and not _type_name(header):
-                declared = tuple(map(_name_type, _split(tokens[at : end - 1])))
-                method = _Method(header[-1], declared, frozenset(header[:-1]), tuple(annotations))
-            at = end
-        elif lexeme == "{" and assigns > first:  # an array, a lambda or an anonymous class
-            at = _skip(tokens, at - 1)
-        elif lexeme == "}":
-            if stack:
-                stack.pop().member.end = spans[at - 1].end
-            header = []
-            annotations = []
-            method = None
-            first = at
-        elif lexeme in {"{", ";"}:
-            outer = stack[-1] if stack else None
-            name = _type_name(header) if lexeme == "{" and len(stack) < _NESTING_MAX else ""
-            if lexeme == "{" and not name:
-                at = _skip(tokens, at - 1)
-                if method and outer:
-                    outer.methods.append(method)
-            names = (name,) if name else _declared_names(header, method, outer)
-            start = spans[first].start
-            end = spans[at - 1].end
-            is_plain = bool(names and not annotations)
-            parameters = method.parameters if method else None
-            members.append(
-                Member(start, end, end, outer.member if outer else None, names, is_plain, parameters)
-            )
-            if outer:
-                outer.members.append(members[-1])
-            if name:
-                binary_name = f"{outer.binary_name}${name}" if outer else declarations.qualify(name)
-                stack.append(
-                    _Type(name, binary_name, header, tuple(annotations), outer, members[-1], is_jupiter)
-                )
-                types.append(stack[-1])
-                if outer:
-                    outer.inner.append(stack[-1])
-            header = []
-            annotations = []
-            method = None
-            first = at
-        else:
-            header.append(lexeme)
-            assigns = at if lexeme == "=" else assigns
-    return types, members
+    for java_type in types:
+        annotations += java_type.annotations
+    return annotations
 
 
-def _declared_names(header: Sequence[str], method: _Method | None, outer: _Type | None) -> tuple[str, ...]:
-    """Return the names that an import, a method or a list of fields declares."""
-    if outer is None:
-        is_single_import = header[:1] == ["import"] and header[-1] != "*"
-        return (header[-1].rpartition(".")[2],) if is_single_import else ()
-    if method:
-        return () if method.name == outer.name else (method.name,)
-    declarators = [part[: part.index("=")] if "=" in part else part for part in _split(header)]
-    words = [[each for each in part if each not in {"[", "]", "static"}] for part in declarators]
-    return tuple(part[-1] for part in words if part)
-
-
-def _name_type(parameter: Sequence[str]) -> str:
-    """Return the simple name of a parameter's type, which is the last word before its own name."""
-    outside = []
-    depth = 0
-    for lexeme in parameter:
-        if lexeme in {"(", "<"}:
-            depth += 1
-        elif lexeme in {")", ">"}:
-            depth -= 1
-        if not depth:
-            outside.append(lexeme)
-    words = [_WORD.findall(each)[-1] for each in outside if _WORD.search(each)]
-    is_array = "[" in outside or "..." in "".join(outside)
-    return "".join(words[-2:-1]) + ("[]" if is_array else "")
-
-
-def _type_name(header: Sequence[str]) -> str:
-    """Return the name of the type that a member's header declares; empty for other members."""
-    for at, lexeme in enumerate(header[:-1]):
-        if lexeme == "=":
-            break
-        if lexeme in _TYPE_KEYWORDS and header[at + 1] != "throws" and header[at - 1 : at] != ["void"]:
-            return header[at + 1]
-    return ""
-
-
-def _skip(tokens: Sequence[str], start: int) -> int:
-    """Return the position after the bracket that closes the one at `start`."""
-    opening = tokens[start]
-    depth = 0
-    for at in range(start, len(tokens)):
-        if tokens[at] == opening:
-            depth += 1
-        elif tokens[at] == _CLOSING[opening]:
-            depth -= 1
-        if not depth:
-            return at + 1
-    return len(tokens)
-
-
-def _split(tokens: Sequence[str]) -> list[list[str]]:
-    """Split a list of parameters or elements at its top-level commas."""
-    parts: list[list[str]] = [[]]
-    depth = 0
-    for lexeme in tokens:
-        if lexeme in {"(", "{", "<"}:
-            depth += 1
-        elif lexeme in {")", "}", ">"}:
-            depth -= 1
-        if lexeme == "," and not depth:
-            parts.append([])
-        else:
-            parts[-1].append(lexeme)
-    return [part for part in parts if part]
-
-
-def _elements(tokens: Sequence[str], constants: Mapping[str, str]) -> dict[str, str]:
-    elements = {}
-    for part in _split(tokens):
-        name, value = (part[0], part[2:]) if part[1:2] == ["="] else ("value", part)
-        elements[name] = "".join(constants.get(lexeme, lexeme) for lexeme in value).replace('"+"', "")
-    return elements
+def _list_with_owners(member: Member | None) -> Iterator[Member]:
+    while member is not None:
+        yield member
+        member = member.owner

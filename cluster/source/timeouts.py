@@ -8,20 +8,27 @@ from collections.abc import Iterator, Mapping, Sequence
 
 import attrs
 
+from cluster.source.declarations import unqualify
 from cluster.source.java_text import find_constants
 from cluster.source.junit_marks import REPEATING_MARKS
-from cluster.source.junit_source import Annotation, DeclaredTest, Outline
+from cluster.source.junit_source import Outline
 from cluster.source.lexer import strip_code
+from cluster.source.members import Annotation, Member
 
+_UNKNOWN = math.nan
+"""A value that the sources do not show. A sum or a product with it is unknown too."""
 _DEPTH_MAX = 5
+"""Levels of constants and operators that are evaluated."""
 _ARGUMENT_MAX = 300
+"""Characters of a call's arguments that are read."""
 _UNITS = {"nano": 1e-9, "micro": 1e-6, "milli": 1e-3, "second": 1, "minute": 60, "hour": 3600, "day": 86400}
 _UNIT = re.compile("|".join(_UNITS), re.IGNORECASE)
 _CALL = re.compile(
-    r"\b(assertTimeout(?:Preemptively)?|Timeout\s*+\.\s*+(?:seconds|millis)|new\s++Timeout|withTimeout)\s*+\("
+    r"\b(?:(?P<assertion>assertTimeout(?:Preemptively)?)"
+    r"|Timeout\s*+\.\s*+(?P<unit>seconds|millis)|new\s++Timeout|withTimeout)\s*+\("
 )
-_DURATION = re.compile(r"(?:[\w.]+\.)?of(\w*)\((.*)\)")
-_NUMBER = re.compile(r"(\d[\d_]{0,20})[lL]?")
+_DURATION = re.compile(r"(?:[\w.]+\.)?of(?P<unit>\w*)\((?P<arguments>.*)\)")
+_NUMBER = re.compile(r"(?P<digits>\d[\d_]{0,20})[lL]?")
 
 
 @attrs.frozen
@@ -41,99 +48,144 @@ class Timeouts:
 
 def find_timeouts(sources: Sequence[str], default_s: float = 0.0) -> Timeouts:
     """Return the timeouts of the tests in some sources, given JUnit's default timeout."""
-    if not default_s and not any("imeout" in text for text in sources):
+    if not default_s and not any(map(_mentions_timeout, sources)):
         return Timeouts()
     outline = Outline(sources)
     reader = _Reader(find_constants(sources))
-    tests = {
-        number: (test, outline.find_methods(test.test_class, test.method, test.parameters))
-        for number, test in enumerate(outline.list_tests())
-    }
-    calls = {
-        member: list(reader.read_calls(strip_code(text[member.start : member.end])))
-        for text, members in zip(sources, outline.members, strict=True)
-        for member in members
-        if member.header_end == member.end and "imeout" in text[member.start : member.end]
-    }
-    # Any test may reach a rule or a helper method.
-    helpers = calls.keys() - {member for _test, members in tests.values() for member in members}
-    shared = [seconds for member in helpers for seconds in calls[member]]
-    longest = 0.0
+    tests = list(outline.list_tests())
+    test_methods = [outline.find_methods(test.test_class, test.method, test.parameters) for test in tests]
+    call_timeouts = _read_call_timeouts(sources, outline, reader)
+
+    unknown = []
+    shared_timeouts = _list_shared_timeouts(call_timeouts, test_methods)
+    if any(map(math.isnan, shared_timeouts)):
+        unknown.append("a rule or a helper method")
+    shared_s = max((seconds for seconds in shared_timeouts if not math.isnan(seconds)), default=0.0)
+
+    longest_s = 0.0
     is_repeated = False
-    unknown = ["a rule or a helper method"] if any(map(math.isnan, shared)) else []
-    shared_s = max((each for each in shared if not math.isnan(each)), default=0.0)
-    for test, members in tests.values():
+    for test, methods in zip(tests, test_methods, strict=True):
         annotations = outline.find_annotations(test)
-        own = [seconds for member in members[:1] for seconds in calls.get(member, ())]
-        declared = reader.read_annotations(annotations)
-        if math.isnan(declared + sum(own)):
-            unknown.append(_name(test))
-        elif seconds := declared or max(default_s, shared_s, sum(own)):
-            longest = max(longest, seconds)
-            is_repeated |= any(each.name in REPEATING_MARKS for each in annotations)
-    return Timeouts(longest, is_repeated, tuple(unknown))
+        annotated_s = reader.read_annotations(annotations)
+        body_s = _sum_body_timeouts(call_timeouts, methods)
+        if math.isnan(annotated_s) or math.isnan(body_s):
+            unknown.append(f"{unqualify(test.test_class)}.{test.method}")
+            continue
+        # An annotation limits the whole test, whatever its calls allow.
+        timeout_s = annotated_s or max(default_s, shared_s, body_s)
+        longest_s = max(longest_s, timeout_s)
+        if timeout_s and any(annotation.name in REPEATING_MARKS for annotation in annotations):
+            is_repeated = True
+    return Timeouts(longest_s, is_repeated, tuple(unknown))
 
 
-def _name(test: DeclaredTest) -> str:
-    return f"{test.test_class.rpartition('.')[2]}.{test.method}"
+def _mentions_timeout(text: str) -> bool:
+    return "imeout" in text  # with `t` or `T`
+
+
+def _read_call_timeouts(
+    sources: Sequence[str], outline: Outline, reader: _Reader
+) -> dict[Member, list[float]]:
+    """Return the seconds that the calls in each method or field allow."""
+    timeouts = {}
+    for source, members in zip(sources, outline.members, strict=True):
+        for member in members:
+            if member.has_own_members:
+                continue
+            text = source[member.start : member.end]
+            if _mentions_timeout(text):
+                timeouts[member] = list(reader.read_calls(strip_code(text)))
+    return timeouts
+
+
+def _list_shared_timeouts(
+    call_timeouts: Mapping[Member, list[float]], test_methods: Sequence[Sequence[Member]]
+) -> list[float]:
+    """Return the timeouts outside of tests: any test may reach a rule or a helper method."""
+    helpers = set(call_timeouts)
+    for methods in test_methods:
+        helpers.difference_update(methods)
+    timeouts = []
+    for helper in helpers:
+        timeouts += call_timeouts[helper]
+    return timeouts
+
+
+def _sum_body_timeouts(call_timeouts: Mapping[Member, list[float]], methods: Sequence[Member]) -> float:
+    """Return the seconds that a test's calls allow in a row. Its first method overrides the others."""
+    if not methods:
+        return 0.0
+    return sum(call_timeouts.get(methods[0], ()))
 
 
 @attrs.frozen
 class _Reader:
-    """Evaluates timeouts in seconds. NaN stands for one that the sources do not show."""
+    """Evaluates timeouts in seconds. Any result may be `_UNKNOWN`."""
 
     constants: Mapping[str, set[str]]
 
     def read_annotations(self, annotations: Sequence[Annotation]) -> float:
-        for each in annotations:
-            if each.name == "Timeout" and "value" in each.elements:
-                return self._read_number(each.elements["value"]) * _read_unit(
-                    each.elements.get("unit", "second")
-                )
-            if each.name == "Test" and "timeout" in each.elements:
-                return self._read_number(each.elements["timeout"]) / 1000
+        """Return the timeout of the first annotation that has one; 0 if none has."""
+        for annotation in annotations:
+            elements = annotation.elements
+            if annotation.name == "Timeout" and "value" in elements:
+                unit = elements.get("unit", "second")
+                return self._read_number(elements["value"]) * _read_unit(unit)
+            if annotation.name == "Test" and "timeout" in elements:
+                return self._read_number(elements["timeout"]) / 1000
         return 0.0
 
     def read_calls(self, code: str) -> Iterator[float]:
+        """Yield the timeout of each assertion, and of each rule of JUnit 4."""
         for call in _CALL.finditer(code):
-            first, *rest = _split_arguments(code[call.end() : call.end() + _ARGUMENT_MAX])
-            if call[1].startswith("assert"):
-                yield self._read_duration(first)
+            amount, *other_arguments = _split_arguments(code[call.end() : call.end() + _ARGUMENT_MAX])
+            if call["assertion"]:
+                yield self._read_duration(amount)
             else:
-                unit = call[1] if "." in call[1] else next(iter(rest), "milli")
-                yield self._read_number(first) * _read_unit(unit)
+                unit_argument = other_arguments[0] if other_arguments else "milli"
+                yield self._read_number(amount) * _read_unit(call["unit"] or unit_argument)
 
     def _read_duration(self, text: str, depth: int = 0) -> float:
-        if found := _DURATION.fullmatch("".join(text.split())):
-            amount, *unit = _split_arguments(found[2])
-            return self._read_number(amount) * _read_unit(found[1] or "".join(unit))
-        return _maximum([self._read_duration(each, depth + 1) for each in self._look_up(text, depth)])
+        """Evaluate `Duration.ofSeconds(2)`, `Duration.of(2, SECONDS)` or a constant."""
+        without_spaces = "".join(text.split())
+        if call := _DURATION.fullmatch(without_spaces):
+            amount, *other_arguments = _split_arguments(call["arguments"])
+            unit = call["unit"] or "".join(other_arguments)
+            return self._read_number(amount) * _read_unit(unit)
+        return _find_maximum([self._read_duration(value, depth + 1) for value in self._look_up(text, depth)])
 
     def _read_number(self, text: str, depth: int = 0) -> float:
-        """Evaluate a sum of products."""
-        if number := _NUMBER.fullmatch(text.strip()):
-            return float(number[1].replace("_", ""))
+        """Evaluate a literal, a sum of products, or a constant."""
+        if literal := _NUMBER.fullmatch(text.strip()):
+            return float(literal["digits"].replace("_", ""))
         if "+" in text or "*" in text:
-            products = (
-                [self._read_number(each, depth + 1) for each in term.split("*")] for term in text.split("+")
-            )
-            return sum(map(math.prod, products))
-        return _maximum([self._read_number(each, depth + 1) for each in self._look_up(text, depth)])
+            return sum(self._read_product(term, depth + 1) for term in text.split("+"))
+        return _find_maximum([self._read_number(value, depth + 1) for value in self._look_up(text, depth)])
+
+    def _read_product(self, text: str, depth: int) -> float:
+        return math.prod(self._read_number(factor, depth) for factor in text.split("*"))
 
     def _look_up(self, name: str, depth: int) -> list[str]:
         """Return the values of a constant: several classes may have one of this name."""
-        values = sorted(self.constants.get(name.strip().rpartition(".")[2], ()))
+        if depth >= _DEPTH_MAX:
+            return []
+        values = self.constants.get(unqualify(name.strip()), ())
         # Only the first level may branch, or circular constants would take exponential time.
-        return values if depth < _DEPTH_MAX and (not depth or len(values) == 1) else []
+        if depth > 0 and len(values) > 1:
+            return []
+        return sorted(values)
 
 
-def _maximum(values: Sequence[float]) -> float:
-    return math.nan if not values or any(map(math.isnan, values)) else max(values)
+def _find_maximum(values: Sequence[float]) -> float:
+    if not values or any(map(math.isnan, values)):
+        return _UNKNOWN
+    return max(values)
 
 
 def _read_unit(text: str) -> float:
-    found = _UNIT.search(text)
-    return _UNITS[found[0].lower()] if found else math.nan
+    """Return the seconds of the unit that a text names."""
+    unit = _UNIT.search(text)
+    return _UNITS[unit.group().lower()] if unit else _UNKNOWN
 
 
 def _split_arguments(text: str) -> list[str]:
