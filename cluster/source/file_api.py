@@ -85,14 +85,16 @@ _OVERWRITING_OPTIONS = (set[str](), {"CREATE", "TRUNCATE_EXISTING"}, {"CREATE", 
 
 def uses_unknown_classes(sources: Collection[str]) -> bool:
     """Whether sources name a class of a library, or of a part of the JDK that this module does not cover."""
-    declarations = [read_declarations(source) for source in sources]
-    own = {name for declared in declarations for name in (declared.package, *declared.names())}
+    own_scopes = set()
     for source in sources:
-        for name in (
-            *find_imports(source),
-            *filter(_QUALIFIED_CLASS.fullmatch, find_qualified_names(source)),
-        ):
-            if not _KNOWN_CLASS.match(name) and name.rpartition(".")[0] not in own:
+        declarations = read_declarations(source)
+        own_scopes.add(declarations.package)
+        own_scopes.update(declarations.names())
+    for source in sources:
+        qualified_classes = set(filter(_QUALIFIED_CLASS.fullmatch, find_qualified_names(source)))
+        for name in find_imports(source) | qualified_classes:
+            scope, _dot, _simple_name = name.rpartition(".")
+            if not _KNOWN_CLASS.match(name) and scope not in own_scopes:
                 return True
     return False
 
@@ -108,18 +110,30 @@ def find_overwritten(call: Call, tokens: Sequence[str]) -> Expression | None:
     match call.qualifier, call.name, call.arguments:
         case _, "mkdir" | "mkdirs", []:
             return call.receiver
-        case _, "FileWriter" | "FileOutputStream", [file, *_] if _read_options(call, 1, tokens) <= {"false"}:
+        case _, "FileWriter" | "FileOutputStream", [file, *_] if not _may_append(call, tokens):
             return file
         case _, name, [file, *_] if name in WRITERS or name == "createDirectories":
             return file
         case "Files", name, [file, *_] if name in _FILES_WRITERS:
-            return file if _read_options(call, _FILES_WRITERS[name], tokens) in _OVERWRITING_OPTIONS else None
-        case ("Files", "copy" | "move", [_, file, *_]) | ("ImageIO" | "AudioSystem", "write", [_, _, file]):
+            options = _read_options(call, tokens, first_index=_FILES_WRITERS[name])
+            return file if options in _OVERWRITING_OPTIONS else None
+        case "Files", "copy" | "move", [_source, file, *_]:
+            return file
+        case "ImageIO" | "AudioSystem", "write", [_content, _format, file]:
             return file
     return None
 
 
-def _read_options(call: Call, first: int, tokens: Sequence[str]) -> set[str]:
+def _may_append(call: Call, tokens: Sequence[str]) -> bool:
+    """Whether a `FileWriter` or a `FileOutputStream` gets an option other than `false`."""
+    options = _read_options(call, tokens, first_index=1)
+    return any(option != "false" for option in options)
+
+
+def _read_options(call: Call, tokens: Sequence[str], *, first_index: int) -> set[str]:
     """Return the tokens that may affect how a file is opened, from the argument with this index onwards."""
-    start = call.starts[first] if first < len(call.starts) else call.end
-    return set(tokens[start : min(call.end, start + _OPTION_TOKENS_MAX)]) - _NEUTRAL_OPTIONS
+    if first_index >= len(call.starts):
+        return set()
+    start = call.starts[first_index]
+    end = min(call.end, start + _OPTION_TOKENS_MAX)
+    return set(tokens[start:end]) - _NEUTRAL_OPTIONS

@@ -23,6 +23,8 @@ Node = Hashable
 ANYWHERE: Node = object()
 
 _CONDITIONS = frozenset({"if", "while", "try", "catch", "synchronized"})
+_UNTRACKED_PARENTHESES = frozenset({"for", "switch", "this", "super", "yield", ">"})
+"""The graph does not follow values in parentheses after these tokens. `>` ends a generic class's name."""
 _TEXTLESS_CLASSES = frozenset({"System", "File"})
 """Their fields, such as `out`, hold no text of the program."""
 
@@ -75,12 +77,15 @@ class _Bracket:
     """The state inside a pair of brackets.
 
     Attributes:
+        start: the position of the opening bracket.
         receiver: the operand before the bracket.
         parts: the expressions between its commas or semicolons.
+        starts: the position of each part's first token.
         target: the node that gets the next operands.
         operand: the last value; a dot may still make it the receiver of a call.
         declared: the names that it declares without a value.
         is_internal: the current declaration is static or private.
+        in_label: the current part is the label of a `case`.
     """
 
     start: int
@@ -103,18 +108,15 @@ class TextFlow:
         self.methods: list[Method] = []
         self._tokens = tokens
         self._origins: defaultdict[Node, list[Node]] = defaultdict(list)
-        self._bound: set[str] = set()
-        self._primitives: set[Node] = set()
-        self._objects: set[str] = set()
+        self._bound: set[str] = set()  # names that are declared or assigned
+        self._primitives: set[Node] = set()  # names that are declared with a type that holds no text
+        self._objects: set[str] = set()  # names that are declared with any other type
         self._brackets = [_Bracket(0, Expression())]
         self._begin_part(0)
         for position in range(len(tokens)):
             self._read(position)
         self._primitives -= self._objects
-        for name in self._bound - self._objects:  # a field of a library's class
-            self.connect(name, ANYWHERE)
-        for name in set(tokens) - self._bound:  # such as `this`, or a constant of an enum
-            self.connect(ANYWHERE, name)
+        self._connect_undeclared_names()
 
     def connect(self, origin: Node, target: Node) -> None:
         """Add an edge."""
@@ -122,11 +124,21 @@ class TextFlow:
 
     def find_origins(self, targets: Iterable[Node]) -> set[Node]:
         """Return the nodes whose text may reach these, without passing through `ANYWHERE`."""
-        starts = [origin for target in targets for origin in self._origins.get(target, ())]
-        return set(find_closure(starts, self._list_origins))
+        direct_origins: list[Node] = []
+        for target in targets:
+            direct_origins += self._origins.get(target, ())
+        return set(find_closure(direct_origins, self._list_origins))
 
     def _list_origins(self, node: Node) -> Sequence[Node]:
-        return () if node is ANYWHERE or node in self._primitives else self._origins.get(node, ())
+        if node is ANYWHERE or node in self._primitives:
+            return ()
+        return self._origins.get(node, ())
+
+    def _connect_undeclared_names(self) -> None:
+        for name in self._bound - self._objects:  # a field of a library's class
+            self.connect(name, ANYWHERE)
+        for name in set(self._tokens) - self._bound:  # such as `this`, or a constant of an enum
+            self.connect(ANYWHERE, name)
 
     def _read(self, position: int) -> None:
         token = self._tokens[position]
@@ -148,15 +160,22 @@ class TextFlow:
         bracket = self._brackets[-1]
         if before != ".":
             self._set_operand(None)
-        if after == "(":
+        if after == "(":  # a method, which is recorded at the closing parenthesis
             return
         is_textless = before == "." and qualifier in _TEXTLESS_CLASSES
-        bracket.operand = Expression() if is_textless else Expression(name, name)
+        bracket.operand = Expression() if is_textless else Expression(node=name, variable=name)
+        self._record_declaration(before, name, after)
+
+    def _record_declaration(self, before: str, name: str, after: str) -> None:
+        """Record a variable, if the tokens around its name declare it."""
+        bracket = self._brackets[-1]
+        follows_type = ends_type(before)
+        is_further_declarator = before == "," and after in {"=", ";"}
         if before in PRIMITIVES:
             self._primitives.add(name)
-        elif ends_type(before) or (before == "," and after in {"=", ";"}):
+        elif follows_type or is_further_declarator:
             self._objects.add(name)
-        if ends_type(before) and after != "=":
+        if follows_type and after != "=":  # `_assign` binds a variable with a value
             self._bound.add(name)
             if self._tokens[bracket.start] == "(":
                 bracket.declared.append(name)
@@ -169,12 +188,13 @@ class TextFlow:
         if token in {"::", "instanceof"} and bracket.operand:
             self.connect(bracket.operand.node, ANYWHERE)
         self._set_operand(None)
+        part_separator = ":" if bracket.in_label else ","
         if token in {"static", "private"}:
             bracket.is_internal = True
         elif token == "case":
             bracket.in_label = True
             bracket.target = Compared(bracket.receiver.variable)
-        elif token in {";", ":" if bracket.in_label else ","}:
+        elif token in {";", part_separator}:
             self._begin_part(position + 1)
         elif token in {"return", "yield", "default", "->"}:
             bracket.in_label = False
@@ -189,12 +209,14 @@ class TextFlow:
         name = self._tokens[position - 1]
         value = object()
         self._bound.add(name)
-        self.connect(value, name if is_name(name) else ANYWHERE)
-        self.connect(value, bracket.target)
+        variable = name if is_name(name) else ANYWHERE  # an element of an array has no node
+        self.connect(value, variable)
+        self.connect(value, bracket.target)  # an assignment is an expression too
         self._set_operand(None)
         bracket.target = value
 
     def _set_operand(self, operand: Expression | None) -> None:
+        """Send the previous operand to the current target, and hold the next one."""
         bracket = self._brackets[-1]
         if bracket.operand:
             self.connect(bracket.operand.node, bracket.target)
@@ -222,43 +244,66 @@ class TextFlow:
 
     def _close(self, position: int) -> None:
         self._set_operand(None)
+        token = self._tokens[position]
         bracket = self._brackets.pop()
         result = Expression(variable=bracket.receiver.variable)
-        if self._tokens[position] == ")":
+        if token == ")":
             self._close_parenthesis(bracket, position, result)
-        elif self._tokens[position] == "]":
+        elif token == "]":
             self._lose_track([bracket.receiver], result)
         elif bracket.is_array:
             self._lose_track(bracket.parts, result)
-        elif is_name(after := self._tokens[position + 1]) or after in KEYWORDS or after == "@":
+        elif _begins_statement(self._tokens[position + 1]):
             self._begin_part(position + 1)
             return
         self._brackets[-1].operand = result
 
     def _close_parenthesis(self, bracket: _Bracket, end: int, result: Expression) -> None:
-        qualifier, before, name = self._tokens[bracket.start - 3 : bracket.start]
-        if is_name(name) and before not in {"new", "."} and self._tokens[end + 1] in {"{", "throws"}:
-            is_callback = name == "main" or not (self._brackets[-1].is_internal and name[0].islower())
-            self.methods.append(Method(name, bracket.declared, is_callback))
-            if not bracket.declared:  # it may be a constant of an enum, with a body
-                self._lose_track(bracket.parts, result)
+        before, name = self._tokens[bracket.start - 2 : bracket.start]
+        has_body = self._tokens[end + 1] in {"{", "throws"}
+        if has_body and is_name(name) and before not in {"new", "."}:
+            self._add_method(name, bracket, result)
             return
-        for declared in bracket.declared:
-            self.connect(ANYWHERE, declared)
-        if name in {"for", "switch", "this", "super", "yield", ">"}:
+        for variable in bracket.declared:  # of a loop, a `catch` or a lambda
+            self.connect(ANYWHERE, variable)
+        if name in _UNTRACKED_PARENTHESES:
             self._lose_track(bracket.parts, result)
-            result.variable = bracket.parts[0].variable
+            result.variable = bracket.parts[0].variable  # a `switch` compares its labels with it
         elif is_name(name):
-            arguments = bracket.parts if end > bracket.start + 1 else []
-            qualifier = qualifier if before == "." else ""
-            self.calls.append(
-                Call(name, qualifier, bracket.receiver, arguments, result.node, bracket.starts, end)
-            )
-        elif name not in _CONDITIONS:
+            self._add_call(bracket, end, result)
+        elif name not in _CONDITIONS:  # the parentheses only group an expression
             for part in bracket.parts:
                 self.connect(part.node, result.node)
 
+    def _add_method(self, name: str, bracket: _Bracket, result: Expression) -> None:
+        is_internal = self._brackets[-1].is_internal
+        may_be_constructor = not name[0].islower()
+        is_callback = name == "main" or may_be_constructor or not is_internal
+        self.methods.append(Method(name, bracket.declared, is_callback))
+        if not bracket.declared:  # it may be a constant of an enum, with a body
+            self._lose_track(bracket.parts, result)
+
+    def _add_call(self, bracket: _Bracket, end: int, result: Expression) -> None:
+        qualifier, before, name = self._tokens[bracket.start - 3 : bracket.start]
+        has_arguments = end > bracket.start + 1
+        call = Call(
+            name=name,
+            qualifier=qualifier if before == "." else "",
+            receiver=bracket.receiver,
+            arguments=bracket.parts if has_arguments else [],
+            result=result.node,
+            starts=bracket.starts,
+            end=end,
+        )
+        self.calls.append(call)
+
     def _lose_track(self, values: Iterable[Expression], result: Expression) -> None:
+        """Assume that the values may go anywhere, and that the result may come from anywhere."""
         for value in values:
             self.connect(value.node, ANYWHERE)
         self.connect(ANYWHERE, result.node)
+
+
+def _begins_statement(token: str) -> bool:
+    """Whether a token after a `}` begins a statement or a member, instead of continuing an expression."""
+    return is_name(token) or token in KEYWORDS or token == "@"
