@@ -8,7 +8,7 @@ RUN apt-get update \
     && DEBIAN_FRONTEND=noninteractive apt-get install -y --no-install-recommends \
         bubblewrap libseccomp2 openjdk-${JAVA}-jdk-headless python3 python3-venv junit4 junit5 libassertj-core-java \
         libhamcrest-java libmockito-java libjavatuples-java libgoogle-gson-java \
-        libfontconfig1 libfreetype6 libharfbuzz0b fonts-dejavu-core \
+        libfontconfig1 libfreetype6 libharfbuzz0b fonts-dejavu-core fonts-liberation fonts-crosextra-carlito fonts-symbola \
     && rm -rf /var/lib/apt/lists/*
 
 # These directories belong to the user because a new volume takes over the owner of what it covers.

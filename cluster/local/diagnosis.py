@@ -26,7 +26,7 @@ from cluster.java.host.packages import look_up
 from cluster.java.jdk.cache_directories import ENTRY_BYTES, find_user_cache
 from cluster.java.jdk.discover import newest_by_release
 from cluster.java.jdk.find import find_further, in_order
-from cluster.java.jdk.view import list_missing_for_text
+from cluster.java.jdk.view import list_missing_fonts, list_missing_for_text
 from cluster.java.sandbox import apparmor, cgroups, seccomp
 from cluster.java.sandbox.advice import explain_permission, is_container
 from cluster.java.sandbox.bubblewrap import examine, try_sandbox
@@ -118,9 +118,12 @@ def check_fonts(home: Path) -> Finding:
         missing = list_missing_for_text(home)
     except EnvironmentFault as fault:
         return Finding("fonts", Status.WARNING, f"not checked: {fault}")
-    if not missing:
+    if missing:
+        text = f"programs can't open windows or draw text without {', '.join(missing)}"
+    elif fonts := list_missing_fonts():
+        text = f"text in windows may be cut or show boxes without {' and '.join(fonts)}"
+    else:
         return Finding("fonts", Status.OK, "installed, with their libraries")
-    text = f"programs can't open windows or draw text without {', '.join(missing)}"
     return Finding("fonts", Status.WARNING, text, tuple(look_up("fonts").split()))
 
 

@@ -44,6 +44,9 @@ _FONTS = Path("/usr/share/fonts")
 _FONT_FAMILIES = ("dejavu", "liberation")
 """Families of fonts that are shown, so that programs can write text into pictures. A desktop's fonts may take
 gigabytes, and programs would look different on each host."""
+_FONT_FILES = ("DejaVu", "Liberation", "Carlito", "Symbola", "NotoEmoji", "wqy-microhei")
+"""Prefixes of the files that are shown of any other directory. The last three have emoji and CJK."""
+_WANTED_FONTS = {"Liberation": ("Liberation",), "a monochrome emoji font": ("Symbola", "NotoEmoji")}
 _UNUSED = frozenset({"src.zip", "libatk-wrapper.so"})
 """Links to what no program here needs: the JDK's sources, and the connection to a desktop's screen reader."""
 _STORES = (Path("/nix/store"), Path("/gnu/store"))
@@ -120,9 +123,22 @@ def fonts(directory: Path) -> set[Path]:
         found |= {path for pattern in (f"{family}*", f"*/{family}*") for path in directory.glob(pattern)}
     found = {path for path in found if path.is_dir()}
     # Arch and SUSE keep the files of all families in one directory.
-    return found | {
-        path for path in directory.glob("*/DejaVu*.ttf") if path.parent not in found and path.is_file()
-    }
+    return found | {path for path in _list_font_files(directory) if found.isdisjoint(path.parents)}
+
+
+def list_missing_fonts() -> list[str]:
+    """Return the fonts without which windows work, but have text of another width, or boxes."""
+    names = [path.name for path in _list_font_files(_FONTS)]
+    return [
+        font
+        for font, prefixes in _WANTED_FONTS.items()
+        if not any(name.startswith(prefixes) for name in names)
+    ]
+
+
+def _list_font_files(directory: Path) -> list[Path]:
+    paths = directory.rglob("*.[ot]t[fc]")
+    return [path for path in paths if path.name.startswith(_FONT_FILES) and path.is_file()]
 
 
 def linked(home: Path) -> set[Path]:

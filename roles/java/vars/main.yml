@@ -33,6 +33,13 @@ __java_release: >-
 __java_wanted: >-
   {{ [java_package] + java_further_packages + __java_fonts + java_sandbox_packages + java_library_packages }}
 # Programs that draw text or open windows need these; newer headless JDKs only recommend the libraries.
-__java_fonts: [libfontconfig1, libfreetype6, libharfbuzz0b, fonts-dejavu-core]
+__java_fonts:
+  - libfontconfig1
+  - libfreetype6
+  - libharfbuzz0b
+  - fonts-dejavu-core
+  - fonts-liberation
+  - fonts-crosextra-carlito
+  - fonts-symbola
 # The role javacluster names the same directory in node.yml.
 __java_download_home: /usr/lib/jvm/javacluster-jdk-{{ java_download | int }}

@@ -86,13 +86,17 @@ def as_root(script: str) -> str:
 
 
 APT = f"apt-get update; apt-get {INSTALL}"
-FONTS = "libfontconfig1 libfreetype6 libharfbuzz0b fonts-dejavu-core"
+FAMILIES = "fonts-dejavu-core fonts-liberation fonts-crosextra-carlito fonts-symbola"
+FONTS = f"libfontconfig1 libfreetype6 libharfbuzz0b {FAMILIES}"
 DEBIAN = f"bubblewrap libseccomp2 {FONTS} ca-certificates junit4 junit5 {LIBRARIES}"
 BOOKWORM = DEBIAN.replace("ca-certificates", "tzdata ca-certificates")
 DEJAVU = "dejavu-sans-fonts dejavu-sans-mono-fonts dejavu-serif-fonts"
-FEDORA = f"bubblewrap libseccomp fontconfig freetype harfbuzz {DEJAVU} ca-certificates"
-SUSE = "bubblewrap libseccomp2 fontconfig libfreetype6 libharfbuzz0 dejavu-fonts ca-certificates"
-ARCH = "bubblewrap libseccomp fontconfig freetype2 harfbuzz ttf-dejavu ca-certificates"
+SUBSTITUTES = "liberation-sans-fonts liberation-serif-fonts liberation-mono-fonts google-noto-emoji-fonts"
+FEDORA = f"bubblewrap libseccomp fontconfig freetype harfbuzz {DEJAVU} {SUBSTITUTES} ca-certificates"
+SUSE_FONTS = "fontconfig libfreetype6 libharfbuzz0 dejavu-fonts liberation-fonts"
+SUSE = f"bubblewrap libseccomp2 {SUSE_FONTS} ca-certificates"
+ARCH_FONTS = "fontconfig freetype2 harfbuzz ttf-dejavu ttf-liberation ttf-carlito"
+ARCH = f"bubblewrap libseccomp {ARCH_FONTS} ca-certificates"
 
 
 @pytest.mark.parametrize(

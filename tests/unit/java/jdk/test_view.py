@@ -9,7 +9,7 @@ from pathlib import Path
 import pytest
 
 from cluster.java.jdk import find as jdk
-from cluster.java.jdk.view import fonts, linked, list_missing_for_text, view_of
+from cluster.java.jdk.view import fonts, linked, list_missing_fonts, list_missing_for_text, view_of
 
 
 def test_the_view_holds_the_libraries_of_what_starts_the_jvm() -> None:
@@ -41,6 +41,17 @@ def test_only_dejavu_is_shown_of_a_directory_with_all_families(tmp_path):
     for name in ("DejaVuSans.ttf", "NotoSans.ttf"):
         (tmp_path / "TTF" / name).touch()
     assert {path.name for path in fonts(tmp_path) if path.is_relative_to(tmp_path)} == {"DejaVuSans.ttf"}
+
+
+def test_monochrome_emoji_and_cjk_are_shown_without_their_neighbours(tmp_path, monkeypatch):
+    folder = tmp_path / "truetype/other"
+    folder.mkdir(parents=True)
+    wanted = {"Symbola_hint.ttf", "wqy-microhei.ttc"}
+    for name in (*wanted, "NotoColorEmoji.ttf"):
+        (folder / name).touch()
+    assert {path.name for path in fonts(tmp_path) if path.is_relative_to(tmp_path)} == wanted
+    monkeypatch.setattr("cluster.java.jdk.view._FONTS", tmp_path)
+    assert list_missing_fonts() == ["Liberation"]
 
 
 def test_missing_libraries_for_text_are_named(tmp_path, monkeypatch):
