@@ -8,6 +8,7 @@ from msgspec import UNSET
 from msgspec.structs import replace
 
 from cluster.api.schemas import RunRequest
+from cluster.source.sound import may_play_sound
 from cluster.source.windows import may_check_screen, may_open_windows
 from cluster.wire.windows import Display
 
@@ -22,7 +23,7 @@ def choose_display(request: RunRequest, sources: Collection[str]) -> Display:
     """Return the most that a request allows, or `NONE` if its program can't use a display."""
     if request.unit_tests or "java.awt.headless" in (request.java.properties or {}):
         return Display.NONE
-    if not (request.jars or request.libraries or may_open_windows(sources)):
+    if not (request.jars or request.libraries or may_open_windows(sources) or may_play_sound(sources)):
         return Display.NONE
     if not (request.trace or request.tests):
         return Display.AUTO

@@ -618,7 +618,7 @@ class RunResult(msgspec.Struct, frozen=True, kw_only=True):
     """One run of the compiled program.
 
     Attributes:
-        detail: the limit that ended the run, or empty.
+        detail: the limit that ended the run, `still` for a finished picture at the time limit, or empty.
         message: the result in one line.
         value: what `run()` returned; null if it returned null, or if `main` was started.
         value_truncated: present if `value` was truncated at its limit.

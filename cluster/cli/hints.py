@@ -13,7 +13,7 @@ from cluster.source.declarations import read_declarations
 from cluster.wire import hints
 from cluster.wire.hints import Hint, quote_code
 from cluster.wire.jobs import Verdict
-from cluster.wire.windows import Display
+from cluster.wire.windows import STILL_DETAIL, Display
 
 _LIMITS = {
     (Verdict.TIME_LIMIT, "wall"): ("needs more time", "wall_s=60"),
@@ -58,6 +58,11 @@ def explain_limit(result: ProgramResult) -> Iterator[str]:
             )
             if run.detail == "cpu":
                 yield f"hint: {SLOW_DRAWING}"
+        elif run.detail == STILL_DETAIL:
+            yield (
+                "note: a timer or thread kept the program running until its time limit, but its picture had "
+                "stopped changing. To wait less or longer, set the limit, as in --limit wall_s=4"
+            )
         elif remedy := _LIMITS.get((run.verdict, run.detail)):
             need, limit = remedy
             yield f"hint: if the program {need}, raise its limit, as in --limit {limit}"
@@ -91,6 +96,8 @@ def read_message(result: ProgramResult) -> str:
 
 
 def _format_label(hint: Hint) -> str:
+    if hint.code == hints.SILENT_SOUND:
+        return "note:"
     if hint.code not in hints.NOT_STARTED:
         return "hint:"
     return f"{hint.file}:{hint.line}: error:" if hint.line else "error:"

@@ -21,11 +21,12 @@ NEEDS_DISPLAY = "needs_display"
 JAVAFX = "javafx"
 NATIVE_WIDGETS = "native_widgets"
 DISPLAY_UNAVAILABLE = "display_unavailable"
+SILENT_SOUND = "silent_sound"
 
 NOT_STARTED = frozenset({WRONG_MAIN, SHORT_MAIN, SEVERAL_MAINS, NO_ENTRY_POINT})
 """Codes of hints for a program that javac accepts, but that can't be started."""
-OF_WINDOWS = frozenset({NEEDS_DISPLAY, JAVAFX, NATIVE_WIDGETS, DISPLAY_UNAVAILABLE})
-"""Codes of hints for a program whose windows or dialogs can't be shown."""
+OF_WINDOWS = frozenset({NEEDS_DISPLAY, JAVAFX, NATIVE_WIDGETS, DISPLAY_UNAVAILABLE, SILENT_SOUND})
+"""Codes of hints for a program whose windows or dialogs can't be shown, or whose sound is not played."""
 
 
 class Hint(msgspec.Struct, frozen=True):

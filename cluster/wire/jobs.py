@@ -480,7 +480,7 @@ class Run(msgspec.Struct, frozen=True):
     Attributes:
         verdict: how the run ended.
         detail: which limit was exceeded (`wall`, `cpu`, `heap`, `metaspace`, `direct`, `native`, `threads`,
-            `stdout`, `stderr`, `value`), or empty.
+            `stdout`, `stderr`, `value`), `still` for a finished picture at the wall time limit, or empty.
         message: one line for people: the first line of the exception, or the limit that was exceeded.
         value: what `run()` returned, as UTF-8 with unpaired surrogates as `?`; None when it returned null
             or when the entry is `main`.

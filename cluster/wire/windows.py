@@ -14,6 +14,9 @@ from msgspec import Meta
 from cluster.limits import MIB
 from cluster.wire.dialogues import Offset
 
+STILL_DETAIL = "still"
+"""The `detail` of a run that reached its wall time limit long after its picture was finished."""
+
 SCREEN_WIDTH = 1280
 SCREEN_HEIGHT = 1024
 WINDOWS_MAX = 16

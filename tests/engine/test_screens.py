@@ -61,10 +61,41 @@ def test_a_stuck_event_thread_has_its_stack_and_its_picture_at_the_cpu_limit(jav
 
 
 @pytest.mark.lengthy
-def test_an_animation_has_its_picture_at_the_wall_limit(java):
-    run = run_with_frame(java, "new javax.swing.Timer(200, event -> frame.repaint()).start();", wall_s=5.0)
+@pytest.mark.parametrize(
+    "action",
+    [
+        'frame.getGraphics().drawString("" + System.nanoTime(), new Random().nextInt(99), 50);',
+        "System.out.print(1);",
+        "try { Thread.sleep(99_000); } catch (InterruptedException stop) { }",
+    ],
+    ids=["draws", "prints", "hangs"],
+)
+def test_a_program_that_is_not_still_has_its_picture_at_the_wall_limit(java, action):
+    timer = f"new javax.swing.Timer(200, event -> {{ {action} }}).start();"
+    run = run_with_frame(java, PAINT + timer, wall_s=5.0)
     assert run.detail == "wall"
     assert list_colours(run) == [RED]
+
+
+def test_a_still_picture_that_a_timer_repaints_is_ok_at_the_wall_limit(java):
+    run = run_with_frame(java, "new javax.swing.Timer(100, event -> frame.repaint()).start();", wall_s=6.0)
+    assert run.verdict is Verdict.OK
+    assert run.detail == "still"
+    assert run.exit_code == 0
+    assert run.stack is UNSET
+    assert list_colours(run) == [RED]
+
+
+def test_usual_fonts_have_their_kind_their_width_and_emoji(java):
+    # The advances of "iW" in thousandths of the size. Consolas has those of Courier New here.
+    widths = {"Arial": 1166, "Dialog": 1166, "Times New Roman": 1222, "Calibri": 1119}
+    widths |= {"Courier New": 1200, "Consolas": 1200, "Arial Bold": 1222}
+    body = f"""for (String name : "{",".join(widths)}".split(",")) {{
+        var font = new Font(name, Font.PLAIN, 1000);
+        int width = frame.getFontMetrics(font).stringWidth("iW");
+        System.out.println(font.getFamily() + " " + width + " " + font.canDisplay(0x1F4A3)); }}"""
+    lines = run_with_frame(java, body).stdout.decode().splitlines()
+    assert lines == [f"{name} {width} true" for name, width in widths.items()]
 
 
 def test_a_picture_of_many_records_arrives_under_the_lowest_limits(java):

@@ -195,6 +195,28 @@ def test_chooser_returns_the_choice(screen, scene, keys, choice):
     screen.expect(choice)
 
 
+def test_file_dialog_returns_the_choice_and_then_nothing_when_it_is_closed(screen):
+    screen.open("fileDialog")
+    screen.click(50, 50)
+    screen.wait(lambda: screen.windows[-1].text_input)
+    assert screen.windows[-1].title == "Save"
+    assert screen.windows[0].blocked
+    screen.type("notes\n")
+    screen.expect("/usr/ notes 1")
+    screen.expect_windows(1)
+    screen.click(50, 50)
+    screen.wait(lambda: screen.windows[-1].text_input)
+    screen.send(EventKind.CLOSE)
+    screen.expect("null null 0")
+
+
+def test_shaped_and_transparent_window_is_a_rectangle_in_front_of_grey(screen):
+    screen.open("transparent")
+    screen.wait(lambda: screen.get_color(0, 0) == "a0a0a0")
+    screen.call("tint")
+    screen.wait(lambda: screen.get_color(0, 0) == "b38080")
+
+
 def test_double_click_edits_a_table_cell(screen):
     screen.open("table")
     screen.click(150, 150)

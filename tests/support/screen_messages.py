@@ -27,6 +27,7 @@ def create_png(width: int, height: int, colour: bytes = bytes(3)) -> bytes:
 
 WINDOW = Window(1, WindowKind.FRAME, "Zoë", 0, 0, 4, 3)
 PATCH = Patch(1, 0, 0, create_png(4, 3))
+STILL = b"S\0\0\0\0"
 IDLE = b"Z\0\0\0\0"
 
 

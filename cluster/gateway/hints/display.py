@@ -60,7 +60,7 @@ def find_display_hints(outcome: JobResult) -> Iterator[Hint]:
     elif any(map(_JAVAFX_FRAME.search, traces)):
         yield Hint(JAVAFX, _NO_JAVAFX)
     had_screen = any(isinstance(run.windows, tuple) for run in outcome.runs)
-    if had_screen or any(hint.code == DISPLAY_UNAVAILABLE for hint in compilation.hints):
+    if had_screen or any(hint.code in {DISPLAY_UNAVAILABLE, NEEDS_DISPLAY} for hint in compilation.hints):
         return
     if any(_HEADLESS_CLASS in trace and _HEADLESS.search(trace) for trace in traces):
         yield _describe_missing_screen(outcome)

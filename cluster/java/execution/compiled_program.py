@@ -29,6 +29,7 @@ from cluster.java.vm.one_shot import JvmTask
 from cluster.java.vm.pool_key import PoolKey
 from cluster.java.vm.protocol import CRASHED, FAILED, CompilerResponse, describe_first_error
 from cluster.java.windows.console_dialogs import redirect_dialogs
+from cluster.java.windows.sound import SERVICE_FILES
 from cluster.java.windows.toolkit_jars import ToolkitJars
 from cluster.java.windows.usage import DisplayMode, Usage, find_usage
 from cluster.wire.jobs import Compilation, DataFile, Input, JobResult, Verdict
@@ -42,6 +43,7 @@ class CompiledProgram:
     compilation: Compilation
     classes: Mapping[str, bytes]
     display_mode: DisplayMode = DisplayMode.HEADLESS
+    services: Mapping[str, bytes] = attrs.Factory(dict)
 
     def task(self, work: JobRun, key: PoolKey, given: Input, files: tuple[DataFile, ...]) -> JvmTask:
         """Return the program with one input and these data files, for a JVM with this key."""
@@ -58,6 +60,7 @@ class CompiledProgram:
             stack_room=key.stack_room,
             jars=jars,
             return_files=work.program.return_files,
+            services=self.services,
         )
 
 
@@ -129,15 +132,37 @@ def _add_display(
         find_usage, work.options.display, compilation.main_class, compiled.classes, jars.read_class
     )
     compilation = msgspec.structs.replace(compilation, hints=(*compilation.hints, *usage.hints))
-    if not usage.mode.has_console:
-        return CompiledProgram(compilation, compiled.classes, usage.mode)
+    program = CompiledProgram(compilation, compiled.classes, usage.mode)
+    result: JobResult | CompiledProgram = program
+    if usage.mode.has_console:
+        result = yield _add_console(work, program)
+    if usage.has_sound and isinstance(result, CompiledProgram):
+        result = yield _add_sound(work, result)
+    return result
+
+
+@inlineCallbacks
+def _add_sound(
+    work: JobRun, compiled: CompiledProgram
+) -> Generator[Deferred[Any], Any, JobResult | CompiledProgram]:
+    devices = yield compile_harness_part(work, "sound", "the silent mixer")
+    if isinstance(devices, JobResult):
+        return devices
+    return attrs.evolve(compiled, classes={**compiled.classes, **devices}, services=SERVICE_FILES)
+
+
+@inlineCallbacks
+def _add_console(
+    work: JobRun, compiled: CompiledProgram
+) -> Generator[Deferred[Any], Any, JobResult | CompiledProgram]:
+    compilation = compiled.compilation
     dialogs = yield compile_harness_part(work, "dialogs", "the console for dialogs")
     if isinstance(dialogs, JobResult):
         return dialogs
     redirected = yield work.entry_finder.finish(redirect_dialogs(compiled.classes))
     is_scanned = not list_jars(work.program) and compilation.main_class.replace(".", "/") in compiled.classes
     compilation = msgspec.structs.replace(compilation, varies=redirected.varies or not is_scanned)
-    return CompiledProgram(compilation, {**redirected.classes, **dialogs}, usage.mode)
+    return CompiledProgram(compilation, {**redirected.classes, **dialogs}, compiled.display_mode)
 
 
 def _is_compiled(name: str, response: CompilerResponse) -> bool:

@@ -47,6 +47,7 @@ from cluster.java.vm.starvation import Expiry, Timing, WaitBudget, decide_expiry
 from cluster.java.vm.thread_dump import ThreadDump
 from cluster.java.vm.verdict import KillCause, RunEvidence, get_memory_kind, judge, was_killed_externally
 from cluster.java.vm.wait_meter import WaitMeter
+from cluster.java.windows.activity import Activity
 from cluster.java.windows.link import ScreenLink
 from cluster.limits import MIB, Limits
 from cluster.wire.interleaving import Interleaving
@@ -136,6 +137,7 @@ class JvmTask:
         return_files: the files that the run returns from its working directory.
         reports_stack: at its time limit, the run gets the stacks of its threads, and its windows' pictures.
         recording: takes the steps of a traced program.
+        services: files of `META-INF/services` beside the classes, by path.
     """
 
     entry: Entry
@@ -151,6 +153,7 @@ class JvmTask:
     return_files: ReturnFiles | None = None
     reports_stack: bool = False
     recording: StepListener | None = None
+    services: Mapping[str, bytes] = attrs.Factory(dict)
 
 
 def _widen_for_listing(limits: Limits) -> Limits:
@@ -632,6 +635,7 @@ class OneShot:
             given = {file.name: file.data for file in task.files}
             if not self._jvm.confined:  # then its classes are in its working directory
                 given |= {f"{name}.class": data for name, data in task.classes.items()}
+                given.update(task.services)
             self._files = FileCollection(self._clock, self._jvm, task.return_files, given)
         self._state = _State.RUNNING
         self._began_at = self._clock.seconds()
@@ -661,7 +665,7 @@ class OneShot:
             value_max=task.limits.output_bytes,
             main_class=task.entry.main_class,
             args=task.given.args,
-            classes=task.classes,
+            classes={**task.classes, **task.services},
             files=task.files,
             options=task.options,
             jars=task.jars,
@@ -755,6 +759,8 @@ class OneShot:
             self._kill(KillCause.MEMORY)
         else:
             self.meter.poll()
+            if self.screen is not None:
+                self.screen.activity.add_sample(self._measure_activity(), self._limits.wall_s)
             if self._shutdown_meter is not None:
                 self._shutdown_meter.sample()
             return _choose_check_delay(cpu_left_s, free_bytes)
@@ -771,6 +777,17 @@ class OneShot:
 
     def _measure_cpu(self) -> float:
         return max(self._usage.cpu_s - self._usage_before.cpu_s, 0.0)
+
+    def _measure_activity(self) -> Activity:
+        output_bytes = sum(len(stream.data) for stream in self._streams.values())
+        return Activity(self._measure_wall() - self.meter.waited_s, self._measure_cpu(), output_bytes)
+
+    def _has_ended_still(self) -> bool:
+        screen = self.screen
+        if screen is None or self._cause is not KillCause.WALL:
+            return False
+        is_quiet = screen.activity.is_quiet(self._measure_activity())
+        return is_quiet and screen.is_still and bool(screen.pictures)
 
     def _kill(self, cause: KillCause) -> None:
         self._record_cause(cause)
@@ -912,6 +929,7 @@ class OneShot:
             out_of_memory=cgroup_usage.out_of_memory > 0,
             gc_thrashing=self._was_gc_thrashing,
             is_screen_idle=self.screen is not None and self.screen.is_idle,
+            is_screen_still=self._has_ended_still(),
             windows_limit="" if self.screen is None else self.screen.exceeded_limit,
         )
 
@@ -924,7 +942,8 @@ class OneShot:
         self.killed_externally = was_killed_externally(evidence) and not is_killed_after_tests
         stdout = self._streams[Stream.STDOUT]
         stderr = self._streams[Stream.STDERR]
-        stack = self._dump.format_stack(task.classes) if self._dump is not None else ""
+        dump = None if evidence.is_screen_still else self._dump
+        stack = "" if dump is None else dump.format_stack(task.classes)
         return msgspec.structs.replace(
             judge(evidence, limits),
             stack=stack or msgspec.UNSET,

@@ -459,6 +459,7 @@ def encode_task(
     `marker` frames `System.err` in the pipe of stdout (`cluster.java.vm.output`); empty: it keeps its own
     pipe. `stdin` becomes a file, which replaces the pipe of standard input; None: the pipe stays.
     `reports_reads`: the launcher sends a record when `System.in` is about to block, or is polled.
+    Among `classes`, a name in `META-INF/` is the path of a resource.
     `has_screen`: the result of `encode_screen` follows.
     """
     arguments = [_encode_text(argument) for argument in args]

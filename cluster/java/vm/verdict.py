@@ -11,6 +11,7 @@ import msgspec
 from cluster.java.vm.protocol import LauncherRecord, RecordKind
 from cluster.limits import MIB, Limits
 from cluster.wire.jobs import Run, Verdict
+from cluster.wire.windows import STILL_DETAIL
 
 FORGED_RECORD = "the program wrote to a file descriptor that it did not open"
 
@@ -50,6 +51,7 @@ class RunEvidence:
         gc_thrashing: the time was up, the heap was full, and the garbage collector had used most of the
             CPU time.
         is_screen_idle: the toolkit ended the JVM, because its windows only waited for a person.
+        is_screen_still: at the wall time limit, the program had long done nothing but repaint or poll.
         windows_limit: the message for `KillCause.WINDOWS`.
     """
 
@@ -67,6 +69,7 @@ class RunEvidence:
     halted: bool = False
     is_screen_idle: bool = False
     windows_limit: str = ""
+    is_screen_still: bool = False
 
 
 _MEMORY_KINDS = {b"h": "heap", b"m": "metaspace", b"d": "direct", b"t": "threads", b"n": "native"}
@@ -96,6 +99,9 @@ def judge(evidence: RunEvidence, limits: Limits) -> Run:
     exit_code, signal_number = _decode_exit(evidence)
     if memory_run := _judge_memory(evidence, limits):
         return msgspec.structs.replace(memory_run, exit_code=exit_code, signal=signal_number)
+    if evidence.is_screen_still:
+        idle_run = _judge_exit(0, attrs.evolve(evidence, is_screen_idle=True), limits)
+        return msgspec.structs.replace(idle_run, detail=idle_run.detail or STILL_DETAIL)
     if evidence.cause is not None:
         return _judge_kill(evidence.cause, limits, evidence.windows_limit)
     if evidence.over_cpu_limit:  # the program ended by itself before the watchdog checked

@@ -9,6 +9,7 @@ import msgspec
 
 from cluster.errors import RemoteProtocolError
 from cluster.java.vm.protocol import encode_screen
+from cluster.java.windows.activity import ActivityMeter
 from cluster.java.windows.messages import (
     GRANT_FRAME,
     REQUEST_FULL_FRAME,
@@ -46,6 +47,8 @@ class ScreenLink:
         pictures: those of the latest frame of a screen that is not live.
         awaits_pictures: no frame has arrived since `request_pictures`.
         is_idle: the toolkit ends the JVM, because nothing more can happen without a person.
+        is_still: the requested pictures have long stopped changing.
+        activity: of the program, apart from its pictures.
         exceeded_limit: the toolkit's message about a limit on windows; empty if none is exceeded.
     """
 
@@ -62,6 +65,8 @@ class ScreenLink:
         self.pictures: tuple[Picture, ...] = ()
         self.awaits_pictures = False
         self.is_idle = False
+        self.is_still = False
+        self.activity = ActivityMeter()
         self.exceeded_limit = ""
 
     def connect(self, pipe: CommandPipe) -> None:
@@ -105,6 +110,10 @@ class ScreenLink:
                 self._accept_frame(message.payload)
             case MessageKind.LIMIT:
                 self.exceeded_limit = decode_limit(message.payload)
+            case MessageKind.STILL:
+                if self.is_still or not self.awaits_pictures:
+                    raise RemoteProtocolError("unexpected_still")
+                self.is_still = True
             case MessageKind.IDLE:
                 if self.is_idle or self._windows:  # a person can wake a program through a live window
                     raise RemoteProtocolError("unexpected_idle")

@@ -54,6 +54,8 @@ class MessageKind(bytes, enum.Enum):
     FRAME = b"F"
     IDLE = b"Z"
     """Nothing more can happen without a person, so the toolkit ends the JVM."""
+    STILL = b"S"
+    """The requested pictures, which follow, have long stopped changing."""
     LIMIT = b"L"
     """The windows exceed a limit; the payload is a text that says which."""
 
@@ -61,6 +63,7 @@ class MessageKind(bytes, enum.Enum):
 _PAYLOAD_BYTES_MAX: dict[bytes, int] = {
     MessageKind.FRAME.value: PICTURES_BYTES_MAX + WINDOWS_MAX * _WINDOW_BYTES_MAX,
     MessageKind.IDLE.value: 0,
+    MessageKind.STILL.value: 0,
     MessageKind.LIMIT.value: LIMIT_TEXT_BYTES_MAX,
 }
 

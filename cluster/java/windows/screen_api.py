@@ -11,12 +11,12 @@ HEADLESS_PROPERTY = b"java.awt.headless"
 _MENTION = re.compile(rb"java(?:/awt|x/swing)/")
 _DIALOG = re.compile(rb"javax/swing/JOptionPane\.show(Input|Message|Confirm|Option)Dialog:")
 _NATIVE_WIDGET = re.compile(
-    rb"""java/awt/(Button|Checkbox|CheckboxMenuItem|Choice|FileDialog|Label|List|Menu|MenuBar|MenuItem
+    rb"""java/awt/(Button|Checkbox|CheckboxMenuItem|Choice|Label|List|Menu|MenuBar|MenuItem
     |PopupMenu|Scrollbar|ScrollPane|TextArea|TextField)\.<init>:""",
     re.VERBOSE,
 )
 _SCREEN = re.compile(
-    rb"""(java/awt/(Dialog|Frame|Window)\.<init>
+    rb"""(java/awt/(Dialog|FileDialog|Frame|Window)\.<init>
     |java/awt/Toolkit\.getScreen\w+
     |java/awt/GraphicsEnvironment\.get(\w*ScreenDevices?|CenterPoint|MaximumWindowBounds)
     |javax/swing/(JDialog|JFileChooser|JFrame|JWindow|ProgressMonitor\w*)\.<init>

@@ -1,4 +1,4 @@
-"""Reads classes from those of a job's jars that use AWT or Swing. Each jar is scanned once."""
+"""Reads classes from those of a job's jars that use AWT, Swing or sound. Each jar is scanned once."""
 
 from __future__ import annotations
 
@@ -13,6 +13,7 @@ from cluster.java.compile.jar_index import CACHED_JARS_MAX, DiskJar, index_jar, 
 from cluster.java.uploads.jar_cache import JarCache
 from cluster.java.vm.protocol import jar_files
 from cluster.java.windows.screen_api import mentions_toolkit
+from cluster.java.windows.sound import mentions_sound_device
 from cluster.limits import MIB
 from cluster.wire.jobs import Program
 
@@ -59,4 +60,5 @@ def _uses_toolkit(jar: DiskJar) -> bool:
     classes = [member for name, member in index_jar(jar).items() if name.endswith(".class")]
     if sum(member.size for member in classes) > SCANNED_BYTES_MAX:
         return True
-    return any(mentions_toolkit(member.read(CLASS_BYTES_MAX)) for member in classes)
+    class_files = (member.read(CLASS_BYTES_MAX) for member in classes)
+    return any(mentions_toolkit(data) or mentions_sound_device(data) for data in class_files)

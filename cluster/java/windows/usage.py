@@ -17,7 +17,8 @@ from cluster.java.windows.screen_api import (
     may_show_window,
     needs_screen,
 )
-from cluster.wire.hints import NATIVE_WIDGETS, Hint
+from cluster.java.windows.sound import SOUND_HINT, mentions_sound_device, uses_sound_device
+from cluster.wire.hints import NATIVE_WIDGETS, NEEDS_DISPLAY, Hint
 from cluster.wire.windows import Display
 
 _SWING_NAMES = {
@@ -27,6 +28,11 @@ _SWING_NAMES = {
     "Scrollbar": "JScrollBar",
 }
 """Swing's counterparts of AWT's widgets, where they differ by more than the `J`."""
+_WITHHELD_SCREEN = Hint(
+    NEEDS_DISPLAY,
+    "The program ran without a screen, because it seems to handle a missing one itself.",
+    {"mode": "run", "display": Display.WINDOWS.value},
+)
 
 
 class DisplayMode(enum.Enum):
@@ -51,10 +57,11 @@ class DisplayMode(enum.Enum):
 
 @attrs.frozen
 class Usage:
-    """A program's mode, and the hints about what will not work in it."""
+    """A program's mode, the hints about what will not work in it, and whether it needs sound devices."""
 
     mode: DisplayMode
     hints: tuple[Hint, ...] = ()
+    has_sound: bool = False
 
 
 def find_usage(
@@ -65,11 +72,18 @@ def find_usage(
         return Usage(DisplayMode.HEADLESS)
     main = main_class.replace(".", "/").encode(errors="replace")
     reached = find_reached(main, classes, read_from_jars)
+    usage = _choose_mode(display, main, reached)
+    if any(mentions_sound_device(found.data) and found.uses(uses_sound_device) for found in reached.values()):
+        return Usage(usage.mode, (*usage.hints, SOUND_HINT), has_sound=True)
+    return usage
+
+
+def _choose_mode(display: Display, main: bytes, reached: Mapping[bytes, ReachedClass]) -> Usage:
     needed = _find_needed_mode(reached.values())
     if needed is DisplayMode.HEADLESS or (needed.has_screen and display is Display.CONSOLE):
         return Usage(DisplayMode.HEADLESS)
     if display is Display.AUTO and handles_missing_screen(main, reached):
-        return Usage(DisplayMode.HEADLESS)
+        return Usage(DisplayMode.HEADLESS, (_WITHHELD_SCREEN,))
     return Usage(needed, _describe_native_widgets(reached.values()))
 
 
@@ -95,15 +109,12 @@ def _has_fixed_dialogs(found: ReachedClass) -> bool:
 
 
 def _describe_native_widgets(reached: Collection[ReachedClass]) -> tuple[Hint, ...]:
-    """Return the hint for the program's first native widget.
-
-    `FileDialog` does not count: StdDraw and its relatives have one behind a menu, and work without it.
-    """
+    """Return the hint for the program's first native widget."""
     members = (
         Member(*member) for each in reached if not each.is_in_jar for member in each.references.members
     )
     names = {member.owner.rpartition(b"/")[2].decode() for member in members if is_native_widget(member)}
-    name = min(names - {"FileDialog"}, default="")
+    name = min(names, default="")
     if not name:
         return ()
     counterpart = _SWING_NAMES.get(name, f"J{name}")

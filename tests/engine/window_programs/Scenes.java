@@ -134,6 +134,29 @@ public class Scenes {
         show(createButton(() -> say(chooser.showSaveDialog(frame) + " " + chooser.getSelectedFile().getName())));
     }
 
+    static void fileDialog() {
+        var dialog = new FileDialog((Frame) null, "Save", FileDialog.SAVE);
+        show(createButton(() -> {
+            dialog.setDirectory("/usr");
+            dialog.setVisible(true);
+            say(dialog.getDirectory() + " " + dialog.getFile() + " " + dialog.getFiles().length);
+        }));
+    }
+
+    static void transparent() {
+        frame = new JFrame();
+        frame.setUndecorated(true);
+        frame.setBackground(new Color(0, 0, 0, 0));
+        frame.setShape(new java.awt.geom.Ellipse2D.Float(0, 0, 200, 200));
+        frame.setOpacity(0.5f);
+        frame.setSize(200, 200);
+        frame.setVisible(true);
+    }
+
+    static void tint() {
+        frame.setBackground(new Color(255, 0, 0, 51));
+    }
+
     static void colorChooser() {
         show(createButton(() -> say(JColorChooser.showDialog(frame, "Colour", Color.RED))));
     }
@@ -259,7 +282,7 @@ public class Scenes {
             () -> frame.add(new Button()), () -> frame.add(new Checkbox()), () -> frame.add(new Choice()),
             () -> frame.add(new Label()), () -> frame.add(new List()), () -> frame.add(new ScrollPane()),
             () -> frame.add(new Scrollbar()), () -> frame.add(new TextArea()), () -> frame.add(new TextField()),
-            () -> new FileDialog(frame).setVisible(true), () -> new MenuBar().addNotify(), () -> new PopupMenu().addNotify(),
+            () -> new MenuBar().addNotify(), () -> new PopupMenu().addNotify(),
         }) {
             try {
                 use.run();

@@ -4,7 +4,8 @@ Usage: python -m tests.manual.window_pictures FOLDER --gateway URL [--save DIREC
 
 Each subfolder is one program with one `main`, and its data files. The programs also run here, OUTSIDE ANY
 SANDBOX, so read them first. `JAVA_HOME` and the fonts should be those of the workers. On both sides, windows
-have no insets. Exit status 1 if a program differs although two runs under Xvfb agree.
+have no insets. Exit status 1 if a program differs although two runs under Xvfb agree. Text in a named font
+differs unless plain `java` has that font, or the toolkit replaces it with Liberation Sans.
 """
 
 from __future__ import annotations

@@ -15,6 +15,7 @@ from cluster.wire.windows import SCREEN_HEIGHT, SCREEN_WIDTH
 from tests.support.bitmaps import Bitmap
 
 _CAPTURE = Path(__file__).with_name("Capture.java")
+_FONTS = Path(__file__).with_name("fonts.conf")
 _RUN_S = 120
 
 
@@ -67,7 +68,7 @@ def take_pictures(jdk: Jdk, display: str, folder: Path, classes: Path, main_clas
             subprocess.run(
                 [str(jdk.java), *QUICK, *options, "Capture", main_class, work],
                 cwd=place,
-                env={"DISPLAY": display, "LC_ALL": "C.UTF-8", "TZ": "UTC"},
+                env={"DISPLAY": display, "LC_ALL": "C.UTF-8", "TZ": "UTC", "FONTCONFIG_FILE": str(_FONTS)},
                 stdin=subprocess.DEVNULL,
                 stdout=subprocess.DEVNULL,
                 timeout=_RUN_S,

@@ -20,6 +20,7 @@ SWING = "import javax.swing.*; class A {}"
         (["class A {}"], {"jars": {"stdlib.jar": DataAsked(base64="")}}, "auto"),
         (["class A {}"], {"libraries": ("stdlib",)}, "auto"),
         ([SWING], {"trace": True}, "console"),
+        (["import javax.sound.sampled.*;"], {}, "auto"),
         ([f"import java.awt.HeadlessException; {SWING}"], {"trace": True}, "none"),
         ([SWING], {"unit_tests": True}, "none"),
         ([SWING], {"java": JavaAsked(properties={"java.awt.headless": "true"})}, "none"),

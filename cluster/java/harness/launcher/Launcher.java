@@ -631,7 +631,7 @@ public final class Launcher {
                 if (classes != null) {
                     classes.add(name);
                 }
-                File file = new File(directory, name.concat(".class"));
+                File file = new File(directory, name.startsWith("META-INF/") ? name : name.concat(".class"));
                 file.getParentFile().mkdirs();
                 try (FileOutputStream out = new FileOutputStream(file)) {
                     out.write(bytes(in));

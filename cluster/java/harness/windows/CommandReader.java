@@ -32,7 +32,7 @@ final class CommandReader implements Runnable {
                 switch (command) {
                     case CREDIT -> pacer.grantFrame();
                     case REFRESH -> pacer.requestFullFrame();
-                    case PICTURE -> sender.sendFrame(true);
+                    case PICTURE -> sender.sendAtTimeLimit();
                     case EVENT -> inputs.add(Input.read(commands));
                     default -> throw new IOException("Unknown command for the screen: " + command);
                 }

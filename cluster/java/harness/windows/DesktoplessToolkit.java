@@ -4,7 +4,6 @@ import java.awt.Button;
 import java.awt.Checkbox;
 import java.awt.CheckboxMenuItem;
 import java.awt.Choice;
-import java.awt.FileDialog;
 import java.awt.Frame;
 import java.awt.Label;
 import java.awt.Menu;
@@ -25,7 +24,6 @@ import java.awt.peer.ButtonPeer;
 import java.awt.peer.CheckboxMenuItemPeer;
 import java.awt.peer.CheckboxPeer;
 import java.awt.peer.ChoicePeer;
-import java.awt.peer.FileDialogPeer;
 import java.awt.peer.FramePeer;
 import java.awt.peer.LabelPeer;
 import java.awt.peer.ListPeer;
@@ -64,11 +62,6 @@ abstract class DesktoplessToolkit extends SunToolkit {
     @Override
     public ChoicePeer createChoice(Choice target) {
         throw new NativeWidgetException("Choice", "JComboBox");
-    }
-
-    @Override
-    public FileDialogPeer createFileDialog(FileDialog target) {
-        throw new NativeWidgetException("FileDialog", "JFileChooser");
     }
 
     @Override

@@ -16,8 +16,8 @@ final class EventGap {
     private final AtomicBoolean posted = new AtomicBoolean();
     private final Semaphore finished = new Semaphore(0);
 
-    /** Runs the task once. Only one thread at a time may call this. */
-    void run(Runnable task, long patienceMs) {
+    /** Runs the task once, and returns whether the event thread did. Only one thread at a time may call this. */
+    boolean run(Runnable task, long patienceMs) {
         offered.set(task);
         if (!posted.getAndSet(true)) {
             EventQueue.invokeLater(this::runOffered);
@@ -25,9 +25,10 @@ final class EventGap {
         for (long waitedMs = POLL_MS; !awaitFinished(); waitedMs += POLL_MS) {
             if ((waitedMs >= patienceMs || isEventThreadPaused()) && offered.compareAndSet(task, null)) {
                 task.run();
-                return;
+                return false;
             }
         }
+        return true;
     }
 
     private void runOffered() {

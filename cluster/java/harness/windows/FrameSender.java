@@ -19,6 +19,7 @@ final class FrameSender {
     private final Pointer pointer;
     private final MessageWriter writer;
     private final EventGap gap = new EventGap();
+    private final StillDetector stillDetector = new StillDetector();
     private final InputHints hints;
     private Map<Integer, WindowPicture> pictures = Map.of();
     private List<WindowState> windows = List.of();
@@ -35,6 +36,27 @@ final class FrameSender {
     /** Sends a frame if it is to be full or has changes, and returns whether it did. */
     synchronized boolean sendFrame(boolean full) {
         return send(full, PATIENCE_MS);
+    }
+
+    /** Captures the windows only to notice whether they change. */
+    synchronized void sample() {
+        if (ended || manager.listVisible().isEmpty()) {
+            return;
+        }
+        boolean responds = gap.run(this::capture, PATIENCE_MS);
+        long checksum = Arrays.hashCode(MessageWriter.encodeWindows(windows));
+        for (WindowPicture picture : pictures.values()) {
+            checksum += picture.computeChecksum();
+        }
+        stillDetector.addSample(checksum, !responds || Threads.isAnyBlocked());
+    }
+
+    synchronized void sendAtTimeLimit() {
+        sample();
+        if (!ended && stillDetector.isStill()) {
+            writer.writeStill();
+        }
+        sendFrame(true);
     }
 
     synchronized void sendLastFrame() {

@@ -11,6 +11,7 @@ final class IdleDetector {
     private static final long QUIET_POLL_MS = 10;
     /** One sample is too few, since a thread that was just woken still appears to wait. */
     private static final int QUIET_SAMPLES = 6;
+    private static final int POLLS_PER_PICTURE = 7;
 
     private static final String SWING_TIMERS = "javax.swing.TimerQueue.run";
     private static final String VIRTUAL_THREAD = "jdk.internal.vm.Continuation.run";
@@ -37,17 +38,22 @@ final class IdleDetector {
     /**
      * Waits until the program is idle and has a window. Without one, the JVM exits as usual.
      *
+     * @param samplePictures is called a few times a second while the program is busy
      * @return false if the wait was cancelled first
      */
-    boolean awaitIdle(BooleanSupplier isCancelled) {
+    boolean awaitIdle(BooleanSupplier isCancelled, Runnable samplePictures) {
         ignored.add(Thread.currentThread());
         int quietSamples = 0;
+        long busyPolls = 0;
         while (quietSamples < QUIET_SAMPLES) {
             Threads.pause(quietSamples == 0 ? BUSY_POLL_MS : QUIET_POLL_MS);
             if (isCancelled.getAsBoolean()) {
                 return false;
             }
             quietSamples = manager.hasWindows() && isQuiet() ? quietSamples + 1 : 0;
+            if (quietSamples == 0 && ++busyPolls % POLLS_PER_PICTURE == 0) {
+                samplePictures.run();
+            }
         }
         return true;
     }

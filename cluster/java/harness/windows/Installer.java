@@ -31,6 +31,7 @@ final class Installer {
                 Class.forName("java.awt." + name);
             }
             Internals.replaceConstant(Class.forName("java.awt.GraphicsEnvironment$LocalGE"), "INSTANCE", new ScreenEnvironment());
+            SubstitutingFontManager.install();
             // The first window would close the splash screen with a native method.
             ((AtomicBoolean) Internals.findField(Window.class, "beforeFirstWindowShown").get(null)).set(false);
             headless.set(null, false);

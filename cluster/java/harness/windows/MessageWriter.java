@@ -10,6 +10,7 @@ import java.util.List;
 final class MessageWriter {
     private static final int FRAME = 'F';
     private static final int IDLE = 'Z';
+    private static final int STILL = 'S';
     private static final int LIMIT = 'L';
 
     private final OutputStream messages;
@@ -41,6 +42,10 @@ final class MessageWriter {
 
     void writeIdle() {
         write(IDLE, new Bytes());
+    }
+
+    void writeStill() {
+        write(STILL, new Bytes());
     }
 
     void writeLimit(String message) {

@@ -31,7 +31,7 @@ public final class Screen {
         IdleDetector idleDetector = new IdleDetector(manager);
         startDaemon("idle", () -> {
             // A packed window keeps the JVM alive, but no person can wake a program that has never shown one.
-            if (idleDetector.awaitIdle(() -> live && manager.hasShownWindow())) {
+            if (idleDetector.awaitIdle(() -> live && manager.hasShownWindow(), sender::sample)) {
                 sender.reportIdle();
                 System.exit(0);
             }

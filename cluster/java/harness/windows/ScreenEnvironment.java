@@ -88,6 +88,11 @@ final class ScreenEnvironment extends SunGraphicsEnvironment {
         }
 
         @Override
+        public boolean isTranslucencyCapable() {
+            return true;
+        }
+
+        @Override
         public AffineTransform getDefaultTransform() {
             return new AffineTransform();
         }

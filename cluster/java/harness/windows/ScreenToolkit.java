@@ -4,7 +4,9 @@ import java.awt.AWTEvent;
 import java.awt.Canvas;
 import java.awt.Component;
 import java.awt.Dialog;
+import java.awt.FileDialog;
 import java.awt.Frame;
+import java.awt.GraphicsConfiguration;
 import java.awt.Panel;
 import java.awt.Window;
 import java.awt.datatransfer.Clipboard;
@@ -16,6 +18,7 @@ import java.awt.dnd.MouseDragGestureRecognizer;
 import java.awt.dnd.peer.DragSourceContextPeer;
 import java.awt.peer.CanvasPeer;
 import java.awt.peer.DialogPeer;
+import java.awt.peer.FileDialogPeer;
 import java.awt.peer.FramePeer;
 import java.awt.peer.KeyboardFocusManagerPeer;
 import java.awt.peer.MouseInfoPeer;
@@ -67,6 +70,11 @@ final class ScreenToolkit extends DesktoplessToolkit {
     }
 
     @Override
+    public FileDialogPeer createFileDialog(FileDialog target) {
+        return register(new FileChooserPeer(target, manager));
+    }
+
+    @Override
     public WindowPeer createWindow(Window target) {
         return register(new ScreenWindowPeer(target, manager));
     }
@@ -113,6 +121,27 @@ final class ScreenToolkit extends DesktoplessToolkit {
     @Override
     public int getScreenResolution() {
         return DOTS_PER_INCH;
+    }
+
+    /** Accepts the effects for which AWT would throw. All windows are still drawn opaque and rectangular. */
+    @Override
+    public boolean isWindowShapingSupported() {
+        return true;
+    }
+
+    @Override
+    public boolean isWindowOpacitySupported() {
+        return true;
+    }
+
+    @Override
+    public boolean isWindowTranslucencySupported() {
+        return true;
+    }
+
+    @Override
+    public boolean isTranslucencyCapable(GraphicsConfiguration configuration) {
+        return true;
     }
 
     /** Refuses to minimize a frame, since no taskbar could restore it. */

@@ -1,5 +1,6 @@
 package javacluster.windows;
 
+import java.awt.Color;
 import java.awt.Dialog;
 import java.awt.Font;
 import java.awt.Frame;
@@ -46,6 +47,8 @@ class ScreenWindowPeer extends SurfacePeer implements DialogPeer {
         if (!window.isBackgroundSet()) {
             COMPONENTS.setBackground(window, SystemColor.window);
         }
+        setOpaque(window.isOpaque());
+        Backdrop.fill(window);
         if (!window.isForegroundSet()) {
             window.setForeground(SystemColor.windowText);
         }
@@ -178,6 +181,19 @@ class ScreenWindowPeer extends SurfacePeer implements DialogPeer {
     }
 
     @Override
+    public void setBackground(Color color) {
+        Backdrop.fill(window);
+        super.setBackground(COMPONENTS.getBackground(window));
+    }
+
+    @Override
+    public void setOpaque(boolean opaque) {
+        if (!opaque) {
+            Backdrop.restoreRootPane(window);
+        }
+    }
+
+    @Override
     public void setResizable(boolean allowed) {
         resizable = allowed;
         manager.signalChange();
@@ -231,9 +247,6 @@ class ScreenWindowPeer extends SurfacePeer implements DialogPeer {
 
     @Override
     public void setOpacity(float opacity) { }
-
-    @Override
-    public void setOpaque(boolean opaque) { }
 
     @Override
     public void applyShape(Region shape) { }

@@ -29,6 +29,15 @@ final class Threads {
         return Arrays.asList(threads).subList(0, root.enumerate(threads));
     }
 
+    static boolean isAnyBlocked() {
+        for (Thread thread : listAll()) {
+            if (thread.getState() == Thread.State.BLOCKED) {
+                return true;
+            }
+        }
+        return false;
+    }
+
     /** Returns the qualified names of the methods on a thread's stack. */
     static Set<String> listMethods(Thread thread) {
         Set<String> methods = new HashSet<>();

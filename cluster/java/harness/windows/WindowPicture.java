@@ -9,6 +9,8 @@ import java.util.Arrays;
 
 /** The captured pixels of a window, and those that the worker has. */
 final class WindowPicture {
+    private static final long HASH_MULTIPLIER = 0x9e3779b97f4a7c15L;
+
     private final int width;
     private final int height;
     private final BufferedImage image;
@@ -34,6 +36,15 @@ final class WindowPicture {
         Graphics graphics = image.createGraphics();
         peer.compose(graphics);
         graphics.dispose();
+    }
+
+    /** Returns a hash of the pixels. That of {@code Arrays} would miss some shapes that move by whole rows. */
+    long computeChecksum() {
+        long checksum = 0;
+        for (int pixel : pixels) {
+            checksum = Long.rotateLeft((checksum + pixel) * HASH_MULTIPLIER, 1);
+        }
+        return checksum;
     }
 
     /** Returns the changes since the previous patch, or null if there are none. */

@@ -15,7 +15,7 @@ from cluster.java.windows.messages import REQUEST_PICTURES
 from cluster.wire.jobs import Verdict
 from cluster.wire.windows import Picture
 from tests.support.one_shot_scene import Scene
-from tests.support.screen_messages import IDLE, PATCH, encode_frame, encode_limit, encode_records
+from tests.support.screen_messages import IDLE, PATCH, STILL, encode_frame, encode_limit, encode_records
 
 PICTURES = (Picture("Zoë", 4, 3, PATCH.png),)
 DUMP = b"Full thread dump \nJNI global refs"
@@ -40,6 +40,32 @@ def test_a_program_that_is_idle_in_a_modal_dialog_has_not_exited_early():
     assert scene.result.verdict is Verdict.OK
     assert scene.result.windows == PICTURES
     assert not scene.result.exited_early
+
+
+@pytest.mark.parametrize(
+    ("output", "cpu_s", "verdict"),
+    [(b"", 0.1, Verdict.OK), (b".", 0.1, Verdict.TIME_LIMIT), (b"", 0.9, Verdict.TIME_LIMIT)],
+)
+def test_a_still_picture_is_ok_only_without_late_output_and_work(output, cpu_s, verdict):
+    scene = ScreenScene()
+    scene.jvm.say(STDOUT, b"early")
+    scene.clock.pump([1.0, 0.5])
+    scene.jvm.say(STDOUT, output)
+    scene.jvm.used = ProcessUsage(cpu_s=cpu_s)
+    scene.clock.advance(0.5)
+    scene.send(STILL, encode_frame())
+    scene.jvm.end()
+    assert scene.result.verdict is verdict
+    assert scene.result.windows == PICTURES
+
+
+def test_a_still_picture_does_not_hide_an_exception_of_main():
+    scene = ScreenScene()
+    scene.record(b"X", b"\0java.lang.Error")
+    scene.clock.advance(2.0)
+    scene.send(STILL, encode_frame())
+    scene.jvm.end()
+    assert scene.result.verdict is Verdict.RUNTIME_ERROR
 
 
 def test_commands_end_when_the_exit_begins():

@@ -25,6 +25,7 @@ from cluster.wire.windows import (
 from tests.support.screen_messages import (
     IDLE,
     PATCH,
+    STILL,
     WINDOW,
     create_png,
     encode_chunk,
@@ -56,6 +57,7 @@ FORGERIES = {
     "resized without pixels": (encode_frame([replace(WINDOW, width=5)], full=False), "without its picture"),
     "no picture": (encode_frame(patches=[replace(PATCH, png=b"<script>")]), "bad_png"),
     "escape sequence": (encode_limit("\x1b[2J"), "bad_text"),
+    "still without a request": (STILL, "unexpected_still"),
     "idle with a live window": (IDLE, "unexpected_idle"),
 }
 

@@ -25,6 +25,7 @@ HELPERS = f"""import java.awt.*; import javax.swing.*;
     class Text {{ static void play() {{ }} static void log(Exception e) {{ }} }}
     class Probe {{ static boolean open() {{
         try {{ new Gui(); return true; }} catch (Exception e) {{ return false; }} }} }}
+    class Audio {{ static javax.sound.sampled.SourceDataLine line; static void play() {{ line.start(); }} }}
     class Gui extends JFrame {{ }}
     class Pane extends JOptionPane {{ }}"""
 WITHOUT_WINDOWS = (
@@ -72,8 +73,22 @@ WITH_FALLBACK = (
     "if (!Probe.open()) Text.play();",
     f"boolean text = false; try {{ {ASK} }} catch (Exception e) {{ text = true; }} if (text) Text.play();",
 )
+WITH_SOUND = (
+    "javax.sound.sampled.AudioSystem.getClip();",
+    "javax.sound.midi.MidiSystem.getSequencer();",
+    "Audio.play();",
+)
+READS_SOUND = "javax.sound.sampled.AudioSystem.getAudioInputStream(System.in);"
 HIDDEN_PARENT = 'JOptionPane.showInputDialog(new JFrame(), "?");'
-BODIES = (HIDDEN_PARENT, *WITHOUT_WINDOWS, *WITH_DIALOGS, *WITH_WINDOWS, *WITH_FALLBACK)
+BODIES = (
+    HIDDEN_PARENT,
+    *WITHOUT_WINDOWS,
+    *WITH_DIALOGS,
+    *WITH_WINDOWS,
+    *WITH_FALLBACK,
+    *WITH_SOUND,
+    READS_SOUND,
+)
 
 
 def name_class(body):
@@ -121,6 +136,29 @@ def test_program_with_windows_gets_a_screen_if_the_request_allows_one(classes, b
 def test_program_with_a_fallback_stays_headless_only_with_auto(classes, body):
     assert decide(classes, body).mode is DisplayMode.HEADLESS
     assert decide(classes, body, Display.WINDOWS).mode is not DisplayMode.HEADLESS
+    (hint,) = decide(classes, body).hints
+    assert hint.code == "needs_display"
+    assert hint.parameters["display"] == "windows"
+
+
+@pytest.mark.parametrize("body", WITH_SOUND)
+def test_program_that_plays_sound_gets_devices_and_one_note_but_no_screen(classes, body):
+    usage = decide(classes, body, Display.CONSOLE)
+    assert usage.has_sound
+    assert usage.mode is DisplayMode.HEADLESS
+    assert [hint.code for hint in usage.hints] == ["silent_sound"]
+
+
+def test_program_that_only_reads_a_sound_file_gets_no_devices(classes):
+    assert not decide(classes, READS_SOUND).has_sound
+
+
+def test_sound_is_found_in_a_library_without_windows(classes, tmp_path):
+    (tmp_path / "audio").mkdir()
+    (tmp_path / "audio/audio.jar").write_bytes(make_jar({"Audio.class": classes["Audio"]}))
+    jars = ToolkitJars(Program((), options=Options(libraries=("audio",))), JarCache(tmp_path, tmp_path, ""))
+    main = name_class("Audio.play();")
+    assert find_usage(Display.AUTO, main, {main: classes[main]}, jars.read_class).has_sound
 
 
 def test_dialogs_with_a_parent_that_is_never_shown_use_the_console_beside_a_screen(classes):

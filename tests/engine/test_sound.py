@@ -1,0 +1,54 @@
+"""Programs with a display have the silent devices of `harness/sound`."""
+
+from pathlib import Path
+
+from msgspec.structs import replace
+
+from cluster.wire.jobs import Options, Verdict
+from cluster.wire.windows import Display
+from tests.support.java_driver import program
+from tests.support.screen_programs import SHOW_FRAME, create_swing_program
+
+SOUNDS = Path(__file__).with_name("window_programs") / "Sounds.java"
+MUSIC = """var clip = javax.sound.sampled.AudioSystem.getClip();
+    clip.open(clip.getFormat(), new byte[400], 0, 400); clip.loop(-1);"""
+
+
+def test_clips_lines_and_midi_behave_as_on_a_muted_computer(java):
+    sounds = program(SOUNDS.read_text(), cpu_s=10.0)
+    result = java.outcome(replace(sounds, options=Options(display=Display.AUTO)))
+    (run,) = result.runs
+    assert run.stderr == b""
+    assert run.verdict is Verdict.OK
+    assert run.stdout.decode().splitlines() == [
+        "files: Sounds.java",
+        "clip: Start 0, Stop 800",
+        "clip takes its time: true",
+        "length: 100000",
+        "lowest gain: -80.0",
+        "rewound clip that its listener closes: Start 600, Stop 800, Close 800",
+        "position after three loops: 140",
+        "endless loop runs: true",
+        "frames after stop: 0",
+        "bytes that a stopped line takes: 400",
+        "write blocks: true",
+        "line: Open 0, Start 0, Stop 1000, Close 1000",
+        "end of track: 47",
+        "program: 40",
+        "instruments: 128",
+        "microphone: false",
+    ]
+    assert [hint.code for hint in result.compilation.hints] == ["silent_sound"]
+    assert result.compilation.varies
+
+
+def test_window_with_background_music_is_idle(java):
+    (run,) = java.outcome(create_swing_program(MUSIC + SHOW_FRAME)).runs
+    assert run.verdict is Verdict.OK
+    assert not run.detail
+    assert run.windows
+
+
+def test_program_without_a_display_has_no_mixer(java):
+    (run,) = java.outcome(replace(create_swing_program(MUSIC), options=Options())).runs
+    assert b"IllegalArgumentException" in run.stderr
