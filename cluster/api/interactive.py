@@ -17,6 +17,7 @@ from cluster.api.schemas import (
     QueuedEvent,
     RestartedEvent,
 )
+from cluster.wire.hints import Hint
 from cluster.wire.windows import EVENTS_MAX, ScreenFrame, WindowEvent
 
 CONNECT = "/v1/connect"
@@ -83,7 +84,13 @@ class Queued(QueuedEvent, frozen=True, tag="queued"):
 
 
 class Compiled(CompiledEvent, frozen=True, tag="compiled"):
-    """The compiler's result."""
+    """The compiler's result.
+
+    Attributes:
+        hints: those of the result's hints that a person needs while the program runs.
+    """
+
+    hints: tuple[Hint, ...] | UnsetType = UNSET
 
 
 class Output(OutputEvent, frozen=True, tag="output"):

@@ -11,6 +11,7 @@ from typing import Literal
 
 import attrs
 import msgspec
+from msgspec import UNSET
 
 from twisted.web.server import Request
 
@@ -41,6 +42,7 @@ from cluster.gateway.routes.context import RouteContext
 from cluster.gateway.routes.responses import json_reply
 from cluster.gateway.routes.socket_session import SocketSession, SocketSessions
 from cluster.gateway.unavailable_log import UnavailableLog
+from cluster.wire.hints import SILENT_SOUND
 from cluster.wire.jobs import Program, Stream, Verdict
 from cluster.wire.windows import BUFFERED_EVENTS_MAX, EVENTS_PER_S_MAX
 
@@ -147,7 +149,8 @@ def _handle(dialogue: Dialogue, message: bytes, *, live_windows: bool) -> None:
 def _translate(job: str, event: DialogueEvent) -> Iterator[api.LiveWindowsMessage]:
     match event:
         case Compiled(found):
-            yield api.Compiled(job, found.seconds, found.diagnostics, found.main_class)
+            hints = tuple(hint for hint in found.hints if hint.code == SILENT_SOUND)
+            yield api.Compiled(job, found.seconds, found.diagnostics, found.main_class, hints=hints or UNSET)
         case Output(stream, offset, data):
             name: Literal["stdout", "stderr"] = "stdout" if stream is Stream.STDOUT else "stderr"
             output = partial(api.Output, job=job, run=0, stream=name, offset=offset)

@@ -11,6 +11,11 @@ EXPLANATIONS: tuple[Explanation, ...] = (
         "", r"^[\w -]+ stderr: \+ sending \S.* \(.*\)$", "Commands announce the files that they add."
     ),
     Explanation(
+        "run+own-fallback",
+        r"^run stderr: \+ hint: The program ran without a screen, ",
+        "A hint says when a screen is withheld.",
+    ),
+    Explanation(
         "run+found-data+empty-folder", r"^run stdout: (- 1|\+ 0)$", "An empty folder had the file `.keep`."
     ),
     Explanation(

@@ -11,6 +11,7 @@ from cluster.core.events import RequestAbandoned
 from cluster.gateway.routes.socket_session import START_S
 from cluster.gateway.server.connection import LINGER_S
 from cluster.gateway.server.websocket import BACKLOG_BYTES, OVERHEAD_BYTES, PING_S
+from cluster.wire.hints import OTHER_MAIN, SILENT_SOUND, Hint
 from cluster.wire.jobs import Compilation, JobResult, Refusal, RefusalReason, Run, Stream, Verdict
 from cluster.wire.windows import EVENTS_MAX, Patch, ScreenFrame
 from tests.support.connect_world import BOB, CLIENTS, REQUEST, SOURCE, World, ended
@@ -47,6 +48,12 @@ def test_waiting_for_input_is_not_latency(world):
     runs = (Run(Verdict.OK, wall_s=0.25),)
     world.answer(JobResult(Verdict.OK, "", Compilation(seconds=0.5), runs, queue_s=1.0))
     assert [seconds for _, _, seconds in world.observer.answers] == [1.75]
+
+
+def test_only_the_note_on_sound_precedes_the_result(world):
+    client = world.start()
+    world.show(Compiled(Compilation(hints=(Hint(OTHER_MAIN, ""), Hint(SILENT_SOUND, "")))))
+    assert [hint["code"] for hint in client.take()[-1]["hints"]] == [SILENT_SOUND]
 
 
 def test_a_dialogue_passes_events_and_input_in_order(world):
