@@ -60,6 +60,10 @@ class Cancel(Asked, frozen=True, tag="cancel"):
     """A request to end the program."""
 
 
+class Stop(Asked, frozen=True, tag="stop"):
+    """A request to end the program, and to get its result with the files that it has written."""
+
+
 class FrameAck(Asked, frozen=True, tag="frame_ack"):
     """The client has drawn the frames up to this one."""
 
@@ -76,7 +80,7 @@ class WindowEvents(Asked, frozen=True, tag="window_events"):
     events: Annotated[tuple[ClientWindowEvent, ...], Meta(max_length=EVENTS_MAX)]
 
 
-ClientMessage = Start | Input | EndInput | Cancel | FrameAck | WindowEvents
+ClientMessage = Start | Input | EndInput | Cancel | Stop | FrameAck | WindowEvents
 
 
 class Queued(QueuedEvent, frozen=True, tag="queued"):

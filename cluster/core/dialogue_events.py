@@ -50,4 +50,9 @@ class EventsRefused:
     """The client's window events exceed their rate or their buffer, so the program would miss some."""
 
 
-DialogueEvent = Compiled | Output | Waiting | Restarted | Painted | EventsRefused
+@attrs.frozen
+class StopRefused:
+    """No run can end with a result, so the job can only be cancelled (D13)."""
+
+
+DialogueEvent = Compiled | Output | Waiting | Restarted | Painted | EventsRefused | StopRefused

@@ -226,11 +226,12 @@ class RequestArrived(msgspec.Struct, frozen=True):
 
 
 class InputArrived(msgspec.Struct, frozen=True):
-    """The client of an interactive request sent standard input, or its end (D1)."""
+    """The client of an interactive request sent standard input or its end (D1), or a stop (D13)."""
 
     request: int
     data: bytes
     end: bool = False
+    stop: bool = False
 
 
 class ScreenInputArrived(msgspec.Struct, frozen=True):

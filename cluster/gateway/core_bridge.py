@@ -216,6 +216,7 @@ class CoreBridge:
                 effect.events,
                 lambda data, end: self._feed(InputArrived(effect.request, data, end)),
                 lambda events, drawn: self._feed(ScreenInputArrived(effect.request, events, drawn)),
+                lambda: self._feed(InputArrived(effect.request, b"", stop=True)),
             )
 
     def _abandon(self, number: int) -> None:

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Callable, Iterable
 
-from cluster.core.dialogue_events import DialogueEvent, Output, Painted, Restarted
+from cluster.core.dialogue_events import DialogueEvent, Output, Painted, Restarted, StopRefused
 from cluster.core.jobs.gateway.output_assembler import CHUNK_BYTES_MAX, measure_whole_characters
 from cluster.limits import DIALOGUE_INPUT_MAX
 from cluster.wire.jobs import Program, Stream
@@ -38,6 +38,7 @@ class Dialogue:
         self._on_event = on_event
         self._forward: Callable[[bytes, bool], None] | None = None
         self._forward_to_screen: ForwardToScreen | None = None
+        self._forward_stop: Callable[[], None] | None = None
         self._buffer = bytearray()
         self._size = 0
         self._ended = False
@@ -67,6 +68,13 @@ class Dialogue:
             if self._forward is not None:
                 self._forward(b"", True)
 
+    def stop(self) -> None:
+        """End the program. Its result follows, or else `StopRefused`."""
+        if self._forward_stop is None:
+            self._on_event(StopRefused())
+        else:
+            self._forward_stop()
+
     def send_window_events(self, events: tuple[WindowEvent, ...]) -> None:
         """Send events to the windows that were shown."""
         if self._forward_to_screen is not None:
@@ -82,11 +90,13 @@ class Dialogue:
         events: Iterable[DialogueEvent],
         forward: Callable[[bytes, bool], None],
         forward_to_screen: ForwardToScreen | None = None,
+        forward_stop: Callable[[], None] | None = None,
     ) -> None:
         """Deliver events of the core; `forward` passes input and its end to their job."""
         if self._forward is None:
             self._forward = forward
             self._forward_to_screen = forward_to_screen
+            self._forward_stop = forward_stop
             data = bytes(self._buffer)
             self._buffer = bytearray()
             if data or self._ended:

@@ -491,6 +491,7 @@ class Feed(Message, tag="feed", frozen=True, omit_defaults=True):
         offset: bytes of input before `data`.
         end: the input ends after `data`.
         screen: credit and events for live windows, instead of input.
+        stop: end the program, and return its result (D13). Old nodes could not decode a further action.
     """
 
     epoch: int
@@ -501,6 +502,7 @@ class Feed(Message, tag="feed", frozen=True, omit_defaults=True):
     end: bool = False
     action: FeedAction = FeedAction.REPORT
     screen: ScreenFeed | None = None
+    stop: bool = False
 
 
 class Recount(Message, tag="recount", frozen=True):

@@ -21,6 +21,7 @@ _COMMANDS = (
     {"type": "input", "text": "ä\n"},
     {"type": "input", "base64": "/w=="},
     {"type": "end_input"},
+    {"type": "stop"},
     {"type": "cancel"},
 )
 _WINDOWS = (

@@ -1,4 +1,4 @@
-"""The rules of interactive jobs (D1-D7), at the gateway, the leader and the worker."""
+"""The rules of interactive jobs (D1-D7, D13), at the gateway, the leader and the worker."""
 
 from __future__ import annotations
 
@@ -7,7 +7,7 @@ from msgspec.structs import replace
 
 from cluster.config import CacheSettings, GatewaySettings, WorkSettings
 from cluster.config.dialogues import DialogueSettings
-from cluster.core.dialogue_events import Compiled, Output, Restarted, Waiting
+from cluster.core.dialogue_events import Compiled, Output, Restarted, StopRefused, Waiting
 from cluster.core.effects import FeedRun, ResumeRun, StartRun, StreamDialogue
 from cluster.core.events import InputArrived, RunProgressed
 from cluster.core.jobs.gateway.requests import ClientRequests
@@ -62,6 +62,9 @@ class Gateway:
 
     def type(self, data, end=False):
         return self.requests.on_input(InputArrived(1, data, end), 0.0)
+
+    def stop(self):
+        return self.requests.on_input(InputArrived(1, b"", stop=True), 0.0)
 
     def report(self, data=b"", offset=0, *, run=1, compilation=COMPILED, **state):
         pieces = (Piece(0, Stream.STDOUT, offset, data),)
@@ -252,3 +255,28 @@ def test_d1_routes_dialogue_buffers_and_bounds_early_input_and_keeps_characters_
     dialogue.send(b"anew")
     assert [(one.offset, one.data) for one in shown[:3]] == [(0, b"a"), (1, b"\xc3\xa9"), (3, b"\xc3")]
     assert forwarded == [(b"early", True), (b"anew", False)]
+
+
+def test_d13_stop_is_repeated_once_a_second_until_the_result_arrives():
+    gateway = Gateway()
+    gateway.report(waiting=True, can_stop=True)
+    stop = Feed(EPOCH, "a", 1, stop=True)
+    assert frames(gateway.stop(), Feed) == [stop]
+    assert not gateway.stop()
+    gateway.report(waiting=True, can_stop=True)
+    assert frames(gateway.requests.tick(1.0), Feed) == [stop]
+    assert list_responses(gateway.end(b""))
+
+
+def test_d13_stop_is_refused_if_an_old_node_would_ignore_it():
+    gateway = Gateway()
+    gateway.report()
+    assert events(gateway.stop()) == [StopRefused()]
+
+
+def test_d13_pending_stop_is_refused_once_an_old_leader_relays_the_reports():
+    gateway = Gateway()
+    gateway.report(can_stop=True)
+    gateway.stop()
+    gateway.report()
+    assert events(gateway.requests.tick(1.0)) == [StopRefused()]

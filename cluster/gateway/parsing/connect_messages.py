@@ -16,13 +16,14 @@ from cluster.api.interactive import (
     FrameAck,
     Input,
     Start,
+    Stop,
     WindowEvents,
 )
 from cluster.gateway.parsing.json_body import parse_json
 from cluster.gateway.problems import HttpProblem, invalid
 from cluster.wire.windows import Display
 
-_TYPES = '"start", "input", "end_input", "cancel", "frame_ack" or "window_events"'
+_TYPES = '"start", "input", "end_input", "cancel", "stop", "frame_ack" or "window_events"'
 WINDOW_DISPLAYS = frozenset({Display.WINDOWS, Display.AUTO})
 
 
@@ -52,7 +53,7 @@ def require_window_display(request: bytes) -> None:
         raise invalid("$.live_windows", 'needs a request whose "display" is "windows" or "auto"')
 
 
-def parse_command(message: bytes) -> bytes | EndInput | Cancel | FrameAck | WindowEvents:
+def parse_command(message: bytes) -> bytes | EndInput | Cancel | Stop | FrameAck | WindowEvents:
     """Decode a later message; input is returned as its bytes.
 
     Raises:

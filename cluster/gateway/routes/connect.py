@@ -24,6 +24,7 @@ from cluster.core.dialogue_events import (
     Output,
     Painted,
     Restarted,
+    StopRefused,
     Waiting,
 )
 from cluster.errors import Unavailable
@@ -53,7 +54,7 @@ _TOO_MANY_EVENTS = (
 
 
 class _Cancelled(Exception):
-    """The client has sent `cancel`."""
+    """The client has sent `cancel`, or a `stop` that can have no result."""
 
 
 class ConnectRoute:
@@ -138,6 +139,8 @@ def _handle(dialogue: Dialogue, message: bytes, *, live_windows: bool) -> None:
         dialogue.end_input()
     elif isinstance(command, api.Cancel):
         raise _Cancelled
+    elif isinstance(command, api.Stop):
+        dialogue.stop()
     elif not live_windows:
         raise invalid("$.type", 'needs "live_windows" in the "start" message')
     elif isinstance(command, api.FrameAck):
@@ -165,5 +168,7 @@ def _translate(job: str, event: DialogueEvent) -> Iterator[api.LiveWindowsMessag
             yield api.Restarted(job, reason)
         case Painted(frame):
             yield api.Frame(frame.number, frame.windows, frame.patches, frame.full, job)
+        case StopRefused():
+            raise _Cancelled
         case EventsRefused():
             raise HttpProblem(HTTPStatus.TOO_MANY_REQUESTS, _TOO_MANY_EVENTS)

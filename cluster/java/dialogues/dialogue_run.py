@@ -39,10 +39,12 @@ QUIET_S = 0.005
 """CPU time between two samples below which a program does not compute."""
 MEASURE_S = 0.002
 """CPU time after which a parked program's limits are checked again. Memory does not grow without CPU time."""
+_STOPPED = Run(Verdict.SIGNALLED, "stop", "stopped by its client")
+"""The end after `Feed.stop`. The verdict `cancelled` would count as a failure of the cluster."""
 
 
 def _new_state() -> DialogueState:
-    return DialogueState(run=secrets.randbelow(2**63 - 1) + 1)
+    return DialogueState(run=secrets.randbelow(2**63 - 1) + 1, can_stop=True)
 
 
 class DialogueRun:
@@ -146,7 +148,9 @@ class DialogueRun:
             if frame.screen is not None:
                 self._feed_screen(frame.screen)
                 return
-            if frame.action is FeedAction.REPEAT:
+            if frame.stop:
+                self._end(_STOPPED)
+            elif frame.action is FeedAction.REPEAT:
                 self.reports.resend()
             elif frame.action is FeedAction.RESTART and one_shot is not None:
                 self._restart = True

@@ -8,7 +8,15 @@ from __future__ import annotations
 
 from bisect import bisect_left, insort
 
-from cluster.core.dialogue_events import Compiled, DialogueEvent, EventsRefused, Painted, Restarted, Waiting
+from cluster.core.dialogue_events import (
+    Compiled,
+    DialogueEvent,
+    EventsRefused,
+    Painted,
+    Restarted,
+    StopRefused,
+    Waiting,
+)
 from cluster.core.events import ScreenInputArrived
 from cluster.core.jobs.gateway.screen import ScreenTracker
 from cluster.core.jobs.gateway.transcript import Transcript
@@ -69,6 +77,7 @@ class DialogueTracker:
         self._unacknowledged: tuple[int, bool] | None = None
         """The end offset of the input in flight, and whether it ends the input."""
         self._is_recovering = False
+        self._is_stopping = False
         self._screen: ScreenTracker | None = None
         """The live windows of the current run."""
         self.poll_at = now + POLL_S
@@ -98,6 +107,13 @@ class DialogueTracker:
             return [EventsRefused()]
         return self._feed_screen(screen.take_feed())
 
+    def stop(self, now: float) -> list[DialogueStep]:
+        """Ask the run to end with its result; each poll repeats that (D13)."""
+        if self._is_stopping:
+            return []
+        self._is_stopping = True
+        return self.poll(now)
+
     def on_progress(self, frame: Progressed, now: float) -> list[DialogueStep]:
         """Handle a run's report of its state and new output."""
         state = frame.dialogue
@@ -118,13 +134,16 @@ class DialogueTracker:
         elif frame.screen is not None and self._compilation is not None:
             steps += self._advance_screen(frame.screen, now)
         is_idle = state.waiting and self._screen is None  # windows change while the program waits
-        is_quiet = is_idle and self._unacknowledged is None and not self._is_recovering
+        awaits_run = self._unacknowledged is not None or self._is_recovering or self._is_stopping
+        is_quiet = is_idle and not awaits_run
         self.poll_at = now + QUIET_POLL_S if is_quiet else min(self.poll_at, now + POLL_S)
         return steps
 
     def poll(self, now: float) -> list[DialogueStep]:
-        """Send unacknowledged input again, or else ask the run for its state."""
+        """Send a stop or unacknowledged input again, or else ask the run for its state."""
         self.poll_at = now + POLL_S
+        if self._is_stopping:
+            return [Feed(0, self._job, self._state.run, stop=True) if self._state.can_stop else StopRefused()]
         self._was_polled = bool(self._state.run)
         self._unacknowledged = None
         self._is_recovering = False

@@ -91,6 +91,8 @@ class DialogueTable:
             return ()
         if isinstance(event, ScreenInputArrived):
             return self._to_effects(job, entry.dialogue.add_screen_input(event, now))
+        if event.stop:
+            return self._to_effects(job, entry.dialogue.stop(now))
         return self._to_effects(job, entry.dialogue.add_input(event.data, now, end=event.end))
 
     def on_progress(self, frame: Progressed, now: float) -> Effects:

@@ -346,3 +346,10 @@ def test_too_many_window_events_end_the_program(world):
     world.show(EventsRefused())
     assert problem_of(client)["status"] == 429
     assert world.is_cancelled()
+
+
+def test_stop_before_the_program_starts_cancels_it(world):
+    client = world.start()
+    client.send(type="stop")
+    assert problem_of(client)["verdict"] == "cancelled"
+    assert world.is_cancelled()
