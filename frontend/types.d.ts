@@ -20,6 +20,8 @@ interface Project {
   java: string;
   /** Only if the project came from a folder or an archive. */
   layout?: Layout;
+  /** The names of the files that the browser could not store. */
+  missing?: string[];
 }
 
 /** Where a project keeps its files, as in cluster/projects/layout.py. A folder ends in a slash or is empty. */
@@ -87,13 +89,16 @@ interface ShownTest extends Omit<UnitTestResult, "verdict" | "tags" | "wall_s" |
 }
 
 type RunEvent =
-  | { type: "compiled" }
+  | { type: "compiled"; hints?: Hint[] }
   | { type: "output"; stream: "stdout" | "stderr"; text?: string; base64?: string }
   | { type: "waiting"; input_bytes: number }
   | { type: "restarted"; reason?: string }
-  | ({ type: "frame" } & ScreenFrame)
+  | ({ type: "frame"; key_locations?: boolean } & ScreenFrame)
   | { type: "input_unavailable" };
 
 type RunEnd =
   | { type: "result"; result: ProgramResult }
   | { type: "error"; problem: Problem; retry_after_s?: number };
+
+/** Adds a run's files to the project. `mark` is called with true afterwards, and with false after an undo. */
+type FileAdder = (files: ReturnedFile[], mark: (isAdded: boolean) => void) => void;

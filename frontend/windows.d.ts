@@ -26,6 +26,7 @@ interface ProgramWindow extends WindowPoint, WindowSize {
   blocked: boolean;
   cursor: number;
   text_input: boolean;
+  maximized?: boolean;
 }
 
 interface WindowPatch extends WindowPoint {
@@ -47,6 +48,7 @@ interface JavaKey {
   key: number;
   text: string;
   modifiers: number;
+  location?: number;
 }
 
 interface WindowEvent extends Partial<WindowPoint>, Partial<JavaKey> {

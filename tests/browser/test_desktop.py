@@ -242,7 +242,7 @@ def test_windows_are_raised_moved_and_resized_and_stay_on_the_desktop(page, gate
     width = other.measure()["width"]
     page.click("Fill the page")
     assert other.measure()["width"] > width
-    page.click("Fill the page")
+    page.click("Back to the code")
     resize(page.chrome, 375, 667)
     page.until(lambda: window.is_wholly_visible() and other.is_wholly_visible(), "both windows fit")
     assert not page.overflows()
@@ -276,3 +276,56 @@ def test_a_run_is_repeated_without_a_display_if_no_worker_has_one(page, gateway)
     starts = gateway.list_received("start")
     assert [each["request"].get("display") for each in starts] == ["windows", None]
     assert [each.get("live_windows") for each in starts] == [True, None]
+
+
+def test_key_locations_are_sent_only_to_a_gateway_that_takes_them(page, gateway):
+    gateway.show(MAIN)
+    press = "root.activeElement.dispatchEvent(new KeyboardEvent('keydown', arguments[0]))"
+    right_shift = {"key": "Shift", "code": "ShiftRight", "location": 2}
+    page.script(press, right_shift)
+    assert "location" not in gateway.list_received("window_events")[-1]["events"][0]
+    gateway.send(gateway.build_frame((MAIN,), ()) | {"key_locations": True})
+    page.script(press, right_shift)
+    page.script(press, {"key": "4", "code": "Numpad4", "location": 3})
+    assert [event.location for event in gateway.list_events("key_down")] == [1, 3, 4]
+
+
+def test_a_scaled_window_is_offered_its_whole_size_on_a_laptop(page, gateway):
+    resize(page.chrome, 1366, 680)
+    window = gateway.show(replace(MAIN, width=800, height=600))
+    assert page.get("#enlarge.primary").text == "Fill the page"
+    assert page.get("#window-scale").text.startswith("Shown at")
+    page.click("Fill the page")
+    assert window.measure("canvas")["width"] == 800
+    assert page.text("#window-scale") == ""
+    assert not gateway.list_events("resize")
+
+
+def test_a_maximised_frame_gets_the_room_or_on_request_its_screen(page, gateway):
+    frame = replace(MAIN, width=1280, height=1024, maximized=True)
+
+    def wait_for_size(width, height):
+        wanted = WindowEvent("resize", 1, width, height)
+        page.until(lambda: gateway.wait_for_event("resize") == wanted, f"there is {wanted}")
+
+    gateway.show(frame)
+    room = page.get("#window-room")
+    wait_for_size(room.get_property("clientWidth"), room.get_property("clientHeight") - 30)
+    page.click("Fill the page")
+    wait_for_size(1280, room.get_property("clientHeight") - 30)
+    page.click("Zoom out")
+    wait_for_size(1280, 1024)
+
+
+@pytest.mark.parametrize("cause", ["old gateway", "second press"])
+def test_a_stop_without_a_result_says_that_files_are_not_returned(page, gateway, cause):
+    gateway.send({"type": "compiled", "hints": [{"message": "No sound."}]})
+    page.click("Stop")
+    page.script("root.querySelector('#run').dispatchEvent(new MouseEvent('click', {detail: 2}))")
+    assert page.text("#verdict") == "Stopping", "a double click is one press"
+    if cause == "old gateway":
+        gateway.send({"type": "error", "problem": {"status": 422, "title": "", "detail": ""}})
+    else:
+        page.click("Stop")
+    assert page.verdict() == "Stopped"
+    assert page.text("#message").startswith("No sound.\nIf the program has saved files")

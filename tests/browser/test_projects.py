@@ -94,9 +94,10 @@ def test_a_project_that_is_too_large_to_store_is_opened_with_a_warning(page: Pla
     page.example("Hello")
     page.wait_for("#notice.error", "only until you leave the page")
     page.reload()
-    page.click("Project")
-    page.click("Restore")
-    assert page.code() == MINE
+    for code in ("class Lab { }", MINE):
+        page.click("Project")
+        page.click("Restore")
+        assert page.code() == code
 
 
 def test_names_in_an_archive_from_macos_keep_their_accents(page: Playground, tmp_path):

@@ -26,6 +26,8 @@ export class Connection {
   #socket = null;
   #sent = 0;
   #started = false;
+  #stopped = false;
+  #takesKeyLocations = false;
   /** Whether the last request had `copy_of`, and whether a gateway has refused such a request. */
   #hasCopies = false;
   #refusesCopies = false;
@@ -40,7 +42,12 @@ export class Connection {
   }
 
   get stopped() {
-    return this.#abort.signal.aborted;
+    return this.#stopped;
+  }
+
+  /** Whether the program has begun to run. */
+  get started() {
+    return this.#started;
   }
 
   /** Whether the program can get input now. */
@@ -48,11 +55,12 @@ export class Connection {
     return this.#socket?.readyState === WebSocket.OPEN;
   }
 
-  /** Run a program. Rejects if it is stopped or the connection is lost.
+  /** Run a program. Rejects if it is cancelled or the connection is lost.
    * @type {(request: RunFields) => Promise<RunEnd>} */
   async run(request) {
     const withFiles = { ...request, return_files: true };
     const end = await this.#connect(withFiles);
+    if (end && this.#stopped) return end;
     const simpler = end && this.#simplify(request, end);
     if (simpler) return this.run(simpler);
     const oldWorkers = this.#lacksWorker(end);
@@ -146,7 +154,10 @@ export class Connection {
 
   /** @param {WindowEvent[]} events */
   sendWindowEvents(events) {
-    this.#send({ type: "window_events", events });
+    const accepted = this.#takesKeyLocations
+      ? events
+      : events.map((event) => ({ ...event, location: undefined }));
+    this.#send({ type: "window_events", events: accepted });
   }
 
   /** @param {number} number */
@@ -154,8 +165,16 @@ export class Connection {
     this.#send({ type: "frame_ack", number });
   }
 
-  /** The gateway cancels the program of a client that disconnects. */
+  /** End the program, and await its result if it can have one. A second call no longer waits. */
   stop() {
+    if (this.#started && this.interactive && !this.#stopped) this.#send({ type: "stop" });
+    else this.cancel();
+    this.#stopped = true;
+  }
+
+  /** The gateway cancels the program of a client that disconnects. */
+  cancel() {
+    this.#stopped = true;
     this.#abort.abort();
   }
 
@@ -193,6 +212,7 @@ export class Connection {
         const event = JSON.parse(data);
         if (event.type === "result" || event.type === "error") return resolve(event);
         if (event.type === "compiled") this.#started = true;
+        if (event.type === "frame") this.#takesKeyLocations = Boolean(event.key_locations);
         if (event.type === "restarted") {
           this.#sent = 0;
           if (request.stdin) this.endInput();

@@ -43,7 +43,7 @@ export function checkSize(files) {
 }
 
 /** @type {(name: string, bytes: Uint8Array, converted: string[]) => ProjectFile} */
-function decodeFile(name, bytes, converted) {
+export function decodeFile(name, bytes, converted) {
   const wrong = checkName(name, []);
   if (wrong) throw new Error(`${name} has an invalid name. ${wrong.slice(0, -1)}`);
   if (isSource({ name })) {

@@ -29,7 +29,7 @@ export const preventsStart = ({ code }) => NOT_STARTED.includes(code);
 
 /** @param {Hint} hint */
 export const explainsFailure = ({ code }) =>
-  !["other_main", "unchecked_assert", "native_widgets"].includes(code);
+  !["other_main", "unchecked_assert", "native_widgets", "silent_sound"].includes(code);
 
 /** Show the parts between backticks as code.
  * @param {string} text */

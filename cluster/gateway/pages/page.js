@@ -9,10 +9,10 @@ import { setUpHeader } from "./header.js";
 import { chooseJdk, isStrayJar } from "./layout.js";
 import { mount } from "./mount.js";
 import { Playground } from "./playground.js";
-import { baseName, measureFiles, parseProject } from "./project.js";
+import { baseName, listMissing, measureFiles, parseProject } from "./project.js";
 import { SavedProjects } from "./saved.js";
 import { fromFragment, PREFIX, toFragment } from "./share.js";
-import { count, decodeText, messageOf } from "./text.js";
+import { count, decodeText, listNames, messageOf } from "./text.js";
 
 const gateway = new Gateway(OWN_URL);
 setUpHeader(gateway);
@@ -21,15 +21,11 @@ const originals = [...Object.values(EXAMPLES), BLANK];
 const playground = new Playground({ parent, gateway, saved: new SavedProjects(""), originals, createEditor });
 const { notice, workspace } = playground;
 
-const NAMES_SHOWN = 3;
-
 /** @param {string[]} names of files that were read as Windows-1252 */
 function describeConverted(names) {
   if (!names.length) return "";
-  const more = names.length > NAMES_SHOWN ? ` and ${names.length - NAMES_SHOWN} more` : "";
   const verbs = names.length > 1 ? "are not UTF-8, and were" : "is not UTF-8, and was";
-  const listed = names.slice(0, NAMES_SHOWN).map(baseName).join(", ");
-  return `${listed}${more} ${verbs} read as Windows-1252. Check letters such as é and ü.`;
+  return `${listNames(names.map(baseName))} ${verbs} read as Windows-1252. Check letters such as é and ü.`;
 }
 
 /** @param {import("./disk.js").Opened} opened */
@@ -42,41 +38,66 @@ function listWarnings({ files, layout, converted, malformed }) {
   ].filter(Boolean);
 }
 
+/** @param {import("./disk.js").Opened} opened */
+function showOpened(opened) {
+  const { files, layout, release, skipped } = opened;
+  const { project } = playground;
+  const fresh = layout || (!playground.modified && files.some(({ name }) => name.endsWith(".java")));
+  const kept = fresh ? [] : project.files.filter((file) => !files.some(({ name }) => name === file.name));
+  const locked = !fresh && project.files.find((file) => file.access && !kept.includes(file));
+  if (locked) throw new Error(`${locked.name} belongs to the exercise, and can't be replaced`);
+  checkSize(measureFiles([...kept, ...files]));
+  const { offered, standard } = listJdks();
+  const jdk = Number(project.java) >= (release ?? 0) ? null : chooseJdk(release, offered, standard);
+  const tooOld = release && offered.length && release > Math.max(...offered);
+  const java = jdk ?? (release && !tooOld && Number(project.java) < release ? "" : project.java);
+  const next = fresh
+    ? { files, layout, java }
+    : { ...project, files: [...kept, ...files], active: files[0].name };
+  const warnings = listWarnings(opened);
+  if (tooOld) warnings.push(`The project is for Java ${release}, which this server lacks.`);
+  const replaces = fresh || kept.length < project.files.length;
+  const text = [
+    `Opened ${count(files.length, "file")}${jdk ? ` for Java ${jdk}` : ""}.`,
+    skipped.length &&
+      `Skipped ${count(skipped.length, "hidden, generated or unused file")} (${skipped[0]}${skipped.length > 1 ? ", …" : ""}).`,
+    ...warnings,
+    replaces && playground.modified && `Your ${fresh ? "project" : "version"} was replaced.`,
+  ]
+    .filter(Boolean)
+    .join(" ");
+  if (replaces) playground.replace(parseProject(next), text, warnings.length > 0);
+  else {
+    workspace.load(parseProject(next));
+    if (warnings.length) playground.announce(text, { warning: true });
+  }
+}
+
+/** Take only the files that the browser could not store, since the sources on disk lack the user's edits.
+ * @type {(found: ProjectFile[], openAll: () => void) => void} */
+function addMissing(found, openAll) {
+  const files = [...playground.project.files, ...found];
+  checkSize(measureFiles(files));
+  workspace.load(parseProject({ ...playground.project, files }));
+  playground.save();
+  const missing = listMissing(playground.project);
+  const rest = missing.length ? ` Still missing: ${listNames(missing)}.` : "";
+  playground.announce(
+    `Added ${count(found.length, "file")} that the browser can't store. Your edits stay.${rest}`,
+    {
+      warning: missing.length > 0,
+      action: ["Open all files instead", openAll],
+    },
+  );
+}
+
 /** @param {Promise<import("./disk.js").Chosen[]> | import("./disk.js").Chosen[]} chosen */
-async function open(chosen) {
+async function open(chosen, missing = listMissing(playground.project)) {
   try {
     const opened = await openFiles(await chosen);
-    const { files, layout, release, skipped } = opened;
-    const { project } = playground;
-    const fresh = layout || (!playground.modified && files.some(({ name }) => name.endsWith(".java")));
-    const kept = fresh ? [] : project.files.filter((file) => !files.some(({ name }) => name === file.name));
-    const locked = !fresh && project.files.find((file) => file.access && !kept.includes(file));
-    if (locked) throw new Error(`${locked.name} belongs to the exercise, and can't be replaced`);
-    checkSize(measureFiles([...kept, ...files]));
-    const { offered, standard } = listJdks();
-    const jdk = Number(project.java) >= (release ?? 0) ? null : chooseJdk(release, offered, standard);
-    const tooOld = release && offered.length && release > Math.max(...offered);
-    const java = jdk ?? (release && !tooOld && Number(project.java) < release ? "" : project.java);
-    const next = fresh
-      ? { files, layout, java }
-      : { ...project, files: [...kept, ...files], active: files[0].name };
-    const warnings = listWarnings(opened);
-    if (tooOld) warnings.push(`The project is for Java ${release}, which this server lacks.`);
-    const replaces = fresh || kept.length < project.files.length;
-    const text = [
-      `Opened ${count(files.length, "file")}${jdk ? ` for Java ${jdk}` : ""}.`,
-      skipped.length &&
-        `Skipped ${count(skipped.length, "hidden, generated or unused file")} (${skipped[0]}${skipped.length > 1 ? ", …" : ""}).`,
-      ...warnings,
-      replaces && playground.modified && `Your ${fresh ? "project" : "version"} was replaced.`,
-    ]
-      .filter(Boolean)
-      .join(" ");
-    if (replaces) playground.replace(parseProject(next), text, warnings.length > 0);
-    else {
-      workspace.load(parseProject(next));
-      if (warnings.length) playground.announce(text, { warning: true });
-    }
+    const found = opened.files.filter(({ name }) => missing.includes(name));
+    if (found.length) addMissing(found, () => open(chosen, []));
+    else showOpened(opened);
   } catch (error) {
     playground.announce(`Nothing was opened: ${messageOf(error)}.`, { error: true });
   }

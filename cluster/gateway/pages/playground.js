@@ -2,13 +2,26 @@
 
 import { Notice } from "./dialogs.js";
 import { button, el, icon } from "./dom.js";
-import { contentOf, hasOnlyTests, isTest, stemOf } from "./project.js";
+import { contentOf, hasOnlyTests, isTest, listMissing, stemOf } from "./project.js";
 import { Runner } from "./runner.js";
 import { splitter } from "./splitter.js";
+import { listNames, messageOf } from "./text.js";
 import { Workspace } from "./workspace.js";
 
 const SAVE_DELAY_MS = 300;
 const NOT_STORED = "The browser can't store this project: it will be lost when you close the page.";
+/** Warnings by how much of a replaced project is stored. */
+const RESTORE_WARNINGS = {
+  whole: "",
+  sources: "Its sources are kept, but its larger files only until you leave the page.",
+  nothing: "You can restore it only until you leave the page.",
+};
+
+/** @param {string[]} names */
+const describeOmitted = (names) =>
+  names.length
+    ? `The browser can't store this whole project. It keeps your sources, but not ${listNames(names)}. Download the project to keep everything.`
+    : "";
 
 export class Playground {
   notice = new Notice();
@@ -17,13 +30,12 @@ export class Playground {
   #originals;
   #notStored;
   #saveTimer = 0;
-  #stored = true;
+  /** Empty while the browser stores the whole project. */
+  #storageWarning = "";
   /** The text of the last announcement; it is in the page while the notice shows it.
    * @type {Element | null} */
   #announced = null;
-  #runButton = button({ id: "run", class: "primary" }, () =>
-    this.runner.running ? this.runner.stop() : this.#run(),
-  );
+  #runButton = el("button", { type: "button", id: "run", class: "primary" });
   #stepButton = button(
     { id: "step", title: "Step through the program, and see its variables and objects" },
     () => this.#step(),
@@ -75,7 +87,7 @@ export class Playground {
     parent.append(this.toolbar, this.notice.element, panes);
     const project = saved.load() ?? structuredClone(originals[0]);
     this.workspace = new Workspace({ parent: panes, project, gateway, notice: this.notice, createEditor });
-    this.runner = new Runner(gateway, this.workspace, traces);
+    this.runner = new Runner(gateway, this.workspace, traces, (files, mark) => this.#addFiles(files, mark));
     this.runner.element.append(
       el(
         "details",
@@ -89,6 +101,7 @@ export class Playground {
     this.#listen();
     this.#showInputs();
     this.#showState();
+    this.#showMissing();
   }
 
   get project() {
@@ -129,15 +142,17 @@ export class Playground {
   replace(project, text = "", warning = false) {
     const keep = this.modified && contentOf(project) !== contentOf(this.project);
     this.#keepOtherTab();
-    const kept = !keep || this.#saved.setReplaced([...this.#saved.replaced(this.project), this.project]);
+    const kept = keep
+      ? this.#saved.setReplaced([...this.#saved.replaced(this.project), this.project])
+      : "whole";
     this.#load(structuredClone(project));
     const message = [
       text || (keep && "Your project was replaced."),
-      !kept && "You can restore it only until you leave the page.",
-      !this.#stored && this.#notStored,
+      RESTORE_WARNINGS[kept],
+      this.#storageWarning,
     ].filter(Boolean);
     if (!message.length) return;
-    const error = !kept || !this.#stored;
+    const error = kept !== "whole" || this.#storageWarning !== "";
     this.announce(message.join(" "), {
       error,
       warning,
@@ -163,11 +178,41 @@ export class Playground {
     this.runner.reset();
     this.workspace.load(project);
     this.#showInputs();
-    this.#stored = true;
+    this.#showMissing();
+    this.#storageWarning = "";
     this.#store();
   }
 
+  #showMissing() {
+    const missing = listMissing(this.project);
+    if (!missing.length) return;
+    const forget = () => {
+      this.project.missing = undefined;
+      this.save();
+    };
+    this.notice.show(
+      `The browser kept your sources, but had no room for ${listNames(missing)}. Open the folder, zip or files again to add what is missing; your edits stay.`,
+      { error: true, action: ["Continue without", forget] },
+    );
+  }
+
+  /** @type {(...added: Parameters<FileAdder>) => Promise<void>} */
+  async #addFiles(files, mark) {
+    try {
+      const { addWrittenFiles } = await import("./written-files.js");
+      addWrittenFiles(this, files, mark);
+    } catch (error) {
+      this.announce(`Nothing was added: ${messageOf(error)}.`, { error: true });
+      this.notice.element.scrollIntoView({ block: "nearest" });
+    }
+  }
+
   #listen() {
+    this.#runButton.addEventListener("click", ({ detail: clicks }) => {
+      if (clicks > 1) return; // a double click on Stop would discard the program's files
+      if (this.runner.running) this.runner.stop();
+      else this.#run();
+    });
     const scheduleSave = () => {
       this.#saveTimer ||= setTimeout(() => this.save(), SAVE_DELAY_MS);
     };
@@ -218,8 +263,9 @@ export class Playground {
     clearTimeout(this.#saveTimer);
     this.#saveTimer = 0;
     const stored = this.#saved.save(this.project);
-    if (this.#stored && !stored) this.notice.show(this.#notStored, { error: true });
-    this.#stored = stored;
+    const warning = stored ? describeOmitted(this.#saved.omitted) : this.#notStored;
+    if (warning && warning !== this.#storageWarning) this.notice.show(warning, { error: true });
+    this.#storageWarning = warning;
   }
 
   #run() {

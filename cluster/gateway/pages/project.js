@@ -64,6 +64,10 @@ export function parseProject(value) {
   if (!visible.length) throw new Error("all files are hidden");
   const start =
     visible.find((file) => isSource(file) && hasMain(file.text)) ?? visible.find(isSource) ?? visible[0];
+  const missing = listMissing({
+    files,
+    missing: Array.isArray(value.missing) ? value.missing.slice(0, FILES_MAX).map(String) : [],
+  });
   return {
     files,
     active: (visible.find((file) => file.name === value.active) ?? start).name,
@@ -71,8 +75,14 @@ export function parseProject(value) {
     stdin: String(value.stdin ?? ""),
     java: String(value.java ?? "").match(/^[0-9]{1,3}$/)?.[0] ?? "",
     ...(value.layout && { layout: makeLayout(value.layout) }),
+    ...(missing.length > 0 && { missing }),
   };
 }
+
+/** List the files that the browser could not store, and that the project has not got back.
+ * @type {(project: Pick<Project, "files" | "missing">) => string[]} */
+export const listMissing = ({ files, missing = [] }) =>
+  missing.filter((name) => !files.some((file) => file.name === name));
 
 /** Return a text that is equal for projects with the same content.
  * @param {Project} project */

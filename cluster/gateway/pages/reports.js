@@ -126,8 +126,21 @@ export function drawTests(tests, workspace, trace) {
   return el("ul", { id: "tests" }, ...sorted.map((test) => drawTest(test, workspace, trace)));
 }
 
-/** @param {ReturnedFile} file */
-function drawFile({ name, bytes, media_type: type, base64 }) {
+/** @type {(label: string, files: ReturnedFile[], addFiles: FileAdder) => HTMLElement} */
+function drawAddButton(label, files, addFiles) {
+  /** @param {boolean} isAdded */
+  const mark = (isAdded) => add.replaceChildren(icon(isAdded ? "check" : "add"), isAdded ? "Added" : label);
+  const title = `Keep ${files.length > 1 ? "these files" : files[0].name} for the next run`;
+  /** @type {HTMLElement} */
+  const add = button({ class: "plain", title }, () => addFiles(files, mark));
+  mark(false);
+  return add;
+}
+
+/** @type {(file: ReturnedFile, addFiles: FileAdder) => HTMLElement} */
+function drawFile(file, addFiles) {
+  const { name, bytes, media_type: type, base64 } = file;
+  const add = drawAddButton("Add to project", [file], addFiles);
   const save = button(
     { title: `Download ${name}` },
     () => download(baseName(name), fromBase64(base64)),
@@ -135,12 +148,13 @@ function drawFile({ name, bytes, media_type: type, base64 }) {
     el("span", { class: "name" }, name),
     el("span", { class: "muted" }, formatSize(bytes)),
   );
-  if (!RASTER.test(type)) return el("li", {}, save);
+  if (!RASTER.test(type)) return el("li", {}, save, add);
   return el(
     "li",
     { class: "picture" },
     el("img", { src: `data:${type};base64,${base64}`, alt: `Image ${name}, written by the program` }),
     save,
+    add,
   );
 }
 
@@ -160,19 +174,15 @@ export function drawWindows({ windows = [] }) {
   return [el("div", { id: "pictures" }, el("p", { class: "muted" }, note), ...figures)];
 }
 
-/** @param {RunResult} run */
-export function drawFiles({ files = [], files_omitted: omitted = [] }) {
+/** @type {(run: RunResult, addFiles: FileAdder) => HTMLElement[]} */
+export function drawFiles({ files = [], files_omitted: omitted = [] }, addFiles) {
   const notes = omitted.map(({ name, reason }) =>
     el("li", { class: "omitted" }, `${name} was not returned: ${OMITTED[reason] ?? "it can't be read"}.`),
   );
-  return files.length + notes.length
-    ? [
-        el(
-          "ul",
-          { id: "files", "aria-label": "Files that the program wrote" },
-          ...files.map(drawFile),
-          ...notes,
-        ),
-      ]
+  const items = files.map((file) => drawFile(file, addFiles));
+  if (files.length > 1) items.push(el("li", {}, drawAddButton("Add all to project", files, addFiles)));
+  items.push(...notes);
+  return items.length
+    ? [el("ul", { id: "files", "aria-label": "Files that the program wrote" }, ...items)]
     : [];
 }

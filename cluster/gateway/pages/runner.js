@@ -43,6 +43,9 @@ const VERDICTS = {
   signalled: ["Killed by a signal", "warn"],
 };
 
+const NO_FILES =
+  "If the program has saved files, they were not returned. To get them, let it exit by itself.";
+
 const BUILD_FILE = /(?:^|\/)(?:pom\.xml|build\.gradle(?:\.kts)?)$/;
 
 /** Explain the failures of projects that work on a desktop.
@@ -82,6 +85,7 @@ export class Runner extends EventTarget {
   /** The project's last run, which a trace repeats. */
   #replay = new Replay();
   #offersTraces;
+  #addFiles;
   #limits;
   /** @type {import("./trace-stepper.js").Stepper | null} */
   #stepper = null;
@@ -115,9 +119,11 @@ export class Runner extends EventTarget {
    * @param {import("./gateway.js").Gateway} gateway
    * @param {import("./workspace.js").Workspace} workspace
    * @param {boolean} offersTraces
+   * @param {FileAdder} addFiles
    */
-  constructor(gateway, workspace, offersTraces) {
+  constructor(gateway, workspace, offersTraces, addFiles) {
     super();
+    this.#addFiles = addFiles;
     this.#offersTraces = offersTraces;
     this.#gateway = gateway;
     this.#limits = new RaisedLimits(gateway);
@@ -180,7 +186,7 @@ export class Runner extends EventTarget {
 
   /** Stop the program, and remove its output. */
   reset() {
-    this.stop();
+    this.#connection?.cancel();
     this.#connection = null;
     this.#stepper?.close();
     this.#stepper = null;
@@ -203,7 +209,11 @@ export class Runner extends EventTarget {
   }
 
   stop() {
-    this.#connection?.stop();
+    if (!this.#connection) return;
+    this.#connection.stop();
+    this.#typing = false;
+    this.#showInput(false);
+    this.#setStatus("Stopping", "busy");
   }
 
   /** @type {(action: Action, choice?: TraceChoice) => Promise<void>} */
@@ -238,9 +248,9 @@ export class Runner extends EventTarget {
     if (end?.type === "result" && end.result.verdict === "ok") this.#windows?.clear();
     else this.#windows?.freeze();
     if (end?.type === "result" && action === "run") replay.verdict = end.result.verdict;
-    if (end?.type === "result") this.#showResult(end.result, action, choice);
+    if (connection.stopped) this.#showStop(end, action === "run" && connection.started);
+    else if (end?.type === "result") this.#showResult(end.result, action, choice);
     else if (end) this.#showProblem(end.problem, end.retry_after_s);
-    else if (connection.stopped) this.#setStatus("Stopped", "warn");
     else this.#showLostConnection();
     this.#console.draw();
     if (end?.type === "result" && end.result.compilation?.diagnostics.some(isError))
@@ -363,6 +373,7 @@ export class Runner extends EventTarget {
   /** @param {RunEvent} event */
   #handleEvent(event) {
     if (event.type === "compiled") {
+      this.#showMessage(event.hints?.map(({ message }) => message) ?? []);
       this.#setStatus("Running", "busy");
       this.#showInput(true);
     } else if (event.type === "output") {
@@ -441,6 +452,19 @@ export class Runner extends EventTarget {
     input.value = text.slice(end);
   }
 
+  /** @type {(end: RunEnd | null, hasRun: boolean) => void} */
+  #showStop(end, hasRun) {
+    this.#setStatus("Stopped", "warn");
+    const result = end?.type === "result" ? end.result : end?.problem.result;
+    if (result) this.#showFiles(result.runs.at(0));
+    else if (hasRun) this.#message.append(this.#message.textContent && "\n", NO_FILES);
+  }
+
+  /** @param {RunResult} [run] */
+  #showFiles(run) {
+    if (run) this.#report.append(...drawFiles(run, this.#addFiles));
+  }
+
   /** A browser does not tell a script whether the server is down or has refused its origin. */
   #showLostConnection() {
     const foreign = this.#gateway.url.origin !== location.origin;
@@ -472,6 +496,7 @@ export class Runner extends EventTarget {
       wait ? text.replace(/\.?$/, `.${wait}`) : text,
       status === 413 && `${describeLargest(measureFiles(this.#workspace.project.files.filter(isVisible)))}.`,
     ]);
+    this.#showFiles(problem.result?.runs.at(0));
   }
 
   /** @param {(HTMLElement | string | false | undefined)[]} lines */
@@ -571,7 +596,7 @@ export class Runner extends EventTarget {
       this.#console.writeLines("The output was cut at the limit.");
     if (run.stack) this.#console.writeLines(`The program was stopped here:\n${run.stack}`, "stderr");
     if (!this.#windows?.live) this.#report.append(...drawWindows(run));
-    this.#report.append(...drawFiles(run));
+    this.#showFiles(run);
     if (this.#console.empty && !this.#report.children.length)
       this.#console.writeLines("The program printed nothing.");
   }

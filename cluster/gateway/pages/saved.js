@@ -1,9 +1,37 @@
 // Saved projects: the current one, and those that an example, a link or a folder replaced.
 
-import { contentOf, parseProject } from "./project.js";
+import { contentOf, isSource, isVisible, listMissing, parseProject } from "./project.js";
 import { read, write } from "./storage.js";
 
 const REPLACED_MAX = 10;
+/** Characters of data files to keep if a project does not fit, in the order of trial. Browsers store about 5 Mi. */
+const DATA_BUDGETS = [2 ** 20, 2 ** 16, 0];
+
+/** @param {ProjectFile} file */
+const lengthOf = (file) => (file.base64 ?? file.text).length;
+
+/** Keep the sources, and the data files that fit a budget: first text, which the user may have edited.
+ * @type {(project: Project, budget: number) => Project} */
+function reduceProject(project, budget) {
+  const data = project.files.filter((file) => !isSource(file) && !file.access);
+  data.sort(
+    (first, second) =>
+      Number("base64" in first) - Number("base64" in second) || lengthOf(first) - lengthOf(second),
+  );
+  /** @type {string[]} */
+  const omitted = [];
+  let free = budget;
+  for (const file of data) {
+    if (lengthOf(file) <= free) free -= lengthOf(file);
+    else omitted.unshift(file.name);
+  }
+  const files = project.files.filter(({ name }) => !omitted.includes(name));
+  return { ...project, files, missing: [...omitted, ...listMissing(project)] };
+}
+
+/** Store the first form of a project that fits, and return it.
+ * @type {(store: import("./storage.js").Store, key: string, forms: Project[]) => Project | undefined} */
+const writeFirst = (store, key, forms) => forms.find((form) => write(store, key, JSON.stringify(form)));
 
 /** @type {<T>(text: string | null, parse: (value: any) => T) => T | null} */
 function decode(text, parse) {
@@ -15,6 +43,9 @@ function decode(text, parse) {
 }
 
 export class SavedProjects {
+  /** The names of the files that the last `save` left out.
+   * @type {string[]} */
+  omitted = [];
   #key;
   #ownPage;
   /** The replaced projects while they do not fit into the storage.
@@ -49,18 +80,36 @@ export class SavedProjects {
   findConflict() {
     const stored = read("localStorage", this.#key);
     const other = stored === this.#own ? null : decode(stored, parseProject);
-    return other && { other, own: decode(this.#own, parseProject) };
+    if (!other) return null;
+    const own = decode(this.#own, parseProject);
+    // The tab's storage may have had room for more files than the shared one.
+    const isOwn = own && other.missing && this.listForms(own).map(contentOf).includes(contentOf(other));
+    return isOwn ? null : { other, own };
   }
 
-  /** Return whether the project will outlast the browser tab.
+  /** List the forms in which a project may be stored, from the whole one to its sources.
+   * @type {(project: Project) => Project[]} */
+  listForms(project) {
+    const reduced = DATA_BUDGETS.map((budget) => reduceProject(project, budget));
+    return [
+      project,
+      ...reduced.filter(({ files }) => files.length < project.files.length && files.some(isVisible)),
+    ];
+  }
+
+  /** Return whether at least the project's sources will outlast the browser tab.
    * @param {Project} project */
   save(project) {
-    const text = JSON.stringify(project);
-    const inSession = write("sessionStorage", this.#key, text);
-    if (!inSession) write("sessionStorage", this.#key, null); // it would hide the newer one
-    const stored = write("localStorage", this.#key, text);
+    const forms = this.listForms(project);
+    const stored = writeFirst("localStorage", this.#key, forms);
+    // The tab's copy is read first, so it must be neither older nor smaller.
+    const sufficient = stored ? forms.slice(0, forms.indexOf(stored) + 1) : forms;
+    if (!writeFirst("sessionStorage", this.#key, sufficient)) write("sessionStorage", this.#key, null);
+    this.omitted = stored
+      ? listMissing(stored).filter((name) => project.files.some((file) => file.name === name))
+      : [];
     this.#own = read("localStorage", this.#key);
-    return stored;
+    return stored !== undefined;
   }
 
   /** List the replaced projects that differ from this one, oldest first.
@@ -75,17 +124,28 @@ export class SavedProjects {
     return all.filter((project) => contentOf(project) !== content);
   }
 
-  /** Store the projects, without the largest if they do not fit; return whether the last one is stored.
-   * @param {Project[]} projects */
+  /** Store the projects, and return how much of the last one is stored. While they do not fit, the largest
+   * loses its data files, and then is left out.
+   * @type {(projects: Project[]) => "whole" | "sources" | "nothing"} */
   setReplaced(projects) {
     const kept = structuredClone(projects.slice(-REPLACED_MAX));
-    const texts = kept.map((project) => JSON.stringify(project));
-    const last = texts.at(-1);
-    while (!write("localStorage", `${this.#key}:replaced`, `[${texts.join()}]`) && texts.length) {
-      const sizes = texts.map(({ length }) => length);
-      texts.splice(sizes.indexOf(Math.max(...sizes)), 1);
+    const entries = kept.map((project) => ({
+      text: JSON.stringify(project),
+      smaller: this.listForms(project).slice(1),
+      isWhole: true,
+    }));
+    const last = entries.at(-1);
+    const store = () =>
+      write("localStorage", `${this.#key}:replaced`, `[${entries.map(({ text }) => text).join()}]`);
+    this.#unsaved = null;
+    while (!store() && entries.length) {
+      this.#unsaved = kept;
+      const [largest] = entries.toSorted((first, second) => second.text.length - first.text.length);
+      const form = largest.smaller.shift();
+      if (form) Object.assign(largest, { text: JSON.stringify(form), isWhole: false });
+      else entries.splice(entries.indexOf(largest), 1);
     }
-    this.#unsaved = texts.length < kept.length ? kept : null;
-    return texts.at(-1) === last;
+    if (!last || !entries.includes(last)) return "nothing";
+    return last.isWhole ? "whole" : "sources";
   }
 }

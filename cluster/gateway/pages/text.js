@@ -76,3 +76,11 @@ export function offsetOf(text, { line, column }) {
   const end = text.indexOf("\n", start);
   return Math.min(start + Math.max(0, column - 1), end < 0 ? text.length : end);
 }
+
+const NAMES_SHOWN = 3;
+
+/** @param {string[]} names */
+export function listNames(names) {
+  const more = names.length > NAMES_SHOWN ? ` and ${names.length - NAMES_SHOWN} more` : "";
+  return names.slice(0, NAMES_SHOWN).join(", ") + more;
+}

@@ -1,9 +1,9 @@
 // The desktop above the console: a program's windows, their task bar, and the keyboard's focus.
 
-import { button, el, iconButton } from "./dom.js";
+import { button, el, icon, iconButton } from "./dom.js";
 import { fromBase64 } from "./text.js";
 import { Keyboard, LEAVE_HINT } from "./windows-keyboard.js";
-import { measureHeight, placeWindows } from "./windows-layout.js";
+import { followsRoom, measureHeight, measureMaximized, placeWindows, SCREEN } from "./windows-layout.js";
 import { Outbox } from "./windows-outbox.js";
 import { WindowView } from "./windows-view.js";
 
@@ -39,7 +39,28 @@ export class Desktop {
   #consoleButton = iconButton("console", "Enlarge the console", () => {
     this.#consoleButton.ariaPressed = String(this.#element.classList.toggle("tall-console"));
   });
-  #enlargeButton = iconButton("enlarge", "Fill the page", () => this.#enlarge(!this.#element.popover));
+  #scale = el("span", { id: "window-scale" });
+  /** A program that draws for the screen's size is cut off in a smaller frame. */
+  #zoomButton = button(
+    {
+      class: "plain",
+      "aria-pressed": "false",
+      title: "Give the maximised window its whole screen, scaled down",
+    },
+    () => {
+      this.#zoomButton.ariaPressed = String(!this.#isZoomedOut);
+      this.#keyboard.focus();
+      this.#arrange();
+    },
+    "Zoom out",
+  );
+  #enlargeLabel = el("span");
+  #enlargeButton = button(
+    { id: "enlarge", class: "plain" },
+    () => this.#enlarge(!this.#element.popover),
+    icon("enlarge"),
+    this.#enlargeLabel,
+  );
   /** @type {HTMLElement} */
   #element = el(
     "div",
@@ -52,6 +73,8 @@ export class Desktop {
       this.#note,
       button({ id: "on-screen-keys", class: "plain" }, () => this.#keyboard.openOnScreen(), "Keyboard"),
       this.#consoleButton,
+      this.#zoomButton,
+      this.#scale,
       this.#enlargeButton,
     ),
   );
@@ -82,6 +105,10 @@ export class Desktop {
     return this.#state === "used" && this.#keyboard.focused && this.#views.length > 0;
   }
 
+  get #isZoomedOut() {
+    return this.#zoomButton.ariaPressed === "true";
+  }
+
   /** The window that gets the keys. */
   get #active() {
     const usable = this.#views.filter(({ state }) => !state.blocked);
@@ -108,6 +135,7 @@ export class Desktop {
     this.#element.classList.add("ended");
     this.#note.textContent = "The program has ended";
     for (const view of this.#views) view.freeze();
+    this.#offerRoom();
   }
 
   remove() {
@@ -181,6 +209,21 @@ export class Desktop {
     }
     for (const [id, place] of placeWindows(windows, this.#measureRoom(), this.#pinned))
       this.#findView(id)?.moveTo(place);
+    this.#offerRoom();
+  }
+
+  /** Give maximised frames the room, and point to the larger desktop if a window would gain from it. */
+  #offerRoom() {
+    const isLive = this.#state !== "ended";
+    const maximized = this.#views.filter(({ state }) => isLive && followsRoom(state));
+    for (const view of maximized)
+      view.offerSize(this.#isZoomedOut ? SCREEN : measureMaximized(view.state, this.#measureRoom()));
+    this.#zoomButton.hidden = !maximized.length;
+    const windows = this.#views.filter(({ state }) => state.kind !== "popup");
+    const percent = Math.round(100 * Math.min(1, ...windows.map(({ place }) => place.scale)));
+    this.#scale.textContent = percent < 100 ? `Shown at ${percent}%` : "";
+    const lacksRoom = percent < 100 || maximized.length > 0;
+    this.#enlargeButton.className = isLive && lacksRoom && !this.#element.popover ? "primary" : "plain";
   }
 
   /** The other windows are pinned too, or they would follow the one that moves.
@@ -228,7 +271,7 @@ export class Desktop {
   /** A popover covers the page whatever its styles are. Full screen would keep Esc from the program.
    * @param {boolean} large */
   #enlarge(large) {
-    this.#enlargeButton.ariaPressed = String(large);
+    this.#enlargeLabel.textContent = large ? "Back to the code" : "Fill the page";
     if (large === Boolean(this.#element.popover)) return;
     this.#element.popover = large ? "manual" : null;
     if (large) this.#element.showPopover();

@@ -2,7 +2,7 @@
 // text, pasted text and an on-screen keyboard.
 
 import { el } from "./dom.js";
-import { CTRL, findKey, modifiersOf, translateKey } from "./windows-keys.js";
+import { CTRL, findKey, findLocation, modifiersOf, translateKey } from "./windows-keys.js";
 
 export const LEAVE_HINT = "Shift+Esc leaves the windows";
 
@@ -102,6 +102,7 @@ export class Keyboard {
       this.#hooks.leave();
       return;
     }
+    key.location = findLocation(event);
     this.#held.set(event.code, key);
     this.#hooks.send({ kind: "key_down", ...key });
     // macOS reports no release of other keys while Command is down.

@@ -39,6 +39,11 @@ export const modifiersOf = ({ shiftKey, ctrlKey, metaKey, altKey }, isApple = IS
   (metaKey ? (isApple ? CTRL : META) : 0) |
   (altKey ? ALT : 0);
 
+/** Java numbers the locations (standard, left, right, number pad) from 1, and browsers from 0.
+ * @param {KeyboardEvent} event */
+export const findLocation = ({ location }) =>
+  location <= KeyboardEvent.DOM_KEY_LOCATION_NUMPAD ? location + 1 : 1;
+
 /** A key keeps its code with Shift, and letters of other scripts have those of Latin ones, as shortcuts need.
  * @param {KeyboardEvent} event */
 function findCode({ key, code, shiftKey }) {

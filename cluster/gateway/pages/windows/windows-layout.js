@@ -2,6 +2,10 @@
 
 /** The height of a title bar, which is never scaled. */
 export const TITLE_HEIGHT = 30;
+/** The program's screen, as in cluster/wire/windows.py. */
+export const SCREEN = { width: 1280, height: 1024 };
+/** In a smaller room, as on a phone, a maximised frame is scaled down. */
+const MAXIMIZED_MIN = { width: 640, height: 280 };
 
 /** @type {(value: number, lowest: number, highest: number) => number} */
 export const clamp = (value, lowest, highest) => Math.max(lowest, Math.min(highest, value));
@@ -15,10 +19,29 @@ const titleHeightOf = (window) => (hasTitleBar(window) ? TITLE_HEIGHT : 0);
 /** A narrower window gets a wider frame, so that its title bar can be used. */
 const TITLE_WIDTH_MIN = 120;
 
+/** @param {ProgramWindow} window */
+export const followsRoom = ({ maximized = false, resizable }) => maximized && resizable;
+
+/** Return the size with which a maximised frame fills the room. Swing keeps menus on its screen, so that is the limit.
+ * @type {(frame: ProgramWindow, room: WindowSize) => WindowSize} */
+export function measureMaximized(frame, room) {
+  const height = Math.max(1, room.height - titleHeightOf(frame));
+  const scale = Math.min(1, room.width / MAXIMIZED_MIN.width, height / MAXIMIZED_MIN.height);
+  return {
+    width: Math.min(SCREEN.width, Math.round(room.width / scale)),
+    height: Math.min(SCREEN.height, Math.round(height / scale)),
+  };
+}
+
 /** Return the height that a desktop of this width needs for its tallest window.
  * @type {(windows: ProgramWindow[], width: number) => number} */
-export const measureHeight = (windows, width) =>
-  Math.max(0, ...windows.map((each) => titleHeightOf(each) + each.height * Math.min(1, width / each.width)));
+export function measureHeight(windows, width) {
+  const heights = windows.map((window) => {
+    const size = followsRoom(window) ? SCREEN : window; // or the frame and its room would enlarge each other
+    return titleHeightOf(window) + size.height * Math.min(1, width / size.width);
+  });
+  return Math.max(0, ...heights);
+}
 
 /** Place a frame along one axis. The frames are centred as a group, and move together if they lack room.
  * @type {(frame: ProgramWindow, frames: ProgramWindow[], axis: "x" | "y", shown: number, room: number) => number} */

@@ -1,7 +1,7 @@
 // One window: its picture, its title bar and borders, and its button in the task bar.
 
 import { button, el, iconButton } from "./dom.js";
-import { clamp, hasTitleBar, TITLE_HEIGHT } from "./windows-layout.js";
+import { clamp, hasTitleBar, SCREEN, TITLE_HEIGHT } from "./windows-layout.js";
 import { followDrags, Pointer } from "./windows-pointer.js";
 
 /** CSS cursors by the types of `java.awt.Cursor`. */
@@ -11,7 +11,6 @@ const CURSORS = [
   ...["pointer", "move"],
 ];
 /** These limits are those of cluster/wire/windows.py. */
-const SCREEN = { width: 1280, height: 1024 };
 const SIDE_MAX = 2048;
 const COORDINATE_MAX = 32767;
 const RESIZED_SIDE_MIN = 40;
@@ -29,6 +28,9 @@ const RESIZED_SIDE_MIN = 40;
 export class WindowView {
   /** @type {WindowPlace} */
   place = { x: 0, y: 0, width: 0, height: 0, scale: 1 };
+  /** The size that a maximised frame was last given. Its minimum size may keep it larger.
+   * @type {WindowSize} */
+  #offered = SCREEN;
   #hooks;
   #pointer;
   #canvas = el("canvas", { role: "img", "aria-label": "Picture of the window" });
@@ -68,6 +70,7 @@ export class WindowView {
   /** @type {(state: ProgramWindow, level: number) => void} */
   update(state, level) {
     this.state = state;
+    if (!state.maximized) this.#offered = SCREEN;
     const { element, name } = this;
     // An assignment erases the canvas, even if the size stays the same.
     if (this.#canvas.width !== state.width) this.#canvas.width = state.width;
@@ -77,8 +80,8 @@ export class WindowView {
     element.dataset.kind = state.kind;
     element.ariaLabel = name;
     element.classList.toggle("decorated", hasTitleBar(state));
-    for (const flag of /** @type {const} */ (["resizable", "focused", "blocked"]))
-      element.classList.toggle(flag, state[flag]);
+    for (const flag of /** @type {const} */ (["resizable", "focused", "blocked", "maximized"]))
+      element.classList.toggle(flag, Boolean(state[flag]));
     this.#title.textContent = state.title;
     this.#closeButton.ariaLabel = `Close ${name}`;
     this.#closeButton.disabled = state.blocked;
@@ -102,6 +105,14 @@ export class WindowView {
       width: `${place.width}px`,
     });
     this.#canvas.style.width = `${this.state.width * place.scale}px`;
+  }
+
+  /** Resize a maximised frame, also behind a modal dialog.
+   * @param {WindowSize} size */
+  offerSize(size) {
+    if (size.width === this.#offered.width && size.height === this.#offered.height) return;
+    this.#offered = size;
+    this.#hooks.send({ kind: "resize", window: this.state.id, x: size.width, y: size.height });
   }
 
   /** @param {MouseEvent} event */
