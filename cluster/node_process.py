@@ -77,6 +77,7 @@ from cluster.net.udp.socket import DatagramPort
 from cluster.node_parts.http_server import SOCKET_NAME, HttpServer
 from cluster.node_parts.member_reload import explain_risk, list_other_changes, merge_members
 from cluster.node_parts.run_adapters import JavaRunAdapter, NoRunAdapter
+from cluster.node_parts.status_line import describe_node
 from cluster.self_checks import SelfChecks
 from cluster.telemetry.logs import RECEIVED, SENT, LogObserver, NodeLogs
 from cluster.telemetry.metrics import Metrics, Reading
@@ -225,6 +226,7 @@ class Node:
         signal.signal(signal.SIGHUP, lambda *_: self._reactor.callFromThread(self._reload_files))
         signal.signal(SKIP_DRAIN, self._on_skip_drain_signal)
         self._notifier.ready()
+        self._notifier.report_status(self._describe)
 
     # --- the parts, in the order of their creation --------------------------------------------------
 
@@ -400,6 +402,10 @@ class Node:
 
     def _read_store_status(self) -> JobStoreStatus | None:
         return None if self._gateway is None else self._gateway.read_store_status()
+
+    def _describe(self) -> str:
+        snapshot = self._core.snapshot(self._read_clock())
+        return describe_node(self._me, snapshot.leader, snapshot.epoch, snapshot.health)
 
     def view(self) -> ClusterView:
         """Return the cluster as this node sees it now."""

@@ -8,15 +8,18 @@ from __future__ import annotations
 import array
 import os
 import socket
-from collections.abc import Iterable, Mapping
+from collections.abc import Callable, Iterable, Mapping
 
 from twisted.internet.interfaces import IDelayedCall, IReactorTime
+from twisted.internet.task import LoopingCall
 
 FIRST_KEPT = 3
 """The first descriptor that a service manager hands over (sd_listen_fds)."""
 
-STATUS_MAX = 200
+STATUS_MAX = 500
 """Characters of a status line."""
+
+STATUS_INTERVAL_S = 2.0
 
 
 class Notifier:
@@ -31,6 +34,7 @@ class Notifier:
         self._clock = clock
         self._every = None if watchdog_s is None else watchdog_s / 2
         self._feeding: IDelayedCall | None = None
+        self._status_loop: LoopingCall | None = None
         self._socket: socket.socket | None = None
         self._address = f"\0{address[1:]}" if address.startswith("@") else address
         self.failures = 0
@@ -61,6 +65,14 @@ class Notifier:
         """Set the line that `systemctl status` shows."""
         self._send(f"STATUS={' '.join(text.split())[:STATUS_MAX]}")
 
+    def report_status(self, describe: Callable[[], str]) -> None:
+        """Keep the status line current until `close`. Without a service manager, `describe` is not called."""
+        if self._socket is None:
+            return
+        self._status_loop = LoopingCall(lambda: self.status(describe()))
+        self._status_loop.clock = self._clock
+        self._status_loop.start(STATUS_INTERVAL_S)
+
     def keep(self, name: str, descriptor: int) -> None:
         """Have the manager hold a socket until the next start, so that no client is refused in between."""
         fds = array.array("i", [descriptor])
@@ -72,6 +84,9 @@ class Notifier:
 
     def close(self) -> None:
         """Stop feeding the watchdog, and close the socket: nothing is sent any more."""
+        if self._status_loop is not None and self._status_loop.running:
+            self._status_loop.stop()
+            self.status("")  # systemd would show the last line for the stopped service
         if self._feeding is not None and self._feeding.active():
             self._feeding.cancel()
         self._feeding = None

@@ -7,7 +7,7 @@ import socket
 
 import pytest
 
-from tests.hosts.fleet import INVENTORY, ROOT, Fleet
+from tests.hosts.fleet import INVENTORY, ROOT, Fleet, eventually
 
 STRANGER_S = 3.0
 
@@ -121,3 +121,14 @@ def test_one_leader_and_everybody_alive(fleet: Fleet) -> None:
     info = fleet.info()
     assert [row["status"] for row in info["nodes"]] == ["ALIVE"] * len(fleet.all)
     assert [row["state"] for row in info["nodes"]].count("LEADING") == 1
+
+
+def test_systemd_shows_the_state_of_the_node(fleet: Fleet, machine: str) -> None:
+    def is_shown() -> bool:
+        info = fleet.info()
+        node = fleet.node_id(machine)
+        duty = "leads" if node == info["leader"] else f"follows leader {info['leader']}"
+        line = f'Status: "{fleet.role(machine)} {node}; {duty} in epoch {info["epoch"]}; slots: '
+        return line in fleet.run(machine, "systemctl status --lines=0 javacluster")
+
+    eventually(is_shown, "systemctl shows role, leader, epoch and slots")

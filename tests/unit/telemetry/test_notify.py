@@ -11,7 +11,7 @@ import pytest
 
 from twisted.internet.task import Clock
 
-from cluster.telemetry.notify import STATUS_MAX, Notifier, kept_sockets
+from cluster.telemetry.notify import STATUS_INTERVAL_S, STATUS_MAX, Notifier, kept_sockets
 
 
 class Manager:
@@ -64,6 +64,16 @@ def test_readiness_state_and_stopping_are_told(manager: Manager, clock: Clock) -
     ]
     assert clock.getDelayedCalls() == []
     notifier.close()
+
+
+def test_status_follows_the_node_and_is_cleared_at_its_end(manager: Manager, clock: Clock) -> None:
+    notifier = Notifier(manager.address, None, clock)
+    lines = iter(["no leader", "leads"])
+    notifier.report_status(lambda: next(lines))
+    clock.advance(STATUS_INTERVAL_S)
+    notifier.close()
+    assert manager.heard() == ["STATUS=no leader", "STATUS=leads", "STATUS="]
+    assert clock.getDelayedCalls() == []
 
 
 def test_the_watchdog_is_fed_at_half_its_period_until_closed(manager: Manager, clock: Clock) -> None:
