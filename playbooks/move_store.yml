@@ -47,7 +47,7 @@
         name: javacluster
         tasks_from: install
 
-- name: Move the store, while its gateway and those of the database are stopped
+- name: Move the store, while its gateway's clients wait
   hosts: >-
     {{ groups['store_moving'] + groups['store_shared'] | default([]) if 'store_moving' in groups
        else '!all' }}

@@ -3,6 +3,7 @@
 # Needs preflight.yml.
 - name: Run the gateways' database, before a gateway is switched to it
   ansible.builtin.import_playbook: database.yml
+  when: not __javacluster_moves_store | default(false) # move_store.yml has done it
 
 - name: Run the gateways' virtual address
   ansible.builtin.import_playbook: address.yml

@@ -14,6 +14,7 @@
 
 - name: Prepare the hosts with the roles base, java and firewall
   ansible.builtin.import_playbook: provision.yml
+  when: not __javacluster_moves_store | default(false) # move_store.yml has done it
 
 - name: Run the roles database, address, pki and javacluster, and restart the nodes in a safe order
   ansible.builtin.import_playbook: nodes.yml

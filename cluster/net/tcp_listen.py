@@ -49,6 +49,7 @@ def listen(
                 os.set_blocking(kept_fd, False)
                 # The reactor duplicates the descriptor, so `kept_fd` is closed below all the same.
                 return limit_accepts(reactor.adoptStreamPort(kept_fd, family, factory)), True
+            _adopt_waiting_clients(reactor, kept_fd, factory)
             _stop_listening(kept_fd)
         finally:
             os.close(kept_fd)
@@ -93,6 +94,17 @@ def _bind(host: str, port: int) -> socket.socket:
         bound.close()
         raise
     return bound
+
+
+def _adopt_waiting_clients(reactor: Any, descriptor: int, factory: IProtocolFactory) -> None:
+    """Serve the clients in the queue of a socket that is given up; its shutdown would reset them."""
+    with suppress(OSError), socket.socket(fileno=os.dup(descriptor)) as kept_socket:
+        kept_socket.setblocking(False)
+        for _ in range(BACKLOG):
+            client, _address = kept_socket.accept()  # raises once the queue is empty
+            with client, suppress(OSError):  # the client may have left
+                client.setblocking(False)
+                reactor.adoptStreamConnection(client.fileno(), client.family, factory)
 
 
 def _stop_listening(descriptor: int) -> None:

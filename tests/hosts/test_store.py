@@ -136,6 +136,12 @@ def test_a_store_moves_to_postgresql_and_is_backed_up_and_restored_there(
     classroom.check_grades()
 
 
+def wait_until_resumed(fleet: Fleet, gateway: str) -> None:
+    """The move's command ends without the playbook, and starts the gateway."""
+    eventually(lambda: fleet.on(gateway).run("pgrep -f '[w]hile-paused'").failed, "the move ends")
+    fleet.healthy()
+
+
 def test_interrupted_move_can_be_repeated_and_undone(fleet: Fleet, database: str, tmp_path: Path) -> None:
     gateway = fleet.group("gateways")[0]
     job = store_job(fleet, "moved and back")
@@ -144,13 +150,13 @@ def test_interrupted_move_can_be_repeated_and_undone(fleet: Fleet, database: str
 
     operator.variables["javacluster_jobs_database"] = f"{database}-wrong"
     operator.interrupt("move_store", "Move | Load and verify", 1)
-    assert not fleet.on(gateway).service("javacluster").is_running
-    fleet.playbook("site", "--limit", gateway)
+    wait_until_resumed(fleet, gateway)
     assert not fleet.info()["job_store"]["shared"]
     assert ask(fleet, "GET", job)[0] == 200
 
     operator.variables["javacluster_jobs_database"] = database
     operator.interrupt("move_store", "Move | Load and verify", 1)
+    wait_until_resumed(fleet, gateway)
     operator.playbook("move_store", "--limit", gateway)
     assert fleet.info()["job_store"]["shared"]
     assert ask(fleet, "GET", job)[0] == 200

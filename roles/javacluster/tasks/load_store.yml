@@ -21,19 +21,22 @@
          {'gateway': {'jobs_store_file': __javacluster_document.gateway.jobs_store_file}}, recursive=true) }}
   when: inventory_hostname == __javacluster_moved_host
 
-- name: Move | Stop the gateway
+- name: Move | Stop the other gateways that use the database
   ansible.builtin.import_tasks: stop.yml
+  when: inventory_hostname != __javacluster_moved_host
 
 # One command, so that node.yml names the place of the data wherever the playbook is interrupted.
 - name: Move | Load and verify the store, and switch node.yml to the database
   ansible.builtin.command:
     argv: >-
-      {{ ['sh', '-c', 'if "$@"; then mv "$0.move" "$0" && sync -f "$0"; else rm "$0.move"; exit 1; fi',
+      {{ ['sh', '-c', lookup('ansible.builtin.file', 'while-paused'), 'while-paused',
+          'sh', '-c', 'if "$@"; then mv "$0.move" "$0" && sync -f "$0"; else rm "$0.move"; exit 1; fi',
           __javacluster_config]
          + __javacluster_as_user
          + [__javacluster_path ~ '/bin/javacluster', 'restore', '--config', __javacluster_config ~ '.move',
             __javacluster_store]
          + (['--replace'] if javacluster_move_replaces | bool else []) }}
+    expand_argument_vars: false
   register: __javacluster_restored
   changed_when: true
   failed_when: false # the gateways start first

@@ -14,6 +14,7 @@ import pytest
 
 from twisted.internet.protocol import Factory, Protocol
 from twisted.internet.selectreactor import SelectReactor
+from twisted.protocols.wire import Echo
 
 from cluster.errors import EnvironmentFault
 from cluster.net.fd_limits import RESERVED
@@ -66,6 +67,17 @@ def test_kept_port_of_another_address_stops_listening(inherited: socket.socket) 
     """Otherwise a gateway could not change from one address to all, while systemd holds its port."""
     listen(Reactor(), "127.0.0.1", 0, Factory(), os.dup(inherited.fileno()))
     assert not inherited.getsockopt(socket.SOL_SOCKET, socket.SO_ACCEPTCONN)
+
+
+def test_clients_that_wait_at_the_kept_port_of_another_address_are_served(inherited: socket.socket) -> None:
+    reactor = SelectReactor()
+    with socket.create_connection(inherited.getsockname(), timeout=5) as client:
+        client.sendall(b"waited")
+        listen(reactor, "127.0.0.1", 0, Factory.forProtocol(Echo), os.dup(inherited.fileno()))
+        reactor.doIteration(5)  # reads
+        reactor.doIteration(5)  # writes
+        assert client.recv(100) == b"waited"
+    reactor.disconnectAll()
 
 
 def test_a_descriptor_that_is_not_a_socket_is_not_taken_over() -> None:
