@@ -1,18 +1,40 @@
 ---
-# Restarts a cluster that has lost the majority of its peers, and keeps its job store
+# Restarts a cluster that has lost the majority of its peers or of its database's hosts, and keeps its store
 # (docs/operate/recovery.md). The new key fences the lost peers: no node of this cluster hears them again.
 - name: Check the inventory and the hosts
   ansible.builtin.import_playbook: preflight.yml
 
-- name: Check that the majority is lost
+- name: Find out whether the database has lost its majority
+  hosts: "{{ 'jobs_database:&reachable' if 'jobs_database' in groups else '!all' }}"
+  gather_facts: false
+  become: true
+  any_errors_fatal: true
+  tasks:
+    - name: Count the copies
+      ansible.builtin.import_role: {name: database, tasks_from: assess_loss}
+
+    - name: Note that the database needs the recovery
+      ansible.builtin.group_by:
+        key: recover_database
+      changed_when: false
+      when: __database_is_lost
+
+- name: Check that a majority is lost
   hosts: cluster:&reachable
   gather_facts: false
   any_errors_fatal: true
   tags: [always]
   vars:
+    recover_needs_etcd: "{{ 'recover_database' in groups }}"
+    recover_needs_votes: >-
+      {{ 2 * recover_votes | length <= recover_voters | length
+         and ansible_play_hosts | difference(groups['retired'] | default([]))
+             | map('extract', hostvars, ['__javacluster_view', 'leader']) | reject('none') | length == 0 }}
     recover_absent: >-
-      {{ (javacluster_peer_hosts + groups['gateways'] | default([]))
-         | difference(ansible_play_hosts) | sort }}
+      {{ (groups['gateways'] | default([])
+          + (javacluster_peer_hosts if recover_needs_votes or not recover_needs_etcd else [])
+          + (javacluster_database_hosts if recover_needs_etcd else []))
+         | difference(groups['reachable']) | sort }}
     recover_found: "{{ ansible_play_hosts | map('extract', hostvars, 'javacluster_found') }}"
     recover_stamped: >-
       {{ recover_found | map(attribute='record') | select | map(attribute='voter_list') | select }}
@@ -40,13 +62,13 @@
     - name: Stop if a peer leads
       ansible.builtin.fail:
         msg: node {{ __javacluster_view.leader }} leads, so the majority is not lost. Nothing was changed
-      when: __javacluster_view.leader is not none and 'retired' not in group_names
+      when: __javacluster_view.leader is not none and 'retired' not in group_names and not recover_needs_etcd
 
-    - name: Stop if a peer or a gateway is absent # noqa run-once[task]
+    - name: Stop if a necessary host is absent # noqa run-once[task]
       ansible.builtin.fail:
         msg: >-
           the recovery needs {{ recover_absent | join(', ') }}. Nothing was changed. Run it without --limit,
-          and add peers that are gone to the group `retired`. A gateway that returns with them would serve a
+          and add hosts that are gone to the group `retired`. A gateway that returns with them would serve a
           second cluster: make sure that it can't start again, and delete it from the inventory
       run_once: true
       when: recover_absent | length > 0
@@ -58,10 +80,40 @@
           not lost. Nothing was changed. site.yml starts stopped nodes; otherwise see
           docs/operate/alerts.md#javaclusternoleader
       run_once: true
-      when: 2 * recover_votes | length > recover_voters | length
+      when: 2 * recover_votes | length > recover_voters | length and not recover_needs_etcd
+
+    - name: Note that the peers need the recovery
+      ansible.builtin.group_by:
+        key: recover_peers
+      changed_when: false
+      when: recover_needs_votes
+
+- name: Continue with the remaining copy of the database
+  hosts: "{{ 'recover_database' if 'recover_database' in groups else '!all' }}"
+  gather_facts: false
+  become: true
+  any_errors_fatal: true
+  tasks:
+    - name: Check that the lost hosts have replacements
+      ansible.builtin.assert:
+        that: javacluster_database_hosts | length >= 3
+        fail_msg: the group jobs_database needs three hosts that are not retired. Nothing was changed
+        quiet: true
+
+    - name: Check that no remaining copy is retired
+      ansible.builtin.assert:
+        that: not ('retired' in group_names and __database_state.has_data | default(false))
+        fail_msg: this host has a copy of the database, so take it out of `retired`. Nothing was changed
+        quiet: true
+
+    - name: Ask for the confirmation
+      ansible.builtin.import_role: {name: database, tasks_from: confirm_loss}
+
+    - name: Discard etcd
+      ansible.builtin.import_role: {name: database, tasks_from: discard_etcd}
 
 - name: Fence the lost peers
-  hosts: cluster:&reachable
+  hosts: "{{ 'recover_peers' if 'recover_peers' in groups else '!all' }}"
   gather_facts: false
   become: true
   any_errors_fatal: true
@@ -82,7 +134,7 @@
         loop_var: step
       when: "'retired' not in group_names"
 
-- name: Start the cluster with the remaining peers
+- name: Start the cluster with the remaining hosts
   ansible.builtin.import_playbook: site.yml
   vars:
-    nodes_is_recovery: true
+    nodes_is_recovery: "{{ 'recover_peers' in groups }}"

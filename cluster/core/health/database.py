@@ -88,6 +88,11 @@ def assess_hosts(reports: Mapping[str, HostReport | str]) -> DatabaseHealth:
         else:
             hosts.append(DatabaseHostHealth(name, faults=(DatabaseFault("unreachable", report),)))
     faults = _find_common_faults(received, primary)
+    if primary is None and sum(report.etcd_ok for report in received) < compute_quorum(len(hosts)):
+        faults.append(
+            "no majority of its hosts works: start them, or if they are lost, run "
+            "playbooks/recover_majority.yml"
+        )
     standbys = [host for host in hosts if host.role in {"standby", "synchronous_standby"}]
     return DatabaseHealth(
         standbys=len(standbys),

@@ -40,6 +40,8 @@ DAMAGE_CAUSES = frozenset({Cause.JDK, Cause.DISK})
 NAMED_MAX = 5
 """Maximum number of faults, and of nodes with one fault, that a description lists. It counts the rest."""
 
+_START_OR_RECOVER = "start the others, or if they are lost, run playbooks/recover_majority.yml"
+
 _CAUSES_BY_NAME = {cause.value: cause for cause in Cause}
 
 
@@ -351,12 +353,12 @@ def _explain_election(peers: Sequence[NodeHealth]) -> str:
         return "the peers are electing one; try again later"
     summary = f"no quorum: {len(reachable)} of {len(peers)} peers can be reached"
     if len(reachable) < quorum:
-        return f"{summary}; start the others"
+        return f"{summary}; {_START_OR_RECOVER}"
     reasons = describe_faults(reachable, NO_VOTE_CAUSES)
     if any(peer.causes & SLOW_CAUSES for peer in reachable):
         return f"no majority of the peers is fast enough ({reasons})"
     if len(reachable) < len(peers):
-        remedy = "start the others"
+        remedy = _START_OR_RECOVER
     elif any(Cause.DISK in peer.causes for peer in peers):
         remedy = "free disk space, or replace the disk"
     else:

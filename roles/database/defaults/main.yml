@@ -10,3 +10,5 @@ database_restart: false
 database_allow_outage: "{{ javacluster_allow_outage | default(false) }}"
 # How many seconds a host may take to replicate. A new one gets as long as its copy of the database grows.
 database_ready_s: 300
+# Let recover_majority.yml continue with a copy that may lack the last commits, without asking.
+database_accept_loss: false

@@ -290,7 +290,11 @@ def join(database: Database, *, may_create: bool) -> None:
         if not has_etcd_data():
             start_etcd(database, list(database.hosts), "new")
         return
-    retry(lambda: remove_former_members(database), CHANGE_S)
+    try:
+        retry(lambda: remove_former_members(database), CHANGE_S)
+    except NotReady as error:
+        remedy = "If the majority of the database's hosts is lost, run playbooks/recover_majority.yml."
+        raise NotReady(f"{error}\n{remedy}") from error
     if not has_etcd_data():
         start_etcd(database, retry(lambda: add_member(database), CHANGE_S), "existing")
         retry(lambda: database.check_etcd(database.name), CHANGE_S)

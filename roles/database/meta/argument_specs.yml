@@ -26,3 +26,7 @@ argument_specs:
         type: int
         description: How many seconds a host may take to replicate, after its copy has stopped growing.
         default: 300
+      database_accept_loss:
+        type: bool
+        description: Let recover_majority.yml continue with a copy that may lack the last commits.
+        default: false

@@ -11,9 +11,7 @@
   ansible.builtin.command:
     argv: "{{ [__database_command, 'join'] + (['--may-create'] if __database_may_create else []) }}"
   vars:
-    __database_may_create: >-
-      {{ __database_has_all_hosts
-         and not __database_states | selectattr('has_etcd_data') | selectattr('has_data') | list }}
+    __database_may_create: "{{ __database_has_all_hosts and not __database_intact_states }}"
   register: __database_joined
   changed_when: __database_joined.stdout | length > 0
   throttle: 1

@@ -63,3 +63,4 @@ __database_found_secrets: >-
 __database_states: >-
   {{ ansible_play_hosts | map('extract', hostvars) | selectattr('__database_state', 'defined')
      | map(attribute='__database_state') }}
+__database_intact_states: "{{ __database_states | selectattr('has_etcd_data') | selectattr('has_data') }}"

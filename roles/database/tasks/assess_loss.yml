@@ -1,0 +1,32 @@
+---
+# Sets `__database_is_lost`: too few hosts have their data for a majority of etcd. Changes nothing.
+- name: Loss | Inspect the host
+  ansible.builtin.command:
+    argv: ["{{ __database_command }}", inspect]
+    removes: "{{ __database_directory }}/hosts.json"
+  register: __database_inspected
+  changed_when: false
+  check_mode: false
+
+- name: Loss | Note its state
+  ansible.builtin.set_fact:
+    __database_state: "{{ __database_inspected.stdout | from_json }}"
+  when: __database_inspected.start is not none # the command has run
+
+# A database to which the inventory adds many hosts at once has few copies too.
+- name: Loss | Ask whether the database commits
+  ansible.builtin.command:
+    argv: ["{{ __database_command }}", wait]
+  register: __database_commits
+  changed_when: false
+  failed_when: false
+  check_mode: false
+  when: __database_state.has_data | default(false)
+
+- name: Loss | Decide whether the majority is lost
+  ansible.builtin.set_fact:
+    __database_is_lost: >-
+      {{ __database_states | selectattr('has_data') | length > 0
+         and 2 * __database_intact_states | length <= database_hosts | length
+         and 0 not in ansible_play_hosts | map('extract', hostvars, '__database_commits')
+                      | map(attribute='rc', default=1) }}
