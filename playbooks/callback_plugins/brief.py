@@ -151,7 +151,8 @@ class CallbackModule(DefaultCallback):
 
     @unless_verbose
     def v2_runner_on_start(self, host: Any, task: Any) -> None:
-        self._running.add(host.get_name())
+        if task.action != "ansible.builtin.pause":  # a report would interrupt its prompt
+            self._running.add(host.get_name())
 
     @unless_verbose
     def v2_runner_on_ok(self, result: Any) -> None:
@@ -180,7 +181,8 @@ class CallbackModule(DefaultCallback):
     def v2_runner_on_unreachable(self, result: Any) -> None:
         self._end_host(result)
         if result.task.ignore_unreachable:
-            self._collect(result, f"no response: {self._task_name}", COLOR_WARN)
+            cause = str(result.result.get("msg") or self._task_name).strip()
+            self._collect(result, f"no response: {cause}", COLOR_WARN)
         else:
             self._show_title()
             super().v2_runner_on_unreachable(result)

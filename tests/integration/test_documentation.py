@@ -28,9 +28,9 @@ MARK = "=== end of block {} ==="
 
 PRELUDE = r"""
 set -euo pipefail
-export PATH={bin}:$PATH JAVACLUSTER_DIRECTORY={cluster}
+export PATH="{bin}":$PATH JAVACLUSTER_DIRECTORY={cluster}
 cd {work}
-ln -s {root}/examples examples
+ln -s "{root}/examples" examples
 # On ports of this test's own; everything else is as it is written.
 javacluster() {{
   if [ "$1" = up ]; then shift; set -- up --base-port {base} --http-port {port} {quick} "$@"; fi

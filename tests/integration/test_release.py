@@ -19,7 +19,7 @@ def test_an_installed_release_runs_a_program(tmp_path: Path) -> None:
     """The wheel is built from the git URL, as `pip install` does it."""
     environment = os.environ | list_download_variables()
     pip = [sys.executable, "-m", "pip", "wheel", "--quiet", "--no-deps", "--wheel-dir", str(tmp_path)]
-    subprocess.run([*pip, f"git+file://{ROOT}"], check=True, env=environment, timeout=LIMIT_S)
+    subprocess.run([*pip, f"git+{ROOT.as_uri()}"], check=True, env=environment, timeout=LIMIT_S)
     (wheel,) = tmp_path.glob("javacluster-*.whl")
     base = free_base_port()
     options = ["--peers", "1", "--base-port", str(base), "--http-port", str(base + 1)]

@@ -2,6 +2,7 @@
 
 import os
 import re
+import shlex
 import sys
 from pathlib import Path
 from xml.etree import ElementTree
@@ -54,7 +55,8 @@ def test_up_ends_with_the_playground_and_the_run_command(shared, run):
 def test_up_names_the_command_and_the_directory_if_the_shell_would_not_find_them(shared, run):
     path = ":".join(each for each in os.get_exec_path() if not Path(each, "javacluster").exists())
     _status, screen = run("up", "--directory", str(shared.directory), PATH=path, JAVACLUSTER_DIRECTORY="")
-    assert f"  export JAVACLUSTER_DIRECTORY={shared.directory}\n  {BIN}/javacluster run Main.java" in screen
+    command = shlex.quote(str(BIN / "javacluster"))
+    assert f"  export JAVACLUSTER_DIRECTORY={shared.directory}\n  {command} run Main.java" in screen
 
 
 def test_version_option_prints_what_the_command_prints(run):

@@ -10,13 +10,10 @@
   ansible.builtin.import_tasks: list_packages.yml
 
 - name: Install the basic packages
-  ansible.builtin.apt:
-    name: "{{ __base_wanted }}"
-    install_recommends: false
-    update_cache: true
-    cache_valid_time: 3600
-  register: __base_installed
-  when: __base_wanted is not subset(__base_packages_there)
+  ansible.builtin.import_tasks: install_packages.yml
+  vars:
+    __base_subject: the basic ones
+    __base_requested: "{{ __base_wanted }}"
 
 - name: Ask again
   ansible.builtin.include_tasks: list_packages.yml

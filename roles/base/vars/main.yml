@@ -8,3 +8,5 @@ __base_has_clock: >-
      or ansible_facts['virtualization_type'] in ['lxc', 'docker', 'podman', 'container'] }}
 # What the role has on the host in the end.
 __base_wanted: "{{ (base_packages + [base_time_package] + base_packages_ahead) | select | unique }}"
+# After a first boot, cloud-init or unattended-upgrades may hold apt's locks for minutes.
+__base_lock_s: 900

@@ -39,9 +39,7 @@
         mode: "0644"
 
 - name: Install | Install PostgreSQL, Patroni and etcd
-  ansible.builtin.apt:
-    name: "{{ __database_packages }}"
-    install_recommends: false
-    update_cache: true
-    cache_valid_time: 3600
-  when: __database_packages is not subset(__base_packages_there)
+  ansible.builtin.import_role: {name: base, tasks_from: install_packages}
+  vars:
+    __base_subject: PostgreSQL, Patroni and etcd
+    __base_requested: "{{ __database_packages }}"

@@ -1,12 +1,13 @@
 ---
+- name: Ask which packages there are
+  ansible.builtin.import_role: {name: base, tasks_from: list_packages}
+  when: __base_packages_there is not defined # with `--tags firewall`
+
 - name: Install nftables
-  ansible.builtin.apt:
-    name: nftables
-    install_recommends: false
-    update_cache: true
-    cache_valid_time: 3600
-  register: __firewall_package
-  when: "'nftables' not in __base_packages_there | default([])"
+  ansible.builtin.import_role: {name: base, tasks_from: install_packages}
+  vars:
+    __base_subject: nftables
+    __base_requested: [nftables]
 
 - name: Make the directory of the firewall's rules
   ansible.builtin.file:
@@ -30,10 +31,10 @@
   ansible.builtin.lineinfile:
     path: /etc/nftables.conf
     line: include "/etc/nftables.d/javacluster.nft"
-  when: not ansible_check_mode or __firewall_package is not changed
+  when: not ansible_check_mode or __base_installed is not changed
 
 - name: Load the rules at boot
   ansible.builtin.systemd_service:
     name: nftables
     enabled: true
-  when: not ansible_check_mode or __firewall_package is not changed
+  when: not ansible_check_mode or __base_installed is not changed

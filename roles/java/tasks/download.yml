@@ -1,8 +1,9 @@
 ---
 - name: Install what a download needs
-  ansible.builtin.apt:
-    name: ca-certificates
-    install_recommends: false
+  ansible.builtin.import_role: {name: base, tasks_from: install_packages}
+  vars:
+    __base_subject: the certificates for HTTPS
+    __base_requested: [ca-certificates]
   when: java_download_url | length == 0 or java_download_url is match('https:')
 
 - name: Download, verify and unpack the JDK

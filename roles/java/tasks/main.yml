@@ -3,12 +3,10 @@
   ansible.builtin.import_tasks: survey.yml
 
 - name: Install the JDK, the libraries and the sandbox
-  ansible.builtin.apt:
-    name: "{{ __java_wanted }}"
-    install_recommends: false
-    update_cache: true
-    cache_valid_time: 3600
-  when: __java_wanted is not subset(__base_packages_there)
+  ansible.builtin.import_role: {name: base, tasks_from: install_packages}
+  vars:
+    __base_subject: the JDK, the libraries and the sandbox
+    __base_requested: "{{ __java_wanted }}"
 
 - name: Install a JDK from an archive
   ansible.builtin.include_tasks:

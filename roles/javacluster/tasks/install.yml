@@ -1,11 +1,9 @@
 ---
 - name: Install | Install Python
-  ansible.builtin.apt:
-    name: "{{ __javacluster_packages }}"
-    install_recommends: false
-    update_cache: true
-    cache_valid_time: 3600
-  when: __javacluster_packages is not subset(__base_packages_there | default([]))
+  ansible.builtin.import_role: {name: base, tasks_from: install_packages}
+  vars:
+    __base_subject: Python
+    __base_requested: "{{ __javacluster_packages }}"
 
 - name: Install | Build the wheels
   ansible.builtin.import_tasks: build_release.yml

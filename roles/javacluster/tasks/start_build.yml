@@ -1,21 +1,19 @@
 ---
 # Lets the controller build while new hosts install their packages. build_release.yml waits for the build,
-# and repeats one that has failed.
+# and repeats one that has failed. Ansible's `async` would split the interpreter's path at its spaces.
 - name: Start to build the release in the background
   ansible.builtin.command:
-    argv: "{{ __javacluster_build + item }}"
+    argv: >-
+      {{ ['sh', '-c', '"$@" </dev/null >/dev/null 2>&1 &', 'sh'] + __javacluster_build + item }}
   loop: "{{ __javacluster_platforms if __javacluster_builds_ahead else [] }}"
   loop_control:
     label: "Python {{ item | join(' on ') }}"
-  async: 3600
-  poll: 0
   delegate_to: localhost
   run_once: true
   become: false
   changed_when: false
   vars:
     ansible_connection: local
-    ansible_async_dir: "{{ javacluster_wheel_directory }}/.async"
     # The role base names a distribution that is not supported.
     __javacluster_builds_ahead: >-
       {%- set hosts = ansible_play_hosts | map('extract', hostvars) | list -%}

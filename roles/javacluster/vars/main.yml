@@ -17,7 +17,7 @@ __javacluster_platforms: >-
      | zip(facts | map(attribute='machine')) | map('list') | unique }}
 __javacluster_build:
   - "{{ role_path }}/files/build-wheels"
-  - "{{ ansible_playbook_python }} -m pip"
+  - "{{ ansible_playbook_python }}"
   - "{{ javacluster_source }}"
   - "{{ javacluster_wheel_directory }}"
 __javacluster_current: "{{ javacluster_prefix }}/current"

@@ -1,15 +1,16 @@
 ---
+- name: Ask which packages there are
+  ansible.builtin.import_role: {name: base, tasks_from: list_packages}
+
 - name: Install Prometheus
-  ansible.builtin.apt:
-    name: prometheus
-    install_recommends: false
-    update_cache: true
-    cache_valid_time: 3600
-  register: __monitoring_package
+  ansible.builtin.import_role: {name: base, tasks_from: install_packages}
+  vars:
+    __base_subject: Prometheus
+    __base_requested: [prometheus]
 
 # Its user and its promtool come with the package: on a bare host, check mode ends here.
 - name: Configure Prometheus
-  when: not ansible_check_mode or __monitoring_package is not changed
+  when: not ansible_check_mode or __base_installed is not changed
   block:
     - name: Copy the alert rules
       ansible.builtin.copy:

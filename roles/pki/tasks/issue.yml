@@ -1,17 +1,14 @@
 ---
 - name: Issue | Install what makes keys
-  ansible.builtin.apt:
-    name: python3-cryptography
-    install_recommends: false
-    update_cache: true
-    cache_valid_time: 3600
-  register: __pki_packages
-  when: "'python3-cryptography' not in __base_packages_there | default([])"
+  ansible.builtin.import_role: {name: base, tasks_from: install_packages}
+  vars:
+    __base_subject: the library that makes keys
+    __base_requested: [python3-cryptography]
 
 - name: Issue the node's certificate
   # Under --check, a new host has no key to ask with.
   when: >-
-    not ansible_check_mode or (__pki_packages is not changed and javacluster_found.certificate | length > 0)
+    not ansible_check_mode or (__base_installed is not changed and javacluster_found.certificate | length > 0)
   block:
     - name: Issue | Make the node's key
       community.crypto.openssl_privatekey:

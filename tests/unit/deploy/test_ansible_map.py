@@ -75,3 +75,13 @@ def test_readme_lists_each_playbook_once_and_the_internal_ones_say_so():
     assert sorted(re.findall(r"`(\w+\.yml)`", table)) == [file.name for file in PLAYBOOKS]
     internal = re.findall(r"`(\w+\.yml)`", table.partition("| internal")[2])
     assert [file.name for file in PLAYBOOKS if "\n# Internal:" in file.read_text()] == internal
+
+
+def test_requirements_name_exactly_the_collections_of_the_modules():
+    used = {key.rpartition(".")[0] for _, key, _ in STATEMENTS if re.fullmatch(r"\w+\.\w+\.\w+", key)}
+    required = yaml.safe_load((ROOT / "requirements.yml").read_text())["collections"]
+    assert used == {collection["name"] for collection in required}
+
+
+def test_only_one_task_calls_apt():
+    assert [file.name for file, key, _ in STATEMENTS if key == "apt"] == ["install_packages.yml"]

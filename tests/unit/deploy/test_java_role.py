@@ -57,7 +57,7 @@ def test_hosts_and_clusters_keep_their_jdk_and_new_ones_get_the_newest(tmp_path)
     for name, (release, installed, java, variables, _) in CASES.items():
         package = f"openjdk-{installed}-jdk-headless" if installed else "dpkg"
         write_script(tmp_path / name / "dpkg-query", f"echo installed {package}")
-        write_script(tmp_path / name / "python", f'PATH={tmp_path / name}:$PATH exec {sys.executable} "$@"')
+        write_script(tmp_path / name / "python", f'PATH={tmp_path / name}:$PATH exec "{sys.executable}" "$@"')
         hosts[name] = {
             "ansible_python_interpreter": str(tmp_path / name / "python"),
             "release": release,

@@ -17,7 +17,7 @@ case "$*" in
   '-m pip wheel'*) echo build >>{work}/builds; timeout 120 sh -c 'until [ -e {work}/go ]; do sleep 1; done' ;;
   '-m pip install'*) while [ "$1" != --target ]; do shift; done; mkdir -p "$2/bin" ;;
   '-m compileall'*) ;;
-  *) exec {python} "$@" ;;
+  *) exec "{python}" "$@" ;;
 esac
 """
 FACTS = """
@@ -59,18 +59,18 @@ HOSTS = {
 
 @pytest.fixture
 def variables(tmp_path):
-    source = tmp_path / "source"
+    source = tmp_path / "My Projects"
     (source / "cluster").mkdir(parents=True)
     (source / "cluster/version.py").write_text('__version__ = "9.9"\n')
     for name in ("pyproject.toml", "setup.py", "constraints.txt", "README.md", "LICENSE"):
         (source / name).touch()
-    python = tmp_path / "python"
+    python = tmp_path / "python for café"
     python.write_text(PYTHON.format(work=tmp_path, python=sys.executable))
     python.chmod(0o755)
     script = ROOT / "roles/javacluster/files/build-wheels"
     values = {
         "work": tmp_path,
-        "__javacluster_build": [script, f"{python} -m pip", source, tmp_path / "wheels"],
+        "__javacluster_build": [script, python, source, tmp_path / "wheels"],
         "javacluster_wheel_directory": tmp_path / "wheels",
     }
     return f"--extra-vars={json.dumps(values, default=str)}"

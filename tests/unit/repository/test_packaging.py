@@ -84,7 +84,9 @@ def host_installation(tmp_path_factory):
         "LICENSE",
     ):
         (work / name).write_bytes((ROOT / name).read_bytes())
-    (work / "pip").write_text("""
+    python = work / "My Python"
+    python.write_text("""#!/bin/sh
+        [ "$2" = pip ] || exit 0
         for argument; do
           case ${previous-} in
             --target) mkdir -p "$argument/bin" ;;
@@ -94,8 +96,9 @@ def host_installation(tmp_path_factory):
         done
         echo "$*" >arguments
     """)
+    python.chmod(0o755)
     script = ROOT / "roles/javacluster/files/build-wheels"
-    subprocess.run([script, "sh pip", work, work / "out", "3.11", "x86_64"], check=True)
+    subprocess.run([script, python, work, work / "out", "3.11", "x86_64"], check=True)
     return work / "used.txt", (work / "arguments").read_text().partition(".whl")[2].split()
 
 

@@ -1,0 +1,21 @@
+---
+# Installs `__base_requested`, which the output calls `__base_subject`. All roles install their packages here.
+- name: Install the missing packages
+  when: __base_requested is not subset(__base_packages_there | default([]))
+  block:
+    - name: Packages | Wait for apt, and update its lists
+      base_prepare_apt:
+        packages: "{{ __base_requested }}"
+        lock_timeout: "{{ __base_lock_s }}"
+      when: not ansible_check_mode and __base_has_lists is not defined
+
+    - name: Packages | Note that this run has updated the lists
+      ansible.builtin.set_fact:
+        __base_has_lists: true
+
+    - name: Packages | Install {{ __base_subject }}
+      ansible.builtin.apt:
+        name: "{{ __base_requested }}"
+        install_recommends: false
+        lock_timeout: "{{ __base_lock_s }}"
+      register: __base_installed
