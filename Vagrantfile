@@ -17,6 +17,7 @@ end
 require "fileutils"
 require "yaml"
 require_relative "boxes/boxes"
+require_relative "boxes/plugin"
 
 INVENTORY = File.join(__dir__, "inventory", "vagrant")
 CURRENT = File.join(INVENTORY, "current.yml")
@@ -41,9 +42,10 @@ MEMORY_MIB = { "gateway" => 1024, "peer" => HA ? 2560 : 2048, "worker" => 2048 }
 ARM_FIRMWARE = %w[/usr/share/AAVMF/AAVMF_CODE.fd /usr/share/edk2/aarch64/QEMU_EFI-pflash.raw].find { |path| File.exist?(path) }
 ANSIBLE_PLAYBOOK = Boxes.find_tool("ansible-playbook")
 STATE = ENV["VAGRANT_DOTFILE_PATH"] || File.join(__dir__, ".vagrant")
+EXISTING = Dir.glob("machines/*/*/id", base: STATE).map { |path| path.split("/")[1] }
 # A cluster keeps its release, and so its JDK. Earlier Vagrantfiles recorded none, and used Debian 12, which is also
 # what the user's own mirror, image or box is taken to have.
-HAS_MACHINES = Dir[File.join(STATE, "machines", "*", "*", "id")].any?
+HAS_MACHINES = EXISTING.any?
 HAS_OWN_SOURCE = !(Boxes::MIRROR + Boxes::OWN_IMAGE + Boxes::OWN_BOX).empty?
 KEPT_DEBIAN = REMEMBERED["vagrant_debian"] || (12 if HAS_MACHINES)
 DEBIAN = (ENV["DEBIAN"] || KEPT_DEBIAN || (HAS_OWN_SOURCE ? 12 : 13)).to_i
@@ -99,6 +101,7 @@ end
 def prepare_new_machine(machine)
   provider = machine.provider_name
   check_controller(provider)
+  remove_half_imported_container(machine)
   return unless Boxes::OWN_BOX.empty?
 
   others = WANTED.keys.reject { |name| created?(name, provider) }
@@ -117,6 +120,20 @@ def remove_appended_lxc_settings(machine)
   File.write(config, File.read(config).gsub(/^# VAGRANT-BEGIN$.*^# VAGRANT-END\n/m, ""))
 end
 
+# After Ctrl-C during an import, vagrant-lxc neither knows the container nor replaces it. Another checkout's container
+# may have the same name, so only one that has never booted is removed: systemd writes the id at the first boot.
+def remove_half_imported_container(machine)
+  return unless machine.provider_name == :lxc
+
+  name = "#{LXC_PREFIX}-#{machine.name}"
+  directory = File.join("/var/lib/lxc", name)
+  config = File.join(directory, "config")
+  return unless File.writable?(config)
+  return if File.size?(File.join(directory, "rootfs/etc/machine-id")) || File.read(config).include?("# VAGRANT-BEGIN")
+
+  system("lxc-destroy", "--quiet", "--name", name)
+end
+
 # vagrant-libvirt's defaults are those of a PC.
 def configure_arm(libvirt, name)
   libvirt.machine_arch = "aarch64"
@@ -133,6 +150,9 @@ end
 
 def define(config, name, number, memory_mib)
   wanted = WANTED.key?(name)
+  # Commands for all machines would ask the provider about each of the others.
+  return unless wanted || EXISTING.include?(name) || ARGV.include?(name)
+
   config.vm.define name, autostart: wanted do |node|
     # Not in a provider's override, which would hide the box that an existing machine was created from.
     Boxes.configure(node.vm, nil, debian(name))
@@ -167,18 +187,20 @@ def define(config, name, number, memory_mib)
       lxc.customize "net.0.ipv4.gateway", "#{network}.1"
       lxc.customize "net.0.hwaddr", format("00:16:3e:00:03:%02x", number)
     end
-    next unless name == WANTED.keys.last
-
-    # Once, over all hosts, after the last of them is up.
-    node.vm.provision :ansible do |ansible|
+    # boxes/installation.rb runs it, once for all machines.
+    node.vm.provision Installation::PROVISIONER, type: :ansible, run: "never" do |ansible|
       ansible.playbook_command = ANSIBLE_PLAYBOOK if ANSIBLE_PLAYBOOK
       ansible.playbook = "site.yml"
       ansible.inventory_path = INVENTORY
       ansible.limit = "all"
       ansible.compatibility_mode = "2.0"
+      # Vagrant's arguments replace `ssh_args` of ansible.cfg.
+      ansible.raw_ssh_args = ["-o ServerAliveInterval=5", "-o ServerAliveCountMax=4"]
     end
   end
 end
+
+Installation.current ||= Installation.new(File.join(STATE, "pending"), WANTED.keys)
 
 Vagrant.configure("2") do |config|
   config.ssh.insert_key = false
@@ -202,7 +224,7 @@ Vagrant.configure("2") do |config|
     trigger.ruby { |_, machine| remove_appended_lxc_settings(machine) }
   end
   config.trigger.after :destroy do |trigger|
-    trigger.ruby { |_, _| FileUtils.rm_f(CURRENT) if Dir[File.join(STATE, "machines", "*", "*", "id")].empty? }
+    trigger.ruby { |_, _| FileUtils.rm_f(CURRENT) if Dir.glob("machines/*/*/id", base: STATE).empty? }
   end
   LISTED["hosts"].each { |name, machine| define(config, name, machine["number"], MEMORY_MIB.fetch(machine["kind"])) }
 end

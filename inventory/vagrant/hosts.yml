@@ -24,7 +24,7 @@ machines:
     peer-7: {number: 17, kind: peer}
     worker-1: {number: 21, kind: worker, debian: 13}
     worker-2: {number: 22, kind: worker}
-    # Only with HA=1. It is the last, because Ansible runs when the last machine is created.
+    # Only with HA=1.
     gateway-2: {number: 18, kind: gateway}
 
 cluster:

@@ -1,6 +1,8 @@
 """The decisions of the Vagrantfile, loaded by Ruby with a stand-in for Vagrant that prints every setting."""
 
+import json
 import os
+import re
 import shutil
 import subprocess
 from pathlib import Path
@@ -23,6 +25,7 @@ end
 module Vagrant
   VERSION = "2.4.9"
   def self.configure(_) = yield(Settings.new)
+  def self.plugin(_) = Class.new { def self.name(*) = nil; def self.action_hook(*) = nil }
   module Util
     module Platform; def self.darwin? = false; end
     module Which; def self.which(_) = nil; end
@@ -118,6 +121,15 @@ def test_libvirt_uses_the_system_connection_unless_the_user_names_one(tmp_path):
     named = load(tmp_path / "named", LIBVIRT_DEFAULT_URI="test:///default")
     assert "memory=" in named
     assert "qemu_use_session" not in named
+
+
+def test_ssh_has_the_keepalives_of_ansible_cfg(tmp_path):
+    keepalives = re.findall(r"-o ServerAlive\S+", (ROOT / "ansible.cfg").read_text())
+    assert f"raw_ssh_args={json.dumps(keepalives)}" in load(tmp_path)
+
+
+def test_machines_that_nobody_wants_are_not_defined(tmp_path):
+    assert re.findall("container_name=javacluster-(.*)", load(tmp_path, PEERS="1")) == ["gateway", "peer-1"]
 
 
 def test_windows_is_told_that_ansible_does_not_run_there(tmp_path):
