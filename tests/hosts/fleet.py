@@ -8,7 +8,6 @@ import json
 import os
 import shutil
 import subprocess
-import sys
 import tempfile
 import threading
 import time
@@ -74,7 +73,7 @@ def ansible(
     """Run one of Ansible's commands, which must succeed, or with `fails` must fail; return its output."""
     done = subprocess.run(
         [
-            str(Path(sys.executable).with_name(tool)),
+            str(ROOT / ".venv/bin" / tool),
             *(word for path in inventories for word in ("-i", path)),
             *arguments,
         ],

@@ -38,7 +38,7 @@ INSTALL = "DEBIAN_FRONTEND=noninteractive apt-get -q install -y --no-install-rec
 
 def select_source(commit: str) -> tuple[str, str]:
     """Return the options with which today's playbooks install an earlier release."""
-    return "-e", f"javacluster_source={source_of(commit)}"
+    return "-e", json.dumps({"javacluster_source": str(source_of(commit))})
 
 
 def javas(fleet: Fleet) -> dict[str, int]:
@@ -88,7 +88,7 @@ class MaintainedFleet(Fleet):
 
     def interrupt(self, name: str, task: str, occurrence: int) -> None:
         """Start a playbook, and press Ctrl-C a second after the task has begun for this time."""
-        command = [BIN / "ansible-playbook", "-i", self.inventory_path, f"playbooks/{name}.yml"]
+        command = [ROOT / ".venv/bin/ansible-playbook", "-i", self.inventory_path, f"playbooks/{name}.yml"]
         lines: list[str] = []
         with subprocess.Popen(
             [*command, "-e", json.dumps(self.variables)],
