@@ -13,6 +13,7 @@ import pytest
 from cluster.client import Client
 from tests.integration.course.submissions import STUDENTS, WORTH, write_course
 from tests.integration.live import Live, live_cluster
+from tests.support.grading_files import made
 
 GRADED_BEFORE = 4
 """Submissions that are graded when the first node is killed."""
@@ -101,3 +102,18 @@ def test_fifty_large_tests_are_judged(shared: Live, tmp_path: Path) -> None:
 def write(path: Path, text: str) -> None:
     path.parent.mkdir(exist_ok=True)
     path.write_text(text, newline="")
+
+
+@pytest.mark.lengthy
+def test_only_a_students_own_javafx_class_gets_a_remark(shared, tmp_path):
+    view = "import javafx.stage.Stage; class View { Stage stage; }"
+    test = "class BankTest { @org.junit.jupiter.api.Test void opens() { new Bank(); } }"
+    export = made(tmp_path / "export", **{"ida/Bank.java": "class Bank { }", "ida/View.java": view})
+    client = Client(f"http://127.0.0.1:{shared.http_port}")
+    limits = "limits: {wall_s: 60, compile_s: 60}\n"
+    provided = {"View.java": view, "assignment.yml": limits + "provided_files: [View.java]"}
+    for files, has_remark in (({"assignment.yml": limits}, True), (provided, False)):
+        task = made(tmp_path / "task", **files, **{"BankTest.java": test})
+        (grade,) = client.grade(task, [export / "ida"])
+        assert grade.points == 1
+        assert ("Swing" in "".join(grade.notes)) == has_remark

@@ -28,7 +28,7 @@ from cluster.assessment.model.paths import composed, normalize_path
 from cluster.assessment.model.submission import Contents
 from cluster.formatting import abbreviate
 from cluster.limits import MIB
-from cluster.projects.layout import BUILD_FOLDERS
+from cluster.projects.layout import BUILD_FILES, BUILD_FOLDERS
 from cluster.source.declarations import Declarations, find_identifiers, read_declarations
 from cluster.source.java_text import DESCRIPTORS, expected_path, find_literals, find_words, is_source
 from cluster.source.usage import find_used
@@ -128,6 +128,16 @@ def read_test_folder(tree: Tree) -> Contents:
     """
     inside = [file for file in unpack(tree, []) if _TEST_FOLDER.search(file.name)]
     return contents_of([file.named(_TEST_FOLDER.sub("src/main/", file.name)) for file in inside])
+
+
+def read_test_copies(tree: Tree, name: str) -> list[str]:
+    """Return the texts of one source, such as `shop/CartTest.java`, in the `src/test` of all modules.
+
+    Raises:
+        Unreadable: they are too large.
+    """
+    files = [file for file in unpack(tree, []) if file.name.endswith(f"/{name}")]
+    return _read_texts([file for file in files if _TEST_FOLDER.search(file.name)], [])
 
 
 def _find_module(path: str, modules: Iterable[str]) -> str:
@@ -451,7 +461,8 @@ def _data(
         for name in names[:room]:
             left -= len(data)
             origin = origins.setdefault(name, file)
-            if found.setdefault(name, data) != data:
+            is_different = found.setdefault(name, data) != data
+            if is_different and name not in BUILD_FILES:  # each module has one, and no program reads it
                 notes.append(f"{file.name} was left out: {origin.name} has the same path in the program")
     if excess:
         verb = "was" if len(excess) == 1 else "were"

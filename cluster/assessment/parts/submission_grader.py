@@ -7,7 +7,7 @@ from typing import Any
 
 import attrs
 
-from cluster.assessment.files.contents import contents_of, read_test_folder
+from cluster.assessment.files.contents import contents_of, read_test_copies, read_test_folder
 from cluster.assessment.model.assignment import Environment, Role
 from cluster.assessment.model.submission import Contents, Submission
 from cluster.assessment.parts.faulty.suite import read_suite
@@ -99,4 +99,13 @@ class SubmissionGrader:
         with suppress(JobError):  # the grade does not depend on these files
             sources |= read_test_folder(submission.files).sources
         own = {name: text for name, text in sources.items() if name in self._test_versions}
-        return tuple(name for name, text in own.items() if fingerprint(text) not in self._test_versions[name])
+        differing = [name for name, text in own.items() if fingerprint(text) not in self._test_versions[name]]
+        return tuple(name for name in differing if not self._has_unchanged_copy(submission, name))
+
+    def _has_unchanged_copy(self, submission: Submission, name: str) -> bool:
+        """Whether a module has the teacher's version: the one that differs is another module's namesake."""
+        try:
+            copies = read_test_copies(submission.files, name)
+        except JobError:
+            return False
+        return any(fingerprint(text) in self._test_versions[name] for text in copies)

@@ -27,6 +27,7 @@ from cluster.assessment.scoring.responses import (
     SubmissionResults,
 )
 from cluster.assessment.scoring.rubric import Rubric
+from cluster.wire.hints import JAVAFX, Hint
 
 _REFUSED = "the tests are protected, and did not run"
 _STUBBED = "the tests are protected, and those that reach this code fail"
@@ -48,7 +49,7 @@ def grade_submission(
     if gap := withholding.find_version_gap(rubric, environment, grade, jobs):
         return withholding.withhold(grade, gap)
     public = jobs.list_public()
-    grade = attrs.evolve(grade, notes=(*grade.notes, *_list_hints(rubric, public)))
+    grade = attrs.evolve(grade, notes=(*grade.notes, *_list_hints(rubric, grade, public)))
     return withholding.review_imports(rubric, environment, grade, public)
 
 
@@ -128,11 +129,19 @@ def _list_quotable_jobs(jobs: SubmissionResults) -> Sequence[RunResult]:
     return [jobs.unit_tests, *jobs.cases]
 
 
-def _list_hints(rubric: Rubric, results: Sequence[RunResult]) -> Iterator[str]:
+def _is_about_unused_class(rubric: Rubric, grade: Grade, hint: Hint) -> bool:
+    """Whether JavaFX is missing in a class of the teacher's that no test reaches."""
+    if hint.code != JAVAFX or any(test.verdict == "compile_error" for test in grade.tests):
+        return False
+    return any(source.name == hint.file for source in rubric.assignment.sources)
+
+
+def _list_hints(rubric: Rubric, grade: Grade, results: Sequence[RunResult]) -> Iterator[str]:
     """Yield the notes on features that the program uses and the cluster lacks."""
     for result in results:
-        if hint := result.student_hint:
-            yield hint
+        hints = tuple(hint for hint in result.hints if not _is_about_unused_class(rubric, grade, hint))
+        if note := replace(result, hints=hints).student_hint:
+            yield note
             break
     if any(map(has_missed_screen, results)):
         yield describe_missing_screen(rubric.assignment.settings)

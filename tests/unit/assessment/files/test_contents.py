@@ -186,3 +186,8 @@ def test_exact_spelling_of_a_path_wins_with_a_note(tmp_path, exact, variant):
     found = contents_of(trees.tree_of(folder(tmp_path, {"Bank.java": BANK, exact: "30", variant: "0"})))
     assert found.data == {exact: b"30"}
     assert found.notes[0].endswith(f"was left out: {exact} has the same path in the program")
+
+
+def test_the_build_files_of_several_modules_get_no_note(tmp_path):
+    files = {"a/src/main/java/Bank.java": BANK, "b/src/main/java/Till.java": "class Till { }"}
+    assert read_zip(files | {"a/pom.xml": "a", "b/pom.xml": "b"}, tmp_path).notes == ()
