@@ -39,7 +39,7 @@ from cluster.client.exercises import Link, parse_link
 from cluster.errors import ConfigError, EnvironmentFault, Unavailable
 from cluster.formatting import shown
 from cluster.grading.assignment import read_assignment
-from cluster.grading.class_failure import check_class
+from cluster.grading.class_failure import check_class, warn_of_idle_program
 from cluster.grading.packages.expectations import needs_all_tests
 from cluster.grading.publication import protect
 from cluster.grading.reports.results_folder import STATE, retire_import_files, write_results
@@ -202,6 +202,7 @@ def grade(
         warnings += remarks.find_changed_tests()
         warnings += remarks.find_reworded_prompts()
         last = [class_failure] if class_failure else []
+        last += warn_of_idle_program(rubric)
         warnings += write_results(
             folder, model.title, grades, listed, select_dialect(decimal), [*last, *warnings]
         )
@@ -252,6 +253,7 @@ def _check(gateway: str, assignment: Assignment, folder: Path, *, again: bool) -
         output.print_warnings(
             ["There is no solution to verify the tests: put yours into the folder `solution`"]
         )
+    output.print_warnings(warn_of_idle_program(result.rubric))
     return EXIT_CHECK_FAILED if assignment.solution and result.points != result.points_max else 0
 
 

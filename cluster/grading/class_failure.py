@@ -1,4 +1,4 @@
-"""Decides what `grade` does if a whole class, or the solution, earns nothing."""
+"""Decides what `grade` does if a whole class, or the solution, earns nothing, or any program earns all."""
 
 from __future__ import annotations
 
@@ -6,10 +6,18 @@ from collections.abc import Sequence
 
 from cluster.assessment.files.contents import contents_of
 from cluster.assessment.scoring.grades import Grade
+from cluster.assessment.scoring.rubric import Rubric
 from cluster.assessment.scoring.zeros import Cause, diagnose, earns_nothing, summarize
 from cluster.errors import ConfigError
 
 _ADD_SOLUTION = "put your solution into the folder `solution`"
+
+
+def warn_of_idle_program(rubric: Rubric | None) -> list[str]:
+    """Return the last line of a summary if the tests can't tell any program from one that does nothing."""
+    if rubric is None or not rubric.idle_program_earns_all:
+        return []
+    return ["A program that does nothing gets all points of the tests: correct them before you use a grade"]
 
 
 def check_class(grades: Sequence[Grade]) -> str:

@@ -22,6 +22,7 @@ from cluster.errors import ConfigError, DetailedConfigError
 from cluster.formatting import abbreviate
 from cluster.grading.assignment import read_assignment
 from cluster.grading.attachments import attach_files
+from cluster.grading.class_failure import warn_of_idle_program
 from cluster.grading.solution_failures import explain_failures
 from cluster.grading.statement_files import read_statement
 from cluster.grading.student_files import add_empty_starters, select_student_files
@@ -89,7 +90,12 @@ def prepare_version(
     version = create_version(grade.rubric, grade.points_max, markdown, shown)
     version = add_empty_starters(version, assignment, folder)
     version, unshown = attach_files(version, grade.rubric, folder, statement)
-    return version, [*warnings, *unshown, *describe_exposure(version.rubric)]
+    return version, [
+        *warnings,
+        *unshown,
+        *describe_exposure(version.rubric),
+        *warn_of_idle_program(grade.rubric),
+    ]
 
 
 def _check_release(rubric: Rubric) -> Iterator[str]:

@@ -102,6 +102,7 @@ class Rubric:
         may_omit_visible_job: a submission that passes the visible tests need not run them alone.
         is_from_solution: a solution's run defined the items. A published version does not keep that solution.
         solution_failure: why the solution earns nothing; empty if it earns something, as in any exercise.
+        idle_program_earns_all: a program that does nothing gets all points of the tests.
     """
 
     assignment: Assignment
@@ -118,6 +119,7 @@ class Rubric:
     may_omit_visible_job: bool = attrs.field(default=False, metadata={IGNORABLE: True})
     is_from_solution: bool = attrs.field(default=False, metadata={IGNORABLE: True})
     solution_failure: str = attrs.field(default="", metadata={IGNORABLE: True})
+    idle_program_earns_all: bool = attrs.field(default=False, metadata={IGNORABLE: True})
 
     @property
     def has_hidden_units(self) -> bool:

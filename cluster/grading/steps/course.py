@@ -32,6 +32,7 @@ from cluster.assessment.tasks.rounds import Rounds
 from cluster.errors import ConfigError
 from cluster.grading.assignment import read_assignment
 from cluster.grading.steps.environment import prepare_environment
+from cluster.grading.steps.idle_program import check_idle_program
 from cluster.grading.steps.junit_options import probe_options
 from cluster.grading.steps.solution_outputs import complete_cases
 from cluster.grading.steps.solution_runs import SolutionUnfinished
@@ -108,6 +109,7 @@ def _verify_and_grade(
         requests = yield Work(lambda: ModuleRequests(assignment, environment))
         rubric = yield from Verifier(queue, assignment, environment, requests).verify(submissions, proposal)
         rubric = yield Work(lambda: _review(rubric))
+        rubric = yield from queue.run(check_idle_program(rubric, environment))
         rubric = yield from queue.run(verify_parts(rubric, environment))
         rubric = yield from queue.run(verify_visible_part(rubric, requests))
     except (ConfigError, SolutionUnfinished):
