@@ -16,6 +16,7 @@ from cluster.assessment.files.contents import INVALID_PATH, contents_of, is_vali
 from cluster.assessment.files.trees import is_archive, tree_of
 from cluster.assessment.model.assignment import (
     IN_TEST_FOLDER,
+    LEFT_OUT,
     Assignment,
     Case,
     DataFile,
@@ -33,11 +34,12 @@ from cluster.assessment.parts.faulty.folder import (
     mark_starter_tests,
     read_versions,
 )
+from cluster.assessment.scoring.arguments import suggest_own_arguments
 from cluster.assessment.scoring.source_roles import infer_role
 from cluster.config.yaml import with_lines
 from cluster.errors import ConfigError
 from cluster.formatting import abbreviate
-from cluster.grading.cases import CaseReader, list_calls, list_input_words
+from cluster.grading.cases import CaseReader, describe_case_file, list_calls, list_input_words
 from cluster.grading.classroom.autograding import Classroom
 from cluster.grading.classroom.graders import read_graders
 from cluster.grading.packages.reader import is_package, read_package
@@ -131,7 +133,7 @@ class _Reader:
         self._interactor = self._take_program(self._settings.interactor, Role.INTERACTOR)
         self._solution = self._take_solution()
         for path in [path for path in self._remaining if matches_pattern(path, self._settings.leave_out)]:
-            self._take(path, Role.IGNORED, "`leave_out`")
+            self._take(path, Role.IGNORED, LEFT_OUT)
         self._faulty = {
             name: [self._take(path, Role.FAULTY, name) for path in paths]
             for name, paths in find_versions(self._remaining, self._solution, self._settings).items()
@@ -168,8 +170,7 @@ class _Reader:
             raise _NoTests(
                 f"{self._folder}: has no tests: neither a class with JUnit's tests, nor an input with its "
                 "output such as 1.in and 1.out",
-                "with a folder `solution`, inputs beside it are enough, or `calls` in assignment.yml. "
-                "List inputs with other names under `inputs`",
+                self._suggest_tests(),
                 *_explain_empty_tests(sources),
                 *_explain_ignored_tests(self._ignored_tests),
                 *unread,
@@ -199,6 +200,19 @@ class _Reader:
             faulty=faulty,
             scheme=classroom.scheme,
         )
+
+    def _suggest_tests(self) -> str:
+        """Offer `inputs` only if the solution can do with one file for each test."""
+        if remedy := suggest_own_arguments(self._read_solution()):
+            return f"{remedy}. To test its methods, list them under `calls`"
+        return (
+            "with a folder `solution`, inputs beside it are enough, or `calls` in assignment.yml. "
+            "List inputs with other names under `inputs`"
+        )
+
+    def _read_solution(self) -> list[str]:
+        sources = [file for file in self._solution if file.name.endswith(ENDING)]
+        return [source_text(file.name, file.read(), []) for file in sources]
 
     def _take(self, path: str, role: Role, reason: str = "") -> Entry:
         self._roles.append(FileRole(path, role, reason))
@@ -482,16 +496,14 @@ class _Reader:
         return completed
 
     def _take_case_file(self, pair: Pair, path: str) -> bytes:
-        kind = "input" if path == pair.input else "output"
-        return json_of(self._take(path, Role.CASE, f"{kind} of {pair.name}").read())
+        reason = describe_case_file("input" if path == pair.input else "output", pair.name)
+        return json_of(self._take(path, Role.CASE, reason).read())
 
     def _list_solution_literals(self, others: Collection[str]) -> set[str] | None:
         """Return the strings of the solution and of the other sources; None if there is no solution."""
         if not self._solution:
             return None
-        texts = (
-            source_text(each.name, each.read(), []) for each in self._solution if each.name.endswith(ENDING)
-        )
+        texts = self._read_solution()
         return {*others, *(literal for text in texts for literal in find_literals(text))}
 
     def _take_data(

@@ -6,12 +6,13 @@ import re
 from collections import Counter
 from collections.abc import Callable, Collection, Iterable, Iterator, Sequence
 from fnmatch import fnmatchcase
+from typing import Literal
 
 import attrs
 from msgspec import UNSET, UnsetType
 
 from cluster.api.returned_files import BYTES_MAX
-from cluster.assessment.model.assignment import Call, Case, OutputFile
+from cluster.assessment.model.assignment import Assignment, Call, Case, OutputFile, Role
 from cluster.assessment.model.paths import matches_pattern
 from cluster.assessment.model.settings import ARGUMENT, FILE, STDOUT, InlineTest, Settings
 from cluster.assessment.model.settings_errors import SettingError
@@ -49,6 +50,35 @@ def list_input_words(cases: Iterable[Case]) -> set[str]:
         text = case.stdin[:_INPUT_START].decode(errors="replace")
         words.update(case.args, map(str.strip, text.splitlines()), _WORD.findall(text))
     return words
+
+
+def describe_case_file(kind: Literal["input", "output"], test: str) -> str:
+    """Return the reason for the role of a test's file."""
+    return f"{kind} of {test}"
+
+
+class CaseFiles:
+    """The files from which the tests were read. An entry of `tests` has none."""
+
+    def __init__(self, assignment: Assignment) -> None:
+        self._paths: dict[str, list[str]] = {}
+        for file in assignment.other_files:
+            if file.role is Role.CASE:
+                self._paths.setdefault(file.reason, []).append(file.path)
+
+    def get_input(self, case: Case) -> str:
+        """Return the path of a test's input; empty if it has no file."""
+        (path,) = self._paths.get(describe_case_file("input", case.name), [""])
+        return path
+
+    def get_outputs(self, case: Case) -> list[str]:
+        """Return the paths of a test's expected outputs."""
+        return self._paths.get(describe_case_file("output", case.name), [])
+
+
+def select_programs(cases: Iterable[Case]) -> list[Case]:
+    """Return the tests that the settings start and judge: no calls, and none of GitHub Classroom."""
+    return [case for case in cases if not (case.call or case.launch)]
 
 
 class CaseReader:

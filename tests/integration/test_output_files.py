@@ -117,7 +117,9 @@ def lengthy(*values):
         lengthy(read_or_report('"data", name + ".txt"'), {"may.txt": "1"}, "", "to the folder data"),
         lengthy(read_or_report('"May.txt"'), {"may.txt": "1"}, "", "rename it to May.txt"),
         lengthy(read_or_report('"../may.txt"'), {"may.txt": "1"}, "", "write that path as may.txt"),
-        lengthy(read_or_report('"may.txt"'), {"may.txt": "1"}, "leave_out: [may.txt]", "remove it from"),
+        lengthy(
+            program('new FileReader("may.txt");'), {"may.txt": "1"}, "leave_out: [may.txt]", "remove it from"
+        ),
         lengthy(
             program(""), {"data/may.txt": "1"}, "calls: ['new Scanner(new File(\"may.txt\")).next()']", "move"
         ),
@@ -164,3 +166,21 @@ def test_a_refusal_names_the_remedy(grade, solution, files, settings, remedy):
 def test_a_solution_that_misses_no_file_of_the_assignment_is_accepted(grade, solution):
     files = {"solution/Kiln.java": solution, "1.in": "may.txt\n", "2.in": "none.txt\n", "data/may.txt": "1"}
     assert grade(files)["ida"].points == 2
+
+
+def test_an_exercise_keeps_the_folder_of_a_leftover_but_not_its_text(url, tmp_path):
+    files = {"1.in": "20\n", "1.out": "30\n", "reports/my plan": "30\n"}
+    task = made(tmp_path / "task", **files, **{"assignment.yml": LIMITS + "output_file: reports/my plan"})
+    client = Client(url)
+    version, _warnings = client.prepare_exercise(task)
+    exercise = client.exercises.publish(f"folder-{uuid.uuid4().hex}", version, RulesAsked(practice=True))
+    student = StudentClient(str(Link(url, exercise.id, exercise.practice_credential)))
+    for source, points in ((PLANS.replace("plan.txt", "reports/my plan"), 1), (program(""), 0)):
+        assert student.wait(student.submit({"Kiln.java": source.encode()})).result.points == points
+
+
+@pytest.mark.lengthy
+def test_a_later_refusal_names_the_file_that_seemed_optional(grade):
+    solution = program('if (new File("may.txt").exists()) Files.copy(Path.of("may.txt"), Path.of("plan"));')
+    with pytest.raises(ConfigError, match=r"(?s)writes plan in no test.*move data/may\.txt to the top"):
+        grade({"solution/Kiln.java": solution, "1.in": "", "data/may.txt": "1"}, "output_file: plan")

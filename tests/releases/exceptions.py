@@ -109,6 +109,12 @@ CORRECTIONS = (
         r"^assert \('txt', 'resolving dependencies with Maven\\nsending \S+commons-io[^\\]*\\n'\) ==",
         UNANNOUNCED,
     ),
+    Correction(
+        ("0.7.0",),
+        "test_output_files.py::test_a_refusal_names_the_remedy[ignored]",
+        r"DID NOT RAISE",
+        "A file that `leave_out` names was refused as missing, although the solution can do without it.",
+    ),
     Correction(("0.7.0",), f"{BREAKING_ADDITION}[unrelated source]", WARNING_AFTER_LIST, UNANNOUNCED),
     Correction(("0.7.0",), f"{BREAKING_ADDITION}[broken source]", WARNING_AFTER_LIST, UNANNOUNCED),
     Correction(

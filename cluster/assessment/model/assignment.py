@@ -21,6 +21,9 @@ IN_TEST_FOLDER = "in the folder of the tests"
 STARTER_TEST = "students write their tests in it"
 """The reason for the role of a test class that students complete."""
 
+LEFT_OUT = "`leave_out`"
+"""The reason for the role of a file that this setting names."""
+
 ANY_FILE = ""
 """The path of an `OutputFile` with which a run of the solution returns every file that it writes."""
 
@@ -237,6 +240,7 @@ class Assignment:
         faulty: the versions against which students' tests run. Verification removes the unusable ones.
         correct: the version with which those tests must pass. Verification builds it from the solution.
         style: Checkstyle's jars and configurations, once they are prepared for a cluster.
+        output_folders: the empty folders with which input/output tests start.
     """
 
     title: str
@@ -262,6 +266,7 @@ class Assignment:
     faulty: tuple[FaultyVersion, ...] = ()
     correct: ProvidedFiles | None = None
     style: Style | None = None
+    output_folders: tuple[str, ...] = ()
 
     def select(self, *roles: Role) -> list[SourceFile]:
         """Return the sources that have one of these roles."""

@@ -10,6 +10,7 @@ import msgspec
 from msgspec import UNSET, Meta, UnsetType
 
 from cluster.api.protection import NEEDS_PROTECTION
+from cluster.api.returned_files import is_valid_name
 from cluster.api.schemas import LibraryName, Lint
 from cluster.assessment.model.settings_errors import describe_fault
 from cluster.config.schema_errors import faults
@@ -362,7 +363,8 @@ class Settings(Section, frozen=True):
     def output_paths(self) -> tuple[str, ...]:
         """The files that are compared, in the order of `output_file`."""
         arguments = iter(self.output_arguments)
-        return tuple(next(arguments) if each == ARGUMENT else each for each in self.outputs if each != STDOUT)
+        files = [entry for entry in self.outputs if entry != STDOUT]
+        return tuple(next(arguments) if entry == ARGUMENT else entry.removeprefix("./") for entry in files)
 
     @property
     def comparison(self) -> CompareSettings:
@@ -426,18 +428,23 @@ class Settings(Section, frozen=True):
             yield "$.output_file: a checker or an interactor gets only standard output: leave out one of them"
         if paths and self.prompts and STDOUT not in self.outputs:
             yield f"$.prompts: they apply to standard output: add `{STDOUT}` to `output_file`, or remove them"
-        if not all(map(is_file_name, paths)):
+        if not all(map(is_output_path, paths)):
             yield (
-                f"$.output_file: write `{ARGUMENT}`, a name with an extension such as `plan.txt`, or a list "
-                f"such as `[plan.txt, {STDOUT}]`"
+                f"$.output_file: write `{ARGUMENT}`, a relative path without wildcards such as `plan.txt`, "
+                f"or a list such as `[plan.txt, {STDOUT}]`"
             )
         if len(set(paths)) < len(paths) or len(paths) > OUTPUT_FILES_MAX:
             yield f"$.output_file: name each file once, and at most {OUTPUT_FILES_MAX} files"
 
 
 def is_file_name(text: str) -> bool:
-    """Whether `input_file` and `output_file` accept a text as the path of a file."""
+    """Whether a text looks like the path of a data file, as `input_file` requires."""
     return _DATA_NAME.fullmatch(text) is not None
+
+
+def is_output_path(text: str) -> bool:
+    """Whether a worker can return exactly this file. `*` and `?` would be wildcards."""
+    return is_valid_name(text) and "*" not in text and "?" not in text
 
 
 def find_settings_file(paths: Iterable[str]) -> str:

@@ -6,12 +6,19 @@ import re
 from collections import Counter
 from collections.abc import Collection, Iterable, Iterator, Sequence
 from enum import Enum, auto
-from posixpath import basename
+from posixpath import basename, dirname
 from typing import NamedTuple, TypeVar
 
 from cluster.assessment.model.assignment import Assignment, Case, Role
 from cluster.assessment.model.paths import normalize_path
 from cluster.assessment.model.settings import is_file_name
+from cluster.assessment.scoring.arguments import (
+    MAIN_PARAMETER,
+    OPENING_FOR_WRITING,
+    count_arguments,
+    suggest_own_arguments,
+    writes_files,
+)
 from cluster.assessment.scoring.dialogs import lacks_screen, suggest_dialogs
 from cluster.assessment.scoring.grades import Grade, Test
 from cluster.assessment.scoring.java_names import collect_literals, strip_package
@@ -32,14 +39,10 @@ RAISE_LIMITS = "To give the tests more time, memory or output, raise `limits` in
 USE_CALLS = "To test methods without `main`, list them under `calls` in assignment.yml"
 
 _FAILURE_MAX = 200
-_ARGUMENTS = re.compile(r"\bmain\s*+\(\s*+(?:final\s++)?String\b[\s\[\].]*+([\w$]++)")
 _STANDARD_INPUT = re.compile(r"\bSystem\s*+\.\s*+(?:in|console)\b|\b(?:readln|StdIn|JOptionPane)\b")
-_WRITERS = (
-    r"\bnew\s+(?:[\w.]+\.)?(?:FileWriter|FileOutputStream|PrintWriter|PrintStream|Formatter)\s*\("
-    r"|\bFiles\s*\.\s*(?:write\w*|newBufferedWriter|newOutputStream)\s*\("
+_WRITTEN_NAME = re.compile(
+    rf'(?:{OPENING_FOR_WRITING})\s*(?:(?:new\s+File|Path\.of|Paths\.get)\s*\(\s*)?"([^"]+)"'
 )
-_WRITER = re.compile(rf"(?:{_WRITERS})(?!\s*(?:System\b|new\s+(?:Buffered|OutputStream)))")
-_WRITTEN_NAME = re.compile(rf'(?:{_WRITERS})\s*(?:(?:new\s+File|Path\.of|Paths\.get)\s*\(\s*)?"([^"]+)"')
 _PROMPT = re.compile(r"[^\n:?]*[^\W\d_][:?]\s")
 _FILE_ERROR = re.compile(
     r"java\.(?:io\.FileNotFound|nio\.file\.(?:NoSuchFile|AccessDenied|FileSystem))Exception: ([^\n:(]+)"
@@ -149,11 +152,7 @@ def _find_fault(grade: Grade, rubric: Rubric, test: Test, sources: Collection[st
         if _lacks_arguments(assignment, sources):
             return Fault(Cause.NO_ARGUMENTS, _describe_arguments(sources))
         if _needs_second_argument(assignment, test, sources):
-            return Fault(
-                Cause.NO_ARGUMENTS,
-                "The program reads a second argument, but gets only the input's path: to pass that of an "
-                "output file too, write `output_file: argument` in assignment.yml",
-            )
+            return Fault(Cause.NO_ARGUMENTS, _describe_second_argument(sources))
     if path := _find_failed_path(test):
         return _find_data_fault(rubric, path)
     return None
@@ -187,7 +186,7 @@ def _lacks_arguments(assignment: Assignment, sources: Collection[str]) -> bool:
         return False
     has_input = any(case.stdin for case in assignment.cases)
     for code in codes:
-        for name in map(re.escape, _ARGUMENTS.findall(code)):
+        for name in map(re.escape, MAIN_PARAMETER.findall(code)):
             is_read = re.search(rf"(?<![\w$.]){name}\s*\[\s*[^\s\]]", code)
             is_counted = re.search(rf"(?<![\w$.]){name}\s*\.\s*length\b", code)
             if is_read and (has_input or not is_counted):
@@ -204,16 +203,23 @@ def _needs_second_argument(assignment: Assignment, test: Test, sources: Collecti
 
 
 def _reads_second_argument(sources: Collection[str]) -> bool:
-    for code in map(strip_code, sources):
-        for name in map(re.escape, _ARGUMENTS.findall(code)):
-            if re.search(rf"(?<![\w$.]){name}\s*\[\s*1\s*\]", code):
-                return True
-    return False
+    return any(count > 1 for count in count_arguments(sources))
+
+
+def _describe_second_argument(sources: Collection[str]) -> str:
+    if remedy := suggest_own_arguments(sources):
+        return remedy
+    return (
+        "The program reads a second argument, but gets only the input's path: to pass that of an "
+        "output file too, write `output_file: argument` in assignment.yml"
+    )
 
 
 def _describe_arguments(sources: Collection[str]) -> str:
+    if remedy := suggest_own_arguments(sources):
+        return remedy
     remedy = "the input's path, write `input_file: argument`"
-    if _reads_second_argument(sources) and any(_WRITER.search(strip_code(text)) for text in sources):
+    if _reads_second_argument(sources):
         remedy = "the paths of input and output, write `input_file: argument` and `output_file: argument`"
     return (
         f"The program reads `args`, and no test has arguments: to pass {remedy} in assignment.yml, or give "
@@ -240,7 +246,7 @@ def _suggest_files(assignment: Assignment, test: Test, sources: Collection[str])
     elif test.verdict == "runtime_error":
         return  # an output file alone explains no crash
     outputs = written or others
-    if len(outputs) == 1 and not case.output_files and any(map(_WRITER.search, codes)):
+    if len(outputs) == 1 and not case.output_files and writes_files(sources):
         keys.append(f"`output_file: {outputs[0]}`")
     if keys:
         yield f"If programs are to use files as this one does, write {' and '.join(keys)} in assignment.yml"
@@ -313,7 +319,10 @@ def _suggest(grade: Grade, rubric: Rubric, test: Test, sources: Collection[str])
     if NO_ENTRY_POINT in grade.hint_codes:
         yield USE_CALLS
     yield from _suggest_files(rubric.assignment, test, sources)
-    if path := _find_failed_path(test):
+    path = _find_failed_path(test)
+    if path in rubric.assignment.settings.output_paths and dirname(path):
+        yield f"If programs need not create the folder {dirname(path)}, add it to the assignment's folder"
+    elif path:
         yield f"If programs are to read {path}, add it to the assignment's folder"
     yield from _suggest_comparison(rubric.assignment, test)
 

@@ -17,7 +17,15 @@ from cluster.api.requests import (
     encode_files,
     merge,
 )
-from cluster.api.schemas import TESTS_MAX, CompareAsked, HelperAsked, JavaAsked, RunRequest, TestInput
+from cluster.api.schemas import (
+    EMPTY_FOLDER,
+    TESTS_MAX,
+    CompareAsked,
+    HelperAsked,
+    JavaAsked,
+    RunRequest,
+    TestInput,
+)
 from cluster.assessment.model.assignment import (
     ANY_FILE,
     Assignment,
@@ -27,6 +35,7 @@ from cluster.assessment.model.assignment import (
     Role,
     SourceFile,
 )
+from cluster.assessment.model.paths import find_clashing
 from cluster.assessment.model.scheme import Launch
 from cluster.assessment.scoring.java_names import collect_words, strip_nested
 from cluster.assessment.scoring.output_files import can_share_job
@@ -86,6 +95,9 @@ class CaseTasks:
         """Yield the tasks of a submission, in the order of the tests."""
         # A file that a run at home has left in a submission must not pass for the program's output.
         own = omit_files(own, self._assignment.settings.output_paths)
+        if folders := {f"{folder}/{EMPTY_FOLDER}": "" for folder in self._assignment.output_folders}:
+            own = omit_files(own, find_clashing(own, folders))
+            supplied = {**supplied, **folders}
         secret = frozenset(self._hidden_drivers.values())
         programs: dict[frozenset[str], Program] = {}  # by the omitted files, so that each is analyzed once
         for batch in self._batches:

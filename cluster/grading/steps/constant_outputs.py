@@ -19,10 +19,10 @@ from cluster.grading.steps.file_settings import (
     OBSERVED_MAX,
     find_remedy,
     find_uncompared_results,
-    format_setting,
-    list_written,
 )
 from cluster.grading.steps.solution_runs import Solution, check_finished, clear_expected
+
+_ADVICE = f"print the results, or name their files under `output_file` in {FILE}"
 
 
 @attrs.frozen
@@ -34,7 +34,7 @@ class _Finding:
 
 
 def check_input_matters(assignment: Assignment, solution: Solution) -> Rounds[None]:
-    """Refuse a solution that has no output, or the same as without any input, such as its usage."""
+    """Refuse a solution that has the same output as without any input, such as its usage."""
     if assignment.checker:
         return
     for cases in _group_by_program(assignment):
@@ -45,7 +45,7 @@ def check_input_matters(assignment: Assignment, solution: Solution) -> Rounds[No
         finding = yield from _explain_constant(assignment, solution, cases, derived)
         if finding is None:
             continue
-        remedy = yield from find_remedy(assignment, solution, derived)
+        remedy = yield from find_remedy(assignment, solution)
         remedy = remedy or suggest_dialogs(assignment.settings, solution.texts)
         if remedy:
             raise ConfigError(f"{finding.problem}. {remedy}")
@@ -72,10 +72,6 @@ def _explain_constant(
     example = derived[0]
     outputs = _strip_outputs(example)
     verb = "writes" if example.output_files else "prints"
-    if not any(outputs):
-        return _Finding(
-            f"the solution {verb} nothing for {names}, so an empty program would pass", "print the results"
-        )
 
     distinct_inputs = {case.stdin for case in cases}
     if solution.may_use_files and len(distinct_inputs) > 1:
@@ -83,29 +79,25 @@ def _explain_constant(
         if any(run.result.written != runs[0].result.written for run in runs):
             return _Finding(
                 f"the solution {verb} the same for {names}, and no test compares the files that differ",
-                _advise_comparing(list_written(runs)),
+                _ADVICE,
             )
 
     result_files = yield from find_uncompared_results(assignment, solution, example)
     if result_files:
         return _Finding(
             f"the solution prints the same for {names} if its data files are empty, and no test compares "
-            "the files that differ",
-            _advise_comparing(result_files),
+            f"{abbreviate(result_files)}",
+            _ADVICE,
         )
 
     ignores_input = yield from _is_same_without_input(assignment, solution, derived)
     if ignores_input:
-        words = decode_output(b" ".join(outputs)).split()
+        words = decode_output(b" ".join(outputs)).split() or ["nothing"]
         return _Finding(
             f"the solution {verb} the same for {names} as without any input ({shorten(' '.join(words))})",
             "add an input that changes its output, or empty the inputs if it reads none",
         )
     return None
-
-
-def _advise_comparing(files: Sequence[str]) -> str:
-    return f"write {format_setting(files)} in {FILE}" if files else "print the results"
 
 
 def _is_same_without_input(assignment: Assignment, solution: Solution, cases: Sequence[Case]) -> Rounds[bool]:

@@ -15,14 +15,15 @@ from pathlib import Path
 
 import attrs
 
+from cluster.api.schemas import EMPTY_FOLDER
 from cluster.assessment.files.contents import is_valid_path
-from cluster.assessment.model.assignment import Assignment, DataFile, Role
-from cluster.assessment.model.paths import find_clashing
+from cluster.assessment.model.assignment import LEFT_OUT, Assignment, DataFile, Role
+from cluster.assessment.model.paths import find_clashing, normalize_path
 from cluster.assessment.model.settings import FILE
 from cluster.assessment.tasks.rounds import Rounds
 from cluster.errors import ConfigError
 from cluster.formatting import abbreviate
-from cluster.grading.cases import list_input_words
+from cluster.grading.cases import list_input_words, select_programs
 from cluster.grading.steps.solution_runs import Solution, SolutionRun, check_finished
 from cluster.limits import MIB
 from cluster.source.java_text import ENDING, find_literals
@@ -35,8 +36,12 @@ _JOB_BYTES = MIB
 """Copies of one job. Of a larger file, the start is copied."""
 
 _FOLDER_ARGUMENT = re.compile(r'\b(?:File|Path\s*\.\s*of|Paths\s*\.\s*get)\s*\(\s*"([\w./-]+)"\s*[,)]')
+_SOLUTION_FOLDER = "solution/"
 _PROSE_OR_URL = re.compile(r"\s|://")
 _DECOY = ".unused"
+_EXISTENCE_CHECKS = frozenset({"exists", "notExists", "isFile", "isRegularFile", "canRead", "isReadable"})
+_WARNINGS_MAX = 5
+"""Missed files that are reported. Finding each takes about ten jobs."""
 
 
 @attrs.frozen
@@ -48,17 +53,48 @@ class _Copy:
     content: bytes
 
 
+@attrs.frozen
+class _Miss:
+    """A run whose outcome changes with a copy."""
+
+    run: SolutionRun
+    wanted: _Copy
+
+
 def check_files_found(
     assignment: Assignment, solution: Solution, runs: Sequence[SolutionRun]
-) -> Rounds[None]:
-    """Verify that the solution has found the assignment's files in these runs.
+) -> Rounds[list[str]]:
+    """Return a warning for each of the assignment's files that the solution may miss on purpose.
 
     Raises:
-        ConfigError: it has not, so its outputs say nothing about right programs.
+        ConfigError: it misses a file that it needs, so its outputs say nothing about right programs.
     """
     if not solution.may_use_files or any(run.result.verdict == "compile_error" for run in runs):
-        return
+        return []
     copies = _list_copies(assignment, solution, _list_names(runs) | solution.literals)
+    if all(run.result.verdict == "ok" for run in runs):
+        copies = [copy for copy in copies if not _is_left_out_by_name(assignment, copy.source)]
+    warnings: list[str] = []
+    while len(warnings) < _WARNINGS_MAX:
+        miss = yield from _find_miss(assignment, solution, runs, copies)
+        if miss is None:
+            break
+        warning = yield from _review_miss(assignment, solution, runs, miss, copies)
+        warnings.append(warning)
+        copies.remove(miss.wanted)
+    yield from _check_foreign_paths(assignment, solution, runs)
+    return warnings
+
+
+def _is_left_out_by_name(assignment: Assignment, path: str) -> bool:
+    """Whether the teacher has confirmed that a file is missing. A wildcard may match it by accident."""
+    names = set(map(normalize_path, assignment.settings.leave_out))
+    return path in names or posixpath.basename(path) in names
+
+
+def _find_miss(
+    assignment: Assignment, solution: Solution, runs: Sequence[SolutionRun], copies: Sequence[_Copy]
+) -> Rounds[_Miss | None]:
     room = solution.environment.files_max - _count_files(assignment, solution) - len(runs)
     for batch in _divide(copies, min(room, _JOB_COPIES)):
         affected = yield from _select_affected(_add_copies(assignment, batch), solution, runs)
@@ -70,8 +106,61 @@ def check_files_found(
         affected_by_decoys = yield from _select_affected(_add_copies(assignment, decoys), solution, [run])
         if not affected_by_decoys:
             wanted = yield from _find_wanted(assignment, solution, run, batch)
-            raise ConfigError(_describe(assignment, run, wanted, copies))
-    yield from _check_foreign_paths(assignment, solution, runs)
+            return _Miss(run, wanted)
+    return None
+
+
+def _review_miss(
+    assignment: Assignment,
+    solution: Solution,
+    runs: Sequence[SolutionRun],
+    miss: _Miss,
+    copies: Sequence[_Copy],
+) -> Rounds[str]:
+    """Return the warning about a missed file, or refuse the assignment if nothing suggests an intention."""
+    source = miss.wanted.source
+    problem = (
+        f"{miss.run.label}: the solution does not find {miss.wanted.target}, but the assignment has {source}"
+    )
+    has_succeeded = miss.run.result.verdict == "ok"
+    is_read = yield from _is_read_in_place(assignment, solution, runs, source)
+    if is_read:  # moving it would break another test
+        message = f"{problem}: correct the path, unless the test is about a missing file"
+    else:
+        message = f"{problem}: {_suggest_move(assignment, miss.wanted, copies)}"
+        if has_succeeded and not source.startswith(_SOLUTION_FOLDER):
+            message += f". If it is meant to be missing, list {source} under `leave_out` in {FILE}"
+    is_left_out = _find_reason(assignment, source) == LEFT_OUT
+    if has_succeeded and (is_read or is_left_out or _may_be_optional(solution, runs, miss.wanted)):
+        return message
+    raise ConfigError(message)
+
+
+def _is_read_in_place(
+    assignment: Assignment, solution: Solution, runs: Sequence[SolutionRun], path: str
+) -> Rounds[bool]:
+    """Whether the solution reads a file where it is, in these runs or in a test with a given output."""
+    file = next((file for file in assignment.data if file.project_path == path), None)
+    if file is None:
+        return False
+    all_runs = list(runs)
+    if other_cases := [case for case in select_programs(assignment.cases) if not case.awaits_solution]:
+        all_runs += yield from solution.run(assignment, other_cases)
+        check_finished(all_runs)
+    readers = yield from _select_affected(assignment.without_data(file), solution, all_runs)
+    return bool(readers)
+
+
+def _may_be_optional(solution: Solution, runs: Sequence[SolutionRun], wanted: _Copy) -> bool:
+    """Whether a file may be a saved state: the code, and no test, chooses its name, and can do without it."""
+    if _fold_file_name(wanted.target) not in _index_by_file_name(solution.literals):
+        return False
+    has_different_results = any(run.outcome != runs[0].outcome for run in runs)
+    return has_different_results or solution.may_write or not _EXISTENCE_CHECKS.isdisjoint(solution.words)
+
+
+def _find_reason(assignment: Assignment, path: str) -> str:
+    return next((file.reason for file in assignment.other_files if file.path == path), "")
 
 
 def _list_names(runs: Sequence[SolutionRun]) -> set[str]:
@@ -100,7 +189,7 @@ def _list_copies(assignment: Assignment, solution: Solution, names: set[str]) ->
     named = _index_by_file_name(names)
     folders = _list_named_folders(assignment, solution)
     files = {file.project_path: file.content for file in assignment.data}
-    files |= {f"solution/{path}": content for path, content in solution.contents.data.items()}
+    files |= {_SOLUTION_FOLDER + path: content for path, content in solution.contents.data.items()}
     ignored_files = _read_ignored(assignment, named)
     copies = list(_copy_to_named_paths(files | ignored_files, named, folders))
     copies += _copy_to_other_folders(files, folders)
@@ -142,6 +231,7 @@ def _copy_to_other_folders(files: Mapping[str, bytes], folders: Sequence[str]) -
 
 def _list_taken_paths(assignment: Assignment, solution: Solution) -> set[str]:
     taken = assignment.data_paths.union(solution.contents.data)
+    taken.update(f"{folder}/{EMPTY_FOLDER}" for folder in assignment.output_folders)
     for case in assignment.cases:
         taken.add(case.input_path)
         taken.update(file.path for file in case.output_files)
@@ -176,7 +266,7 @@ def _is_foreign(path: str) -> bool:
 
 
 def _count_files(assignment: Assignment, solution: Solution) -> int:
-    data = sum(len(file.paths) for file in assignment.data)
+    data = sum(len(file.paths) for file in assignment.data) + len(assignment.output_folders)
     return data + len(assignment.sources) + len(solution.sources) + len(solution.contents.data) + 1
 
 
@@ -225,26 +315,20 @@ def _find_wanted(
     return copies[enough - 1]
 
 
-def _describe(assignment: Assignment, run: SolutionRun, wanted: _Copy, copies: Iterable[_Copy]) -> str:
+def _suggest_move(assignment: Assignment, wanted: _Copy, copies: Iterable[_Copy]) -> str:
     """Name the file, and the others of its folder: one move should be enough."""
-    problem = (
-        f"{run.label}: the solution does not find {wanted.target}, but the assignment has {wanted.source}"
-    )
     if wanted.source == wanted.target:
-        reason = next(file.reason for file in assignment.other_files if file.path == wanted.source)
-        key = "remove it from `leave_out`" if reason == "`leave_out`" else "list it under `files`"
-        return f"{problem}, which is ignored: {key} in {FILE}"
+        if _find_reason(assignment, wanted.source) == LEFT_OUT:
+            return f"it is ignored, so remove it from `leave_out` in {FILE}"
+        return f"it is ignored, so list it under `files` in {FILE}"
     source_folder, name = posixpath.split(wanted.source)
     target_folder, wanted_name = posixpath.split(wanted.target)
     if name != wanted_name:
-        return f"{problem}: rename it to {wanted.target}"
+        return f"rename it to {wanted.target}"
     neighbours = [copy for copy in copies if posixpath.dirname(copy.source) == source_folder]
     moved = {copy.source for copy in neighbours if posixpath.dirname(copy.target) == target_folder}
     place = f"the folder {target_folder}" if target_folder else "the top of the assignment"
-    return (
-        f"{problem}: move {abbreviate(sorted(moved))} to {place}. To test a missing file, use a name that "
-        "the assignment lacks"
-    )
+    return f"move {abbreviate(sorted(moved))} to {place}"
 
 
 def _check_foreign_paths(
@@ -261,8 +345,8 @@ def _check_foreign_paths(
         paths = named.get(_fold_file_name(file.project_path), [])
         if all(_is_resource_name(path, file) for path in paths):
             continue
-        readers = yield from _select_affected(assignment.without_data(file), solution, runs)
-        if not readers:
+        is_read = yield from _is_read_in_place(assignment, solution, runs, file.project_path)
+        if not is_read:
             raise ConfigError(
                 f"the solution does not find {paths[0]}, but the assignment has {file.project_path}: "
                 f"write that path as {file.path}"

@@ -89,7 +89,7 @@ def _suggest_remedies(
     if any(run.result.verdict in LIMIT_VERDICTS for run in failed):
         remedies.append(RAISE_LIMITS)
     if "runtime_error" in verdicts:
-        remedy = yield from find_remedy(assignment, solution, [run.case for run in failed])
+        remedy = yield from find_remedy(assignment, solution)
         remedies.append(
             remedy or "It must end with the exit status 0, and gets the assignment's other files as data"
         )
@@ -107,7 +107,7 @@ def check_written(assignment: Assignment, solution: Solution, runs: Sequence[Sol
     if not unwritten:
         return
     problem = f"the solution writes {abbreviate(unwritten)} in no test"
-    remedy = yield from find_remedy(assignment, solution, [run.case for run in runs])
+    remedy = yield from find_remedy(assignment, solution)
     if remedy:
         raise SettingError("output_file", f"{problem}. {remedy}")
     raise SettingError("output_file", f"{problem}: correct the name")

@@ -17,14 +17,17 @@ from cluster.assessment.scoring.call_outcomes import Outcome
 from cluster.assessment.scoring.case_review import decode_output
 from cluster.assessment.scoring.outputs import OUTPUT_MAX, find_prompts
 from cluster.assessment.tasks.rounds import Rounds
+from cluster.errors import ConfigError, DetailedConfigError
 from cluster.formatting import abbreviate
 from cluster.grading.steps import main_classes, solution_checks
 from cluster.grading.steps.constant_outputs import check_input_matters
 from cluster.grading.steps.file_settings import (
     describe_missed_files,
 )
-from cluster.grading.steps.leftover_outputs import refuse_leftovers, remove_leftovers
+from cluster.grading.steps.given_outputs import decode_outputs, describe_doubtful_outputs
+from cluster.grading.steps.leftover_outputs import withhold_leftovers
 from cluster.grading.steps.misplaced_files import check_files_found
+from cluster.grading.steps.output_folders import add_output_folders
 from cluster.grading.steps.solution_runs import Solution, SolutionRun, check_finished
 from cluster.source.declarations import find_identifiers, list_classes
 from cluster.source.lexer import strip_code
@@ -58,17 +61,26 @@ def complete_cases(assignment: Assignment, environment: Environment) -> Rounds[A
         SolutionUnfinished: it has no result.
     """
     assignment = main_classes.name_fallback_driver(assignment)
-    if assignment.solution and assignment.cases:
-        solution = Solution(assignment, environment)
-        assignment = yield from main_classes.pin_driver(assignment, solution)
-        assignment = yield from remove_leftovers(assignment, solution)
-        if any(case.awaits_solution for case in assignment.cases):
-            assignment = yield from _take_outputs(assignment, solution)
-        warning = yield from describe_missed_files(assignment, solution)
-    else:
-        refuse_leftovers(assignment)
-        warning = main_classes.describe_unpinned_driver(assignment)
-    return _locate_prompts(assignment.with_warnings(warning))
+    if not assignment.solution or not assignment.cases:
+        assignment = yield from _prepare_files(assignment, None)
+        assignment = assignment.with_warnings(main_classes.describe_unpinned_driver(assignment))
+        return _locate_prompts(assignment)
+    solution = Solution(assignment, environment)
+    assignment = yield from main_classes.pin_driver(assignment, solution)
+    assignment = yield from _prepare_files(assignment, solution)
+    if any(case.awaits_solution for case in assignment.cases):
+        assignment = yield from _take_outputs(assignment, solution)
+    assignment = _locate_prompts(assignment)
+    missed_files = yield from describe_missed_files(assignment, solution)
+    doubtful_outputs = yield from describe_doubtful_outputs(assignment, solution)
+    return assignment.with_warnings(missed_files, doubtful_outputs)
+
+
+def _prepare_files(assignment: Assignment, solution: Solution | None) -> Rounds[Assignment]:
+    """The folders come first: without its folder, the solution would seem to need a leftover."""
+    assignment = yield from add_output_folders(assignment, solution)
+    assignment = yield from withhold_leftovers(assignment, solution)
+    return (yield from decode_outputs(assignment, solution))
 
 
 def _take_outputs(assignment: Assignment, solution: Solution) -> Rounds[Assignment]:
@@ -81,7 +93,21 @@ def _take_outputs(assignment: Assignment, solution: Solution) -> Rounds[Assignme
     # A missing screen or file also makes the solution fail, so these causes are looked for first.
     check_finished(runs)
     solution_checks.check_screen(assignment, solution, runs)
-    yield from check_files_found(assignment, solution, runs)
+    missed_files = yield from check_files_found(assignment, solution, runs)
+    try:
+        assignment = yield from _accept_runs(assignment, solution, runs)
+    except ConfigError as error:
+        if missed_files:  # a refusal prints no warnings, and these may name its cause
+            raise DetailedConfigError(*error.problems, *missed_files) from error
+        raise
+    assignment = assignment.with_warnings(*missed_files, *_describe_risks(assignment, solution))
+    return main_classes.prefer_started_class(assignment, runs)
+
+
+def _accept_runs(
+    assignment: Assignment, solution: Solution, runs: Sequence[SolutionRun]
+) -> Rounds[Assignment]:
+    """Return the assignment with the outputs of these runs, unless they can't judge a submission."""
     yield from solution_checks.check_success(assignment, solution, runs)
     yield from solution_checks.check_written(assignment, solution, runs)
     solution_checks.check_comparable(solution, runs)
@@ -93,8 +119,7 @@ def _take_outputs(assignment: Assignment, solution: Solution) -> Rounds[Assignme
 
     assignment = assignment.with_cases(run.complete_case() for run in runs)
     yield from check_input_matters(assignment, solution)
-    assignment = assignment.with_warnings(*_describe_risks(assignment, solution))
-    return main_classes.prefer_started_class(assignment, runs)
+    return assignment
 
 
 def _describe_risks(assignment: Assignment, solution: Solution) -> Iterator[str]:

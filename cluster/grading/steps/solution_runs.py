@@ -19,8 +19,10 @@ from cluster.assessment.model.assignment import (
     OutputFile,
     Role,
 )
-from cluster.assessment.model.settings import FILE
+from cluster.assessment.model.settings import FILE, CompareSettings
+from cluster.assessment.scoring.case_review import CaseReview, decode_output
 from cluster.assessment.scoring.grades import INCONCLUSIVE
+from cluster.assessment.scoring.output_files import compare_content, compare_files
 from cluster.assessment.scoring.outputs import shorten
 from cluster.assessment.scoring.responses import CaseResult, RunResult, WrittenFile
 from cluster.assessment.tasks.modules import ModuleRequests
@@ -94,6 +96,19 @@ class SolutionRun:
             return f"`{shorten(' '.join(self.case.call.text.split()))}`"
         return f"test {self.case.name}"
 
+    def passes(self, compare: CompareSettings) -> bool:
+        """Whether the run has succeeded, with each output that its test already expects."""
+        if self.result.verdict != "ok":
+            return False
+        given_files = [file for file in self.case.output_files if file.expected is not None]
+        if compare_files(given_files, self.result.written, self.result.files_omitted, compare):
+            return False
+        if self.case.expected is None:
+            return True
+        if self.case.prompts:
+            return not CaseReview(compare).find_difference(self.case, decode_output(self.output))
+        return not compare_content(self.case.expected, self.output, compare)
+
     def add_written(self, files: Mapping[str, bytes]) -> SolutionRun:
         """Return this run with further files."""
         added = (WrittenFile(path, base64.b64encode(content).decode()) for path, content in files.items())
@@ -137,6 +152,7 @@ class Solution:
         literals: the strings in `texts`.
         words: the identifiers in `texts` and in the calls.
         may_use_files: false if it certainly opens no file.
+        may_write: it names a class or a method that writes files.
     """
 
     def __init__(self, assignment: Assignment, environment: Environment) -> None:
@@ -158,7 +174,7 @@ class Solution:
                 self.words.update(find_identifiers(case.call.text))
         has_library = bool(assignment.jars or assignment.settings.libraries)
         self.may_use_files = has_library or any(map(_can_open_files, self.words))
-        self._may_write = any(map(_WRITING.search, self.words))
+        self.may_write = any(map(_WRITING.search, self.words))
 
     def run(
         self, assignment: Assignment, cases: Sequence[Case], repeat: int = 0
@@ -174,8 +190,8 @@ class Solution:
 
     def observe(self, assignment: Assignment, cases: Sequence[Case]) -> Rounds[list[SolutionRun]]:
         """Run some tests, and return each run with all files that it has written."""
-        runs = yield from self._watch(assignment, cases)
-        if not self._may_write:
+        runs = yield from self.watch(assignment, cases)
+        if not self.may_write:
             return runs
         # Workers omit a data file that still has its content, as the result of an earlier run has.
         suspects = self._list_suspects(assignment, runs)
@@ -188,7 +204,7 @@ class Solution:
     def _find_rewritten(self, assignment: Assignment, suspect: _Suspect) -> Rounds[dict[str, bytes]]:
         """Return the paths at which a test without a data file creates it."""
         file = suspect.file
-        (run,) = yield from self._watch(assignment.without_data(file), [suspect.case])
+        (run,) = yield from self.watch(assignment.without_data(file), [suspect.case])
         return {path: file.content for path in file.paths if run.result.written.get(path) == file.content}
 
     def _list_suspects(self, assignment: Assignment, runs: Sequence[SolutionRun]) -> list[_Suspect]:
@@ -216,7 +232,7 @@ class Solution:
                 unnamed.append(_Suspect(file, cases[0]))
         return [*named, *unnamed][:_SUSPECTS_MAX]
 
-    def _watch(self, assignment: Assignment, cases: Sequence[Case]) -> Rounds[list[SolutionRun]]:
+    def watch(self, assignment: Assignment, cases: Sequence[Case]) -> Rounds[list[SolutionRun]]:
         """Run some tests, and ask for every file that is new or has changed."""
         watched = [attrs.evolve(case, output_files=(OutputFile(ANY_FILE),)) for case in cases]
         runs = yield from self._run_together(assignment, watched, 0)
@@ -255,6 +271,12 @@ def check_finished(runs: Sequence[SolutionRun]) -> None:
         if run.result.verdict in INCONCLUSIVE:
             problem = f"the solution has no result: {run.job.message or run.result.message}"
             raise SolutionUnfinished(problem, run.job)
+
+
+def count_passed(assignment: Assignment, runs: Sequence[SolutionRun]) -> int:
+    """Return the number of runs that pass, for a comparison of two variants of an assignment."""
+    check_finished(runs)
+    return sum(1 for run in runs if run.passes(assignment.settings.comparison))
 
 
 def clear_expected(case: Case) -> Case:

@@ -1,5 +1,6 @@
 """The input/output tests that an assignment's files and settings describe, and their jobs."""
 
+import attrs
 import msgspec
 import pytest
 
@@ -13,7 +14,6 @@ from cluster.assessment.tasks.requests import Requests
 from cluster.client import Client
 from cluster.errors import ConfigError
 from cluster.grading.assignment import read_assignment
-from cluster.grading.steps.leftover_outputs import refuse_leftovers
 from tests.support.grading_files import made
 
 SOLUTION = {"solution/Kiln.java": 'class Kiln { String file = "table.in"; }'}
@@ -207,8 +207,8 @@ def test_output_file_gives_each_output_its_expected_text(read_task, files, setti
     [
         (PAIR, "[plan.txt, stdout]", "add 1.plan.txt, or put your solution"),
         ({**PAIR, "1.plan.txt": "p"}, "plan.txt", "both 1.out and 1.plan.txt"),
-        (PAIR, "../plan.txt", "a name with an extension"),
-        (PAIR, "'*.txt'", "a name with an extension"),
+        (PAIR, "../plan.txt", "a relative path"),
+        (PAIR, "'*.txt'", "without wildcards"),
         (PAIR, "[plan.txt, plan.txt]", "name each file once"),
         (PAIR, "plan.txt\nchecker: Check.java", "gets only standard output"),
         (PAIR, "plan.txt\nprompts: [a]", "add `stdout`"),
@@ -230,11 +230,17 @@ def test_a_submitted_file_does_not_pass_for_the_output_file(read_task):
     assert task.request.return_files == ("plan.txt",)
 
 
-def test_without_a_solution_a_data_file_that_would_pass_a_test_is_refused(read_task):
-    with pytest.raises(ConfigError, match=r"`leave_out: \[plan.txt\]`"):
-        refuse_leftovers(read_task({**PAIR, "plan.txt": "30"}, "output_file: plan.txt"))
-    refuse_leftovers(read_task({**PAIR, "plan.txt": "30"}, "output_file: plan.txt\nfiles: [plan.txt]"))
-    refuse_leftovers(read_task({**PAIR, "plan.txt": "20"}, "output_file: plan.txt"))
+def test_a_submitted_file_does_not_take_the_place_of_the_output_folder(read_task):
+    assignment = attrs.evolve(read_task(PAIR, "output_file: out/plan.txt"), output_folders=("out",))
+    requests = Requests(assignment, Environment(JavaSettings(), "", 100))
+    (task,), _notes = requests.tasks(Contents({"Kiln.java": "class Kiln { }"}, {"out": b""}, ()))
+    assert sorted(task.request.files) == ["Kiln.java", "out/.javacluster-folder"]
+
+
+def test_a_solution_with_several_inputs_is_offered_args_in_place_of_inputs(read_task):
+    with pytest.raises(ConfigError, match="give each test its arguments") as refusal:
+        read_task({"solution/Join.java": "class Join { void main(String[] a) { join(a[0], a[1]); } }"})
+    assert "`inputs`" not in str(refusal.value)
 
 
 def test_a_corrected_output_file_is_not_taken_from_the_result_cache(read_task):

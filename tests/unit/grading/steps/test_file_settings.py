@@ -1,51 +1,39 @@
 """The files that the solution is seen to write, and the `output_file` that is offered for them."""
 
+import re
+
 import pytest
 
-from cluster.assessment.model.assignment import Environment
-from cluster.assessment.model.settings import JavaSettings
-from cluster.assessment.scoring.responses import CaseResult, RunResult
-from cluster.grading.assignment import read_assignment
-from cluster.grading.steps.file_settings import find_remedy, find_uncompared_results, list_written
-from cluster.grading.steps.solution_runs import Solution, SolutionRun
-from tests.support.grading_files import made
+from cluster.assessment.model.settings import read_settings
+from cluster.grading.steps.file_settings import (
+    describe_missed_files,
+    find_remedy,
+    find_uncompared_results,
+    list_written,
+)
+from tests.support.fake_solution import finish, prepare
 
-FILES = {
-    "solution/Kiln.java": "class Kiln { java.io.PrintWriter out; }",
-    "1.in": "table.txt may.txt",
-    "2.in": "table.txt june.txt",
-    "table.txt": "30",
-}
+FILES = {"1.in": "table.txt may.txt", "2.in": "table.txt june.txt", "table.txt": "30"}
+TWELVE_PAIRS = {f"{number}.{end}": str(number) for number in range(1, 13) for end in ("in", "out")}
 
 
-class Copier(Solution):
-    """Copies one file that its input names to another. Like a worker, it returns only changed files."""
-
-    prints_copy = False
-
-    def _run_together(self, assignment, cases, _repeat):
-        yield from ()
-        given = {path: file.content for file in assignment.data for path in file.paths}
-        return [self._copy(case, given) for case in cases]
-
-    def _copy(self, case, given):
-        source, _space, target = case.stdin.decode().partition(" ")
-        if source not in given:
-            return SolutionRun(case, CaseResult("runtime_error"), RunResult("runtime_error"))
-        printed = given[source].decode() if self.prints_copy else "Saved"
-        run = SolutionRun(case, CaseResult("ok", stdout=printed), RunResult("ok"))
-        return run if given.get(target) == given[source] else run.add_written({target: given[source]})
+def copy_named(case, files):
+    source, _space, target = case.stdin.decode().partition(" ")
+    files[target] = files[source]
+    return b"Saved"
 
 
-def prepare(folder, **files):
-    assignment = read_assignment(made(folder, **FILES, **files))
-    return assignment, Copier(assignment, Environment(JavaSettings(), "", 1000))
+def copy_and_print(case, files):
+    copy_named(case, files)
+    return files["table.txt"]
 
 
-def finish(rounds):
-    with pytest.raises(StopIteration) as end:
-        next(rounds)
-    return end.value.value
+def copy_argument(case, files):
+    files[case.args[2 if case.main_class == "Join" else 1]] = files[case.args[0]]
+
+
+def save_as(name):
+    return lambda case, files: files.update({name: case.stdin})
 
 
 @pytest.mark.parametrize(
@@ -53,19 +41,41 @@ def finish(rounds):
     [{}, {"may.txt": "30"}, {"may.txt": "29", "june.txt": "30"}, {"may.txt": "30", "june.txt": "30"}],
 )
 def test_the_result_of_an_earlier_run_does_not_hide_a_written_file(tmp_path, leftovers):
-    assignment, solution = prepare(tmp_path, **leftovers)
+    assignment, solution = prepare(tmp_path, copy_named, FILES | leftovers)
     runs = finish(solution.observe(assignment, assignment.cases))
     assert [list_written([run]) for run in runs] == [["may.txt"], ["june.txt"]]
 
 
 def test_a_remedy_has_the_files_of_all_tests(tmp_path):
-    assignment, solution = prepare(tmp_path)
-    remedy = finish(find_remedy(assignment, solution, assignment.cases))
-    assert "`output_file: [june.txt, may.txt]`" in remedy
+    assert "`output_file: [june.txt, may.txt]`" in finish(find_remedy(*prepare(tmp_path, copy_named, FILES)))
 
 
-@pytest.mark.parametrize(("prints_copy", "uncompared"), [(False, ["may.txt"]), (True, [])])
-def test_one_test_shows_whether_the_result_is_only_in_a_file(tmp_path, prints_copy, uncompared):
-    assignment, solution = prepare(tmp_path)
-    solution.prints_copy = prints_copy
+@pytest.mark.parametrize(("program", "uncompared"), [(copy_named, ["may.txt"]), (copy_and_print, [])])
+def test_one_test_shows_whether_the_result_is_only_in_a_file(tmp_path, program, uncompared):
+    assignment, solution = prepare(tmp_path, program, FILES)
     assert finish(find_uncompared_results(assignment, solution, assignment.cases[0])) == uncompared
+
+
+@pytest.mark.parametrize(
+    ("program", "setting"),
+    [(copy_argument, "`output_file: argument`"), (save_as("plan.txt"), "`output_file: plan.txt`")],
+)
+def test_a_setting_is_offered_only_if_the_last_test_passes_too(tmp_path, program, setting):
+    assert setting in finish(describe_missed_files(*prepare(tmp_path, program, TWELVE_PAIRS)))
+    warning = finish(describe_missed_files(*prepare(tmp_path, program, TWELVE_PAIRS | {"12.out": "0"})))
+    assert setting not in warning
+    assert "the solution fails 12." in warning
+
+
+def test_a_program_with_further_arguments_is_offered_tests_with_args(tmp_path):
+    join = "class Join { void main(String[] paths) { new FileWriter(paths[2]); } }"
+    files = {"copy.in": "first", "join.in": "b", "solution/Join.java": join}
+    remedy = finish(find_remedy(*prepare(tmp_path, copy_argument, files, "main_class: {join: Join}")))
+    assert remedy.startswith("A program reads `args[2]`: give each test its arguments")
+
+
+@pytest.mark.parametrize("name", ["plan", "my plan.txt", "no", "12", "stdout", "a, [b] #c", "Größe", ".plan"])
+def test_the_offered_setting_names_any_written_file(tmp_path, name):
+    warning = finish(describe_missed_files(*prepare(tmp_path, save_as(name), {"1.in": "20"})))
+    settings = re.findall("`(output_file: .*?)`", warning)
+    assert [read_settings(setting.encode()).output_paths for setting in settings] == [(name,), (name,)]

@@ -1,0 +1,46 @@
+"""Expected outputs in other encodings, and files that may be none."""
+
+import pytest
+
+from cluster.grading.steps.given_outputs import decode_outputs, describe_doubtful_outputs
+from tests.support.fake_solution import finish, prepare
+
+LEGACY = "30 °C".encode("cp1252")
+UTF_8 = "30 °C".encode()
+IN_FILE = "output_file: plan.txt"
+
+
+def write(content):
+    return lambda _case, files: files.update({"plan.txt": content})
+
+
+@pytest.mark.parametrize(
+    ("program", "saved", "settings", "expected", "warning"),
+    [
+        (None, LEGACY, "", UTF_8, "(1.out) is not UTF-8"),
+        (None, b"a\rb\r", "", b"a\nb\n", "CR alone"),
+        (None, LEGACY, "compare: exact", LEGACY, "must write the same bytes"),
+        (write(UTF_8), LEGACY, IN_FILE, UTF_8, "Windows-1252"),
+        (write(LEGACY), LEGACY, IN_FILE, LEGACY, ""),
+        (None, UTF_8, "", UTF_8, ""),
+        (None, b"1%\r2%\r\n", "", b"1%\r2%\r\n", ""),
+        (None, b"\x01\xff\r\x80", IN_FILE, b"\x01\xff\r\x80", ""),
+    ],
+)
+def test_an_expected_text_is_converted_unless_its_bytes_count(
+    tmp_path, program, saved, settings, expected, warning
+):
+    assignment = finish(
+        decode_outputs(*prepare(tmp_path, program, {"1.in": saved, "1.out": saved}, settings))
+    )
+    (case,) = assignment.cases
+    assert case.expected_outputs == (expected,)
+    assert case.stdin == expected
+    assert bool(assignment.warnings) == bool(warning)
+    assert warning in "".join(assignment.warnings)
+
+
+def test_a_file_with_a_rare_extension_is_named_if_the_solution_contradicts_it(tmp_path):
+    files = {"1.in": "a", "1.exp": "It repeats its input.", "2.in": "b", "2.exp": "b"}
+    warning = finish(describe_doubtful_outputs(*prepare(tmp_path, lambda case, _files: case.stdin, files)))
+    assert warning.startswith("1.exp counts as an expected output")
