@@ -19,7 +19,7 @@ def debugger(tmp_path_factory):
     return Debugger(tmp_path_factory.mktemp("debugger"))
 
 
-@pytest.mark.parametrize(("name", "skipped"), [("Structures", set()), ("Language", {37, 68, 75})])
+@pytest.mark.parametrize(("name", "skipped"), [("Structures", set()), ("Language", {37, 68, 76})])
 def test_trace_has_each_step_of_a_debugger(java, debugger, tmp_path, name, skipped):
     """The debugger also stops at the `skipped` lines for code that follows a branch, or a `finally` block."""
     folder = shutil.copytree(PROGRAMS / name.lower(), tmp_path / name)

@@ -33,6 +33,7 @@ def test_steps_are_on_the_recorded_path_and_show_each_assignment(java, seed):
     frames = [frame for step in trace.steps for frame in step.frames]
     shown = {step.line for step in trace.steps} | {frame.line for frame in frames}
     assert quote(program, shown & program.counted - ran) == ""
+    assert quote(program, shown & program.else_lines) == ""
     assert quote(program, program.statements & ran - shown) == ""
 
     values = {pair for frame in frames for pair in frame.variables.items()}

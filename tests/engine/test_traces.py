@@ -102,6 +102,29 @@ def test_tracing_runs_no_method_and_no_initializer_of_the_program(java):
     assert plain.trace is msgspec.UNSET
 
 
+def test_else_and_catch_have_no_step_after_the_other_branch(java):
+    body = """if (args.length == 0) {
+            int swapped = 1;
+        } /* never */ else if (args.length == 1) {
+            return; }
+        try (Scanner in = new Scanner("4")) {
+            in.nextInt();
+        } catch (RuntimeException e) {
+            return; }"""
+    steps = read_trace(java.outcome(create_traced(wrap(body)))).steps
+    assert [step.line for step in steps if not step.ends_scope] == [2, 3, 6, 7, 6, 10, 10]
+
+
+def test_switch_in_the_skipped_branch_of_a_conditional_has_no_step(java):
+    body = """int number = args.length == 0
+        ? 1
+        : switch (Thread.State.NEW) {
+            case NEW -> 2;
+            default -> 3; };"""
+    steps = read_trace(java.outcome(create_traced(wrap(body)))).steps
+    assert {step.line for step in steps} == {2, 3, 7}
+
+
 def test_exception_has_the_line_and_variables_of_each_frame_that_it_ends(java):
     body = "try { fail(null);\n} catch (RuntimeException e) {\nfail(new int[0]); }"
     program = create_traced(wrap(body, "static void fail(int[] a) {\nint i = 3;\na[i] = 1;\n}"))

@@ -1,7 +1,8 @@
 """Generates programs that record their own path, as a reference that does not depend on javac's line tables.
 
 Each part of a statement or expression has a line of its own, and counts its runs in `hits`. A condition has
-the same result each time, so a branch without hits has never run.
+the same result each time, so a branch without hits has never run. Braces vary: each has a line of its own,
+or shares one, as in `} else {`.
 """
 
 from __future__ import annotations
@@ -20,6 +21,7 @@ class PathProgram:
     Attributes:
         counted: the lines that count their runs.
         statements: those of them at which a statement starts.
+        else_lines: the lines with only `else` and braces, in which nothing runs.
         assignments: for each line that assigns `1000 * line + hits`, the variable's name.
         counters: for each line with a `for` loop that runs to its end, the counter and its last value.
     """
@@ -30,6 +32,7 @@ class PathProgram:
         self._lines = _HEAD.split("\n")
         self.counted: set[int] = set()
         self.statements: set[int] = set()
+        self.else_lines: set[int] = set()
         self.assignments: dict[int, str] = {}
         self.counters: dict[int, tuple[str, str]] = {}
         for number in range(methods):
@@ -52,6 +55,22 @@ class PathProgram:
             self.counted.add(self._line)
         count = self._random.choice(["++hits[$]", "++hits[$]", "Math.abs(++hits[$])", "id(++hits[$])"])
         self._lines.append(text.replace("#", count).replace("$", str(self._line)))
+
+    def _take_braces(self, probability: float = 0.7) -> str:
+        """Maybe remove a last line of closing braces, and return it as the start of the next line."""
+        has_only_braces = not self._lines[-1].strip("} ")
+        if has_only_braces and self._random.random() < probability:
+            return self._lines.pop() + " "
+        return ""
+
+    def _open_block(self) -> None:
+        if self._random.random() < 0.5:
+            self._lines[-1] += " {"
+        else:
+            self._add("{")
+
+    def _close_block(self) -> None:
+        self._add(self._take_braces(probability=0.3) + "}")
 
     def _add_statement_line(self, text: str) -> None:
         self.statements.add(self._line)
@@ -150,19 +169,24 @@ class PathProgram:
     def _add_body(self, depth: int) -> None:
         kind = self._random.choice(["block", "block", "call", "if"])
         if kind == "block":
-            self._add("{")
+            self._open_block()
             self._add_statements(depth)
-            self._add("}")
+            self._close_block()
             return
         if kind == "if":
             self._add_condition("if (", ")", depth)
         self._add_call(depth)
 
-    def _add_if(self, depth: int) -> None:
-        self._add_condition("if (", ")", depth + 1)
+    def _add_if(self, depth: int, prefix: str = "") -> None:
+        self._add_condition(prefix + "if (", ")", depth + 1)
         self._add_body(depth)
-        if self._random.random() < 0.5:
-            self._add("else")
+        continuation = self._random.choice(["", "else", "else", "else if"])
+        if continuation == "else if":
+            self._add_if(depth - 1, self._take_braces() + "else ")
+        elif continuation == "else":
+            braces = self._take_braces()
+            self.else_lines.add(self._line)
+            self._add(braces + "else")
             self._add_body(depth)
 
     def _add_loop(self, depth: int) -> None:
@@ -188,20 +212,29 @@ class PathProgram:
         self._add_body(depth)
 
     def _add_try(self, depth: int) -> None:
-        head = self._random.choice(["try {", "try (Box b$ = new Box(#)) {", "synchronized (hits) {"])
+        head = self._random.choice(["try", "try (Box b$ = new Box(#))", "synchronized (hits)"])
         self._add(head)
+        self._open_block()
         self._add_statements(depth)
         if head.startswith("try"):
+            self._add_handlers(depth)
+        self._close_block()
+
+    def _add_handlers(self, depth: int) -> None:
+        """End the body of a `try`, and leave its last handler open."""
+        if self._random.random() < 0.7:
             self._add_condition("if (", ")", 0)
             self._add('throw new IllegalStateException("" + #);')
-            self._add("}")
-            self._add_statement_line("catch (IllegalStateException e$) { id(#); }")
-            if self._random.random() < 0.5:
-                self._add("finally {")
-                self._add_statements(depth)
-                self._add("}")
-        else:
-            self._add("}")
+        exceptions = ["IllegalStateException", *self._random.choice([[], ["ArithmeticException"]])]
+        self._random.shuffle(exceptions)
+        for exception in exceptions:
+            self._close_block()
+            self._add_statement_line(self._take_braces() + f"catch ({exception} e$) {{ id(#);")
+            self._add_statements(0)
+        if self._random.random() < 0.5:
+            self._close_block()
+            self._add(self._take_braces() + "finally {")
+            self._add_statements(depth)
 
     def _add_switch(self, depth: int) -> None:
         has_arrows = self._random.random() < 0.5

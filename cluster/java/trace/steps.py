@@ -151,16 +151,26 @@ def _assign_lines(
     for at in method.instructions:
         while dominators and dominators[-1] > first_sources.get(at, at):
             dominators.pop()
-        if at in own_lines:
+        if at in joins and dominators:
+            line = _choose_join_line(own_lines.get(at), choice_line=lines[dominators[-1]], last_line=line)
+        elif at in own_lines:
             line = own_lines[at]
-        elif at in joins and dominators:
-            line = lines[dominators[-1]]
         elif at in first_sources and at not in silent:
             line = method.find_line(at)
         lines[at] = previous = previous if at in silent else line
         if at in branches:
             dominators.append(at)
     return lines
+
+
+def _choose_join_line(own_line: int | None, *, choice_line: int, last_line: int) -> int:
+    """Return the line at which branches join, which is never one in their midst.
+
+    If the last branch is a `switch` on an enum, javac gives the code after it the line of that `switch`.
+    """
+    if own_line is None or choice_line < own_line < last_line:
+        return choice_line
+    return own_line
 
 
 def _find_single_line_loops(lines: dict[int, int], jumps: list[tuple[int, int]]) -> set[int]:

@@ -31,6 +31,7 @@ final class StepPositions extends TreeScanner implements TaskListener {
         if (event.getKind() == TaskEvent.Kind.ANALYZE && event.getCompilationUnit() instanceof JCTree.JCCompilationUnit unit) {
             for (JCTree definition : unit.defs) {
                 if (definition instanceof JCTree.JCClassDecl type && type.sym == event.getTypeElement()) {
+                    new ClosingBraces(unit).scan(type);
                     scan(type);
                 }
             }

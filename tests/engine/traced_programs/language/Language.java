@@ -68,7 +68,8 @@ public class Language {
                         case SPADES -> 1;
                     };
                 }
-            } catch (ArithmeticException | IllegalArgumentException failure) {
+            } // on a line of its own, a trace closes the resource here, as a debugger does
+            catch (ArithmeticException | IllegalArgumentException failure) {
                 total = -total;
             } finally {
                 total++;
