@@ -98,6 +98,14 @@ def test_end_of_input_cancels_one_dialog_and_fails_the_next_at_its_call(java):
     assert run.stderr.endswith(b"the input has ended\n\tat Main.main(Main.java:2)\n")
 
 
+def test_loop_that_catches_exceptions_ends_after_the_input_and_asks_for_more(java):
+    body = 'while (true) try { Integer.parseInt(showInputDialog("Age?")); break; } catch (Exception e) { }'
+    (run,) = java.outcome(create(body)).runs
+    assert run.verdict is Verdict.RUNTIME_ERROR
+    assert "Give it one line for each dialog" in run.message
+    assert run.stdout == b"Age?\n" * 1002  # one is cancelled, 1,000 throw an exception, and one an error
+
+
 def test_cached_classes_stay_headless_without_the_option(java):
     assert read_lines(java, GREETING, "Ada\n") == ["Name?", "Hi Ada"]
     assert b"HeadlessException" in java.outcome(create(GREETING, "Ada\n", Options())).runs[0].stderr

@@ -17,7 +17,11 @@ public final class Terminal {
     private static final PrintStream OUT = System.out;
     private static final PrintStream ERR = System.err;
 
+    /** Dialogs that fail with an exception after the end of input. A loop that catches so many is taken to be endless. */
+    private static final int FAILURES_MAX = 1000;
+
     private static State state = State.UNUSED;
+    private static int failures;
 
     private enum State { UNUSED, READING, ENDED }
 
@@ -54,7 +58,7 @@ public final class Terminal {
     /** Returns the next line, or null to cancel. The end of input cancels only once: many programs would ask forever. */
     static synchronized String readAnswer() {
         if (state == State.ENDED) {
-            throw hideOwnFrames(new NoSuchElementException("No line found for this dialog: the input has ended"));
+            failWithoutInput();
         }
         String line = readLine();
         if (line == null) {
@@ -64,8 +68,18 @@ public final class Terminal {
         return line == null || line.strip().equalsIgnoreCase(CANCEL) ? null : line;
     }
 
+    /** Throws what a Scanner would, and in the end an error, which passes a loop's {@code catch (Exception e)}. */
+    private static void failWithoutInput() {
+        RuntimeException noLine = hideOwnFrames(new NoSuchElementException("No line found for this dialog: the input has ended"));
+        if (failures < FAILURES_MAX) {
+            failures++;
+            throw noLine;
+        }
+        throw hideOwnFrames(new Error("The program keeps asking after the end of its input. Give it one line for each dialog.", noLine));
+    }
+
     /** Returns an exception whose stack trace begins at the program's call of the dialog. */
-    static RuntimeException hideOwnFrames(RuntimeException exception) {
+    static <T extends Throwable> T hideOwnFrames(T exception) {
         StackTraceElement[] frames = exception.getStackTrace();
         int first = 0;
         while (first < frames.length && frames[first].getClassName().startsWith(Terminal.class.getPackageName())) {
