@@ -56,6 +56,11 @@ FURTHER = {
     "lower-case String": Case(main('string s = "a";'), "wrong_case", "`String`"),
     "lower-case System": Case(main('system.out.println("a");'), "wrong_case", "`System`"),
     "class as a qualifier": Case(main("Arrays.sort(args);"), "missing_import", "java.util.Arrays"),
+    "layout of NetBeans' form editor": Case(
+        main("Object layout = new org.netbeans.lib.awtextra.AbsoluteLayout();"),
+        "absolute_layout",
+        "`AbsoluteLayout.jar`",
+    ),
     "own class": Case(main("Dog dog;"), "unknown_class", "`Dog`"),
     "length of an array": Case(main("int n = args.length();"), "array_length", "`length`"),
     "length of a list": Case(

@@ -96,6 +96,13 @@ _RULES = (
         r"^(?!\s*import )",
     ),
     _Rule(
+        "doesnt.exist",
+        "absolute_layout",
+        "`AbsoluteLayout` belongs to NetBeans, not to the JDK. Add `AbsoluteLayout.jar` from NetBeans' "
+        "folder `java/modules/ext` to the program's files, or choose Null Layout in the form editor.",
+        r"\borg\.netbeans\.lib\.awtextra\b",
+    ),
+    _Rule(
         _NAME,
         "missing_import",
         "Java's class `{name}` needs an import. Add `import {package}.{name};` at the top of the file.",
