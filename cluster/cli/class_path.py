@@ -96,13 +96,18 @@ def _announce_maven() -> None:
     click.echo("resolving dependencies with Maven", err=True)
 
 
+def fetch_runtimes(gateway: str, token: str | None) -> Runtimes:
+    """Return the cluster's JDKs and libraries."""
+    return send_to(gateway, Call("GET", "/v1/runtimes", Runtimes, build_headers(token or "")), PATIENCE_S)
+
+
 def fetch_project_java(
     project: Project | None, gateway: str, token: str | None, *, preview: bool
 ) -> dict[str, int]:
     """Return the fields of `java` with which a project gets its Java release."""
     if project is None or not project.layout.java_release:
         return {}
-    runtimes = send_to(gateway, Call("GET", "/v1/runtimes", Runtimes, build_headers(token or "")), PATIENCE_S)
+    runtimes = fetch_runtimes(gateway, token)
     return plan_java(project.layout.java_release, runtimes, preview=preview).fields
 
 

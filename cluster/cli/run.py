@@ -40,6 +40,7 @@ from cluster.cli.display import check_display, describe_playground, display_opti
 from cluster.cli.file_copies import send_without_copies
 from cluster.cli.hints import explain_file_name, explain_limit, print_hints, read_compiler_text, read_message
 from cluster.cli.interrupt import awaited, interruptible
+from cluster.cli.jdk_wait import explain_jdk_wait
 from cluster.cli.missing_data import explain_missing_data
 from cluster.cli.missing_jars import explain_missing_jars
 from cluster.cli.options import directory_option, gateway_option, local_cluster
@@ -59,6 +60,7 @@ from cluster.cli.sources import STANDARD_INPUT
 from cluster.cli.spinner import show_spinner
 from cluster.cli.trace import choose_trace, explain_missing_test, print_trace, trace_options
 from cluster.cli.unit_test_notes import describe_passed, describe_skipped
+from cluster.client.cli_requests import follow_events
 from cluster.errors import JobError, Unavailable
 from cluster.wire.jobs import TestVerdict, Verdict
 
@@ -280,7 +282,7 @@ def run(
             if result is not None:
                 return result
         if not as_json:
-            return _follow(client.follow_program(where, request, fresh=fresh, token=token))
+            return _follow(where, request, fresh=fresh, token=token)
         with show_spinner():
             return awaited(lambda: client.run_program(where, request, fresh=fresh, token=token))
 
@@ -388,20 +390,23 @@ def _run_interactively(
         return None
 
 
-def _follow(events: Iterator[OutputEvent | RestartedEvent | ProgramResult]) -> ProgramResult:
+def _follow(gateway: str, request: RunRequest, *, fresh: bool, token: str | None) -> ProgramResult:
     """Print the program's output as it arrives; return its result."""
     terminal = Terminal()
-    received = interruptible(events)
+    received = interruptible(follow_events(gateway, request, fresh=fresh, token=token))
     try:
-        with show_spinner() as stop_spinner:
+        with show_spinner() as stop_spinner, explain_jdk_wait(request, gateway, token) as end_wait:
             for event in received:
+                if not isinstance(event, RestartedEvent):
+                    end_wait()
                 if isinstance(event, ProgramResult):
                     terminal.finish()
                     return event
-                stop_spinner()
                 if isinstance(event, OutputEvent):
+                    stop_spinner()
                     terminal.write(event)
-                else:
+                elif isinstance(event, RestartedEvent):
+                    stop_spinner()
                     terminal.restart()
     except KeyboardInterrupt:
         raise Unavailable("interrupted: the program was cancelled") from None

@@ -15,6 +15,7 @@ import click
 from cluster.api.interactive import INPUT_BYTES_MAX, Compiled, Output, Restarted, Waiting
 from cluster.api.requests import encode_request
 from cluster.api.schemas import ProgramResult, RunRequest
+from cluster.cli.jdk_wait import explain_jdk_wait
 from cluster.cli.spinner import show_spinner
 from cluster.client.calls import PATIENCE_S, Calls
 from cluster.client.cli_requests import create_attempts, explain_errors
@@ -53,8 +54,13 @@ def run_in_terminal(
     keyboard = _Keyboard(dialogue, typed, eager=polls)
     # Tests print nothing until they end. Other programs get no spinner, as it erases text typed ahead.
     has_tests = any(read_declarations(text).imports_junit for text in sources)
-    with dialogue, show_spinner(enabled=has_tests) as stop_spinner:
+    with (
+        dialogue,
+        show_spinner(enabled=has_tests) as stop_spinner,
+        explain_jdk_wait(request, gateway, token) as end_wait,
+    ):
         for event in dialogue:
+            end_wait()
             if not isinstance(event, Compiled):
                 stop_spinner()
             if isinstance(event, Output):

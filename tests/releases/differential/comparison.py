@@ -20,8 +20,8 @@ VARIABLE = (
 """Patterns and replacements for the version and what differs between two runs. Nothing else belongs here."""
 
 _PROGRESS = re.compile(r"^\d+ of(?= \d+: )")
-_WAITING = re.compile(r"Attempt \d+ is stored, and waits for its result")
-"""`submit` prints this only if the grading is slow."""
+_WAITING = re.compile(r"Attempt \d+ is stored, and waits for its result|note: waiting for Java \d+\. .*")
+"""`submit` and `run` print these only if the cluster is slow."""
 _ATTRIBUTE = r' [\w-]+="[^"]*"'
 _TAG = re.compile(rf"(<\w+)((?:{_ATTRIBUTE})+)")
 _JSON_STRING = re.compile(r'(\.\S+) = "(.*\\n.*)"')
