@@ -129,6 +129,7 @@ def test_a_link_repeats_the_random_numbers_and_the_input_so_far(page: Playground
     page.click("Share")
     page.until(lambda: page.chrome.current_url != loaded, "the link has the step")
     link = page.chrome.current_url
+    page.wait_for("#notice:not(.warning)", "opens this step")
 
     page.chrome.get("about:blank")
     clear_storage(page.chrome, url)
@@ -145,7 +146,15 @@ def test_step_says_that_its_run_differs(page: Playground):
     page.load_main("System.out.println(System.nanoTime());")
     assert page.run() == "Finished"
     Steps.open(page)
-    assert "These steps differ from your last run" in page.text("#message")
+    assert "These steps differ from your last run. Step can't repeat the time." in page.text("#message")
+
+
+def test_step_and_share_name_random_numbers_that_no_seed_fixes(page: Playground):
+    page.load_main("long secret = new java.security.SecureRandom().nextLong(); // not nanoTime")
+    Steps.open(page)
+    assert "Step can't repeat the numbers of SecureRandom, so these steps" in page.text("#message")
+    page.click("Share")
+    page.wait_for("#notice.warning", "the link may show other steps")
 
 
 def test_a_long_run_says_what_is_missing_and_offers_its_last_steps(page: Playground):

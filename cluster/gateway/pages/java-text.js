@@ -15,7 +15,7 @@ const MAIN = /\bvoid\s+main\s*\(/;
 
 /** Replace comments and literals by spaces; offsets and lines stay the same.
  * @param {string} text */
-const codeOf = (text) => text.replace(LITERALS, (literal) => literal.replace(/[^\n]/g, " "));
+export const codeOf = (text) => text.replace(LITERALS, (literal) => literal.replace(/[^\n]/g, " "));
 
 /** Return the code with Unicode escapes translated (JLS 3.3), which changes offsets.
  * @param {string} text */

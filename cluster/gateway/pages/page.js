@@ -132,7 +132,9 @@ async function dropInput(field, file) {
 
 async function share() {
   const step = playground.runner.currentStep;
-  const content = `It contains the whole project as it is now${step ? ", and opens this step" : ""}.`;
+  const warning = playground.runner.stepsMayVary;
+  const caveat = warning ? " This run can't be repeated exactly, so the link may show other steps." : "";
+  const content = `It contains the whole project as it is now${step ? ", and opens this step" : ""}.${caveat}`;
   try {
     history.replaceState(null, "", await toFragment(playground.project, step));
   } catch (error) {
@@ -143,9 +145,9 @@ async function share() {
   }
   try {
     await navigator.clipboard.writeText(location.href);
-    playground.announce(`Link copied. ${content}`);
+    playground.announce(`Link copied. ${content}`, { warning });
   } catch {
-    playground.announce(`Copy the link from the address bar. ${content}`);
+    playground.announce(`Copy the link from the address bar. ${content}`, { warning });
   }
 }
 

@@ -26,7 +26,7 @@ import {
 } from "./project.js";
 import { drawFiles, drawTests, drawWindows, outcomeOf } from "./reports.js";
 import { count, formatSize, formatTime, fromBase64, messageOf } from "./text.js";
-import { mayTraceTests, nameTest, Replay, traceRequest } from "./trace-request.js";
+import { explainOtherRun, mayTraceTests, nameTest, Replay, traceRequest } from "./trace-request.js";
 import { mayOpenWindows, WindowsSession } from "./windows-session.js";
 
 /** @typedef {"run" | "test" | "trace"} Action */
@@ -94,6 +94,8 @@ export class Runner extends EventTarget {
   /** The choice with which the stepper's trace was recorded.
    * @type {TraceChoice} */
   #traced = {};
+  /** Why another trace of the program may have other steps; empty if there is no sign of that. */
+  #otherRunNote = "";
   /** By line of output: a loop may print the same stack trace thousands of times.
    * @type {Map<string, ReturnType<typeof findReference>>} */
   #references = new Map();
@@ -182,6 +184,11 @@ export class Runner extends EventTarget {
   get currentStep() {
     const bookmark = this.#stepper?.bookmark;
     return bookmark ? { ...this.#traced, ...this.replay, bookmark } : null;
+  }
+
+  /** Whether `currentStep` may lead to other steps than those shown. */
+  get stepsMayVary() {
+    return this.currentStep !== null && this.#otherRunNote !== "";
   }
 
   /** Stop the program, and remove its output. */
@@ -540,9 +547,10 @@ export class Runner extends EventTarget {
       (!broken && tests.some((test) => outcomeOf(test) === "failed"));
     const lacksInput = verdict !== "ok" && /NoSuchElement|readLine/.test(run?.stderr ?? "");
     const differs = action === "trace" && this.#replay.differsFrom(this.#workspace.project, result);
+    const hasSteps = action === "trace" && Boolean(result.trace);
+    this.#otherRunNote = hasSteps ? explainOtherRun(this.#workspace.project, differs) : "";
     this.#showMessage([
-      differs &&
-        "These steps differ from your last run. Step repeats its input and its random numbers, but not the time, identity hash codes or the order of threads.",
+      this.#otherRunNote,
       evident ? "" : readMessage(result),
       ...(tests.length ? listIgnoredTests(diagnostics) : []),
       ...hints.map((hint) => drawHint(hint, this.#workspace, () => this.start(action, choice))),

@@ -1,5 +1,6 @@
 // The request for a trace. Unlike the rest of this folder, every playground loads it.
 
+import { codeOf } from "./java-text.js";
 import { isTest, isVisible, runRequest, testRequest } from "./project.js";
 
 /** A trace shows the values of all code that runs, so a project with hidden tests has no traces of tests.
@@ -11,6 +12,36 @@ export const mayTraceTests = ({ files }) => files.filter(isTest).every(isVisible
 export const nameTest = (test) => `${test.class}.${test.name.split(/[([]/)[0]}`;
 
 const USES_CHANCE = /random|shuffle/i;
+
+/** The sources of values that no seed fixes, as far as code shows them. */
+const UNSEEDED = [
+  { name: "the numbers of SecureRandom", pattern: /\bSecureRandom\b/ },
+  { name: "random UUIDs", pattern: /\brandomUUID\b/ },
+  {
+    name: "the time",
+    pattern: /\b(?:currentTimeMillis|nanoTime|Calendar\.getInstance)\b|\.now\(|\bnew Date\(\)/,
+  },
+];
+
+/** Name the values of a program that Step can't repeat; empty if its code shows none.
+ * @param {Project} project */
+function nameUnseeded({ files }) {
+  const sources = files.filter(({ name }) => name.endsWith(".java"));
+  const code = sources.map(({ text }) => codeOf(text)).join("\n");
+  const used = UNSEEDED.filter(({ pattern }) => pattern.test(code));
+  return used.map(({ name }) => name).join(" or ");
+}
+
+/** Say why a trace may not show the run that its reader expects; empty if there is no sign of that.
+ * @type {(project: Project, differs: boolean) => string} */
+export function explainOtherRun(project, differs) {
+  const unseeded = nameUnseeded(project);
+  if (differs) {
+    const causes = unseeded || "SecureRandom, the time, identity hash codes or the order of threads";
+    return `These steps differ from your last run. Step can't repeat ${causes}.`;
+  }
+  return unseeded && `Step can't repeat ${unseeded}, so these steps may differ from an earlier run.`;
+}
 
 /** A run that Step can repeat: its seed and its typed input, and what it printed. */
 export class Replay {
