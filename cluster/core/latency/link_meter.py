@@ -37,6 +37,7 @@ class LinkMeter:
         self._arrivals: deque[float] = deque()
         self._round_trips: deque[float] = deque()
         self._series = -1
+        self._series_began_at = -math.inf
         self._newest = 0
         self._missing_bits = 0  # bit n: the n-th request before the newest answered one has no reply
         self.missed = 0
@@ -55,7 +56,11 @@ class LinkMeter:
             self._arrivals.popleft()
             self._round_trips.popleft()
         if series != self._series:
+            sent_at = now - round_trip_s
+            if sent_at < self._series_began_at:
+                return  # a late reply of an ended series, whose numbers would look like gaps
             self._series = series
+            self._series_began_at = sent_at
             self._newest = number - 1
         self._record_number(number)
 

@@ -45,3 +45,16 @@ def test_the_round_trip_is_long_only_if_all_replies_of_a_window_are_late(round_t
 )
 def test_only_scattered_gaps_that_go_on_count_as_loss(round_trips, expected):
     assert measure(round_trips).measure_loss() == expected
+
+
+def test_late_replies_of_an_ended_series_are_no_loss():
+    """A new leader still gets replies to the probes that it sent as a follower."""
+    meter = LinkMeter(window_s=2.4)
+    meter.on_reply(series=4, number=1, round_trip_s=0.001, now=10.0)
+    meter.on_reply(series=0, number=24, round_trip_s=1.0, now=10.1)
+    meter.on_reply(series=0, number=29, round_trip_s=0.5, now=10.1)
+    meter.on_reply(series=4, number=2, round_trip_s=0.001, now=10.1)
+    assert meter.missed == 0
+    meter.on_reply(series=0, number=30, round_trip_s=0.001, now=11.0)
+    meter.on_reply(series=0, number=32, round_trip_s=0.001, now=11.2)
+    assert meter.missed == 1
