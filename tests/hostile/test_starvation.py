@@ -51,8 +51,8 @@ def share_cpu(java, loops):
 def build_junit4(body, timeout_ms):
     if advice := install_advice():
         pytest.skip(advice)
-    test = f"@org.junit.Test(timeout = {timeout_ms}) public void t() {{ {body} }}"
-    text = f"public class T {{ {COMPUTE} {test} }}"
+    test = f"@org.junit.Test(timeout = {timeout_ms}) public void t() throws Exception {{ {body} }}"
+    text = f"public class T {{ static {{ compute(1); }} {COMPUTE} {test} }}"
     return Program(
         (Source("", "class Nothing { }"),),
         limits=Limits(compile_s=30),
@@ -97,3 +97,43 @@ def test_junits_timeout_of_an_endless_loop_stands_beside_busy_loops(java):
     with share_cpu(java, 2):
         outcome = java.outcome(build_junit4("while (true) { }", 400), 120)
     assert verdicts(outcome) == {"t": "time_limit"}
+
+
+STOPWATCH = """
+    long start = System.nanoTime();
+    compute(100);
+    org.junit.Assert.assertTrue(System.nanoTime() - start < 300_000_000);"""
+FUTURE = """
+    var pool = java.util.concurrent.Executors.newSingleThreadExecutor();
+    pool.submit(() -> compute(100)).get(300, java.util.concurrent.TimeUnit.MILLISECONDS);"""
+
+
+@pytest.mark.parametrize(
+    ("body", "timeout_ms"),
+    [
+        pytest.param(STOPWATCH, 0, id="stopwatch"),
+        pytest.param(FUTURE, 0, id="future", marks=pytest.mark.lengthy),
+        pytest.param("compute(25);", 100, id="short timeout", marks=pytest.mark.lengthy),
+    ],
+)
+def test_a_correct_test_with_a_short_timer_does_not_fail_beside_busy_loops(java, body, timeout_ms):
+    correct = build_junit4(body, timeout_ms)
+    java.run_once(correct)  # compiles it before the host is busy
+    with share_cpu(java, 4):
+        outcome = java.run_once(correct, 120)
+    assert outcome.host_fault == HostFault.STARVED or verdicts(outcome) == {"t": "passed"}
+
+
+@pytest.mark.lengthy
+def test_a_wrong_result_without_a_timer_stands_beside_busy_loops(java):
+    with share_cpu(java, 3):
+        outcome = java.run_once(build_junit4("compute(100); org.junit.Assert.fail();", 0), 120)
+    assert verdicts(outcome) == {"t": "failed"}
+
+
+@pytest.mark.lengthy
+def test_a_test_that_its_own_threads_slow_down_fails(java):
+    threads = "for (int i = 0; i < 8; i++) new Thread(() -> compute(100)).start();"
+    with share_cpu(java, 0):
+        outcome = java.outcome(build_junit4(threads + STOPWATCH, 0), 120)
+    assert verdicts(outcome) == {"t": "failed"}

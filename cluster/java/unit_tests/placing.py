@@ -72,6 +72,7 @@ class Placed:
         unverified: the reasons why the program could influence its tests.
         secret: with protected tests, the internal names of the tests' classes.
         loss: the forbidden use because of which a part of the tests was left out; empty if none was.
+        of_tests: those of `classes` that come from the tests' sources.
     """
 
     classes: Mapping[str, bytes]
@@ -84,6 +85,7 @@ class Placed:
     unverified: tuple[Unverified, ...] = ()
     secret: tuple[str, ...] = ()
     loss: str = ""
+    of_tests: Mapping[str, bytes] = attrs.Factory(dict)
 
 
 @inlineCallbacks
@@ -164,6 +166,7 @@ def compiled_with_tests(
             analysis.reasons,
             tuple(name for name, source in answer.origins.items() if source < own and tests.protected),
             loss,
+            of_tests={name: data for name, data in classes.items() if answer.origins.get(name, own) < own},
         )
     text = f"{compilation.text}error: {why}\n"
     compilation = msgspec.structs.replace(compilation, text=text)

@@ -16,6 +16,7 @@ from cluster.java.execution.job_run import JobRun
 from cluster.java.execution.support_files import list_jars
 from cluster.java.jdk.junit_archive import driver_sources
 from cluster.java.unit_tests.engine_check import create_control, describe_fault, has_suspect_class
+from cluster.java.unit_tests.own_timers import find_timed_methods, may_have_timers
 from cluster.java.unit_tests.placing import Placed, compiled_with_tests
 from cluster.java.unit_tests.protection import describe_refusal, find_suspicions, seal_arguments
 from cluster.java.unit_tests.results import Results
@@ -149,13 +150,17 @@ def _results(work: JobRun, placed: Placed, opening: bytes) -> Generator[Deferred
     results = create_results(work, placed)
     sealing = seal_arguments(placed.secret, tests) if tests is not None and tests.protected else ()
     mode = ("*",) if tests is not None and tests.limits_per_invocation else ()
+    timed: list[str] = []
+    if may_have_timers(placed.of_tests.values()):
+        methods = yield work.in_thread(find_timed_methods, placed.of_tests)
+        timed = [f"%{method}" for method in methods]
     room = work.pool_key(limits, work.options).stack_room
     while arguments := results.arguments():
         run = yield work.run_tests(
             JvmTask(
                 Entry("", "main"),
                 placed.classes,
-                Input((*sealing, *mode, *arguments)),
+                Input((*sealing, *mode, *timed, *arguments)),
                 limits,
                 placed.files,
                 work.options,

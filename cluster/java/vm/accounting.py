@@ -60,6 +60,11 @@ def has_runnable_thread(pid: int) -> bool:
     return any(is_runnable(pid, int(thread)) for thread in threads)
 
 
+def measure_age(nano_time: int) -> float:
+    """Return the seconds since a JVM on this host got this value from `System.nanoTime`."""
+    return max(time.clock_gettime_ns(time.CLOCK_MONOTONIC) - nano_time, 0) / _NANOSECONDS
+
+
 @cache
 def kernel_charges_steal() -> bool:
     """Return whether the running kernel counts steal time as a thread's run time."""

@@ -29,7 +29,6 @@ from cluster.java.vm.flags import (
     resident_limit,
 )
 from cluster.java.vm.input_pipe import InputPipe
-from cluster.java.vm.junit_timeouts import REPORT_PREFIX, JunitTimeouts
 from cluster.java.vm.output import Demultiplexer, make_marker
 from cluster.java.vm.process import Ending, Jvm, ProcessUsage
 from cluster.java.vm.protocol import (
@@ -45,6 +44,7 @@ from cluster.java.vm.protocol import (
 from cluster.java.vm.shutdown_meter import ShutdownMeter
 from cluster.java.vm.starvation import Expiry, Timing, WaitBudget, decide_expiry, measure_extension
 from cluster.java.vm.thread_dump import ThreadDump
+from cluster.java.vm.timer_failures import REPORT_PREFIX, TimerFailures
 from cluster.java.vm.verdict import KillCause, RunEvidence, get_memory_kind, judge, was_killed_externally
 from cluster.java.vm.wait_meter import WaitMeter
 from cluster.java.windows.activity import Activity
@@ -219,7 +219,7 @@ class OneShot:
         startup_output: output of the JVM before it had a program, such as why it did not start.
         killed_externally: the JVM was killed after it got its program: neither for a limit nor by this node,
             nor by itself, which the first process of a namespace can't do.
-        meter: of the JVM's CPU wait. Its first reading is at the first check, which a short run never has.
+        meter: of the JVM's CPU wait. Without unit tests, it has no reading before the first check.
         budget: that of the job; without one, no limit is extended.
         starvation: not empty if a time limit expired by the host's fault. The run then has no valid verdict.
     """
@@ -272,7 +272,7 @@ class OneShot:
         self.budget = WaitBudget()
         self.starvation = ""
         self._shutdown_meter: ShutdownMeter | None = None
-        self._timeouts = JunitTimeouts(clock, jvm, self.meter)
+        self._timeouts = TimerFailures(clock, jvm, self.meter)
 
         # The evidence for the verdict.
         self._cause: KillCause | None = None
@@ -518,6 +518,7 @@ class OneShot:
                 self._on_screen_record(record.payload)
             case RecordKind.TEST_EVENT:
                 self._usage = attrs.evolve(self._usage, cpu_s=max(self._jvm.cpu_s(), self._usage.cpu_s))
+                self._timeouts.record_cpu(self._usage.cpu_s)
                 self._on_test_event(record.payload)
             case RecordKind.HALT:
                 self._has_halted = True
@@ -630,6 +631,9 @@ class OneShot:
         if task.listener is None and not is_live:
             self._jvm.limit_cpu_time(self._usage_before.cpu_s + task.limits.cpu_s)
         self._cgroup_cpu_before_s = self._jvm.cgroup_cpu_s()
+        if task.listener is not None:  # a test's timer may expire before the first check
+            self._timeouts.record_cpu(self._usage.cpu_s)
+            self.meter.read()
         self._expect_records(task, nonces)
         if task.return_files is not None:
             given = {file.name: file.data for file in task.files}

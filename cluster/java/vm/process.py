@@ -359,6 +359,10 @@ class Jvm(ProcessProtocol):
         """Return the scheduler's counters of one thread; None if it has ended."""
         return accounting.read_thread(self.pid, thread)
 
+    def measure_age(self, nano_time: int) -> float:
+        """Return the seconds since the JVM got this value from `System.nanoTime`."""
+        return accounting.measure_age(nano_time)
+
     def is_runnable(self, thread: int) -> bool:
         """Return whether a thread runs or waits for a CPU."""
         return accounting.is_runnable(self.pid, thread)

@@ -55,9 +55,10 @@ class Timing:
 
     def describe(self, subject: str) -> str:
         """Return the message of a starved job."""
+        digits = 2 if self.elapsed_s < 1 else 1
         return (
-            f"the worker's host is overloaded: {subject} waited for a CPU for {self.waited_s:.1f} s "
-            f"of {self.elapsed_s:.1f} s, so its time limit does not count; retry later"
+            f"the worker's host is overloaded: {subject} waited for a CPU for {self.waited_s:.{digits}f} s "
+            f"of {self.elapsed_s:.{digits}f} s, so its time limit does not count; retry later"
         )
 
 

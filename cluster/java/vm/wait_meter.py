@@ -2,26 +2,16 @@
 
 from __future__ import annotations
 
-from collections import deque
-
-import attrs
-
 from twisted.internet.interfaces import IReactorTime
 
 from cluster.java.vm.process import Jvm
 from cluster.java.vm.starvation import WAIT_MIN_S, Accounting, measure_demands, measure_wait
+from cluster.java.vm.wait_history import Reading, WaitHistory
 
 FRESH_S = 0.15
 """Age up to which a reading can begin a new window."""
 PAUSE_PER_THREAD_S = 0.001
 """Pause after a reading, for each thread in it, so that no program occupies the node with readings."""
-_READINGS_KEPT = 4
-
-
-@attrs.frozen
-class _Reading:
-    time: float
-    accounting: Accounting
 
 
 class WaitMeter:
@@ -34,15 +24,16 @@ class WaitMeter:
     Attributes:
         waited_s: within the window, as of the last reading.
         total_s: within all windows.
+        history: the last readings, also of earlier windows.
     """
 
     def __init__(self, clock: IReactorTime, jvm: Jvm) -> None:
         self._clock = clock
         self._jvm = jvm
-        self._first: _Reading | None = None
-        self._baseline: _Reading | None = None
-        self._last: _Reading | None = None
-        self._recent: deque[_Reading] = deque(maxlen=_READINGS_KEPT)
+        self._first: Reading | None = None
+        self._baseline: Reading | None = None
+        self._last: Reading | None = None
+        self.history = WaitHistory()
         self._before_baseline_s = 0.0
         self.waited_s = 0.0
         self.total_s = 0.0
@@ -70,14 +61,6 @@ class WaitMeter:
         self._before_baseline_s = 0.0
         self.waited_s = 0.0
 
-    def widen(self, seconds: float) -> None:
-        """Let the window cover at least this time, as far as earlier readings allow, for a late node."""
-        for reading in reversed(self._recent):
-            if self._first is not None and self.window_s < seconds and reading.time < self._first.time:
-                if self._baseline is self._first:
-                    self._baseline = reading
-                self._first = reading
-
     def poll(self) -> None:
         """Read whenever the window has doubled, because the counters of a thread end with it."""
         first = self._first
@@ -100,8 +83,8 @@ class WaitMeter:
             self._count(self._extrapolate(accounting))
         if accounting is None:
             return
-        self._last = _Reading(self._clock.seconds(), accounting)
-        self._recent.append(self._last)
+        self._last = Reading(self._clock.seconds(), accounting)
+        self.history.add(self._last)
         if self._first is None:
             self._first = self._last
             self._baseline = self._last
@@ -149,10 +132,3 @@ class WaitMeter:
             return True
         pause_s = PAUSE_PER_THREAD_S * len(self._last.accounting.threads)
         return self._clock.seconds() - self._last.time >= pause_s
-
-    def find_starved_thread(self) -> int | None:
-        """Return the newest thread that was runnable for at least half of the wait."""
-        if self._first is None or self._last is None:
-            return None
-        demands = measure_demands(self._first.accounting, self._last.accounting)
-        return next((thread for thread in reversed(demands) if demands[thread] >= self.waited_s / 2), None)

@@ -46,6 +46,7 @@ import org.junit.platform.launcher.core.LauncherFactory;
  * {@code !}; the tests' classes follow a {@code ~} each, and their data files a {@code =}; a {@code ^} makes them strict.
  * With a {@code *}, each invocation of a test is reported, which restarts its limits. For {@link VariantRuns},
  * the first is the file with its plan after a {@code @}. A {@code ?} precedes the only method to run, for a trace.
+ * A {@code %} precedes each method that has a timer of its own.
  *
  * <p>Code that runs for each submission has no lambdas: the CDS archive lacks them, so each costs a millisecond.
  */
@@ -87,7 +88,8 @@ public final class Driver implements BiConsumer<String[], Consumer<byte[]>> {
         if (protection.isSealed) {  // the pruning calls methods of the program's exception before its failure is reported
             settings.put("junit.platform.stacktrace.pruning.enabled", "false");
         }
-        Results results = new Results(tell, protection, !select(arguments, '*').isEmpty());
+        TimeoutReport timeouts = new TimeoutReport(select(arguments, '%'), tell);
+        Results results = new Results(tell, protection, !select(arguments, '*').isEmpty(), timeouts);
         Set<String> done = new HashSet<>(select(arguments, '-'));
         List<String> methods = select(arguments, '?');
         Map<String, ClassSelector> classes = new LinkedHashMap<>();
@@ -237,6 +239,7 @@ public final class Driver implements BiConsumer<String[], Consumer<byte[]>> {
         private final Consumer<byte[]> tell;
         private final Protection protection;
         private final boolean perInvocation;
+        private final TimeoutReport timeouts;
         private final OutputStream out = System.out;
         private final Map<String, Result> byId = new LinkedHashMap<>();
         private final Map<String, Result> byKey = new LinkedHashMap<>();
@@ -251,10 +254,11 @@ public final class Driver implements BiConsumer<String[], Consumer<byte[]>> {
         /** A data file of protected tests was changed, or the heap of strict ones was full. */
         private boolean changed;
 
-        Results(Consumer<byte[]> tell, Protection protection, boolean perInvocation) {
+        Results(Consumer<byte[]> tell, Protection protection, boolean perInvocation, TimeoutReport timeouts) {
             this.tell = tell;
             this.protection = protection;
             this.perInvocation = perInvocation;
+            this.timeouts = timeouts;
         }
 
         /** Reports a failure of the discovery as that of the whole class. */
@@ -381,6 +385,7 @@ public final class Driver implements BiConsumer<String[], Consumer<byte[]>> {
             } else if (protection.isSealed && parent != null && find(at) == null) {
                 tell.accept(entered(at));
             }
+            timeouts.begin();
         }
 
         /** The start of a container: an end of the JVM in its own code fails these tests. */
@@ -428,8 +433,8 @@ public final class Driver implements BiConsumer<String[], Consumer<byte[]>> {
 
         private void finish(TestIdentifier at, TestExecutionResult reported) {
             Throwable thrown = reported.getThrowable().orElse(null);
-            if (thrown != null && TimeoutReport.isTimeout(thrown)) {
-                TimeoutReport.send(thrown, threads() > threads, tell);
+            if (thrown != null) {
+                timeouts.review(thrown, find(at), threads() > threads);
             }
             Throwable stubError = checkStubs(at);
             Throwable change = at.getParentId().isPresent() ? protection.findViolation() : null;

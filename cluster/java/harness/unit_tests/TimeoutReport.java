@@ -1,38 +1,88 @@
 package javacluster.tests;
 
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
 import org.opentest4j.AssertionFailedError;
 import org.opentest4j.MultipleFailuresError;
 
 /**
- * Reports JUnit's timeouts at once, so that the node can check whether the test waited for a CPU.
+ * Reports each failure that a timer may have caused, so that the node can check whether the test waited for a CPU.
  *
- * <p>A program can imitate a timeout, but gains nothing: the kernel's accounting decides ({@code junit_timeouts.py}).
+ * <p>A program can imitate a timeout, but gains nothing: the kernel's accounting decides ({@code timer_failures.py}).
  */
 final class TimeoutReport {
     /** Characters at the end of JUnit's message, which names the limit. */
     private static final int END_MAX = 100;
 
-    private static boolean hasAbandonedThread;
+    private static boolean hasReported;
 
-    private TimeoutReport() {}
+    private final Set<String> timedMethods;
+    private final Consumer<byte[]> tell;
+    private long beganNs = System.nanoTime();
 
-    /** Whether a failure comes from a timeout of JUnit, or from {@code assertTimeout}. */
-    static boolean isTimeout(Throwable thrown) {
-        return find(thrown) != null;
+    /** @param timedMethods the names of the tests' methods that have a timer of their own ({@code own_timers.py}) */
+    TimeoutReport(List<String> timedMethods, Consumer<byte[]> tell) {
+        this.timedMethods = new HashSet<>(timedMethods);
+        this.tell = tell;
     }
 
-    /** Reports a failure that {@link #isTimeout}; {@code accompanied} says whether threads of the tests are left. */
-    static void send(Throwable thrown, boolean accompanied, Consumer<byte[]> tell) {
-        String message = String.valueOf(find(thrown).getMessage());
-        String end = message.substring(Math.max(message.length() - END_MAX, 0));
-        hasAbandonedThread |= accompanied;
-        tell.accept(new Driver.Json("timeout").text("message", end).value("accompanied", accompanied).bytes());
+    /** Notes the start of a class, a test or an invocation. */
+    void begin() {
+        beganNs = System.nanoTime();
     }
 
-    /** Keeps the JVM alive after the last test until the node kills it: it may still watch an abandoned thread. */
+    /**
+     * Reports a failure if it is a timeout of JUnit, or if the test has its own timer.
+     *
+     * @param test null for the failure of a class
+     * @param accompanied whether threads of the tests are left
+     */
+    void review(Throwable thrown, Result test, boolean accompanied) {
+        long failedNs = System.nanoTime();
+        Throwable timeout = find(thrown);
+        if (timeout == null && !isTimed(test) && !isFromTimedMethod(thrown)) {
+            return;
+        }
+        Driver.Json report = new Driver.Json("timeout");
+        report.value("began_ns", beganNs).value("failed_ns", failedNs).value("accompanied", accompanied);
+        if (timeout != null) {
+            String message = String.valueOf(timeout.getMessage());
+            report.text("message", message.substring(Math.max(message.length() - END_MAX, 0)));
+            report.value("may_overrun", timeout.getClass() == TimeoutException.class);
+        }
+        hasReported = true;
+        tell.accept(report.bytes());
+    }
+
+    private boolean isTimed(Result test) {
+        int end = test == null ? -1 : test.name.indexOf('(');
+        return end >= 0 && timedMethods.contains(test.name.substring(0, end));
+    }
+
+    /** Whether a method with a timer has failed that no test calls, such as a setup, a teardown or a rule. */
+    private boolean isFromTimedMethod(Throwable thrown) {
+        Class<?> type = thrown.getClass();  // a subclass could run the program's code here
+        boolean isKnown =
+                type == AssertionError.class || type == AssertionFailedError.class || type == TimeoutException.class;
+        if (timedMethods.isEmpty() || !isKnown) {
+            return false;
+        }
+        for (StackTraceElement frame : thrown.getStackTrace()) {
+            String owner = frame.getClassName();
+            boolean isJunit = owner.startsWith("org.junit.") || owner.startsWith("junit.");
+            if (!isJunit && !owner.startsWith("java.") && !owner.startsWith("org.hamcrest.")) {
+                return timedMethods.contains(frame.getMethodName());
+            }
+        }
+        return false;
+    }
+
+    /** Keeps the JVM alive after the last test until the node kills it: it may still need the threads' counters. */
     static void awaitKill() {
-        while (hasAbandonedThread) {
+        while (hasReported) {
             try {
                 Thread.sleep(Long.MAX_VALUE);
             } catch (InterruptedException byProgram) {

@@ -2,39 +2,22 @@
 
 from __future__ import annotations
 
-import itertools
 import os
-import struct
 import threading
 
 import pytest
 
-from twisted.internet.task import Clock
-
-from cluster.java.compile.entry_point import Entry
-from cluster.java.sandbox.sandbox import CHANNEL, CONTROL
 from cluster.java.vm.accounting import is_runnable, read_accounting
-from cluster.java.vm.junit_timeouts import parse_limit
-from cluster.java.vm.one_shot import JvmTask, OneShot
-from cluster.java.vm.process import ProcessUsage
-from cluster.java.vm.protocol import NONCE_BYTES
 from cluster.java.vm.starvation import (
     Accounting,
     Expiry,
     ThreadTimes,
     Timing,
-    WaitBudget,
     decide_expiry,
     measure_wait,
 )
-from cluster.limits import Limits
-from cluster.wire.jobs import Input, Verdict
-from tests.support.fake_jvm import FakeJvm
-from tests.support.one_shot_scene import READY
-
-MAIN_THREAD = 1
-TEST_THREAD = 2
-STEP_S = 0.01
+from cluster.wire.jobs import Verdict
+from tests.support.starved_host import MAIN_THREAD, STEP_S, TEST_THREAD, Host, Listener
 
 
 @pytest.mark.parametrize(
@@ -89,73 +72,6 @@ def test_the_kernels_counters_of_this_process_are_read():
     assert accounting.threads[threading.get_native_id()].slices > 0
     assert accounting.host_busy > 0
     assert is_runnable(os.getpid(), threading.get_native_id())
-
-
-@pytest.mark.parametrize(
-    ("message", "limit_s"),
-    [
-        ("test timed out after 500 milliseconds", 0.5),
-        ("t() timed out after 1 second", 1),
-        ("t() timed out after 2 minutes", 120),
-        ("slow ==> execution timed out after 700 ms", 0.7),
-        ("execution exceeded timeout of 700 ms by 12 ms", 0.7),
-        ("timed out after 3 fortnights", None),
-    ],
-)
-def test_the_limit_is_read_from_each_of_junits_messages(message, limit_s):
-    assert parse_limit(message) == pytest.approx(limit_s)
-
-
-class Listener:
-    def on_event(self, event, stdout, cpu_s, stderr=b""):
-        return event != b"over"
-
-
-class Host:
-    """A run with 2 s of wall time, on a fake JVM whose share of a CPU the test chooses."""
-
-    def __init__(self, listener=None, remaining_s=60.0, cpu_s=100.0):
-        self.clock = Clock()
-        self.jvm = FakeJvm()
-        self.jvm.schedule(MAIN_THREAD, 0.05, 0)
-        self.one_shot = OneShot(self.clock, self.jvm)
-        self.one_shot.budget = WaitBudget.for_job(remaining_s)
-        self.runs = []
-        self.thread_ids = itertools.count(TEST_THREAD)
-        task = JvmTask(Entry("", "main"), {}, Input(), Limits(wall_s=2, cpu_s=cpu_s), listener=listener)
-        self.one_shot.run(task, remaining_s).addCallback(self.runs.append)
-        self.jvm.say(CHANNEL, READY)
-
-    def compute(self, seconds, share, thread=MAIN_THREAD):
-        """Keep a thread runnable for this time, or until the JVM is killed."""
-        for _step in range(round(seconds / STEP_S)):
-            if not self.jvm.kills:
-                self.jvm.schedule(thread, share * STEP_S, (1 - share) * STEP_S)
-                self.clock.advance(STEP_S)
-
-    def take_turns(self, seconds, share):
-        """Like `compute`, but each step has a new thread, whose counters end with it."""
-        for _step in range(round(seconds / STEP_S)):
-            self.compute(STEP_S, share, next(self.thread_ids))
-            self.jvm.used = ProcessUsage(cpu_s=self.jvm.cpu_s() + share * STEP_S)
-            for thread in list(self.jvm.threads)[:-1]:
-                self.jvm.end_thread(thread)
-
-    def sleep(self, seconds):
-        self.jvm.threads.clear()
-        for _step in range(round(seconds / STEP_S)):
-            if not self.jvm.kills:
-                self.clock.advance(STEP_S)
-
-    def send(self, event, kind=b"T"):
-        nonce = self.jvm.written[CONTROL][1:][:NONCE_BYTES]
-        self.jvm.say(CHANNEL, kind + struct.pack(">I", NONCE_BYTES + len(event)) + nonce + event)
-
-    def time_out(self, share, thread, accompanied):
-        """Run a unit test until its timeout of 1 s."""
-        self.send(b"began")
-        self.compute(1, share, thread)
-        self.send(b'{"event":"timeout","message":"timed out after 1 second","accompanied":%b}' % accompanied)
 
 
 def test_a_short_run_reads_no_accounting():
@@ -300,43 +216,3 @@ def test_the_wait_of_one_unit_test_does_not_extend_the_next():
     host.send(b"began")
     host.compute(60, 1)
     assert host.clock.seconds() == pytest.approx(5, abs=0.15)
-
-
-@pytest.mark.parametrize(("share", "is_starved"), [(0.2, True), (0.7, False)])
-def test_a_junit_timeout_is_the_hosts_fault_if_the_test_mostly_waited(share, is_starved):
-    host = Host(Listener())
-    host.time_out(share, MAIN_THREAD, b"false")
-    assert bool(host.one_shot.starvation) is is_starved
-    assert bool(host.jvm.kills) is is_starved
-
-
-def test_a_starved_node_that_reads_a_tests_start_and_timeout_together_still_sees_the_wait():
-    host = Host(Listener())
-    host.send(b"listed")
-    host.jvm.schedule(MAIN_THREAD, 0.1, 1.1)
-    host.clock.advance(1.2)
-    host.send(b"began")
-    host.send(b'{"event":"timeout","message":"timed out after 1 second","accompanied":false}')
-    assert host.one_shot.starvation
-
-
-def test_a_junit_timeout_stands_if_the_abandoned_thread_uses_up_its_time():
-    host = Host(Listener())
-    host.time_out(0.2, TEST_THREAD, b"true")
-    host.send(b"over")
-    host.compute(60, 0.2, TEST_THREAD)
-    host.jvm.end()
-    assert not host.one_shot.starvation
-    assert host.clock.seconds() == pytest.approx(5, abs=0.2)
-
-
-def test_a_junit_timeout_is_the_hosts_fault_if_the_abandoned_thread_ends_in_time():
-    host = Host(Listener())
-    host.time_out(0.2, TEST_THREAD, b"true")
-    host.send(b"over")
-    host.compute(1, 0.2, TEST_THREAD)
-    assert not host.jvm.kills
-    host.jvm.end_thread(TEST_THREAD)
-    host.clock.advance(0.1)
-    assert "a unit test waited for a CPU" in host.one_shot.starvation
-    assert host.jvm.kills

@@ -100,9 +100,10 @@ class Guest:
         self.stolen_s = 0.0
         self.run_s = 0.05
         self.runs = []
+        self.thread = 1
         monkeypatch.setattr(accounting, "kernel_charges_steal", lambda: charges_steal)
         monkeypatch.setattr(accounting, "read_host_ticks", self.read_host_ticks)
-        monkeypatch.setattr(accounting, "os", SimpleNamespace(listdir=lambda _path: ["1"]))
+        monkeypatch.setattr(accounting, "os", SimpleNamespace(listdir=lambda _path: list(self.jvm.threads)))
         monkeypatch.setattr(accounting, "read_thread", lambda _pid, thread: self.jvm.threads[thread])
         monkeypatch.setattr(process, "_read_cpu_clock", lambda _pid: self.run_s)
         monkeypatch.setattr(process, "read_usage", lambda _pid: ProcessUsage(self.run_s))
@@ -130,8 +131,10 @@ class Guest:
             self.busy_s += (1 - stolen_share) * STEP_S
             self.stolen_s += stolen_share * STEP_S
             if computes:
-                self.run_s += STEP_S if self.charges_steal else (1 - stolen_share) * STEP_S
-                self.jvm.threads[1] = ThreadTimes(self.run_s)
+                step_s = STEP_S if self.charges_steal else (1 - stolen_share) * STEP_S
+                self.run_s += step_s
+                times = self.jvm.threads.get(self.thread, ThreadTimes())
+                self.jvm.threads[self.thread] = ThreadTimes(times.run_s + step_s)
             self.clock.advance(STEP_S)
 
     def send(self, kind, payload=b""):
@@ -202,8 +205,13 @@ def test_the_collectors_time_keeps_its_proportion(guest):
 def test_the_abandoned_thread_of_a_unit_test_gets_its_whole_timeout(guest):
     guest.start(SimpleNamespace(on_event=lambda event, *_output: event != b"over"))
     guest.send(b"T", b"began")
+    guest.thread = 2
     guest.advance(1, 0.8)
-    guest.send(b"T", b'{"event":"timeout","message":"timed out after 1 second","accompanied":true}')
+    guest.jvm.measure_age = lambda _nano_time: 1.0
+    times = b'"began_ns":0,"failed_ns":1000000000'
+    guest.send(
+        b"T", b'{"event":"timeout",%b,"message":"timed out after 1 second","accompanied":true}' % times
+    )
     guest.send(b"T", b"over")
     guest.advance(30, 0.8)
     assert not guest.one_shot.starvation
