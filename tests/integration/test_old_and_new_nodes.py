@@ -8,6 +8,7 @@ import re
 import subprocess
 import sys
 from collections.abc import Iterator
+from contextlib import closing
 
 import pytest
 import yaml
@@ -19,6 +20,7 @@ from cluster.version import __version__
 from cluster.wire.runtimes import parse_version
 from tests.integration.live import HELLO, Answer, Live, eventually
 from tests.support.jars import make_jar
+from tests.support.live_windows import BallsClient
 from tests.support.prepared import java_settings
 from tests.support.releases import RELEASES, locate_jdk_cache, mark_releases, runs_release, source_of
 
@@ -169,12 +171,31 @@ def check_display(cluster: Live, *, is_supported: bool) -> None:
     assert ("Hello world! display" if is_supported else "release does not support display") in answer.text
 
 
+def check_stop(cluster: Live, *, is_old_leader: bool) -> None:
+    """Check that 0.7.0 tolerates a key's location, and that a stop becomes a cancellation there (D13)."""
+    with closing(BallsClient(cluster.http_port, 0)) as client:
+        client.wait_for_clicks(0)
+        client.send(type="window_events", events=[{"kind": "key_up", "window": 1, "location": 3}])
+        client.click()
+        client.wait_for_clicks(1)
+        last = client.stop()
+    if last["type"] == "error":
+        assert last["problem"]["verdict"] == "cancelled"
+    else:
+        assert not is_old_leader
+        assert last["result"]["worker"] != OLD
+        assert last["result"]["runs"][0]["detail"] == "stop"
+
+
 def test_nodes_of_two_releases_lead_in_turn_and_answer(cluster: Live, release: str) -> None:
     led = set()
     for number in range(ROUNDS):
         leader, _ = cluster.led()
         eventually(lambda: all(row["slots"] for node, row in cluster.rows().items() if node), "all are warm")
         check_display(cluster, is_supported=leader != OLD or parse_version(release) > (0, 6, 0))
+        if release == "0.7.0" and (leader == OLD) not in led:
+            for _follower in range(2):
+                check_stop(cluster, is_old_leader=leader == OLD)
         for program in range(4):  # each follower has its turn
             label = f"{number} {program}"
             assert cluster.run(HELLO.format(label)).text == f"Hello world! {label}"

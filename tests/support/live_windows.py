@@ -102,6 +102,13 @@ class BallsClient:
         """Click into the window."""
         self.act("mouse_down", "mouse_up")
 
+    def stop(self) -> Message:
+        """Stop the program, and return the last message."""
+        self.send(type="stop")
+        while (message := self._read_message())["type"] not in {"result", "error"}:
+            pass
+        return message
+
     def wait_for(self, kind: str, matches: Callable[[Message], object] = bool) -> Message:
         """Read up to the next matching message of this type."""
         deadline = time.monotonic() + TIMEOUT_S
