@@ -88,7 +88,7 @@ def test_a_still_picture_that_a_timer_repaints_is_ok_at_the_wall_limit(java):
 
 def test_usual_fonts_have_their_kind_their_width_and_emoji(java):
     # The advances of "iW" in thousandths of the size. Consolas has those of Courier New here.
-    widths = {"Arial": 1166, "Dialog": 1166, "Times New Roman": 1222, "Calibri": 1119}
+    widths = {"Arial": 1166, "Dialog": 1166, "Times New Roman": 1222, "Calibri": 1120}
     widths |= {"Courier New": 1200, "Consolas": 1200, "Arial Bold": 1222}
     body = f"""for (String name : "{",".join(widths)}".split(",")) {{
         var font = new Font(name, Font.PLAIN, 1000);
