@@ -75,7 +75,8 @@ public final class Terminal {
             failures++;
             throw noLine;
         }
-        throw hideOwnFrames(new Error("The program keeps asking after the end of its input. Give it one line for each dialog.", noLine));
+        String advice = "The program keeps asking after the end of its input. Give it one line for each dialog.";
+        throw hideOwnFrames(new Error(advice, noLine));
     }
 
     /** Returns an exception whose stack trace begins at the program's call of the dialog. */
