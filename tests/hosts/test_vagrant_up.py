@@ -42,7 +42,8 @@ def test_failed_download_of_the_lists_is_named() -> None:
     attach("peer-1", "rm /etc/apt/apt.conf.d/broken")
 
 
-def test_installation_waits_for_the_lock_and_continues_after_interruptions() -> None:
+def test_installation_waits_for_the_lock_of_apt() -> None:
+    """The run then ends with a power loss while dpkg works."""
     attach("gateway", HOLD_LOCK)
     with running("up", fails=True) as command:
         command.wait_for_output("Wait for apt, and update its lists [gateway]")
@@ -52,12 +53,16 @@ def test_installation_waits_for_the_lock_and_continues_after_interruptions() -> 
         subprocess.run(["lxc-stop", "--kill", "--name", name_container("peer-2")], check=True)
         command.interrupt()
 
+
+def test_installation_continues_after_an_interrupted_dpkg() -> None:
     with running("up", fails=True) as command:
         has_begun = "ls /opt/javacluster/releases/*/pyvenv.cfg"
         command.wait_until(lambda: attach("peer-1", has_begun, check=False), "the release is being unpacked")
         command.interrupt()
     assert "changed: Packages | Wait for apt, and update its lists [peer-2]" in command.output
 
+
+def test_installation_continues_after_half_a_release() -> None:
     assert vagrant("up").count(PLAYBOOK) == 1
     expect_healthy()
 
