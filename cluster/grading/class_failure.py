@@ -11,6 +11,8 @@ from cluster.assessment.scoring.zeros import Cause, diagnose, earns_nothing, sum
 from cluster.errors import ConfigError
 
 _ADD_SOLUTION = "put your solution into the folder `solution`"
+_ZEROS_MIN = 2
+"""Without a solution, a single zero says nothing about the assignment."""
 
 
 def warn_of_idle_program(rubric: Rubric | None) -> list[str]:
@@ -40,7 +42,7 @@ def check_class(grades: Sequence[Grade]) -> str:
                 + rubric.solution_failure
             )
         return f"The solution earns nothing. {rubric.solution_failure}"
-    if zeros < 2:
+    if zeros < _ZEROS_MIN:
         return ""
     modules = dict.fromkeys(rubric.assignment.modules, ())
     diagnoses = [

@@ -8,6 +8,9 @@
 | When does a submission get no grade in place of a zero? | `withholding` |
 | What may a submission use and replace? | `protection`, `source_roles`, `helper_classes` |
 
+A test is hidden if the setting `hidden` names it, if `@GradedTest` gives it another visibility than
+`visible`, or if its `Case.is_secret`.
+
 A `Grade` has all details of hidden tests, for the teacher. For students, `feedback.redact` leaves only name,
 verdict and points. An exercise shows the rest from the time of `gradebook.change_warnings.find_reveal_time`.
 The texts of visible tests come from a job without the hidden ones (`tasks.visible_part`).

@@ -3,6 +3,10 @@
 A test has the verdict that the worker reports. One without a result inherits the failure that kept it from
 running. A pass earns all points, and a failure none. If the cluster is at fault (`INCONCLUSIVE`), the share
 is unknown.
+
+The worker decides how a run has ended in `cluster.java.vm.verdict`. Before its result arrives here,
+`case_review` compares prompts, calls and output files. A job that its host has starved of CPU time has no
+results: after the last retry, `tasks.job_queue` gives it the inconclusive verdict `expired`.
 """
 
 from __future__ import annotations

@@ -1,7 +1,14 @@
 """Withholds a grade whose lost points may not be the student's fault.
 
-Such a grade has no `points`, and its `trouble` tells the teacher what to do. These rules judge one
-submission. `evidence` and `cluster.grading.class_failure` judge zeros by the results of the whole class.
+Such a grade has no `points`, and its `trouble` tells the teacher what to do.
+
+| cause | rule |
+| --- | --- |
+| the cluster did not finish a test | `explain_unknown_points` |
+| an ambiguous class, an unsupported mock, or tests that the rubric lacks | `review_unit_tests` |
+| the cluster's JUnit or Java is too old | `find_version_gap` |
+| a dependency is unresolved | `review_imports`; for the whole class, `evidence` |
+| nobody earns a point because of the assignment | `cluster.grading.class_failure`, which writes no grades |
 """
 
 from __future__ import annotations
