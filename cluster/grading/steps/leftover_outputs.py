@@ -78,9 +78,13 @@ def _try_without(assignment: Assignment, solution: Solution, file: DataFile) -> 
 
 def _classify_by_solution(assignment: Assignment, file: DataFile, trials: Sequence[_Trial]) -> _Kind:
     """The first rule that applies decides."""
+    is_listed = _is_listed(assignment, file)
+    changes_stdout = any(trial.with_file.output != trial.clean.output for trial in trials)
+    if is_listed and changes_stdout:  # programs may need it, even if no test compares what they print
+        return _Kind.GIVEN
     if all(_is_unaffected(trial, file) for trial in trials):
         return _Kind.UNUSED
-    if _is_listed(assignment, file):
+    if is_listed:
         return _Kind.GIVEN
     passed_with_file = count_passed(assignment, [trial.with_file for trial in trials])
     passed_clean = count_passed(assignment, [trial.clean for trial in trials])

@@ -12,10 +12,11 @@ from cluster.api.returned_files import is_valid_name
 from cluster.assessment.model.assignment import Assignment
 from cluster.assessment.model.paths import matches_pattern
 from cluster.assessment.tasks.rounds import Rounds
+from cluster.formatting import abbreviate
 from cluster.grading.cases import list_input_words, select_programs
 from cluster.grading.steps.file_settings import OBSERVED_MAX
 from cluster.grading.steps.leftover_outputs import list_output_data
-from cluster.grading.steps.solution_runs import Solution, SolutionRun, check_finished
+from cluster.grading.steps.solution_runs import Solution, SolutionRun, count_passed
 
 _NAMED_PATHS_MAX = 1000
 """Strings of the solution and words of the inputs that are looked up in the assignment's folder."""
@@ -24,7 +25,7 @@ _NAMED_PATHS_MAX = 1000
 def add_output_folders(assignment: Assignment, solution: Solution | None) -> Rounds[Assignment]:
     """Return the assignment with the folders that programs write into.
 
-    A folder of `output_file` exists if the assignment has it. The solution overrules that if it works only
+    A folder of `output_file` exists if the assignment has it. The solution overrules that if it works better
     the other way: Git drops empty folders, and `Files.createDirectory` fails for one that exists.
     """
     of_outputs = _select_empty(assignment, _list_folders(assignment.settings.output_paths))
@@ -38,11 +39,40 @@ def add_output_folders(assignment: Assignment, solution: Solution | None) -> Rou
         if folders == present:
             continue
         alternative = _with_folders(assignment, folders)
-        runs = yield from solution.watch(_without_outputs(chosen), cases)
-        alternative_runs = yield from solution.watch(_without_outputs(alternative), cases)
-        if _count_written(alternative_runs) > _count_written(runs):
+        is_better = yield from _works_better(solution, alternative, chosen)
+        if is_better:
             return alternative
     return chosen
+
+
+def review_output_folders(assignment: Assignment, solution: Solution | None) -> Rounds[Assignment]:
+    """Drop the folders that given files create anyway, and warn if the solution needs none of the others.
+
+    Creating them may then be a part of the task, which no test could check.
+    """
+    folders = set(assignment.output_folders) - _list_folders(assignment.data_paths)
+    assignment = _with_folders(assignment, folders)
+    if not folders or solution is None or not select_programs(assignment.cases):
+        return assignment
+    are_needed = yield from _works_better(solution, assignment, _with_folders(assignment, set()))
+    if are_needed:
+        return assignment
+    return assignment.with_warnings(
+        f"programs start with the folder {abbreviate(sorted(folders))}, although the solution does not need "
+        "it: if students must create it, remove it from the assignment"
+    )
+
+
+def _works_better(solution: Solution, variant: Assignment, other: Assignment) -> Rounds[bool]:
+    """Whether the solution passes more tests in a variant; among equals, whether it writes more files."""
+    cases = select_programs(variant.cases)[:OBSERVED_MAX]
+    runs = yield from solution.watch(_without_outputs(variant), cases)
+    other_runs = yield from solution.watch(_without_outputs(other), cases)
+    passed = count_passed(variant, runs)
+    other_passed = count_passed(other, other_runs)
+    if passed != other_passed:
+        return passed > other_passed
+    return _count_written(runs) > _count_written(other_runs)
 
 
 def _list_folders(paths: Iterable[str]) -> set[str]:
@@ -83,5 +113,4 @@ def _with_folders(assignment: Assignment, folders: set[str]) -> Assignment:
 
 
 def _count_written(runs: Sequence[SolutionRun]) -> int:
-    check_finished(runs)
     return sum(len(run.result.written) for run in runs)

@@ -27,7 +27,7 @@ from cluster.grading.steps.file_settings import (
 from cluster.grading.steps.given_outputs import decode_outputs, describe_doubtful_outputs
 from cluster.grading.steps.leftover_outputs import withhold_leftovers
 from cluster.grading.steps.misplaced_files import check_files_found
-from cluster.grading.steps.output_folders import add_output_folders
+from cluster.grading.steps.output_folders import add_output_folders, review_output_folders
 from cluster.grading.steps.solution_runs import Solution, SolutionRun, check_finished
 from cluster.source.declarations import find_identifiers, list_classes
 from cluster.source.lexer import strip_code
@@ -80,6 +80,7 @@ def _prepare_files(assignment: Assignment, solution: Solution | None) -> Rounds[
     """The folders come first: without its folder, the solution would seem to need a leftover."""
     assignment = yield from add_output_folders(assignment, solution)
     assignment = yield from withhold_leftovers(assignment, solution)
+    assignment = yield from review_output_folders(assignment, solution)
     return (yield from decode_outputs(assignment, solution))
 
 

@@ -36,6 +36,7 @@ def create_if_missing(case, files):
         (overwrite, "a\n", {}, "", False, WITHHELD),
         (overwrite, "A\n", {}, "", False, "rename it to 1.plan.txt"),
         (overwrite, "A\n", OUTPUTS, "", False, WITHHELD),
+        (overwrite, "A\n", OUTPUTS, LISTED, True, ""),
         (append, "b\na\nb\n", {}, "", False, WITHHELD),
         (append, "old\n", OUTPUTS, "", False, WITHHELD),
         (create_if_missing, "a\n", {}, "", False, WITHHELD),

@@ -2,7 +2,7 @@
 
 import pytest
 
-from cluster.grading.steps.output_folders import add_output_folders
+from cluster.grading.steps.output_folders import add_output_folders, review_output_folders
 from tests.support.fake_solution import finish, prepare
 
 SETTING = "output_file: reports/plan.txt"
@@ -23,6 +23,11 @@ def create_folder(case, files):
         write_anyway(case, files)
 
 
+def announce_folder(case, files):
+    write_anyway(case, files)
+    return b"exists" if "reports/" in files else b"30"
+
+
 @pytest.mark.parametrize(
     ("program", "files", "settings", "folders"),
     [
@@ -34,6 +39,7 @@ def create_folder(case, files):
         (write_anyway, {}, SETTING, ()),
         (need_folder, {}, SETTING, ("reports",)),
         (create_folder, KEPT, SETTING, ()),
+        (announce_folder, KEPT, "output_file: [reports/plan.txt, stdout]", ()),
         (need_folder, KEPT, "", ("reports",)),
         (write_anyway, KEPT, "", ()),
     ],
@@ -43,3 +49,22 @@ def test_a_folder_exists_as_in_the_assignment_unless_the_solution_needs_the_oppo
 ):
     assignment, solution = prepare(tmp_path, program, files | {"1.in": "reports", "1.out": "30"}, settings)
     assert finish(add_output_folders(assignment, solution)).output_folders == folders
+
+
+@pytest.mark.parametrize(
+    ("program", "files", "folders", "warns"),
+    [
+        (write_anyway, KEPT, ("reports",), True),
+        (need_folder, KEPT, ("reports",), False),
+        (None, KEPT, ("reports",), False),
+        (write_anyway, {"reports/plan.txt": "given"}, (), False),
+    ],
+)
+def test_an_empty_folder_that_the_solution_does_not_need_gets_a_warning(
+    tmp_path, program, files, folders, warns
+):
+    assignment, solution = prepare(tmp_path, program, files | {"1.in": "20", "1.out": "30"}, SETTING)
+    assignment = finish(add_output_folders(assignment, solution))
+    assignment = finish(review_output_folders(assignment, solution))
+    assert assignment.output_folders == folders
+    assert ("if students must create it" in "".join(assignment.warnings)) == warns
