@@ -129,6 +129,7 @@ class Case:
         contains: the output may have further text. Release 0.5.0 would not refuse this mode in the settings.
         is_derived: the solution defines its expected output, or one of its files.
         ignores_stdout: only `output_files` are compared, so `expected` is None.
+        converts_output: a program's outputs are converted as the expected ones were (`legacy_text`).
     """
 
     name: str
@@ -148,6 +149,7 @@ class Case:
     is_derived: bool = attrs.field(default=False, metadata={IGNORABLE: True})
     output_files: tuple[OutputFile, ...] = ()
     ignores_stdout: bool = False
+    converts_output: bool = False
 
     @property
     def expected_outputs(self) -> tuple[bytes | None, ...]:
@@ -163,7 +165,7 @@ class Case:
     @property
     def needs_review(self) -> bool:
         """Whether its comparison accepts outputs that a worker rejects."""
-        return bool(self.call or self.prompts or self.contains)
+        return bool(self.call or self.prompts or self.contains or self.converts_output)
 
     @property
     def is_plain(self) -> bool:

@@ -9,6 +9,7 @@ from msgspec.structs import replace
 from cluster.assessment.model.assignment import Case
 from cluster.assessment.model.settings import CompareSettings
 from cluster.assessment.scoring.call_outcomes import Outcome, compare_endings
+from cluster.assessment.scoring.legacy_text import convert_text
 from cluster.assessment.scoring.output_files import compare_files
 from cluster.assessment.scoring.outputs import PromptComparison, compare_contained
 from cluster.assessment.scoring.responses import CaseResult
@@ -37,7 +38,10 @@ class CaseReview:
 
     def compare_files(self, case: Case, run: CaseResult) -> str:
         """Return the first difference from the expected files; empty if there is none."""
-        return compare_files(case.output_files, run.written, run.files_omitted, self._compare)
+        written = run.written
+        if case.converts_output:
+            written = {path: convert_text(content) for path, content in written.items()}
+        return compare_files(case.output_files, written, run.files_omitted, self._compare)
 
     def _judge_output(self, case: Case, run: CaseResult) -> CaseResult:
         """Accept an output that only the worker's stricter comparison rejects."""
@@ -45,7 +49,8 @@ class CaseReview:
             return run
         if run.stdout_truncated and not case.contains:  # the missing rest may be wrong
             return run
-        if message := self.find_difference(case, decode_output(run.output)):
+        output = convert_text(run.output) if case.converts_output else run.output
+        if message := self.find_difference(case, decode_output(output)):
             return replace(run, message=message)
         return replace(run, verdict="ok", message="", points=run.points_max)
 

@@ -190,6 +190,8 @@ class CaseTasks:
             key = hash_json([key, case.call and case.call.text, case.prompts, case.contains, tolerances])
         if case.output_files:
             key = hash_json([key, [attrs.astuple(file) for file in case.output_files]])
+        if case.converts_output:
+            key = hash_json([key, "converted"])
         return key
 
 

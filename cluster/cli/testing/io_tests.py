@@ -2,18 +2,34 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Iterator, Mapping, Sequence
+import os
+from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from pathlib import Path
+from posixpath import dirname
 
 import attrs
 from msgspec import UNSET
 from msgspec.structs import replace
 
 from cluster.api.requests import Content, encode_base64, encode_files
-from cluster.api.schemas import TEST_NAME_CHARACTERS_MAX, RunRequest, RunResult, TestInput, UnitTestResult
+from cluster.api.schemas import (
+    EMPTY_FOLDER,
+    TEST_NAME_CHARACTERS_MAX,
+    RunRequest,
+    RunResult,
+    TestInput,
+    UnitTestResult,
+)
 from cluster.assessment.model.assignment import Case
 from cluster.assessment.model.settings import FILE, CompareSettings, Settings, read_settings
-from cluster.assessment.scoring.output_files import can_share_job, compare_files
+from cluster.assessment.scoring.java_names import collect_words
+from cluster.assessment.scoring.legacy_text import (
+    convert_expected,
+    convert_text,
+    expects_legacy_text,
+    is_legacy,
+)
+from cluster.assessment.scoring.output_files import can_share_job, compare_content, compare_files
 from cluster.cli.sources import read_files, read_source
 from cluster.errors import ConfigError, JobError
 from cluster.grading.cases import CaseReader
@@ -31,6 +47,7 @@ GROUP = "io"
 BATCH_TESTS = 10
 BATCH_BYTES = 4 * MIB
 
+_FOLDER_MAKERS = frozenset({"mkdir", "mkdirs", "createDirectory", "createDirectories"})
 _VERDICTS = {
     Verdict.OK: TestVerdict.PASSED,
     Verdict.WRONG_ANSWER: TestVerdict.FAILED,
@@ -131,6 +148,8 @@ class LoadedCase:
     def describe(self, run: RunResult) -> UnitTestResult:
         """Return a run of this test in the form of a unit test's result."""
         verdict = _VERDICTS.get(run.verdict, TestVerdict.ERROR)
+        if verdict is TestVerdict.FAILED and self._prints_converted_text(run):
+            verdict = TestVerdict.PASSED
         differs = verdict is TestVerdict.FAILED
         remarks = run.stderr.partition("Exception in thread ")[0]
         result = UnitTestResult(
@@ -153,10 +172,33 @@ class LoadedCase:
         if verdict is not TestVerdict.PASSED:
             return result
         written = {file.name: file.data for file in run.files or ()}
-        message = compare_files(self.case.output_files, written, run.files_omitted or (), CompareSettings())
+        case = self.case
+        if expects_legacy_text(case):
+            case = convert_expected(case)
+            written = {path: convert_text(content) for path, content in written.items()}
+        message = compare_files(case.output_files, written, run.files_omitted or (), CompareSettings())
         if not message:
             return result
         return replace(result, verdict=TestVerdict.FAILED, message=message, stdout=run.stdout + remarks)
+
+    def _prints_converted_text(self, run: RunResult) -> bool:
+        """Whether a run differs only in the way that the expected output was saved, which `grade` accepts."""
+        expected = self.case.expected or b""
+        if not is_legacy(expected) or run.stdout_truncated:
+            return False
+        return not compare_content(convert_text(expected), run.stdout.encode(), CompareSettings())
+
+
+def list_output_folders(top: Path, settings: Settings, sources: Iterable[str]) -> dict[str, bytes]:
+    """Return the placeholders for those folders of output files that the project has.
+
+    A program that creates folders gets none: it may have left them, and may fail if they exist.
+    """
+    folders = {dirname(path) for path in settings.output_paths}
+    present = [folder for folder in sorted(folders) if folder and os.path.isdir(top / folder)]
+    if not present or not _FOLDER_MAKERS.isdisjoint(collect_words(sources)):
+        return {}
+    return {f"{folder}/{EMPTY_FOLDER}": b"" for folder in present}
 
 
 def prepare_request(cases: Sequence[LoadedCase], files: Mapping[str, Content]) -> RunRequest:

@@ -27,7 +27,14 @@ from cluster.cli.sources import read_source
 from cluster.cli.testing.class_runs import ClassRuns
 from cluster.cli.testing.console import Console
 from cluster.cli.testing.fields import choose_java, choose_limits
-from cluster.cli.testing.io_tests import GROUP, find_cases, load_batches, read_file_settings, remove_cases
+from cluster.cli.testing.io_tests import (
+    GROUP,
+    find_cases,
+    list_output_folders,
+    load_batches,
+    read_file_settings,
+    remove_cases,
+)
 from cluster.cli.testing.partition import Partition
 from cluster.cli.testing.report import Sources, count_tests
 from cluster.cli.testing.schedule import BATCHES, Schedule
@@ -247,6 +254,8 @@ class ProjectRun:
         settings = self._settings
         check_dialogs(settings, self._runtimes)
         suite = attrs.evolve(suite, options=replace(suite.options, display=choose_display(settings)))
+        folders = list_output_folders(self._project.folder, settings, suite.files.sources.values())
+        suite = attrs.evolve(suite, files=attrs.evolve(suite.files, data={**suite.files.data, **folders}))
         total = done + len(cases)
         for loaded in load_batches(self._project, cases, settings):
             progress = f"{done} of {count_tests(total)}, running input {loaded[0].name}"

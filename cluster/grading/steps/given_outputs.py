@@ -2,61 +2,65 @@
 
 from __future__ import annotations
 
-import re
 from collections.abc import Sequence
 
 import attrs
 
 from cluster.assessment.model.assignment import Assignment, Case
 from cluster.assessment.model.settings import FILE
+from cluster.assessment.scoring.legacy_text import (
+    convert_expected,
+    convert_text,
+    expects_legacy_text,
+    is_legacy,
+    is_windows_text,
+)
+from cluster.assessment.scoring.outputs import OUTPUT_MAX
 from cluster.assessment.tasks.rounds import Rounds
 from cluster.formatting import abbreviate
 from cluster.grading.cases import CaseFiles, select_programs
 from cluster.grading.steps.solution_runs import Solution, check_finished, count_passed
 from cluster.projects.case_files import RARE_EXTENSIONS
-from cluster.text_files import decode_source
-
-_BINARY = re.compile(rb"[\x00-\x08\x0e-\x19\x1c-\x1f]")
-"""The control characters that no text has. Escape sequences for colours are text."""
 
 
 def decode_outputs(assignment: Assignment, solution: Solution | None) -> Rounds[Assignment]:
     """Return the assignment with expected texts as programs write them: in UTF-8, and with line feeds.
 
-    A task may ask for exactly the saved bytes. The solution shows that by writing them.
+    A task may ask for exactly the saved bytes. The solution shows that by writing them. Without a solution,
+    both forms pass.
     """
     files = CaseFiles(assignment)
     cases = [
         case
         for case in select_programs(assignment.cases)
-        if files.get_outputs(case) and _has_legacy_output(case)
+        if files.get_outputs(case) and expects_legacy_text(case)
     ]
     if not cases:
         return assignment
     problem = _describe_legacy(files, cases)
-    if solution:
+    remedy = "save the tests' files as UTF-8 with line feeds"
+    has_judge = assignment.checker or assignment.interactor
+    if solution and not has_judge:
         runs = yield from solution.run(assignment, cases)
         if count_passed(assignment, runs):
             return assignment
-    elif _may_need_bytes(assignment):
+        converted = assignment.with_cases(map(_convert_with_input, cases))
+        return converted.with_warnings(f"{problem}, so it was converted: {remedy}")
+    if has_judge or not _can_accept_both(assignment, cases):
         return assignment.with_warnings(
-            f"{problem}, and programs must write the same bytes: unless the task asks for that, save it as "
-            "UTF-8 with line feeds"
+            f"{problem}, and programs must write the same bytes: unless the task asks for that, {remedy}"
         )
-    return assignment.with_cases(map(_convert_case, cases)).with_warnings(
-        f"{problem}, so it was converted: save it as UTF-8 with line feeds. To require its bytes, add a "
-        "solution that writes them"
+    lenient = [attrs.evolve(convert_expected(case), converts_output=True) for case in cases]
+    return assignment.with_cases(lenient).with_warnings(
+        f"{problem}, so the same text in UTF-8 passes too: {remedy}. To require its bytes, add a solution "
+        "that writes them"
     )
 
 
-def _has_legacy_output(case: Case) -> bool:
-    return any(output and _convert(output) != output for output in case.expected_outputs)
-
-
-def _may_need_bytes(assignment: Assignment) -> bool:
-    """Whether the teacher asks for exact bytes, or programs may copy such text from a data file."""
+def _can_accept_both(assignment: Assignment, cases: Sequence[Case]) -> bool:
+    """Whether the teacher allows any deviation, and a gateway returns the whole outputs for a review."""
     is_exact = assignment.settings.comparison.mode == "exact"
-    return is_exact or any(_convert(file.content) != file.content for file in assignment.data)
+    return not is_exact and all(len(case.expected or b"") <= OUTPUT_MAX // 2 for case in cases)
 
 
 def _describe_legacy(files: CaseFiles, cases: Sequence[Case]) -> str:
@@ -65,35 +69,15 @@ def _describe_legacy(files: CaseFiles, cases: Sequence[Case]) -> str:
     for case in cases:
         paths += files.get_outputs(case)
         outputs += filter(None, case.expected_outputs)
-    if any(map(_is_windows_text, outputs)):
+    if any(map(is_windows_text, outputs)):
         return f"an expected output ({abbreviate(paths)}) is not UTF-8, but seems to be Windows-1252"
     return f"an expected output ({abbreviate(paths)}) ends its lines with CR alone"
 
 
-def _convert_case(case: Case) -> Case:
+def _convert_with_input(case: Case) -> Case:
     """Convert the input too: the same editor has saved it, and the output may repeat its text."""
-    files = []
-    for file in case.output_files:
-        if file.expected:
-            file = attrs.evolve(file, expected=_convert(file.expected))
-        files.append(file)
-    expected = None if case.expected is None else _convert(case.expected)
-    return attrs.evolve(case, stdin=_convert(case.stdin), expected=expected, output_files=tuple(files))
-
-
-def _convert(content: bytes) -> bytes:
-    if _is_windows_text(content) or _has_only_cr(content):
-        return decode_source(content).text.encode()
-    return content
-
-
-def _is_windows_text(content: bytes) -> bool:
-    return not content.isascii() and not _BINARY.search(content) and decode_source(content).is_legacy
-
-
-def _has_only_cr(content: bytes) -> bool:
-    """Whether CR separates the lines. Beside line feeds, it is a part of the output, as in a progress bar."""
-    return b"\n" not in content and b"\r" in content.strip() and not _BINARY.search(content)
+    stdin = convert_text(case.stdin) if is_legacy(case.stdin) else case.stdin
+    return attrs.evolve(convert_expected(case), stdin=stdin)
 
 
 def describe_doubtful_outputs(assignment: Assignment, solution: Solution) -> Rounds[str]:

@@ -5,7 +5,16 @@ import base64
 import pytest
 
 from cluster.api.schemas import ReturnedFile, RunResult
-from cluster.cli.testing.io_tests import find_cases, load_batches, prepare_request, read_file_settings
+from cluster.assessment.model.assignment import Case
+from cluster.assessment.model.settings import Settings
+from cluster.cli.testing.io_tests import (
+    LoadedCase,
+    find_cases,
+    list_output_folders,
+    load_batches,
+    prepare_request,
+    read_file_settings,
+)
 from cluster.projects.model import read_project
 from cluster.wire.jobs import Verdict
 from tests.support.grading_files import made
@@ -50,3 +59,16 @@ def test_invalid_settings_are_ignored_with_a_warning(tmp_path):
         made(tmp_path, **{"assignment.yml": "colour: red"}), warnings.append
     ).outputs
     assert "colour" in warnings[0]
+
+
+@pytest.mark.parametrize(("printed", "verdict"), [("30 °C\n", "passed"), ("31 °C\n", "failed")])
+def test_an_expected_output_in_windows_1252_accepts_its_text(printed, verdict):
+    loaded = LoadedCase(Case("1", expected="30 °C".encode("cp1252")))
+    assert loaded.describe(RunResult(verdict=Verdict.WRONG_ANSWER, stdout=printed)).verdict == verdict
+
+
+def test_a_program_gets_the_projects_output_folder_unless_it_creates_folders(tmp_path):
+    (tmp_path / "reports").mkdir()
+    settings = Settings(output_file=("reports/plan.txt", "logs/log.txt", "note.txt"))
+    assert list_output_folders(tmp_path, settings, ["class Kiln { }"]) == {"reports/.javacluster-folder": b""}
+    assert not list_output_folders(tmp_path, settings, ["Files.createDirectory(reports);"])

@@ -1,7 +1,11 @@
 """Expected outputs in other encodings, and files that may be none."""
 
+import base64
+
 import pytest
 
+from cluster.assessment.scoring.case_review import CaseReview
+from cluster.assessment.scoring.responses import CaseResult, WrittenFile
 from cluster.grading.steps.given_outputs import decode_outputs, describe_doubtful_outputs
 from tests.support.fake_solution import finish, prepare
 
@@ -35,7 +39,7 @@ def test_an_expected_text_is_converted_unless_its_bytes_count(
     )
     (case,) = assignment.cases
     assert case.expected_outputs == (expected,)
-    assert case.stdin == expected
+    assert case.stdin == (expected if program else saved)
     assert bool(assignment.warnings) == bool(warning)
     assert warning in "".join(assignment.warnings)
 
@@ -44,3 +48,22 @@ def test_a_file_with_a_rare_extension_is_named_if_the_solution_contradicts_it(tm
     files = {"1.in": "a", "1.exp": "It repeats its input.", "2.in": "b", "2.exp": "b"}
     warning = finish(describe_doubtful_outputs(*prepare(tmp_path, lambda case, _files: case.stdin, files)))
     assert warning.startswith("1.exp counts as an expected output")
+
+
+@pytest.mark.parametrize("settings", ["", IN_FILE])
+@pytest.mark.parametrize(
+    ("saved", "output", "verdict"),
+    [
+        (LEGACY, LEGACY, "ok"),
+        (LEGACY, UTF_8, "ok"),
+        (LEGACY, b"30 \xb1C", "wrong_answer"),
+        (b"1%\r2%", b"1%\r2%\n", "ok"),
+    ],
+)
+def test_without_a_solution_both_forms_of_a_text_pass(tmp_path, settings, saved, output, verdict):
+    assignment = finish(decode_outputs(*prepare(tmp_path, None, {"1.in": "", "1.out": saved}, settings)))
+    encoded = base64.b64encode(output).decode()
+    run = CaseResult("wrong_answer", stdout_base64=encoded)
+    if settings:
+        run = CaseResult("ok", files=(WrittenFile("plan.txt", encoded),))
+    assert CaseReview(assignment.settings.comparison).judge(assignment.cases[0], run).verdict == verdict
