@@ -22,8 +22,13 @@ from cluster.assessment.model.storage import IGNORABLE
 from cluster.assessment.scoring.helper_classes import check_strict, list_students_classes
 from cluster.assessment.scoring.java_names import collect_types, collect_words, strip_nested, strip_package
 from cluster.assessment.scoring.responses import Reason, RunResult, UnitResult
-from cluster.source.declarations import Declarations, is_identifier, list_classes, read_declarations
-from cluster.source.java_text import find_words
+from cluster.source.declarations import (
+    Declarations,
+    find_identifiers,
+    is_identifier,
+    list_classes,
+    read_declarations,
+)
 from cluster.source.lexer import strip_code
 from cluster.wire.jobs import UnverifiedKind
 
@@ -400,7 +405,7 @@ def create_stubs(assignment: Assignment, names: Collection[str], own: Iterable[s
     for text in assignment.tests.values():
         test = read_declarations(text)
         header = f"package {test.package}; " if test.package else ""
-        for name in sorted(find_words(text).intersection(names)):
+        for name in sorted(find_identifiers(text).intersection(names)):
             if test.qualify(name) not in present:
                 stubs[f"{test.folder}{name}.java"] = header + _write_stub(name)
     return stubs

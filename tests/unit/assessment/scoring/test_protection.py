@@ -108,6 +108,11 @@ def test_a_class_that_the_tests_would_not_find_gets_a_stub(tmp_path, own, stubs)
     assert [*create_stubs(read_assignment(made(tmp_path, **TASK)), {"Bank"}, own)] == stubs
 
 
+def test_a_word_in_a_string_of_a_test_gets_no_stub(tmp_path):
+    test = 'import org.junit.Test; class BankTest { @Test public void saves() { new Bank("A Record"); } }'
+    assert not create_stubs(read_assignment(made(tmp_path, **{"BankTest.java": test})), {"Record"}, [])
+
+
 @pytest.mark.parametrize(
     ("policy", "kind", "verdicts", "counted", "doubtful"),
     [
