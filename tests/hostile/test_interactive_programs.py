@@ -217,9 +217,9 @@ def test_reading_whenever_it_gets_a_slot_gains_no_cpu_time(talks):
     held_s = []
     for offset in range(3):
         talks.until(lambda: talks.states[job].slot is SlotUse.WANTED)
-        talks.feed(job, offset, b"x")
         began = time.monotonic()
         talks.java.send(op="resume", id=job)
+        talks.feed(job, offset, b"x")  # afterwards, so that each report of this input follows the grant
         talks.wait(job, offset + 1)
         talks.until(lambda: talks.states[job].slot is not SlotUse.HELD)  # reports may skip a state
         held_s.append(time.monotonic() - began)
