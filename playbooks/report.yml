@@ -35,4 +35,4 @@
       ansible.builtin.fail:
         msg: >-
           skipped the restart of the database on {{ inventory_hostname }}:
-          {{ __database_handed_over.stderr | default(__database_handed_over.msg, true) }}
+          {{ __database_hold_reason }}

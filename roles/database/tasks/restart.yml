@@ -5,6 +5,12 @@
     - name: Restart | Hand over
       ansible.builtin.import_tasks: hand_over.yml
   rescue:
+    # move_store.yml's second pass skips the task, which overwrites its result.
+    - name: Restart | Keep the reason
+      ansible.builtin.set_fact:
+        __database_hold_reason: >-
+          {{ __database_handed_over.stderr | default(__database_handed_over.msg, true) }}
+
     - name: Restart | Note it for the report
       ansible.builtin.group_by:
         key: database_held
