@@ -13,7 +13,10 @@ SOURCE = "class Kiln { java.io.PrintWriter out; }"
 
 
 class FakeSolution(Solution):
-    """`program(case, files)` changes the files, and returns what it prints. A `LookupError` is a crash."""
+    """`program(case, files)` changes the files, and returns what it prints. A `LookupError` is a crash.
+
+    A `TimeoutError` stands for a job that the cluster does not finish.
+    """
 
     def __init__(self, assignment, program):
         super().__init__(assignment, Environment(JavaSettings(), "", 1000))
@@ -33,6 +36,8 @@ class FakeSolution(Solution):
             printed = self._program(case, files) or b""
         except LookupError:
             return SolutionRun(case, CaseResult("runtime_error"), RunResult("runtime_error"))
+        except TimeoutError:
+            return SolutionRun(case, CaseResult("expired"), RunResult("expired"))
         wanted = {file.path for file in case.output_files}
         if ANY_FILE in wanted:  # a worker then returns only the changed files
             wanted = {path for path in files if files[path] != given.get(path)}

@@ -21,6 +21,7 @@ from cluster.assessment.model.settings import (
     is_output_path,
 )
 from cluster.assessment.scoring.arguments import count_arguments, describe_own_arguments
+from cluster.assessment.scoring.grades import INCONCLUSIVE
 from cluster.assessment.scoring.output_files import compare_content
 from cluster.assessment.tasks.rounds import Rounds
 from cluster.formatting import abbreviate
@@ -33,6 +34,8 @@ OBSERVED_MAX = 10
 
 _NAMES_MAX = 4
 """Strings of the solution that are tried as the name of its input."""
+
+_UNFINISHED = "the cluster did not finish trying `input_file` and `output_file`, so repeat the command"
 
 
 @attrs.frozen
@@ -118,10 +121,17 @@ def _advise_comparing(assignment: Assignment, runs: Sequence[SolutionRun], names
     if all(_get_given_output(run.case) is None for run in runs):
         both = format_setting([*entries, STDOUT])
         return f"write {format_setting(entries)} in {FILE}, or {both} to compare standard output too"
+    if _has_unfinished(runs):
+        return _UNFINISHED
     fit = _fit_outputs(assignment, runs, names)
     if fit.failed:
         return f"`output_file` compares files, but {fit.describe_failures()}"
     return f"write {format_setting(fit.entries)} in {FILE}"
+
+
+def _has_unfinished(runs: Sequence[SolutionRun]) -> bool:
+    """Whether the cluster is at fault for a run, which then says nothing about a setting."""
+    return any(run.result.verdict in INCONCLUSIVE for run in runs)
 
 
 def _can_compare(paths: Sequence[str]) -> bool:
@@ -180,6 +190,8 @@ def find_remedy(assignment: Assignment, solution: Solution) -> Rounds[str]:
         if not is_connected:
             continue
         runs = yield from _observe_all(assignment, solution, _connect(assignment, cases, wiring))
+        if _has_unfinished(runs):
+            return f"The solution may need other settings: {_UNFINISHED}"
         names = list_written(runs)
         if not _can_compare(names):
             continue

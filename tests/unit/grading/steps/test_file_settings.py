@@ -79,3 +79,14 @@ def test_the_offered_setting_names_any_written_file(tmp_path, name):
     warning = finish(describe_missed_files(*prepare(tmp_path, save_as(name), {"1.in": "20"})))
     settings = re.findall("`(output_file: .*?)`", warning)
     assert [read_settings(setting.encode()).output_paths for setting in settings] == [(name,), (name,)]
+
+
+@pytest.mark.parametrize("program", [copy_argument, save_as("plan.txt")])
+def test_an_unfinished_run_is_not_blamed_on_its_test(tmp_path, program):
+    def starve_last(case, files):
+        if case.name == "12":
+            raise TimeoutError
+        return program(case, files)
+
+    warning = finish(describe_missed_files(*prepare(tmp_path, starve_last, TWELVE_PAIRS)))
+    assert warning.endswith("repeat the command")
