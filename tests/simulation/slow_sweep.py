@@ -32,8 +32,8 @@ WORKER = 51
 BEGINS_MS = (2000, 3000)
 CHAOS_MS = 20_000
 ASK_EVERY_MS = 500
-QUIET_S = 9
-"""Frames that were sent before the healing are still late after it."""
+QUIET_S = 12
+"""A HELLO from before the healing arrives up to 6 s after it, and the leader keeps its jobs for 5 s (W7)."""
 
 ROUND_TRIPS_MS = (480, 0, 100, 250, 330, 380, 410, 600, 900, 1300, 2200, 3500, 6000)
 LOSSES_PERCENT = (20, 0, 1, 5, 10, 30, 45, 60, 90)
