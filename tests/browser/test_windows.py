@@ -137,3 +137,13 @@ def test_dialogs_alone_use_the_console_and_step_repeats_their_input(page: Playgr
     Steps.open(page).go_to("Main.java:4 runs next")
     assert "Ada" in page.text("#diagram")
     assert page.console().endswith("Name?\nAda\n")
+
+
+def test_a_console_program_has_silent_sound_and_one_note(page: Playground):
+    page.load_main("javax.sound.sampled.AudioSystem.getClip(); System.out.print(System.in.read());")
+    page.click("Run")
+    page.wait_for("#message", "Sound is not played")
+    page.answer("A")
+    page.verdict()
+    assert "65" in page.console()
+    assert page.text("#message").count("Sound is not played") == 1

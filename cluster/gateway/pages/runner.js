@@ -27,7 +27,7 @@ import {
 import { drawFiles, drawTests, drawWindows, outcomeOf } from "./reports.js";
 import { count, formatSize, formatTime, fromBase64, messageOf } from "./text.js";
 import { explainOtherRun, mayTraceTests, nameTest, Replay, traceRequest } from "./trace-request.js";
-import { mayOpenWindows, WindowsSession } from "./windows-session.js";
+import { mayNeedDisplay, WindowsSession } from "./windows-session.js";
 
 /** @typedef {"run" | "test" | "trace"} Action */
 
@@ -286,7 +286,7 @@ export class Runner extends EventTarget {
       ...(this.#offersTraces && this.#replay.seedField(project)),
     };
     const hasDisplay =
-      !choice.test && mayOpenWindows(project, this.#gateway) && (await this.#gateway.offersDisplay());
+      !choice.test && mayNeedDisplay(project, this.#gateway) && (await this.#gateway.offersDisplay());
     if (action === "trace") return connection.post({ ...request, ...(hasDisplay && { display: "console" }) });
     if (hasDisplay && !connection.stopped) this.#windows = this.#prepareWindows(connection);
     return connection.run({ ...request, ...(hasDisplay && { display: "windows" }) });

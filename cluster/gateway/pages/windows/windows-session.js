@@ -3,13 +3,14 @@
 import { loadStyles } from "./mount.js";
 import { isSource } from "./project.js";
 
-const WINDOW_PACKAGES = /\b(?:javax\s*\.\s*swing|java\s*\.\s*(?:awt|desktop))\b/;
+/** A display also brings the silent sound devices. */
+const DISPLAY_PACKAGES = /\b(?:javax\s*\.\s*(?:swing|sound)|java\s*\.\s*(?:awt|applet|desktop))\b/;
 
 /** Whether a run should ask for a display. The worker decides from the compiled classes if it gets one.
  * @type {(project: Project, gateway: import("./gateway.js").Gateway) => boolean} */
-export const mayOpenWindows = ({ files }, gateway) =>
+export const mayNeedDisplay = ({ files }, gateway) =>
   gateway.addsJars ||
-  files.some((file) => (isSource(file) ? WINDOW_PACKAGES.test(file.text) : file.name.endsWith(".jar")));
+  files.some((file) => (isSource(file) ? DISPLAY_PACKAGES.test(file.text) : file.name.endsWith(".jar")));
 
 /** Loads the desktop, and hands it the frames in their order, although pictures are decoded asynchronously. */
 export class WindowsSession {
