@@ -12,6 +12,10 @@ from tests.support.screen_programs import SHOW_FRAME, create_swing_program
 SOUNDS = Path(__file__).with_name("window_programs") / "Sounds.java"
 MUSIC = """var clip = javax.sound.sampled.AudioSystem.getClip();
     clip.open(clip.getFormat(), new byte[400], 0, 400); clip.loop(-1);"""
+SONG = """var song = javax.sound.sampled.AudioSystem.getClip();
+    song.open(new javax.sound.sampled.AudioFormat(10, 8, 1, true, false), new byte[6000], 0, 6000);
+    song.start();"""
+"""Plays once, for ten minutes."""
 
 
 def test_clips_lines_and_midi_behave_as_on_a_muted_computer(java):
@@ -43,10 +47,17 @@ def test_clips_lines_and_midi_behave_as_on_a_muted_computer(java):
 
 
 def test_window_with_background_music_is_idle(java):
-    (run,) = java.outcome(create_swing_program(MUSIC + SHOW_FRAME)).runs
+    (run,) = java.outcome(create_swing_program(MUSIC + SONG + SHOW_FRAME)).runs
     assert run.verdict is Verdict.OK
     assert not run.detail
     assert run.windows
+
+
+def test_listener_that_is_added_to_a_running_clip_gets_its_end(java):
+    listen = """javax.sound.sampled.LineListener listener = event -> System.out.print(event.getType());
+        song.setFramePosition(5980); song.addLineListener(listener);"""
+    (run,) = java.outcome(create_swing_program(SHOW_FRAME + SONG + listen)).runs
+    assert run.stdout == b"Stop"
 
 
 def test_program_without_a_display_has_no_mixer(java):

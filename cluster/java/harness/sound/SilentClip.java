@@ -10,6 +10,7 @@ import javax.sound.sampled.AudioSystem;
 import javax.sound.sampled.Clip;
 import javax.sound.sampled.DataLine;
 import javax.sound.sampled.Line;
+import javax.sound.sampled.LineListener;
 
 /** A clip that knows only its length. As in the JDK, its reported position keeps growing while it loops. */
 final class SilentClip extends SilentDataLine implements Clip {
@@ -58,13 +59,13 @@ final class SilentClip extends SilentDataLine implements Clip {
         setRunning(false);
     }
 
-    /** Arranges the {@code STOP} event. An endless loop has no timer, so a window with background music can be idle. */
+    /** Arranges the {@code STOP} event, if a listener will get one. Without a timer, a window with background music can be idle. */
     private void scheduleEnd() {
         synchronized (lock) {
             if (endTimer != null) {
                 endTimer.cancel(false);
             }
-            if (isRunning() && countPending() != ENDLESS) {
+            if (isRunning() && hasListeners() && countPending() != ENDLESS) {
                 endTimer = Dispatcher.schedule(this::scheduleEnd, toNanos(countPending()));
             }
             lock.notifyAll();
@@ -77,6 +78,11 @@ final class SilentClip extends SilentDataLine implements Clip {
             change.run();
             scheduleEnd();
         }
+    }
+
+    @Override
+    public void addLineListener(LineListener listener) {
+        applyChange(() -> super.addLineListener(listener));
     }
 
     @Override

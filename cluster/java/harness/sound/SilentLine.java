@@ -20,6 +20,10 @@ abstract class SilentLine implements Line {
         }
     }
 
+    final boolean hasListeners() {
+        return !listeners.isEmpty();
+    }
+
     final void post(LineEvent.Type type, long position) {
         LineEvent event = new LineEvent(this, type, position);
         for (LineListener listener : listeners) {

@@ -52,7 +52,10 @@ final class FrameSender {
     }
 
     synchronized void sendAtTimeLimit() {
-        sample();
+        // An animation needs no further sample, and has little time left for its picture.
+        if (stillDetector.isStill()) {
+            sample();
+        }
         if (!ended && stillDetector.isStill()) {
             writer.writeStill();
         }
