@@ -170,13 +170,16 @@ class ProgramForms:
         """Return all local files of a form, by default of the complete one."""
         form = form or self._build_complete(self.project)
         origins = form.origins
-        return [
+        paths = [
             *self.files,
             *origins.sources,
             *origins.jars,
             *origins.resources,
             *form.found.origins.values(),
         ]
+        # A listed folder stands for an empty one.
+        filled = {folder for path in paths for folder in Path(os.path.abspath(path)).parents}
+        return [path for path in paths if Path(os.path.abspath(path)) not in filled]
 
     def run(self, transmit: Callable[[Form], ProgramResult]) -> tuple[Form, ProgramResult]:
         """Return the form that compiles, and its result; if none does, those of the complete form.

@@ -43,6 +43,16 @@ def test_named_files_are_not_announced(gateway):
     assert (invoke("run", "--gateway", gateway, ".").stderr, list_sent()) == ("", sorted(FILES))
 
 
+def test_a_folder_whose_files_are_sent_is_not_announced_as_empty(gateway, tmp_path, monkeypatch):
+    source = 'class Game { Object[] o = {new File("res/saves/a.txt"), new FileWriter("res/saves/b.txt")}; }'
+    roots = """<classpath><classpathentry kind="src" path="src"/>
+        <classpathentry kind="src" path="res"/></classpath>"""
+    files = {".classpath": roots, "src/Game.java": source, "res/saves/a.txt": "1", "res/saves/c.txt": "2"}
+    monkeypatch.chdir(made(tmp_path / "game", **files))
+    assert invoke("run", "--gateway", gateway, ".").stderr == ""
+    assert "res/saves/a.txt" in list_sent()
+
+
 def test_a_link_that_leaves_a_named_folder_is_announced(gateway):
     Path("data/notes").symlink_to("../a.txt")
     ran = invoke("run", "--gateway", gateway, "B.java", "data")
