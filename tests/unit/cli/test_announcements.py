@@ -44,7 +44,7 @@ def test_named_files_are_not_announced(gateway):
 
 
 def test_a_folder_whose_files_are_sent_is_not_announced_as_empty(gateway, tmp_path, monkeypatch):
-    source = 'class Game { Object[] o = {new File("res/saves/a.txt"), new FileWriter("res/saves/b.txt")}; }'
+    source = 'class Game { Object saved = new FileWriter("res/saves/b.txt"); }'
     roots = """<classpath><classpathentry kind="src" path="src"/>
         <classpathentry kind="src" path="res"/></classpath>"""
     files = {".classpath": roots, "src/Game.java": source, "res/saves/a.txt": "1", "res/saves/c.txt": "2"}
