@@ -59,7 +59,7 @@ final class SilentClip extends SilentDataLine implements Clip {
         setRunning(false);
     }
 
-    /** Arranges the {@code STOP} event, if a listener will get one. Without a timer, a window with background music can be idle. */
+    /** Arranges the {@code STOP} event, if it has a listener. Without a timer, a window with background music can be idle. */
     private void scheduleEnd() {
         synchronized (lock) {
             if (endTimer != null) {
