@@ -104,7 +104,12 @@ def _messages(page: str) -> Iterator[str]:
 
 @pytest.mark.parametrize(("page", "least"), [("troubleshooting.md", 40), ("operate/incidents.md", 15)])
 def test_messages_that_are_explained_are_those_of_the_product(page: str, least: int) -> None:
-    files = [*(ROOT / "cluster").rglob("*.py"), ROOT / "scripts" / "prepare"]
+    files = [
+        *(ROOT / "cluster").rglob("*.py"),
+        ROOT / "scripts" / "prepare",
+        ROOT / "playbooks" / "reach.yml",
+        ROOT / "roles/base/library/base_prepare_apt.py",
+    ]
     source = re.sub(r'"\n\s*f?"', "", "\n".join(file.read_text(encoding="utf-8") for file in files))
     messages = list(_messages((DOCS / page).read_text(encoding="utf-8")))
     assert len(messages) >= least
