@@ -74,7 +74,7 @@ def find_timed_methods(classes: Mapping[str, bytes]) -> tuple[str, ...]:
             continue  # it is too large to read; JUnit's own timers are still reviewed
         for signature, code in methods.items():
             method = _identify(Member(owner, signature))
-            # Whoever creates an object may have the JDK call its methods, as with a `Runnable`.
+            # A constructor counts as a caller, because the JDK may call the methods, as with a `Runnable`.
             callers[method].add(owner + _CONSTRUCTOR)
             for call in code.calls:
                 if _is_timer(call.member):
