@@ -129,3 +129,12 @@ def test_a_wrong_result_without_a_timer_stands_beside_busy_loops(java):
     with share_cpu(java, 3):
         outcome = java.run_once(build_junit4("compute(100); org.junit.Assert.fail();", 0), 120)
     assert verdicts(outcome) == {"t": "failed"}
+
+
+@pytest.mark.lengthy
+@pytest.mark.usefixtures("alone")
+def test_a_test_that_its_own_threads_slow_down_fails(java):
+    threads = "for (int i = 0; i < 8; i++) new Thread(() -> compute(100)).start();"
+    with share_cpu(java, 0):
+        outcome = java.outcome(build_junit4(threads + STOPWATCH, 0), 120)
+    assert verdicts(outcome) == {"t": "failed"}
