@@ -12,7 +12,7 @@ def test_move_of_the_store_fails_no_request_and_prepares_the_hosts_once() -> Non
     assert "playbooks/move_store.yml" in vagrant("up", HA="1", fails=True)
 
     def connect(_label: str) -> None:
-        assert fleet.get("/healthz").status == 200
+        assert fleet.get("/livez").status == 200
 
     with fleet.load(others=[connect]):
         output = fleet.playbook("move_store")
