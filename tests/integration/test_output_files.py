@@ -179,6 +179,26 @@ def test_an_exercise_keeps_the_folder_of_a_leftover_but_not_its_text(url, tmp_pa
         assert student.wait(student.submit({"Kiln.java": source.encode()})).result.points == points
 
 
+@pytest.mark.parametrize("has_solution", [False, lengthy(True)])
+def test_a_submission_may_create_the_output_folder_that_the_assignment_has(grade, has_solution):
+    write = 'Files.writeString(Path.of("out/plan.txt"), "30");'
+    create = 'Files.createDirectory(Path.of("out"));'
+    files = {"1.in": "20\n", "1.out": "30\n", "out/.gitkeep": ""}
+    if has_solution:
+        files["solution/Kiln.java"] = program('new File("out").mkdirs();' + write)
+    grades = grade(
+        files,
+        "output_file: out/plan.txt",
+        creates={"Kiln.java": program(create + write)},
+        checks={"Kiln.java": program('if (new File("out").mkdir()) ' + write)},
+        other={"Kiln.java": program(create.replace("out", "logs") + write)},
+        wrong={"Kiln.java": program(create + write.replace("30", "31"))},
+    )
+    points = {name: result.points for name, result in grades.items()}
+    assert points == {"creates": 1, "checks": 1, "other": 1, "wrong": 0}
+    assert "31" in list_failures(grades["wrong"])["1"]
+
+
 @pytest.mark.lengthy
 def test_a_later_refusal_names_the_file_that_seemed_optional(grade):
     solution = program('if (new File("may.txt").exists()) Files.copy(Path.of("may.txt"), Path.of("plan"));')

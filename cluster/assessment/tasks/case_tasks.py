@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Iterator, Mapping, Sequence, Set
+from functools import partial
 
 import attrs
 from msgspec import UNSET, UnsetType
@@ -43,6 +44,7 @@ from cluster.assessment.scoring.rubric import list_hidden_cases, may_share_jvm
 from cluster.assessment.scoring.source_roles import find_reachable
 from cluster.assessment.tasks.call_sources import find_class
 from cluster.assessment.tasks.case_job import CaseJob, PreparedCase, Program
+from cluster.assessment.tasks.folder_runs import creates_folders, run_either_way
 from cluster.assessment.tasks.options import choose_comparison, choose_display
 from cluster.assessment.tasks.output_checker import create_checker
 from cluster.assessment.tasks.runners import find_unstarted_runners
@@ -95,9 +97,25 @@ class CaseTasks:
         """Yield the tasks of a submission, in the order of the tests."""
         # A file that a run at home has left in a submission must not pass for the program's output.
         own = omit_files(own, self._assignment.settings.output_paths)
-        if folders := {f"{folder}/{EMPTY_FOLDER}": "" for folder in self._assignment.output_folders}:
+        folders = {f"{folder}/{EMPTY_FOLDER}": "" for folder in self._assignment.output_folders}
+        if folders:
             own = omit_files(own, find_clashing(own, folders))
-            supplied = {**supplied, **folders}
+        tasks = self._build_with_files(own, {**supplied, **folders}, uploads)
+        if not folders or not self._may_run_without_folders({**own, **supplied}):
+            yield from tasks
+            return
+        bare_tasks = self._build_with_files(own, supplied, uploads)
+        for task, bare_task in zip(tasks, bare_tasks, strict=True):
+            yield attrs.evolve(task, run=partial(run_either_way, task, bare_task))
+
+    def _may_run_without_folders(self, files: Mapping[str, Content]) -> bool:
+        """The solution's trials decide which folders exist, so they get exactly those that they ask for."""
+        is_trial = any(case.awaits_solution for case in self._assignment.cases)
+        return not is_trial and creates_folders(select_sources(files).values())
+
+    def _build_with_files(
+        self, own: Mapping[str, Content], supplied: Mapping[str, Content], uploads: Uploads
+    ) -> Iterator[Task]:
         secret = frozenset(self._hidden_drivers.values())
         programs: dict[frozenset[str], Program] = {}  # by the omitted files, so that each is analyzed once
         for batch in self._batches:
