@@ -96,6 +96,16 @@ def test_job_is_added_after_a_rejected_one_of_its_batch(jobs):
     assert kept(jobs, "a", "b", "c") == "++-"
 
 
+def test_eviction_takes_the_oldest_result_after_a_rejected_job_of_its_batch(jobs):
+    for number in range(4):
+        ended(jobs, f"a{number}", "a", 55_000, at=2 + number)
+    ended(jobs, "b", "b", 160_000)
+    large, small = add(jobs, job("large", "c", size=163_000), job("small", "c", size=30_000))
+    assert isinstance(large, Rejection), "two results free too little, and then its tenant would use most"
+    assert small.new
+    assert kept(jobs, "a0", "a1", "a2", "a3", "b") == "-++++"
+
+
 def test_large_and_small_programs_of_one_batch_are_claimed_whole(jobs, monkeypatch):
     monkeypatch.setattr("cluster.gateway.store.statements.ARRAY_BYTES", 1000)
     new = [job(f"a{size}", size=size) for size in (1, 70_000, 2, 70_001)]

@@ -1,0 +1,45 @@
+"""The addresses in the rules of the role firewall, as Ansible renders them."""
+
+import re
+
+import pytest
+import yaml
+
+from tests.support.playbooks import NEEDS_ANSIBLE, run_playbook
+from tests.support.repository import ROOT
+
+pytestmark = [pytest.mark.exhaustive, NEEDS_ANSIBLE]
+
+ROLE = ROOT / "roles/firewall"
+RENDER = """
+- hosts: all
+  gather_facts: false
+  tasks:
+    - ansible.builtin.template: {src: "{{ template }}", dest: "{{ playbook_dir }}/rules.nft"}
+"""
+
+
+def render_sets(directory, **variables):
+    """Return the elements of each set of addresses, by its name."""
+    defaults = yaml.safe_load((ROLE / "defaults/main.yml").read_text())
+    ports = {"firewall_udp": 8000, "firewall_tcp": 8002, "firewall_http": 8080}
+    host = defaults | ports | variables | {"template": str(ROLE / "templates/javacluster.nft.j2")}
+    filters = str(ROLE / "filter_plugins")
+    process = run_playbook(directory, {"node": host}, RENDER, ANSIBLE_FILTER_PLUGINS=filters)
+    assert process.returncode == 0, process.stdout
+    sets = re.findall(r"set (\w+) {[^}]*elements = { ([^}]*) }", (directory / "rules.nft").read_text())
+    return {name: set(elements.split(", ")) for name, elements in sets}
+
+
+def test_leaving_members_and_workers_count_as_members_and_clients_do_not(tmp_path):
+    sets = render_sets(
+        tmp_path,
+        firewall_members=[{"host": "192.0.2.1"}, {"host": "198.51.100.7"}, {"host": "2001:db8::1"}],
+        firewall_leaving=["192.0.2.2", "2001:db8::2"],
+        firewall_worker_networks=["198.51.100.0/24"],
+        firewall_http_allowed=["203.0.113.0/24", "2001:db8:1::/48"],
+    )
+    assert sets["members4"] == {"127.0.0.0/8", "192.0.2.1", "192.0.2.2", "198.51.100.0/24"}
+    assert sets["members6"] == {"::1", "2001:db8::1", "2001:db8::2"}
+    assert sets["clients4"] == sets["members4"] | {"203.0.113.0/24"}
+    assert sets["clients6"] == sets["members6"] | {"2001:db8:1::/48"}
