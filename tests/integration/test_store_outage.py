@@ -130,7 +130,7 @@ def test_a_job_with_an_upload_waits_for_postgresql(tmp_path):
             server.stop()
             hold.release()
             eventually(lambda: cluster.metric(1, "queue") == 0, "the second job has its turn")
-            time.sleep(3)  # the worker asks for the upload
+            time.sleep(3)  # no metric or log line shows that the read of the upload waits for the store
             server.start()
             eventually(lambda: cluster.metric(0, "job_store_ok") == 1, "the store works again")
             assert client.result(json.loads(accepted.text)["job"]).runs[0].stdout == "uploaded"

@@ -3,12 +3,12 @@
 from __future__ import annotations
 
 import json
-import time
 from urllib.request import Request, urlopen
 
 import pytest
 
 from cluster.java.host.libraries import install_advice
+from tests.support.waiting import eventually
 
 TEST = """import org.junit.jupiter.api.*; class SumTest { @Test void adds() {
     int sum = 0;
@@ -29,10 +29,9 @@ def test_stored_job_returns_the_last_steps_of_a_unit_test_without_points(shared)
     jobs = f"http://127.0.0.1:{shared.http_port}/v1/jobs"
     trace = {"test": "SumTest.adds", "keep": "last", "steps": 2}
     job = fetch(jobs, {"files": {"SumTest.java": TEST}, "unit_tests": True, "trace": trace})
-    deadline = time.monotonic() + PATIENCE_S
-    while job["status"] == "pending" and time.monotonic() < deadline:
-        time.sleep(0.2)
-        job = fetch(f"{jobs}/{job['job']}")
+    url = f"{jobs}/{job['job']}"
+    eventually(lambda: fetch(url)["status"] != "pending", "the job has ended", PATIENCE_S)
+    job = fetch(url)
     assert job["status"] == "finished", job
     steps = job["result"]["trace"]["steps"]
     assert [step["event"] for step in steps] == ["line", "exception"]
