@@ -50,12 +50,15 @@ class Selection:
     Args:
         taken: paths that other files of the program have.
         others: the local files behind its other data. They count towards the size, but only once.
+        resource_folder: gets the files of other roots than the current folder. With `java`, a program
+            finds them only on the class path.
     """
 
-    def __init__(self, taken: Collection[str], others: Iterable[Path]) -> None:
+    def __init__(self, taken: Collection[str], others: Iterable[Path], resource_folder: str = "") -> None:
         self.files: dict[str, bytes] = {}
         self.origins: dict[str, Path] = {}
         self.withheld: dict[str, None] = {}
+        self._resource_folder = resource_folder
         self._counted = set(map(os.path.abspath, others))
         self._room = FOUND_BYTES_MAX - sum(map(os.path.getsize, self._counted))
         self._paths: set[str] = set()
@@ -65,12 +68,14 @@ class Selection:
 
     def add(self, root: Path, paths: Iterable[str], confirm: Callable[[list[Path]], bool] = bool) -> bool:
         """Add all of these files or none: with a part of them, a wrong result could look right."""
-        wanted = {path: root / path for path in paths if self._is_free(path)}
+        folder = "" if root == Path() else self._resource_folder
+        free = [path for path in paths if self._is_free(path) and self._is_free(folder + path)]
+        wanted = {folder + path: root / path for path in free}
         if not wanted:
             return True
         if len(self.files) + len(wanted) > FOLDER_FILES_MAX:
             return False
-        if not all(is_sendable(path) and is_visible(root, path) for path in wanted):
+        if not all(is_sendable(folder + path) and is_visible(root, path) for path in free):
             return False
         new = set(map(os.path.abspath, wanted.values())) - self._counted
         try:

@@ -53,6 +53,7 @@ from cluster.source.path_texts import PathTexts, find_path_texts
 from cluster.wire.jobs import Verdict
 
 _RESOURCES_JAR = "project-resources.jar"
+_FOUND_RESOURCES = "source-resources/"
 _UNFIT = (HTTPStatus.REQUEST_ENTITY_TOO_LARGE, HTTPStatus.UNPROCESSABLE_ENTITY)
 
 
@@ -253,12 +254,14 @@ class ProgramForms:
             {name: file for name, file in zip(names, self.files, strict=True) if file in jars}, local
         )
         by_name = hash_jars(class_path, local)
+        taken = [*texts, *data, *uploads, *resources.list_names()]
+        others = {*self.files, *resources.origins} - {*self.sources, *jars}
+        found_data = self._find_data(self._by_file | needed, paths, Selection(taken, others, _FOUND_RESOURCES))
+        if any(path.startswith(_FOUND_RESOURCES) for path in found_data.files):
+            resources = attrs.evolve(resources, folders=(*resources.folders, _FOUND_RESOURCES))
         if resources.folders:  # first, as the resources of a build precede its dependencies
             resources_jar = DataAsked(base64=encode_base64(resources.create_jar()))
             by_name = {_RESOURCES_JAR: resources_jar, **by_name}
-        taken = [*texts, *data, *uploads, *resources.list_names()]
-        others = {*self.files, *resources.origins} - {*self.sources, *jars}
-        found_data = self._find_data(self._by_file | needed, paths, Selection(taken, others))
         program = self._create_program(texts, found_data.files | data, uploads)
         program = replace(program, jars=by_name or UNSET)
         named = self._named or (self._by_file if needed else {})

@@ -1,5 +1,6 @@
 """The data files that `javacluster run` finds for a program, and its hints for the others."""
 
+import base64
 import json
 import os
 from pathlib import Path
@@ -148,6 +149,15 @@ def test_a_games_image_arrives_without_the_others(image, path, origin):
 
 def test_a_package_does_not_reach_above_the_current_folder():
     assert find('package here; getResource("/outside.txt");').files == {}
+
+
+def test_resource_beside_the_sources_is_only_on_the_class_path(gateway, monkeypatch):
+    made(Path(), **{"src/words.txt": "words"})
+    run(gateway, monkeypatch, 'Object url = A.class.getResource("/words.txt");', source="src/A.java")
+    request = json.loads(Gateway.asked[0][1])
+    assert request["files"] == {"source-resources/words.txt": "words"}
+    (jar,) = request["jars"].values()
+    assert b"Class-Path: /tmp/source-resources/" in base64.b64decode(jar["base64"])
 
 
 def test_run_sends_named_files_from_the_current_folder(gateway, monkeypatch):
