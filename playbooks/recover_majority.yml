@@ -61,7 +61,9 @@
 
     - name: Stop if a peer leads
       ansible.builtin.fail:
-        msg: node {{ __javacluster_view.leader }} leads, so the majority is not lost. Nothing was changed
+        msg: >-
+          node {{ __javacluster_view.leader }} leads, so the majority is not lost. Nothing was changed.
+          If a recovery was interrupted, site.yml completes it
       when: __javacluster_view.leader is not none and 'retired' not in group_names and not recover_needs_etcd
 
     - name: Stop if a necessary host is absent # noqa run-once[task]

@@ -64,3 +64,6 @@ __database_states: >-
   {{ ansible_play_hosts | map('extract', hostvars) | selectattr('__database_state', 'defined')
      | map(attribute='__database_state') }}
 __database_intact_states: "{{ __database_states | selectattr('has_etcd_data') | selectattr('has_data') }}"
+__database_hosts_with_data: >-
+  {{ ansible_play_hosts | map('extract', hostvars) | selectattr('__database_state', 'defined')
+     | selectattr('__database_state.has_data') | map(attribute='inventory_hostname') }}

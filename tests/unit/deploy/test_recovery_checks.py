@@ -31,10 +31,10 @@ def build_playbook():
     return yaml.safe_dump([yaml.safe_load(GROUPS), *plays, yaml.safe_load(REPORT)])
 
 
-def write_copy(directory, commits):
+def write_copy(directory, commits, has_etcd_data):
     directory.mkdir()
     (directory / "hosts.json").touch()
-    state = json.dumps({"has_data": True, "has_etcd_data": True})
+    state = json.dumps({"has_data": True, "has_etcd_data": has_etcd_data})
     script = f"#!/bin/sh\n[ $1 = inspect ] || exit {0 if commits else 1}\necho '{state}'\n"
     (directory / "command").write_text(script)
     (directory / "command").chmod(0o755)
@@ -48,8 +48,9 @@ def write_copy(directory, commits):
         ("ab", False, "a", False, "recovers: recover_peers."),
         ("a", False, "a", False, "add `-e database_accept_loss=true`"),
         ("a", True, "abc", True, "the majority is not lost"),
+        ("ac", False, "abc", True, "a and c each have a copy"),
     ],
-    ids=["both", "database", "peers", "no confirmation", "working database"],
+    ids=["both", "database", "peers", "no confirmation", "working database", "two copies"],
 )
 def test_only_a_lost_majority_is_recovered(tmp_path, copies, commits, votes, is_accepted, expected):
     hosts = {}
@@ -57,7 +58,7 @@ def test_only_a_lost_majority_is_recovered(tmp_path, copies, commits, votes, is_
         record = {"may_vote": True, "voter_list": [1, 1, [1, 2, 3]]} if name in votes else {}
         hosts[name] = {"javacluster_id": number, "javacluster_found": {"record": record}}
     for name in copies:
-        write_copy(tmp_path / name, commits)
+        write_copy(tmp_path / name, commits, has_etcd_data=name != "c")
     variables = {
         "__database_directory": "{{ inventory_dir }}/{{ inventory_hostname }}",
         "__database_command": "{{ __database_directory }}/command",
