@@ -275,7 +275,7 @@ def format_page(report: Report) -> str:
     rows = []
     for result in report.results:
         spread = result.assigned
-        times = (f"{ms:.0f}" for ms in (spread.p50_ms, spread.p99_ms, spread.max_ms))
+        times = (f"{ms:.0f}" for ms in (spread.p50_ms, spread.max_ms))
         rows.append((result.kind, spread.count, *times, result.wrong))
     return markdown.page(
         "Failover time",
@@ -283,6 +283,6 @@ def format_page(report: Report) -> str:
         "gets the job.",
         f"{report.machine}; one gateway and {report.peers} peers, each in a network namespace of its own.\n"
         "Command: `javacluster bench --part failover --kills TIMES --output docs/internals/benchmarks`",
-        markdown.table(("loss", "times", "p50", "p99", "worst", "responses wrong or lost"), rows),
+        markdown.table(("loss", "times", "p50", "worst", "responses wrong or lost"), rows),
         report.left_out and f"Skipped: {report.left_out}.",
     )

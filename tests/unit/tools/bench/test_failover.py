@@ -28,7 +28,7 @@ def test_of_several_runs_the_newest_of_each_kind_counts() -> None:
 
 def test_page_has_a_row_per_fault_and_lists_skipped_ones() -> None:
     page = format_page(Report("m", 5, (result(Kind.KILL, 0.4),), "worker's host vanishes: it needs root"))
-    assert "| leader killed | 1 | 400 | 400 | 400 |" in page
+    assert "| leader killed | 1 | 400 | 400 | 0 |" in page
     assert "Skipped: worker's host vanishes: it needs root." in page
 
 
