@@ -80,14 +80,15 @@ DROP_THRESHOLD = MIB
 SOCKET_BACKLOG_BYTES = 65536
 """Unsent bytes that the kernel accepts. By default it takes megabytes, which no small frame could pass."""
 
+TCP_NOTSENT_LOWAT = 25
+"""Linux's option for that limit. A Python that was built for old kernels, such as conda's, lacks the name."""
+
 
 def limit_backlog(transport: object) -> None:
     """Keep few unsent bytes in a TCP connection's socket; the bytes in flight are not limited (W19)."""
     if isinstance(transport, Connection):
         with suppress(OSError):  # an emulated kernel may lack the option, which only shortens waits
-            transport.getHandle().setsockopt(
-                socket.IPPROTO_TCP, socket.TCP_NOTSENT_LOWAT, SOCKET_BACKLOG_BYTES
-            )
+            transport.getHandle().setsockopt(socket.IPPROTO_TCP, TCP_NOTSENT_LOWAT, SOCKET_BACKLOG_BYTES)
 
 
 class ChannelOwner(typing.Protocol):

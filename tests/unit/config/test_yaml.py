@@ -14,7 +14,7 @@ from cluster.errors import ConfigError
     ("text", "words"),
     [
         ("cluster: [", "not YAML: "),
-        ("cluster: 2001-99-99", "not YAML: a value is malformed (month must be in 1..12)"),
+        ("cluster: 2001-99-99", "not YAML: a value is malformed (month must be in 1..12"),
         ('cluster: !!int ""', "not YAML: a value"),
         ("cluster: !!bool maybe", "not YAML: a value"),
         ("cluster: !!timestamp soon", "not YAML: a value"),

@@ -60,7 +60,9 @@ def test_w2_keepalive_times_out_within_seconds(pair: tuple[socket.socket, socket
     assert one.getsockopt(socket.IPPROTO_TCP, socket.TCP_USER_TIMEOUT) <= 10_000
 
 
-def test_w19_the_socket_keeps_few_unsent_bytes(pair):
+def test_w19_the_socket_keeps_few_unsent_bytes_even_if_python_lacks_the_options_name(pair, monkeypatch):
+    option = getattr(socket, "TCP_NOTSENT_LOWAT", 25)
+    monkeypatch.delattr(socket, "TCP_NOTSENT_LOWAT", raising=False)
     sender, _receiver = pair
     limit_backlog(Connection(sender, Protocol(), SelectReactor()))
-    assert sender.getsockopt(socket.IPPROTO_TCP, socket.TCP_NOTSENT_LOWAT) == SOCKET_BACKLOG_BYTES
+    assert sender.getsockopt(socket.IPPROTO_TCP, option) == SOCKET_BACKLOG_BYTES
