@@ -256,7 +256,9 @@ class ProgramForms:
         by_name = hash_jars(class_path, local)
         taken = [*texts, *data, *uploads, *resources.list_names()]
         others = {*self.files, *resources.origins} - {*self.sources, *jars}
-        found_data = self._find_data(self._by_file | needed, paths, Selection(taken, others, _FOUND_RESOURCES))
+        found_data = self._find_data(
+            self._by_file | needed, paths, Selection(taken, others, _FOUND_RESOURCES)
+        )
         if any(path.startswith(_FOUND_RESOURCES) for path in found_data.files):
             resources = attrs.evolve(resources, folders=(*resources.folders, _FOUND_RESOURCES))
         if resources.folders:  # first, as the resources of a build precede its dependencies

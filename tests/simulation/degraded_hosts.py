@@ -149,16 +149,28 @@ class DegradedHosts:
 
     def _assign_length_ms(self, job: Job) -> int:
         """Return how long a program takes on a healthy host."""
-        schedule = self._cluster.schedule
-        if not schedule.lengths_by_start:
+        if not self._cluster.schedule.lengths_by_start:
             return int(job.program.sources[0].text.split()[1])
-        position = self._start_positions.setdefault(job.id, len(self._start_positions))
-        return schedule.requests[position].run_ms
+        return self._cluster.schedule.requests[self._assign_position(job)].run_ms
+
+    def _assign_position(self, job: Job) -> int:
+        return self._start_positions.setdefault(job.id, len(self._start_positions))
+
+    def _is_wasteful(self, job: Job) -> bool:
+        """Whether a program starves on each host."""
+        schedule = self._cluster.schedule
+        words = job.program.sources[0].text.split()
+        if not schedule.lengths_by_start or job.id in self.probe_jobs:
+            return words[0] == STARVING
+        if not schedule.requests[self._assign_position(job)].starves:
+            return False
+        # After refusals the positions lag behind the requests, but the trouble must end on time.
+        request_number = int(words[2])
+        return any(request.starves for request in schedule.requests[request_number - 1 :])
 
     def on_run_started(self, host: Host, incarnation: Incarnation, job: Job) -> None:
         """Fail a run that has just started if its host is degraded, unless it ends before the time limit."""
         fault = self._faults.get(host.id)
-        words = job.program.sources[0].text.split()
         if isinstance(fault, Starve):
             delay_ms = WALL_LIMIT_MS
             outcome = STARVED
@@ -169,7 +181,7 @@ class DegradedHosts:
             delay_ms = 1
             outcome = DISK_FULL
             self._ever_degraded.add(host.id)
-        elif not job.interactive and (words[0] == STARVING or self._draw_starvation()):
+        elif not job.interactive and (self._is_wasteful(job) or self._draw_starvation()):
             delay_ms = self._assign_length_ms(job) - 1
             outcome = STARVED
         else:

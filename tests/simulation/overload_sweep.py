@@ -119,8 +119,8 @@ def generate(seed: int) -> Schedule:
         knobs=Knobs(leader_slots=draw.pick((0, 0, SLOTS))),
         faults=(background, *_draw_faults(draw, scenario, shape, slowdown)),
         requests=tuple(sorted(requests, key=lambda request: request.at_ms)),
-        # Here a job's length decides whether it succeeds, so the choice of refused jobs would be luck.
-        lengths_by_start=scenario is Scenario.EQUAL_STARVATION,
+        # Here the program decides whether a job succeeds, so the choice of refused jobs would be luck.
+        lengths_by_start=scenario in {Scenario.EQUAL_STARVATION, Scenario.WASTEFUL_PROGRAMS},
     )
 
 

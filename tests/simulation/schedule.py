@@ -310,8 +310,8 @@ class Schedule(msgspec.Struct, frozen=True, forbid_unknown_fields=True):
         first_voters: the peers that vote at first; empty: all.
         stamped: the records have that list, and all peers have passed N5. Otherwise the others are new, and
             get into the `members` of running nodes by a reload.
-        lengths_by_start: the n-th job that starts takes the `run_ms` of the n-th request, in each of its
-            runs. Two simulations that refuse different requests then still run the same programs.
+        lengths_by_start: the n-th job that starts takes `run_ms` and `starves` from the n-th request, in
+            each of its runs. Two simulations that refuse different requests then run the same programs.
     """
 
     seed: int
