@@ -21,7 +21,7 @@ import threading
 import time
 
 LIBRARIES = (
-    *("attrs", "click", "click.shell_completion", "msgspec", "msgspec.json", "yaml"),
+    *("attrs", "click", "click.shell_completion", "click.testing", "msgspec", "msgspec.json", "yaml"),
     *("rich.console", "rich.live", "rich.status", "rich.table", "rich.spinner"),
     *("concurrent.futures", "http.client", "ssl", "subprocess", "tempfile", "urllib.parse"),
 )

@@ -11,6 +11,7 @@ from importlib.metadata import distributions, requires
 from pathlib import Path
 
 import pytest
+from packaging.markers import Marker
 from packaging.requirements import Requirement
 from packaging.specifiers import SpecifierSet
 from packaging.utils import canonicalize_name
@@ -26,6 +27,17 @@ def _lowest_python() -> str:
     return f"{bound.version}.0"
 
 
+def _list_pins_for_newer_pythons() -> set[str]:
+    """Return `NAME VERSION` for each constraint that does not apply to the oldest Python."""
+    oldest = {"python_version": _lowest_python().removesuffix(".0")}
+    pins = set()
+    for line in (ROOT / "constraints.txt").read_text(encoding="utf-8").splitlines():
+        pin, _, marker = line.partition("#")[0].partition(";")
+        if marker and not Marker(marker).evaluate(oldest):
+            pins.add(pin.replace("==", " "))
+    return pins
+
+
 @pytest.mark.exhaustive
 def test_what_is_installed_takes_the_oldest_python() -> None:
     lowest = _lowest_python()
@@ -35,7 +47,7 @@ def test_what_is_installed_takes_the_oldest_python() -> None:
     }
     assert len(needs) > 50, "the tools of the development group are among them"
     newer = {name: need for name, need in needs.items() if lowest not in SpecifierSet(need)}
-    assert newer == {}
+    assert newer.keys() <= _list_pins_for_newer_pythons()
 
 
 PYTHONS = ("3.11", "3.12", "3.13", "3.14", "3.15")

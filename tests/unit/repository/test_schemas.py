@@ -102,7 +102,7 @@ def list_schemas():
             module = importlib.import_module(found.name)
             values = (*vars(module).items(), *list_written_types(module))
             schemas |= {f"{found.name}: {name}": value for name, value in values if get_origin(value)}
-    for kind in {*list_subclasses(msgspec.Struct), *list_subclasses(tuple), *type.__subclasses__(object)}:
+    for kind in (*list_subclasses(msgspec.Struct), *list_subclasses(tuple), *type.__subclasses__(object)):
         if str(kind.__module__).startswith("cluster."):
             with suppress(NameError):  # it names types that are not imported, so it has no decoder either
                 fields = get_type_hints(kind, include_extras=True).items()
