@@ -7,7 +7,7 @@ from tests.simulation.canaries import search_canary
 
 
 @pytest.mark.exhaustive
-@pytest.mark.parametrize("seed", [0, 1, 2, 3, 286])
+@pytest.mark.parametrize("seed", [0, 1, 2, 3, 286, 1406])
 def test_changes_of_voters_among_faults_violate_no_invariant(seed):
     assert voter_sweep.run_seed(seed) == ""
 

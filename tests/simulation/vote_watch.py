@@ -58,6 +58,7 @@ class VoteWatch:
     _received: dict[int, LastNotification] = attrs.Factory(dict)
     _round: int = -1
     _vote: int = -1
+    _own_rank: Rank | None = None
 
     def on_notification(
         self, sender: int, order: tuple[int, int], notification: Notification, now: float
@@ -74,6 +75,8 @@ class VoteWatch:
     def check_vote(self, ballot: Ballot, now: float) -> None:
         """Check that a vote moves to a lower rank in a round only if its candidate is none any more (E4)."""
         old_vote = self._vote
+        former_own_rank = self._own_rank
+        self._own_rank = ballot.own_rank
         is_same_round = ballot.round == self._round
         self._round = ballot.round
         self._vote = ballot.vote
@@ -81,6 +84,8 @@ class VoteWatch:
             return
         old_rank = self._find_rank(old_vote, ballot, now)
         new_rank = self._find_rank(ballot.vote, ballot, now)
+        if ballot.vote == ballot.voter and new_rank and former_own_rank:
+            new_rank = max(new_rank, former_own_rank)  # a tick may reduce the priority after the vote (E7)
         if old_rank is None or (new_rank is None and ballot.vote != ballot.voter):
             return
         if new_rank is None or new_rank < old_rank:
