@@ -47,7 +47,9 @@ def fleet_with_dead_worker() -> Iterator[MaintainedFleet]:
     with fleet.powered_off(*fleet.dead):
         yield fleet
     fleet.dead = []
-    fleet.variables = {"javacluster_remove_tokens": True}
+    fleet.variables.pop("javacluster_tokens_file", None)
+    fleet.variables.pop("javacluster_token", None)
+    fleet.variables["javacluster_remove_tokens"] = True
     fleet.playbook("site")
     fleet.healthy()
     assert len(set(fleet.read_file("cluster.key").values())) == 1

@@ -16,10 +16,7 @@ HAS_READ_CONFIG = (
 
 @pytest.fixture(scope="module")
 def cluster():
-    fleet = MaintainedFleet()
-    yield fleet
-    fleet.variables = {}
-    fleet.playbook("rolling_update")
+    return MaintainedFleet()
 
 
 @pytest.mark.parametrize(

@@ -29,26 +29,6 @@ def test_a_worker_is_retired_and_added_without_a_restart_of_the_others(cluster):
     assert cluster.lives(worker) == lives
 
 
-def test_a_gateway_is_added_and_removed_while_the_cluster_serves(cluster):
-    """A worker's machine is the second gateway for a while."""
-    host = cluster.group("workers")[0]
-    variables = {
-        "javacluster_role": "gateway",
-        "javacluster_udp": 8000,
-        "javacluster_http": 8888,
-        "javacluster_role_settings": {"gateway": {"allow_anonymous": True}},
-    }
-    cluster.playbook("reset", "--limit", host)
-    with cluster.measure("add a gateway"):
-        cluster.playbook("site", extra=overlay(gateways={host: variables}))
-    answer = cluster.request(host, 8888, "POST", "/compileandrun", HELLO.format("second").encode())
-    assert answer.text == "Hello world! second"
-    with cluster.measure("remove a gateway"):
-        cluster.playbook("site", extra=overlay(gateways={host: variables}, retired={host: None}))
-    assert not cluster.on(host).file("/opt/javacluster").exists
-    cluster.playbook("site")
-
-
 def test_a_peer_becomes_a_worker_and_a_peer_again(fleet: Fleet) -> None:
     """Adding or removing the worker restarts no other node."""
     machine = fleet.peers[-1]
@@ -71,3 +51,22 @@ def test_a_peer_becomes_a_worker_and_a_peer_again(fleet: Fleet) -> None:
     fleet.playbook("site")
     fleet.healthy()
     assert fleet.role(machine) == "peer"
+
+
+def test_a_gateway_is_added_and_removed_while_the_cluster_serves(cluster):
+    """A worker's machine is the second gateway. It is bare afterwards, so this test is the last."""
+    host = cluster.group("workers")[0]
+    variables = {
+        "javacluster_role": "gateway",
+        "javacluster_udp": 8000,
+        "javacluster_http": 8888,
+        "javacluster_role_settings": {"gateway": {"allow_anonymous": True}},
+    }
+    cluster.playbook("reset", "--limit", host)
+    with cluster.measure("add a gateway"):
+        cluster.playbook("site", extra=overlay(gateways={host: variables}))
+    answer = cluster.request(host, 8888, "POST", "/compileandrun", HELLO.format("second").encode())
+    assert answer.text == "Hello world! second"
+    with cluster.measure("remove a gateway"):
+        cluster.playbook("site", extra=overlay(gateways={host: variables}, retired={host: None}))
+    assert not cluster.on(host).file("/opt/javacluster").exists

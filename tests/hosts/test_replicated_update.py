@@ -22,6 +22,9 @@ def last_release(fleet):
         pytest.skip("needs `HA=1 vagrant up --no-provision`")
     ansible("ansible-playbook", "site.yml", checkout=source_of(RELEASES[LAST]))
     wait_until_whole(fleet)
+
+
+def test_all_nodes_run_the_last_release(fleet):
     assert fleet.versions() == {LAST}
 
 

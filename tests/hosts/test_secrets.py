@@ -32,7 +32,8 @@ def test_a_team_uses_encrypted_secrets_and_an_old_checkout_is_refused(tmp_path):
     try:
         fleet.playbook("rotate_keys", *colleague)
         assert (shared / "cluster.key").read_text().startswith("$ANSIBLE_VAULT")
-        assert "is an older one" in fleet.playbook("rotate_keys", fails=True)
+        refusal = fleet.playbook("rotate_keys", fails=True)
+        assert "is an older one" in " ".join(refusal.split())  # the checkout's path moves the line breaks
         old = fleet.read_file("node.pem")[fleet.gateway]
         fleet.playbook("rolling_update", *colleague, "--limit", fleet.gateway, "-e", "pki_renew_days=36500")
         assert fleet.read_file("node.pem")[fleet.gateway] != old

@@ -39,8 +39,9 @@ def test_a_rolling_update_from_the_last_release_loses_no_request_job_or_attempt(
     url = f"http://{fleet.address(gateway)}:8888"
     classroom = Classroom(url, tmp_path / "twice", ("flat", "hidden", "rules"))
 
-    leader = fleet.leader()
     with fleet.load(others=[partial(classroom.submit_next, Retry(tries=1))]):
+        fleet.playbook("provision")
+        leader = fleet.leader()
         output = fleet.playbook("rolling_update")
     print(f"{classroom.check_grades()} attempts, each graded once")
 

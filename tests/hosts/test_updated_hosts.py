@@ -38,9 +38,6 @@ def test_site_installs_a_new_cluster_after_a_reset(fleet: Fleet, tmp_path: Path)
     others = {host: None for host in fleet.all if host not in {gateway, peer}}
     options = ("--limit", f"{gateway},{peer}", "-e", f"pki_controller_directory={tmp_path / 'secrets'}")
     fleet.playbook("reset")
-    try:
-        fleet.playbook("site", *options, extra=json.dumps({"retired": {"hosts": others}}))
-        assert fleet.submit(HELLO.format("newly installed")).text == "Hello world! newly installed"
-        assert len(fleet.info()["nodes"]) == 2
-    finally:
-        fleet.playbook("reset", *options)
+    fleet.playbook("site", *options, extra=json.dumps({"retired": {"hosts": others}}))
+    assert fleet.submit(HELLO.format("newly installed")).text == "Hello world! newly installed"
+    assert len(fleet.info()["nodes"]) == 2
