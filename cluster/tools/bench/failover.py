@@ -282,6 +282,7 @@ def format_page(report: Report) -> str:
         "Milliseconds from the loss of a node until the new leader assigns a job, or until another worker\n"
         "gets the job.",
         f"{report.machine}; one gateway and {report.peers} peers, each in a network namespace of its own.\n"
+        "No network delay.\n"
         "Command: `javacluster bench --part failover --kills TIMES --output docs/internals/benchmarks`",
         markdown.table(("loss", "times", "p50", "worst", "responses wrong or lost"), rows),
         report.left_out and f"Skipped: {report.left_out}.",

@@ -18,4 +18,4 @@ def table(header: Sequence[str], rows: Iterable[Sequence[object]], text_columns:
 
 def machine_line(machine: str, load: tuple[float, float]) -> str:
     """Describe the machine, with its load average before and after the benchmark."""
-    return f"Machine: {machine}. Load {load[0]:.2f} before, {load[1]:.2f} after."
+    return f"Machine: {machine}. No network delay. Load {load[0]:.2f} before, {load[1]:.2f} after."
