@@ -63,6 +63,9 @@ class CallEdges:
         if call.name in file_api.PRINTERS:
             self._flow.connect(INPUT_LINE, call.result)
         if self._prints_to_console(call):
+            may_be_own_class = call.qualifier[0].isupper()
+            if may_be_own_class and call.name in self._own_names:
+                self._add_own_call(call)
             return
         if call.name in self._own_names:
             self._add_own_call(call)
