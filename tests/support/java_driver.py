@@ -53,7 +53,7 @@ class JavaDriver(RunnerProcess):
         """Run one bare source with one input; time limits grow with `stretch`."""
         for name, usual in (("wall_s", WALL_S), ("cpu_s", CPU_S)):
             limits[name] = limits.get(name, usual) * self.stretch
-        outcome = self.outcome(program(text, given, **limits))
+        outcome = self.outcome(program(text, given, **limits), remaining_s=60.0 * self.stretch)
         assert outcome.runs, outcome
         return outcome.runs[0]
 

@@ -1,6 +1,8 @@
 ---
 # Emulated machines are ten to thirty times slower than real ones.
 ansible_timeout: 300
+# A login can outlast the Vagrantfile's keepalives, and hosts wait minutes for each other.
+ansible_ssh_args: -o ControlMaster=auto -o ControlPersist=1800s -o ServerAliveInterval=75
 java_library_packages: []  # the image does not have them
 javacluster_ready_s: 1800
 javacluster_poll_s: 5
