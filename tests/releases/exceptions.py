@@ -111,6 +111,12 @@ CORRECTIONS = (
     ),
     Correction(
         ("0.7.0",),
+        "test_interactive.py::test_a_program_without_input_is_cached_and_finds_its_neighbour",
+        r"^(sending Main.java \(80 B\)|123|ok, node 1\b.*)$",
+        UNANNOUNCED,
+    ),
+    Correction(
+        ("0.7.0",),
         "test_output_files.py::test_a_refusal_names_the_remedy[ignored]",
         r"DID NOT RAISE",
         "A file that `leave_out` names was refused as missing, although the solution can do without it.",

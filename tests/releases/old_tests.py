@@ -22,6 +22,7 @@ PUBLIC = frozenset(
         "cluster.client.on_twisted",
         "cluster.errors",
         "cluster.grading.assignment",
+        "cluster.version",
     }
 )
 """Modules that old tests take from today's package. For others they get the release's own code."""

@@ -67,7 +67,7 @@ def _read_tests(tree):
                 texts = [text for (source, _name), text in used.items() if source.name != "conftest.py"]
                 compared[f"{path}::{name}"] = "\n".join([path, *texts])
         # Tests with a fixture in common may depend on each other, so they are duplicates only as a whole.
-        whole = "".join(compared.values())
+        whole = "\n".join(compared.values())
         for test, own in code.items():
             tests[test] = (own, _SCHEDULING.sub("", whole if "scope='module'" in own else compared[test]))
     return tests
