@@ -13,7 +13,7 @@ from selenium.webdriver.common.keys import Keys
 
 from cluster.assessment.files.contents import source_text
 from tests.browser.pages import Playground, clear_storage, fragment_of
-from tests.support.releases import RELEASES, source_of
+from tests.support.releases import LAST, RELEASES, source_of
 
 MINE = 'class Mine { String it = "ä🦆"; }'
 
@@ -145,17 +145,17 @@ def test_links_and_saved_text_of_release_0_2_1_open(browser, url):
     assert page.code() == "class Older { }"
 
 
-@pytest.fixture
-def old_modules():
-    """The URL of the JavaScript modules of release 0.3.0."""
-    folder = source_of(RELEASES["0.3.0"]) / "cluster/gateway/pages"
+@pytest.fixture(params=["0.3.0", LAST])
+def old_modules(request):
+    """The URL of the JavaScript modules of an earlier release."""
+    folder = source_of(RELEASES[request.param]) / "cluster/gateway/pages"
     with ThreadingHTTPServer(("127.0.0.1", 0), partial(SimpleHTTPRequestHandler, directory=folder)) as server:
         threading.Thread(target=server.serve_forever, kwargs={"poll_interval": 0.01}).start()
         yield f"http://127.0.0.1:{server.server_port}/"
         server.shutdown()
 
 
-def test_a_link_and_a_saved_project_that_release_0_3_0_wrote_open_whole(browser, url, old_modules):
+def test_a_link_and_a_saved_project_that_a_release_wrote_open_whole(browser, url, old_modules):
     main = """class Main { public static void main(String[] a) throws Exception { System.out.println(a[0]
         + System.in.read() + new java.io.FileInputStream("data.bin").read() + new Mine().it); } }"""
     files = [{"name": "Main.java", "text": main}, {"name": "Mine.java", "text": MINE}]

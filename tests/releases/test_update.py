@@ -196,6 +196,18 @@ def check_store(cluster, requests, documents, pending):
     assert [row.job for row in client.jobs(label="ä🦆")] == [documents["upload"]["job"]]
 
 
+@contextmanager
+def check_restoration(cluster):
+    """Stop the gateway during the block, which must remove a later job and keep the exercises."""
+    client = connect(cluster)
+    later = client.submit(make_source("", "after the backup")).job
+    stop(cluster, GATEWAY)
+    yield
+    start(cluster, GATEWAY)
+    assert cluster.request("GET", f"/v1/jobs/{later}").status == 404
+    assert {exercise.name for exercise in client.exercises.list()} == EXERCISES.keys()
+
+
 def prepare_grading(cluster, folder):
     """Write an assignment and a class, and return the arguments that grade them into `results`."""
     course = build_course(("maven", "hidden", "points", "protected"))
@@ -223,6 +235,7 @@ def check_results_folder(grade, results, old_points):
 @pytest.mark.parametrize("store", ["sqlite", pytest.param("postgresql", marks=postgres.needed)])
 def test_an_update_fails_no_request_and_the_old_store_and_backup_open_whole(store, tmp_path):
     cluster, backup = Live(tmp_path / "c", len(PEERS), {}), tmp_path / "backup"
+    dump = tmp_path / "dump"
     settings = {f"java.{name}": value for name, value in java_settings().items()}
     settings |= {"java.cache_directory": locate_jdk_cache(LAST), "work.slots": 1}
     # A busy host must not look like a failed update.
@@ -262,10 +275,12 @@ def test_an_update_fails_no_request_and_the_old_store_and_backup_open_whole(stor
             slow = [make_source(f"Thread.sleep(15_000); {ECHO}", number) for number in range(2)]
             pending = [client.submit(source, stdin=requests["upload"]["stdin"]).job for source in slow]
             if server:
-                server.run("pg_dump", "--format=custom", f"--file={backup}")
+                server.run("pg_dump", "--format=custom", f"--file={dump}")
             else:
                 run_old(cluster, "backup", str(backup))
             assert {client.job(job).status for job in pending} == {"pending"}
+            if server:
+                run_old(cluster, "backup", str(backup))
 
             leader, _epoch = cluster.led()
             for node in (GATEWAY, *sorted(PEERS, key=leader.__eq__)):  # the order of rolling_update.yml
@@ -281,14 +296,11 @@ def test_an_update_fails_no_request_and_the_old_store_and_backup_open_whole(stor
         check_store(cluster, requests, documents, pending)
         assert client.run(clock, key="clock", fresh=True).runs[0].stdout == first.runs[0].stdout
 
-        later = client.submit(make_source("", "after the backup")).job
-        stop(cluster, GATEWAY)
         if server:
-            server.run("pg_restore", "--clean", "--if-exists", "--no-owner", "--single-transaction", backup)
-        else:
-            restored = cluster.command("restore", str(backup))
+            with check_restoration(cluster):
+                server.run("pg_restore", "--clean", "--if-exists", "--no-owner", "--single-transaction", dump)
+            check_store(cluster, requests, documents, pending)
+        with check_restoration(cluster):
+            restored = cluster.command("restore", *(["--replace"] if server else []), str(backup))
             assert restored.code == 0, restored.err
-        start(cluster, GATEWAY)
-        assert cluster.request("GET", f"/v1/jobs/{later}").status == 404
-        assert {each.name for each in client.exercises.list()} == EXERCISES.keys()
         check_store(cluster, requests, documents, pending)
