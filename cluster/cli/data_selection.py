@@ -30,7 +30,7 @@ class FoundData:
         files: contents by path in the working directory.
         origins: the local file or the empty folder for each of these paths.
         withheld: named files and folders that exist, but are hidden, outside, declined, or beyond the limits.
-        rewritable: the paths of those files that the program may overwrite.
+        rewritable: the paths of the added files that the program may overwrite.
     """
 
     files: dict[str, bytes] = attrs.Factory(dict)

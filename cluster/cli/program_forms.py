@@ -244,7 +244,13 @@ class ProgramForms:
         resources = Resources()
         if project:
             resources = read_resources(
-                project, sources, texts.values(), class_path, paths, is_protected=not trusted
+                project,
+                sources,
+                texts.values(),
+                class_path,
+                paths,
+                is_protected=not trusted,
+                confirm=self._announcer.confirm,
             )
         named_data = read_data(self.files, [*self.sources, *jars])
         data = {**resources.data, **named_data, **resources.output}
@@ -272,6 +278,8 @@ class ProgramForms:
         added = {
             name: content for name, content in (found_data.files | data).items() if name not in named_data
         }
+        rewritable = found_data.rewritable | resources.rewritable.intersection(added)
+        found_data = attrs.evolve(found_data, rewritable=rewritable)
         return Form(texts, program, start, local, found_data, origins, added)
 
     def _find_path_texts(self, texts: Mapping[str, str], *, has_jars: bool) -> PathTexts:

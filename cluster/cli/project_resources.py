@@ -8,8 +8,9 @@ that open the URL of a resource as a file.
 from __future__ import annotations
 
 import io
+import posixpath
 import zipfile
-from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
+from collections.abc import Callable, Collection, Iterable, Iterator, Mapping, Sequence
 from pathlib import Path
 
 import attrs
@@ -35,12 +36,14 @@ class Resources:
         output: the contents of the `folders`.
         folders: further folders of the class path.
         origins: the local files and empty folders behind `data` and `output`.
+        rewritable: the paths in `data` that the program may overwrite.
     """
 
     data: Mapping[str, bytes] = attrs.Factory(dict)
     output: Mapping[str, bytes] = attrs.Factory(dict)
     folders: tuple[str, ...] = ()
     origins: tuple[Path, ...] = ()
+    rewritable: frozenset[str] = frozenset()
 
     def list_names(self) -> list[str]:
         """Return the names on the class path, where a data file of the same name would come first."""
@@ -83,11 +86,15 @@ def read_resources(
     paths: PathTexts,
     *,
     is_protected: bool,
+    confirm: Callable[[list[Path]], bool],
 ) -> Resources:
     """Return the resources of the sources' modules.
 
     Data files among the sources count only if the code may read them: such a folder may hold anything.
     Protected tests trust the jars of the class path, so their program gets its resources as data files.
+
+    Args:
+        confirm: decides on the files among the sources that the code does not name one by one.
     """
     layout = project.layout
     named = NamedPaths(paths.read, ())
@@ -108,6 +115,9 @@ def read_resources(
         for place in {layout.in_module(path), *(() if layout.is_resource(path) else (name,))} - data.keys():
             if folder := written.find_folder(place):
                 empty[folder + EMPTY_FOLDER] = project.folder / path.removesuffix(place) / folder
+    unnamed = _select_unnamed(project, data.values(), paths)
+    if not confirm(sorted(unnamed)):
+        data = {path: file for path, file in data.items() if file not in unnamed}
     contents = read_files(data | output)
     for path, file in (data | output).items():
         if SERVICES in path:
@@ -117,7 +127,15 @@ def read_resources(
         {path: contents[path] for path in output},
         tuple(folder for folder in layout.output_folders if folder in folders),
         (*data.values(), *output.values(), *empty.values()),
+        frozenset(map(posixpath.normpath, paths.written)).intersection(data),
     )
+
+
+def _select_unnamed(project: Project, files: Iterable[Path], paths: PathTexts) -> set[Path]:
+    """Return the files among the sources that only their folder or their suffix has selected."""
+    names = set(map(posixpath.basename, paths.read))
+    unnamed = {file.relative_to(project.folder).as_posix() for file in files if file.name not in names}
+    return {project.folder / path for path in unnamed if not project.layout.is_resource(path)}
 
 
 def _list_resources(project: Project, sources: Collection[Path]) -> Iterator[tuple[str, str]]:

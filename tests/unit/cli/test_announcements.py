@@ -99,6 +99,35 @@ def test_only_a_person_is_asked_before_an_unnamed_folder_leaves_the_host(
     assert ("data/0.txt" in list_sent(), "did not get data" in ran.stderr) == (is_sent, not is_sent)
 
 
+@pytest.fixture
+def project_source(tmp_path, monkeypatch):
+    """A program that reads one file among its project's sources, and overwrites another."""
+    code = 'new FileReader("src/main/java/p/in.txt"); new FileWriter("src/main/java/p/out.txt");'
+    source = "src/main/java/p/A.java"
+    files = {f"src/main/java/{name}": "1" for name in ("p/in.txt", "p/out.txt", "exam/answers.txt")}
+    files["src/main/resources/logo.txt"] = "1"
+    files[source] = f"package p; public class A {{ void f() throws Exception {{ {code} }} }}"
+    monkeypatch.chdir(made(tmp_path / "project", **files))
+    return source
+
+
+@pytest.mark.parametrize(("answer", "is_sent"), [(b"y\n", True), (b"\n", False)])
+def test_a_person_decides_on_unnamed_files_among_a_projects_sources(
+    gateway, monkeypatch, project_source, answer, is_sent
+):
+    monkeypatch.setattr("cluster.config.node.is_loopback", lambda _host: False)
+    monkeypatch.setattr(announcements, "has_person", lambda: True)
+    ran = invoke("run", "--gateway", gateway, "--stdin", "../a.txt", project_source, stdin=answer)
+    assert ran.stderr.startswith("Send 2 files of src/main/java/")
+    assert any(name.endswith("answers.txt") for name in list_sent()) == is_sent
+    assert {"src/main/java/p/in.txt", "target/classes/logo.txt"} <= set(list_sent())
+
+
+def test_a_projects_file_is_saved_if_the_program_may_have_rewritten_it(gateway, project_source):
+    ran = invoke("run", "--gateway", gateway, "--save-files", "saved", project_source)
+    assert list(Path("saved").rglob("*.txt")) == [Path("saved/src/main/java/p/out.txt")], ran.stderr
+
+
 def test_test_announces_what_it_adds_to_a_named_file(gateway, monkeypatch):
     Path("ATest.java").write_text("import org.junit.*; class ATest { B b; File f; @Test void a() { } }")
     set_response(monkeypatch, 403, "{}")
