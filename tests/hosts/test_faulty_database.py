@@ -113,6 +113,18 @@ def test_primary_with_a_full_disk_hands_over(fleet: Fleet, address: Address, cli
                 Address(fleet.address(gateway)).run_stored_job()
 
 
+def test_primary_whose_shutdown_hangs_hands_over(fleet: Fleet, address: Address, clients: Clients) -> None:
+    primary = find_primary(fleet)
+    (writer,) = query(fleet, "SELECT pid FROM pg_stat_activity WHERE backend_type = 'background writer'")
+    with clients():
+        fleet.run(primary, f"kill -STOP {writer}")
+        fault = Stopwatch("the primary's shutdown hangs")
+        fleet.run(primary, "javacluster-database hand-over")
+        fault.expect("a stored job has run", address.run_stored_job, FAILOVER_S)
+        wait_until_whole(fleet)
+    assert find_primary(fleet) != primary
+
+
 @pytest.mark.parametrize("part", ["process", "main thread"])
 def test_stalled_patroni_is_restarted(fleet: Fleet, address: Address, clients: Clients, part: str) -> None:
     primary = find_primary(fleet)
@@ -235,18 +247,20 @@ def test_existing_database_gets_the_settings_and_a_time_daemon(fleet: Fleet) -> 
         "shared_preload_libraries": "plpgsql,libpqwalreceiver",
         "jit": "off",
     }
-    removals = " ".join(f"--pg {name}=null" for name in parameters)
+    settings = {"maximum_lag_on_failover": 2**50, "primary_stop_timeout": 15}
+    removals = [f"--pg {name}=null" for name in parameters]
+    removals += [f"--set {name}=null" for name in settings]
     wait_until_whole(fleet)
-    fleet.run(
-        hosts[0], f"{PATRONICTL} edit-config --force --quiet --set maximum_lag_on_failover=null {removals}"
-    )
+    fleet.run(hosts[0], f"{PATRONICTL} edit-config --force --quiet {' '.join(removals)}")
     eventually(lambda: query(fleet, "SHOW max_slot_wal_keep_size") == ["-1"], "the WAL has no limit")
     for host in hosts:
         fleet.run(host, "systemctl mask systemd-timesyncd")
 
     fleet.playbook("database", "-e", "base_time_package=systemd-timesyncd")
 
-    assert f"maximum_lag_on_failover: {2**50}" in fleet.run(hosts[0], f"{PATRONICTL} show-config")
+    configuration = fleet.run(hosts[0], f"{PATRONICTL} show-config")
+    for name, value in settings.items():
+        assert f"{name}: {value}" in configuration
     for host in hosts:
         assert fleet.on(host).package("systemd-timesyncd").is_installed
         for name, value in parameters.items():

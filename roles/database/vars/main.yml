@@ -29,6 +29,9 @@ __database_settings:
   loop_wait: 2
   retry_timeout: 9
   primary_start_timeout: 10
+  # Patroni keeps the lease until the server has stopped. One that has just crashed, as on a full disk, may
+  # never stop. Above wal_sender_timeout, for which a clean shutdown waits for a dead standby.
+  primary_stop_timeout: 15
   # A commit waits for a standby, and only that standby may become the primary.
   synchronous_mode: true
   synchronous_mode_strict: true
