@@ -19,10 +19,15 @@ def pytest_addoption(parser: pytest.Parser) -> None:
 
 
 def pytest_collection_modifyitems(config: pytest.Config, items: list[pytest.Item]) -> None:
-    """Deselect the catalogue's rows of other parts; a row's part is the first letter of its id."""
-    if parts := config.getoption("--part"):
-        rows = [item for item in items if "test_a_hostile_program" in item.name]
-        items[:] = [item for item in items if item not in rows or item.name.partition("[")[2][0] in parts]
+    """Deselect the catalogue's rows of other parts; the part of row H-T1 is T."""
+    parts = set(config.getoption("--part"))
+    if not parts:
+        return
+    rows = [item for item in items if "test_a_hostile_program" in item.name]
+    part_by_row = {row: row.name.partition("[H-")[2][0] for row in rows}
+    if rows and parts.isdisjoint(part_by_row.values()):
+        raise pytest.UsageError("--part selects no row of the catalogue")
+    items[:] = [item for item in items if item not in rows or part_by_row[item] in parts]
 
 
 @pytest.fixture(scope="session")

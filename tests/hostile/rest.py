@@ -65,7 +65,7 @@ def more_than_rest(node: JavaDriver, patience_s: float = ANSWER_S) -> Counter[st
     Polls until there is no difference, since JVMs are replaced and a spare compiler is started meanwhile.
     What still differs after `patience_s` is returned, with negative numbers where something is missing.
     """
-    deadline = time.monotonic() + patience_s
+    deadline = time.monotonic() + patience_s * node.stretch
     while True:
         before = node.snapshot().snapshot
         found = below(node)
@@ -79,7 +79,7 @@ def more_than_rest(node: JavaDriver, patience_s: float = ANSWER_S) -> Counter[st
         differs = Counter({name: count for name, count in found.items() if count})
         if (told == before and not differs) or time.monotonic() > deadline:
             return differs
-        time.sleep(0.02)
+        time.sleep(0.02 * node.stretch)
 
 
 def _state(path: str | os.DirEntry[str]) -> tuple[int, int, int]:

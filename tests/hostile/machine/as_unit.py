@@ -78,7 +78,7 @@ def main() -> int:
         return 1
     wrong = 0
     for body, right in PROGRAMS.items():
-        outcome = node.outcome(program(main_class(body), cpu_s=15.0, wall_s=120.0, compile_s=120.0), 600.0)
+        outcome = node.outcome(program(main_class(body), **caps), 600.0)
         run = outcome.runs[0] if outcome.runs else None
         told = (run.verdict, run.detail) if run else (outcome.verdict, outcome.message)
         peak = run.peak_memory_bytes >> 20 if run else 0
