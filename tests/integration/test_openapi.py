@@ -62,6 +62,14 @@ TRACE_WITHOUT_TESTS = {
 }
 """The part of the schema's rule for `trace` that still applies without the fields of `JUDGED`."""
 
+WINDOWS_IN_PLAIN_RUNS = {
+    "anyOf": [
+        {"properties": {"display": {"enum": ["none", "console"]}}},
+        {"not": {"required": ["tests"]}, "properties": {"trace": {"const": False}}},
+    ]
+}
+"""The same part of the rule for `display`."""
+
 OTHER_SYSTEMS = ("jobe", "piston", "judge0", "sandboxfusion")
 OWN = tuple(part for name in (*OTHER_SYSTEMS, "mcp") for part in ("--exclude-tag", name))
 
@@ -144,7 +152,7 @@ def _run(
         for name in JUDGED:
             del request["properties"][name]
         request["allOf"] = [rule for rule in request["allOf"] if not _names_any(rule, JUDGED)]
-        request["allOf"].append(TRACE_WITHOUT_TESTS)
+        request["allOf"] += [TRACE_WITHOUT_TESTS, WINDOWS_IN_PLAIN_RUNS]
     (place / "openapi.json").write_text(json.dumps(told))
     for scope in scopes:
         command = [
