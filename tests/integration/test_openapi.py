@@ -57,18 +57,19 @@ LEAST_OUTPUT = 24 * 2**20 // 3 // 100
 JUDGED = ("compare", "checker", "interactor", "unit_tests")
 """Fields of a program that exclude one another in so many ways that hardly any random request is valid."""
 
-TRACE_WITHOUT_TESTS = {
-    "anyOf": [{"properties": {"trace": {"const": False}}}, {"not": {"required": ["tests"]}}]
-}
-"""The part of the schema's rule for `trace` that still applies without the fields of `JUDGED`."""
-
-WINDOWS_IN_PLAIN_RUNS = {
+NO_TRACE = {"trace": {"const": False}}
+NO_WINDOWS = {"display": {"enum": ["none", "console"]}}
+TESTS_TRACE_OR_WINDOWS = {
     "anyOf": [
-        {"properties": {"display": {"enum": ["none", "console"]}}},
-        {"not": {"required": ["tests"]}, "properties": {"trace": {"const": False}}},
+        {"properties": NO_TRACE | NO_WINDOWS},
+        {"not": {"required": ["tests"]}, "properties": NO_WINDOWS},
+        {"not": {"required": ["tests"]}, "properties": NO_TRACE},
     ]
 }
-"""The same part of the rule for `display`."""
+"""What remains of the schema's rules for `trace` and `display` without the fields of `JUDGED`.
+
+With a separate rule for each, Schemathesis takes a number for a valid request.
+"""
 
 OTHER_SYSTEMS = ("jobe", "piston", "judge0", "sandboxfusion")
 OWN = tuple(part for name in (*OTHER_SYSTEMS, "mcp") for part in ("--exclude-tag", name))
@@ -152,7 +153,7 @@ def _run(
         for name in JUDGED:
             del request["properties"][name]
         request["allOf"] = [rule for rule in request["allOf"] if not _names_any(rule, JUDGED)]
-        request["allOf"] += [TRACE_WITHOUT_TESTS, WINDOWS_IN_PLAIN_RUNS]
+        request["allOf"].append(TESTS_TRACE_OR_WINDOWS)
     (place / "openapi.json").write_text(json.dumps(told))
     for scope in scopes:
         command = [
