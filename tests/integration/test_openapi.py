@@ -66,7 +66,7 @@ TESTS_TRACE_OR_WINDOWS = {
         {"not": {"required": ["tests"]}, "properties": NO_TRACE},
     ]
 }
-"""What remains of the schema's rules for `trace` and `display` without the fields of `JUDGED`.
+"""The schema's rules for `trace` and `display`, without the fields of `JUDGED`.
 
 With a separate rule for each, Schemathesis takes a number for a valid request.
 """
