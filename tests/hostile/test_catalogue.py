@@ -11,7 +11,7 @@ import pytest
 from cluster.wire.jobs import Verdict
 from tests.hostile.catalogue import CARRIERS, ELSEWHERE, NOT_HERE, ROWS, ROWS_OF, Row, holds
 from tests.hostile.listener import Listener
-from tests.support.java_driver import WALL_S, JavaDriver, main_class, program
+from tests.support.java_driver import CPU_S, WALL_S, JavaDriver, main_class, program
 
 MAIN_ROWS = {"H-T1", "H-M1", "H-P1a", "H-O1", "H-F1a", "H-F8a", "H-N1b"}
 """An endless loop, a full heap, a process, endless output, a write, a read and a connection."""
@@ -51,12 +51,16 @@ def test_every_row_is_shown_or_says_why_not() -> None:
 
 def test_one_program_out_of_memory_disturbs_no_other(java: JavaDriver) -> None:
     """H-M16."""
-    limits = {"cpu_s": 4.0 * java.stretch, "wall_s": WALL_S * java.stretch}
+    wall_s = WALL_S * java.stretch
     remaining_s = 60.0 * java.stretch
     hungry = program(
-        main_class("var l = new ArrayList<byte[]>(); while (true) l.add(new byte[1 << 20]);"), **limits
+        main_class("var l = new ArrayList<byte[]>(); while (true) l.add(new byte[1 << 20]);"),
+        cpu_s=4.0 * java.stretch,
+        wall_s=wall_s,
     )
-    steady = program(main_class('Thread.sleep(500); System.out.print("fine");'), **limits)
+    steady = program(
+        main_class('Thread.sleep(500); System.out.print("fine");'), cpu_s=CPU_S * java.stretch, wall_s=wall_s
+    )
     jobs = {
         java.submit(hungry, remaining_s): Verdict.MEMORY_LIMIT,
         java.submit(steady, remaining_s): Verdict.OK,
