@@ -1,6 +1,7 @@
 # frozen_string_literal: true
 
 require_relative "installation"
+require_relative "state_query"
 
 # Connects Installation to Vagrant. Triggers see no options, and those for whole commands are experimental in Vagrant 2.3.
 class InstallationPlugin < Vagrant.plugin("2")

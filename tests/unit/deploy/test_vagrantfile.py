@@ -24,6 +24,7 @@ class Settings
 end
 module Vagrant
   VERSION = "2.4.9"
+  class Machine; end
   def self.configure(_) = yield(Settings.new)
   def self.plugin(_) = Class.new { def self.name(*) = nil; def self.action_hook(*) = nil }
   module Util
