@@ -24,6 +24,7 @@ from cluster.java.host.library_advice import NO_JUNIT, build_junit_command, need
 from cluster.java.host.packages import build_install_script, found, wrap_as_root
 from cluster.local.cluster import GATEWAY, PEERS, PEERS_MAX, Layout, LocalCluster
 from cluster.local.jdks import add_found_jdks, describe_missing_default
+from cluster.local.lost_layout import restore_layout
 from cluster.local.memory import choose_memory_max, measure_host_memory
 from cluster.local.settings import TOGETHER, merged, shown
 
@@ -93,9 +94,12 @@ def up(
     """Start a cluster on this host.
 
     By default, it has one gateway and three peers. Running nodes are restarted only if their settings have
-    changed. Options also apply to later starts.
+    changed. Options also apply to later starts. Exercises, grades and jobs are kept when options change.
     """
     cluster = LocalCluster(directory)
+    memory_max = choose_memory_max(measure_host_memory())
+    if restore_layout(cluster, memory_max):
+        click.echo(f"restored the cluster's options from {cluster.config_file(GATEWAY)}")
     old = cluster.layout if cluster.exists else Layout()
     present_peers = len(old.peer_ids())
     keeps_nodes = peers in {None, present_peers} and gateways in {None, old.gateways}
@@ -105,7 +109,7 @@ def up(
         http_port or old.http_port,
         merged(old.settings, settings),
         gateways or old.gateways,
-        memory_max=choose_memory_max(measure_host_memory()),
+        memory_max=memory_max,
         serve_early=True,
         changed_peers=old.changed_peers if keeps_nodes else (),
     )
@@ -118,14 +122,7 @@ def up(
         raise EnvironmentFault(f"{fault}. `{find_command()} doctor` lists all that is missing") from fault
     if missing := describe_missing_default(layout):
         click.echo(f"warning: {missing}", err=True)
-    follows = cluster.can_follow(layout)
-    cluster.make(layout)
-    if not follows:
-        fronts = "one gateway" if layout.gateways == 1 else f"{layout.gateways} gateways"
-        members = "one peer" if len(layout.peer_ids()) == 1 else f"{len(layout.peer_ids())} peers"
-        click.echo(f"made a cluster of {fronts} and {members} in {cluster.directory}")
-        if warning := poor_number(len(layout.peer_ids())):
-            click.echo(f"warning: {warning}", err=True)
+    _apply_layout(cluster, layout)
     if layout.settings:
         click.echo(f"settings: {shown(layout.settings)}")
         for warning in ignored_limits(cluster.config_file(GATEWAY).read_text(encoding="utf-8")):
@@ -138,6 +135,35 @@ def up(
         token = client.token_of_environment()
         click.echo(client.run(cluster.gateway_url, example.read_bytes(), token=token).text)
     _print_next_steps(cluster, example)
+
+
+def _apply_layout(cluster: LocalCluster, layout: Layout) -> None:
+    """Make or change the cluster's files, and say what has changed beyond settings."""
+    old = cluster.layout if cluster.exists else None
+    follows = cluster.can_follow(layout)
+    cluster.make(layout, click.echo)
+    if follows:
+        return
+    fronts = "one gateway" if layout.gateways == 1 else f"{layout.gateways} gateways"
+    members = "one peer" if len(layout.peer_ids()) == 1 else f"{len(layout.peer_ids())} peers"
+    if old is None:
+        click.echo(f"made a cluster of {fronts} and {members} in {cluster.directory}")
+    else:
+        click.echo(f"changed the cluster in {cluster.directory}, and kept its data: {fronts} and {members}")
+        _report_new_addresses(old, layout)
+    if warning := poor_number(len(layout.peer_ids())):
+        click.echo(f"warning: {warning}", err=True)
+
+
+def _report_new_addresses(old: Layout, new: Layout) -> None:
+    for old_id, new_id in zip(old.gateway_ids(), new.gateway_ids(), strict=False):
+        old_url = old.http_url(old_id)
+        new_url = new.http_url(new_id)
+        if old_url != new_url:
+            click.echo(
+                f"{new.name(new_id)} is now at {new_url}. Earlier links have the old address, {old_url}: "
+                "change the port in them, and in a proxy or learning platform"
+            )
 
 
 def _require_sandbox(layout: Layout) -> None:

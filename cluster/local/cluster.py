@@ -10,7 +10,6 @@ from __future__ import annotations
 
 import itertools
 import shlex
-import shutil
 import signal
 from collections.abc import Callable, Collection, Iterable
 from pathlib import Path
@@ -37,6 +36,7 @@ from cluster.local.processes import (
     wait_until,
 )
 from cluster.local.start_watch import StartWatch
+from cluster.net.disk.atomic_write import PUBLIC_MODE, replace_file
 from cluster.net.signals import SKIP_DRAIN
 
 HOST = "127.0.0.1"
@@ -53,6 +53,9 @@ DIRECTORY = Path(".javacluster")
 
 LAYOUT = "cluster.json"
 """The file with a cluster's `Layout`, in its directory."""
+
+UNFINISHED = "unfinished"
+"""This file exists while the nodes' directories may not match `cluster.json`."""
 
 MOVE = 1000
 """How far the ports that are suggested in place of taken ones are from these."""
@@ -183,6 +186,17 @@ class Layout(msgspec.Struct, frozen=True):
         """Return a hash for each section of a node's `node.yml`, of what the node reads there."""
         return settings.digests(self.document(node), gateway=node in self.gateway_ids())
 
+    def shares_records(self, other: Layout) -> bool:
+        """Whether the nodes' records of another layout hold in this one."""
+        if (self.peer_ids(), self.gateway_ids()) != (other.peer_ids(), other.gateway_ids()):
+            return False
+        keys = ("cluster", "members", "state_directory")
+        return all(self.settings.get(key) == other.settings.get(key) for key in keys)
+
+    def http_url(self, node: int) -> str:
+        """The URL of a node's HTTP server."""
+        return f"http://{self.host(node)}:{self.member(node)['http']}"
+
     def moved(self) -> Layout | None:
         """Return this layout on other ports that are all free; None if none are found in a few tries.
 
@@ -279,7 +293,8 @@ class LocalCluster:
             ) from None
         except (OSError, msgspec.DecodeError) as error:
             raise EnvironmentFault(
-                f"{self._layout_file}: can't be read ({error}); remove it and run `javacluster up`"
+                f"{self._layout_file}: can't be read ({error}); remove it and run `javacluster up`, "
+                "which restores it and keeps the data"
             ) from error
 
     @property
@@ -301,7 +316,7 @@ class LocalCluster:
 
     def http_url(self, node: int) -> str:
         """The URL of a node's HTTP server."""
-        return f"http://{self.layout.host(node)}:{self.layout.member(node)['http']}"
+        return self.layout.http_url(node)
 
     def node_directory(self, node: int) -> Path:
         """The directory with all files of a node."""
@@ -316,8 +331,8 @@ class LocalCluster:
         return self.node_directory(node) / OUTPUT
 
     def can_follow(self, layout: Layout) -> bool:
-        """Whether a cluster is here that needs other settings at most, and keeps its records and logs."""
-        if not self.exists:
+        """Whether a cluster is here that needs other settings at most, so that its nodes may run."""
+        if not self.exists or self._unfinished_file.exists():
             return False
         old = self.layout
         with_new_settings = msgspec.structs.replace(
@@ -332,8 +347,8 @@ class LocalCluster:
         sections = (settings.changed(old.digests(node), layout.digests(node)) for node in layout.ids())
         return all(each <= settings.ROLLING | settings.TOGETHER for each in sections)
 
-    def make(self, layout: Layout) -> None:
-        """Write all files that the nodes of this layout need, and remove those of an earlier layout.
+    def make(self, layout: Layout, report: Callable[[str], object] = lambda _line: None) -> None:
+        """Write all files that the nodes of this layout need. The data stays; `report` is told if it moves.
 
         Where only settings differ, the nodes may run: `outdated` returns which of them must restart.
 
@@ -341,35 +356,61 @@ class LocalCluster:
             ConfigError: a setting is wrong, or another cluster runs here.
             StorageError: the directory can't be written.
         """
-        from cluster.config import config_of
-
-        for node in layout.ids():
-            config_of(layout.document(node))
+        self._check_settings(layout)
         try:
             self.directory.mkdir(parents=True, exist_ok=True)
+            with one_at_a_time(self.directory / "lock"):
+                if not self.can_follow(layout):
+                    self._change_nodes(layout, report)
+                elif self.layout != layout:
+                    self._change_settings(layout)
         except OSError as error:
             raise StorageError(f"can't write {self.directory}: {error.strerror}") from error
-        with one_at_a_time(self.directory / "lock"):
-            self._make(layout)
 
-    def _make(self, layout: Layout) -> None:
-        if self.exists and self.layout == layout:
-            return
-        follows = self.can_follow(layout)
-        if not follows and self.exists and any(process.pid for process in self.processes()):
-            raise ConfigError("a cluster made with other options runs here: `javacluster down` first")
+    def store_layout(self, layout: Layout) -> None:
+        """Write `cluster.json`, and nothing else.
+
+        Raises:
+            StorageError: the directory can't be written.
+        """
         try:
-            if follows:
-                self._change_settings(layout)
-                return
-            if self.exists:
-                self._remove()
-            for node in layout.ids():
-                self._make_node(layout, node)
-            # Written last, so that an incomplete cluster is made again.
-            self._layout_file.write_bytes(msgspec.json.encode(layout))
+            replace_file(self._layout_file, msgspec.json.encode(layout), PUBLIC_MODE)
         except OSError as error:
             raise StorageError(f"can't write {self.directory}: {error.strerror}") from error
+
+    def _check_settings(self, layout: Layout) -> None:
+        from cluster.config import config_of
+
+        states = set()
+        for node in layout.ids():
+            config = config_of(layout.document(node))
+            if config.node != node:
+                raise ConfigError("$.node: each node needs its own id: leave this setting out")
+            states.add((self.node_directory(node) / config.state_directory).resolve())
+        if len(states) < len(layout.ids()):
+            raise ConfigError(
+                "$.state_directory: each node needs its own: use a relative path inside the node's directory"
+            )
+
+    def _change_nodes(self, layout: Layout, report: Callable[[str], object]) -> None:
+        from cluster.local.node_directories import NodeDirectories, list_directories
+
+        self._require_stopped(list_directories(self.directory))
+        is_complete = self.exists and not self._unfinished_file.exists()
+        keeps_records = is_complete and layout.shares_records(self.layout)
+        documents = {self.node_directory(node): layout.document(node) for node in layout.ids()}
+        replace_file(self._unfinished_file, b"", PUBLIC_MODE)
+        directories = NodeDirectories(self.directory, self.directory / AUTHORITY, report)
+        directories.arrange(documents, keeps_records=keeps_records)
+        self.store_layout(layout)
+        self._unfinished_file.unlink()
+
+    def _require_stopped(self, nodes: Iterable[int]) -> None:
+        if self.exists and any(process.pid for process in self.processes()):
+            raise ConfigError("a cluster made with other options runs here: `javacluster down` first")
+        for node in nodes:
+            if pid := self._process(node).pid:
+                raise ConfigError(f"node {node} runs here, but {LAYOUT} does not list it: `kill {pid}` first")
 
     def _change_settings(self, layout: Layout) -> None:
         from cluster.local import node_files
@@ -380,7 +421,7 @@ class LocalCluster:
             if life is not None and not life.settings:
                 self._remember(node, msgspec.structs.replace(life, settings=old.digests(node)))
             node_files.write_config(self.config_file(node), layout.document(node))
-        self._layout_file.write_bytes(msgspec.json.encode(layout))
+        self.store_layout(layout)
 
     def set_peers(self, peers: Collection[int]) -> None:
         """Write these peers into the layout and each `node.yml`. Running nodes use them after SIGHUP.
@@ -402,7 +443,7 @@ class LocalCluster:
                     if (life := self._life(node)) and life.settings:  # so that `up` restarts no node for it
                         digests = {**life.settings, "members": layout.digests(node)["members"]}
                         self._remember(node, msgspec.structs.replace(life, settings=digests))
-                self._layout_file.write_bytes(msgspec.json.encode(layout))
+                self.store_layout(layout)
             except OSError as error:
                 raise StorageError(f"can't write {self.directory}: {error.strerror}") from error
 
@@ -410,14 +451,6 @@ class LocalCluster:
         from cluster.local import node_files
 
         node_files.make_node(self.config_file(node), layout.document(node), self.directory / AUTHORITY)
-
-    def _remove(self) -> None:
-        """Delete the files and directories that `make` created for a stopped cluster, and nothing else."""
-        self._layout_file.unlink()
-        (self.directory / "cluster.key").unlink(missing_ok=True)
-        shutil.rmtree(self.directory / AUTHORITY, ignore_errors=True)
-        for node in self.directory.glob("node-*"):
-            shutil.rmtree(node)
 
     # --- processes ---------------------------------------------------------------------------------
 
@@ -435,6 +468,8 @@ class LocalCluster:
             return self._start(nodes)
 
     def _start(self, nodes: tuple[int, ...]) -> tuple[int, ...]:
+        if self._unfinished_file.exists():
+            raise EnvironmentFault("a change of the cluster's options was interrupted: run `javacluster up`")
         missing = tuple(node for node in nodes or self.layout.ids() if not self._checked(node).pid)
         for port in (port for node in missing for port in self.layout.ports(node)):
             if port.taken():
@@ -669,3 +704,7 @@ class LocalCluster:
     @property
     def _layout_file(self) -> Path:
         return self.directory / LAYOUT
+
+    @property
+    def _unfinished_file(self) -> Path:
+        return self.directory / UNFINISHED

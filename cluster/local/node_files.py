@@ -6,28 +6,37 @@ PyYAML, whose import takes a tenth of their start.
 
 from __future__ import annotations
 
-import shutil
 from pathlib import Path
 from typing import Any
 
 import yaml
 
-from cluster.config import load
+from cluster.config import NodeConfig, load
+from cluster.net.disk.atomic_write import PUBLIC_MODE, replace_file
 
 
 def write_config(file: Path, document: dict[str, Any]) -> None:
     """Write a `node.yml`."""
-    file.write_text(yaml.safe_dump(document, sort_keys=False))
+    replace_file(file, yaml.safe_dump(document, sort_keys=False).encode(), PUBLIC_MODE)
 
 
 def make_node(file: Path, document: dict[str, Any], authority: Path) -> None:
-    """Make the directory of a node anew: `node.yml`, key, certificate and record."""
+    """Make the files of a new member: `node.yml`, key, certificate and record. Other files stay."""
     from cluster.local.provision import provision  # has most of Twisted, which `up --set` does without
 
-    shutil.rmtree(file.parent, ignore_errors=True)
-    file.parent.mkdir()
+    file.parent.mkdir(exist_ok=True)
     write_config(file, document)
-    provision(load(file), authority)
+    config = load(file)
+    forget_membership(config)
+    provision(config, authority)
+
+
+def forget_membership(config: NodeConfig) -> None:
+    """Delete a stopped node's record and drain mark, which belong to a former list of members."""
+    from cluster.net.disk import drain_mark, state_file  # these have Twisted, too
+
+    for name in (state_file.RECORD, drain_mark.FILE):
+        Path(config.state_directory, name).unlink(missing_ok=True)
 
 
 def drain_s(file: Path) -> float:

@@ -1,4 +1,4 @@
-"""The embedded cluster's files: complete, checked before anything is written, made anew only when stopped."""
+"""The embedded cluster's files: complete, checked before anything is written, changed only when stopped."""
 
 from __future__ import annotations
 
@@ -73,16 +73,6 @@ def test_making_it_again_changes_nothing(tmp_path: Path) -> None:
     before = read_files(cluster.directory)
     cluster.make(Layout(peers=1))
     assert read_files(cluster.directory) == before
-
-
-def test_another_layout_makes_a_stopped_cluster_anew(tmp_path: Path) -> None:
-    cluster = LocalCluster(tmp_path / "c")
-    cluster.make(Layout(peers=3))
-    (cluster.directory / "mine.txt").write_text("not the cluster's")
-    cluster.make(Layout(peers=1))
-    assert sorted(path.name for path in cluster.directory.glob("node-*")) == ["node-0", "node-1"]
-    assert load(cluster.config_file(0)).voters == (1,)
-    assert (cluster.directory / "mine.txt").exists()
 
 
 def test_what_was_never_started_is_stopped_without_harm(tmp_path: Path) -> None:
