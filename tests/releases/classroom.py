@@ -31,7 +31,7 @@ def run_last_release(*arguments):
 def write_files(folder, files):
     for path, text in files.items():
         (folder / path).parent.mkdir(parents=True, exist_ok=True)
-        (folder / path).write_text(text)
+        (folder / path).write_bytes(text if isinstance(text, bytes) else text.encode())
 
 
 class Classroom:

@@ -19,12 +19,13 @@ from cluster.client import Client
 from tests.integration.live import Live, eventually, live_cluster
 from tests.releases.differential.courses import RIGHT, build_course
 from tests.releases.differential.release import Release
-from tests.releases.stores import archive, output_files, output_tests, term, traces, windows
+from tests.releases.stores import archive, inferred_fields, output_files, output_tests, term, traces, windows
 from tests.releases.stores.calls import ask, call, find_exercises, publish_folder, submit, wait_for_results
 from tests.releases.stores.fields import list_fields
 from tests.releases.stores.record import (
     EXERCISES,
     FIRST_WITH_ARCHIVES,
+    FIRST_WITH_INFERRED_FIELDS,
     FIRST_WITH_WINDOWS,
     HERE,
     PLATFORM,
@@ -42,6 +43,7 @@ DECODERS = {
     "0.5.0": "cluster.assessment.published.version",
     "0.6.0": "cluster.assessment.published.version",
     "0.7.0": "cluster.assessment.published.version",
+    "0.8.0": "cluster.assessment.published.version",
 }
 """The releases with a recorded store, and their modules with `decode_version`."""
 WITH_ARCHIVES = [version for version in DECODERS if is_at_least(version, FIRST_WITH_ARCHIVES)]
@@ -77,6 +79,12 @@ def test_each_field_of_a_stored_exercise_has_the_value_that_its_release_read(ver
         names |= {archive.EXERCISE, *output_tests.POINTS}
     if version in WITH_WINDOWS:
         names.add(output_files.EXERCISE)
+    if is_at_least(version, FIRST_WITH_INFERRED_FIELDS):
+        names.update(inferred_fields.EXERCISES)
+        rubrics = {name: decode_version(stored[name, 1]).rubric for name in inferred_fields.EXERCISES}
+        assert rubrics["output_folders"].assignment.output_folders == ("reports",)
+        assert rubrics["converts_output"].assignment.cases[0].converts_output
+        assert rubrics["idle_program_earns_all"].idle_program_earns_all
     assert {name for name, _number in stored} == names
     done = subprocess.run(
         [sys.executable, "-P", HERE / "fields.py", DECODERS[version]],
@@ -342,6 +350,17 @@ def check_output_files(cluster):
         assert [attempt["points"] for attempt in attempts] == [points] * 3, kind
 
 
+def check_inferred_fields(cluster):
+    """An attempt that was graded and one that was pending get the same points."""
+    exercises = find_exercises(cluster)
+    for name in inferred_fields.EXERCISES:
+        students = ask(cluster, "GET", f"/v1/exercises/{exercises[name]}/students")["students"]
+        credentials = {student["id"]: student["credential"] for student in students}
+        for kind, points in inferred_fields.POINTS.items():
+            attempts = ask(cluster, "GET", "/v1/student", credentials[kind])["attempts"]
+            assert [attempt["points"] for attempt in attempts] == [points] * 2, name
+
+
 def check_pending_windows(cluster):
     """Each pending request shows what the release stored for the same request."""
     jobs = traces.wait_for_traces(cluster)
@@ -400,6 +419,8 @@ def test_a_store_keeps_its_records_and_its_pending_work_finishes(version, store,
         if version in WITH_WINDOWS:
             check_output_files(restored.cluster)
             check_pending_windows(restored.cluster)
+        if is_at_least(version, FIRST_WITH_INFERRED_FIELDS):
+            check_inferred_fields(restored.cluster)
 
 
 @pytest.mark.exhaustive

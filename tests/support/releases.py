@@ -18,6 +18,7 @@ RELEASES = {
     "0.5.0": "2250619b",
     "0.6.0": "f1e8c4dd",
     "0.7.0": "3acf55de",
+    "0.8.0": "782ae8ce",
 }
 """The commit of each release, oldest first. A new line adds a release to all compatibility tests."""
 FIRST = RELEASES["0.1.0"]

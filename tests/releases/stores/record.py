@@ -17,6 +17,7 @@ from tests.releases.differential.courses import build_course
 from tests.releases.differential.release import start_release
 from tests.releases.stores.archive import fill_archive
 from tests.releases.stores.calls import call, publish_folder, submit, wait_for_results
+from tests.releases.stores.inferred_fields import fill_inferred_fields, submit_inferred_fields
 from tests.releases.stores.output_files import fill_output_files, submit_output_files
 from tests.releases.stores.output_tests import fill_output_tests, submit_output_tests
 from tests.releases.stores.term import fill_term
@@ -50,6 +51,7 @@ FIRST_WITH_ARCHIVES = "0.6.0"
 """The first release with archived courses, the forms of `output_tests.py`, traces and drain marks."""
 FIRST_WITH_WINDOWS = "0.7.0"
 """The first release with windows, `output_file`, assistants' links and changed voters."""
+FIRST_WITH_INFERRED_FIELDS = "0.8.0"
 
 
 class UnavailablePlatform(LearningPlatform):
@@ -77,13 +79,14 @@ def publish(release, work, name):
     return exercise, students[1]["students"], course.students
 
 
-def fill(release, platform, work, *, has_courses, has_archives, has_windows):
+def fill(release, platform, work, *, has_courses, has_archives, has_windows, has_inferred_fields):
     """Fill the store, and stop the peer. Return the students' credentials."""
     cluster = release.cluster
     term, course_credentials = fill_term(release, platform, work) if has_courses else (None, [])
     archive_credentials = fill_archive(release, work) if has_archives else []
     output_credentials = fill_output_tests(release, work) if has_archives else {}
     file_credentials = fill_output_files(release, work) if has_windows else {}
+    inferred_credentials = fill_inferred_fields(release, work) if has_inferred_fields else {}
     published = {name: publish(release, work, name) for name in EXERCISES}
     for _exercise, students, files in published.values():
         submit(cluster, students[0]["credential"], files["bob"])
@@ -115,6 +118,7 @@ def fill(release, platform, work, *, has_courses, has_archives, has_windows):
     if has_windows:
         submit_windows(cluster, "pending")
         submit_output_files(cluster, file_credentials)
+    submit_inferred_fields(cluster, inferred_credentials)
     submit(cluster, launched, files["bob"])
     submit(cluster, students[1]["credential"], files["dee"])
     for name, (_exercise, students, files) in published.items():
@@ -123,6 +127,7 @@ def fill(release, platform, work, *, has_courses, has_archives, has_windows):
     if term:
         term.manage("POST", "running", "/regrade")
     credentials += file_credentials.values()
+    credentials += inferred_credentials.values()
     return [*credentials, *course_credentials, *archive_credentials, *output_credentials.values()]
 
 
@@ -212,6 +217,7 @@ def record(version, store):
             has_courses=has_courses,
             has_archives=has_archives,
             has_windows=has_windows,
+            has_inferred_fields=is_at_least(version, FIRST_WITH_INFERRED_FIELDS),
         )
         pending = {
             (each["path"], each["credential"])
