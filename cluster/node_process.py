@@ -313,7 +313,7 @@ class Node:
     def _create_driver(self, store: RecordStore) -> Driver:
         runs: RunAdapter = NoRunAdapter()
         if self._java is not None:
-            runs = JavaRunAdapter(runner=self._java.runner, checks=self._checks, feed_core=self._feed)
+            runs = JavaRunAdapter(self._reactor, self._java.runner, self._checks, self._feed)
         adapters = Adapters(
             datagrams=self._datagrams,
             channels=self._channels,

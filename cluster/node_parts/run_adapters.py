@@ -5,9 +5,12 @@ from __future__ import annotations
 from collections.abc import Callable
 from typing import TYPE_CHECKING
 
-import attrs
+from twisted.internet.defer import Deferred
+from twisted.internet.interfaces import IReactorTime
 
 from cluster.core.events import Event, RunFinished, RunNotStarted
+from cluster.node_parts.host_pauses import HostPauses
+from cluster.node_parts.supervised_runs import SupervisedRuns
 from cluster.self_checks import SelfChecks
 from cluster.wire.jobs import Job, JobResult
 from cluster.wire.messages import Feed
@@ -16,37 +19,44 @@ if TYPE_CHECKING:
     from cluster.java.runner import JavaRunner
 
 
-@attrs.frozen(kw_only=True)
 class JavaRunAdapter:
     """Passes the effects to the Java runner, and reports to the core how each run ended."""
 
-    runner: JavaRunner
-    checks: SelfChecks
-    feed_core: Callable[[Event], None]
+    def __init__(
+        self, clock: IReactorTime, runner: JavaRunner, checks: SelfChecks, feed_core: Callable[[Event], None]
+    ) -> None:
+        self._runner = runner
+        self._checks = checks
+        self._feed_core = feed_core
+        self._runs = SupervisedRuns(clock, self._run_once, HostPauses(clock))
 
     def start(self, job: Job, remaining_s: float) -> None:
         """Compile and run a job, and report its end to the core."""
 
         def on_finished(result: JobResult | None) -> None:
-            self.feed_core(RunNotStarted(job.id) if result is None else RunFinished(job.id, result))
+            self._feed_core(RunNotStarted(job.id) if result is None else RunFinished(job.id, result))
 
-        self.checks.supervise(job, self.runner.run(job, remaining_s)).addCallback(on_finished)
+        Deferred.fromCoroutine(self._runs.run(job, remaining_s)).addCallback(on_finished)
+
+    def _run_once(self, job: Job, remaining_s: float) -> Deferred[JobResult | None]:
+        return self._checks.supervise(job, self._runner.run(job, remaining_s))
 
     def stop(self, job: str) -> None:
         """Stop a job now."""
-        self.runner.cancel(job)
+        self._runs.stop(job)
+        self._runner.cancel(job)
 
     def resend_progress(self, job: str) -> None:
         """Send a job's live output again from the beginning."""
-        self.runner.repeat(job)
+        self._runner.repeat(job)
 
     def feed(self, feed: Feed) -> None:
         """Pass input or a command to an interactive job."""
-        self.runner.feed(feed)
+        self._runner.feed(feed)
 
     def resume(self, job: str) -> None:
         """Continue an interactive job that has a slot again."""
-        self.runner.resume(job)
+        self._runner.resume(job)
 
 
 class NoRunAdapter:
