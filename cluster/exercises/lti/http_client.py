@@ -15,6 +15,7 @@ from twisted.web.client import Agent, FileBodyProducer
 from twisted.web.http_headers import Headers
 from twisted.web.iweb import IResponse
 
+from cluster.gateway.https_policy import HttpsPolicy
 from cluster.response_body import read_body
 
 RESPONSE_BYTES_MAX = 256 * 1024
@@ -41,7 +42,7 @@ Fetch = Callable[[str, str, Mapping[str, str], bytes], Deferred[FetchResponse]]
 
 def create_fetch(reactor: Any) -> Fetch:
     """Return a client that verifies certificates against the system's authorities."""
-    agent = Agent(reactor)
+    agent = Agent(reactor, HttpsPolicy(reactor))
     steps = Cooperator(scheduler=lambda step: reactor.callLater(0.0, step))
 
     def fetch(method: str, url: str, headers: Mapping[str, str], body: bytes) -> Deferred[FetchResponse]:

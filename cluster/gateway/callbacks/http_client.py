@@ -25,7 +25,6 @@ from twisted.internet.interfaces import (
     IStreamClientEndpoint,
 )
 from twisted.internet.protocol import Protocol
-from twisted.internet.ssl import optionsForClientTLS
 from twisted.internet.task import Cooperator
 from twisted.web.client import URI, Agent, FileBodyProducer
 from twisted.web.http_headers import Headers
@@ -33,6 +32,7 @@ from twisted.web.iweb import IAgentEndpointFactory, IResponse
 from zope.interface import directlyProvides, implementer
 
 from cluster.gateway.callbacks.allowed_urls import LISTS, Policy
+from cluster.gateway.https_policy import HttpsPolicy
 
 
 @attrs.frozen
@@ -49,7 +49,7 @@ Send = Callable[[str, str, bytes, Mapping[str, str]], Deferred[CallbackResponse]
 
 def make_sender(reactor: Any, allowed: Sequence[str]) -> Send:
     """Make a `Send` that connects only to addresses that the `Policy` of `allowed` admits."""
-    agent = Agent.usingEndpointFactory(reactor, _Endpoints(reactor, Policy(allowed)))
+    agent = Agent.usingEndpointFactory(reactor, _Endpoints(reactor, Policy(allowed), HttpsPolicy(reactor)))
     steps = Cooperator(scheduler=lambda step: reactor.callLater(0.0, step))
 
     def send(method: str, url: str, body: bytes, headers: Mapping[str, str]) -> Deferred[CallbackResponse]:
@@ -78,13 +78,14 @@ class _Endpoints:
 
     _reactor: Any
     _policy: Policy
+    _https: HttpsPolicy
 
     def endpointForURI(self, uri: URI) -> IStreamClientEndpoint:
         """Return an endpoint that checks the address before it connects."""
         host = uri.host.decode("ascii")
         endpoint = _ResolvingEndpoint(self._reactor, self._policy, host, uri.port)
         if uri.scheme == b"https":
-            return wrapClientTLS(optionsForClientTLS(host), endpoint)
+            return wrapClientTLS(self._https.creatorForNetloc(uri.host, uri.port), endpoint)
         return endpoint
 
 

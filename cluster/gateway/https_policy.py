@@ -1,0 +1,40 @@
+"""The TLS settings of the gateway's own requests: callbacks, and those to learning platforms."""
+
+from __future__ import annotations
+
+import math
+
+from twisted.internet.interfaces import IOpenSSLClientConnectionCreator, IReactorTime
+from twisted.internet.ssl import optionsForClientTLS
+from twisted.web.iweb import IPolicyForHTTPS
+from zope.interface import implementer
+
+HOSTS_MAX = 16
+"""Hosts whose contexts are kept. Each has its own copy of the system's authorities."""
+
+KEPT_S = 60.0
+"""Seconds until the authorities are read again, so that a change of them needs no restart."""
+
+
+@implementer(IPolicyForHTTPS)
+class HttpsPolicy:
+    """Verifies hosts against the system's authorities. Loading these costs more than a whole request."""
+
+    def __init__(self, clock: IReactorTime) -> None:
+        self._clock = clock
+        self._creators: dict[bytes, IOpenSSLClientConnectionCreator] = {}
+        self._expires_at = -math.inf
+
+    def creatorForNetloc(self, hostname: bytes, port: int) -> IOpenSSLClientConnectionCreator:
+        """Return the creator of a host's connections, which share one context."""
+        del port
+        now = self._clock.seconds()
+        if now >= self._expires_at:
+            self._creators.clear()
+            self._expires_at = now + KEPT_S
+        creator = self._creators.pop(hostname, None) or optionsForClientTLS(hostname.decode("ascii"))
+        self._creators[hostname] = creator
+        if len(self._creators) > HOSTS_MAX:
+            least_recent = next(iter(self._creators))
+            del self._creators[least_recent]
+        return creator
