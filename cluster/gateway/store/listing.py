@@ -20,6 +20,8 @@ Cursor = tuple[float, int]
 
 START: Cursor = (math.inf, 0)
 
+_PENDING = frozenset({""})
+
 
 @attrs.frozen
 class JobSummary:
@@ -74,6 +76,8 @@ def read_page(execute: Execute, wanted: JobFilter, after: Cursor, number: int, e
     conditions = ["created >= ?", "created < ?", "(created, seq) < (?, ?)"]
     values: list[object] = [wanted.since, wanted.until, created, seq]
     # Only indexed conditions, so that the query reads no more than `ROWS` rows.
+    if wanted.verdicts == _PENDING and not wanted.label:
+        conditions.append("ended IS NULL AND deleted = 0")  # matches the partial indexes
     if wanted.label:
         conditions.append("label = ? AND label <> ''")  # matches the partial index
         values.append(wanted.label)
