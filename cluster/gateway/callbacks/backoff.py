@@ -25,12 +25,21 @@ def choose_delay(attempt: int, response: CallbackResponse | None, now: float) ->
         response: None if there was none.
         now: Unix time.
     """
-    backoff_s = compute_backoff(attempt - 1, first_s=BACKOFF_S, factor=BACKOFF_FACTOR)
+    backoff_s = _compute_backoff(attempt)
     if response is None:
         return backoff_s
     if response.status == HTTPStatus.GONE:
         return None
     return max(backoff_s, min(parse_retry_after(response.retry_after, now), RETRY_AFTER_MAX_S))
+
+
+def compute_longest_delay(attempt: int) -> float:
+    """Return the upper bound of `choose_delay`."""
+    return max(_compute_backoff(attempt), RETRY_AFTER_MAX_S)
+
+
+def _compute_backoff(attempt: int) -> float:
+    return compute_backoff(attempt - 1, first_s=BACKOFF_S, factor=BACKOFF_FACTOR)
 
 
 def parse_retry_after(text: str, now: float) -> float:

@@ -24,7 +24,7 @@ from cluster.config import CompatSettings
 from cluster.core.shared.private_text import PRIVATE
 from cluster.errors import ConfigError, EnvironmentFault
 from cluster.gateway.callbacks.allowed_urls import LISTS, Policy
-from cluster.gateway.callbacks.backoff import choose_delay
+from cluster.gateway.callbacks.backoff import choose_delay, compute_longest_delay
 from cluster.gateway.callbacks.http_client import CallbackResponse, Send, make_sender
 from cluster.gateway.callbacks.signatures import Signer
 from cluster.gateway.claim_loop import Claim, ClaimLoop
@@ -33,6 +33,7 @@ from cluster.gateway.jobs.stored_job import StoredJob
 from cluster.gateway.store.callbacks import CallbackAttempt
 from cluster.gateway.store.records import LARGE, CallbackState
 from cluster.gateway.store.store import JobStore
+from cluster.gateway.store.waits import Wait
 
 KEY_BYTES_MIN = 16
 CONCURRENCY_MAX = 16
@@ -197,6 +198,13 @@ class Callbacks:
 
 def _host(call: CallbackAttempt) -> str:
     return urlsplit(call.url).netloc
+
+
+def describe_wait(settings: CompatSettings) -> Wait:
+    """Return how long a stored callback may wait: for its claim, and after each failed attempt."""
+    hold_s = settings.callback_timeout_s + HOLD_MARGIN_S
+    delays_s = map(compute_longest_delay, range(1, settings.callback_tries))
+    return Wait("calls", "due", [hold_s, *delays_s])
 
 
 def callbacks_of(

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable
+from collections.abc import Callable, Sequence
 
 from twisted.internet.interfaces import IDelayedCall, IReactorTime
 from twisted.logger import Logger
@@ -10,6 +10,7 @@ from twisted.python.failure import Failure
 
 from cluster.gateway.store.lanes import AsyncStore
 from cluster.gateway.store.store import JobStore
+from cluster.gateway.store.waits import Wait, shorten_waits
 
 EVERY_S = 60.0
 
@@ -19,11 +20,14 @@ class Cleaner:
 
     _log = Logger()
 
-    def __init__(self, store: AsyncStore, clock: IReactorTime, utc: Callable[[], float]) -> None:
-        """`utc` returns Unix time."""
+    def __init__(
+        self, store: AsyncStore, clock: IReactorTime, utc: Callable[[], float], waits: Sequence[Wait] = ()
+    ) -> None:
+        """`utc` returns Unix time. Each round also shortens the `waits` that a clock has stranded."""
         self._store = store
         self._clock = clock
         self._utc = utc
+        self._waits = waits
         self._next: IDelayedCall | None = None
         self._stopped = False
 
@@ -33,7 +37,10 @@ class Cleaner:
 
         def clean(database: JobStore) -> int:
             database.engine.scrub()
-            return database.purge_expired(now) + database.purge_files(now)
+            purged = database.purge_expired(now) + database.purge_files(now)
+            if not purged:  # once in each round, after its last batch
+                shorten_waits(database.engine, self._waits, now)
+            return purged
 
         self._store.do(clean).addCallbacks(self._done, self._failed)
 

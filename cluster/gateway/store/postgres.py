@@ -24,6 +24,12 @@ from cluster.wire.features import JUDGING, SUPPORT_FILES, UNIT_TESTS, UPLOADS
 
 LEASE_S = 10.0
 
+_CLOCK = "extract(epoch FROM clock_timestamp())"
+SHORTEN_LEASES = (
+    f"UPDATE gateways SET since = {_CLOCK}, until = {_CLOCK} + {LEASE_S} WHERE until > {_CLOCK} + {LEASE_S}"  # noqa: S608 (constants)
+)
+"""Begins those leases again that were renewed before the database's clock was set back."""
+
 _LATER = frozenset({UNIT_TESTS, JUDGING, UPLOADS, SUPPORT_FILES})
 """Needs that gateways of earlier formats don't know."""
 
@@ -216,6 +222,7 @@ class PostgresEngine(PostgresWriter):
         """Revoke other leases only after a full lease period of renewals: in an outage, nobody can renew."""
         self._load_state()
         now = self._connection.read_clock()
+        self.execute(SHORTEN_LEASES)
         ((since,),) = self.execute(
             "UPDATE gateways SET until = ?, since = CASE WHEN until < ? THEN ? ELSE since END"
             " WHERE owner = ? RETURNING since",

@@ -21,7 +21,7 @@ import psycopg
 from cluster.config import GatewaySettings
 from cluster.errors import StorageError
 from cluster.gateway.store import backup as backups
-from cluster.gateway.store.postgres import LEASE_S
+from cluster.gateway.store.postgres import LEASE_S, SHORTEN_LEASES
 from cluster.gateway.store.postgres_connection import LOCK
 from cluster.gateway.store.postgres_migration import migrate, read_format
 from cluster.gateway.store.postgres_schema import FORMAT, RUNTIME_TABLES
@@ -202,6 +202,7 @@ def _begin_alone(database: Database) -> None:
 
 def _wait_for_leases(database: Database) -> None:
     """Wait until the leases of killed gateways have expired, or until a running gateway renews its own."""
+    database.execute(SHORTEN_LEASES)
     first = set(database.execute(_LEASES))
     for _ in range(round(LEASE_S / _POLL_S) + 1):
         leases = set(database.execute(_LEASES))

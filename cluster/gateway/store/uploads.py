@@ -14,6 +14,7 @@ from cluster.errors import StorageError
 from cluster.gateway.store.engine import Execute
 from cluster.gateway.store.records import NewJob
 from cluster.gateway.store.statements import Rows
+from cluster.gateway.store.waits import Wait
 
 OVERHEAD = 4096
 """Bytes that each file counts besides its own: so their number is bounded, too."""
@@ -26,6 +27,9 @@ SAFE_S = 3600.0
 
 TOUCH_S = 60.0
 """The precision of a file's last use. Most uses therefore write nothing, and wait for no lock."""
+
+EVICTION_WAIT = Wait("files", "used", [0.0])
+"""A last use in the future would keep a file from being evicted."""
 
 _FIND_ID = "SELECT id FROM files WHERE sha256 = ? AND tenant = ?"
 _UNPINNED = " NOT EXISTS (SELECT 1 FROM named WHERE named.sha256 = files.sha256)"

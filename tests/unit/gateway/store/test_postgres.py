@@ -120,6 +120,17 @@ def test_expired_lease_requeues_its_jobs_and_fences_its_results(gateway: Open) -
     assert claim(gone) == ["c"], "it has a lease again"
 
 
+def test_only_a_dead_gateways_lease_expires_after_the_clock_is_set_back(gateway: Open) -> None:
+    gone, live, other = gateway(1), gateway(2), gateway(3)
+    add(other, job("a"), job("b"))
+    assert claim(gone, 1) + claim(live, 1) == ["a", "b"]
+    pass_time(other, -7200)
+    for _ in range(4):
+        renew(other, live)
+        pass_time(other, LEASE_S / 2)
+    assert claim(other) == ["a"]
+
+
 def test_older_gateway_claims_no_job_that_it_would_run_without_its_tests(gateway: Open) -> None:
     one, other = gateway(1), gateway(2)
     plain = job("plain")

@@ -182,9 +182,13 @@ def test_a_restore_is_refused_while_a_gateway_renews_its_lease(host, gateway, tm
     assert claim(jobs) == ["a"]
 
 
-def test_a_restore_waits_for_the_lease_of_a_killed_gateway(host, gateway, tmp_path, monkeypatch):
+@pytest.mark.parametrize("ahead_s", [0, 7200])
+def test_a_restore_waits_for_the_lease_of_a_killed_gateway(host, gateway, tmp_path, monkeypatch, ahead_s):
     claim(gateway(4))
-    monkeypatch.setattr(postgres_backup.time, "sleep", lambda _s: host.query("UPDATE gateways SET until = 0"))
+    host.query(f"UPDATE gateways SET until = until + {ahead_s}")
+    monkeypatch.setattr(
+        postgres_backup.time, "sleep", lambda _s: host.query("UPDATE gateways SET until = until - 10")
+    )
     assert host.restore(write_jobs(tmp_path / "file", "b"))[0] == Contents(1, 0, 0)
 
 
