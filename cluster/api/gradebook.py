@@ -401,6 +401,7 @@ class TeacherView(msgspec.Struct, frozen=True):
         course: null unless the link is limited to one.
         exercise: the id of the exercise to which the link is limited; empty if it opens the whole course.
         assistant: see `TeacherLinkAsked`; present if it is true.
+        warnings: present if the quota for exercises is nearly full, or full.
     """
 
     course: Course | None
@@ -409,3 +410,4 @@ class TeacherView(msgspec.Struct, frozen=True):
     expires: datetime
     now: datetime
     assistant: bool | UnsetType = UNSET
+    warnings: tuple[str, ...] | UnsetType = UNSET

@@ -14,6 +14,7 @@ from cluster.api.drafts import DRAFT
 from cluster.api.exercises import ATTEMPTS, COMPLETIONS, DIAGNOSTICS, EXERCISES, PAGE, RUN
 from cluster.api.gradebook import COURSE_PAGE, COURSES, TEACHER_LINKS
 from cluster.exercises.lti.http_client import Fetch
+from cluster.exercises.lti.sender import GRADE_WAITS
 from cluster.exercises.lti.service import Lti
 from cluster.exercises.routes.acceptance_routes import AcceptanceRoutes
 from cluster.exercises.routes.attachment_route import AttachmentRoute
@@ -30,7 +31,8 @@ from cluster.exercises.routes.teacher_routes import EXERCISE, TeacherRoutes
 from cluster.exercises.routes.term_routes import TermRoutes
 from cluster.exercises.routes.trials import TrialRoutes
 from cluster.exercises.service.catalog import Catalog
-from cluster.exercises.service.queue import AttemptQueue
+from cluster.exercises.service.queue import ATTEMPT_WAITS, AttemptQueue
+from cluster.exercises.service.quota_monitor import QuotaMonitor
 from cluster.exercises.service.runner import Runner
 from cluster.exercises.service.students import Students
 from cluster.exercises.service.sweeper import Sweeper
@@ -42,7 +44,7 @@ from cluster.gateway.routes.context import RouteContext
 from cluster.gateway.routes.endpoint import Endpoint
 from cluster.gateway.routes.openapi_parts import ApiPart
 from cluster.telemetry.metrics import Reading
-from cluster.telemetry.readings import exercise_readings
+from cluster.telemetry.readings import exercise_readings, quota_readings
 
 VARIABLES = (
     (re.compile(f"^{EXERCISES}/[^/<]+"), EXERCISE),
@@ -100,7 +102,9 @@ class Exercises(Extension):
             TrialRoutes(context, self.students, self.catalog, self.runner),
         )
         self.lti = Lti(context, fetch)
-        self.services = (self.queue, Sweeper(context), self.lti.sender)
+        sweeper = Sweeper(context, (*ATTEMPT_WAITS, *GRADE_WAITS))
+        self._quota = QuotaMonitor(context)
+        self.services = (self.queue, sweeper, self.lti.sender, self._quota)
 
     def endpoints(self) -> Iterable[tuple[str, str, Endpoint]]:
         for routes in (*self._teacher_routes, *self._routes):
@@ -130,5 +134,11 @@ class Exercises(Extension):
     def describe(self) -> ApiPart:
         return describe_api(self._settings)
 
+    def list_store_warnings(self) -> Iterable[str]:
+        return (self._quota.warning,) if self._quota.warning else ()
+
     def read_metrics(self) -> Iterable[Reading]:
-        return exercise_readings(*attrs.astuple(self.lti.sender.backlog))
+        yield from exercise_readings(*attrs.astuple(self.lti.sender.backlog))
+        yield from quota_readings(
+            self._quota.share, self._quota.held, by_tenant=self._settings.tenant_metrics
+        )

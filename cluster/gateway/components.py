@@ -12,9 +12,9 @@ from treq.client import HTTPClient
 from twisted.web.client import Agent, HTTPConnectionPool
 
 from cluster.config import NodeConfig
-from cluster.core.events import LayoutObserved
+from cluster.core.events import FaultChanged, LayoutObserved
 from cluster.gateway.auth.tokens_and_rate_limits import Access
-from cluster.gateway.callbacks.delivery import callbacks_of
+from cluster.gateway.callbacks.delivery import callbacks_of, describe_wait
 from cluster.gateway.core_bridge import CoreBridge
 from cluster.gateway.jobs.cleaner import Cleaner
 from cluster.gateway.jobs.jobs import Jobs
@@ -35,6 +35,7 @@ from cluster.gateway.store.retries import RetryingWriter
 from cluster.gateway.store.sqlite import FILE, SqliteEngine, SqliteReader
 from cluster.gateway.store.store import JobStore
 from cluster.gateway.store.thread import StoreThread
+from cluster.gateway.store.uploads import EVICTION_WAIT
 from cluster.gateway.store.watchdog import Watchdog
 from cluster.gateway.store.work_queue import Outage
 
@@ -53,7 +54,7 @@ def create_gateway_context(
     slots: Callable[[], int],
     utc: Callable[[], float],
     read_secret: Callable[[Path, str, str], bytes],
-    feed: Callable[[LayoutObserved], None],
+    feed: Callable[[FaultChanged | LayoutObserved], None],
     has_spare_capacity: Callable[[], bool],
 ) -> GatewayContext:
     """Create the parts of this node's gateway; those that must be closed later are added to `opened`.
@@ -79,7 +80,7 @@ def create_gateway_context(
     watcher = StateWatcher(state, reactor, utc, partial(run_in_thread, reactor), shared=shared is not None)
     opened.append(("state watcher", watcher.stop))
     watcher.start()
-    cleaner = Cleaner(store, reactor, utc)
+    cleaner = Cleaner(store, reactor, utc, (describe_wait(config.gateway.compat), EVICTION_WAIT))
     opened.append(("cleaner", cleaner.stop))
     cleaner.start()
     sys.setswitchinterval(SWITCH_INTERVAL_S)
@@ -122,6 +123,7 @@ def create_gateway_context(
         callbacks,
         jobs,
         store_status=lambda: watcher.annotate(store.status()),
+        report_fault=lambda cause, detail: feed(FaultChanged(cause, detail)),
     )
 
 

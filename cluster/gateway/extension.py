@@ -42,6 +42,10 @@ class Extension:
         """Return its part of `/openapi.json`."""
         return ApiPart()
 
+    def list_store_warnings(self) -> Iterable[str]:
+        """Return what the operator should correct in its part of the job store."""
+        return ()
+
     def read_metrics(self) -> Iterable[Any]:
         """Return its `telemetry.metrics.Reading`s, a type of a layer that the gateway can't import."""
         return ()

@@ -8,6 +8,7 @@ from http import HTTPStatus
 from types import MappingProxyType
 
 import attrs
+import msgspec
 
 from twisted.internet.defer import Deferred, succeed
 from twisted.web.server import Request
@@ -189,7 +190,11 @@ class GatewaySite(NodeSite):
         return super().explain_unknown(path)
 
     def store_status(self) -> JobStoreStatus | None:
-        return self._gateway.store_status()
+        status = self._gateway.store_status()
+        if status is None:
+            return None
+        warnings = [warning for extension in self.extensions for warning in extension.list_store_warnings()]
+        return msgspec.structs.replace(status, warnings=(*status.warnings, *warnings))
 
     def takes_bodies(self, path: bytes) -> bool:
         """Return whether this path takes programs, or files that go with them."""

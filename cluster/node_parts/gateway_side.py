@@ -11,7 +11,7 @@ from twisted.internet.defer import Deferred
 
 from cluster.api.job_store import JobStoreStatus
 from cluster.config import NodeConfig
-from cluster.core.events import LayoutObserved, ProgramScan
+from cluster.core.events import FaultChanged, LayoutObserved, ProgramScan
 from cluster.extensions import select_extensions
 from cluster.gateway.auth.tokens_and_rate_limits import Access
 from cluster.gateway.capacity import SlotCount, count_cores
@@ -42,7 +42,7 @@ class GatewaySide:
         bridge: CoreBridge,
         access: Access,
         scan_program: Callable[[Program], ProgramScan | None],
-        feed_core: Callable[[LayoutObserved], None],
+        feed_core: Callable[[FaultChanged | LayoutObserved], None],
         has_spare_capacity: Callable[[], bool],
         cleanups: list[tuple[str, Any]],
     ) -> None:

@@ -217,6 +217,16 @@ def exercise_readings(
     yield _gauge("grades_refused", "Further grades, which their learning platform refuses.", refused)
 
 
+def quota_readings(share: float, held: Mapping[str, int], *, by_tenant: bool) -> Iterator[Reading]:
+    """Yield the use of the quota for exercises, with the bytes by tenant, or summed under the empty name."""
+    text = "How full the quota for exercises is for the largest tenant. Students' work is stored up to 1.25."
+    yield _gauge("exercises_quota_ratio", text, share)
+    shown = held if by_tenant and held else {"": sum(held.values())}
+    for tenant, size in sorted(shown.items()):
+        text = "Bytes of a tenant's exercises, with their attempts, drafts and courses."
+        yield _gauge("stored_exercises_bytes", text, size, {"tenant": tenant})
+
+
 def https_readings(certificate_ends: float, reload_ok: bool) -> Iterator[Reading]:
     """Yield the state of a gateway's HTTPS certificate; `certificate_ends` is Unix time."""
     text = "When this gateway's HTTPS certificate expires, in Unix time."
@@ -230,7 +240,7 @@ def machine_readings(certificate_ends: float, weak_sandbox: bool | None) -> Iter
 
     `certificate_ends` is Unix time.
     """
-    text = "When this node's certificate expires, in Unix time."
+    text = "When this node's certificate or its authority's expires, whichever is first, in Unix time."
     yield _gauge("certificate_ends_timestamp_seconds", text, certificate_ends)
     if weak_sandbox is not None:
         text = "1 if programs run without namespaces or without a filter for system calls."

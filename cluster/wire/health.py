@@ -23,6 +23,8 @@ class Cause(enum.StrEnum):
     DUPLICATE_ID = "duplicate_id"
     DUPLICATE_ADDRESS = "duplicate_address"
     """This gateway and another one both hold the virtual address."""
+    QUOTA = "quota"
+    """This gateway refuses new exercises of a tenant. It serves all else."""
     EJECTED = "ejected"
     DRAINED = "drained"
     PREPARING = "preparing"

@@ -226,6 +226,7 @@ class Gateway:
         times = WorkSettings().jobs_wait_s, self.settings.jobs_s
         self.jobs = Jobs(submitter, self.store, writer, self.utc, 0, slots, *times)
         self.jobs.start()
+        self.faults = {}
         self.context = GatewayContext(
             self.requests,
             self.access,
@@ -236,6 +237,7 @@ class Gateway:
             self.utc,
             self.callbacks,
             self.jobs,
+            report_fault=self.faults.__setitem__,
             store_status=lambda: self.store_status,
         )
         extensions = [partial(Exercises, fetch=self._fetch_platform)]

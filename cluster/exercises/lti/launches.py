@@ -19,6 +19,7 @@ from cluster.exercises.service.recorder import EARLIER_RELEASE, record_grades
 from cluster.exercises.store import courses, exercises, lti, rosters
 from cluster.exercises.store.courses import CourseRecord
 from cluster.exercises.store.exercises import OVERHEAD, ExerciseRecord, Selection
+from cluster.exercises.store.quota import has_room
 from cluster.gateway.problems import HttpProblem, Reply
 from cluster.gateway.store.engine import Engine
 from cluster.limits import MIB
@@ -142,7 +143,7 @@ class VerifiedLaunch:
         is_new = known is None or courses.find_offering(execute, known, exercise.id) is None
         if is_new and known and known.is_archived:
             raise HttpProblem(HTTPStatus.FORBIDDEN, _ARCHIVED)
-        if is_new and not exercises.has_room(engine, exercise.tenant, 2 * OVERHEAD):
+        if is_new and not has_room(engine, exercise.tenant, 2 * OVERHEAD, with_reserve=True):
             raise HttpProblem(HTTPStatus.REQUEST_ENTITY_TOO_LARGE, _FULL)
         title = _clean(launch.context.title if launch.context else None)
         return courses.register(execute, exercise, issuer, launch.course, title).course

@@ -17,10 +17,12 @@ from cluster.config.lti import Platform
 from cluster.exercises.lti.gradebook import BACKOFF_MAX_S, BACKOFF_S, GradebookClient
 from cluster.exercises.store import attempts, lti
 from cluster.exercises.store.lti import ClaimedGrade, Undelivered
+from cluster.gateway.callbacks.backoff import RETRY_AFTER_MAX_S
 from cluster.gateway.claim_loop import Claim, ClaimLoop
 from cluster.gateway.routes.context import RouteContext
 from cluster.gateway.store.lanes import Lane
 from cluster.gateway.store.store import JobStore
+from cluster.gateway.store.waits import Wait
 
 POLL_S = 2.0
 CONCURRENCY_MAX = 8
@@ -29,6 +31,11 @@ HOLD_S = DELIVERY_S + 5.0
 """Time after which the grades of a gateway that has died are sent again."""
 
 REFUSED_BACKOFF_MAX_S = 3600.0
+
+GRADE_WAITS = (
+    Wait("grades", "held", [HOLD_S], "due IS NOT NULL"),
+    Wait("grades", "due", [max(REFUSED_BACKOFF_MAX_S, RETRY_AFTER_MAX_S)]),
+)
 
 
 @attrs.frozen

@@ -153,6 +153,7 @@ if (/^teacher\.[\w.-]+$/.test(credential)) {
     /** @type {TeacherView} */
     const view = await gateway.call("GET", "v1/teacher");
     $("expiry").textContent = `Link valid until ${formatDate(view.expires, false)}`;
+    $("quota").replaceChildren(...(view.warnings ?? []).flatMap((text) => drawText(`${text}. `)));
     new Router(gateway, view);
   } catch (error) {
     showFailure(error, () => location.reload());

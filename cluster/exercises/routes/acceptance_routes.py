@@ -22,6 +22,7 @@ from cluster.exercises.service.standings import Standing, read_standing
 from cluster.exercises.service.teachers import QUOTA_FULL, Scope, Teachers, refuse_archived
 from cluster.exercises.store import attempts, drafts, exercises
 from cluster.exercises.store.drafts import DraftRecord
+from cluster.exercises.store.quota import has_room
 from cluster.gateway.problems import HttpProblem, Reply, line_reply
 from cluster.gateway.routes.context import RouteContext
 from cluster.gateway.routes.endpoint import Endpoint
@@ -118,7 +119,7 @@ def _accept(scope: Scope, number: int, revision: str) -> AttemptSummary:
     if len(standing.attempts) >= ATTEMPTS_MAX:
         raise HttpProblem(HTTPStatus.CONFLICT, f"a student may have {ATTEMPTS_MAX} attempts")
     encoded = attempts.encode_files(SubmittedFiles(files))
-    if not exercises.has_room(engine, scope.exercise.tenant, len(encoded) + exercises.OVERHEAD):
+    if not has_room(engine, scope.exercise.tenant, len(encoded) + exercises.OVERHEAD, with_reserve=True):
         raise HttpProblem(HTTPStatus.REQUEST_ENTITY_TOO_LARGE, QUOTA_FULL)
     attempt = AttemptSummary(len(standing.attempts) + 1, standing.version.number, draft.time, "pending")
     attempts.add(engine.execute, [attempts.NewAttempt(standing.student, attempt, key, encoded)])

@@ -31,9 +31,10 @@ from cluster.exercises.service.documents import parse_number, read_course, read_
 from cluster.exercises.service.enrolment import find_changed_ids, list_people, refuse_known
 from cluster.exercises.service.students import Students
 from cluster.exercises.service.teachers import QUOTA_FULL, Teacher, Teachers, refuse_archived
-from cluster.exercises.store import courses, drafts, exercises, rosters, standings
+from cluster.exercises.store import courses, drafts, rosters, standings
 from cluster.exercises.store.courses import CourseRecord, MemberRecord
 from cluster.exercises.store.exercises import OVERHEAD, Selection
+from cluster.exercises.store.quota import has_room
 from cluster.gateway.problems import HttpProblem, Reply, line_reply
 from cluster.gateway.routes.context import RouteContext
 from cluster.gateway.routes.endpoint import Endpoint
@@ -71,7 +72,7 @@ class CourseRoutes:
 
         def create(engine: Engine, _now: float) -> Course:
             course = courses.find_named(engine.execute, teacher.tenant, asked.name)
-            if course is None and not exercises.has_room(engine, teacher.tenant, OVERHEAD):
+            if course is None and not has_room(engine, teacher.tenant, OVERHEAD):
                 raise HttpProblem(HTTPStatus.REQUEST_ENTITY_TOO_LARGE, QUOTA_FULL)
             return read_course(
                 engine.execute, course or courses.add(engine.execute, teacher.tenant, asked.name)

@@ -18,8 +18,9 @@ from cluster.exercises.service import unsubmitted
 from cluster.exercises.service.catalog import Catalog
 from cluster.exercises.service.sessions import Call, list_student_ids
 from cluster.exercises.service.students import DRAFTS, READS, Students
-from cluster.exercises.store import attempts, drafts, exercises
+from cluster.exercises.store import attempts, drafts
 from cluster.exercises.store.drafts import DraftRecord, NewDraft
+from cluster.exercises.store.quota import Space
 from cluster.gateway.auth.early_check import GuardedRoute
 from cluster.gateway.parsing.run_request import decode_json, json_of
 from cluster.gateway.problems import HttpProblem, Reply, line_reply
@@ -101,7 +102,7 @@ def _write(engine: Engine, calls: Sequence[Call[_ParsedDraft]]) -> list[_SavedDr
     students = list_student_ids(calls)
     stored = drafts.read_all(engine.execute, students)
     submitted = attempts.read_last_files(engine.execute, students)
-    space = exercises.Space(engine)
+    space = Space(engine)
     accepted = []
 
     def accept(call: Call[_ParsedDraft]) -> _SavedDraft | HttpProblem:
@@ -120,7 +121,7 @@ def _write(engine: Engine, calls: Sequence[Call[_ParsedDraft]]) -> list[_SavedDr
         saved = earlier.saved if earlier and unsubmitted.read_files(earlier) == draft.files else session.now
         is_submitted = unsubmitted.is_attempt(draft.files, submitted.get(student.id))
         new = NewDraft(student, DraftRecord(draft.revision, saved, parsed.data), earlier, is_submitted)
-        if not space.reserve(session.exercise.tenant, new.growth):
+        if not space.take(session.exercise.tenant, new.growth, with_reserve=True):
             text = "there is no space for your draft: tell your teacher that the quota for exercises is full"
             return HttpProblem(HTTPStatus.REQUEST_ENTITY_TOO_LARGE, text)
         accepted.append(new)

@@ -16,6 +16,7 @@ from cluster.exercises.service.documents import read_course
 from cluster.exercises.service.students import Students
 from cluster.exercises.service.teachers import Teachers
 from cluster.exercises.store import courses
+from cluster.exercises.store.quota import list_quota_warnings
 from cluster.gateway.problems import HttpProblem, Reply, invalid, line_reply
 from cluster.gateway.routes.context import RouteContext
 from cluster.gateway.routes.endpoint import Endpoint
@@ -61,7 +62,8 @@ class LinkRoutes:
             ids = [link.exercise]
             if course and not link.exercise:
                 ids = [each.exercise for each in courses.list_of_course(engine.execute, course)]
-            scopes = (self._teachers.find_scope(engine, teacher, each, "", now) for each in ids)
+            scopes = [self._teachers.find_scope(engine, teacher, each, "", now) for each in ids]
+            tenant = course.tenant if course else scopes[0].exercise.tenant  # a link names none
             return TeacherView(
                 read_course(engine.execute, course) if course else None,
                 link.exercise,
@@ -69,6 +71,7 @@ class LinkRoutes:
                 datetime.fromtimestamp(link.expires, UTC),
                 datetime.fromtimestamp(round(now, 3), UTC),
                 link.is_assistant or UNSET,
+                list_quota_warnings(engine, tenant) or UNSET,
             )
 
         try:

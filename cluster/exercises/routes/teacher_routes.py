@@ -10,6 +10,7 @@ from functools import partial
 from http import HTTPStatus
 
 import attrs
+import msgspec
 from msgspec import UNSET
 
 from twisted.web.server import Request
@@ -41,6 +42,7 @@ from cluster.exercises.service.students import Students
 from cluster.exercises.service.teachers import QUOTA_FULL, Scope, Teachers, refuse_archived, select_course
 from cluster.exercises.store import courses, exercises
 from cluster.exercises.store.exercises import ExerciseRecord, Selection
+from cluster.exercises.store.quota import list_quota_warnings
 from cluster.gateway.jobs.jobs import shielded, unavailable
 from cluster.gateway.problems import HttpProblem, Reply, invalid, line_reply
 from cluster.gateway.routes.context import RouteContext
@@ -103,9 +105,11 @@ class TeacherRoutes:
                 record, course = store_publication(engine, earlier, new, asked, now)
                 scope = Scope(engine, teacher, record, None, now)
                 rules = list_overrides(asked.rules)
-                return add_preview(
+                exercise = add_preview(
                     scope.describe(self._sign), before, scope, course.id if course else "", rules
                 )
+                warnings = (*exercise.warnings, *list_quota_warnings(engine, teacher.tenant))
+                return msgspec.structs.replace(exercise, warnings=warnings)
 
         published = await self._teachers.transact(store)
         if asked.dry_run:

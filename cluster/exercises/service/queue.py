@@ -28,6 +28,7 @@ from cluster.gateway.routes.context import RouteContext
 from cluster.gateway.store.engine import Engine, Topic
 from cluster.gateway.store.lanes import Lane
 from cluster.gateway.store.store import JobStore
+from cluster.gateway.store.waits import Wait
 from cluster.gateway.store.work_queue import Batched
 
 POLL_S = 2.0
@@ -43,8 +44,15 @@ the retries themselves may be what overloads the hosts. In an overload the leade
 the first grading."""
 
 RETRY_S = 10.0
+RETRY_AFTER_MAX_S = 30.0
+"""The longest wait after a refusal."""
+
 PER_SLOT = 2
 """Attempts that are graded at once, for each slot of the cluster. Regrades take only free slots."""
+
+_BACKOFFS_S = [compute_backoff(tries, first_s=RETRY_S) for tries in range(HOST_TRIES_MAX - 1)]
+_LONGEST_S = [max(wait_s, RETRY_AFTER_MAX_S) for wait_s in (HOLD_S, *_BACKOFFS_S)]
+ATTEMPT_WAITS = (Wait("attempts", "due", _LONGEST_S), Wait("regrades", "due", _LONGEST_S))
 
 
 @attrs.frozen
@@ -122,10 +130,10 @@ class AttemptQueue:
         try:
             graded = await self._grade(attempt)
         except Unavailable as error:
-            await self._postpone(attempt, error.retry_after_s, attempt.tries)
+            await self._postpone(attempt, min(error.retry_after_s, RETRY_AFTER_MAX_S), attempt.tries)
             return
         if graded.has_host_fault and attempt.tries + 1 < HOST_TRIES_MAX:
-            await self._postpone(attempt, compute_backoff(attempt.tries, first_s=RETRY_S), attempt.tries + 1)
+            await self._postpone(attempt, _BACKOFFS_S[attempt.tries], attempt.tries + 1)
             return
         if not graded.is_final and attempt.tries + 1 < TRIES_MAX:
             await self._postpone(attempt, RETRY_S, attempt.tries + 1)

@@ -16,6 +16,7 @@ from cluster.exercises.service.sessions import Call, list_student_ids, read_call
 from cluster.exercises.service.standings import Standing
 from cluster.exercises.store import attempts, exercises
 from cluster.exercises.store.attempts import NewAttempt
+from cluster.exercises.store.quota import Space
 from cluster.gateway.problems import HttpProblem
 from cluster.gateway.store.engine import Engine
 from cluster.limits import MIB
@@ -41,7 +42,7 @@ def accept_submissions(engine: Engine, calls: Sequence[Call[Submission]]) -> lis
     keys = {session.student_id: asked.key for session, asked in calls if asked.key}
     retried = attempts.find_by_keys(execute, keys)
     stored_bytes = attempts.measure_own(execute, list_student_ids(calls))
-    space = exercises.Space(engine)
+    space = Space(engine)
     accepted = []
     late: defaultdict[str, dict[int, Reason]] = defaultdict(dict)
 
@@ -58,7 +59,7 @@ def accept_submissions(engine: Engine, calls: Sequence[Call[Submission]]) -> lis
         own_bytes = stored_bytes.get(student.id, 0) + len(asked.files)
         if problem := _check_limits(standing, own_bytes, session.now):
             return problem
-        if not space.reserve(session.exercise.tenant, len(asked.files) + exercises.OVERHEAD):
+        if not space.take(session.exercise.tenant, len(asked.files) + exercises.OVERHEAD, with_reserve=True):
             return HttpProblem(HTTPStatus.REQUEST_ENTITY_TOO_LARGE, _NO_SPACE)
         created = datetime.fromtimestamp(session.now, UTC)
         attempt = AttemptSummary(len(standing.attempts) + 1, session.exercise.version, created, "pending")

@@ -1,7 +1,8 @@
-"""Records the grades of stale students in the background (`recorder`)."""
+"""Records the grades of stale students (`recorder`), and shortens stranded waits, in the background."""
 
 from __future__ import annotations
 
+from collections.abc import Sequence
 from functools import partial
 
 from twisted.internet.defer import Deferred
@@ -14,6 +15,7 @@ from cluster.exercises.service.recorder import record_stale
 from cluster.gateway.routes.context import RouteContext
 from cluster.gateway.store.lanes import Lane
 from cluster.gateway.store.store import JobStore
+from cluster.gateway.store.waits import Wait, shorten_waits
 
 POLL_S = 2.0
 
@@ -23,7 +25,8 @@ class Sweeper:
 
     _log = Logger()
 
-    def __init__(self, context: RouteContext) -> None:
+    def __init__(self, context: RouteContext, waits: Sequence[Wait]) -> None:
+        self._waits = waits
         self._jobs = context.jobs
         self._timer = LoopingCall(lambda: Deferred.fromCoroutine(self._sweep()).addErrback(self._report))
         self._timer.clock = context.node.clock
@@ -40,7 +43,7 @@ class Sweeper:
 
     async def _sweep(self) -> None:
         while self._is_running and await self._jobs.store.do_in(
-            Lane.EXERCISES, partial(_record_batch, self._jobs.now())
+            Lane.EXERCISES, partial(_sweep_batch, self._waits, self._jobs.now())
         ):
             pass
 
@@ -49,5 +52,6 @@ class Sweeper:
             self._log.failure("internal error while recording grades", failure)
 
 
-def _record_batch(local: float, store: JobStore) -> bool:
+def _sweep_batch(waits: Sequence[Wait], local: float, store: JobStore) -> bool:
+    shorten_waits(store.engine, waits, local)
     return record_stale(store.engine.execute, None, store.engine.now(local))

@@ -18,9 +18,10 @@ from cluster.exercises.service.documents import read_course, read_course_exercis
 from cluster.exercises.service.rules import change_rules, list_overrides, override_rules
 from cluster.exercises.service.standings import resolve_class_rules, resolve_version
 from cluster.exercises.service.teachers import QUOTA_FULL
-from cluster.exercises.store import attempts, courses, exercises, regrades
+from cluster.exercises.store import attempts, courses, regrades
 from cluster.exercises.store.courses import CourseRecord, Offering
 from cluster.exercises.store.exercises import OVERHEAD, ExerciseRecord, Selection
+from cluster.exercises.store.quota import has_room
 from cluster.gateway.problems import HttpProblem, invalid
 from cluster.gateway.store.engine import Engine, Execute
 
@@ -75,7 +76,7 @@ def copy(
     if courses.find_named(execute, source.tenant, asked.name):
         raise HttpProblem(HTTPStatus.CONFLICT, f"you have a course {asked.name} already: choose another name")
     offered = courses.list_exercises(execute, source)
-    if not exercises.has_room(engine, source.tenant, (len(offered) + 1) * OVERHEAD):
+    if not has_room(engine, source.tenant, (len(offered) + 1) * OVERHEAD):
         raise HttpProblem(HTTPStatus.REQUEST_ENTITY_TOO_LARGE, QUOTA_FULL)
     course = courses.add(execute, source.tenant, asked.name)
     for offering, exercise in offered:

@@ -23,6 +23,7 @@ from cluster.exercises.store.exercises import (
     StudentRecord,
     VersionRecord,
 )
+from cluster.exercises.store.quota import has_room
 from cluster.gateway.store.engine import Engine, Execute
 from cluster.gateway.store.statements import Rows
 
@@ -178,7 +179,7 @@ def can_offer(engine: Engine, course: CourseRecord, exercise: str) -> bool:
     """Whether the limits allow an exercise in a course that lacks it."""
     members = count_members(engine.execute, course)
     students = exercises.count_students(engine.execute, Selection(exercise)) + members
-    return students <= STUDENTS_MAX and exercises.has_room(engine, course.tenant, (members + 1) * OVERHEAD)
+    return students <= STUDENTS_MAX and has_room(engine, course.tenant, (members + 1) * OVERHEAD)
 
 
 def offer(execute: Execute, course: CourseRecord, exercise: str) -> Offering:
@@ -269,8 +270,7 @@ def enrol(
     )
     sizes = [len(known), *(counts.get(exercise, 0) for exercise in offered)]
     if new and (
-        max(sizes) + new > STUDENTS_MAX
-        or not exercises.has_room(engine, course.tenant, new * len(sizes) * OVERHEAD)
+        max(sizes) + new > STUDENTS_MAX or not has_room(engine, course.tenant, new * len(sizes) * OVERHEAD)
     ):
         return False
 

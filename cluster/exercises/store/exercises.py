@@ -11,7 +11,7 @@ import attrs
 import msgspec
 
 from cluster.api.exercises import STUDENTS_MAX, Adjustments, Rules
-from cluster.core.shared.quota import admits
+from cluster.exercises.store.quota import has_room
 from cluster.gateway.store.engine import Engine, Execute
 from cluster.gateway.store.schema import IS_PINNED
 from cluster.gateway.store.statements import Rows
@@ -279,30 +279,6 @@ def delete_students(execute: Execute, selection: Selection) -> None:
     execute(f"DELETE FROM students WHERE {selection.condition}", selection.values)  # noqa: S608 (constants)
 
 
-class Space:
-    """The quota, read once for a batch. A tenant may have as much as it leaves free (`core.shared.quota`)."""
-
-    def __init__(self, engine: Engine) -> None:
-        self._capacity = engine.settings.exercises_bytes
-        rows = engine.execute(
-            "SELECT tenant, sum(size) FROM (SELECT tenant, size FROM exercises"
-            " UNION ALL SELECT tenant, size FROM courses) AS held GROUP BY tenant"
-        )
-        self._held = Counter({tenant: int(size) for tenant, size in rows})
-
-    def reserve(self, tenant: str, size: int) -> bool:
-        """Return whether a tenant may store so many more bytes, which the caller must then `charge`."""
-        if size > 0 and not admits(self._capacity, self._held.total(), self._held[tenant], size):
-            return False
-        self._held[tenant] += size
-        return True
-
-
-def has_room(engine: Engine, tenant: str, size: int) -> bool:
-    """Whether a tenant may store so many more bytes."""
-    return Space(engine).reserve(tenant, size)
-
-
 def charge(execute: Execute, exercise: str, size: int) -> None:
     """Count bytes towards the quota."""
     execute("UPDATE exercises SET size = size + ? WHERE id = ?", (size, exercise))
@@ -330,6 +306,7 @@ def enrol(
     """Add students by their ids and names, or rename them; return False if they exceed a limit.
 
     A revoked student of a class list is admitted again. One of a platform is not: each launch comes here.
+    A launch may use the reserve, as its student could not submit otherwise.
 
     Args:
         changed_ids: the new id of known students, by their old one. Each new id is among `people`.
@@ -346,7 +323,7 @@ def enrol(
     new = names.keys() - (known - changed_ids.keys()) - {*changed_ids.values()}
     if new and (
         count_students(execute, Selection(exercise.id)) + len(new) > STUDENTS_MAX
-        or not has_room(engine, exercise.tenant, len(new) * OVERHEAD)
+        or not has_room(engine, exercise.tenant, len(new) * OVERHEAD, with_reserve=bool(platform))
     ):
         return False
     update = f"UPDATE students SET external = ? WHERE {where}"  # noqa: S608 (constants)
@@ -418,8 +395,10 @@ def select_students(execute: Execute, selection: Selection) -> list[StudentRecor
 
 
 def set_adjustments(engine: Engine, tenant: str, student: StudentRecord) -> bool:
-    """Store a student's adjustments; return False if a longer comment exceeds the quota."""
-    if student.adjustments.comment and not has_room(engine, tenant, _measure_growth(engine.execute, student)):
+    """Store a student's adjustments; return False if a longer comment exceeds the quota's reserve."""
+    if student.adjustments.comment and not has_room(
+        engine, tenant, _measure_growth(engine.execute, student), with_reserve=True
+    ):
         return False
     write_adjustments(engine.execute, student)
     return True

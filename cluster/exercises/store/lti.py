@@ -12,6 +12,7 @@ import attrs
 
 from cluster.exercises.store import exercises
 from cluster.exercises.store.exercises import OVERHEAD, ExerciseRecord, Selection
+from cluster.exercises.store.quota import has_room
 from cluster.gateway.store.engine import Engine, Execute
 
 LINE_ITEMS_MAX = 20
@@ -124,7 +125,7 @@ def add_line_item(engine: Engine, exercise: ExerciseRecord, student: int, url: s
         row[0] for row in execute("SELECT line_item FROM grades WHERE student = ?", (student,)).fetchall()
     ]
     if url not in known:
-        if len(known) >= LINE_ITEMS_MAX or not exercises.has_room(engine, exercise.tenant, size):
+        if len(known) >= LINE_ITEMS_MAX or not has_room(engine, exercise.tenant, size, with_reserve=True):
             return False
         exercises.charge(execute, exercise.id, size)
         execute(  # the activity may have had another exercise, whose grade must not replace this one's

@@ -15,6 +15,7 @@ from cluster.api.gradebook import RegradeConfirmation
 from cluster.exercises.store import exercises
 from cluster.exercises.store.attempts import ClaimedAttempt, GradedAttempt
 from cluster.exercises.store.exercises import ExerciseRecord, Selection
+from cluster.exercises.store.quota import has_room
 from cluster.gateway.store.engine import Engine, Execute
 from cluster.gateway.store.statements import Rows
 
@@ -72,7 +73,7 @@ def start(
         f" FROM {_ATTEMPTS} JOIN submissions ON submissions.attempt = attempts.id WHERE {wanted}",
         values,
     ).fetchone()
-    if not exercises.has_room(engine, exercise.tenant, int(size)):
+    if not has_room(engine, exercise.tenant, int(size)):
         return False
     execute(
         "UPDATE regrades SET due = 0, tries = 0 WHERE due IS NULL AND points IS NULL"  # noqa: S608 (constants)

@@ -20,6 +20,7 @@ const CAUSES = {
   no_vote: "no vote",
   duplicate_id: "duplicate id",
   duplicate_address: "duplicate address",
+  quota: "quota full",
   preparing: "starting",
 };
 

@@ -29,6 +29,7 @@ from cluster.gateway.routes.stats import RollingStats, is_cluster_failure
 from cluster.gateway.server.requests import address_of, caller_of, sender_of
 from cluster.ids import Role
 from cluster.limits import Limits
+from cluster.wire.health import Cause
 from cluster.wire.jobs import JobResult, Program, Verdict
 
 T = TypeVar("T")
@@ -42,6 +43,7 @@ class GatewayContext:
         limits, limits_max: the default limits of a program, and the maximums that a request may ask for.
         utc: returns Unix time; only for display.
         store_status: returns the health and the backlog of the job store, if it is monitored.
+        report_fault: sets a fault of this gateway; an empty detail ends it.
     """
 
     requests: CoreBridge
@@ -54,6 +56,7 @@ class GatewayContext:
     callbacks: Callbacks
     jobs: Jobs
     store_status: Callable[[], JobStoreStatus | None] = attrs.field(default=lambda: None, kw_only=True)
+    report_fault: Callable[[Cause, str], None] = attrs.field(kw_only=True)
 
 
 @attrs.frozen

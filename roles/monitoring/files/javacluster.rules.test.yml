@@ -284,6 +284,32 @@ tests:
       - {eval_time: 35m, alertname: JavaclusterAttemptsWaiting, exp_alerts: []}
       - {eval_time: 35m, alertname: JavaclusterGradesWaiting, exp_alerts: []}
 
+  - name: a quota for exercises has one alert from 80%, and another when it is full
+    interval: 1m
+    input_series:
+      - {series: 'javacluster_exercises_quota_ratio{node="0"}', values: 0.79x20}
+      - {series: 'javacluster_exercises_quota_ratio{node="4"}', values: 0.8x20}
+      - {series: 'javacluster_exercises_quota_ratio{node="5"}', values: 1.1x20}
+      - {series: 'javacluster_member_degraded{node="5", member="5", cause="quota"}', values: 1x20}
+    alert_rule_test:
+      - {eval_time: 15m, alertname: JavaclusterNodeDegraded, exp_alerts: []}
+      - eval_time: 15m
+        alertname: JavaclusterQuotaFilling
+        exp_alerts:
+          - exp_labels: {node: "4", severity: warning}
+            exp_annotations:
+              summary: The quota for exercises at gateway 4 is 80% full.
+              description: Delete old courses or exercises, or raise gateway.exercises_bytes.
+              runbook: docs/operate/alerts.md#javaclusterquotafilling
+      - eval_time: 15m
+        alertname: JavaclusterQuotaFull
+        exp_alerts:
+          - exp_labels: {node: "5", severity: critical}
+            exp_annotations:
+              summary: The quota for exercises at gateway 5 is full.
+              description: Delete old courses or exercises, or raise gateway.exercises_bytes.
+              runbook: docs/operate/alerts.md#javaclusterquotafull
+
   - name: one gateway refuses the renewal of its HTTPS certificate
     interval: 1m
     input_series:

@@ -32,7 +32,7 @@ groups:
 
       # Each gateway reports all nodes. A start may take minutes, and an update restarts each node.
       - alert: JavaclusterNodeDegraded
-        expr: max by (member, cause) (javacluster_member_degraded{cause!~"preparing|stopped"}) == 1
+        expr: max by (member, cause) (javacluster_member_degraded{cause!~"preparing|stopped|quota"}) == 1
         for: 2m
         labels: {severity: warning}
         annotations:
@@ -132,6 +132,24 @@ groups:
         annotations:
           summary: Gateway {{ $labels.node }} refused its new HTTPS certificate.
           runbook: docs/operate/alerts.md#javaclusterhttpsreloadfailed
+
+      - alert: JavaclusterQuotaFilling
+        expr: javacluster_exercises_quota_ratio >= 0.8 < 1
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: The quota for exercises at gateway {{ $labels.node }} is {{ $value | humanizePercentage }} full.
+          description: Delete old courses or exercises, or raise gateway.exercises_bytes.
+          runbook: docs/operate/alerts.md#javaclusterquotafilling
+
+      - alert: JavaclusterQuotaFull
+        expr: javacluster_exercises_quota_ratio >= 1
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: The quota for exercises at gateway {{ $labels.node }} is full.
+          description: Delete old courses or exercises, or raise gateway.exercises_bytes.
+          runbook: docs/operate/alerts.md#javaclusterquotafull
 
       # Also if the store fails only now and then, as on a nearly full disk; not for one short restart.
       - alert: JavaclusterJobStoreFailed

@@ -149,4 +149,4 @@ def test_a_student_has_a_rate_of_their_own():
 
 def test_a_full_quota_refuses_submissions():
     world = ExerciseWorld(GatewaySettings(exercises_bytes=100_000))
-    assert world.submit(world.first, files={"files": {"Main.java": " " * 60_000}})[0] == 413
+    assert world.submit(world.first, files={"files": {"Main.java": " " * 70_000}})[0] == 413

@@ -144,3 +144,20 @@ def test_attempts_that_starve_in_all_retries_never_count():
     result = world.call("GET", "/v1/student/attempts/1", world.first)[1]["result"]
     assert "uses no attempt" in result["feedback"]
     assert world.submit(world.first)[0] == 202
+
+
+@pytest.mark.parametrize("is_interrupted", [True, False])
+def test_attempts_are_graded_after_the_clock_is_set_back(is_interrupted):
+    world = ExerciseWorld()
+    world.submit(world.first)
+    programs = len(world.list_waiting())
+    if is_interrupted:
+        world.service.queue.stop()
+        world.respond()
+    world.gateway.jobs.now = lambda: world.gateway.utc() - 7200
+    world.service.queue.start()
+    world.submit(world.first)
+    wait(world, 2 * HOLD_S)
+    assert len(world.list_waiting()) == programs
+    world.respond()
+    assert world.list_statuses(world.first) == ["graded", "graded"]

@@ -5,9 +5,11 @@ from datetime import UTC, datetime
 import pytest
 
 from cluster.api.exercises import AttemptResult, AttemptSummary, Rules
+from cluster.exercises.service.queue import ATTEMPT_WAITS
 from cluster.exercises.store import attempts, exercises
 from cluster.exercises.store.exercises import ExerciseRecord, Selection
 from cluster.exercises.store.purge import purge_exercises
+from cluster.gateway.store.waits import GRACE_S, shorten_waits
 
 EXERCISE = ExerciseRecord("e", "ann", "bank", "Bank", 1, 10.0, True, Rules(attempts=2))
 RESULT = AttemptResult(7.0, 10.0)
@@ -91,3 +93,16 @@ def test_a_purge_deletes_only_this_tenants_exercises(jobs, engine):
     assert not purge_exercises(jobs, "bob")
     assert purge_exercises(jobs, "ann") == {"exercises": 1}
     assert attempts.measure_backlog(engine.execute, 0.0) == (0, 0.0)
+
+
+@pytest.mark.parametrize("table", ["attempts", "regrades"])
+def test_only_waits_that_no_claim_or_backoff_explains_are_shortened(engine, table):
+    now = engine.now(1e9)
+    engine.execute("INSERT INTO regrades (attempt, version) SELECT id, 2 FROM attempts")
+    key = "id" if table == "attempts" else "attempt"
+    for attempt, tries, wait_s in ((1, 0, 12), (2, 5, 160), (3, 0, 160)):
+        update = f"UPDATE {table} SET tries = ?, due = ? WHERE {key} = ?"
+        engine.execute(update, (tries, now + wait_s, attempt))
+    shorten_waits(engine, ATTEMPT_WAITS, now)
+    rows = engine.execute(f"SELECT due FROM {table} ORDER BY {key}")
+    assert [round(due - now) for (due,) in rows] == [12, 160, GRACE_S]

@@ -3,8 +3,10 @@
 import pytest
 
 from cluster.api.exercises import Rules
+from cluster.exercises.lti.sender import GRADE_WAITS
 from cluster.exercises.store import exercises, lti
 from cluster.exercises.store.exercises import ExerciseRecord, Selection
+from cluster.gateway.store.waits import GRACE_S, shorten_waits
 
 EXERCISE = ExerciseRecord("e", "ann", "bank", "Bank", 1, 10.0, True, Rules())
 
@@ -94,3 +96,16 @@ def test_a_claim_after_an_expired_one_has_later_timestamps(engine):
     (second,) = lti.claim(engine.execute, 8, 130.0, 160.0)
     milliseconds = [int(each * 1000) for each in first.stamps + second.stamps]
     assert milliseconds == sorted(set(milliseconds))
+
+
+@pytest.mark.parametrize("has_failed", [False, True])
+@pytest.mark.parametrize(("ahead_s", "claimed"), [(0, 0), (7200, 1)])
+def test_a_grades_claim_or_backoff_ends_early_only_if_the_clock_was_ahead(
+    engine, has_failed, ahead_s, claimed
+):
+    now = engine.now(1e9)
+    (grade,) = lti.claim(engine.execute, 8, now + ahead_s, now + ahead_s + 30)
+    if has_failed:
+        lti.release(engine.execute, grade, lti.Undelivered("down"), now + ahead_s, 3600.0)
+    shorten_waits(engine, GRADE_WAITS, now)
+    assert len(lti.claim(engine.execute, 8, now + GRACE_S, now + 60)) == claimed

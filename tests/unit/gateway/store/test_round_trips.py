@@ -12,6 +12,7 @@ from twisted.internet.defer import Deferred
 
 from cluster.api.gradebook import OWN_COURSE
 from cluster.config import GatewaySettings
+from cluster.exercises.store.quota import RESERVE_SHARE
 from cluster.gateway.store.lanes import READING_LANES, Lane
 from cluster.gateway.store.postgres_session import PostgresSession
 from cluster.gateway.store.records import Addition, Ending, Lookup
@@ -238,7 +239,8 @@ def test_requests_of_one_student_in_one_batch_see_each_other(world):
 def test_drafts_of_one_batch_share_the_quota(world):
     credentials = [listed["credential"] for listed in world.enrol("a", "b")[-2:]]
     ((used,),) = world.query("SELECT sum(size) FROM exercises")
-    world._stores[Lane.EXERCISES].engine.settings = GatewaySettings(exercises_bytes=2 * (int(used) + 15_000))
+    capacity = int(2 * (int(used) + 15_000) / RESERVE_SHARE)
+    world._stores[Lane.EXERCISES].engine.settings = GatewaySettings(exercises_bytes=capacity)
     drafts = [(credential, make_draft("a", text="x" * 10_000)) for credential in credentials]
     assert world.send_together("POST", "/v1/student/draft", drafts) == [200, 413]
 
