@@ -68,7 +68,7 @@ from cluster.net.tls.identity import (
     load_authority_key,
     load_keyring,
     load_tls_options,
-    read_certificate_expiry,
+    read_expiry,
     require_identity,
 )
 from cluster.net.udp.addresses import Addresses, is_ip_address
@@ -90,6 +90,7 @@ from cluster.telemetry.readings import (
     traffic_readings,
 )
 from cluster.telemetry.refusal_report import RefusalReport
+from cluster.wire.certificates import list_https_warnings
 from cluster.wire.messages import Datagram
 from cluster.wire.sealing import Opener, Sealer
 
@@ -171,8 +172,8 @@ class Node:
         self._cleanups.append(("store", store.close))
         record = store.load(config.cluster, self._me, voters_hash(config.cluster, config.voters))
         self._java = self._create_java_side()
+        self._expiry = read_expiry(config.tls)
         self._core = self._create_core(record)
-        self._certificate_expiry = read_certificate_expiry(config.tls)
         self._bridge = CoreBridge(self._feed, new_job_id=partial(secrets.token_hex, JOB_ID_BYTES))
         self._metrics = Metrics(self._read_metrics)
         self._access = access_of(config.gateway, self._read_clock)
@@ -255,7 +256,7 @@ class Node:
         return java
 
     def _create_core(self, record: Record) -> NodeCore:
-        metadata = initial_metadata(self._config, record.boot)
+        metadata = initial_metadata(self._config, record.boot, self._expiry)
         settings = attrs.evolve(NodeSettings.of(self._config), aligned=_should_align_timers(self._config))
         return NodeCore(settings, record, metadata, SystemRandom(), self._read_clock())
 
@@ -409,12 +410,16 @@ class Node:
 
     def view(self) -> ClusterView:
         """Return the cluster as this node sees it now."""
+        utc = unix_seconds()
+        https = None if self._http is None else self._http.certificate
         return view_of(
             self._core.snapshot(self._read_clock()),
             cluster=self._config.cluster,
             members=self._config.members,
             step="" if self._java is None else self._java.start_step,
             unreached=self._channels.dial_error,
+            utc=utc,
+            https_warnings=() if https is None else list_https_warnings(https.expires_at, utc),
         )
 
     def _read_metrics(self) -> Iterator[Reading]:
@@ -438,7 +443,7 @@ class Node:
         has_weak_sandbox = None if self._java is None else self._java.has_weak_sandbox
         if (space := self._checks.disk_space) is not None:
             yield from disk_readings(space.free_bytes, space.size_bytes)
-        yield from machine_readings(self._certificate_expiry, has_weak_sandbox)
+        yield from machine_readings(self._expiry.at, has_weak_sandbox)
         if self._java is not None:
             yield from self._java.read_metrics()
 

@@ -35,8 +35,9 @@ def doctor(
 ) -> None:
     """Check whether this host can run a cluster.
 
-    Checks the JDK, libraries, sandbox, limits, SQLite, ports and disk, and prints one command that installs
-    all missing packages. Changes nothing. Exits with 69 if a check fails; warnings do not count.
+    Checks the JDK, libraries, sandbox, limits, SQLite, ports, disk and certificates, and prints one command
+    that installs all missing packages. Changes nothing. Exits with 69 if a check fails; warnings do not
+    count.
     """
     if config is None:
         cluster = LocalCluster(directory)

@@ -191,8 +191,17 @@ def list_remarks(view: client.ClusterView) -> Iterator[str]:
             is_own_store = fault.cause == Cause.STORE and node.id == view.told_by
             if fault.cause not in _IN_THE_TABLE and not is_own_store:
                 yield f"{node.role} {node.id}: {fault.cause}: {fault.detail}"
+    yield from _list_node_warnings(view.nodes)
+
+
+def _list_node_warnings(nodes: Sequence[client.NodeView]) -> Iterator[str]:
+    """Yield each warning once, with its nodes: usually all certificates expire on the same day."""
+    affected: dict[str, list[str]] = {}
+    for node in nodes:
         for warning in node.warnings:
-            yield f"warning: {node.role} {node.id}: {warning}"
+            affected.setdefault(warning, []).append(f"{node.role} {node.id}")
+    for warning, names in affected.items():
+        yield f"warning: {', '.join(names)}: {warning}"
 
 
 def describe_voter_change(voters: VotersInfo) -> str:

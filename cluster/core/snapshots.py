@@ -26,6 +26,7 @@ from cluster.core.quorum import VoterSet
 from cluster.core.record import Record
 from cluster.ids import Epoch, NodeId, Role, State, voters_hash
 from cluster.version import __version__
+from cluster.wire.certificates import Expiry
 from cluster.wire.messages import NodeMetadata
 
 
@@ -130,7 +131,7 @@ class NodeSnapshot:
     latency: LatencySnapshot
 
 
-def initial_metadata(config: NodeConfig, boot: int) -> NodeMetadata:
+def initial_metadata(config: NodeConfig, boot: int, expiry: Expiry) -> NodeMetadata:
     """Build the metadata that a node publishes at its start (G5)."""
     me = config.me
     return NodeMetadata(
@@ -143,5 +144,6 @@ def initial_metadata(config: NodeConfig, boot: int) -> NodeMetadata:
         tcp=me.tcp,
         http=me.http,
         software=__version__,
+        expiry=expiry,
         peers=voters_hash(config.cluster, config.voters),
     )

@@ -16,6 +16,7 @@ from cluster.core.quorum import VoterSet
 from cluster.core.snapshots import NodeSnapshot
 from cluster.ids import NodeId, Role, State, Status
 from cluster.java_releases import DEFAULT_JDK_MISSING
+from cluster.wire.certificates import Expiry, list_expiry_warnings
 from cluster.wire.health import Cause
 from cluster.wire.messages import NodeMetadata
 from cluster.wire.runtimes import Offer, feature_release, sort_versions
@@ -54,6 +55,7 @@ class NodeView:
         jdks: versions of its JDKs, `java`, its own default, first; libraries: their names.
         trouble: what the host lacks to run programs, as the node reports it, or, after `PREPARING`, how far
             the node's start is; empty when nothing.
+        certificate_warnings: its certificates that expire soon, or have expired.
     """
 
     id: int
@@ -79,6 +81,7 @@ class NodeView:
     configured: bool = False
     jdks: tuple[str, ...] = ()
     libraries: tuple[str, ...] = ()
+    certificate_warnings: tuple[str, ...] = ()
 
 
 @attrs.frozen
@@ -152,12 +155,20 @@ class ClusterView:
 
 
 def view_of(
-    snapshot: NodeSnapshot, cluster: str, members: Sequence[Member], step: str = "", unreached: str = ""
+    snapshot: NodeSnapshot,
+    cluster: str,
+    members: Sequence[Member],
+    step: str = "",
+    unreached: str = "",
+    *,
+    utc: float = 0.0,
+    https_warnings: tuple[str, ...] = (),
 ) -> ClusterView:
     """Make this node's view from its core's snapshot and the configured members.
 
     `step` is that of this node's start; its metadata, made for other nodes, has an earlier one or none.
-    `unreached` says why this node has no channel to the leader.
+    `unreached` says why this node has no channel to the leader. `utc` is Unix time, and `https_warnings`
+    are about this gateway's certificate.
 
     A node that was never heard from is listed with its configured addresses and nothing else; one that is
     known through gossip but not configured is listed with what it reports about itself.
@@ -174,6 +185,7 @@ def view_of(
         reported = facts or NodeMetadata(node, 0, 0, member.role if member else Role.WORKER)
         me = node == snapshot.me
         status = Status.ALIVE if me else view.status if view is not None else Status.UNKNOWN
+        warnings = list_expiry_warnings(reported.expiry, utc) if isinstance(reported.expiry, Expiry) else ()
         rows.append(
             NodeView(
                 id=node,
@@ -199,6 +211,7 @@ def view_of(
                 configured=member is not None,
                 jdks=reported.jdks,
                 libraries=reported.libraries,
+                certificate_warnings=warnings + https_warnings if me else warnings,
             )
         )
     trouble = next((row.trouble for row in rows if row.id == snapshot.me), "")

@@ -34,8 +34,11 @@ from cluster.java.sandbox.sandbox import build_nobody_prefix
 from cluster.limits import MIB
 from cluster.local.memory import measure_host_memory
 from cluster.local.processes import Port, arguments_of, raise_open_files
+from cluster.net.clock import unix_seconds
 from cluster.net.disk.write_check import check_writable
 from cluster.net.fd_limits import limit_gateway_settings
+from cluster.net.tls.identity import read_expiry
+from cluster.wire.certificates import describe_expiry, list_expiry_warnings
 from cluster.wire.runtimes import feature_release
 
 GIB = 1024 * MIB
@@ -86,7 +89,25 @@ def diagnose(nodes: Sequence[NodeConfig], config_files: Iterable[Path]) -> list[
         findings.append(check_sqlite())
     findings += check_ports(nodes, config_files)
     findings += check_disks(nodes)
+    findings += check_certificates(nodes, unix_seconds())
     return findings
+
+
+def check_certificates(nodes: Sequence[NodeConfig], now: float) -> Iterator[Finding]:
+    """Report the first end among the nodes' certificates. A cluster that is not made yet has none."""
+    try:
+        expiries = [read_expiry(node.tls) for node in nodes if Path(node.tls.certificate).exists()]
+    except (EnvironmentFault, OSError) as error:
+        yield Finding("TLS", Status.WARNING, f"not checked: {error}")
+        return
+    if not expiries:
+        return
+    first = min(expiries, key=lambda expiry: expiry.at)
+    warnings = list_expiry_warnings(first, now)
+    for warning in warnings:
+        yield Finding("TLS", Status.WARNING, warning)
+    if not warnings:
+        yield Finding("TLS", Status.OK, describe_expiry(first, now))
 
 
 def check_jdks(java: JavaSettings) -> Iterator[Finding]:

@@ -17,6 +17,7 @@ import msgspec
 from cluster.ids import MAX_BOOT, Role, State
 from cluster.limits import ATTEMPTS_MAX, LEASE_MAX, OFFERS_MAX, SHARE_MAX, SLOTS_MAX, TENANT_MAX, WAIT_MAX_S
 from cluster.moved_modules import forward_renamed_names
+from cluster.wire.certificates import Expiry
 from cluster.wire.dialogues import DialogueState, FeedAction, Offset
 from cluster.wire.jobs import Compilation, Features, Job, JobResult, LiveResults, Piece, Refusal, Retries
 from cluster.wire.latency import Latency
@@ -214,6 +215,7 @@ class NodeMetadata(msgspec.Struct, frozen=True):
         holds_address: set while this gateway has the virtual address. Release 0.6.0 does not relay it.
         peers: hash of the peers in its `members` (R1). Release 0.6.0 does not relay it.
         latency: how slow it is (G10). Release 0.7.0 does not relay it.
+        expiry: that of the certificates that it has loaded. Release 0.8.0 does not relay it.
     """
 
     node: int
@@ -243,6 +245,7 @@ class NodeMetadata(msgspec.Struct, frozen=True):
     holds_address: bool | msgspec.UnsetType = msgspec.UNSET
     peers: str | msgspec.UnsetType = msgspec.UNSET
     latency: Latency | msgspec.UnsetType = msgspec.UNSET
+    expiry: Expiry | msgspec.UnsetType = msgspec.UNSET
 
 
 class Gossip(Message, tag="g", frozen=True):

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from datetime import UTC, datetime
+from datetime import UTC, datetime, timedelta
 from pathlib import Path
 
 from cryptography import x509
@@ -24,3 +24,15 @@ def write_certificate(file: Path, name: str) -> None:
     pem = serialization.Encoding.PEM
     secret = key.private_bytes(pem, serialization.PrivateFormat.PKCS8, serialization.NoEncryption())
     file.write_bytes(certificate.public_bytes(pem) + secret)
+
+
+def set_end(file: Path, authority_key: Path, end: datetime) -> None:
+    """Sign a cluster's certificate again, with another end."""
+    old = x509.load_pem_x509_certificate(file.read_bytes())
+    beginning = min(old.not_valid_before_utc, end - timedelta(days=1))
+    builder = x509.CertificateBuilder(
+        old.issuer, old.subject, old.public_key(), old.serial_number, extensions=list(old.extensions)
+    )
+    key = serialization.load_pem_private_key(authority_key.read_bytes(), None)
+    new = builder.not_valid_before(beginning).not_valid_after(end).sign(key, hashes.SHA256())
+    file.write_bytes(new.public_bytes(serialization.Encoding.PEM))

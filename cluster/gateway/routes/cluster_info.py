@@ -45,7 +45,7 @@ class NodeInfo(msgspec.Struct, frozen=True):
         usable_slots: number of its slots that get jobs now. A leader keeps its own in reserve.
         faults: why the node lacks slots or its vote; empty if it is healthy.
         latency: its round trip, loss, write time and pauses; null if they are unknown.
-        warnings: those of these figures that are near their limits.
+        warnings: those of these figures that are near their limits, and its certificates that expire soon.
     """
 
     id: int
@@ -181,7 +181,7 @@ def _node_info(view: ClusterView, node: NodeView) -> NodeInfo:
         "usable_slots": health.usable_slots,
         "faults": health.faults,
         "latency": health.latency,
-        "warnings": health.warnings,
+        "warnings": health.warnings + node.certificate_warnings,
     }
     copied = {name: getattr(node, name) for name in NodeInfo.__struct_fields__ if name not in derived}
     return NodeInfo(**copied | derived)

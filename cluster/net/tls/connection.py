@@ -20,6 +20,7 @@ from cluster.errors import RemoteProtocolError
 from cluster.ids import NodeId
 from cluster.limits import LARGE_FRAME_BYTES, MIB
 from cluster.net.tls.identity import Identity, read_identity
+from cluster.net.tls.refusal import RefusalObserver
 from cluster.wire.codec import decode_frame, encode_frame
 from cluster.wire.frame_queue import FrameQueue
 from cluster.wire.framing import FrameDecoder
@@ -121,6 +122,7 @@ class Channel(Protocol):
         peer: the node that its certificate names, once open.
         has_received: whether a frame has arrived.
         has_sent: whether a frame was sent.
+        refusal: why either end has refused the other's certificate, if one has.
     """
 
     transport: TLSMemoryBIOProtocol  # set by Twisted before `connectionMade`
@@ -140,6 +142,7 @@ class Channel(Protocol):
         self.peer: NodeId | None = None
         self.has_received = False
         self.has_sent = False
+        self.refusal = RefusalObserver("the other node" if dialled is None else f"node {dialled}")
         self._owner: ChannelOwner | None = owner
         self._reactor = reactor
         self._decoder = FrameDecoder()
@@ -165,6 +168,7 @@ class Channel(Protocol):
 
     def connectionMade(self) -> None:
         """Wait for the TLS handshake, for a limited time."""
+        self.refusal.observe(self.transport.getHandle())
         self.transport.setTcpNoDelay(True)
         enable_keepalive(self.transport.transport)
         limit_backlog(self.transport.transport)
@@ -213,7 +217,9 @@ class Channel(Protocol):
         fault = "handshake" if self.peer is None else ""
         # Both ends time the handshake, and the other one may give up first.
         has_stalled = self.peer is None and self._reactor.seconds() - self._connected_at > HANDSHAKE_S / 2
-        if has_stalled and reason.check(ConnectionClosed):
+        if self.refusal.reason:
+            self._report_broken(self.refusal.reason, "handshake")
+        elif has_stalled and reason.check(ConnectionClosed):
             self._report_broken(STALLED_HANDSHAKE, fault)
         else:
             self._report_broken(reason.getErrorMessage(), fault)

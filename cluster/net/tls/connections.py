@@ -48,7 +48,7 @@ from cluster.net.throttled_log import ThrottledLog
 from cluster.net.tls.connection import Channel
 from cluster.net.tls.identity import Identity
 from cluster.net.tls.link_check import LinkCheck
-from cluster.net.tls.refusal import explain_dial_error
+from cluster.net.tls.refusal import REISSUE
 from cluster.net.tls.silence import SILENCE_MAX_S, measure_silence_s
 from cluster.net.udp.addresses import is_ip_address
 from cluster.wire.messages import Frame
@@ -137,6 +137,15 @@ class DialState:
         self.silence_timer: IDelayedCall | None = None
         self.last_error = ""
 
+    def record_error(self, reason: str, fault: str) -> None:
+        """Keep why the attempt or the channel has failed, with the remedy if a certificate is the cause."""
+        if self.channel is not None and self.channel.refusal.remedy:
+            self.last_error = f"{reason}; {self.channel.refusal.remedy}"
+        elif fault in {"identity", "certificate"}:
+            self.last_error = f"this node refuses node {self.to}: {reason}; {REISSUE}"
+        else:
+            self.last_error = f"node {self.to}: {reason}"
+
     def cancel(self) -> None:
         """Cancel the attempt and the timers, if there are any."""
         for timer in (self.backoff_timer, self.silence_timer):
@@ -212,7 +221,7 @@ class Channels:
         dialling = self._dialling
         if dialling is None or (dialling.channel is not None and dialling.channel.has_received):
             return ""
-        return explain_dial_error(dialling.to, dialling.last_error) if dialling.last_error else ""
+        return dialling.last_error
 
     def set_members(
         self, endpoints: Mapping[NodeId, IStreamClientEndpoint], members: frozenset[NodeId]
@@ -359,8 +368,8 @@ class Channels:
             return
         self._on_dial_failed(dialling, failure.getErrorMessage())
 
-    def _on_dial_failed(self, dialling: DialState, reason: str) -> None:
-        dialling.last_error = reason
+    def _on_dial_failed(self, dialling: DialState, reason: str, fault: str = "") -> None:
+        dialling.record_error(reason, fault)
         self._feed(DialFailed(dialling.to, reason))
         self._schedule_redial(dialling)
 
@@ -484,9 +493,9 @@ class Channels:
         if self._open.pop(channel.number, None) is not None:
             if dialling is not None and dialling.channel is channel:
                 # With TLS 1.3, a refusal of our certificate comes after the handshake.
-                dialling.last_error = reason
+                dialling.record_error(reason, fault)
             self._feed(ChannelClosed(channel.number, reason))
             self._redial_if_dialled(channel)
             return
         if dialling is not None and dialling.channel is channel:
-            self._on_dial_failed(dialling, reason)
+            self._on_dial_failed(dialling, reason, fault)

@@ -18,6 +18,7 @@ from cluster.config import TlsFiles
 from cluster.errors import ConfigError, EnvironmentFault, RemoteProtocolError
 from cluster.ids import NodeId, Role
 from cluster.net.disk.atomic_write import INIT_ADVICE, read_file, read_secret
+from cluster.wire.certificates import Expiry
 from cluster.wire.keyring import Keyring
 
 if TYPE_CHECKING:
@@ -117,13 +118,16 @@ def load_tls_options(files: TlsFiles) -> CertificateOptions:
     )
 
 
-def read_certificate_expiry(files: TlsFiles) -> float:
-    """Return the Unix time at which the node's certificate expires.
+def read_expiry(files: TlsFiles) -> Expiry:
+    """Return the end of the node's certificate, or of its authority's if that is not later.
 
     Raises:
-        EnvironmentFault: it can't be read.
+        EnvironmentFault: one of them can't be read.
     """
-    return _load_certificate(Path(files.certificate), "node's certificate").not_valid_after_utc.timestamp()
+    own_end = _load_certificate(Path(files.certificate), "node's certificate").not_valid_after_utc
+    authority_end = _load_certificate(Path(files.authority), "authority's certificate").not_valid_after_utc
+    first_end = min(own_end, authority_end)
+    return Expiry(int(first_end.timestamp()), is_authority=authority_end <= own_end)
 
 
 def load_authority_key(files: TlsFiles) -> EllipticCurvePublicKey | None:

@@ -375,3 +375,9 @@ def test_status_shows_the_stores_standbys_backup_and_warnings(monkeypatch, field
     view = ClusterView(job_store=JobStoreStatus(True, "", True, 0, 0, **fields))
     monkeypatch.setattr("cluster.cli.status.client.look", lambda *_: view)
     assert line in invoke("status", "--gateway", "http://gateway.test", "--wide").stdout.splitlines()
+
+
+def test_status_prints_a_warning_of_several_nodes_once(monkeypatch):
+    view = ClusterView(nodes=tuple(NodeView(node, role="peer", warnings=("soon",)) for node in (1, 2)))
+    monkeypatch.setattr("cluster.cli.status.client.look", lambda *_: view)
+    assert "warning: peer 1, peer 2: soon" in invoke("status", "--gateway", "http://gateway.test").output

@@ -12,6 +12,7 @@ from cluster.core import events as ev
 from cluster.gateway.cluster_view import describe_missing_default, view_of
 from cluster.gateway.routes.cluster_info import as_json, as_text
 from cluster.ids import NodeId, Role, Status
+from cluster.wire.certificates import DAY_S, Expiry, list_https_warnings
 from cluster.wire.health import Cause
 from cluster.wire.messages import FactsDelta
 from cluster.wire.runtimes import Offer
@@ -127,3 +128,25 @@ def test_the_default_jdk_is_missing_only_if_workers_have_reported_others():
     assert "java.default is 21, but the workers have only Java 17, 25" in describe_missing_default(21, offers)
     assert describe_missing_default(25, offers) == describe_missing_default(0, offers) == ""
     assert describe_missing_default(21, (Offer(),)) == ""
+
+
+@pytest.mark.parametrize(("day", "warned"), [(39, []), (41, ["peer"]), (91, ["gateway", "peer"])])
+def test_a_gateway_warns_of_a_peers_chain_and_of_its_own_https_certificate(day, warned) -> None:
+    world = World(3)
+    world.core(2).membership.update_metadata(world.now, expiry=Expiry(100 * DAY_S))
+    world.run(3.0)
+    snapshot = world.core(world.gateways[0]).snapshot(world.now)
+    https_warnings = list_https_warnings(100 * DAY_S, day * DAY_S)
+    info = json.loads(as_json(view_of(snapshot, "world", [], utc=day * DAY_S, https_warnings=https_warnings)))
+    roles = [node["role"] for node in info["nodes"] if "expires on 1970-04-11" in str(node["warnings"])]
+    assert (sorted(roles), info["health"]) == (warned, "healthy")
+
+
+def test_a_full_quota_degrades_the_cluster_but_leaves_the_gateway_ready() -> None:
+    world = World(3)
+    gateway = world.gateways[0]
+    world.feed(gateway, ev.FaultChanged(Cause.QUOTA, "full"))
+    world.run(3.0)
+    view = view_of(world.core(gateway).snapshot(world.now), "world", [])
+    assert (view.health.condition, view.health.tolerated_failures) == ("degraded", 1)
+    assert (view.ready, view.node(gateway).trouble) == (True, "")
