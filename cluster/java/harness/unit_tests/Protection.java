@@ -91,6 +91,9 @@ final class Protection {
     private static void copy(Path folder, Set<Path> guarded, Path ofTests, Path ofSubmission) throws IOException {
         for (String name : folder.toAbsolutePath().toFile().list()) {
             Path path = folder.resolve(name);
+            if (isMountPoint(path, folder)) {
+                continue;
+            }
             if (Files.isDirectory(path)) {
                 copy(path, guarded, ofTests, ofSubmission);
             } else {
@@ -99,6 +102,12 @@ final class Protection {
                 Files.copy(path, target);
             }
         }
+    }
+
+    /** The working directory is {@code /tmp}, so it also shows a JDK that the host has below that path. */
+    private static boolean isMountPoint(Path path, Path folder) throws IOException {
+        Object device = Files.getAttribute(folder.toAbsolutePath(), "unix:dev");
+        return !device.equals(Files.getAttribute(path, "unix:dev"));
     }
 
     private static void lockAll(File file) throws IOException {
