@@ -25,6 +25,10 @@ if TYPE_CHECKING:
 _INTERRUPTED = frozenset({Verdict.CANCELLED, Verdict.EXPIRED})
 
 
+class JdkChanged(Exception):
+    """A job has failed while its JDK was updated or repaired, so another run may succeed."""
+
+
 class DiskSpace(NamedTuple):
     """The space that a node can use: without the blocks that are reserved for root."""
 
@@ -99,11 +103,17 @@ class SelfChecks:
             self._store_poll.stop()
 
     def supervise(self, job: Job, run: Deferred[JobResult | None]) -> Deferred[JobResult | None]:
-        """Replace the outcome of a job that begins now with a host fault, if the job fails by damage."""
-        changes = self._jdks.count_changes(job.program) if self._jdks else 0
-        return run.addCallback(self._review, job, changes)
+        """Replace the outcome of a job that begins now with a host fault, if the job fails by damage.
 
-    def _review(self, outcome: JobResult | None, job: Job, changes: int) -> Deferred[JobResult | None]:
+        Fails with JdkChanged.
+        """
+        if self._jdks is None:
+            return run
+        return run.addCallback(self._review, job, self._jdks.watch(job.program))
+
+    def _review(
+        self, outcome: JobResult | None, job: Job, has_jdk_changed: Callable[[], bool]
+    ) -> Deferred[JobResult | None]:
         jdks = self._jdks
         if jdks is None or outcome is None or not _needs_review(job, outcome):
             return succeed(outcome)
@@ -111,8 +121,8 @@ class SelfChecks:
         def judge_jdk(error: str) -> JobResult | Deferred[JobResult]:
             if damage := error if self._jdk_check.is_hung else jdks.find_damage(job.program):
                 return build_host_fault(HostFault.DAMAGED, f"the worker's JDK is damaged: {damage}")
-            if jdks.count_changes(job.program) != changes:
-                return build_host_fault(HostFault.DAMAGED, "the worker's JDK changed while the job ran")
+            if has_jdk_changed():
+                raise JdkChanged
             # Programs write to memory, so only the worker's own errors can be the disk's.
             if outcome.verdict is Verdict.INTERNAL_ERROR:
                 return self._disk_check.check_now().addCallback(judge_disk)

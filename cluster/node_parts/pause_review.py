@@ -15,6 +15,8 @@ from cluster.wire.jobs import HostFault, Job, JobResult, Verdict, build_host_fau
 FAULT_SHARE = 0.2
 """The share of a job's time from which pauses excuse a failure that is not repeated. Below it the verdict
 stands, so that an endless loop also fails on a host with frequent short pauses."""
+DEADLINE_MARGIN_S = 0.5
+"""The core's timer for a deadline begins a little earlier than the run."""
 
 
 class PauseDecision(enum.Enum):
@@ -62,6 +64,6 @@ def _may_be_caused_by_pause(job: Job, result: JobResult, times: RunTimes) -> boo
     if job.interactive:  # a person would see the whole session again, for a pause that may be long past
         return any(run.verdict is Verdict.TIME_LIMIT and run.detail != "idle" for run in result.runs)
     if result.verdict is Verdict.CANCELLED:  # the core stops a job at its deadline
-        return times.remaining_s <= 0
+        return times.remaining_s <= DEADLINE_MARGIN_S
     # Unit tests may fail within an `ok`, if they run with several variants.
     return result.verdict is not Verdict.OK or bool(result.variants)

@@ -12,8 +12,15 @@ from twisted.internet.interfaces import IReactorTime
 from twisted.logger import Logger
 
 from cluster.node_parts.host_pauses import HostPauses
-from cluster.node_parts.pause_review import PauseDecision, RunTimes, build_pause_fault, review_pauses
-from cluster.wire.jobs import Job, JobResult, Verdict
+from cluster.node_parts.pause_review import (
+    DEADLINE_MARGIN_S,
+    PauseDecision,
+    RunTimes,
+    build_pause_fault,
+    review_pauses,
+)
+from cluster.self_checks import JdkChanged
+from cluster.wire.jobs import HostFault, Job, JobResult, Verdict, build_host_fault
 
 REMEMBERED_MAX = 1000
 """Jobs whose repeat is remembered, as one that was handed back may return."""
@@ -31,7 +38,7 @@ class SupervisedRuns:
 
     Args:
         clock: for the deadlines.
-        run: runs a job once, within these seconds; see `JavaRunner.run`.
+        run: runs a job once, within these seconds; see `JavaRunner.run`. It may fail with JdkChanged.
         pauses: measures the host's pauses.
     """
 
@@ -64,14 +71,20 @@ class SupervisedRuns:
         job = supervised.job
         began_at = self._clock.seconds()
         mark = self._pauses.begin()
+        result = None
+        has_jdk_changed = False
         try:
             result = await self._run(job, supervised.deadline - began_at)
+        except JdkChanged:
+            has_jdk_changed = True
         finally:
             paused_s = self._pauses.end(mark)
-        if result is None:
-            return None
         now = self._clock.seconds()
         times = RunTimes(now - began_at, paused_s, supervised.deadline - now)
+        if has_jdk_changed:
+            return await self._repeat_after_update(supervised, times)
+        if result is None:
+            return None
         match review_pauses(job, result, times, is_repeat=job.id in self._repeated):
             case PauseDecision.STANDS:
                 return result
@@ -80,20 +93,26 @@ class SupervisedRuns:
             case PauseDecision.REPEAT:
                 return await self._repeat_after_pause(supervised, paused_s)
 
+    async def _repeat_after_update(self, supervised: _SupervisedJob, times: RunTimes) -> JobResult | None:
+        """Repeat here, as all other workers may be updated too. No program can change its JDK."""
+        fault = build_host_fault(HostFault.DAMAGED, "the worker's JDK changed while the job ran")
+        return await self._repeat(supervised, fault) if times.allows_repeat else fault
+
     async def _repeat_after_pause(self, supervised: _SupervisedJob, paused_s: float) -> JobResult | None:
         job = supervised.job.id
         self._log.warn("the host stood still for {s:.1f} s: running job {job} again", s=paused_s, job=job[:8])
         self._repeated.append(job)
-        result = await self._repeat(supervised)
-        is_interrupted = result is not None and result.verdict in {Verdict.CANCELLED, Verdict.EXPIRED}
-        if is_interrupted and self._clock.seconds() >= supervised.deadline:  # the first run took its time
-            return build_pause_fault(paused_s)
-        return result
+        return await self._repeat(supervised, build_pause_fault(paused_s))
 
-    async def _repeat(self, supervised: _SupervisedJob) -> JobResult | None:
+    async def _repeat(self, supervised: _SupervisedJob, fault: JobResult) -> JobResult | None:
+        """Run the job again. If it then misses its deadline, the earlier run has taken its time: `fault`."""
         if supervised.is_stopped or _needs_new_dispatch(supervised.job):
             return None
-        return await self._run_and_review(supervised)
+        result = await self._run_and_review(supervised)
+        is_interrupted = result is not None and result.verdict in {Verdict.CANCELLED, Verdict.EXPIRED}
+        if is_interrupted and self._clock.seconds() >= supervised.deadline - DEADLINE_MARGIN_S:
+            return fault
+        return result
 
 
 def _needs_new_dispatch(job: Job) -> bool:

@@ -55,7 +55,7 @@ class Judged(Performing):
 
     def refill(self) -> None:
         """Let a JVM that starts become ready."""
-        for one in (*self.java._pool._live.values(),):
+        for one in (*self.java._generations.current.pool._live.values(),):
             if not one.ready:
                 self.scene.say(self.scene.started.index(one._jvm), b"R")
 

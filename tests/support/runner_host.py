@@ -85,7 +85,11 @@ def started(scene: Scene, directory: Path, compiled: Compiled) -> JavaRunner:
     own = SimpleNamespace(release=17, version="17.0.1", archived=True, snapshot=lambda: NOTHING)
     own.analyzer = SimpleNamespace(is_running=False, starts=0)
     own.classes = CompilationCache(scene.clock, compiled)
-    java._pool, java._own, java._toolchains = scene.pool, own, Jdks({0: own})
+    generation = java._generations.current
+    generation.pool = scene.pool
+    generation.own = own
+    generation.toolchains = Jdks({0: own})
+    java._generations._live.append(generation)
     return java
 
 

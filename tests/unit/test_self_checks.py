@@ -7,13 +7,11 @@ import pytest
 from twisted.internet.defer import Deferred
 
 from cluster.api.job_store import JobStoreStatus
-from cluster.config import JavaSettings
 from cluster.core.events import DiskTimed, FaultChanged
-from cluster.java.jdk import find
 from cluster.java.toolchains.integrity import JdkIntegrity
 from cluster.java.toolchains.jdk_files import JdkFiles
 from cluster.net.disk.periodic_check import HUNG_S, INTERVAL_S, RETRY_S
-from cluster.self_checks import SelfChecks
+from cluster.self_checks import JdkChanged, SelfChecks
 from cluster.wire.health import Cause
 from cluster.wire.jobs import HostFault, Job, JobResult, Options, Program, Source, Verdict
 from tests.support.jdk_files import create_home, replace_file
@@ -25,6 +23,11 @@ class FakeToolchain:
         self.release = release
         self.files = JdkFiles(create_home(home))
         self.classes = {"cached": "errors"}
+        self.find_loss = lambda: ""
+
+    @property
+    def changes(self):
+        return self.files.changes
 
 
 class Worker:
@@ -33,7 +36,6 @@ class Worker:
     def __init__(self, directory):
         self.reactor = ManualThreads()
         self.events = []
-        self.restarts = []
         self.write_times = []
         self.doubted = []
         self.state = directory / "state"
@@ -45,7 +47,7 @@ class Worker:
             find_used=lambda program: [self.jdks[program.options.java]],
             doubt=lambda toolchain, **_: self.doubted.append(toolchain.release),
         )
-        integrity = JdkIntegrity(self.reactor, JavaSettings(), lambda: toolchains, self.restarts.append)
+        integrity = JdkIntegrity(self.reactor, lambda: toolchains)
         self.checks = SelfChecks(
             self.reactor, self.state, self.feed, integrity, lambda: None, self.reactor.start_thread
         )
@@ -61,7 +63,7 @@ class Worker:
     def begin(self, java=17):
         run = Deferred()
         job = Job("0" * 32, 1, Program((Source("", "class A {}"),), options=Options(java=java)))
-        self.checks.supervise(job, run).addCallback(self.events.append)
+        self.checks.supervise(job, run).addBoth(self.events.append)
         return run
 
     def run(self, verdict, java=17):
@@ -105,12 +107,12 @@ def test_damage_to_another_jdk_changes_no_verdict(worker):
     assert worker.run(Verdict.RUNTIME_ERROR, java=25) == JobResult(Verdict.RUNTIME_ERROR)
 
 
-def test_a_failure_during_an_update_is_a_host_fault_once(worker):
+def test_a_failure_during_an_update_is_excused_once(worker):
     run = worker.begin()
     replace_file(worker.zones, worker.zones.read_bytes())
     run.callback(JobResult(Verdict.RUNTIME_ERROR))
     worker.reactor.run_threads()
-    assert [event.host_fault for event in worker.events] == [HostFault.DAMAGED]
+    assert [failure.type for failure in worker.events] == [JdkChanged]
     assert worker.run(Verdict.RUNTIME_ERROR) == JobResult(Verdict.RUNTIME_ERROR)
 
 
@@ -135,16 +137,16 @@ def test_a_failing_disk_and_its_recovery_are_reported_without_a_job(worker):
     assert worker.events == [FaultChanged(Cause.DISK, error), FaultChanged(Cause.DISK, "")]
 
 
-@pytest.mark.parametrize(("version", "restarts", "doubted"), [("17.0.99", 1, []), ("21", 0, [17])])
-def test_a_removed_jdk_is_replaced_only_by_one_of_its_release(
-    worker, monkeypatch, version, restarts, doubted
-):
-    home = worker.jdks[17].files.home
-    moved = home.rename(home.with_name("updated"))
-    monkeypatch.setattr(find, "find_own", lambda _java: find.Jdk(moved, version, ()))
+def test_a_removed_jdk_is_doubted(worker):
+    home = worker.jdks[25].files.home
+    home.rename(home.with_name("updated"))
     worker.wait(INTERVAL_S)
-    assert len(worker.restarts) == restarts
-    assert worker.doubted == doubted
+    assert worker.doubted == [25]
+
+
+def test_a_failure_without_the_prepared_files_is_a_host_fault(worker):
+    worker.jdks[17].find_loss = lambda: "prepared files were deleted"
+    assert worker.run(Verdict.TESTS_FAILED).host_fault == HostFault.DAMAGED
 
 
 def test_a_gateway_reports_its_failing_store(tmp_path):

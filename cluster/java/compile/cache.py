@@ -178,7 +178,7 @@ class CompilationCache:
 def key_of(sources: Sequence[Source], options: Options = DEFAULT_OPTIONS) -> bytes:
     """Return a digest of names, texts and options; those of the JVM alone don't count.
 
-    Neither the JDK of one version nor the jars of a library change while a node runs.
+    After an update of the JDK or of a library, the next generation has a new cache.
     """
     compiled_with = msgspec.structs.replace(
         options,

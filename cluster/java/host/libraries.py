@@ -1,6 +1,6 @@
 """The libraries of a host: named sets of jars that programs may use.
 
-Their jars are copied once into the artifact cache: so JVMs find the same ones until the node ends, and the
+Their jars are copied once into the artifact cache: so JVMs find the same ones during an update, and the
 programs' user may read them. A library that lacks a jar is left out, and the others are there.
 """
 
@@ -177,6 +177,11 @@ def prepare(configured: Mapping[str, Iterable[str]], directory: Path) -> Librari
         for name, library in found.items()
     ]
     return Libraries(tuple(offered), tuple(missing), kept)
+
+
+def list_wanted_jars(configured: Mapping[str, Iterable[str]]) -> list[Path]:
+    """Return the jars that `prepare` looks for, whether they exist or not."""
+    return [jar for jars in _wanted(configured).values() for jar in jars]
 
 
 def _wanted(configured: Mapping[str, Iterable[str]]) -> dict[str, tuple[Path, ...]]:

@@ -119,6 +119,8 @@ class Artifact:
         """
         self.path = path
         self._made_of = made_of or {}
+        self._files: list[Path] = []
+        self._directories: dict[Path, State] = {}
         self._held = os.open(path, os.O_RDONLY | os.O_CLOEXEC)
         try:
             _require_trusted(self._held, path)
@@ -131,16 +133,29 @@ class Artifact:
         """Whether the artifact still matches the host's files, which an update may replace at any time."""
         try:
             unchanged = all(state(source) == then for source, then in self._made_of.items())
-            return unchanged and self.path.exists()
+            return unchanged and self.is_whole()
         except OSError:
             return False
 
-    def is_removed(self) -> bool:
-        """Whether somebody has removed it in spite of the hold, even if another one has its name now."""
+    def record_contents(self) -> None:
+        """Note the files of a directory, which `is_whole` expects from now on."""
+        if self.path.is_dir():
+            self._files = _list_tree(self.path)
+            self._directories = states(each for each in self._files if stat.S_ISDIR(each.lstat().st_mode))
+
+    def is_whole(self) -> bool:
+        """Whether it still has all its files: users and their tools clean caches in spite of the hold."""
         try:
-            return not os.path.samestat(os.fstat(self._held), self.path.stat())
+            found = self.path.stat()
+            held = os.fstat(self._held)
+            if not stat.S_ISDIR(found.st_mode):
+                return True  # another node may have replaced it by an equal file
+            if not os.path.samestat(held, found):  # running JVMs have mounted the one that is held
+                return False
+            # A deletion changes the date of its directory, and there are far fewer of these than files.
+            return states(self._directories) == self._directories or all(map(os.path.lexists, self._files))
         except OSError:
-            return True
+            return False
 
     def release(self) -> None:
         """Stop holding the artifact, so that it may be removed."""
@@ -178,6 +193,7 @@ def hold(path: Path, made_of: Mapping[Path, State]) -> Artifact | None:
         artifact.release()
         discard(path)
         return None
+    artifact.record_contents()
     forget_others(path)
     return artifact
 

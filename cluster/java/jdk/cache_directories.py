@@ -100,10 +100,6 @@ class CacheDirectories:
         own = self._open_own()
         return open_own(own / f"{FURTHER}{feature_release(jdk.version)}") if further else own
 
-    def is_removed(self) -> bool:
-        """Whether an entry that this node holds is gone: users and their tools empty `~/.cache` at will."""
-        return any(entry.is_removed() for entry in self._entries)
-
     def release(self) -> None:
         """Let the entries be evicted; no JVM may still run from them."""
         while self._entries:

@@ -236,11 +236,19 @@ class Launch:
             prefix += ("--ro-bind", str(origin), inside, "--")
         return (*prefix, str(self._jdk.java), *self._boot_flags())
 
-    def drop_outdated(self) -> None:
-        """Check whether the JDK was updated meanwhile.
+    @property
+    def dropped(self) -> int:
+        """The number of artifacts from which JVMs no longer start."""
+        return len(self._outdated)
 
-        If so, JVMs start from the jar, without an archive, until the node's next start.
-        """
+    def is_outdated(self) -> bool:
+        """Whether an artifact no longer fits the host's files, or was dropped. Blocks."""
+        of_junit = [artifact for each in self._junit for artifact in each.artifacts]
+        used = filter(None, (self._for_compiler, self._image, self._archive, *of_junit))
+        return bool(self._outdated) or not all(artifact.fits() for artifact in used)
+
+    def drop_outdated(self) -> None:
+        """Start JVMs without the artifacts that no longer fit, while the next generation is prepared."""
         if self._for_compiler and not self._for_compiler.fits():
             self._outdated.append(self._for_compiler)
             self._for_compiler = None

@@ -133,6 +133,7 @@ class Sandbox:
         self.launch = Launch(jdk, jar.path, confined=self.confined, libraries=libraries)
         self.jar_cache = self.launch.jars
         self._root: Artifact | None = None
+        self._has_dropped_root = False
         self._held = [jar]
         self._checked_at = -LOOK_S
         self._subtree = subtree if self.confined else None
@@ -262,8 +263,19 @@ class Sandbox:
         discard(made.path)
         return None
 
+    def list_essentials(self) -> list[Artifact]:
+        """Return the artifacts from which running JVMs load classes: the harness, and the root directory."""
+        return list(self._held)
+
+    def is_outdated(self) -> bool:
+        """Whether a new preparation would let JVMs start from other files. Blocks."""
+        is_fitting = all(artifact.fits() for artifact in self._held)
+        return (
+            self._has_dropped_root or not is_fitting or self.jar_cache.is_lost() or self.launch.is_outdated()
+        )
+
     def _drop_outdated(self) -> None:
-        """Stop using copies of host files that were updated while this node runs.
+        """Stop using copies of host files that were updated, while the next generation is prepared.
 
         The root directory itself stays, because JVMs that were started still use it. This checks at most once
         in `LOOK_S`: to check a hundred files at each start would cost every program half a millisecond.
@@ -273,6 +285,7 @@ class Sandbox:
             return
         self._checked_at = now
         if self._root and not self._root.fits():
+            self._has_dropped_root = True
             self._root = None
         self.launch.drop_outdated()
 

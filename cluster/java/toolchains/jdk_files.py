@@ -10,6 +10,7 @@ import errno
 import zlib
 from contextlib import suppress
 from pathlib import Path
+from threading import Lock
 from typing import BinaryIO
 
 import attrs
@@ -75,7 +76,7 @@ class _Version:
 
 
 class JdkFiles:
-    """The files of one JDK. Not thread-safe: one check at a time.
+    """The files of one JDK.
 
     Attributes:
         changes: rises with each update or repair that a check has found.
@@ -86,10 +87,19 @@ class JdkFiles:
         self._release = b""
         self._sound: dict[str, _Version] = {}
         self._was_damaged = False
+        self._lock = Lock()
         self.changes = 0
+
+    def is_removed(self) -> bool:
+        """Whether the JDK is gone, as when an update is installed in a new directory. Blocks."""
+        return not (self.home / "bin" / "java").exists()
 
     def check(self) -> str:
         """Return what is damaged, or "". Blocks; while nothing changes, it costs one `stat` for each file."""
+        with self._lock:
+            return self._check_files()
+
+    def _check_files(self) -> str:
         with suppress(OSError):
             release = (self.home / "release").read_bytes()
             if release != self._release:  # another JDK, which may have other files

@@ -108,7 +108,11 @@ class Toolchains:
     def find_lazy(self, program: Program) -> int:
         """Return a release that the program, its checker or its interactor needs prepared first; else 0."""
         releases = _list_releases(program)
-        return next((each for each in releases if each in self._lazy and each not in self._offered), 0)
+        return next((each for each in releases if self.is_lazy(each)), 0)
+
+    def is_lazy(self, release: int) -> bool:
+        """Return whether this release is offered, but not prepared yet."""
+        return release in self._lazy and release not in self._offered
 
     def find_pending_archives(self, program: Program) -> BackgroundArchives | None:
         """Return the preparation that the program's unit tests must wait for, if any."""

@@ -25,11 +25,13 @@ from cluster.java.jdk.artifact_cache import Artifact
 from cluster.java.jdk.cache_directories import CacheDirectories
 from cluster.java.jdk.find import Jdk
 from cluster.java.jdk.readable import readable
+from cluster.java.jdk.startup import Launch
 from cluster.java.sandbox.cgroups import Subtree
 from cluster.java.sandbox.sandbox import Sandbox
 from cluster.java.snapshot import total
 from cluster.java.toolchains.background_archives import BackgroundArchives
-from cluster.java.toolchains.jdk_files import JdkFiles
+from cluster.java.toolchains.inspection import Origins, read_origins
+from cluster.java.toolchains.jdk_files import WATCHED, JdkFiles
 from cluster.java.toolchains.self_test import FIRST_COMPILE_S, PROBE, RetryRule, run_probe, run_self_test
 from cluster.java.vm.flags import compiler_flags, compiler_kernel_limits
 from cluster.java.vm.pool import RunnerPool
@@ -59,6 +61,7 @@ class ToolchainContext:
         default_limits: the limits of most programs.
         is_stopping: whether the node stops.
         offered: the libraries in that directory.
+        library_copies: the artifact that is that directory.
     """
 
     reactor: Any
@@ -71,6 +74,7 @@ class ToolchainContext:
     default_limits: Limits
     is_stopping: Callable[[], bool]
     offered: tuple[Library, ...] = ()
+    library_copies: Artifact | None = None
 
 
 class Toolchain:
@@ -93,6 +97,9 @@ class Toolchain:
         junit_archives: makes the archives that its start has left for later, if any.
         tested_toolkit: the classes that give its JVMs a screen, once they have passed their self-test.
         is_tracer_tested: whether the tracer has passed its self-test on this JDK.
+        installed_home: the JDK's directory on the host.
+        origins: the files of that directory before the preparation.
+        is_prepared: whether it has passed `test`.
     """
 
     def __init__(
@@ -121,6 +128,28 @@ class Toolchain:
         self.tested_toolkit: Mapping[str, bytes] | None = None
         self.is_tracer_tested = False
         self.files = JdkFiles(kit.home)
+        self.installed_home = kit.home
+        self.origins: Origins = {}
+        self.is_prepared = False
+        self._launch: Launch | None = None
+        self._has_lost_files = False
+
+    @property
+    def changes(self) -> int:
+        """A number that rises when the files from which its JVMs start are found changed."""
+        dropped = 0 if self._launch is None else self._launch.dropped
+        return self.files.changes + dropped + self._has_lost_files
+
+    def find_loss(self) -> str:
+        """Return which prepared files are lost that its JVMs can't do without, or "". Blocks."""
+        sandbox = self._sandbox
+        if sandbox is None:
+            return ""
+        for artifact in (self._copy, self._context.library_copies, *sandbox.list_essentials()):
+            if artifact is not None and not artifact.is_whole():
+                self._has_lost_files = True
+                return f"prepared files were deleted from {artifact.path.parent}"
+        return ""
 
     @property
     def sandbox(self) -> Sandbox:
@@ -149,6 +178,8 @@ class Toolchain:
         """Build the harness and make the sandbox. Fails with one of `START_FAULTS`."""
         shared = self._context
         kit = self._kit
+        watched = [kit.home / name for name in WATCHED]
+        self.origins = yield in_thread(shared.reactor, read_origins, watched)
         open_directory = partial(shared.cache.open_for_jdk, kit, shared.libraries, further=self._further)
         directory = yield in_thread(shared.reactor, open_directory)
         if shared.sandbox.mode == "bubblewrap":
@@ -201,6 +232,8 @@ class Toolchain:
         )
         compiler.in_use = True
         launch = self.sandbox.launch
+        self._launch = launch
+        self.is_prepared = True
         if launch.deferred_junit and not self._context.is_stopping():
             self.junit_archives = BackgroundArchives(
                 self._context.reactor, launch.deferred_junit, launch.use_junit

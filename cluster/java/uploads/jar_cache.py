@@ -104,6 +104,11 @@ class JarCache:
         """The directories that sandboxes mount, with their mount points."""
         return {str(self._directory / _MOUNTED): INSIDE_JARS} if self._descriptor >= 0 else {}
 
+    def is_lost(self) -> bool:
+        """Whether one of its directories was deleted, as cleaners do with empty ones."""
+        directories = (self._directory / name for name in (_MOUNTED, _CACHED))
+        return self._descriptor >= 0 and not all(map(Path.exists, directories))
+
     def _create(self) -> None:
         for other in self._directory.parent.glob(f"{_PREFIX}*"):
             _remove_abandoned(other)
@@ -160,7 +165,11 @@ class JarCache:
     def _use(self, key: str) -> CachedJar | None:
         with self._lock:
             if jar := self._jars.get(key):
-                self._link(jar)
+                try:
+                    self._link(jar)
+                except FileNotFoundError:  # the cache was cleaned
+                    del self._jars[key]
+                    return None
                 self._jars.move_to_end(key)
             return jar
 

@@ -25,13 +25,13 @@ from cluster.java.host.startup_steps import in_thread, next_part, step
 from cluster.java.jdk import find as jdk
 from cluster.java.jdk import harness
 from cluster.java.jdk.artifact_cache import Artifact
-from cluster.java.jdk.cache_directories import CacheDirectories
 from cluster.java.jdk.find import Jdk
-from cluster.java.runner import AGAIN_MAX_S, AGAIN_S, CACHE_CHECK_S, JavaRunner
+from cluster.java.runner import JavaRunner
 from cluster.java.sandbox import cgroups
 from cluster.java.sandbox.cgroups import Bounds, Cgroup
 from cluster.java.sandbox.confinement import Confinement
 from cluster.java.sandbox.sandbox import INFO, Sandbox
+from cluster.java.toolchains.registry import AGAIN_MAX_S, AGAIN_S
 from cluster.java.vm.pool import RunnerPool
 from cluster.java.vm.process import Jvm
 from cluster.java.vm.protocol import CRASHED, SUCCEEDED, CompilerResponse
@@ -182,13 +182,13 @@ def threadless(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> tuple[Host, J
     """A host, a runner that lacks memory whenever it tries to start there, and the times of its tries."""
     host, tries = Host(), list[float]()
 
-    class Counting(JavaRunner):
-        def _try_to_start(self, *_entered: object) -> Any:
-            tries.append(host.seconds())
-            raise MemoryError
+    def find(_home: str) -> None:
+        tries.append(host.seconds())
+        raise MemoryError
 
+    monkeypatch.setattr(jdk, "find", find)
     monkeypatch.setattr(cgroups, "enter", lambda: (None, ""))
-    java = Counting(host, JavaSettings(), SandboxSettings(), tmp_path, 1, Limits(), lambda _slots: None)
+    java = JavaRunner(host, JavaSettings(), SandboxSettings(), tmp_path, 1, Limits(), lambda _slots: None)
     return host, java, tries
 
 
@@ -272,32 +272,4 @@ def test_c5_only_jobs_of_one_known_tenant_share_classes(work, first, second, hit
     """A gateway or leader of an earlier release does not pass the tenant on."""
     for number, tenant in enumerate((first, second)):
         work.java.run(Job(f"{number:032x}", 1, Program((Source("", "class A {}"),)), tenant=tenant), 60.0)
-    assert work.java._own.classes.hits == hits
-
-
-@pytest.mark.exhaustive
-def test_a_runner_starts_again_when_the_user_cache_was_removed(tmp_path, monkeypatch, logged_failures):
-    host, capacities, starts = Host(), [], []
-    removed = [True, False]
-
-    def build(_jdk, directory):
-        starts.append(directory)
-        return Artifact(directory)
-
-    monkeypatch.setattr(CacheDirectories, "open_for_libraries", lambda *_: tmp_path)
-    monkeypatch.setattr(CacheDirectories, "open_for_jdk", lambda *_, **__: tmp_path)
-    monkeypatch.setattr(CacheDirectories, "is_removed", lambda _cache: bool(removed) and removed.pop())
-    monkeypatch.setattr(jdk, "find", lambda _home: Jdk(tmp_path, "17.0.1", ()))
-    monkeypatch.setattr(harness, "build", build)
-    monkeypatch.setattr(libraries, "prepare", lambda *_: libraries.Libraries())
-    monkeypatch.setattr("cluster.java.toolchains.toolchain.run_self_test", lambda *_, **__: None)
-    monkeypatch.setattr(RunnerPool, "fill", lambda _pool: None)
-    settings, sandbox = JavaSettings(user_cache=True), SandboxSettings(mode="none")
-    java = JavaRunner(host, settings, sandbox, tmp_path, 1, Limits(), capacities.append)
-    java.start()
-    assert len(starts) == 1
-    host.pump([CACHE_CHECK_S] * 3)
-    assert len(starts) == 2
-    assert len(logged_failures.take()) == 2, "that the sandbox is off"
-    java.stop()
-    assert host.getDelayedCalls() == []
+    assert work.java._generations.current.own.classes.hits == hits

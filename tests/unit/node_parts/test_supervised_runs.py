@@ -9,6 +9,7 @@ from twisted.internet.task import Clock
 
 from cluster.node_parts.host_pauses import TICK_S, HostPauses, read_runnable_s
 from cluster.node_parts.supervised_runs import SupervisedRuns
+from cluster.self_checks import JdkChanged
 from cluster.wire.jobs import HostFault, Job, JobResult, Program, Run, Source, Verdict
 
 OK = JobResult(Verdict.OK)
@@ -97,6 +98,14 @@ def test_a_long_pause_that_no_repeat_makes_up_for_is_a_host_fault(runs):
     for result, paused_s in runs:
         worker.end_run(result, paused_s=paused_s)
     assert [result.host_fault for result in worker.results] == [HostFault.STARVED]
+
+
+def test_a_job_runs_again_as_long_as_its_jdk_changes_and_it_has_time():
+    worker = Worker()
+    for _ in range(3):
+        worker.clock.pump([TICK_S] * 180)
+        worker.runs[-1].errback(JdkChanged())
+    assert [result.host_fault for result in worker.results] == [HostFault.DAMAGED]
 
 
 def test_a_stopped_job_is_not_repeated():

@@ -39,7 +39,7 @@ def test_a_job_is_handed_back_if_none_of_its_jvms_starts(work: Performing) -> No
         work.end(2 + number, exitCode=1)
     assert work.scene.pool.trouble == ""
     assert work.outcomes == [None]
-    assert work.java._toolchains.doubted == [(work.java._own, True)]
+    assert work.java._generations.current.toolchains.doubted == [(work.java._generations.current.own, True)]
 
 
 def test_a_program_for_a_jdk_that_is_not_here_is_handed_back(work: Performing) -> None:
@@ -52,7 +52,7 @@ def test_a_program_that_no_compiler_takes_is_handed_back(work: Performing) -> No
     work.compiled.answer = UNAVAILABLE
     work.run()
     assert work.outcomes == [None]
-    assert work.java._toolchains.doubted == [(work.java._own, False)]
+    assert work.java._generations.current.toolchains.doubted == [(work.java._generations.current.own, False)]
 
 
 def test_the_result_names_the_jdk_that_ran(work: Performing) -> None:

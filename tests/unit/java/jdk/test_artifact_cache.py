@@ -230,8 +230,21 @@ def test_an_archive_that_is_gone_is_not_asked_for(tmp_path: Path, monkeypatch: p
     assert launch.prepare("")
     assert any("SharedArchiveFile" in word for word in launch.class_path(for_program=True))
     jar.with_name(f"{jar.stem}-bare.jsa").unlink()
+    assert launch.is_outdated()
     launch.drop_outdated()
+    assert launch.is_outdated()
     assert not any("SharedArchiveFile" in word for word in launch.class_path(for_program=True))
+
+
+def test_a_directory_that_another_node_has_made_again_is_not_the_held_one(tmp_path: Path) -> None:
+    path = tmp_path / MINE
+    path.mkdir()
+    artifact = Artifact(path)
+    assert artifact.is_whole()
+    path.rmdir()
+    path.mkdir()
+    assert not artifact.is_whole()
+    artifact.release()
 
 
 def test_a_root_that_does_not_fit_any_more_stays_while_jvms_may_have_it(tmp_path: Path) -> None:
@@ -251,6 +264,7 @@ def test_a_root_that_does_not_fit_any_more_stays_while_jvms_may_have_it(tmp_path
     clock.advance(LOOK_S)
     sandbox._drop_outdated()
     assert vars(sandbox)["_root"] is None
+    assert sandbox.is_outdated()
     assert not discard(used)
     sandbox.release()
     assert discard(used)

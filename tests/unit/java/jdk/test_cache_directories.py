@@ -111,16 +111,6 @@ def test_an_entry_that_others_could_write_to_is_emptied(base):
     assert (list(entry.iterdir()), entry.stat().st_mode & 0o777) == ([], 0o755)
 
 
-def test_a_node_notices_a_removed_entry_even_if_another_node_has_made_it_again(base):
-    kit, directories = make_kit(base / "jdk"), CacheDirectories(base, use_user_cache=True)
-    entry = directories.open_for_jdk(kit, LIBRARIES, further=False)
-    assert not directories.is_removed()
-    shutil.rmtree(base / "cache")
-    assert choose(base, kit) == entry
-    assert directories.is_removed()
-    directories.release()
-
-
 def test_eviction_takes_the_least_recently_used_entries_and_spares_held_ones(base, monkeypatch):
     monkeypatch.setattr(cache_directories, "USER_CACHE_BYTES", 400)
     monkeypatch.setattr(cache_directories, "ENTRY_BYTES", 100)

@@ -166,7 +166,7 @@ def test_an_interactor_whose_jvm_does_not_start_is_tried_again_and_then_the_job_
         assert work.outcomes == []
         work.end(2 + number, exitCode=1)
     assert work.outcomes == [None]
-    assert work.java._toolchains.doubted == [(work.java._own, True)]
+    assert work.java._generations.current.toolchains.doubted == [(work.java._generations.current.own, True)]
 
 
 def test_a_conversation_begins_anew_if_one_side_was_killed_by_somebody_else(talk: Talk) -> None:

@@ -38,6 +38,15 @@ def test_a_jar_is_read_once_and_has_a_path_only_while_it_is_used(tmp_path: Path)
     assert list(tmp_path.iterdir()) == []
 
 
+def test_a_deleted_jar_is_read_again(tmp_path: Path) -> None:
+    cache = JarCache(tmp_path, None, "")
+    cache.release(cache.acquire("a", lambda: JAR, for_tests=False))
+    next(tmp_path.glob("*/cached/a")).unlink()
+    jar = cache.acquire("a", lambda: JAR, for_tests=False)
+    assert Path(cache.path_of(jar)).read_bytes() == JAR
+    cache.close()
+
+
 def test_only_unused_jars_are_evicted(tmp_path: Path) -> None:
     cache = JarCache(tmp_path, None, "", capacity=1)
     cache.acquire("used", lambda: JAR, for_tests=False)

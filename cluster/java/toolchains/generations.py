@@ -1,0 +1,222 @@
+"""The generations of a worker: the one that serves, its successor, and earlier ones that still have jobs.
+
+A preparation takes longer than a job may wait for a slot, and all hosts may be updated at once. So the
+outdated generation serves until its successor has passed the self-test.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Generator
+from functools import partial
+from typing import Any
+
+import attrs
+
+from twisted.internet.defer import Deferred, inlineCallbacks
+from twisted.internet.task import deferLater
+from twisted.logger import Logger
+
+from cluster.backoff import increase_backoff
+from cluster.errors import HostExhausted
+from cluster.java.host.errors import START_FAULTS, start_fault
+from cluster.java.host.startup_steps import Receive, in_thread
+from cluster.java.sandbox import cgroups
+from cluster.java.sandbox.sandbox import SandboxReport
+from cluster.java.toolchains.generation import Generation, GenerationContext, require_prepared
+from cluster.java.toolchains.inspection import Inspection
+from cluster.java.toolchains.registry import AGAIN_MAX_S, AGAIN_S
+from cluster.java.toolchains.renewal import Renewal
+from cluster.java.toolchains.self_test import RetryRule
+from cluster.wire.runtimes import Offer
+
+
+class Generations:
+    """Prepares, replaces and stops generations, and reports on the serving one; see `JavaRunner`.
+
+    Attributes:
+        current: takes the new jobs, once `start` is done.
+        renewal: decides when it is replaced.
+        java_version: that of the worker's own JDK; empty before `start` is done.
+        trouble: what the host lacks, as last reported.
+    """
+
+    _log = Logger()
+
+    def __init__(
+        self,
+        context: GenerationContext,
+        *,
+        on_capacity: Callable[[int], None],
+        on_trouble: Callable[[str], None],
+        on_step: Receive,
+        on_offer: Callable[[Offer], None],
+    ) -> None:
+        self._context = context
+        self._reactor = context.reactor
+        self._on_capacity = on_capacity
+        self._on_trouble = on_trouble
+        self._on_step = on_step
+        self._on_offer = on_offer
+        self._needs_cgroup = context.sandbox.mode == "bubblewrap"
+        self._retry_rule = RetryRule()
+        self._live: list[Generation] = []
+        self._pause: Deferred[None] | None = None
+        self._start_trouble = ""
+        self._reported_slots = -1
+        self._is_serving = False
+        self._is_stopping = False
+        self.current = Generation(context)
+        self.renewal = Renewal(self._reactor, self._inspect, self._renew, self._report_state)
+        self.java_version = ""
+        self.trouble = ""
+
+    @inlineCallbacks
+    def start(self) -> Generator[Deferred[Any], Any, SandboxReport]:
+        """Prepare the first generation; see `JavaRunner.start`."""
+        wait_s = AGAIN_S
+        while True:
+            try:
+                report: SandboxReport = yield self._try_to_start()
+            except START_FAULTS as error:
+                self._report_step("")
+                yield self._retire(self.current)
+                fault = start_fault(error)
+                if self._is_stopping or not isinstance(fault, HostExhausted):
+                    raise fault from error
+                self._start_trouble = f"{fault}; trying again in {wait_s:g} s"
+                self._report_state()
+                self._pause = deferLater(self._reactor, wait_s)
+                yield self._pause
+                wait_s = increase_backoff(wait_s, max_s=AGAIN_MAX_S)
+            else:
+                return report
+
+    @inlineCallbacks
+    def _try_to_start(self) -> Generator[Deferred[Any], Any, SandboxReport]:
+        if self._needs_cgroup:  # it can't be divided once it holds another process
+            yield self._divide_cgroup()
+        first = self._create()
+        first.on_step = self._report_step
+        self.current = first
+        report: SandboxReport = yield first.prepare(self._retry_rule)
+        if not report.namespaces:
+            self._log.critical("{text}", text=report.text)
+        self._start_trouble = ""
+        self._serve(first)
+        self._reactor.callLater(0, require_prepared(first.toolchains).prepare)
+        self.renewal.start()
+        return report
+
+    @inlineCallbacks
+    def _divide_cgroup(self) -> Generator[Deferred[Any], Any, None]:
+        group, no_cgroups = yield in_thread(self._reactor, cgroups.enter)
+        subtree = None if group is None else cgroups.Subtree(group, partial(in_thread, self._reactor))
+        self._context = attrs.evolve(self._context, subtree=subtree, no_cgroups=no_cgroups)
+        self._needs_cgroup = False
+
+    def _raise_if_stopping(self) -> None:
+        if self._is_stopping:
+            raise HostExhausted("the node stops")
+
+    def _create(self) -> Generation:
+        self._raise_if_stopping()
+        generation = Generation(self._context)
+        generation.on_state = self._report_state
+        generation.on_offer = partial(self._report_offer, generation)
+        self._live.append(generation)
+        return generation
+
+    def _serve(self, generation: Generation) -> None:
+        self.current = generation
+        self.java_version = require_prepared(generation.own).version
+        self._is_serving = True
+        require_prepared(generation.pool).fill()
+        self._report_step("")
+        self._report_state()
+
+    def _inspect(self) -> Deferred[Inspection]:
+        return self.current.inspect()
+
+    @inlineCallbacks
+    def _renew(self) -> Generator[Deferred[Any], Any, None]:
+        outdated = self.current
+        successor = self._create()
+        is_urgent = self.renewal.is_broken
+        if is_urgent:  # a reported step makes the node unready
+            successor.on_step = self._report_step
+        try:
+            yield successor.prepare(RetryRule(), outdated)
+            if not is_urgent:
+                yield successor.catch_up(outdated)
+                self._raise_if_stopping()
+                inspection = yield successor.inspect()
+                if inspection.change:  # the update was not complete, so it may lack a library or an archive
+                    yield self._retire(successor)
+                    return
+            self._raise_if_stopping()
+        except BaseException:
+            self._report_step("")
+            yield self._retire(successor)
+            raise
+        self._serve(successor)
+        self._report_offer(successor)
+        self._retire_if_unused(outdated)
+        if is_urgent:
+            require_prepared(successor.toolchains).prepare()
+
+    def acquire(self) -> Generation:
+        """Return the generation for a new job. It is not replaced for that job before `release`."""
+        self.current.jobs += 1
+        return self.current
+
+    def release(self, generation: Generation) -> None:
+        """Note that a job has ended."""
+        generation.jobs -= 1
+        self._retire_if_unused(generation)
+
+    def _retire_if_unused(self, generation: Generation) -> None:
+        if generation is not self.current and not generation.jobs:
+            self._reactor.callLater(0, self._retire, generation)  # one of its JVMs may be reporting its end
+
+    @inlineCallbacks
+    def _retire(self, generation: Generation) -> Generator[Deferred[Any], Any, None]:
+        yield generation.stop()
+        if generation in self._live:
+            self._live.remove(generation)
+
+    def _report_step(self, name: str, how_far: str = "") -> None:
+        if not self._is_stopping:  # a thread may outlast the stop
+            self._on_step(name, how_far)
+
+    def _report_offer(self, generation: Generation) -> None:
+        if generation is self.current:
+            self._on_offer(generation.offer)
+
+    def _report_state(self) -> None:
+        if self._is_stopping:
+            return
+        if self._is_serving:
+            self._report_capacity()
+        troubles = (self._start_trouble, self.renewal.trouble, *self.current.troubles.values())
+        trouble = "; ".join(" ".join(each.split()) for each in troubles if each)
+        if trouble != self.trouble:
+            self.trouble = trouble
+            self._on_trouble(trouble)
+
+    def _report_capacity(self) -> None:
+        is_able = self.current.is_ready and not self.renewal.is_broken
+        slots = self._context.slots if is_able else 0
+        if slots != self._reported_slots:
+            self._reported_slots = slots
+            self._on_capacity(slots)
+
+    @inlineCallbacks
+    def stop(self) -> Generator[Deferred[Any], Any, None]:
+        """Stop all generations; fires when no process is left."""
+        self._report_step("")
+        self._is_stopping = True
+        self.renewal.stop()
+        if self._pause is not None:
+            self._pause.cancel()
+        for generation in reversed(tuple(self._live)):
+            yield self._retire(generation)
