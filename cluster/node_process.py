@@ -29,6 +29,7 @@ from twisted.internet.interfaces import IStreamClientEndpoint
 from twisted.logger import Logger, globalLogPublisher
 from twisted.python.failure import Failure
 
+from cluster.api.certificates import list_https_warnings
 from cluster.api.job_store import JobStoreStatus
 from cluster.config import NodeConfig, load
 from cluster.config import tokens as tokens_file
@@ -90,7 +91,6 @@ from cluster.telemetry.readings import (
     traffic_readings,
 )
 from cluster.telemetry.refusal_report import RefusalReport
-from cluster.wire.certificates import list_https_warnings
 from cluster.wire.messages import Datagram
 from cluster.wire.sealing import Opener, Sealer
 

@@ -7,6 +7,7 @@ from collections.abc import Sequence
 
 import attrs
 
+from cluster.api.certificates import list_expiry_warnings
 from cluster.api.voters import VotersInfo
 from cluster.config import Member
 from cluster.core.health.faults import Fault, decode_trouble, join_faults
@@ -16,7 +17,7 @@ from cluster.core.quorum import VoterSet
 from cluster.core.snapshots import NodeSnapshot
 from cluster.ids import NodeId, Role, State, Status
 from cluster.java_releases import DEFAULT_JDK_MISSING
-from cluster.wire.certificates import Expiry, list_expiry_warnings
+from cluster.wire.certificates import Expiry
 from cluster.wire.health import Cause
 from cluster.wire.messages import NodeMetadata
 from cluster.wire.runtimes import Offer, feature_release, sort_versions

@@ -16,6 +16,7 @@ from pathlib import Path
 
 import attrs
 
+from cluster.api.certificates import describe_expiry, list_expiry_warnings
 from cluster.config import JavaSettings, NodeConfig, SandboxSettings
 from cluster.errors import EnvironmentFault
 from cluster.gateway.store.sqlite import SQLITE_MIN
@@ -38,7 +39,6 @@ from cluster.net.clock import unix_seconds
 from cluster.net.disk.write_check import check_writable
 from cluster.net.fd_limits import limit_gateway_settings
 from cluster.net.tls.identity import read_expiry
-from cluster.wire.certificates import describe_expiry, list_expiry_warnings
 from cluster.wire.runtimes import feature_release
 
 GIB = 1024 * MIB

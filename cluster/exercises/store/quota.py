@@ -59,7 +59,7 @@ def describe_share(share: float) -> str:
     if share < 1:
         return f"is {int(100 * share)}% full: {REMEDY}"
     reserve_used = min(1.0, (share - 1) / (RESERVE_SHARE - 1))
-    return f"is full, and students have used {reserve_used:.0%} of their reserve: {REMEDY}"
+    return f"is full (students' reserve: {reserve_used:.0%} used): {REMEDY}"
 
 
 def list_quota_warnings(engine: Engine, tenant: str) -> tuple[str, ...]:

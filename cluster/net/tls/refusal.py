@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from OpenSSL import SSL, crypto
 
-from cluster.wire.certificates import RENEWAL
+from cluster.api.certificates import RENEWAL
 
 REISSUE = (
     "both nodes need valid certificates of the same authority: run `javacluster init --authority DIRECTORY` "

@@ -7,12 +7,13 @@ import json
 import msgspec
 import pytest
 
+from cluster.api.certificates import DAY_S, list_https_warnings
 from cluster.config import Member
 from cluster.core import events as ev
 from cluster.gateway.cluster_view import describe_missing_default, view_of
 from cluster.gateway.routes.cluster_info import as_json, as_text
 from cluster.ids import NodeId, Role, Status
-from cluster.wire.certificates import DAY_S, Expiry, list_https_warnings
+from cluster.wire.certificates import Expiry
 from cluster.wire.health import Cause
 from cluster.wire.messages import FactsDelta
 from cluster.wire.runtimes import Offer

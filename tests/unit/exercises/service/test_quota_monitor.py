@@ -5,6 +5,7 @@ import pytest
 from cluster.api.drafts import DRAFT
 from cluster.api.gradebook import TEACHER_LINKS
 from cluster.config import GatewaySettings
+from cluster.core.health.faults import Fault, encode_trouble
 from cluster.exercises.service.quota_monitor import POLL_S
 from cluster.exercises.store.quota import REMEDY
 from cluster.wire.health import Cause
@@ -42,7 +43,8 @@ def test_status_publication_and_teachers_page_warn_from_80_percent(share, states
 def test_a_full_quota_is_a_fault_until_an_exercise_is_deleted():
     world = ExerciseWorld()
     fill(world, 1.1)
-    assert world.gateway.faults[Cause.QUOTA].endswith(f"used 40% of their reserve: {REMEDY}")
+    gossiped = encode_trouble([Fault(Cause.QUOTA, world.gateway.faults[Cause.QUOTA])])
+    assert gossiped.endswith(f"reserve: 40% used): {REMEDY}")
     world.send("DELETE", world.path, "ann")
     world.gateway.clock.advance(POLL_S)
     assert world.gateway.faults[Cause.QUOTA] == ""
