@@ -246,8 +246,8 @@ def check_config(ctx: click.Context, file: Path) -> None:
 def init(config: Path, authority: Path | None, *, voters: bool, rejoin: bool, record_only: bool) -> None:
     """Make the files that a node needs for its first start.
 
-    These are its key, certificate and state file. Existing files are kept. A new node votes only after it has
-    heard from the other nodes.
+    These are its key, certificate and state file. Existing files are kept, but certificates that end within
+    450 days are renewed. A new node votes only after it has heard from the other nodes.
     """
     if voters and record_only:
         raise click.UsageError("use either --voters or --record-only")

@@ -26,7 +26,7 @@ from cluster.local.cluster import GATEWAY, PEERS, PEERS_MAX, Layout, LocalCluste
 from cluster.local.jdks import add_found_jdks, describe_missing_default
 from cluster.local.lost_layout import restore_layout
 from cluster.local.memory import choose_memory_max, measure_host_memory
-from cluster.local.settings import TOGETHER, merged, shown
+from cluster.local.settings import EXPIRED, RENEWED, TOGETHER, merged, shown
 
 GATEWAYS_MAX = 9
 
@@ -94,7 +94,8 @@ def up(
     """Start a cluster on this host.
 
     By default, it has one gateway and three peers. Running nodes are restarted only if their settings have
-    changed. Options also apply to later starts. Exercises, grades and jobs are kept when options change.
+    changed, or to renew their certificates. Options also apply to later starts. Exercises, grades and jobs
+    are kept when options change.
     """
     cluster = LocalCluster(directory)
     memory_max = choose_memory_max(measure_host_memory())
@@ -123,6 +124,7 @@ def up(
     if missing := describe_missing_default(layout):
         click.echo(f"warning: {missing}", err=True)
     _apply_layout(cluster, layout)
+    _renew_certificates(cluster)
     if layout.settings:
         click.echo(f"settings: {shown(layout.settings)}")
         for warning in ignored_limits(cluster.config_file(GATEWAY).read_text(encoding="utf-8")):
@@ -166,6 +168,19 @@ def _report_new_addresses(old: Layout, new: Layout) -> None:
             )
 
 
+def _renew_certificates(cluster: LocalCluster) -> None:
+    renewed = []
+    for node in cluster.layout.ids():
+        try:
+            if cluster.renew_certificates(node):
+                renewed.append(node)
+        except EnvironmentFault as fault:  # the old ones may still be valid for a year
+            name = cluster.layout.name(node)
+            click.echo(f"warning: can't renew the certificate of {name}: {fault}", err=True)
+    if renewed:
+        click.echo(f"renewed the certificates of {nodes_of(cluster, renewed)}")
+
+
 def _require_sandbox(layout: Layout) -> None:
     """Fail with EnvironmentFault if bubblewrap is needed and missing, before any node starts."""
     sandbox = config_of(layout.document(GATEWAY)).sandbox
@@ -185,12 +200,16 @@ def _report_missing_libraries(cluster: LocalCluster) -> None:
 
 
 def _start_all(cluster: LocalCluster) -> None:
-    """Start stopped nodes, restart those with outdated settings, and wait until the cluster is ready."""
+    """Start stopped nodes, restart outdated ones, and wait until the cluster is ready."""
     outdated = cluster.outdated()
-    if any(sections & TOGETHER for sections in outdated.values()):
-        click.echo(
-            f"restarting {nodes_of(cluster, [*outdated])} together, as they must agree on these settings"
+    changes = frozenset[str]().union(*outdated.values())
+    if EXPIRED in changes or changes & TOGETHER:
+        reason = (
+            "their former certificates are not valid"
+            if EXPIRED in changes
+            else "they must agree on these settings"
         )
+        click.echo(f"restarting {nodes_of(cluster, [*outdated])} together, as {reason}")
         cluster.stop(*outdated)
     started = cluster.start()
     if started:
@@ -204,7 +223,8 @@ def _start_all(cluster: LocalCluster) -> None:
         raise
     # The leader restarts last, so that there is one election.
     for node in sorted(cluster.outdated(), key=lambda node: node == view.leader):
-        click.echo(f"restarting {nodes_of(cluster, [node])} with the changed settings")
+        change = RENEWED if outdated.get(node, frozenset()) == {RENEWED} else "changed settings"
+        click.echo(f"restarting {nodes_of(cluster, [node])} with the {change}")
         cluster.stop(node)
         started = (*started, *cluster.start(node))
         view = _wait(cluster, started)

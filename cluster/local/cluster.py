@@ -249,11 +249,13 @@ class Life(msgspec.Struct, frozen=True):
         signal: the signal that `kill` sent it, if any.
         settings: the hashes of the settings that it was started with (`Layout.digests`); empty where an older
             release started it.
+        validity: that of the certificates that it was started with, if it is known.
     """
 
     process: Process
     signal: str = ""
     settings: dict[str, str] = {}
+    validity: tuple[float, float] | None = None
 
 
 class NodeProcess(msgspec.Struct, frozen=True):
@@ -447,6 +449,27 @@ class LocalCluster:
             except OSError as error:
                 raise StorageError(f"can't write {self.directory}: {error.strerror}") from error
 
+    def renew_certificates(self, node: int) -> bool:
+        """Renew a node's certificates if they end soon; return whether they did. `outdated` then names it.
+
+        Raises:
+            EnvironmentFault: their authority is not here, or a file can't be written.
+        """
+        from cluster.local import certificates
+
+        with one_at_a_time(self.directory / "lock"):
+            validity = certificates.read_validity(self.config_file(node))
+            if validity is None or not certificates.needs_renewal(validity):
+                return False
+            life = self._life(node)
+            try:
+                if life is not None and life.validity is None:
+                    self._remember(node, msgspec.structs.replace(life, validity=validity))
+                certificates.renew(self.config_file(node), self.directory / AUTHORITY)
+            except OSError as error:
+                raise StorageError(f"can't write {self.directory}: {error.strerror}") from error
+            return True
+
     def _make_node(self, layout: Layout, node: int) -> None:
         from cluster.local import node_files
 
@@ -483,7 +506,7 @@ class LocalCluster:
         if len(missing) > 1 and self.layout.network is None:
             with forked([self.config_file(node) for node in missing]) as processes:
                 for node, process in zip(missing, processes, strict=True):
-                    self._remember(node, Life(process, settings=self.layout.digests(node)))
+                    self._remember_start(node, process)
             return missing
         for node in missing:
             command = command_of(self.config_file(node))
@@ -491,7 +514,7 @@ class LocalCluster:
                 command = [*self.layout.network.inside(node), *command]
             process = spawn(command, self.node_directory(node), self.output_file(node))
             try:
-                self._remember(node, Life(process, settings=self.layout.digests(node)))
+                self._remember_start(node, process)
             except OSError as error:
                 process.send(signal.SIGKILL)  # no command could stop a node that is not recorded
                 raise StorageError(f"can't write {self.directory}: {error.strerror}") from error
@@ -520,14 +543,25 @@ class LocalCluster:
         return f"{text}or use other ports: `javacluster up{directory} {ports}`"
 
     def outdated(self) -> dict[int, frozenset[str]]:
-        """Return the running nodes whose settings changed since their start, and the sections that did."""
-        layout = self.layout
+        """Return the running nodes whose settings or certificates changed since their start, and what did."""
         found = {
-            node: settings.changed(life.settings, layout.digests(node))
-            for node in layout.ids()
-            if (life := self._life(node)) and life.settings and life.process.alive()
+            node: self._list_changes(node, life)
+            for node in self.layout.ids()
+            if (life := self._life(node)) and life.process.alive()
         }
-        return {node: sections for node, sections in found.items() if sections}
+        return {node: changes for node, changes in found.items() if changes}
+
+    def _list_changes(self, node: int, life: Life) -> frozenset[str]:
+        from cluster.local import certificates
+
+        digests = self.layout.digests(node)
+        sections = settings.changed(life.settings or digests, digests)
+        validity = certificates.read_validity(self.config_file(node))
+        if life.validity is None or validity in {None, life.validity}:
+            return sections
+        if certificates.allows_rolling_restart(life.validity):
+            return sections | {settings.RENEWED}
+        return sections | {settings.EXPIRED}
 
     def kill(self, node: int, number: signal.Signals) -> int:
         """Send a node a signal; return the pid that got it.
@@ -692,6 +726,12 @@ class LocalCluster:
             return None
         except (OSError, msgspec.DecodeError) as error:
             raise StorageError(f"{self._process_file(node)}: {error}") from error
+
+    def _remember_start(self, node: int, process: Process) -> None:
+        from cluster.local import certificates
+
+        validity = certificates.read_validity(self.config_file(node))
+        self._remember(node, Life(process, settings=self.layout.digests(node), validity=validity))
 
     def _remember(self, node: int, life: Life) -> None:
         temporary = self._process_file(node).with_suffix(".new")

@@ -27,6 +27,10 @@ READ_BY_GATEWAYS = (
 _NEEDS_NO_RESTART = frozenset({"java.serve_early", "java.user_cache"})
 """These settings affect only a node's start, and the nodes of earlier releases run without them."""
 
+RENEWED = "renewed certificates"
+EXPIRED = "expired certificates"
+"""Reasons for a restart beside sections: a node runs with its former certificates, which are valid or not."""
+
 ROLLING = frozenset({"cache", "gateway", "java", "limits", "limits_max", "log", "sandbox", "work"})
 """Sections in which nodes may differ for a while, so that one after the other can restart."""
 

@@ -30,16 +30,19 @@ AUTHORITY = "authority.pem"
 NODE_KEY = "node.key"
 NODE = "node.pem"
 
-AUTHORITY_LIFETIME = timedelta(days=3653)
+AUTHORITY_LIFETIME = timedelta(days=36500)
 NODE_LIFETIME = timedelta(days=731)
 BACKDATED = timedelta(days=1)
 """Certificates are valid from this long before now, so that a node whose clock is behind can use them."""
-RENEW_BEFORE = timedelta(days=60)
-"""A certificate that expires sooner is issued again."""
+RENEW_BEFORE = timedelta(days=450)
+"""A certificate that expires sooner is issued again. So with one run a year, `status` never has to warn."""
 
 
 def create_authority(directory: Path, cluster: str, *, at: datetime | None = None) -> None:
     """Make `authority.key` and `authority.pem`; an existing pair of this cluster is kept.
+
+    A certificate that expires soon is issued again with the same key and name, so that nodes with the old and
+    the new one accept each other.
 
     Raises:
         EnvironmentFault: another cluster's authority is there, or the directory can't be written.
@@ -47,7 +50,7 @@ def create_authority(directory: Path, cluster: str, *, at: datetime | None = Non
     at = at or utc()
     make_directory(directory)
     if (directory / AUTHORITY).exists():
-        _load_authority(directory, cluster)
+        _renew_authority(directory, cluster, at)
         return
     key = ec.generate_private_key(ec.SECP256R1())
     name = _build_authority_name(cluster)
@@ -60,6 +63,20 @@ def create_authority(directory: Path, cluster: str, *, at: datetime | None = Non
     )
     _write(directory / AUTHORITY_KEY, _encode_key(key), SECRET_MODE)
     _write(directory / AUTHORITY, _encode_certificate(certificate), PUBLIC_MODE)
+
+
+def _renew_authority(directory: Path, cluster: str, at: datetime) -> None:
+    key, old = _load_authority(directory, cluster)
+    if _lasts(old, at, RENEW_BEFORE):
+        return
+    # It begins no later than the old one, in case this host's clock is far ahead.
+    issued_at = min(at, old.not_valid_before_utc + BACKDATED)
+    lifetime = at - issued_at + AUTHORITY_LIFETIME
+    builder = _start_certificate(old.subject, old.subject, key.public_key(), issued_at, lifetime)
+    for extension in old.extensions:
+        builder = builder.add_extension(extension.value, extension.critical)
+    renewed = builder.sign(key, hashes.SHA256())
+    _write(directory / AUTHORITY, _encode_certificate(renewed), PUBLIC_MODE)
 
 
 def issue(
@@ -114,7 +131,15 @@ def is_foreign(directory: Path, authority_directory: Path) -> bool:
     if not (authority_directory / AUTHORITY_KEY).exists():
         return trusted.exists() or (directory / NODE).exists()
     given = authority_directory / AUTHORITY
-    return trusted.exists() and given.exists() and trusted.read_bytes() != given.read_bytes()
+    return trusted.exists() and given.exists() and not _have_same_key(trusted, given)
+
+
+def _have_same_key(first: Path, second: Path) -> bool:
+    try:
+        keys = [x509.load_pem_x509_certificate(path.read_bytes()).public_key() for path in (first, second)]
+    except ValueError:
+        return False
+    return keys[0] == keys[1]
 
 
 def is_valid(directory: Path, identity: Identity) -> bool:
@@ -180,9 +205,12 @@ def _has_valid_pair(
     return (
         found_identity == identity
         and key.public_key() == certificate.public_key()
-        and certificate.not_valid_before_utc <= at
-        and at + remaining_min < certificate.not_valid_after_utc
+        and _lasts(certificate, at, remaining_min)
     )
+
+
+def _lasts(certificate: x509.Certificate, at: datetime, remaining_min: timedelta) -> bool:
+    return certificate.not_valid_before_utc <= at < certificate.not_valid_after_utc - remaining_min
 
 
 def _build_authority_name(cluster: str) -> x509.Name:

@@ -33,6 +33,7 @@ class Node:
         reloads_peers: whether peer_change.py changes its peers online.
         has_other_timings: whether its `timing` or `gossip` settings change (G7).
         has_other_secrets: whether its authority or key is no longer the cluster's.
+        has_expired: whether its installed certificate, or that of its authority, has expired.
         may_vote: whether its record lets it vote (N5).
         accepted: the highest epoch in its record.
         required_votes: how many other peers must be able to vote before it stops.
@@ -53,6 +54,7 @@ class Node:
     reloads_peers: bool = False
     has_other_timings: bool = False
     has_other_secrets: bool = False
+    has_expired: bool = False
     may_vote: bool = False
     accepted: int = 0
     required_votes: int = 0
@@ -143,7 +145,13 @@ def _hosts(nodes: Iterable[Node]) -> list[str]:
     return [node.host for node in nodes]
 
 
-def _find_conflicts(node: Node, run: Run) -> list[str]:
+def _waits_for_expired_leader(nodes: Sequence[Node]) -> bool:
+    """Whether a node would restart before the leader, and could not connect to it again."""
+    has_expired_leader = any(node.duty == "leader" and node.has_expired for node in nodes)
+    return has_expired_leader and any(node.duty != "leader" and node.action == "restart" for node in nodes)
+
+
+def _find_conflicts(node: Node, nodes: Sequence[Node], run: Run) -> list[str]:
     """Return the changes after which the node can't work with unchanged nodes."""
     has_other_peers = bool(node.members) and _endpoints(node.members, "peer") != _endpoints(
         run.members, "peer"
@@ -152,6 +160,7 @@ def _find_conflicts(node: Node, run: Run) -> list[str]:
         OTHER_PEERS: node.has_other_voters or (has_other_peers and not node.reloads_peers),
         "the timings": node.has_other_timings,
         "the keys": node.has_other_secrets,
+        "expired certificates": node.has_expired and _waits_for_expired_leader(nodes),
     }
     return [name for name, applies in conflicts.items() if applies]
 
@@ -254,7 +263,7 @@ def _describe(verb: str, nodes: Iterable[Node]) -> list[str]:
 def make_plan(nodes: Sequence[Node], run: Run) -> Plan:
     """Order the changes so that a serving cluster keeps serving, unless they need a common restart."""
     plan = Plan()
-    conflicts = {node.host: _find_conflicts(node, run) for node in nodes}
+    conflicts = {node.host: _find_conflicts(node, nodes, run) for node in nodes}
     with_other_peers = [node for node in nodes if OTHER_PEERS in conflicts[node.host]]
     plan.restart = _hosts(node for node in with_other_peers if node.action in WITHOUT_RESTART)
     plan.accept_voters = _hosts(node for node in nodes if node.has_other_voters)

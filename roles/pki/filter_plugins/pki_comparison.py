@@ -41,6 +41,11 @@ def _load_certificates(pem: str) -> list[x509.Certificate]:
         return []
 
 
+def _identify_authorities(pem: str) -> list[object]:
+    """Return the name and key of each certificate, which a renewal keeps."""
+    return [(each.subject, each.public_key()) for each in _load_certificates(pem)]
+
+
 def _digest_keys(text: str) -> dict[int, str]:
     """Return the digest of each key by its id, as the survey of a host does; empty for malformed text."""
     lines = (line.partition("#")[0].lower().split() for line in text.splitlines())
@@ -53,9 +58,9 @@ def _digest_keys(text: str) -> dict[int, str]:
 
 
 def _classify(files: Mapping[str, str], found: Mapping[str, Any]) -> State:
-    authority = _load_certificates(found["authority"])
-    if authority and authority != _load_certificates(files["authority.pem"]):
-        is_replaced = authority[0] in _load_certificates(files["replaced.pem"])
+    authority = _identify_authorities(found["authority"])
+    if authority and authority != _identify_authorities(files["authority.pem"]):
+        is_replaced = authority[0] in _identify_authorities(files["replaced.pem"])
         return State.REPLACED_AUTHORITY if is_replaced else State.OTHER_AUTHORITY
     ours = _digest_keys(files["cluster.key"])
     theirs = dict(zip(found["key_ids"], found["key_digests"], strict=True))

@@ -35,7 +35,7 @@ argument_specs:
       pki_authority_days:
         type: int
         description: How many days the authority's certificate is valid.
-        default: 3653
+        default: 36500
       pki_node_days:
         type: int
         description: How many days a node's certificate is valid.
@@ -43,7 +43,7 @@ argument_specs:
       pki_renew_days:
         type: int
         description: How many days before its end a node's certificate is issued again.
-        default: 60
+        default: "{{ [60, [450, pki_node_days | int * 2 // 3] | min] | max }}"
       pki_excluded_hosts:
         type: list
         elements: str

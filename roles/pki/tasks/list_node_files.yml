@@ -3,6 +3,9 @@
 # do not exist yet.
 - name: Place | Name the node's files
   ansible.builtin.set_fact:
+    __pki_has_expired: >-
+      {{ javacluster_found.certificate | pki_ends_within(0, now())
+         or javacluster_found.authority | pki_ends_within(0, now()) }}
     __pki_node_files:
       - path: "{{ pki_directory }}/node.pem"
         when: "{{ __pki_signed.certificate is defined }}"

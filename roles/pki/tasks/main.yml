@@ -14,6 +14,10 @@
   ansible.builtin.include_tasks: make_authority.yml
   when: not ansible_check_mode and not __pki_is_complete
 
+- name: Renew the authority's certificate
+  ansible.builtin.include_tasks: renew_authority.yml
+  when: __pki_authority_certificate | pki_ends_within(__pki_authority_renew_days, now())
+
 - name: Issue the node's certificate
   ansible.builtin.include_tasks: issue.yml
   when: >-

@@ -20,6 +20,7 @@ __pki_files:
   cluster.key: "{{ __pki_cluster_key }}"
   replaced.pem: "{{ __pki_replaced }}"
 
+__pki_authority_renew_days: "{{ [450, pki_authority_days | int * 2 // 3] | min }}"
 __pki_identity: "javacluster://{{ pki_cluster }}/{{ pki_role }}/{{ pki_id }}"
 # The surveys by host: of the play's hosts, and of those outside --limit that were asked.
 __pki_answers: "{{ __pki_asked.results | default([]) | selectattr('found', 'defined') }}"

@@ -125,7 +125,9 @@ def test_a_retired_gateway_stops_first_unless_it_is_the_only_one_that_serves():
     assert plan([new("g0"), *nodes("p1 p2 p3")], leaving={"g5": "gateway"})["stop"] == []
 
 
-@pytest.mark.parametrize("conflict", ["has_other_timings", "has_other_secrets", "has_other_voters"])
+@pytest.mark.parametrize(
+    "conflict", ["has_other_timings", "has_other_secrets", "has_other_voters", "has_expired"]
+)
 def test_an_incompatible_change_is_an_announced_common_restart_of_the_whole_cluster(conflict):
     hosts = nodes(CLUSTER, **{conflict: True})
     result = plan(hosts)
@@ -135,6 +137,13 @@ def test_an_incompatible_change_is_an_announced_common_restart_of_the_whole_clus
     assert "run playbooks/site.yml" in plan(hosts, is_rolling=True)["refusal"]
     assert "run playbooks/site.yml" in plan(hosts[:2])["refusal"]
     assert not plan(hosts[:3], unreachable=[3, 4])["refusal"]
+
+
+@pytest.mark.parametrize("expired", ["p1", "p2"])
+def test_a_single_node_with_an_expired_certificate_restarts_in_turn(expired):
+    others = nodes(CLUSTER.replace(expired, ""), action="none")
+    result = plan([node(expired, has_expired=True), *others], is_rolling=True)
+    assert (result["in_turn"], result["refusal"]) == ([expired], "")
 
 
 def test_a_limit_cuts_no_serving_worker_off_but_lets_one_catch_up():

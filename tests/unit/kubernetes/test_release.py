@@ -15,7 +15,7 @@ from cluster.kubernetes.pod import Pod
 from cluster.kubernetes.release import Release, parse_release
 from cluster.kubernetes.secrets import plan_secrets
 from cluster.net.clock import utc
-from cluster.net.tls.ca import NODE_LIFETIME
+from cluster.net.tls.ca import AUTHORITY_LIFETIME
 from cluster.net.tls.identity import Identity, load_keyring, load_tls_options, require_identity
 
 RELEASE = Release("jc", "jc-nodes.ns.svc.cluster.local.", 3, 1, {role: {} for role in Role})
@@ -59,11 +59,18 @@ def test_an_upgrade_keeps_everything_and_adds_new_gateways():
     assert plan_secrets(RELEASE, more) == more
 
 
-def test_an_upgrade_renews_certificates_that_expire_soon():
+def test_an_upgrade_after_a_year_renews_the_certificates():
     first = plan_secrets(RELEASE, {})
-    later = plan_secrets(RELEASE, first, at=utc() + NODE_LIFETIME - timedelta(days=30))
+    later = plan_secrets(RELEASE, first, at=utc() + timedelta(days=365))
     assert later["authority"] == first["authority"]
     assert private_keys(later["worker"]).isdisjoint(private_keys(first["worker"]))
+
+
+def test_an_upgrade_renews_the_authority_with_its_key_for_all_roles():
+    first = plan_secrets(RELEASE, {})
+    later = plan_secrets(RELEASE, first, at=utc() + AUTHORITY_LIFETIME - timedelta(days=430))
+    assert {name for name, _ in later["authority"].items() - first["authority"].items()} == {"authority.pem"}
+    assert {later[role]["authority.pem"] for role in Role} == {later["authority"]["authority.pem"]}
 
 
 def test_new_peers_get_identities_and_removed_peers_keep_theirs():

@@ -49,7 +49,7 @@ def test_certificates_are_long_lived_and_backdated(node: Path, authority: Path) 
     theirs = x509.load_pem_x509_certificate((authority / "authority.pem").read_bytes())
     assert mine.not_valid_before_utc == NOW - timedelta(days=1)
     assert mine.not_valid_after_utc > NOW + timedelta(days=2 * 365)
-    assert theirs.not_valid_after_utc > NOW + timedelta(days=10 * 365)
+    assert theirs.not_valid_after_utc == NOW + timedelta(days=36500)
 
 
 def test_only_the_owner_may_read_keys(node: Path, authority: Path, tmp_path: Path) -> None:
