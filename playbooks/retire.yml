@@ -49,6 +49,8 @@
       ansible.builtin.include_role:
         name: javacluster
         tasks_from: reset
+      vars:
+        __javacluster_keeps_store: true
 
     - name: Open the firewall again
       ansible.builtin.include_role:

@@ -69,6 +69,8 @@ def answer_to(number: int) -> str:
 @pytest.fixture(scope="module")
 def cluster(tmp_path_factory: pytest.TempPathFactory) -> Iterator[None]:
     """The files as they are, but for a setting that lets peers start sooner."""
+    # The project's name is fixed, so `down --volumes` would delete the grades of a cluster on this host.
+    assert "CONTAINERS_STORAGE_CONF" in os.environ, "use tests/containers/run, which has its own volumes"
     project = tmp_path_factory.mktemp("project")
     shutil.copy("compose.yml", project)
     settings = shutil.copytree("containers", project / "containers") / "node.yml"

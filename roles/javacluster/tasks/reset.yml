@@ -11,6 +11,10 @@
     enabled: false
   when: __javacluster_unit.stat.exists
 
+- name: Reset | Keep the job store of a retired gateway
+  ansible.builtin.include_tasks: keep_store.yml
+  when: __javacluster_keeps_store | default(false)
+
 - name: Reset | Remove the node's files
   ansible.builtin.file:
     path: "{{ item }}"
