@@ -112,7 +112,11 @@ spec:
     - metadata: {name: state}
       spec:
         accessModes: [ReadWriteOnce]
-        resources: {requests: {storage: {{ quote .size }}}}
+        {{- $size := .size }}
+        {{- if $isGateway }}
+          {{- $size = include "javacluster.gatewayVolumeSize" $ }}
+        {{- end }}
+        resources: {requests: {storage: {{ quote $size }}}}
         {{- with .className }}
         storageClassName: {{ quote . }}
         {{- end }}
