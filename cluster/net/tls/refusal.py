@@ -7,8 +7,9 @@ from OpenSSL import SSL, crypto
 from cluster.api.certificates import RENEWAL
 
 REISSUE = (
-    "both nodes need valid certificates of the same authority: run `javacluster init --authority DIRECTORY` "
-    "with the cluster's authority (on hosts that Ansible installed, `site.yml --limit NAME`), then restart it"
+    "both nodes need valid certificates of the same authority: run "
+    "`javacluster init --authority DIRECTORY --config FILE` with the cluster's authority and the node's "
+    "node.yml (on hosts that Ansible installed, `site.yml --limit NAME`), then restart it"
 )
 RENEW = f"if the clocks are right, {RENEWAL}"
 CORRECT_CLOCK = "correct the clocks of both hosts"

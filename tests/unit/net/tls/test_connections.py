@@ -523,7 +523,7 @@ def test_a_refused_certificate_is_reported_with_the_remedy_until_a_frame_arrives
     stranger.channels.dial(NodeId(1))
     net.settle()
     assert "this node refuses the certificate of node 1; " in stranger.channels.dial_error
-    assert "`javacluster init --authority DIRECTORY`" in stranger.channels.dial_error
+    assert "`javacluster init --authority DIRECTORY --config FILE`" in stranger.channels.dial_error
     worker = net.node(3)
     worker.channels.dial(NodeId(1))
     net.settle()
