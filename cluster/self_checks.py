@@ -102,14 +102,17 @@ class SelfChecks:
         if self._store_poll.running:
             self._store_poll.stop()
 
-    def supervise(self, job: Job, run: Deferred[JobResult | None]) -> Deferred[JobResult | None]:
-        """Replace the outcome of a job that begins now with a host fault, if the job fails by damage.
+    def supervise(
+        self, job: Job, run: Callable[[], Deferred[JobResult | None]]
+    ) -> Deferred[JobResult | None]:
+        """Run a job, and replace its outcome with a host fault if it fails by damage.
 
         Fails with JdkChanged.
         """
         if self._jdks is None:
-            return run
-        return run.addCallback(self._review, job, self._jdks.watch(job.program))
+            return run()
+        has_jdk_changed = self._jdks.watch(job.program)  # first: the start of a JVM may find the change
+        return run().addCallback(self._review, job, has_jdk_changed)
 
     def _review(
         self, outcome: JobResult | None, job: Job, has_jdk_changed: Callable[[], bool]

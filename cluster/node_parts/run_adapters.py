@@ -39,7 +39,7 @@ class JavaRunAdapter:
         Deferred.fromCoroutine(self._runs.run(job, remaining_s)).addCallback(on_finished)
 
     def _run_once(self, job: Job, remaining_s: float) -> Deferred[JobResult | None]:
-        return self._checks.supervise(job, self._runner.run(job, remaining_s))
+        return self._checks.supervise(job, lambda: self._runner.run(job, remaining_s))
 
     def stop(self, job: str) -> None:
         """Stop a job now."""

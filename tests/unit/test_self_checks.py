@@ -4,7 +4,7 @@ from types import SimpleNamespace
 
 import pytest
 
-from twisted.internet.defer import Deferred
+from twisted.internet.defer import Deferred, succeed
 
 from cluster.api.job_store import JobStoreStatus
 from cluster.core.events import DiskTimed, FaultChanged
@@ -63,7 +63,7 @@ class Worker:
     def begin(self, java=17):
         run = Deferred()
         job = Job("0" * 32, 1, Program((Source("", "class A {}"),), options=Options(java=java)))
-        self.checks.supervise(job, run).addBoth(self.events.append)
+        self.checks.supervise(job, lambda: run).addBoth(self.events.append)
         return run
 
     def run(self, verdict, java=17):
@@ -135,6 +135,17 @@ def test_a_failing_disk_and_its_recovery_are_reported_without_a_job(worker):
     worker.wait(RETRY_S)
     error = f"can't write to {worker.state}: No such file or directory"
     assert worker.events == [FaultChanged(Cause.DISK, error), FaultChanged(Cause.DISK, "")]
+
+
+def test_a_change_that_the_start_of_a_job_finds_excuses_its_failure(worker):
+    def run():
+        worker.jdks[17].files.changes += 1
+        return succeed(JobResult(Verdict.RUNTIME_ERROR))
+
+    job = Job("0" * 32, 1, Program((Source("", "class A {}"),), options=Options(java=17)))
+    worker.checks.supervise(job, run).addErrback(worker.events.append)
+    worker.reactor.run_threads()
+    assert [failure.type for failure in worker.events] == [JdkChanged]
 
 
 def test_a_removed_jdk_is_doubted(worker):
