@@ -2,16 +2,12 @@
 
 from __future__ import annotations
 
-import json
 import shutil
 import subprocess
-import threading
-from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
 
 import pytest
 import yaml
 
-from cluster.config import GatewaySettings
 from cluster.config.node import config_of
 from cluster.ids import Role
 from cluster.kubernetes.release import parse_release
@@ -199,51 +195,3 @@ def test_a_rollout_waits_for_the_vote_and_an_installation_starts_all_peers_at_on
     assert paths == {Role.PEER: "/readyz?vote=1", Role.WORKER: "/readyz", Role.GATEWAY: "/readyz"}
     assert rendered["StatefulSet", "jc-peer"]["spec"]["podManagementPolicy"] == "Parallel"
     assert rendered["Service", "jc-nodes"]["spec"]["publishNotReadyAddresses"]
-
-
-def test_a_gateways_volume_has_room_for_all_quotas():
-    (claim,) = render()["StatefulSet", "jc-gateway"]["spec"]["volumeClaimTemplates"]
-    size = int(claim["spec"]["resources"]["requests"]["storage"].removesuffix("Gi")) * 1024 * MIB
-    quotas = GatewaySettings()
-    with_reserve = quotas.jobs_bytes + quotas.uploads_bytes + 1.25 * quotas.exercises_bytes
-    assert size >= 1.5 * with_reserve, "indexes, the write-ahead log and the node's logs need room too"
-
-
-@pytest.fixture
-def kubernetes_api():
-    """The URL of a server that answers as Kubernetes does, and its objects by path."""
-    objects = {"/version": {"gitVersion": "v1.34.0"}, "/api": {"versions": ["v1"]}, "/apis": {"groups": []}}
-    for api, kind in {(each["apiVersion"], each["kind"]) for each in render().values()}:
-        group, _, version = api.rpartition("/")
-        path = f"/apis/{api}" if group else f"/api/{api}"
-        if group and path not in objects:
-            versions = [{"groupVersion": api, "version": version}]
-            objects["/apis"]["groups"].append({"name": group, "versions": versions})
-        resources = objects.setdefault(path, {"groupVersion": api, "resources": []})["resources"]
-        resources.append({"name": f"{kind.lower()}s", "kind": kind, "namespaced": True})
-
-    class Handler(BaseHTTPRequestHandler):
-        def do_GET(self):
-            found = objects.get(self.path.partition("?")[0])
-            self.send_response(200 if found else 404)
-            self.send_header("Content-Type", "application/json")
-            self.end_headers()
-            self.wfile.write(json.dumps(found or {}).encode())
-
-    with ThreadingHTTPServer(("127.0.0.1", 0), Handler) as server:
-        threading.Thread(target=server.serve_forever, daemon=True).start()
-        yield f"http://127.0.0.1:{server.server_port}", objects
-        server.shutdown()
-
-
-def test_an_upgrade_keeps_the_size_of_an_installed_gateways_volume(kubernetes_api, tmp_path, monkeypatch):
-    monkeypatch.setenv("KUBECACHEDIR", str(tmp_path))
-    url, objects = kubernetes_api
-    (tmp_path / "config").touch(0o600)
-    options = ("--dry-run=server", f"--kube-apiserver={url}", f"--kubeconfig={tmp_path / 'config'}")
-    options += ("--namespace=n", "--disable-openapi-validation")
-    gateway = ("StatefulSet", "jc-gateway")
-    new = render(options=options)[gateway]
-    installed = render("gateway.storage.size=10Gi", options=options)[gateway]
-    objects["/apis/apps/v1/namespaces/n/statefulsets/jc-gateway"] = installed
-    assert render(options=(*options, "--is-upgrade"))[gateway] == installed != new

@@ -104,14 +104,3 @@ imagePullSecrets:
   {{- end }}
 {{- end }}
 {{- end }}
-
-{{/* Kubernetes refuses to change the size in a StatefulSet, and earlier charts had a smaller default. */}}
-{{- define "javacluster.gatewayVolumeSize" -}}
-{{- $size := .Values.gateway.storage.size }}
-{{- $name := printf "%s-gateway" (include "javacluster.name" .) }}
-{{- $installed := lookup "apps/v1" "StatefulSet" .Release.Namespace $name }}
-{{- range dig "spec" "volumeClaimTemplates" list $installed }}
-  {{- $size = .spec.resources.requests.storage }}
-{{- end }}
-{{- $size }}
-{{- end }}

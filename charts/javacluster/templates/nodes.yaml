@@ -112,11 +112,7 @@ spec:
     - metadata: {name: state}
       spec:
         accessModes: [ReadWriteOnce]
-        {{- $size := .size }}
-        {{- if $isGateway }}
-          {{- $size = include "javacluster.gatewayVolumeSize" $ }}
-        {{- end }}
-        resources: {requests: {storage: {{ quote $size }}}}
+        resources: {requests: {storage: {{ quote .size }}}}
         {{- with .className }}
         storageClassName: {{ quote . }}
         {{- end }}
