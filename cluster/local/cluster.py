@@ -375,8 +375,19 @@ class LocalCluster:
         Raises:
             StorageError: the directory can't be written.
         """
+        self._write(self._layout_file, msgspec.json.encode(layout))
+
+    def mark_unfinished(self) -> None:
+        """Have the next `make` arrange all nodes' directories. No node starts before that.
+
+        Raises:
+            StorageError: the directory can't be written.
+        """
+        self._write(self._unfinished_file, b"")
+
+    def _write(self, file: Path, data: bytes) -> None:
         try:
-            replace_file(self._layout_file, msgspec.json.encode(layout), PUBLIC_MODE)
+            replace_file(file, data, PUBLIC_MODE)
         except OSError as error:
             raise StorageError(f"can't write {self.directory}: {error.strerror}") from error
 
@@ -401,7 +412,7 @@ class LocalCluster:
         is_complete = self.exists and not self._unfinished_file.exists()
         keeps_records = is_complete and layout.shares_records(self.layout)
         documents = {self.node_directory(node): layout.document(node) for node in layout.ids()}
-        replace_file(self._unfinished_file, b"", PUBLIC_MODE)
+        self.mark_unfinished()
         directories = NodeDirectories(self.directory, self.directory / AUTHORITY, report)
         directories.arrange(documents, keeps_records=keeps_records)
         self.store_layout(layout)

@@ -5,6 +5,8 @@ With the default options, the gateway would serve its data at another address, a
 
 from __future__ import annotations
 
+from pathlib import Path
+
 from msgspec.structs import replace
 
 from cluster.config import NodeConfig, load
@@ -28,8 +30,23 @@ def restore_layout(cluster: LocalCluster, memory_max: int) -> bool:
     defaults = merged(layout.document(GATEWAY), {})
     found = merged(read_yaml(file.read_text(encoding="utf-8")), {})
     settings = {key: value for key, value in found.items() if defaults.get(key) != value}
+    if not all(_is_provisioned(cluster.config_file(node)) for node in layout.ids()):
+        cluster.mark_unfinished()
     cluster.store_layout(replace(layout, settings=settings))
     return True
+
+
+def _is_provisioned(file: Path) -> bool:
+    """Whether a node has all its files. An interrupted `up` of release 0.8.0 has left no other sign."""
+    from cluster.net.disk.state_file import RECORD  # has Twisted, which `up` usually does without
+
+    try:
+        config = load(file)
+    except ConfigError:
+        return False
+    record = Path(config.state_directory, RECORD)
+    needed = (config.key_file, config.tls.authority, config.tls.certificate, config.tls.key, record)
+    return all(Path(each).exists() for each in needed)
 
 
 def _derive_layout(config: NodeConfig) -> Layout:

@@ -166,6 +166,16 @@ def test_a_missing_layout_is_restored_with_its_settings(tmp_path, nodes):
     (cluster.directory / "cluster.json").unlink()
     assert restore_layout(cluster, 0)
     assert cluster.layout == layout
+    assert cluster.can_follow(layout)
+
+
+@pytest.mark.parametrize("lost", ["node-1", "node-1/state/record.json", "node-2/node.pem", "cluster.key"])
+def test_files_that_are_missing_with_the_layout_are_made_again(cluster, tmp_path, lost):
+    (cluster.directory / "cluster.json").unlink()
+    (cluster.directory / lost).rename(tmp_path / "lost")
+    assert restore_layout(cluster, 0)
+    cluster.make(cluster.layout)
+    assert_complete(cluster)
 
 
 def test_a_peer_that_is_added_again_keeps_its_files_but_not_its_record(cluster):
