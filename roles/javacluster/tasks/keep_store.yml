@@ -6,10 +6,14 @@
     argv:
       - sh
       - -ec
-      - kept=$(mktemp -d "${0%/}.retired-XXXXXX"); mv "${0%/}" "$kept/state"; echo "$kept/state"
+      - |
+        [ -e "$1" ] || [ -n "$(find "$0/" -maxdepth 1 -name 'before-restore-*')" ] || exit 0
+        kept=$(mktemp -d "${0%/}.retired-XXXXXX"); mv "${0%/}" "$kept/state"; echo "$kept/state"
       - "{{ javacluster_state_directory }}"
-    removes: "{{ __javacluster_store }}"
+      - "{{ __javacluster_store }}"
+    removes: "{{ javacluster_state_directory }}"
   register: __javacluster_kept_store
+  changed_when: __javacluster_kept_store.stdout is match('/')
   when: not ansible_check_mode
 
 - name: Keep | Name the job store # noqa no-handler
