@@ -93,6 +93,7 @@ sim: $(VENV)/.development ## deterministic simulation of clusters with fault inj
 	@$(BIN)/python -m tests.simulation links --compiled build/simulation
 	@$(BIN)/python -m tests.simulation slow --compiled build/simulation
 	@$(BIN)/python -m tests.simulation overload --compiled build/simulation
+	@$(BIN)/python -m tests.simulation long-jobs --compiled build/simulation
 	@$(BIN)/python -m tests.simulation transfers
 	@$(BIN)/python -m tests.simulation voters --compiled build/simulation --seeds $(or $(SEEDS),2000)
 

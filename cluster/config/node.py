@@ -167,6 +167,8 @@ class WorkSettings(Section, frozen=True):
     """L3: frames that a leader without its lease holds back."""
     drain_s: Seconds = 20.0
     dialogues: DialogueSettings = DialogueSettings()
+    quantum_s: Annotated[float, Meta(ge=0, le=3600)] = 1.0
+    """T1: a job that has run for this time is long, and short jobs pass it; 0: all wait for a free slot."""
 
 
 class SandboxSettings(Section, frozen=True):

@@ -136,6 +136,27 @@ class ResumeRun(msgspec.Struct, frozen=True):
     job: str
 
 
+class SuspendRun(msgspec.Struct, frozen=True):
+    """Stop an interactive run until it has an ordinary slot; it reports that it wants one (T4)."""
+
+    job: str
+
+
+class ExtendRun(msgspec.Struct, frozen=True):
+    """Postpone a run's deadline by the seconds that express runs have taken from it (T5)."""
+
+    job: str
+    seconds: float
+
+
+class ReportProlonged(msgspec.Struct, frozen=True):
+    """Tell these requests whether their job is long, and by how much its deadline was extended in all."""
+
+    requests: tuple[int, ...]
+    is_long: bool
+    extension_s: float
+
+
 class StreamDialogue(msgspec.Struct, frozen=True):
     """Deliver events to the client of an interactive request (D3)."""
 
@@ -177,6 +198,9 @@ Effect = (
     | StreamProgress
     | FeedRun
     | ResumeRun
+    | SuspendRun
+    | ExtendRun
+    | ReportProlonged
     | StreamDialogue
     | Log
     | Stopped

@@ -124,6 +124,18 @@ class RunProgressed(msgspec.Struct, frozen=True):
     has_uploads: bool = False
 
 
+class QuantumEnded(msgspec.Struct, frozen=True):
+    """A job has run for `work.quantum_s` since its start, or since it last waited for input (T1)."""
+
+    job: str
+
+
+class RunsOversized(msgspec.Struct, frozen=True):
+    """The runs hold more memory or threads than the ordinary slots may (T10). The largest job is first."""
+
+    jobs: tuple[str, ...]
+
+
 class CapacityChanged(msgspec.Struct, frozen=True):
     """The runner can take `slots` jobs at once now; 0 while it can't run any."""
 
@@ -200,7 +212,8 @@ class RequestArrived(msgspec.Struct, frozen=True):
         progress: the client wants live output while the program runs (W13).
         queue_s, run_s: how long the job may wait for a leader and a worker, and compile and run, where no
             client waits for it; 0: as long as a client waits.
-        lease, is_client_retry: see `wire.messages.Submit`.
+        lease, is_client_retry, student: see `wire.messages.Submit`.
+        patience_s: the same; 0: as long again as the job may wait.
         interactive: the client sends standard input while the program runs (D1).
         worker: see `wire.jobs.Job`.
         owner: the tenant whose caches the job uses (C5), if it is queued as another; None: `tenant`.
@@ -223,6 +236,8 @@ class RequestArrived(msgspec.Struct, frozen=True):
     owner: str | None = None
     scan: ProgramScan | None = None
     is_client_retry: bool = False
+    student: str = ""
+    patience_s: float = 0.0
 
 
 class InputArrived(msgspec.Struct, frozen=True):
@@ -302,6 +317,8 @@ Event = (
     | RunFinished
     | RunNotStarted
     | RunProgressed
+    | QuantumEnded
+    | RunsOversized
     | CapacityChanged
     | RunnerOfferChanged
     | HostFaultChanged

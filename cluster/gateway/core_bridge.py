@@ -18,7 +18,7 @@ from twisted.logger import Logger
 from twisted.python.failure import Failure
 
 from cluster.api.job_log import NO_CORRELATION, PREFIX_DIGITS, Correlation
-from cluster.core.effects import Respond, StreamDialogue, StreamProgress
+from cluster.core.effects import ReportProlonged, Respond, StreamDialogue, StreamProgress
 from cluster.core.events import (
     Event,
     InputArrived,
@@ -75,7 +75,7 @@ class JobResponse:
 
 @attrs.frozen(kw_only=True)
 class SubmitOptions:
-    """How a program is run; for the last five attributes see `RequestArrived`.
+    """How a program is run; for the attributes from `queue_s` on, see `RequestArrived`.
 
     Attributes:
         read_cache, write_cache: whether a cached or in-flight result is acceptable (C3, C4), and whether the
@@ -84,6 +84,8 @@ class SubmitOptions:
         job_id: the id to use if this becomes a job of its own; empty: a random one.
         watch: receives the job's live progress until the response (W13).
         on_uploads_stored: receives the worker that has stored the program's `contents` (W20).
+        on_long: called once or more when the job, or one of its shards, turns out to be long (T1).
+        on_extended: receives the seconds by which its deadline was extended in all (T5).
         dialogue: makes the job interactive, and carries its input and events (D1).
         shards_max: 0: as many as the cluster has slots. The same number gives the same shard ids again.
         correlation: further ids for the job's line in the log.
@@ -96,6 +98,8 @@ class SubmitOptions:
     job_id: str = ""
     watch: Callable[[Progressed], None] | None = None
     on_uploads_stored: Callable[[int], None] | None = None
+    on_long: Callable[[], None] | None = None
+    on_extended: Callable[[float], None] | None = None
     dialogue: Dialogue | None = None
     shards_max: int = 0
     correlation: Correlation = NO_CORRELATION
@@ -105,6 +109,8 @@ class SubmitOptions:
     worker: int = -1
     owner: str | None = None
     is_client_retry: bool = False
+    student: str = ""
+    patience_s: float = 0.0
 
 
 def _describe_retry(retry: JobRetry) -> str:
@@ -155,8 +161,7 @@ class CoreBridge:
         number = next(self._numbers)
         waiter: Deferred[JobResponse] = Deferred(lambda _waiter: self._abandon(number))
         self._waiters[number] = waiter
-        if options.watch is not None or options.on_uploads_stored is not None:
-            self._watchers[number] = options
+        self._watchers[number] = options
         if options.dialogue is not None:
             self._dialogues[number] = options.dialogue
         arrived = RequestArrived(
@@ -174,6 +179,8 @@ class CoreBridge:
             worker=options.worker,
             owner=options.owner,
             is_client_retry=options.is_client_retry,
+            student=options.student,
+            patience_s=options.patience_s,
             interactive=options.dialogue is not None,
         )
 
@@ -208,6 +215,14 @@ class CoreBridge:
                 options.on_uploads_stored(progress.worker)
             elif not progress.has_uploads and options.watch is not None:
                 options.watch(progress)
+
+    def report_prolonged(self, effect: ReportProlonged) -> None:
+        """Perform a `ReportProlonged`."""
+        for options in filter(None, map(self._watchers.get, effect.requests)):
+            if effect.extension_s and options.on_extended is not None:
+                options.on_extended(effect.extension_s)
+            if effect.is_long and options.on_long is not None:
+                options.on_long()
 
     def show_dialogue(self, effect: StreamDialogue) -> None:
         """Perform a `StreamDialogue`."""

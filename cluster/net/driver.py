@@ -23,9 +23,11 @@ from cluster.core.effects import (
     Dial,
     Effect,
     Effects,
+    ExtendRun,
     FeedRun,
     Log,
     Persist,
+    ReportProlonged,
     ResendProgress,
     Respond,
     ResumeRun,
@@ -38,6 +40,7 @@ from cluster.core.effects import (
     StopRun,
     StreamDialogue,
     StreamProgress,
+    SuspendRun,
 )
 from cluster.core.events import Address, ChannelId, Event, LoopLagged, Persisted, PersistFailed, RunFinished
 from cluster.core.record import Record
@@ -109,7 +112,7 @@ class StoreAdapter(Protocol):
 
 
 class RunAdapter(Protocol):
-    """Performs `StartRun`, `StopRun`, `ResendProgress`, `FeedRun` and `ResumeRun`."""
+    """Performs the effects that concern runs."""
 
     def start(self, job: Job, remaining_s: float) -> None:
         """Compile and run a job."""
@@ -126,6 +129,12 @@ class RunAdapter(Protocol):
     def resume(self, job: str) -> None:
         """Continue an interactive job that has a slot again."""
 
+    def suspend(self, job: str) -> None:
+        """Stop an interactive job until it has a slot again."""
+
+    def extend(self, job: str, seconds: float) -> None:
+        """Postpone a job's deadline."""
+
 
 @attrs.frozen
 class Adapters:
@@ -140,6 +149,7 @@ class Adapters:
     on_stopped: Callable[[], None]
     stream_progress: Callable[[StreamProgress], None] = lambda _progress: None
     stream_dialogue: Callable[[StreamDialogue], None] = lambda _events: None
+    report_prolonged: Callable[[ReportProlonged], None] = lambda _report: None
 
 
 class Driver:
@@ -255,7 +265,15 @@ class Driver:
                 self._perform_channel_effect(effect)
             case Persist():
                 self._persist(effect)
-            case StartRun() | StopRun() | ResendProgress() | FeedRun() | ResumeRun():
+            case (
+                StartRun()
+                | StopRun()
+                | ResendProgress()
+                | FeedRun()
+                | ResumeRun()
+                | SuspendRun()
+                | ExtendRun()
+            ):
                 self._perform_run_effect(effect)
             case Respond():
                 adapters.respond(effect)
@@ -263,6 +281,8 @@ class Driver:
                 adapters.stream_progress(effect)
             case StreamDialogue():
                 adapters.stream_dialogue(effect)
+            case ReportProlonged():
+                adapters.report_prolonged(effect)
             case Stopped():
                 adapters.on_stopped()
 
@@ -302,7 +322,9 @@ class Driver:
         writing.addCallbacks(on_durable, on_failure)
         writing.addErrback(lambda failure: self._log.failure("after a write", failure))
 
-    def _perform_run_effect(self, effect: StartRun | StopRun | ResendProgress | FeedRun | ResumeRun) -> None:
+    def _perform_run_effect(
+        self, effect: StartRun | StopRun | ResendProgress | FeedRun | ResumeRun | SuspendRun | ExtendRun
+    ) -> None:
         match effect:
             case StartRun(job, remaining_s):
                 self._start_run(job, remaining_s)
@@ -314,6 +336,10 @@ class Driver:
                 self._adapters.runs.feed(feed)
             case ResumeRun(job_id):
                 self._adapters.runs.resume(job_id)
+            case SuspendRun(job_id):
+                self._adapters.runs.suspend(job_id)
+            case ExtendRun(job_id, seconds):
+                self._adapters.runs.extend(job_id, seconds)
 
     def _start_run(self, job: Job, remaining_s: float) -> None:
         try:

@@ -96,6 +96,9 @@ VOTER_CHANGES = "voter-changes"
 CHUNKED_FRAMES = "chunked-frames"
 """A node reads large frames in chunks, with other frames between them, and the frame `RunEnded` (W19)."""
 
+EXPRESS_SLOTS = "express-slots"
+"""A leader reads the frame `RunClassified`, and a gateway the frame `Prolonged` (T1, T5)."""
+
 FEATURES = (
     ASSERTIONS,
     JAVA_OPTIONS,
@@ -125,6 +128,7 @@ FEATURES = (
     TYPED_INPUT,
     DISPLAY,
     CHUNKED_FRAMES,
+    EXPRESS_SLOTS,
 )
 """All features of this release."""
 

@@ -149,12 +149,19 @@ def list_jobs(frame: messages.Frame) -> tuple[str, ...] | None:
         case (
             messages.Finished()
             | messages.RunEnded()
+            | messages.RunClassified()
             | messages.Returned()
             | messages.Progress()
             | messages.Progressed()
         ):
             return (frame.key.job,)
-        case messages.Result() | messages.Refused() | messages.LossCounted() | messages.Feed():
+        case (
+            messages.Result()
+            | messages.Refused()
+            | messages.LossCounted()
+            | messages.Feed()
+            | messages.Prolonged()
+        ):
             return (frame.job,)
         case (
             messages.Withdraw()

@@ -390,6 +390,10 @@ class Submit(Message, tag="submit", frozen=True):
             job; a later one has a higher number (W1). 0: no other gateway can have it.
         retries: those that earlier leaders have reported (W16).
         is_client_retry: its client sends it again after a failure, so the leader's retries are throttled.
+        is_long: an earlier leader has reported that (T1).
+        patience_s: by how much `queue_s` may be extended while express runs delay the job (T5).
+        may_extend: the gateway follows extensions of the deadline (T5).
+        student: equal for the jobs of one student of the tenant; empty for other jobs (T9).
     """
 
     job: Job
@@ -403,6 +407,10 @@ class Submit(Message, tag="submit", frozen=True):
     lease: Annotated[int, msgspec.Meta(ge=0, le=LEASE_MAX)] = 0
     retries: Retries = ()
     is_client_retry: bool = False
+    is_long: bool = False
+    patience_s: WaitSeconds = 0.0
+    may_extend: bool = False
+    student: Annotated[str, msgspec.Meta(max_length=TENANT_MAX)] = ""
 
 
 class Withdraw(Message, tag="withdraw", frozen=True):
@@ -417,12 +425,17 @@ class Assign(Message, tag="assign", frozen=True):
     Attributes:
         attempt: the number of this dispatch.
         remaining_s: seconds until the job's deadline; a run that takes longer is stopped.
+        is_express: the job gets an express slot (T2).
+        is_long, may_extend: see `Submit`.
     """
 
     epoch: int
     attempt: DispatchCount
     job: Job
     remaining_s: WaitSeconds
+    is_express: bool = False
+    is_long: bool = False
+    may_extend: bool = False
 
 
 class CancelRun(Message, tag="cancel", frozen=True):
@@ -448,6 +461,36 @@ class RunEnded(Message, tag="ended", frozen=True):
 
     key: DispatchKey
     frees_slot: bool
+
+
+class RunClassified(Message, tag="classified", frozen=True, omit_defaults=True):
+    """A run's present use of its worker; each report replaces the earlier ones.
+
+    Attributes:
+        is_long: it has used up its quantum (T1).
+        is_express: its slot is an express slot (T2).
+        is_repeat: it runs again, and the worker takes no express run meanwhile (T6).
+        remaining_s: seconds until its deadline, if that was extended (T5); otherwise 0.
+    """
+
+    key: DispatchKey
+    is_long: bool = False
+    is_express: bool = False
+    is_repeat: bool = False
+    remaining_s: WaitSeconds = 0.0
+
+
+class Prolonged(Message, tag="prolonged", frozen=True):
+    """The leader of `epoch` tells a gateway that a job is long, or has a later deadline (T1, T5).
+
+    Attributes:
+        remaining_s: as in `RunClassified`.
+    """
+
+    epoch: int
+    job: str
+    is_long: bool
+    remaining_s: WaitSeconds
 
 
 class Progress(Message, tag="progress", frozen=True, omit_defaults=True):
@@ -525,9 +568,13 @@ class Returned(Message, tag="returned", frozen=True):
     """A worker hands a job back without a result (W10).
 
     The worker has no free slot, drains, can't run the job now, or has stopped a cancelled run.
+
+    Attributes:
+        is_long: the job had an express slot, and needs an ordinary one (T3).
     """
 
     key: DispatchKey
+    is_long: bool = False
 
 
 class Slots(Message, tag="slots", frozen=True):
@@ -648,6 +695,8 @@ Frame = (
     | CancelRun
     | Finished
     | RunEnded
+    | RunClassified
+    | Prolonged
     | Progress
     | Progressed
     | Recount

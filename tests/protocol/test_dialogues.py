@@ -226,7 +226,7 @@ def test_d2_d6_worker_fences_input_and_resumes_a_stopped_run_before_new_jobs():
         return any(isinstance(step, StartRun) for step in order(Assign(EPOCH, 1, asked, 60.0)))
 
     def report(slot):
-        return executor.on_run_progressed(RunProgressed("a", dialogue=DialogueState(1, slot=slot)))
+        return executor.on_run_progressed(RunProgressed("a", dialogue=DialogueState(1, slot=slot)), 0.0)
 
     assert starts(interactive("a"))
     assert order(Feed(EPOCH, "a", 1)) == (FeedRun(Feed(EPOCH, "a", 1)),)

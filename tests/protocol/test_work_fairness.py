@@ -145,11 +145,11 @@ def test_lost_workers_job_is_next_in_its_tenants_queue() -> None:
         build_submit("b", "b0"),
     ):
         scheduler.on_frame(GATEWAY_CHANNEL, frame, 0.0)
-    scheduler.on_channel_closed(10, "gone", 1.0)
+    scheduler.on_channel_closed(10, "gone", 0.1)
     order = []
     for name in ("a1", "a0", "b0", "a2"):
         steps = scheduler.on_frame(
-            20, Finished(DispatchKey(name, EPOCH, 1 + (name == "a0")), build_result()), 2.0
+            20, Finished(DispatchKey(name, EPOCH, 1 + (name == "a0")), build_result()), 0.2
         )
         order += [given for _, given in list_dispatches(steps)]
     assert sorted(order[:2]) == ["a0", "b0"], "a round of both tenants, the lost job first of its own"

@@ -112,21 +112,21 @@ def test_w13_job_without_progress_sends_only_its_result() -> None:
 
 def test_w13_worker_reports_progress_under_the_dispatch_that_began_the_run() -> None:
     executor = make_executor()
-    (told,) = frames(executor.on_run_progressed(RunProgressed("a", pieces=PIECES)), Progress, 7)
+    (told,) = frames(executor.on_run_progressed(RunProgressed("a", pieces=PIECES), 0.0), Progress, 7)
     assert told == Progress(DispatchKey("a", 1, 1), pieces=PIECES)
     executor.on_frame(7, LEADER, BOOT, Assign(1, 2, build_streaming_job("a"), 60.0), 1.0)
-    (told,) = frames(executor.on_run_progressed(RunProgressed("a", pieces=PIECES)), Progress, 7)
+    (told,) = frames(executor.on_run_progressed(RunProgressed("a", pieces=PIECES), 0.0), Progress, 7)
     assert told.key == DispatchKey("a", 1, 1), "the run is the same, whoever sends the job again"
 
 
 def test_w13_progress_is_dropped_without_a_leader_and_for_unknown_or_cancelled_runs() -> None:
     executor = make_executor()
-    assert executor.on_run_progressed(RunProgressed("b", pieces=PIECES)) == ()
+    assert executor.on_run_progressed(RunProgressed("b", pieces=PIECES), 0.0) == ()
     executor.on_disconnected(1.0)
-    assert executor.on_run_progressed(RunProgressed("a", pieces=PIECES)) == ()
+    assert executor.on_run_progressed(RunProgressed("a", pieces=PIECES), 0.0) == ()
     executor.on_welcome(8, EPOCH, 2.0)
     executor.on_frame(8, LEADER, BOOT, CancelRun(1, ("a",)), 2.0)
-    assert executor.on_run_progressed(RunProgressed("a", pieces=PIECES)) == ()
+    assert executor.on_run_progressed(RunProgressed("a", pieces=PIECES), 0.0) == ()
 
 
 def test_w13_recount_is_fenced_like_a_dispatch() -> None:
@@ -152,7 +152,9 @@ def test_w13_leader_announces_each_dispatch_and_forwards_its_progress() -> None:
 
 def test_w13_live_results_pass_from_the_run_through_the_leader() -> None:
     results = LiveResults({"A": 1})
-    (frame,) = frames(make_executor().on_run_progressed(RunProgressed("a", results=results)), Progress, 7)
+    (frame,) = frames(
+        make_executor().on_run_progressed(RunProgressed("a", results=results), 0.0), Progress, 7
+    )
     scheduler = make_leader(1)
     scheduler.on_frame(GATEWAY_CHANNEL, build_submit("a"), 0.0)
     (passed_on,) = frames(scheduler.on_frame(10, frame, 0.1), Progressed, GATEWAY_CHANNEL)

@@ -18,6 +18,7 @@ from tests.simulation import (
     compiled,
     gossip_sweep,
     link_sweep,
+    long_job_sweep,
     overload_sweep,
     slow_sweep,
     transfer_sweep,
@@ -47,6 +48,7 @@ SPECIAL_SWEEPS: dict[str, tuple[str, Callable[[int], str]]] = {
     "links": ("broken links", link_sweep.run_seed),
     "slow": ("slow links and disks", slow_sweep.run_seed),
     "overload": ("overloads", overload_sweep.run_seed),
+    "long-jobs": ("short jobs beside long ones", long_job_sweep.run_seed),
     "transfers": ("large jobs on slow links", transfer_sweep.run_seed),
     "voters": ("changes of voters", voter_sweep.run_seed),
 }
@@ -77,6 +79,8 @@ def main() -> int:
         "overload", help="the same for overloads: retries and ejection do no harm"
     )
     _add_seed_options(overload_parser, 30)
+    long_parser = parts.add_parser("long-jobs", help="the same for long jobs: short ones pass them")
+    _add_seed_options(long_parser, 160)
     transfers_parser = parts.add_parser(
         "transfers", help="the same for large jobs, and losses while they travel"
     )
@@ -107,7 +111,15 @@ def main() -> int:
     determinism_parser.add_argument("--seeds", type=number, default=50, help="how many, from 0 (50)")
     compile_parser = parts.add_parser("compile", help="a copy of cores and simulator compiled: faster sweeps")
     compile_parser.add_argument("directory", type=Path, help="for `sweep --compiled` and `gossip --compiled`")
-    for part in (sweep_parser, gossip_parser, links_parser, slow_parser, overload_parser, voters_parser):
+    for part in (
+        sweep_parser,
+        gossip_parser,
+        links_parser,
+        slow_parser,
+        overload_parser,
+        long_parser,
+        voters_parser,
+    ):
         part.add_argument("--compiled", type=Path, help="compiled, which is kept here")
     traces_parser = parts.add_parser(
         "traces", help="print the trace of each seed (what `determinism` compares)"
@@ -158,7 +170,7 @@ def _run_command(arguments: argparse.Namespace) -> int:
     match arguments.part:
         case "sweep":
             return _sweep(arguments)
-        case "gossip" | "links" | "slow" | "overload" | "transfers" | "voters":
+        case "gossip" | "links" | "slow" | "overload" | "long-jobs" | "transfers" | "voters":
             return _special_sweep(arguments.part, range(arguments.first, arguments.first + arguments.seeds))
         case "replay":
             return _replay(arguments)

@@ -35,6 +35,7 @@ from cluster.wire.messages import (
     Probe,
     ProbeReply,
     Progressed,
+    Prolonged,
     Promise,
     Propose,
     Recount,
@@ -43,6 +44,7 @@ from cluster.wire.messages import (
     Release,
     Resign,
     Result,
+    RunClassified,
     Submit,
     Welcome,
 )
@@ -70,6 +72,7 @@ FRAMES_THAT_NEED_LEASE = (
     Recount,
     Progressed,
     LossCounted,
+    Prolonged,
     Placed,
     Offers,
 )
@@ -316,6 +319,9 @@ class Checks:
             self._cluster.degraded.check_delivery(host, incarnation, frame.job, frame.outcome)
         elif isinstance(frame, LossCounted):
             self.clients.check_loss_count(host, incarnation, frame)
+        elif isinstance(frame, RunClassified) and link is not None:
+            leader = link.other(link.end_of(host.id)).node
+            require(leader not in self._cluster.schedule.old_nodes, f"V3 old node {leader} gets a new frame")
         elif isinstance(frame, CancelRun):
             self.probes["run cancelled by the leader"] += 1
         elif isinstance(frame, Submit):
@@ -365,6 +371,8 @@ class Checks:
         require(executor is not None, "gateways run nothing")
         assert executor is not None
         require(job not in incarnation.running, f"W5 node {host.id} runs job {job} twice at once")
+        if executor._runs[job].is_repeat:
+            return  # the dispatch was checked at its first start (T6)
         key = executor._runs[job].key
         own = (key.attempt, host.id)
         leader = incarnation.orders.get((job, key.epoch), own)[1]

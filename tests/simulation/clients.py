@@ -159,6 +159,7 @@ class Clients:
         require(request.result is None, f"I10 request {effect.request} is answered twice")
         require(not request.abandoned, f"I10 request {effect.request} was abandoned, and answered")
         request.result = effect.result
+        request.answered_at = self._cluster.now
         if not isinstance(effect.result, JobResult):
             self._probes["request refused"] += 1
             self._check_refusal(host, effect, effect.result)

@@ -11,6 +11,7 @@ import random
 import zlib
 from collections import Counter
 from collections.abc import Callable
+from functools import partial
 from typing import Any
 
 import msgspec
@@ -36,6 +37,7 @@ from tests.simulation.dialogues import FIRST_REQUEST, Dialogues
 from tests.simulation.disk import SimulatedDisk
 from tests.simulation.host import LAG_S, SPIN_MAX, SPIN_NS, Host, Incarnation, Run
 from tests.simulation.network import Network, Packet, Path
+from tests.simulation.processor import Processor
 from tests.simulation.regained_votes import RegainedVotes
 from tests.simulation.releases import strip_findings
 from tests.simulation.request import is_nondeterministic
@@ -91,6 +93,7 @@ class Cluster:
             leader_slots=schedule.knobs.leader_slots,
             retries_max=schedule.knobs.retries_max,
             ejected_percent_max=schedule.knobs.ejected_percent_max,
+            quantum_s=schedule.knobs.quantum_ms / 1000,
         )
         self.response_watch = ResponseWatch(self.work, self.probes)
         self.regained_votes = RegainedVotes(self)
@@ -104,6 +107,7 @@ class Cluster:
         self.hosts: dict[int, Host] = {
             node: self._create_host(i, node) for i, node in enumerate(schedule.node_ids)
         }
+        self._processors = {node: Processor(self, SLOTS) for node in self.hosts}
 
     # --- setup ------------------------------------------------------------------------------------------
 
@@ -399,6 +403,9 @@ class Cluster:
                 if program := dialogues.find(host, effect.job):
                     program.resume()
                 dialogues.check_slots(host, incarnation)
+            case fx.SuspendRun():
+                if program := dialogues.find(host, effect.job):
+                    program.suspend()
             case fx.ResendProgress() if program := dialogues.find(host, effect.job):
                 program.repeat()
             case _:
@@ -427,14 +434,23 @@ class Cluster:
                 self._stop_run(host, incarnation, effect)
             case fx.ResendProgress():
                 self._send_progress(host, incarnation, effect.job, incarnation.running.get(effect.job))
+            case fx.ExtendRun():
+                pass  # a simulated program has no deadline but that of the core
+            case fx.Stopped():
+                self._on_stopped(host)
+            case _:
+                self._perform_for_client(host, incarnation, effect)
+
+    def _perform_for_client(self, host: Host, incarnation: Incarnation, effect: fx.Effect) -> None:
+        match effect:
             case fx.Respond():
                 self.checks.check_response(host, effect)
                 still_s = (self.now - incarnation.stalled_until) / SECOND
                 self.response_watch.check_response(effect, host.now(self.now), still_s)
             case fx.StreamProgress():
                 self.checks.check_progress(host, effect)
-            case fx.Stopped():
-                self._on_stopped(host)
+            case fx.ReportProlonged():
+                self.response_watch.on_prolonged(effect)
             case _:
                 raise AssertionError(effect)
 
@@ -553,7 +569,24 @@ class Cluster:
             for part in range(PROGRESS_PARTS):
                 moment = self.now + length * part // PROGRESS_PARTS
                 self.call_at(moment, self._write_output, host, incarnation, effect.job.id, run)
-        self.call_at(self.now + length, self._end_run, host, incarnation, effect.job.id, run)
+        self._share_processor(host, incarnation)
+        processor = self._processors[host.id]
+        processor.call_after(length, partial(self._end_run, host, incarnation, effect.job.id, run))
+        quantum = self.get_quantum_ms(host) * self.degraded.get_slowdown(host) * MS
+        if 0 < quantum < length:
+            processor.call_after(quantum, partial(self._end_quantum, host, incarnation, effect.job.id, run))
+
+    def get_quantum_ms(self, host: Host) -> int:
+        """Return after which running time a host's runner reports a job as long; 0 if it never does."""
+        return 0 if host.id in self.schedule.old_nodes else self.schedule.knobs.quantum_ms
+
+    def _end_quantum(self, host: Host, incarnation: Incarnation, job: str, run: Run) -> None:
+        if not incarnation.is_over() and incarnation.running.get(job) is run:
+            self.deliver(host, incarnation, ev.QuantumEnded(job))
+
+    def _share_processor(self, host: Host, incarnation: Incarnation) -> None:
+        programs = [job for job in incarnation.running if self.dialogues.find(host, job) is None]
+        self._processors[host.id].set_programs(len(programs))
 
     def _write_output(self, host: Host, incarnation: Incarnation, job: str, run: Run) -> None:
         """Let a program whose live output is asked for write a byte."""
@@ -569,6 +602,7 @@ class Cluster:
 
     def _stop_run(self, host: Host, incarnation: Incarnation, effect: fx.StopRun) -> None:
         if incarnation.running.pop(effect.job, None) is not None:
+            self._share_processor(host, incarnation)
             done = ev.RunFinished(effect.job, JobResult(Verdict.CANCELLED))
             self.call_at(self.now + STOP_NS, self.deliver, host, incarnation, done)
 
@@ -576,6 +610,7 @@ class Cluster:
         if incarnation.is_over() or incarnation.running.get(job) is not run:
             return
         del incarnation.running[job]
+        self._share_processor(host, incarnation)
         compilation = Compilation(varies=is_nondeterministic(run.text))
         done = JobResult(Verdict.OK, "", compilation, (ProgramRun(Verdict.OK, value=run.text.encode()),))
         self.deliver(host, incarnation, ev.RunFinished(job, done))

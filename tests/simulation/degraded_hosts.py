@@ -143,9 +143,12 @@ class DegradedHosts:
 
     def stretch(self, host: Host, job: Job) -> int:
         """Return how many milliseconds a program takes on this host."""
+        return self._assign_length_ms(job) * self.get_slowdown(host)
+
+    def get_slowdown(self, host: Host) -> int:
+        """Return how many times longer programs take on this host."""
         fault = self._faults.get(host.id)
-        length_ms = self._assign_length_ms(job)
-        return length_ms * fault.factor if isinstance(fault, Starve) else length_ms
+        return fault.factor if isinstance(fault, Starve) else 1
 
     def _assign_length_ms(self, job: Job) -> int:
         """Return how long a program takes on a healthy host."""

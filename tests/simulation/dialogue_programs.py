@@ -45,6 +45,7 @@ class DialogueProgram:
         self._compilation = Compilation(varies=self._kind == RANDOM)
         self._run = incarnation.running[job.id] = Run(text)
         self.state = DialogueState(0)
+        self._suspensions = 0
         self._start(SlotUse.HELD)
 
     @property
@@ -73,6 +74,19 @@ class DialogueProgram:
             self._update(slot=SlotUse.HELD)
             self._report()
             self._respond_later(self._think_ms)
+            quantum_ms = self._cluster.get_quantum_ms(self._host)
+            if 0 < quantum_ms < self._think_ms:
+                self._cluster.call_at(self._cluster.now + quantum_ms * MS, self._end_quantum, self.state.run)
+
+    def suspend(self) -> None:
+        if self.state.slot is SlotUse.HELD:
+            self._suspensions += 1
+            self._update(slot=SlotUse.WANTED)
+            self._report()
+
+    def _end_quantum(self, run: int) -> None:
+        if self.alive and run == self.state.run:
+            self._deliver(ev.QuantumEnded(self.job))
 
     def _start(self, slot: SlotUse) -> None:
         self.state = DialogueState(self._cluster.dialogues.number_run(), slot=slot)
@@ -99,10 +113,12 @@ class DialogueProgram:
             self._respond_later(self._think_ms)
 
     def _respond_later(self, delay_ms: int) -> None:
-        self._cluster.call_at(self._cluster.now + delay_ms * MS, self._respond, self.state.run)
+        self._cluster.call_at(
+            self._cluster.now + delay_ms * MS, self._respond, self.state.run, self._suspensions
+        )
 
-    def _respond(self, run: int) -> None:
-        if not self.alive or run != self.state.run:
+    def _respond(self, run: int, suspensions: int) -> None:
+        if not self.alive or run != self.state.run or suspensions != self._suspensions:
             return
         self._output = write_output(self._salt, self._input.split(b"\n")[:-1])
         if self.state.ended:

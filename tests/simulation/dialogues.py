@@ -200,9 +200,13 @@ class Dialogues:
 
     def check_slots(self, host: Host, incarnation: Incarnation) -> None:
         """Check that no more programs hold a slot than the worker has (I14)."""
-        programs = (self.find(host, job) for job in incarnation.running)
+        executor = incarnation.core.work.executor
+        assert executor is not None
+        express = {job for job, run in executor._runs.items() if run.is_express}
+        programs = (self.find(host, job) for job in incarnation.running if job not in express)
         busy = sum(program is None or program.state.slot is SlotUse.HELD for program in programs)
         require(busy <= self._slots, f"I14 node {host.id} runs {busy} programs")
+        require(len(express) <= self._slots, f"I14 node {host.id} has {len(express)} express runs")
 
 
 def _is_response(shown: bytes, data: bytes) -> bool:

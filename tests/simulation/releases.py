@@ -40,6 +40,7 @@ def strip_new_fields(frame: Frame) -> Frame:
     if isinstance(frame, Progress):
         return msgspec.structs.replace(frame, dialogue=None)
     if isinstance(frame, Submit | Assign):
+        frame = msgspec.structs.replace(frame, is_long=False, may_extend=False)
         return msgspec.structs.replace(frame, job=_strip_new_job_fields(frame.job))
     return frame
 

@@ -18,7 +18,7 @@ STARVING = "starve"
 
 @attrs.define
 class Request:
-    """A client's request, and its result; `submitted_at` is in true time."""
+    """A client's request, and its result; its moments are in true time."""
 
     node: int
     boot: Boot
@@ -34,6 +34,7 @@ class Request:
     java: int = 0
     library: bool = False
     seen_job: str = ""
+    answered_at: int = 0
 
 
 def is_nondeterministic(text: str) -> bool:

@@ -22,15 +22,23 @@ class ResponseWatch:
     work: WorkSettings
     probes: Counter[str]
     _requested_at: dict[int, float] = attrs.Factory(dict)
+    _extensions_s: dict[int, float] = attrs.Factory(dict)
 
     def on_request(self, request: int, now: float) -> None:
         """A client's request reached its gateway."""
         self._requested_at[request] = now
 
+    def on_prolonged(self, effect: fx.ReportProlonged) -> None:
+        """Allow the requests their extension, which must stay within its bound (T5)."""
+        bound_s = self.work.deadline_s + 2 * self.work.queue_timeout_s
+        require(effect.extension_s <= bound_s, f"T5 a deadline was extended by {effect.extension_s:.3f} s")
+        for request in effect.requests:
+            self._extensions_s[request] = max(self._extensions_s.get(request, 0.0), effect.extension_s)
+
     def check_response(self, effect: fx.Respond, now: float, since_pause_s: float) -> None:
         """Check when a client is answered; `since_pause_s`: how long ago the gateway was last paused."""
         waited_s = now - self._requested_at.pop(effect.request, now)
-        deadline = self.work.deadline_s
+        deadline = self.work.deadline_s + self._extensions_s.pop(effect.request, 0.0)
         result = effect.result
         in_time = waited_s <= deadline + LATE_S or since_pause_s < LATE_S
         require(in_time, f"W4 request {effect.request} is answered after {waited_s:.3f} s of {deadline:g} s")

@@ -44,6 +44,7 @@ class Knobs(msgspec.Struct, frozen=True, forbid_unknown_fields=True):
         stuck_s: how long a channel without a response stays open.
         deadline_s: how long a client waits at most (W4).
         leader_slots, retries_max, ejected_percent_max: these settings of `work`.
+        quantum_ms: `work.quantum_s`.
     """
 
     loss: float = 0.0
@@ -61,6 +62,7 @@ class Knobs(msgspec.Struct, frozen=True, forbid_unknown_fields=True):
     leader_slots: int = 0
     retries_max: int = 3
     ejected_percent_max: int = 50
+    quantum_ms: int = 1000
 
 
 class Crash(msgspec.Struct, frozen=True, forbid_unknown_fields=True, tag="crash"):

@@ -10,7 +10,7 @@ import pytest
 from cluster.core.jobs.gateway.dialogue import DialogueTracker
 from cluster.core.jobs.gateway.transcript import Transcript
 from cluster.core.jobs.leader.worker_table import WorkerTable
-from cluster.core.jobs.worker.executor import Executor
+from cluster.core.jobs.worker.slot_table import SlotTable
 from tests.simulation import dialogues
 from tests.simulation.chance import Chance
 from tests.simulation.generate import generate
@@ -54,7 +54,7 @@ MUTATIONS = {
     "input skipped": (DialogueTracker, "_feed_input", _skip_input),
     "output shown again": (Transcript, "rewind", _repeat_output),
     "waiting holds a slot": (WorkerTable, "set_parked", lambda *_args, **_kwargs: None),
-    "never resumed": (Executor, "_resume_suspended", lambda _self: ()),
+    "never resumed": (SlotTable, "resume_suspended", lambda _self: ()),
 }
 
 

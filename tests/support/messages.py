@@ -74,6 +74,8 @@ FRAMES: list[m.Frame] = [
     m.Release(("a",)),
     m.Returned(KEY),
     m.RunEnded(KEY, frees_slot=True),
+    m.RunClassified(KEY, is_long=True, remaining_s=61.5),
+    m.Prolonged(8, "a", is_long=True, remaining_s=61.5),
     m.Slots(2, True, OFFER),
     m.Offers(8, (OFFER,)),
     m.Result(8, "a", OUTCOME),

@@ -340,7 +340,7 @@ class WorkWorld:
         """The job's program writes the job's id to its standard output."""
         pieces = (Piece(0, Stream.STDOUT, 0, job.encode()),)
         self._perform_worker_effects(
-            worker, worker.executor.on_run_progressed(RunProgressed(job, pieces=pieces))
+            worker, worker.executor.on_run_progressed(RunProgressed(job, pieces=pieces), self.now)
         )
 
     def _finish_write(self, worker: Worker, write: Persist, *, failed: bool) -> None:

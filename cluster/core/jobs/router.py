@@ -33,12 +33,14 @@ from cluster.core.events import (
     ChannelProgressed,
     FrameArrived,
     InputArrived,
+    QuantumEnded,
     RequestAbandoned,
     RequestArrived,
     RunFinished,
     RunnerOfferChanged,
     RunNotStarted,
     RunProgressed,
+    RunsOversized,
     ScreenInputArrived,
 )
 from cluster.core.jobs.connections import Connections
@@ -63,6 +65,7 @@ from cluster.wire.messages import (
     Placed,
     Pong,
     Progressed,
+    Prolonged,
     Recount,
     Refused,
     Release,
@@ -75,6 +78,8 @@ LocalEvent = (
     RunFinished
     | RunNotStarted
     | RunProgressed
+    | QuantumEnded
+    | RunsOversized
     | CapacityChanged
     | RunnerOfferChanged
     | RequestArrived
@@ -248,9 +253,16 @@ class JobRouter:
                 return self._on_welcome(channel, frame, now)
             case Assign() | CancelRun() | Recount() | Feed() | Release() if self.executor is not None:
                 return self.executor.on_frame(channel, leader, self._leader_boot, frame, now)
-            case Result() | Refused() | LossCounted() | Placed() | Progressed() | Pong() | Offers() if (
-                self.client_requests is not None
-            ):
+            case (
+                Result()
+                | Refused()
+                | LossCounted()
+                | Placed()
+                | Progressed()
+                | Prolonged()
+                | Pong()
+                | Offers()
+            ) if self.client_requests is not None:
                 return self.client_requests.on_frame(channel, frame, now)
             case Pong() if self.executor is not None:
                 return self.executor.on_pong(frame.nonce)
@@ -354,7 +366,11 @@ class JobRouter:
             case RunFinished() if self.executor is not None:
                 steps = self.executor.on_run_finished(event.job, event.outcome, now)
             case RunProgressed() if self.executor is not None:
-                steps = self.executor.on_run_progressed(event)
+                steps = self.executor.on_run_progressed(event, now)
+            case QuantumEnded() if self.executor is not None:
+                steps = self.executor.on_quantum_ended(event.job, now)
+            case RunsOversized() if self.executor is not None:
+                steps = self.executor.on_runs_oversized(event.jobs, now)
             case CapacityChanged() if self.executor is not None:
                 steps = self.executor.on_capacity_changed(event.slots, now)
             case RunnerOfferChanged() if self.executor is not None:

@@ -9,6 +9,7 @@ from __future__ import annotations
 
 from collections import Counter, OrderedDict
 from collections.abc import Callable, Collection, Iterator
+from itertools import takewhile
 
 import attrs
 
@@ -27,14 +28,11 @@ class _TenantQueue:
     Attributes:
         credit: how many of them may still be taken in the present turn.
         kinds: each kind's jobs in order, with numbers that give their order among all kinds.
-        first, last: the lowest and the highest number given.
     """
 
     share: int
     credit: int
     kinds: dict[Kind, OrderedDict[str, int]] = attrs.Factory(dict)
-    first: int = 0
-    last: int = 0
 
     def __len__(self) -> int:
         return sum(map(len, self.kinds.values()))
@@ -42,15 +40,16 @@ class _TenantQueue:
     def count(self, fits: Callable[[Kind], bool]) -> int:
         return sum(len(jobs) for kind, jobs in self.kinds.items() if fits(kind))
 
-    def push(self, job: str, kind: Kind, *, head: bool) -> None:
+    def push(self, job: str, kind: Kind, position: int) -> None:
         jobs = self.kinds.setdefault(kind, OrderedDict())
-        if head:
-            self.first -= 1
-            jobs[job] = self.first
+        if jobs and position < next(iter(jobs.values())):
+            jobs[job] = position
             jobs.move_to_end(job, last=False)
-        else:
-            self.last += 1
-            jobs[job] = self.last
+            return
+        later = list(takewhile(lambda other: jobs[other] > position, reversed(jobs)))
+        jobs[job] = position
+        for other in reversed(later):
+            jobs.move_to_end(other)
 
     def peek(self, kinds: Collection[Kind], skipped: Collection[str]) -> str | None:
         """Return the first job of these kinds that is not in `skipped`."""
@@ -80,6 +79,7 @@ class FairQueue:
         self._queues: OrderedDict[str, _TenantQueue] = OrderedDict()
         self._tenant_and_kind: dict[str, tuple[str, Kind]] = {}
         self._kinds: Counter[Kind] = Counter()
+        self._pushes = 0
 
     def __len__(self) -> int:
         """How many jobs wait."""
@@ -92,14 +92,21 @@ class FairQueue:
         """Every job, in no particular order."""
         return iter(self._tenant_and_kind)
 
-    def push(self, job: str, tenant: str, share: int, kind: Kind = (), *, head: bool = False) -> None:
-        """Add a job at the end of its tenant's queue, or at its head (W6)."""
+    def push(self, job: str, tenant: str, share: int, kind: Kind = (), *, head: bool = False) -> int:
+        """Add a job at the end of its tenant's queue, or at its head (W6). Return its position."""
+        self._pushes += 1
+        position = -self._pushes if head else self._pushes
+        self.insert(job, tenant, share, kind, position)
+        return position
+
+    def insert(self, job: str, tenant: str, share: int, kind: Kind, position: int) -> None:
+        """Add a job at a position that `push` has returned."""
         queue = self._queues.get(tenant)
         if queue is None:
             queue = _TenantQueue(share=share, credit=share)
             self._queues[tenant] = queue
         queue.share = share
-        queue.push(job, kind, head=head)
+        queue.push(job, kind, position)
         self._tenant_and_kind[job] = tenant, kind
         self._kinds[kind] += 1
 
@@ -111,6 +118,23 @@ class FairQueue:
         if not kinds:
             return None
         return next(filter(None, (queue.peek(kinds, skipped) for queue in self._queues.values())), None)
+
+    def list_heads(self, fits: Callable[[str, Kind], bool], skipped: Collection[str]) -> dict[str, str]:
+        """Return each tenant's first job that fits and is not in `skipped`, in the order of their turns."""
+        heads = {}
+        for tenant, queue in self._queues.items():
+            kinds = [kind for kind in queue.kinds if fits(tenant, kind)]
+            if (job := queue.peek(kinds, skipped)) is not None:
+                heads[tenant] = job
+        return heads
+
+    def list_tenants(self) -> list[str]:
+        """Return the tenants with waiting jobs."""
+        return list(self._queues)
+
+    def list_kinds(self) -> list[Kind]:
+        """Return the kinds of the waiting jobs."""
+        return list(self._kinds)
 
     def take(self, job: str) -> None:
         """Remove a job that was the head, and count it against its tenant's turn."""

@@ -339,6 +339,7 @@ class _Submission:
             options,
             job_id=shard_id(options.job_id, shard.tests, shard.siblings, resends, shard.stage, shard.waits),
             on_uploads_stored=partial(self._end_transfer, shard),
+            on_extended=partial(self._extend_deadline, self._began),
             watch=None if progress is None else lambda update: progress.forward(shard.tests, update),
             queue_s=queue_s,
             run_s=run_s,
@@ -349,11 +350,15 @@ class _Submission:
         shard.abandon = done.cancel
         done.addCallbacks(lambda response: self._on_response(shard, response), ignore_cancellation)
 
+    def _extend_deadline(self, began: float, extension_s: float) -> None:
+        """Give later shards the extension of one whose time was counted from `began` (T5)."""
+        self._began = max(self._began, began + extension_s)
+
     def _times(self) -> tuple[float, float]:
         """Return how long a shard that is sent now may wait and run: the whole has one deadline."""
         options = self._options
         spent = self._owner.clock.seconds() - self._began
-        if not spent:
+        if spent <= 0:
             return options.queue_s, options.run_s
         if options.queue_s:
             return max(BACKOFF_MIN_S, options.queue_s - spent), options.run_s

@@ -15,16 +15,17 @@ from msgspec.structs import replace
 from cluster.wire import codec
 from cluster.wire.features import FEATURES, list_needs
 from cluster.wire.jobs import Options
-from cluster.wire.messages import Feed, IdInUse, Offers, RunEnded
+from cluster.wire.messages import Feed, IdInUse, Offers, Prolonged, RunClassified, RunEnded
 from tests.support.messages import DATAGRAMS, FRAMES, JOB
 from tests.support.releases import RELEASES, source_of
 
 RECORDED = json.loads((Path(__file__).parent / "recorded" / "release-0.1.0.json").read_text())
 """One of each message and of each value of its enumerations: its bytes in release 0.1.0, and its fields."""
 
+RECENT_KINDS = (RunEnded, RunClassified, Prolonged)
 NEW_KINDS = {
-    "0.1.0": (Feed, Offers, RunEnded),
-    "0.2.1": (Feed, RunEnded),
+    "0.1.0": (Feed, Offers, *RECENT_KINDS),
+    "0.2.1": (Feed, *RECENT_KINDS),
 }
 """Messages that came after a release; each is sent only to a node that told the feature (V3)."""
 
@@ -111,7 +112,7 @@ def test_an_earlier_release_reads_each_message_of_this_one(version: str) -> None
     new = replace(JOB, program=program, needs=list_needs(program))
     frames = [replace(frame, job=new) if hasattr(frame, "job") else frame for frame in FRAMES[:6]]
     frames = [replace(frame, features=FEATURES) if hasattr(frame, "features") else frame for frame in frames]
-    known_kinds = [frame for frame in FRAMES if not isinstance(frame, NEW_KINDS.get(version, RunEnded))]
+    known_kinds = [frame for frame in FRAMES if not isinstance(frame, NEW_KINDS.get(version, RECENT_KINDS))]
     messages = [*KNOWN_DATAGRAMS, *known_kinds, *(frame for frame in frames if frame not in FRAMES)]
     assert len(messages) > len(KNOWN_DATAGRAMS) + len(known_kinds)
     lines = [

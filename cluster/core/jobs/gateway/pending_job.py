@@ -70,7 +70,9 @@ class PendingJob:
         offered_at: since when only flow control has kept it from the present leader.
         size: bytes of its program.
         tenant, share: those of its first client, for its turn in the queues.
-        lease, is_client_retry, retries: see `Submit`.
+        lease, is_client_retry, retries, student, is_long: see `Submit`.
+        patience_s: the same, before any extension; 0 if this gateway follows none.
+        extension_s: by how much leaders have postponed `deadline` (T5).
         requests: the waiting requests by number, the oldest first.
         watchers: the requests that want live output (W13).
         streamed_dispatch: epoch and number of the dispatch whose output they saw last.
@@ -91,6 +93,10 @@ class PendingJob:
     share: int
     lease: int
     is_client_retry: bool
+    student: str
+    patience_s: float
+    extension_s: float = 0.0
+    is_long: bool = False
     retries: Retries = ()
     requests: dict[int, WaitingRequest] = attrs.Factory(dict)
     watchers: dict[int, None] = attrs.Factory(dict)
@@ -145,4 +151,8 @@ class PendingJob:
             lease=self.lease,
             retries=self.retries,
             is_client_retry=self.is_client_retry,
+            is_long=self.is_long,
+            patience_s=measure_remaining(self.patience_s, self.extension_s),
+            may_extend=self.patience_s > 0 and not self.job.interactive,
+            student=self.student,
         )

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections import Counter
 
+import attrs
 import msgspec
 
 from cluster.config import GatewaySettings
@@ -103,6 +104,15 @@ class PendingJobTable:
         self.job_by_request[event.request] = pending.job.id
         self._request_quota.take(pending.tenant)
         self._timers.set(timer_keys.RequestDeadline(event.request), deadline)
+
+    def extend_deadline(self, pending: PendingJob, extension_s: float) -> None:
+        """Let a job and all its requests wait so much longer (T5)."""
+        pending.deadline += extension_s
+        pending.extension_s += extension_s
+        for request, waiting in pending.requests.items():
+            deadline = waiting.deadline + extension_s
+            pending.requests[request] = attrs.evolve(waiting, deadline=deadline)
+            self._timers.set(timer_keys.RequestDeadline(request), deadline)
 
     def remove_request(self, request: int) -> None:
         """Remove a request. The caller removes a job that has none left."""

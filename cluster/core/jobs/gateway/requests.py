@@ -12,7 +12,16 @@ import attrs
 import msgspec
 
 from cluster.config import CacheSettings, GatewaySettings, WorkSettings
-from cluster.core.effects import Effect, Effects, Level, Log, Respond, SendFrame, StreamProgress
+from cluster.core.effects import (
+    Effect,
+    Effects,
+    Level,
+    Log,
+    ReportProlonged,
+    Respond,
+    SendFrame,
+    StreamProgress,
+)
 from cluster.core.events import ChannelId, InputArrived, ProgramScan, RequestArrived, ScreenInputArrived
 from cluster.core.jobs.gateway import refusals, timer_keys
 from cluster.core.jobs.gateway.cache import CacheKey, CacheSnapshot, ResultCache, cache_key
@@ -48,6 +57,7 @@ from cluster.wire.messages import (
     Placed,
     Pong,
     Progressed,
+    Prolonged,
     Refused,
     Result,
     ResultAck,
@@ -224,7 +234,7 @@ class ClientRequests:
             return (Respond(event.request, pending.job.id, JobResult(Verdict.INTERNAL_ERROR, text)),)
         self._counters.shared += 1
         self._table.add_request(pending, event, deadline)
-        return ()
+        return (ReportProlonged((event.request,), is_long=True, extension_s=0.0),) if pending.is_long else ()
 
     def _create_job(
         self, event: RequestArrived, program: Program, key: CacheKey | None, now: float, *, deadline: float
@@ -240,6 +250,7 @@ class ClientRequests:
             tenant=_get_cache_owner(event),
             worker=event.worker,
         )
+        patience_s = event.patience_s or event.queue_s or self._settings.queue_timeout_s
         pending = PendingJob(
             job=job,
             state=PendingJobState.AWAITING_OFFERS if needs_offers else PendingJobState.UNSENT,
@@ -254,6 +265,8 @@ class ClientRequests:
             share=min(max(event.share, 1), SHARE_MAX),
             lease=event.lease,
             is_client_retry=event.is_client_retry,
+            student=event.student[:TENANT_MAX],
+            patience_s=patience_s if self._settings.quantum_s else 0.0,
         )
         self._table.add_job(pending, is_shareable=event.use_cache and not event.interactive)
         self._table.add_request(pending, event, deadline)
@@ -350,7 +363,7 @@ class ClientRequests:
     def on_frame(
         self,
         channel: ChannelId,
-        frame: Result | Refused | LossCounted | Placed | Progressed | Pong | Offers,
+        frame: Result | Refused | LossCounted | Placed | Progressed | Prolonged | Pong | Offers,
         now: float,
     ) -> Effects:
         """Handle a frame of the leader. Those of an earlier epoch than the one followed are ignored (W8)."""
@@ -358,6 +371,8 @@ class ClientRequests:
             return self._sender.on_pong(frame.nonce, now)
         if isinstance(frame, Progressed):
             return self._on_progress(frame, now)
+        if isinstance(frame, Prolonged):
+            return self._on_prolonged(frame, now)
         if isinstance(frame, Result | Refused | LossCounted) and frame.job not in self._table.jobs:
             self._counters.late += 1
             # A late result is acknowledged too, so that its worker can drop it.
@@ -386,7 +401,7 @@ class ClientRequests:
 
     def _on_result(self, pending: PendingJob, result: JobResult, now: float) -> Effects:
         """Respond to the job's clients. Of a nondeterministic program, only one gets this run."""
-        arrived_at = pending.deadline - self._request_timeout_s(pending.job.program)
+        arrived_at = pending.deadline - pending.extension_s - self._request_timeout_s(pending.job.program)
         result = with_queue_time(result, now - arrived_at)
         if pending.cache_key is not None and pending.may_cache:
             self._cache.put(pending.cache_key, result, now)
@@ -430,6 +445,17 @@ class ClientRequests:
         if pending.cache_key is None or not self._cache.requires_separate_runs(pending.cache_key, result):
             return []
         return self._table.detach_joined_requests(pending)
+
+    def _on_prolonged(self, frame: Prolonged, now: float) -> Effects:
+        """Keep for the next leader that a job is long, and follow an extension of its deadline (T1, T5)."""
+        pending = self._table.jobs.get(frame.job)
+        if pending is None or frame.epoch < self._epoch or not self._settings.quantum_s:
+            return ()
+        pending.is_long |= frame.is_long
+        extension_s = now + frame.remaining_s - pending.deadline
+        if frame.remaining_s and extension_s > 0:
+            self._table.extend_deadline(pending, extension_s)
+        return (ReportProlonged(tuple(pending.requests), pending.is_long, pending.extension_s),)
 
     def _on_locations(self, frame: Placed) -> None:
         """Remember which worker has which job, in case this worker and the leader are lost together (W6)."""

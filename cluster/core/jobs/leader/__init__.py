@@ -8,6 +8,8 @@ routes each event to one of these parts:
 | `admission` | decides whether a new job may wait, and builds refusals |
 | `job_lifecycle` | follows a job from its submission to its end, and handles its timeouts |
 | `dispatcher` | gives queued jobs to workers |
+| `turns`, `slot_shares`, `express_throttle` | choose the job for the next ordinary or express slot |
+| `extensions` | extends the timeouts of jobs that express runs have delayed |
 | `worker_reports` | handles workers' results, progress and returned jobs |
 | `retry_policy`, `retry_throttle` | decide whether a job that its worker has failed runs again |
 | `ejections`, `probes`, `latencies`, `failure_rates` | take a bad worker out of the round robin |

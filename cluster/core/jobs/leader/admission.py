@@ -32,8 +32,10 @@ class AdmissionControl:
     def __init__(self, context: LeaderContext) -> None:
         self._workers = context.workers
         self._job_table = context.job_table
+        self._throttle = context.express_throttle
+        self._has_quantum = context.settings.quantum_s > 0
 
-    def decide(self, frame: Submit, kind: Kind) -> AdmissionDecision:
+    def decide(self, frame: Submit, kind: Kind, now: float) -> AdmissionDecision:
         """Return whether there is capacity for a new job, and whether it would time out in the queue.
 
         Waiting jobs are no reason to refuse a job that an earlier leader had accepted, nor one that a worker
@@ -45,14 +47,21 @@ class AdmissionControl:
             return AdmissionDecision.QUEUE_FULL
         if frame.again or self._workers.has_ready_worker(kind):
             return AdmissionDecision.ACCEPT
+        is_query = frame.job.program.query is not None
+        if is_query and self._workers.list_express_workers(kind):
+            return AdmissionDecision.ACCEPT
+        passes_long = self._has_quantum and self._throttle.find_batch_end(frame.tenant, kind, now) is None
+        is_delayed = passes_long and bool(self._workers.usage.express)
+        wait_max_s = frame.queue_s + frame.patience_s if is_delayed else frame.queue_s
         # The estimate comes last, because it counts the jobs of every tenant.
         estimate = estimate_wait(
             self._workers.list_pools(needs),
             lambda fits: table.queue.count_ahead(frame.tenant, frame.share, fits),
+            passes_long=passes_long,
         )
         if not table.admits(frame.tenant, estimate.accepts if estimate.pools else None):
             return AdmissionDecision.QUEUE_FULL
-        if estimate.is_measured and estimate.wait_s > frame.queue_s:
+        if estimate.is_measured and estimate.wait_s > wait_max_s:
             return AdmissionDecision.WAIT_TOO_LONG
         return AdmissionDecision.ACCEPT
 

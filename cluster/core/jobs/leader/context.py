@@ -6,6 +6,7 @@ import attrs
 
 from cluster.config import WorkSettings
 from cluster.core.effects import Outbox
+from cluster.core.jobs.leader.express_throttle import ExpressThrottle
 from cluster.core.jobs.leader.job_table import JobTable
 from cluster.core.jobs.leader.timer_keys import TimerKey
 from cluster.core.jobs.leader.worker_table import WorkerTable
@@ -28,6 +29,8 @@ class SchedulerCounters:
         strays: frames that their sender had no reason to send.
         throttled: retries that the throttle refused.
         overflowed: jobs that went to a reserve worker instead of being refused.
+        express: dispatches to express slots.
+        preempted: those whose job was handed back as long.
     """
 
     assigned: int = 0
@@ -49,6 +52,8 @@ class SchedulerCounters:
     readmitted: int = 0
     throttled: int = 0
     overflowed: int = 0
+    express: int = 0
+    preempted: int = 0
 
 
 @attrs.frozen(kw_only=True)
@@ -60,6 +65,7 @@ class LeaderContext:
     epoch: Epoch
     workers: WorkerTable
     job_table: JobTable
+    express_throttle: ExpressThrottle
     timers: Timers[TimerKey]
     outbox: Outbox
     counters: SchedulerCounters

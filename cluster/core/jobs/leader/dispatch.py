@@ -11,6 +11,7 @@ removed when its result arrives, when its worker hands it back, or when its work
 from __future__ import annotations
 
 import enum
+from typing import NamedTuple
 
 import attrs
 
@@ -47,6 +48,17 @@ class DispatchState(enum.Enum):
     CANCELLED_WHILE_PARKED = enum.auto()
 
 
+class SlotUser(NamedTuple):
+    """The tenant that is charged for a slot's time, with its weight."""
+
+    tenant: str
+    share: int
+
+
+NO_USER = SlotUser("@", 1)
+"""The user of probes and unclaimed jobs. No tenant has this name."""
+
+
 @attrs.define
 class Dispatch:
     """A job on a worker.
@@ -57,6 +69,8 @@ class Dispatch:
             slot is not measured.
         arrival_nonce: that of the pong which shows that a large job has arrived.
         ended_at: when the worker reported the end of the run, ahead of a large result.
+        user, student: whose job it is.
+        is_long, is_express, is_repeat: see `RunClassified`.
     """
 
     key: DispatchKey
@@ -65,10 +79,29 @@ class Dispatch:
     started_at: float | None = None
     arrival_nonce: int | None = None
     ended_at: float | None = None
+    user: SlotUser = NO_USER
+    student: str = ""
+    is_long: bool = False
+    is_express: bool = False
+    is_repeat: bool = False
 
     @property
     def holds_slot(self) -> bool:
-        """Whether the dispatch counts against its worker's slots."""
+        """Whether the dispatch counts against its worker's ordinary slots."""
+        return self._needs_slot and not self.is_express
+
+    @property
+    def holds_express_slot(self) -> bool:
+        """Whether the dispatch counts against its worker's express slots."""
+        return self.is_express and self._needs_slot
+
+    @property
+    def blocks_slot(self) -> bool:
+        """Whether it is a long run in an ordinary slot."""
+        return self.is_long and self.holds_slot
+
+    @property
+    def _needs_slot(self) -> bool:
         is_active = self.state is DispatchState.RUNNING or self.state is DispatchState.CANCELLED
         return is_active and self.kind is not DispatchKind.QUERY
 

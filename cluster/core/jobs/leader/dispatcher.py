@@ -7,10 +7,12 @@ from collections import defaultdict
 from cluster.core.effects import Level
 from cluster.core.jobs.leader.context import LeaderContext
 from cluster.core.jobs.leader.dispatch import Dispatch, DispatchKind
+from cluster.core.jobs.leader.extensions import Extensions
 from cluster.core.jobs.leader.job_table import JobRequest
 from cluster.core.jobs.leader.result_delivery import ResultDelivery
 from cluster.core.jobs.leader.retry_policy import RETRY_MIN_S
 from cluster.core.jobs.leader.timer_keys import PreferenceTimeout, QueueTimeout, SendLocations
+from cluster.core.jobs.leader.turns import Turns
 from cluster.core.jobs.leader.worker import Worker
 from cluster.core.shared.flow_control import is_large
 from cluster.ids import NodeId
@@ -33,7 +35,7 @@ class JobDispatcher:
     together with this one against the job (W6).
     """
 
-    def __init__(self, context: LeaderContext, delivery: ResultDelivery) -> None:
+    def __init__(self, context: LeaderContext, delivery: ResultDelivery, extensions: Extensions) -> None:
         self._epoch = context.epoch
         self._workers = context.workers
         self._job_table = context.job_table
@@ -41,17 +43,27 @@ class JobDispatcher:
         self._outbox = context.outbox
         self._counters = context.counters
         self._delivery = delivery
+        self._throttle = context.express_throttle
+        self._turns = Turns(context)
+        self._extensions = extensions
         self._unreported_locations: dict[str, None] = {}
 
     def dispatch_queued_jobs(self, now: float) -> None:
         """Give queued jobs to ready workers, each job in its tenant's turn."""
+        if self._job_table.queue:
+            self._turns.begin_round(now)
+            self._fill_ordinary_slots(now)
+            self._fill_express_slots(now)
+        self._turns.end_round(now)
+
+    def _fill_ordinary_slots(self, now: float) -> None:
         table = self._job_table
         for job in tuple(table.blocked_retries.values()):
             self._dispatch_if_possible(job, now)
         # Jobs that must wait for a certain worker, or for the end of an earlier run of them.
         skipped = set(table.blocked_retries.values())
         while not self._workers.are_all_busy():
-            head = table.queue.peek(self._workers.has_ready_worker, skipped)
+            head = self._turns.choose_ordinary(skipped)
             if head is None:
                 break
             if (worker := self._choose_worker(head, now)) is not None:
@@ -67,6 +79,38 @@ class JobDispatcher:
         # The slots that are still free, such as the leader's, are of no use to any other job.
         for job in [job for job in table.queued_avoiding_workers if job not in skipped]:
             self._dispatch_if_possible(job, now)
+
+    def _fill_express_slots(self, now: float) -> None:
+        skipped: set[str] = set()
+        while (job := self._turns.choose_express(skipped, now)) is not None:
+            request = self._job_table.get_request(job)
+            worker = self._choose_express_worker(request, now)
+            if worker is None:
+                skipped.add(job)
+                continue
+            self._job_table.queue.count_turn(job)
+            self._throttle.on_express_dispatch(request)
+            self._counters.express += 1
+            self._extensions.on_express_dispatch(now)
+            self.dispatch(job, worker, now, is_express=True)
+
+    def _choose_express_worker(self, request: JobRequest, now: float) -> Worker | None:
+        """Return the worker that lacks the job's uploads, or else the one with the fewest express runs."""
+        job = request.job
+        avoided = self._job_table.jobs[job.id].avoided
+        workers = {
+            worker.node: worker
+            for worker in self._turns.list_express_workers(request.tenant, request.kind)
+            if worker.can_receive(job.id, request.kind)
+            and not (avoided and (worker.node in avoided or worker.has_failed_recently(now)))
+        }
+        preferred = NodeId(job.worker)
+        if preferred in workers:
+            return workers[preferred]
+        is_tied = LARGE_INPUTS in job.needs and self._workers.is_busy(preferred, job.id, request.kind)
+        if is_tied or self._wait_for_preferred_worker(request, now):
+            return None
+        return min(workers.values(), key=lambda one: (one.express_runs, one.dispatch_count), default=None)
 
     def _dispatch_if_possible(self, job: str, now: float) -> None:
         if (worker := self._choose_worker(job, now)) is not None:
@@ -107,7 +151,15 @@ class JobDispatcher:
             return None
         return self._workers.choose_reserve(job.id, request.kind, avoided)
 
-    def dispatch(self, job: str, worker: Worker, now: float, overflow_refusal: Refusal | None = None) -> None:
+    def dispatch(
+        self,
+        job: str,
+        worker: Worker,
+        now: float,
+        overflow_refusal: Refusal | None = None,
+        *,
+        is_express: bool = False,
+    ) -> None:
         """Send a job to a worker. With `overflow_refusal`, that is a reserve worker."""
         entry = self._job_table.jobs[job]
         request = self._job_table.get_request(job)
@@ -119,7 +171,9 @@ class JobDispatcher:
         if request.is_query:
             dispatch = Dispatch(key, DispatchKind.QUERY)
         else:
-            dispatch = Dispatch(key, started_at=now)
+            dispatch = Dispatch(
+                key, started_at=now, user=request.user, student=request.student, is_express=is_express
+            )
             worker.dispatch_count += 1
         self._workers.add_dispatch(worker, dispatch)
         has_waited_for_link = is_large(request.size) and worker.window_opened_at == now
@@ -130,12 +184,24 @@ class JobDispatcher:
         if overflow_refusal is not None:
             self._counters.overflowed += 1
 
+        if not is_express:
+            self._extensions.refund_wait(request, now)
         remaining_s = measure_remaining(request.deadline, now)
-        self._outbox.send(worker.channel, Assign(self._epoch, key.attempt, request.job, remaining_s))
+        frame = Assign(
+            self._epoch,
+            key.attempt,
+            request.job,
+            remaining_s,
+            is_express=is_express,
+            is_long=entry.is_long,
+            may_extend=request.may_extend,
+        )
+        self._outbox.send(worker.channel, frame)
         if (ping := self._workers.on_job_sent(worker, request.size)) is not None:
             self._outbox.send(worker.channel, ping)
             dispatch.arrival_nonce = ping.nonce if ping.follows_large_frames else None
-        if request.job.progress:  # an empty frame tells clients with live output that a run begins
+        # An empty frame tells clients with live output that a run begins. An express run may not last.
+        if request.job.progress and not is_express:
             self._delivery.forward_progress(worker, Progress(key))
         details = f"attempt {key.attempt}, epoch {self._epoch}"
         self._outbox.log(f"job {job[:8]} assigned to node {worker.node}, {details}", Level.VERBOSE)

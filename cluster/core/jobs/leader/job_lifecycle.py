@@ -7,6 +7,7 @@ from cluster.core.jobs.leader.admission import AdmissionControl, AdmissionDecisi
 from cluster.core.jobs.leader.context import LeaderContext
 from cluster.core.jobs.leader.dispatch import DispatchState
 from cluster.core.jobs.leader.dispatcher import JobDispatcher
+from cluster.core.jobs.leader.extensions import Extensions
 from cluster.core.jobs.leader.job_table import JobEntry, JobRequest, JobState
 from cluster.core.jobs.leader.result_delivery import ResultDelivery
 from cluster.core.jobs.leader.retry_policy import RetryPolicy
@@ -34,6 +35,7 @@ class JobLifecycle:
         *,
         dispatcher: JobDispatcher,
         delivery: ResultDelivery,
+        extensions: Extensions,
         retry_policy: RetryPolicy,
     ) -> None:
         self._settings = context.settings
@@ -46,6 +48,7 @@ class JobLifecycle:
         self._admission = AdmissionControl(context)
         self._dispatcher = dispatcher
         self._delivery = delivery
+        self._extensions = extensions
         self._retry_policy = retry_policy
 
     # --- frames of gateways --------------------------------------------------------------------------
@@ -64,7 +67,7 @@ class JobLifecycle:
     def _on_new_job(self, gateway: NodeConnection, frame: Submit, now: float) -> None:
         job = frame.job.id
         request = self._build_request(gateway, frame, now)
-        decision = self._admission.decide(frame, request.kind)
+        decision = self._admission.decide(frame, request.kind, now)
         if decision is AdmissionDecision.QUEUE_FULL:
             self._delivery.refuse(
                 gateway.node, job, self._admission.build_full_queue_refusal(frame.job.needs)
@@ -97,7 +100,7 @@ class JobLifecycle:
 
     def _dispatch_or_refuse_query(self, request: JobRequest, frame: Submit, now: float) -> None:
         job = frame.job.id
-        jobs_wait = self._job_table.count_waiting() > 0
+        jobs_wait = self._job_table.count_waiting() > self._job_table.count_waiting_long()
         worker = self._workers.choose_for_query(job, request.kind, jobs_wait=jobs_wait)
         if worker is None:
             self._delivery.refuse(request.gateway, job, self._admission.build_query_refusal(frame.job.needs))
@@ -111,11 +114,14 @@ class JobLifecycle:
         self._store_request(request, frame, entry)
         self._timers.clear(UnclaimedTimeout(job))
         self._timers.clear(RetentionTimeout(job))
+        if entry.is_long and not frame.is_long:
+            self._delivery.report_prolonged(job, now)
         if entry.state is JobState.FINISHED:
             self._delivery.send_result(job, gateway.channel)
         elif entry.state is JobState.RUNNING:
             self._dispatcher.schedule_location_report(job, now)
             self.resend_live_output(job)
+            self.attribute_runs(job)
         else:
             self._timers.set(QueueTimeout(job), request.queue_deadline)
 
@@ -138,6 +144,9 @@ class JobLifecycle:
             share=frame.share,
             job_lease=frame.lease,
             is_client_retry=frame.is_client_retry,
+            student=frame.student,
+            patience_s=frame.patience_s,
+            may_extend=frame.may_extend,
             received_at=now,
         )
 
@@ -145,6 +154,7 @@ class JobLifecycle:
         if entry.request is not None:
             request.result_sent_on = entry.request.result_sent_on
         entry.request = request
+        entry.is_long |= frame.is_long
         entry.losses = max(entry.losses, frame.losses)
         if frame.again:
             self._retry_policy.restore(frame.job.id, entry, frame.retries)
@@ -187,10 +197,12 @@ class JobLifecycle:
         refusal = self._admission.build_timeout_refusal(request.job.needs)
         avoided = self._job_table.jobs[job].avoided
         reserve = self._dispatcher.choose_reserve(request, avoided, request.deadline - now)
-        if reserve is None:
-            self._refuse(job, refusal)
-        else:
+        if reserve is not None:
             self._dispatcher.dispatch(job, reserve, now, overflow_refusal=refusal)
+            return
+        has_workers = refusal.reason is RefusalReason.QUEUE_TIMEOUT
+        if not has_workers or not self._extensions.extend_wait(request, now):
+            self._refuse(job, refusal)
 
     def on_deadline(self, job: str, now: float) -> None:
         """Let a waiting job expire, and keep any other for `work.absence_s` more.
@@ -210,8 +222,8 @@ class JobLifecycle:
 
     # --- transitions ---------------------------------------------------------------------------------
 
-    def requeue(self, job: str, now: float) -> None:
-        """Put a job that no worker has any longer back at the head of its tenant's queue (W6)."""
+    def requeue(self, job: str, now: float, *, keeps_place: bool = False) -> None:
+        """Put a job that no worker has back at the head of its tenant's queue (W6), or where it was (T3)."""
         entry = self._job_table.jobs[job]
         if entry.state is not JobState.UNPLACED:
             return
@@ -224,10 +236,20 @@ class JobLifecycle:
             self._refuse(job, self._admission.build_query_refusal(request.job.needs))
         elif (refusal := self._job_table.find_overflow_refusal(job)) is not None:
             self._refuse(job, refusal)
+        elif keeps_place:
+            self._timers.set(QueueTimeout(job), max(request.queue_deadline, now))
+            self._job_table.enqueue(job, keeps_place=True)
         else:
             request.queue_deadline = now + request.requeue_timeout_s
             self._timers.set(QueueTimeout(job), request.queue_deadline)
             self._job_table.enqueue(job, head=True)
+
+    def attribute_runs(self, job: str) -> None:
+        """Charge the runs that an earlier leader began to their tenant, once that is known (T8)."""
+        entry = self._job_table.jobs[job]
+        if entry.request is not None:
+            for worker in self._workers.get_workers(entry.workers):
+                self._workers.set_user(worker.dispatches[job], entry.request.user, entry.request.student)
 
     def resend_live_output(self, job: str) -> None:
         """Ask a job's workers for all live output again, if its gateway wants it and may have missed some."""

@@ -18,6 +18,8 @@ import attrs
 
 from cluster.config import WorkSettings
 from cluster.core.events import ChannelId
+from cluster.core.jobs.leader.dispatch import SlotUser
+from cluster.core.shared.express import LONG
 from cluster.core.shared.fair_queue import FairQueue, Kind
 from cluster.core.shared.flow_control import mark_if_large
 from cluster.core.shared.quota import CAPACITY_FACTOR, admits
@@ -67,6 +69,8 @@ class JobRequest:
         job_lease: for a job in a shared database, a fencing token that rises with each gateway that takes
             the job over; otherwise 0. It has nothing to do with the leader's lease.
         is_client_retry: the client sends the job again after a failure.
+        student, patience_s, may_extend: see `Submit`.
+        is_extended: this leader has postponed its deadline (T5).
         result_sent_on: the channel on which the result was sent.
         size: bytes of the job.
         kind: its needs, and whether it is large.
@@ -85,6 +89,10 @@ class JobRequest:
     share: int
     job_lease: int
     is_client_retry: bool
+    student: str
+    patience_s: float
+    may_extend: bool
+    is_extended: bool = False
     result_sent_on: ChannelId | None = None
     size: int = attrs.field(init=False)
     kind: Kind = attrs.field(init=False)
@@ -101,6 +109,11 @@ class JobRequest:
         """Set `service_s`, within the bounds of a message."""
         service_s = now - self.received_at - self.transfer_s
         self.service_s = min(max(service_s, 0.0), WAIT_MAX_S)
+
+    @property
+    def user(self) -> SlotUser:
+        """Who is charged for its slot time."""
+        return SlotUser(self.tenant, self.share)
 
     @property
     def is_query(self) -> bool:
@@ -124,6 +137,9 @@ class JobEntry:
         avoided: the workers that get it only if no other can run it.
         returned_by: the workers that have handed it back.
         overflow_refusal: the refusal that it was spared by its dispatch to a reserve worker (W18).
+        is_long: a run of it has used up its quantum, so it gets no express slot (T1).
+        position: its last place in the queue. 0 comes before all new jobs.
+        queued_as: its key in `JobTable.queued_by_student`, if it is there.
     """
 
     state: JobState = JobState.UNPLACED
@@ -140,6 +156,9 @@ class JobEntry:
     avoided: frozenset[NodeId] = frozenset()
     returned_by: frozenset[NodeId] = frozenset()
     overflow_refusal: Refusal | None = None
+    is_long: bool = False
+    position: int = 0
+    queued_as: tuple[str, str] | None = None
 
     @property
     def is_waiting(self) -> bool:
@@ -155,6 +174,7 @@ class JobTable:
 
     Attributes:
         queued_avoiding_workers: the queued jobs that avoid some workers, the oldest first. Most are retries.
+        queued_by_student: the queued jobs of students, by tenant and student.
         blocked_retries: by tenant, one of them that has used the tenant's turn while its worker was busy. It
             gets that worker's next slot.
     """
@@ -164,6 +184,7 @@ class JobTable:
         self.jobs: dict[str, JobEntry] = {}
         self.queue = FairQueue()
         self.queued_avoiding_workers: dict[str, None] = {}
+        self.queued_by_student: dict[tuple[str, str], set[str]] = {}
         self.blocked_retries: dict[str, str] = {}
         self.held: OrderedDict[str, None] = OrderedDict()
         self._finished: OrderedDict[str, None] = OrderedDict()
@@ -192,14 +213,21 @@ class JobTable:
             self.dequeue(job)
             self.enqueue(job, head=True)
 
-    def enqueue(self, job: str, *, head: bool = False) -> None:
-        """Let a job wait for a slot, at the end or the head of its tenant's queue."""
+    def enqueue(self, job: str, *, head: bool = False, keeps_place: bool = False) -> None:
+        """Let a job wait for a slot: at the end of its tenant's queue, at the head, or where it was."""
         entry = self.jobs[job]
         request = entry.request
         assert request is not None, "only requested jobs wait"
         assert entry.state is JobState.UNPLACED
         entry.state = JobState.QUEUED
-        self.queue.push(job, request.tenant, request.share, request.kind, head=head)
+        kind = (*request.kind, LONG) if entry.is_long else request.kind
+        if keeps_place:
+            self.queue.insert(job, request.tenant, request.share, kind, entry.position)
+        else:
+            entry.position = self.queue.push(job, request.tenant, request.share, kind, head=head)
+        if request.student:
+            entry.queued_as = (request.tenant, request.student)
+            self.queued_by_student.setdefault(entry.queued_as, set()).add(job)
         if entry.avoided:
             self.queued_avoiding_workers[job] = None
 
@@ -211,6 +239,11 @@ class JobTable:
         entry.state = JobState.UNPLACED
         self.queue.discard(job)
         self.held.pop(job, None)
+        if entry.queued_as is not None:
+            self.queued_by_student[entry.queued_as].remove(job)
+            if not self.queued_by_student[entry.queued_as]:
+                del self.queued_by_student[entry.queued_as]
+            entry.queued_as = None
         if job in self.queued_avoiding_workers:
             del self.queued_avoiding_workers[job]
             self.blocked_retries = {
@@ -303,6 +336,10 @@ class JobTable:
         """Return the number of QUEUED and HELD jobs."""
         return len(self.queue) + len(self.held)
 
+    def count_waiting_long(self) -> int:
+        """Return the number of QUEUED jobs that are known to be long."""
+        return self.queue.count(lambda kind: LONG in kind)
+
     def count_running(self) -> int:
         """Return the number of RUNNING jobs."""
         return len(self.jobs) - self.count_waiting() - self.count_finished()
@@ -344,6 +381,7 @@ class JobTable:
         assert self.held.keys() == self._select(JobState.HELD)
         assert self._finished.keys() == self._select(JobState.FINISHED)
         assert set(self.blocked_retries.values()) <= self.queued_avoiding_workers.keys() <= set(self.queue)
+        assert all(jobs and jobs <= set(self.queue) for jobs in self.queued_by_student.values())
         assert len(self._tombstones) <= TOMBSTONES_MAX
         assert self.result_bytes == sum(self.jobs[job].result_bytes for job in self._finished)
         for job, entry in self.jobs.items():

@@ -26,6 +26,7 @@ from cluster.wire.messages import (
     Progress,
     ResultAck,
     Returned,
+    RunClassified,
     RunEnded,
     Slots,
     Submit,
@@ -139,6 +140,7 @@ class LeaseGate:
                 | Feed()
                 | Finished()
                 | RunEnded()
+                | RunClassified()
                 | Progress()
                 | Returned()
                 | Slots()

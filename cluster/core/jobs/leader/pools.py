@@ -8,6 +8,7 @@ from collections.abc import Callable, Iterator, Sequence
 
 import attrs
 
+from cluster.core.shared.express import LONG
 from cluster.core.shared.fair_queue import Kind
 from cluster.ids import NodeId
 
@@ -51,7 +52,8 @@ class Pool:
         slots: the usable slots of all of them.
         ready: the ids of those that can take a job now, sorted.
         slot_time_s: a moving average of the time for which a job holds a slot; None without samples.
-        samples: the number of jobs in that average.
+        short_time_s: the same, if a long job counts only with its quantum.
+        samples: the number of jobs in these averages.
     """
 
     capabilities: frozenset[str]
@@ -61,17 +63,21 @@ class Pool:
     slots: int = 0
     ready: list[NodeId] = attrs.Factory(list)
     slot_time_s: float | None = None
+    short_time_s: float | None = None
     samples: int = 0
 
     def accepts(self, needs: Kind) -> bool:
         """Return whether these workers can run jobs with such needs, and don't leave them to others."""
         return self.capabilities.issuperset(needs) and not self.defers(needs)
 
-    def record_slot_time(self, slot_time_s: float) -> None:
+    def record_slot_time(self, slot_time_s: float, short_time_s: float) -> None:
         """Add the time for which one more job held its slot."""
         self.samples += 1
-        average_s = slot_time_s if self.slot_time_s is None else self.slot_time_s
-        self.slot_time_s = average_s + max(WEIGHT, 1 / self.samples) * (slot_time_s - average_s)
+        self.slot_time_s = self._update_average(self.slot_time_s or 0.0, slot_time_s)
+        self.short_time_s = self._update_average(self.short_time_s or 0.0, short_time_s)
+
+    def _update_average(self, average_s: float, sample_s: float) -> float:
+        return average_s + max(WEIGHT, 1 / self.samples) * (sample_s - average_s)
 
     def set_ready(self, node: NodeId, *, ready: bool) -> None:
         """Record whether a worker can take a job now."""
@@ -109,7 +115,7 @@ class WaitEstimate:
 
 
 def estimate_wait(
-    pools: Sequence[Pool], count_ahead: Callable[[Callable[[Kind], bool]], int]
+    pools: Sequence[Pool], count_ahead: Callable[[Callable[[Kind], bool]], int], *, passes_long: bool = False
 ) -> WaitEstimate:
     """Estimate the wait of a job that each of these pools accepts.
 
@@ -119,27 +125,30 @@ def estimate_wait(
     Args:
         pools: the pools that accept the job, with at least one slot each.
         count_ahead: returns how many queued jobs of the selected kinds would have their turn before it.
+        passes_long: the job may take an express slot, and so waits for no job longer than its quantum.
     """
     best = WaitEstimate((), 0.0, is_measured=False)
-    single_estimates = [_estimate_joint_wait((pool,), count_ahead) for pool in pools]
+    single_estimates = [_estimate_joint_wait((pool,), count_ahead, passes_long) for pool in pools]
     combined: tuple[Pool, ...] = ()
     for single in sorted(single_estimates, key=lambda estimate: estimate.wait_s):
         combined += single.pools
-        joint = single if len(combined) == 1 else _estimate_joint_wait(combined, count_ahead)
+        joint = single if len(combined) == 1 else _estimate_joint_wait(combined, count_ahead, passes_long)
         if not best.pools or joint.wait_s < best.wait_s:
             best = joint
     return best
 
 
 def _estimate_joint_wait(
-    pools: tuple[Pool, ...], count_ahead: Callable[[Callable[[Kind], bool]], int]
+    pools: tuple[Pool, ...], count_ahead: Callable[[Callable[[Kind], bool]], int], passes_long: bool
 ) -> WaitEstimate:
     """Treat the pools as one: each job that one of them accepts may take any of their slots."""
     estimate = WaitEstimate(pools, 0.0, is_measured=all(pool.slot_time_s is not None for pool in pools))
-    jobs_per_second = sum(map(_estimate_throughput, pools))
-    return attrs.evolve(estimate, wait_s=count_ahead(estimate.accepts) / jobs_per_second)
+    jobs_per_second = sum(_estimate_throughput(pool, passes_long) for pool in pools)
+    ahead = count_ahead(lambda kind: estimate.accepts(kind) and not (passes_long and LONG in kind))
+    return attrs.evolve(estimate, wait_s=ahead / jobs_per_second)
 
 
-def _estimate_throughput(pool: Pool) -> float:
-    slot_time_s = ASSUMED_SLOT_TIME_S if pool.slot_time_s is None else pool.slot_time_s
+def _estimate_throughput(pool: Pool, passes_long: bool) -> float:
+    measured_s = pool.short_time_s if passes_long else pool.slot_time_s
+    slot_time_s = ASSUMED_SLOT_TIME_S if measured_s is None else measured_s
     return pool.slots / max(slot_time_s, 1e-6)

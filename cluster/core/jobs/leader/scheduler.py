@@ -17,6 +17,8 @@ from cluster.core.jobs.leader.context import LeaderContext, SchedulerCounters
 from cluster.core.jobs.leader.dispatch import DispatchState
 from cluster.core.jobs.leader.dispatcher import JobDispatcher
 from cluster.core.jobs.leader.ejections import Ejection, Ejections
+from cluster.core.jobs.leader.express_throttle import ExpressThrottle
+from cluster.core.jobs.leader.extensions import Extensions
 from cluster.core.jobs.leader.job_lifecycle import JobLifecycle
 from cluster.core.jobs.leader.job_table import JobTable
 from cluster.core.jobs.leader.lost_workers import LostWorkers, WorkerAbsence
@@ -38,6 +40,7 @@ from cluster.wire.messages import (
     Progress,
     ResultAck,
     Returned,
+    RunClassified,
     RunEnded,
     Slots,
     Submit,
@@ -46,7 +49,18 @@ from cluster.wire.messages import (
 )
 
 InboundFrame = (
-    Submit | Withdraw | Feed | Finished | RunEnded | Progress | Returned | Slots | ResultAck | Ping | Pong
+    Submit
+    | Withdraw
+    | Feed
+    | Finished
+    | RunEnded
+    | RunClassified
+    | Progress
+    | Returned
+    | Slots
+    | ResultAck
+    | Ping
+    | Pong
 )
 
 
@@ -123,6 +137,7 @@ class Scheduler:
             epoch=epoch,
             workers=self._workers,
             job_table=self._job_table,
+            express_throttle=ExpressThrottle(settings.quantum_s),
             timers=self._timers,
             outbox=self._outbox,
             counters=self._counters,
@@ -131,9 +146,14 @@ class Scheduler:
         self._offers = OfferAnnouncer(context)
         self._ejections = Ejections(context)
         self._retry_policy = RetryPolicy(context)
-        self._dispatcher = JobDispatcher(context, self._delivery)
+        extensions = Extensions(context, self._delivery)
+        self._dispatcher = JobDispatcher(context, self._delivery, extensions)
         self._lifecycle = JobLifecycle(
-            context, dispatcher=self._dispatcher, delivery=self._delivery, retry_policy=self._retry_policy
+            context,
+            dispatcher=self._dispatcher,
+            delivery=self._delivery,
+            extensions=extensions,
+            retry_policy=self._retry_policy,
         )
         self._lost_workers = LostWorkers(context, self._lifecycle)
         self._reports = WorkerReports(
@@ -142,6 +162,7 @@ class Scheduler:
             dispatcher=self._dispatcher,
             delivery=self._delivery,
             retry_policy=self._retry_policy,
+            extensions=extensions,
             ejections=self._ejections,
         )
         if awaited:
@@ -422,7 +443,9 @@ class Scheduler:
             case Progress():
                 self._reports.on_progress(worker, frame, now)
             case Returned():
-                self._reports.on_returned(worker, frame.key, now)
+                self._reports.on_returned(worker, frame, now)
+            case RunClassified():
+                self._reports.on_run_classified(worker, frame, now)
             case Slots() if worker.reports_jdk_only_in_hello and frame.slots and not worker.dispatches:
                 # The worker's HELLO came before its Java side had started, so its JDK is still unknown.
                 self._outbox.do(CloseChannel(worker.channel, "say HELLO again, with the JDK"))
@@ -463,5 +486,5 @@ class Scheduler:
                 self._dispatcher.send_locations()
             case timer_keys.AnnounceOffers():
                 self._offers.announce()
-            case timer_keys.DispatchQueuedJobs() | timer_keys.PreferenceTimeout():
+            case timer_keys.DispatchQueuedJobs() | timer_keys.PreferenceTimeout() | timer_keys.BatchEnd():
                 pass  # every tick ends with that

@@ -86,6 +86,13 @@ class DispatchQueuedJobs(TimerKey, frozen=True):
     """A worker has become ready outside any event, so queued jobs may be dispatched."""
 
 
+class BatchEnd(TimerKey, frozen=True):
+    """A tenant's jobs of this kind may take express slots again."""
+
+    tenant: str
+    kind: tuple[str, ...]
+
+
 class SendLocations(TimerKey, frozen=True):
     """Gateways are due to learn which workers have their jobs."""
 

@@ -9,6 +9,7 @@ import attrs
 from cluster.core.events import ChannelId
 from cluster.core.jobs.leader.dispatch import Dispatch
 from cluster.core.jobs.leader.pools import Pool
+from cluster.core.shared.express import count_express_slots
 from cluster.core.shared.fair_queue import Kind
 from cluster.core.shared.flow_control import LARGE, SendWindow, UnsentResults
 from cluster.ids import NodeId, Role
@@ -54,7 +55,9 @@ class Worker:
         pool: the workers that can run the same jobs.
         shared_pool: only for the leader, the pool with its `work.leader_slots`.
         dispatches: by job, the oldest first.
-        running: the number of slots in use.
+        running: the number of ordinary slots in use.
+        long_runs, express_runs, repeated_runs: the numbers of such runs; see `RunClassified`.
+        classifies_runs: it has sent that frame, so its release and its settings allow express slots.
         paused: it gets no jobs for a moment, because it handed one back or waits for a probe.
         dispatch_count: the programs that this leader has sent to it.
         last_listed_result_at: when the last of the results arrived that its HELLO has listed.
@@ -77,6 +80,10 @@ class Worker:
     shared_pool: Pool | None = None
     dispatches: dict[str, Dispatch] = attrs.Factory(dict)
     running: int = 0
+    long_runs: int = 0
+    express_runs: int = 0
+    repeated_runs: int = 0
+    classifies_runs: bool = False
     paused: bool = False
     dispatch_count: int = 0
     last_listed_result_at: float = -inf
@@ -121,3 +128,10 @@ class Worker:
     def has_free_slot(self) -> bool:
         """Return whether the worker could take a job now, if it were not paused."""
         return self.window.admits(large=False) and not self.draining and self.running < self.slots
+
+    def has_free_express_slot(self, *, for_debtor: bool = False) -> bool:
+        """Return whether it can take an express run. For a tenant that is ahead it has one at least (T8)."""
+        if not self.classifies_runs or self.repeated_runs:
+            return False
+        express_slots = max(count_express_slots(self.slots, self.long_runs), int(for_debtor))
+        return self.express_runs < express_slots

@@ -7,6 +7,7 @@ from cluster.core.jobs.leader.context import LeaderContext
 from cluster.core.jobs.leader.dispatch import Dispatch, DispatchKind, DispatchState
 from cluster.core.jobs.leader.dispatcher import JobDispatcher
 from cluster.core.jobs.leader.ejections import Ejections
+from cluster.core.jobs.leader.extensions import Extensions
 from cluster.core.jobs.leader.job_lifecycle import JobLifecycle
 from cluster.core.jobs.leader.job_table import JobState
 from cluster.core.jobs.leader.result_delivery import ResultDelivery
@@ -18,7 +19,17 @@ from cluster.ids import NodeId
 from cluster.limits import REPORTED_ATTEMPT_MAX
 from cluster.wire.dialogues import SlotUse
 from cluster.wire.jobs import JobResult, JobRetry, Verdict, describe_verdict
-from cluster.wire.messages import CancelRun, DispatchKey, Finished, LossCounted, Progress, Release, RunEnded
+from cluster.wire.messages import (
+    CancelRun,
+    DispatchKey,
+    Finished,
+    LossCounted,
+    Progress,
+    Release,
+    Returned,
+    RunClassified,
+    RunEnded,
+)
 
 RETURN_PAUSE_S = 0.1
 """Seconds without jobs for a worker that handed one back: the leader's count of its free slots is stale."""
@@ -37,6 +48,7 @@ class WorkerReports:
         lifecycle: JobLifecycle,
         dispatcher: JobDispatcher,
         delivery: ResultDelivery,
+        extensions: Extensions,
         retry_policy: RetryPolicy,
         ejections: Ejections,
     ) -> None:
@@ -47,9 +59,11 @@ class WorkerReports:
         self._timers = context.timers
         self._outbox = context.outbox
         self._counters = context.counters
+        self._throttle = context.express_throttle
         self._lifecycle = lifecycle
         self._dispatcher = dispatcher
         self._delivery = delivery
+        self._extensions = extensions
         self._retry_policy = retry_policy
         self._ejections = ejections
 
@@ -91,6 +105,7 @@ class WorkerReports:
             self._timers.set(ResultTimeout(job, worker.node), now + self._settings.collect_s)
         else:
             self._lifecycle.resend_live_output(job)
+            self._lifecycle.attribute_runs(job)
         status = "is finished at" if finished else "runs at"
         self._outbox.log(f"job {job[:8]} {status} node {worker.node} already: not assigned again")
 
@@ -161,19 +176,40 @@ class WorkerReports:
         if dispatch is not None and frame.dialogue is not None:
             self._workers.set_parked(worker, dispatch, parked=frame.dialogue.slot is SlotUse.RELEASED)
             if dispatch.is_parked and dispatch.started_at is not None:
-                self._workers.record_slot_time(worker, now - dispatch.started_at)
+                entry = self._job_table.jobs.get(frame.key.job)
+                was_long = entry is not None and entry.is_long
+                self._workers.record_slot_time(worker, now - dispatch.started_at, is_long=was_long)
                 dispatch.started_at = None  # the wait for input is no time in a slot
         self._delivery.forward_progress(worker, frame)
 
-    def on_returned(self, worker: Worker, key: DispatchKey, now: float) -> None:
-        """Free the slot of a cancelled run that has stopped, or requeue a job that the worker can't run."""
-        job = key.job
+    def on_run_classified(self, worker: Worker, frame: RunClassified, now: float) -> None:
+        """Record how a run uses its worker, and pass on what concerns its gateway (T1, T5)."""
+        job = frame.key.job
         dispatch = worker.dispatches.get(job)
-        if dispatch is None or dispatch.key != key:
+        if dispatch is None or dispatch.key != frame.key or not self._settings.quantum_s:
+            return
+        self._workers.set_class(worker, dispatch, frame)
+        if not dispatch.is_wanted_job:
+            return
+        entry = self._job_table.jobs[job]
+        entry.is_long |= frame.is_long
+        if frame.remaining_s and entry.request is not None:
+            self._extensions.postpone_deadline(entry.request, now + frame.remaining_s)
+        if frame.is_long or frame.remaining_s:
+            self._delivery.report_prolonged(job, now)
+
+    def on_returned(self, worker: Worker, frame: Returned, now: float) -> None:
+        """Free the slot of a cancelled run that has stopped, or requeue a job that the worker can't run."""
+        job = frame.key.job
+        dispatch = worker.dispatches.get(job)
+        if dispatch is None or dispatch.key != frame.key:
             return
         self._workers.remove_dispatch(worker, job)
         self._timers.clear(ResultTimeout(job, worker.node))
         if dispatch.is_cancelled:
+            return
+        if frame.is_long:
+            self._on_preempted(worker, job, now)
             return
         self._counters.returned += 1
         if dispatch.kind is not DispatchKind.QUERY:
@@ -183,6 +219,15 @@ class WorkerReports:
         self._outbox.log(f"job {job[:8]} handed back by node {worker.node}", Level.VERBOSE)
         self._job_table.detach_worker(job, worker.node)
         self._lifecycle.requeue(job, now)
+
+    def _on_preempted(self, worker: Worker, job: str, now: float) -> None:
+        """Let a job wait for an ordinary slot. That is no retry, and says nothing about its worker (T3)."""
+        self._counters.preempted += 1
+        self._job_table.jobs[job].is_long = True
+        self._outbox.log(f"job {job[:8]} is long, and leaves node {worker.node}", Level.VERBOSE)
+        self._job_table.detach_worker(job, worker.node)
+        self._delivery.report_prolonged(job, now)
+        self._lifecycle.requeue(job, now, keeps_place=True)
 
     # --- results -------------------------------------------------------------------------------------
 
@@ -231,9 +276,18 @@ class WorkerReports:
         if dispatch.started_at is None:
             return
         slot_time_s = ended_at - dispatch.started_at
-        self._workers.record_slot_time(worker, slot_time_s)
-        if result.verdict not in _INCOMPLETE_VERDICTS:
+        self._workers.record_slot_time(worker, slot_time_s, is_long=dispatch.is_long)
+        if result.verdict in _INCOMPLETE_VERDICTS:
+            return
+        if not dispatch.is_express and not dispatch.is_repeat:  # these are slow on any worker
             self._ejections.on_run_completed(worker, slot_time_s, result, now)
+        entry = self._job_table.jobs.get(dispatch.key.job)
+        if entry is None or entry.request is None:
+            return
+        if dispatch.is_long:
+            self._throttle.on_long_job_ended(entry.request, result.verdict, slot_time_s, now)
+        else:
+            self._throttle.on_short_job_ended(entry.request)
 
     def _on_run_failed(self, worker: Worker, frame: Finished, cause: str, now: float) -> None:
         """Retry a job that its worker has failed, or else give its client the failure (W16)."""

@@ -11,15 +11,17 @@ from typing import NamedTuple
 
 from cluster.config import WorkSettings
 from cluster.core.events import OWN_CHANNEL, ChannelId
-from cluster.core.jobs.leader.dispatch import Dispatch, DispatchKind, DispatchState
+from cluster.core.jobs.leader.dispatch import Dispatch, DispatchKind, DispatchState, SlotUser
 from cluster.core.jobs.leader.pools import Pool, Tier
+from cluster.core.jobs.leader.slot_usage import SlotUsage
 from cluster.core.jobs.leader.worker import NodeConnection, Worker
+from cluster.core.shared.express import LONG
 from cluster.core.shared.flow_control import LARGE, SendWindow
 from cluster.core.shared.timers import Timers
 from cluster.ids import NodeId, Role
 from cluster.wire.features import LARGE_INPUTS, RUNTIMES
 from cluster.wire.jobs import Features
-from cluster.wire.messages import Hello, Ping, Slots
+from cluster.wire.messages import Hello, Ping, RunClassified, Slots
 from cluster.wire.runtimes import NO_OFFER, Offer, collect_capabilities
 
 QUERIES_PREFERRED = 2
@@ -51,6 +53,7 @@ class WorkerTable:
     Attributes:
         offers_version: counts changes of the set of distinct offers; 0 until a worker has slots or an offer.
         parked_count: the interactive programs of all workers that wait for input without a slot.
+        usage: whose jobs hold the slots.
         awaits_hellos: the leader is new, and some workers have still to connect (W7).
     """
 
@@ -67,6 +70,8 @@ class WorkerTable:
         self._offers: Counter[Offer] = Counter()
         self.offers_version = 0
         self.parked_count = 0
+        self.usage = SlotUsage()
+        self._express_ready: set[NodeId] = set()
         self._last_chosen: NodeId | None = None
         self._ping_timers: Timers[ChannelId] = Timers()
         self._suspects: frozenset[NodeId] = frozenset()
@@ -121,6 +126,9 @@ class WorkerTable:
         if worker is not None:
             self._sorted_ids.remove(connection.node)
             self.parked_count -= _count_parked(worker)
+            self._express_ready.discard(worker.node)
+            for dispatch in worker.dispatches.values():
+                self.usage.count(dispatch, -1)
             self._leave_pools(worker)
             self._count_offer(worker.offer, -1)
         return worker
@@ -230,6 +238,21 @@ class WorkerTable:
         blocked_slots = sum(worker.count_blocked_slots() for worker in workers)
         return 2 * blocked_slots > sum(worker.slots for worker in workers)
 
+    @property
+    def has_free_express_slot(self) -> bool:
+        """Whether long runs have opened an express slot that is free, on a worker of any tier."""
+        return bool(self._express_ready)
+
+    def list_express_workers(self, needs: Features, *, for_debtor: bool = False) -> list[Worker]:
+        """Return the workers that have a free express slot for a job with these needs, by id (T2)."""
+        return [
+            worker
+            for worker in self.get_workers(self._sorted_ids if for_debtor else sorted(self._express_ready))
+            if worker.has_free_express_slot(for_debtor=for_debtor)
+            and self._is_available(worker)
+            and worker.pool.accepts(needs)
+        ]
+
     def are_all_busy(self) -> bool:
         """Return whether no worker of any tier can take a job now."""
         return not any(pool.ready for pool in self._pools.values())
@@ -328,13 +351,13 @@ class WorkerTable:
     def choose_for_query(self, job: str, needs: Features, *, jobs_wait: bool) -> Worker | None:
         """Return the worker for a query: always the first ones, so that the others start no compiler (Q2).
 
-        While jobs wait, only workers with a free slot count.
+        While jobs wait, only workers with a free ordinary or express slot count.
         """
         best = None
         fewest_queries = QUERIES_MAX
         for node in self._sorted_ids:
             worker = self._workers[node]
-            has_capacity = worker.is_ready() or not jobs_wait
+            has_capacity = worker.is_ready() or worker.has_free_express_slot() or not jobs_wait
             is_eligible = self._is_available(worker) and worker.pool.accepts(needs)
             if not has_capacity or not is_eligible or not worker.can_receive(job, needs):
                 continue
@@ -383,7 +406,31 @@ class WorkerTable:
         dispatch.state = DispatchState.FINISHED
         self._update_readiness(worker)
 
+    def set_class(self, worker: Worker, dispatch: Dispatch, report: RunClassified) -> None:
+        """Record how a run uses its worker."""
+        worker.classifies_runs = True
+        self._count_dispatch(worker, dispatch, -1)
+        dispatch.is_long = report.is_long
+        dispatch.is_express = report.is_express
+        dispatch.is_repeat = report.is_repeat
+        self._count_dispatch(worker, dispatch, 1)
+        self._update_readiness(worker)
+
+    def set_user(self, dispatch: Dispatch, user: SlotUser, student: str) -> None:
+        """Record whose job a worker has reported."""
+        self.usage.count(dispatch, -1)
+        dispatch.user = user
+        dispatch.student = student
+        self.usage.count(dispatch, 1)
+
     def _count_dispatch(self, worker: Worker, dispatch: Dispatch, change: int) -> None:
+        self.usage.count(dispatch, change)
+        if dispatch.holds_express_slot:
+            worker.express_runs += change
+        if dispatch.blocks_slot:
+            worker.long_runs += change
+        if dispatch.is_repeat and dispatch.holds_slot:
+            worker.repeated_runs += change
         if dispatch.holds_slot:
             worker.running += change
         if dispatch.is_parked:
@@ -457,6 +504,10 @@ class WorkerTable:
         return bool(changed_nodes)
 
     def _update_readiness(self, worker: Worker) -> None:
+        if worker.has_free_express_slot():
+            self._express_ready.add(worker.node)
+        else:
+            self._express_ready.discard(worker.node)
         is_ready = self._is_ready(worker)
         worker.pool.set_ready(worker.node, ready=is_ready)
         if worker.shared_pool is not None:
@@ -468,14 +519,15 @@ class WorkerTable:
 
     # --- pools ---------------------------------------------------------------------------------------
 
-    def record_slot_time(self, worker: Worker, slot_time_s: float) -> None:
+    def record_slot_time(self, worker: Worker, slot_time_s: float, *, is_long: bool) -> None:
         """Record for how long a job has held a slot of this worker, for the estimates of waits."""
+        short_time_s = min(slot_time_s, self._settings.quantum_s) if is_long else slot_time_s
         for pool in _list_own_pools(worker):
-            pool.record_slot_time(slot_time_s)
+            pool.record_slot_time(slot_time_s, short_time_s)
 
     def _join_pools(self, worker: Worker) -> None:
         # The feature `runtimes` asks only the leader to choose by JDK and libraries, so any worker meets it.
-        capabilities = collect_capabilities((*worker.features, RUNTIMES, LARGE), "", worker.offer)
+        capabilities = collect_capabilities((*worker.features, RUNTIMES, LARGE, LONG), "", worker.offer)
         if worker.ejected:
             tier = Tier.EJECTED
         elif worker.channel == OWN_CHANNEL and not self._is_only_voter:
@@ -556,10 +608,21 @@ class WorkerTable:
             in_slots = [dispatch for dispatch in worker.dispatches.values() if dispatch.holds_slot]
             assert worker.running == len(in_slots)
             assert self._channels[worker.node] == worker.channel
+        self._validate_usage(workers)
         channels = {connection.node: channel for channel, connection in self._connections.items()}
         assert channels == self._channels
         for channel in self._connections:
             assert (channel in self._ping_timers) == (channel != OWN_CHANNEL)
+
+    def _validate_usage(self, workers: list[Worker]) -> None:
+        usage = SlotUsage()
+        for worker in workers:
+            for dispatch in worker.dispatches.values():
+                usage.count(dispatch, 1)
+        assert usage == self.usage
+        assert usage.long.total() == sum(worker.long_runs for worker in workers)
+        assert usage.express.total() == sum(worker.express_runs for worker in workers)
+        assert self._express_ready == {worker.node for worker in workers if worker.has_free_express_slot()}
 
 
 def _list_own_pools(worker: Worker) -> list[Pool]:

@@ -15,7 +15,8 @@ import enum
 
 import attrs
 
-from cluster.wire.messages import DispatchKey
+from cluster.wire.jobs import Job
+from cluster.wire.messages import DispatchKey, Progress, RunClassified
 
 
 class RunState(enum.Enum):
@@ -52,22 +53,42 @@ class ActiveRun:
     Attributes:
         key: the newest dispatch of the job, under which its result is reported.
         first_key: the dispatch that started it, under which its live output is reported.
-        input_count: the number of inputs with which the program is run.
-        is_interactive: its client sends input while it runs.
-        is_query: it is an editor's query, which needs no slot (Q2).
+        started_at: when the runner last got the job.
+        deadline: when its client stops waiting, and `stops_at` when it is stopped, both without extensions.
+        extension_s, extension_max_s: by how much these times were postponed, and may be (T5).
+        lost_s: the time that express runs have taken from it since the last extension.
+        was_crowded: it has run while express runs made more runs than slots.
+        is_long, is_express, is_repeat: see `RunClassified`.
+        withheld: its live output while it may still be handed back (T3); None otherwise.
+        reported: what the leader knows of it, with `extension_s` in the place of `remaining_s`.
         start_write: the token of the write that its start waits or waited for, if any (N4).
         stop_write: the token of the write that its stop waits for, which comes after that of its start.
     """
 
     key: DispatchKey
     first_key: DispatchKey
-    input_count: int
-    is_interactive: bool
-    is_query: bool
+    job: Job
+    started_at: float
+    deadline: float
+    stops_at: float
+    extension_max_s: float
+    reported: RunClassified
+    extension_s: float = 0.0
+    lost_s: float = 0.0
+    was_crowded: bool = False
+    is_long: bool = False
+    is_express: bool = False
+    is_repeat: bool = False
+    withheld: list[Progress] | None = None
     state: RunState = RunState.RUNNING
     slot_state: SlotState = SlotState.HELD
     start_write: int | None = None
     stop_write: int | None = None
+
+    @property
+    def is_preempted(self) -> bool:
+        """Whether the run must leave its express slot, and the runner has still to confirm that."""
+        return self.is_express and self.is_long
 
     @property
     def is_cancelled(self) -> bool:
@@ -81,8 +102,27 @@ class ActiveRun:
 
     @property
     def holds_slot(self) -> bool:
-        """Whether the run counts against the worker's slots."""
-        return self.slot_state is SlotState.HELD and not self.is_query
+        """Whether the run counts against the worker's ordinary or express slots. A query does not (Q2)."""
+        return self.slot_state is SlotState.HELD and self.job.program.query is None
+
+    def classify(self) -> RunClassified:
+        """Return the value for `reported`."""
+        is_long = self.is_long and not self.is_express
+        return RunClassified(self.key, is_long, self.is_express, self.is_repeat, self.extension_s)
+
+    def extend(self) -> float:
+        """Turn the lost time into an extension of the deadline, and return its seconds."""
+        granted_s = max(min(self.lost_s, self.extension_max_s - self.extension_s), 0.0)
+        self.extension_s += granted_s
+        self.lost_s = 0.0
+        return granted_s
+
+    def repeat(self, now: float) -> None:
+        """Begin again. All time so far is lost."""
+        self.lost_s = now - self.started_at
+        self.started_at = now
+        self.is_repeat = True
+        self.was_crowded = False
 
     def expire(self) -> None:
         """Record that the deadline has passed. A cancelled run has no deadline."""
@@ -95,12 +135,15 @@ class ActiveRun:
         self.state = RunState.CANCELLED_AFTER_EXPIRY if self.has_expired else RunState.CANCELLED
 
     def park(self) -> None:
-        """Release the slot while the program waits for input."""
+        """Release the slot while the program waits for input. Its next turn has a new quantum."""
         self.slot_state = SlotState.PARKED
+        self.is_long = False
+        self.is_express = False
 
     def suspend(self) -> None:
-        """Let a parked run wait for a slot."""
-        assert self.slot_state is SlotState.PARKED
+        """Let a parked or preempted run wait for a slot."""
+        assert self.slot_state is SlotState.PARKED or self.is_preempted
+        self.is_express = False
         self.slot_state = SlotState.SUSPENDED
 
     def resume(self) -> None:

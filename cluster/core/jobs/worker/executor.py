@@ -16,6 +16,7 @@ from cluster.core.durable_state import DurableState
 from cluster.core.effects import (
     Effect,
     Effects,
+    ExtendRun,
     FeedRun,
     Level,
     Log,
@@ -25,6 +26,7 @@ from cluster.core.effects import (
     SendFrame,
     StartRun,
     StopRun,
+    SuspendRun,
 )
 from cluster.core.events import OWN_CHANNEL, ChannelId, RunProgressed
 from cluster.core.jobs.handshake import WorkerState
@@ -33,13 +35,15 @@ from cluster.core.jobs.worker.active_run import ActiveRun, RunState, SlotState
 from cluster.core.jobs.worker.deadline import compute_run_timeout, mark_expired
 from cluster.core.jobs.worker.drain import Drain, StopState
 from cluster.core.jobs.worker.result_store import ResultStore, StoredRunResult
+from cluster.core.jobs.worker.slot_table import SlotTable
+from cluster.core.shared.express import EXTENSION_MIN_S
 from cluster.core.shared.flow_control import is_large
 from cluster.core.shared.sizes import result_bytes
 from cluster.core.shared.timers import Timers, find_earliest
 from cluster.ids import MAX_EPOCH_JUMP, Boot, Epoch, NodeId
-from cluster.wire.dialogues import SlotUse
-from cluster.wire.features import CHUNKED_FRAMES, FEATURES
-from cluster.wire.jobs import Job, JobResult, Verdict, describe_verdict
+from cluster.limits import measure_remaining
+from cluster.wire.features import CHUNKED_FRAMES, EXPRESS_SLOTS, FEATURES
+from cluster.wire.jobs import HostFault, JobResult, Verdict, describe_verdict
 from cluster.wire.messages import (
     Assign,
     CancelRun,
@@ -52,6 +56,7 @@ from cluster.wire.messages import (
     Recount,
     Release,
     Returned,
+    RunClassified,
     RunEnded,
     Slots,
 )
@@ -71,7 +76,7 @@ class ExecutorSnapshot:
         returned: jobs handed back to the leader without a result.
         dropped: stored results that were evicted because they were too many, too large or too old.
         strays: ends of runs that are unknown here.
-        parked: those of `running` that hold no slot (D6, Q2).
+        parked: those of `running` that hold no ordinary slot (D6, Q2, T2).
     """
 
     slots: int
@@ -103,7 +108,6 @@ class Executor:
     Invariants: a job has at most one run; a job never has both a run and a stored result.
 
     Attributes:
-        slots: how many jobs the runner can take at once.
         offer: the JDKs and libraries of this host.
         leader_features: those of the last remote leader that accepted this node.
     """
@@ -112,18 +116,16 @@ class Executor:
         self._settings = settings
         self._me = me
         self._durable_state = durable_state
-        self.slots = 0
         self.offer = NO_OFFER
         self.leader_features: frozenset[str] = frozenset()
         self._capabilities = collect_capabilities(FEATURES, "", NO_OFFER)
         self._reported_capacity = Slots(0)
         self._channel: ChannelId | None = None
-        self._runs: dict[str, ActiveRun] = {}
-        self._suspended: dict[str, ActiveRun] = {}
-        """The runs that wait for a slot, the oldest first. They come before new jobs (D6)."""
+        self._slot_table = SlotTable()
+        self._runs = self._slot_table.runs
         self._results = ResultStore(settings)
         self._seen_dispatches: OrderedDict[DispatchKey, None] = OrderedDict()
-        self._unsent_returns: deque[DispatchKey] = deque(maxlen=SEEN_MAX)
+        self._unsent_returns: deque[Returned] = deque(maxlen=SEEN_MAX)
         self._timers: Timers[timer_keys.WorkerTimerKey] = Timers()
         self._drain = Drain()
         self._counters = _ExecutorCounters()
@@ -142,23 +144,25 @@ class Executor:
 
     def on_welcome(self, channel: ChannelId, epoch: Epoch, now: float) -> Effects:
         """Send a leader that accepted this node every stored result, and what has changed since HELLO."""
-        del now
         self._channel = channel
         self._results.on_connected(is_own_leader=channel == OWN_CHANNEL)
-        returns = tuple(self._send_frame(Returned(key)) for key in self._unsent_returns)
+        returns = tuple(self._send_frame(frame) for frame in self._unsent_returns)
         self._unsent_returns.clear()
         has_capacity_changed = self._reported_capacity != self._describe_capacity()
         capacity = self._report_capacity() if has_capacity_changed else ()
         # HELLO does not say which runs are parked. No run has the number 0, so each only reports its state.
-        polls = tuple(FeedRun(Feed(epoch, job, 0)) for job, run in self._runs.items() if run.is_interactive)
+        polls = tuple(FeedRun(Feed(epoch, job, 0)) for job, run in self._runs.items() if run.job.interactive)
         announcements = [effect for stored in self._results for effect in self._announce_result(stored)]
-        return (*capacity, *returns, *announcements, *self._send_results(), *polls)
+        classes = self._report_classes(now)
+        return (*capacity, *returns, *classes, *announcements, *self._send_results(), *polls)
 
     def on_disconnected(self, now: float) -> Effects:
         """Handle the loss of the leader's channel; jobs and results stay (W2)."""
         del now
         self._channel = None
         self._results.on_disconnected()
+        for run in self._runs.values():
+            run.reported = RunClassified(run.key)  # as a leader reads the next HELLO
         return ()
 
     def on_pong(self, nonce: int) -> Effects:
@@ -213,11 +217,11 @@ class Executor:
             deferred = tuple(effect for effect in effects if not _is_hand_back(effect))
             write = self._durable_state.fence(Epoch(frame.epoch), leader, leader_boot, then=deferred)
             self._record_start_write((write,), frame.job.id)
-            return (write, *immediate)
+            return (write, *immediate, *self._settle_slots(now))
         if any(isinstance(effect, StartRun) for effect in effects):
             effects = self._durable_state.when_durable(effects)
             self._record_start_write(effects, frame.job.id)
-        return effects
+        return (*effects, *self._settle_slots(now))
 
     def _accept_or_hand_back(self, channel: ChannelId, frame: Assign, now: float) -> Effects:
         """Serve a dispatch from the job's run or stored result, else from a new run if that is possible."""
@@ -227,19 +231,25 @@ class Executor:
             if run.is_cancelled:
                 return self._hand_back(channel, key)
             run.key = _choose_newer(run.key, key)
+            run.reported = RunClassified(run.key, is_express=frame.is_express)
             return ()
         if (stored := self._results.get(job.id)) is not None:
             stored.key = _choose_newer(stored.key, key)
             if self._results.is_unsent(job.id):
                 return ()  # the result will be sent anyway
             return (SendFrame(channel, Finished(stored.key, stored.result)),)
-        if key in self._seen_dispatches or not self._can_start(job):
+        if key in self._seen_dispatches or not self._can_start(frame):
             return self._hand_back(channel, key)
         return self._start_run(key, frame, now)
 
-    def _can_start(self, job: Job) -> bool:
-        is_query = job.program.query is not None
-        has_capacity = self.slots > 0 if is_query else self.busy_slots < self.slots
+    def _can_start(self, frame: Assign) -> bool:
+        job = frame.job
+        if job.program.query is not None:
+            has_capacity = self.slots > 0 and not frame.is_express
+        elif frame.is_express:
+            has_capacity = self._slot_table.accepts_express_run()
+        else:
+            has_capacity = self._slot_table.has_free_slot()
         # The leader may not have heard yet that a JDK or a library is gone.
         meets_needs = self._capabilities.issuperset(job.needs)
         return has_capacity and meets_needs and not self._drain.is_active
@@ -248,15 +258,23 @@ class Executor:
         self._seen_dispatches[key] = None
         if len(self._seen_dispatches) > SEEN_MAX:
             self._seen_dispatches.popitem(last=False)
-        self._runs[key.job] = ActiveRun(
+        timeout_s = compute_run_timeout(frame.remaining_s)
+        run = ActiveRun(
             key=key,
             first_key=key,
-            input_count=len(frame.job.program.inputs),
-            is_interactive=frame.job.interactive,
-            is_query=frame.job.program.query is not None,
+            job=frame.job,
+            started_at=now,
+            deadline=now + frame.remaining_s,
+            stops_at=now + timeout_s,
+            extension_max_s=frame.remaining_s if frame.may_extend else 0.0,
+            reported=RunClassified(key, is_express=frame.is_express),
+            is_long=frame.is_long and not frame.is_express and self._settings.quantum_s > 0,
+            is_express=frame.is_express,
         )
-        timeout_s = compute_run_timeout(frame.remaining_s)
-        self._timers.set(timer_keys.RunDeadline(key.job), now + timeout_s)
+        if frame.is_express:  # the empty frame, which otherwise the leader sends, says that a run begins
+            run.withheld = [Progress(key)] if frame.job.progress else []
+        self._runs[key.job] = run
+        self._timers.set(timer_keys.RunDeadline(key.job), run.stops_at)
         log = self._log(f"running job {key.job[:8]}, attempt {key.attempt}, epoch {key.epoch}")
         return (log, StartRun(frame.job, timeout_s))
 
@@ -281,11 +299,10 @@ class Executor:
 
     def on_capacity_changed(self, slots: int, now: float) -> Effects:
         """Set how many jobs the runner can take at once from now on."""
-        del now
         if slots == self.slots:
             return ()
-        self.slots = slots
-        return (*self._report_capacity(), *self._resume_suspended())
+        self._slot_table.slots = slots
+        return (*self._report_capacity(), *self._settle_slots(now))
 
     def on_offer_changed(self, offer: Offer) -> Effects:
         """Set which JDKs and libraries this host has from now on."""
@@ -295,14 +312,17 @@ class Executor:
         self._capabilities = collect_capabilities(FEATURES, "", offer)
         return self._report_capacity()
 
-    def on_run_progressed(self, event: RunProgressed) -> Effects:
+    def on_run_progressed(self, event: RunProgressed, now: float) -> Effects:
         """Send a run's live output to the leader, if there is one; it is not stored (W13)."""
         run = self._runs.get(event.job)
         if run is None:
             return ()
-        resumed = () if event.dialogue is None else self._on_slot_use(run, event.dialogue.slot)
-        if run.is_cancelled or self._channel is None:
-            return resumed
+        slot_state = run.slot_state
+        if event.dialogue is not None:
+            self._slot_table.record_slot_use(run, event.dialogue.slot)
+        settled: Effects = ()
+        if run.slot_state is not slot_state:
+            settled = (*self._release_output(run), *self._settle_slots(now))
         progress = Progress(
             run.first_key,
             event.compilation,
@@ -312,7 +332,13 @@ class Executor:
             event.screen,
             event.has_uploads,
         )
-        return (*resumed, self._send_frame(progress))
+        if run.withheld is not None and not event.has_uploads:
+            run.withheld.append(progress)
+            return settled
+        # The client has seen the beginning of a repeated run, and the result brings the rest.
+        if run.is_cancelled or run.is_repeat or self._channel is None:
+            return settled
+        return (*settled, self._send_frame(progress))
 
     def on_run_finished(self, job: str, result: JobResult, now: float) -> Effects:
         """Store the result of a finished run, and send it if there is a leader (W5)."""
@@ -320,19 +346,25 @@ class Executor:
         if run is None:
             self._counters.strays += 1
             return ()
+        if result.host_fault == HostFault.STARVED and run.was_crowded and run.state is RunState.RUNNING:
+            if run.withheld is not None:
+                run.is_long = True
+                run.cancel()
+            elif not run.job.interactive:
+                return self._repeat_run(run, now)
         self._remove_run(job)
-        resumed = self._resume_suspended()
+        settled = (*self._release_output(run), *self._settle_slots(now))
         if run.is_cancelled:
-            return (*resumed, *self._hand_back(self._channel, run.key))
+            return (*settled, *self._hand_back(self._channel, run.key, is_long=run.is_preempted))
         if run.has_expired and result.verdict is Verdict.CANCELLED:
-            result = mark_expired(result, run.input_count)
+            result = mark_expired(result, len(run.job.program.inputs))
         result = msgspec.structs.replace(result, worker=self._me)
         self._counters.finished += 1
         stored = StoredRunResult(key=run.key, result=result, stored_at=now, size=result_bytes(result))
         announcement = self._announce_result(stored)
         self._results.add(stored)
         log = self._log(f"finished job {job[:8]}: {describe_verdict(result)}")
-        return (log, *resumed, *announcement, *self._send_results(), *self._evict_results(now))
+        return (log, *settled, *announcement, *self._send_results(), *self._evict_results(now))
 
     def on_run_not_started(self, job: str, now: float) -> Effects:
         """Hand back a job that this host can't run now: another may be able to."""
@@ -344,11 +376,14 @@ class Executor:
             return self.on_run_finished(job, JobResult(Verdict.CANCELLED), now)
         self._remove_run(job)
         log = self._log(f"job {job[:8]} can't be run here now")
-        return (*self._resume_suspended(), *self._hand_back(self._channel, run.key), log)
+        return (
+            *self._settle_slots(now),
+            *self._hand_back(self._channel, run.key, is_long=run.is_preempted),
+            log,
+        )
 
     def on_persist_failed(self, token: int, now: float) -> Effects:
         """Handle a failed write: runs that waited for it never start, so their jobs are handed back (N4)."""
-        del now
         effects: list[Effect] = []
         for job, run in tuple(self._runs.items()):
             if run.start_write == token:
@@ -357,7 +392,7 @@ class Executor:
         for run in self._runs.values():
             if run.stop_write == token:
                 effects.extend(self._stop_run(run))
-        return (*effects, *self._resume_suspended())
+        return (*effects, *self._settle_slots(now))
 
     def hand_back_unstarted(self) -> Effects:
         """Cancel the runs whose start still waits for the disk, so that other workers run their jobs."""
@@ -433,37 +468,83 @@ class Executor:
     # --- slots -------------------------------------------------------------------------------------
 
     @property
+    def slots(self) -> int:
+        """How many jobs the runner can take at once, without express slots."""
+        return self._slot_table.slots
+
+    @property
     def busy_slots(self) -> int:
-        """The number of runs that hold a slot."""
-        return sum(1 for run in self._runs.values() if run.holds_slot)
+        """The number of runs that hold an ordinary slot."""
+        return self._slot_table.count_busy()
 
     @property
     def waiting_runs(self) -> int:
         """The number of interactive runs that are parked or suspended."""
         return sum(1 for run in self._runs.values() if run.slot_state is not SlotState.HELD)
 
-    def _on_slot_use(self, run: ActiveRun, use: SlotUse) -> Effects:
-        """Follow an interactive run's report on its slot, and resume the runs that now have one."""
-        if use is SlotUse.WANTED:
-            if run.slot_state is not SlotState.PARKED:
-                return ()  # repeated, or sent before the run was resumed
-            run.suspend()
-            self._suspended[run.key.job] = run
-            return self._resume_suspended()
-        self._suspended.pop(run.key.job, None)
-        if use is SlotUse.RELEASED:
-            run.park()
-        else:
-            run.resume()
-        return self._resume_suspended()
+    def _settle_slots(self, now: float) -> Effects:
+        """Follow each change of the slots: resume runs, extend deadlines, and inform the leader."""
+        effects: list[Effect] = [ResumeRun(job) for job in self._slot_table.resume_suspended()]
+        self._slot_table.measure_crowding(now)
+        for job, run in self._runs.items():
+            is_due = run.lost_s >= EXTENSION_MIN_S and run.is_long and run.state is RunState.RUNNING
+            if is_due and (granted_s := self._extend_deadline(run)):
+                effects.append(ExtendRun(job, granted_s))
+        return (*effects, *self._report_classes(now))
 
-    def _resume_suspended(self) -> Effects:
+    def _extend_deadline(self, run: ActiveRun) -> float:
+        granted_s = run.extend()
+        self._timers.set(timer_keys.RunDeadline(run.key.job), run.stops_at + run.extension_s)
+        return granted_s
+
+    def _report_classes(self, now: float) -> Effects:
+        is_understood = self._channel == OWN_CHANNEL or EXPRESS_SLOTS in self.leader_features
+        if self._channel is None or not is_understood or not self._settings.quantum_s:
+            return ()
         effects: list[Effect] = []
-        while self._suspended and self.busy_slots < self.slots:
-            job = next(iter(self._suspended))
-            self._suspended.pop(job).resume()
-            effects.append(ResumeRun(job))
+        for run in self._runs.values():
+            report = run.classify()
+            if report == run.reported:
+                continue
+            run.reported = report
+            remaining_s = measure_remaining(run.deadline + run.extension_s, now) if run.extension_s else 0.0
+            effects.append(self._send_frame(msgspec.structs.replace(report, remaining_s=remaining_s)))
         return tuple(effects)
+
+    def on_quantum_ended(self, job: str, now: float) -> Effects:
+        """Mark a run as long. If it has an express slot, it must leave that (T1, T3, T4)."""
+        run = self._runs.get(job)
+        if run is None or run.is_long or not run.holds_slot or run.state is not RunState.RUNNING:
+            return ()
+        run.is_long = True
+        if run.is_express and not self._slot_table.has_free_slot():
+            return (SuspendRun(job),) if run.withheld is None else self._cancel_run(run)
+        run.is_express = False
+        return (*self._release_output(run), *self._settle_slots(now))
+
+    def on_runs_oversized(self, jobs: tuple[str, ...], now: float) -> Effects:
+        """End the quantum of the largest express run at once (T10)."""
+        for job in jobs:
+            run = self._runs.get(job)
+            if run is not None and run.is_express and not run.is_preempted:
+                return self.on_quantum_ended(job, now)
+        return ()
+
+    def _release_output(self, run: ActiveRun) -> Effects:
+        """Send the live output of a run that can no longer be handed back as long."""
+        withheld = run.withheld or []
+        run.withheld = None
+        if run.is_cancelled or self._channel is None:
+            return ()
+        return tuple(self._send_frame(progress) for progress in withheld)
+
+    def _repeat_run(self, run: ActiveRun, now: float) -> Effects:
+        """Run a job again in its slot, without new express runs beside it (T6)."""
+        run.repeat(now)
+        self._extend_deadline(run)
+        timeout_s = run.stops_at + run.extension_s - now
+        log = self._log(f"job {run.key.job[:8]} was starved beside express runs: running it again")
+        return (log, StartRun(run.job, timeout_s), *self._settle_slots(now))
 
     # --- ending runs -------------------------------------------------------------------------------
 
@@ -482,23 +563,23 @@ class Executor:
         return (write,)
 
     def _remove_run(self, job: str) -> None:
-        del self._runs[job]
-        self._suspended.pop(job, None)
+        self._slot_table.remove(job)
         self._timers.clear(timer_keys.RunDeadline(job))
 
     # --- frames to the leader ----------------------------------------------------------------------
 
-    def _hand_back(self, channel: ChannelId | None, key: DispatchKey) -> Effects:
+    def _hand_back(self, channel: ChannelId | None, key: DispatchKey, *, is_long: bool = False) -> Effects:
         """Hand a job back to the leader; also a cancelled run that has stopped, to report its slot as free.
 
         Without a leader this is sent after the next WELCOME: if that comes over the same channel, the leader
         still counts the slot as busy.
         """
         self._counters.returned += 1
+        frame = Returned(key, is_long)
         if channel is None:
-            self._unsent_returns.append(key)
+            self._unsent_returns.append(frame)
             return ()
-        return (SendFrame(channel, Returned(key)),)
+        return (SendFrame(channel, frame),)
 
     def _announce_result(self, stored: StoredRunResult) -> Effects:
         """Report the end of a run ahead of a result that may take long to arrive (W19)."""
@@ -557,9 +638,7 @@ class Executor:
         assert not any(job in self._results for job in self._runs), "running and finished at once (W5)"
         self._results.validate()
         assert len(self._seen_dispatches) <= SEEN_MAX
-        suspended = {job for job, run in self._runs.items() if run.slot_state is SlotState.SUSPENDED}
-        assert suspended == self._suspended.keys()
-        assert not suspended or self.busy_slots >= self.slots, "a run waits beside a free slot (D6)"
+        self._slot_table.validate()
         fence_epoch = self._durable_state.record.fence_epoch
         for job, run in self._runs.items():
             assert run.key.job == job

@@ -55,7 +55,7 @@ def test_first_jobs_duration_soon_stops_counting() -> None:
     """The program may have waited for its JDK's compiler to start."""
     some = pool(slot_time_s=None)
     for slot_time_s in (13.0, 1.0, 1.0, 1.0):
-        some.record_slot_time(slot_time_s)
+        some.record_slot_time(slot_time_s, slot_time_s)
     assert some.slot_time_s == pytest.approx(4.0)
     for _ in range(100):
         some.record_slot_time(2.0)

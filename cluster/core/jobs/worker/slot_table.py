@@ -1,0 +1,103 @@
+"""A worker's runs, and the ordinary and express slots that they hold (D6, T2, T4, T5)."""
+
+from __future__ import annotations
+
+from cluster.core.jobs.worker.active_run import ActiveRun, SlotState
+from cluster.core.shared.express import count_express_slots
+from cluster.wire.dialogues import SlotUse
+
+
+class SlotTable:
+    """Decides which run gets a slot, and measures the time that express runs take from the others.
+
+    Attributes:
+        slots: the number of ordinary slots.
+        runs: by job, the oldest first.
+    """
+
+    def __init__(self) -> None:
+        self.slots = 0
+        self.runs: dict[str, ActiveRun] = {}
+        self._suspended: dict[str, ActiveRun] = {}
+        """The runs that wait for a slot, the oldest first. They come before new jobs (D6)."""
+        self._crowded: list[ActiveRun] = []
+        self._lost_share = 0.0
+        self._measured_at = 0.0
+
+    def remove(self, job: str) -> None:
+        """Forget a run that has ended."""
+        del self.runs[job]
+        self._suspended.pop(job, None)
+
+    def count_busy(self) -> int:
+        """Return the number of ordinary slots in use."""
+        return len([run for run in self.runs.values() if run.holds_slot and not run.is_express])
+
+    def count_express(self) -> int:
+        """Return the number of express slots in use."""
+        return len([run for run in self.runs.values() if run.is_express])
+
+    def has_free_slot(self) -> bool:
+        """Return whether an ordinary slot is free."""
+        return self.count_busy() < self.slots
+
+    def accepts_express_run(self) -> bool:
+        """Return whether the leader may add an express run. The long runs that it counted may have ended."""
+        return self.count_express() < self.slots and not any(run.is_repeat for run in self.runs.values())
+
+    def record_slot_use(self, run: ActiveRun, use: SlotUse) -> None:
+        """Follow an interactive run's report on its slot."""
+        job = run.key.job
+        if use is SlotUse.RELEASED:
+            self._suspended.pop(job, None)
+            run.park()
+        elif use is SlotUse.HELD:
+            self._suspended.pop(job, None)
+            run.resume()
+        elif run.slot_state is SlotState.PARKED or run.is_preempted:
+            # Any other such report is repeated, or was sent before the run was resumed.
+            run.suspend()
+            self._suspended[job] = run
+
+    def resume_suspended(self) -> list[str]:
+        """Give the free slots to suspended runs, and return their jobs."""
+        resumed = []
+        for job, run in tuple(self._suspended.items()):
+            if not self.has_free_slot():
+                if run.is_long:
+                    continue
+                if not self._has_free_express_slot():
+                    break
+                run.is_express = True
+            del self._suspended[job]
+            run.resume()
+            resumed.append(job)
+        return resumed
+
+    def _has_free_express_slot(self) -> bool:
+        long_runs = [run for run in self.runs.values() if run.is_long and not run.is_express]
+        express_slots = count_express_slots(self.slots, len(long_runs))
+        return self.count_express() < express_slots and self.accepts_express_run()
+
+    def measure_crowding(self, now: float) -> None:
+        """Add the time that the runs have lost since the last call; called after each change of the slots."""
+        for run in self._crowded:
+            run.lost_s += self._lost_share * (now - self._measured_at)
+        self._measured_at = now
+        self._crowded = []
+        if not self.count_express():
+            return
+        active = [run for run in self.runs.values() if run.holds_slot]
+        if len(active) <= self.slots:
+            return
+        self._crowded = active
+        self._lost_share = 1 - self.slots / len(active)
+        for run in active:
+            run.was_crowded = True
+
+    def validate(self) -> None:
+        """Assert the invariants of the class."""
+        suspended = {job for job, run in self.runs.items() if run.slot_state is SlotState.SUSPENDED}
+        assert suspended == self._suspended.keys()
+        assert not suspended or not self.has_free_slot(), "a run waits beside a free slot (D6)"
+        assert all(run.holds_slot for run in self.runs.values() if run.is_express)
