@@ -229,3 +229,4 @@ nav:
           - Faulty versions share a JVM: internals/decisions/0021-faulty-versions-share-a-jvm.md
           - Patroni replicates the store: internals/decisions/0022-patroni-replicates-the-store.md
           - One Ansible module updates a node: internals/decisions/0023-one-module-updates-a-node.md
+          - Short jobs pass long ones in express slots: internals/decisions/0024-express-slots.md

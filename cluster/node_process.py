@@ -325,6 +325,7 @@ class Node:
             on_stopped=self._on_core_stopped,
             stream_progress=self._bridge.show,
             stream_dialogue=self._bridge.show_dialogue,
+            report_prolonged=self._bridge.report_prolonged,
         )
         return Driver(self._core, self._reactor, adapters)
 

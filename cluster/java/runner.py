@@ -15,13 +15,14 @@ from twisted.python.failure import Failure
 
 from cluster.config import JavaSettings, SandboxSettings
 from cluster.config.dialogues import DialogueSettings
-from cluster.core.events import RunProgressed
+from cluster.core.events import QuantumEnded, RunProgressed, RunsOversized
 from cluster.java.compile.entry_finder import EntryFinder
 from cluster.java.dialogues.dialogue_run import DialogueRun
 from cluster.java.dialogues.monitor import DialogueMonitor
 from cluster.java.dialogues.probes import measure_host
 from cluster.java.execution import input_runs
 from cluster.java.execution.job_run import JobContext, JobRun, WorkerUnavailable
+from cluster.java.execution.slot_monitor import SlotMonitor
 from cluster.java.host.startup_steps import Receive
 from cluster.java.sandbox.sandbox import SandboxReport
 from cluster.java.snapshot import JavaSnapshot, snapshot_of
@@ -68,6 +69,7 @@ class JavaRunner:
 
         on_offer: called with what programs may ask for, when it changes after the start.
         dialogues: limits of interactive programs.
+        quantum_s, on_slot_event: see `SlotMonitor`.
 
     Attributes:
         dialogues: the interactive programs.
@@ -91,6 +93,8 @@ class JavaRunner:
         on_step: Receive = lambda _name, _how_far: None,
         on_offer: Callable[[Offer], None] = lambda _offer: None,
         dialogues: DialogueSettings | None = None,
+        quantum_s: float = 0.0,
+        on_slot_event: Callable[[QuantumEnded | RunsOversized], None] = lambda _event: None,
     ) -> None:
         self._reactor = reactor
         self._entry_finder = EntryFinder(reactor)
@@ -104,6 +108,7 @@ class JavaRunner:
             on_step=on_step,
             on_offer=on_offer,
         )
+        self._slot_monitor = SlotMonitor(reactor, slots, usual_limits, quantum_s, on_slot_event)
         self._works: dict[str, JobRun] = {}
         self._queries: dict[str, Deferred[JobResult]] = {}
         self._awaiting_jdk: dict[str, Deferred[None]] = {}
@@ -164,6 +169,7 @@ class JavaRunner:
         if job.program.options.seed is not None and not work.can_seed:
             return self._refuse_seed(work)
         self._works[job.id] = work
+        self._slot_monitor.add(job.id, work)
         pool = require_prepared(generation.pool)
         pool.begin()
         perform: Perform = input_runs.perform
@@ -191,6 +197,7 @@ class JavaRunner:
                 work.progress.end()
             if self._works.get(job.id) is work:
                 del self._works[job.id]
+                self._slot_monitor.remove(job.id)
             return outcome
 
         return done.addBoth(work.attribute_starvation).addErrback(broken).addCallback(settled)
@@ -259,6 +266,27 @@ class JavaRunner:
         if (work := self._works.get(job_id)) and work.dialogue is not None:
             work.dialogue.resume()
 
+    def suspend(self, job_id: str) -> None:
+        """Stop an interactive job until it has a slot again."""
+        if (work := self._works.get(job_id)) and work.dialogue is not None:
+            work.dialogue.suspend()
+
+    def extend(self, job_id: str, seconds: float) -> None:
+        """Postpone the deadline of a running job."""
+        if work := self._works.get(job_id):
+            work.budget.add_delay(seconds)
+
+    def _on_parked(self, job_id: str, pool: RunnerPool, parked: bool) -> None:
+        """Count a parked job as absent: its quantum is over, and the pool may warm up JVMs."""
+        if parked:
+            pool.end()
+            self._slot_monitor.remove(job_id)
+            return
+        pool.begin()
+        work = self._works[job_id]
+        if work.dialogue is not None and work.dialogue.has_jvm:
+            self._slot_monitor.add(job_id, work)
+
     def _begin(self, generation: Generation, job: Job, remaining_s: float) -> JobRun:
         """Return the job's run; raise WorkerUnavailable if this worker does not have its JDK now."""
         context = JobContext(
@@ -271,7 +299,11 @@ class JavaRunner:
         )
         if job.interactive:
             dialogue = DialogueRun(
-                self._reactor, job, self._on_progress, self.dialogues, partial(_count_parked, context.pool)
+                self._reactor,
+                job,
+                self._on_progress,
+                self.dialogues,
+                partial(self._on_parked, job.id, context.pool),
             )
             work = JobRun(context, job, remaining_s, dialogue.reports)
             work.dialogue = dialogue
@@ -303,11 +335,3 @@ class JavaRunner:
             archived=bool(current.own and current.own.archived),
             troubled=bool(self._generations.trouble),
         )
-
-
-def _count_parked(pool: RunnerPool, parked: bool) -> None:
-    """Let the pool warm up JVMs while all jobs are parked."""
-    if parked:
-        pool.end()
-    else:
-        pool.begin()

@@ -60,6 +60,8 @@ class JavaSide:
             dialogues=limit_dialogue_settings(config),
             on_capacity=lambda slots: feed_core(CapacityChanged(slots)),
             on_progress=feed_core,
+            quantum_s=config.work.quantum_s,
+            on_slot_event=feed_core,
             on_trouble=lambda fault: feed_core(HostFaultChanged(fault)),
             on_step=self._start_report.step,
             on_offer=self._on_offer,

@@ -58,6 +58,15 @@ class JavaRunAdapter:
         """Continue an interactive job that has a slot again."""
         self._runner.resume(job)
 
+    def suspend(self, job: str) -> None:
+        """Stop an interactive job until it has a slot again."""
+        self._runner.suspend(job)
+
+    def extend(self, job: str, seconds: float) -> None:
+        """Postpone a job's deadline."""
+        self._runs.extend(job, seconds)
+        self._runner.extend(job, seconds)
+
 
 class NoRunAdapter:
     """Fails on every effect: the core of a gateway never runs a job, so a call is a bug."""
@@ -81,3 +90,11 @@ class NoRunAdapter:
     def resume(self, job: str) -> None:
         """Fail: a gateway has no job to resume."""
         raise AssertionError(f"a gateway was told to resume job {job}")
+
+    def suspend(self, job: str) -> None:
+        """Fail: a gateway has no job to suspend."""
+        raise AssertionError(f"a gateway was told to suspend job {job}")
+
+    def extend(self, job: str, seconds: float) -> None:
+        """Fail: a gateway has no job to extend."""
+        raise AssertionError(f"a gateway was told to extend job {job} by {seconds} s")

@@ -62,6 +62,11 @@ class SupervisedRuns:
         finally:
             del self._jobs[job.id]
 
+    def extend(self, job: str, seconds: float) -> None:
+        """Postpone the deadline of this job."""
+        if supervised := self._jobs.get(job):
+            supervised.deadline += seconds
+
     def stop(self, job: str) -> None:
         """Begin no further run of this job."""
         if supervised := self._jobs.get(job):

@@ -174,6 +174,23 @@ class DialogueRun:
         self._update(slot=SlotUse.HELD)
         self.reports.report()
 
+    def suspend(self) -> None:
+        """Stop a program that must leave its express slot, until it has an ordinary one (T4)."""
+        if self._one_shot is None or self._state.slot is not SlotUse.HELD:
+            return
+        self._cancel_hold()
+        one_shot = self._one_shot
+        one_shot.jvm.send_signal(SIGSTOP)
+        self._on_parked(True)
+        self._measure(one_shot, one_shot.jvm.cpu_s())
+        self._update(slot=SlotUse.WANTED)
+        self.reports.report()
+
+    @property
+    def has_jvm(self) -> bool:
+        """Whether the program has begun, and not ended for good."""
+        return self._one_shot is not None
+
     def _accept(self, one_shot: OneShot, frame: Feed) -> None:
         state = self._state
         stop = frame.offset + len(frame.data)

@@ -20,6 +20,7 @@ from cluster.java.compile.compiler import BUSY, UNAVAILABLE
 from cluster.java.compile.entry_finder import EntryFinder
 from cluster.java.compile.source_hints import find_source_hint
 from cluster.java.dialogues.dialogue_run import DialogueRun
+from cluster.java.execution.run_meter import RunMeter
 from cluster.java.host.startup_steps import in_thread
 from cluster.java.toolchains.registry import Toolchains
 from cluster.java.toolchains.toolchain import Toolchain
@@ -99,6 +100,7 @@ class JobRun:
     Attributes:
         limits, options: those of the program, none above its cap.
         program: the job's program.
+        meter: measures its JVMs, with those of its helpers.
         cancelled: whether `cancel` was called.
         dialogue: set for an interactive job; `progress` is its `reports`.
         toolkit: if set, these classes give each of its JVMs a screen.
@@ -134,6 +136,7 @@ class JobRun:
         if toolchain is None:
             raise WorkerUnavailable
         self._toolchain: Toolchain = toolchain
+        self.meter = RunMeter()
         self.cancelled = False
         self.dialogue: DialogueRun | None = None
         self.toolkit: Mapping[str, bytes] | None = None
@@ -143,7 +146,7 @@ class JobRun:
     @property
     def remaining_s(self) -> float:
         """Seconds until the deadline; negative once it has passed."""
-        left_s: float = self._deadline - self._reactor.seconds()
+        left_s: float = self._deadline + self._budget.delay_s - self._reactor.seconds()
         return left_s
 
     @property
@@ -220,6 +223,8 @@ class JobRun:
         helper = JobRun(self._context, job, self.remaining_s, None)
         helper.cancelled = self.cancelled
         helper._budget = self._budget
+        helper._deadline = self._deadline
+        helper.meter = self.meter
         self._helpers.append(helper)
         return helper
 
@@ -229,7 +234,7 @@ class JobRun:
             result.trap(JobStarved)
             return build_host_fault(HostFault.STARVED, result.getErrorMessage())
         if result.verdict is Verdict.EXPIRED:
-            timing = Timing(self._granted_s, self._budget.waited_s)
+            timing = Timing(self._granted_s + self._budget.delay_s, self._budget.waited_s)
             if decide_expiry(self._granted_s, timing) is Expiry.STARVED:
                 return build_host_fault(HostFault.STARVED, timing.describe("the job"))
         return result
@@ -353,6 +358,7 @@ class JobRun:
             raise WorkerUnavailable from error
         self._stop = one_shot.cancel
         one_shot.budget = self._budget
+        self.meter.add(one_shot)
         if self.toolkit is not None:
             is_live = self.dialogue is not None and self.options.live_windows
             one_shot.screen = ScreenLink(self.toolkit, is_live=is_live)

@@ -347,7 +347,7 @@ class OneShot:
     def run(self, task: JvmTask, remaining_s: float) -> Deferred[Run]:
         """Run a program; never fails, and fires when all its processes are dead and reaped."""
         self._task = task
-        self._deadline = self._clock.seconds() + remaining_s
+        self._deadline = self._clock.seconds() + remaining_s - self.budget.delay_s
         if not self._jvm.alive:
             self._clock.callLater(0, self._done.callback, self._build_start_failure())
         elif self.idle:
@@ -567,7 +567,7 @@ class OneShot:
             return
         try:
             if event.startswith(REPORT_PREFIX):
-                self._timeouts.review(event)
+                self._timeouts.review(event, is_crowded=self.budget.is_crowded)
                 self._check_timeouts()
                 return
             stdout = self._streams[Stream.STDOUT].pop_all()
@@ -690,11 +690,22 @@ class OneShot:
     def _schedule_wall_check(self, wall_s: float) -> None:
         """Check the wall time after `wall_s`, unless the job's deadline ends the run before."""
         _cancel(self._wall_timer)
-        remaining_s = self._deadline - self._clock.seconds()
+        remaining_s = self._measure_remaining()
         if wall_s <= remaining_s:
             self._wall_timer = self._clock.callLater(wall_s, self._check_wall)
         else:
-            self._wall_timer = self._clock.callLater(max(remaining_s, 0), self._kill, KillCause.EXPIRED)
+            delay_s = max(remaining_s, 0)
+            self._wall_timer = self._clock.callLater(delay_s, self._check_deadline, wall_s - delay_s)
+
+    def _check_deadline(self, wall_s: float) -> None:
+        """End the run, unless the deadline was postponed meanwhile."""
+        if self._measure_remaining() >= _WATCH_MIN_S:
+            self._schedule_wall_check(wall_s)
+        else:
+            self._kill(KillCause.EXPIRED)
+
+    def _measure_remaining(self) -> float:
+        return self._deadline + self.budget.delay_s - self._clock.seconds()
 
     def _check_wall(self) -> None:
         self.on_wall_limit()
@@ -734,7 +745,7 @@ class OneShot:
 
     def _measure_spare(self) -> float:
         """Return the seconds that are available for a further extension."""
-        remaining_s = self._deadline - self._clock.seconds() - _DEADLINE_MARGIN_S
+        remaining_s = self._measure_remaining() - _DEADLINE_MARGIN_S
         return min(self.budget.spare_s - self._measure_overtime(), remaining_s)
 
     def _measure_wall(self) -> float:
@@ -828,7 +839,7 @@ class OneShot:
         wait_s = DUMP_S
         if self._awaits_pictures:
             self._jvm.send_signal(SIGCONT)  # an interactive program may be stopped until it has a slot
-            remaining_s = self._deadline - self._clock.seconds() - _DEADLINE_MARGIN_S
+            remaining_s = self._measure_remaining() - _DEADLINE_MARGIN_S
             wait_s = max(min(PICTURES_S, remaining_s), DUMP_S)
         self._kill_timers.append(self._clock.callLater(wait_s, self._jvm.kill))
         self._watch_dump(task)

@@ -88,10 +88,19 @@ class WaitBudget:
     Attributes:
         spare_s: the time that is left for extensions.
         waited_s: the measured wait so far.
+        delay_s: by how much express runs have postponed the job's deadline (T5).
+        is_crowded: express runs have made more runs than slots while the job ran (T6).
     """
 
     spare_s: float = 0.0
     waited_s: float = 0.0
+    delay_s: float = 0.0
+    is_crowded: bool = False
+
+    def add_delay(self, seconds: float) -> None:
+        """Give the job the time that express runs have taken, for its deadline and for extensions."""
+        self.delay_s += seconds
+        self.spare_s += seconds
 
     @classmethod
     def for_job(cls, remaining_s: float) -> WaitBudget:

@@ -1,6 +1,7 @@
 """Reviews the failures of unit tests with timers, which the node can't extend (`TimeoutReport.java`).
 
 Such a failure is the host's fault if the test has mostly waited for a CPU, and has not used up its time.
+Beside express runs, which the cluster itself has added, any wait suffices (T6).
 
 A test may leave a thread behind, as JUnit does if it ignores its interrupt. If that thread still runs after
 the time that it lost to the host, the failure stands. An endless loop therefore fails on a busy host too.
@@ -29,6 +30,8 @@ SUBJECT = "a unit test"
 
 TEST_WAIT_MIN_S = 0.05
 """JUnit's own work around a failing test can cause a shorter wait."""
+CROWDED_WAIT_MIN_S = 0.01
+"""The wait that suffices beside express runs. An error costs only a second run there."""
 OWN_TIMER_WAIT_SHARE = 0.6
 """The wait that excuses a test with its own timer, as a share of its time.
 
@@ -80,6 +83,15 @@ def parse_timeout(message: str) -> Timeout | None:
     return Timeout(limit_s, limit_s + excess_s)
 
 
+def _has_waited(test: Timing, *, has_own_timer: bool, is_crowded: bool) -> bool:
+    """Return whether a test's wait for a CPU was long enough to doubt its failure."""
+    if is_crowded:
+        return test.waited_s > CROWDED_WAIT_MIN_S
+    if test.waited_s <= max(test.charged_s, TEST_WAIT_MIN_S):
+        return False
+    return not has_own_timer or test.waited_s >= OWN_TIMER_WAIT_SHARE * test.elapsed_s
+
+
 @attrs.frozen
 class _CpuSample:
     time: float
@@ -128,7 +140,7 @@ class TimerFailures:
         """Note the JVM's CPU time at the start of the run, and at each event."""
         self._samples.append(_CpuSample(self._clock.seconds(), cpu_s))
 
-    def review(self, event: bytes) -> None:
+    def review(self, event: bytes, *, is_crowded: bool) -> None:
         """Take the driver's report of a failure.
 
         Raises:
@@ -140,9 +152,7 @@ class TimerFailures:
             raise RemoteProtocolError("malformed") from error
         began_at = self._clock.seconds() - self._jvm.measure_age(report.began_ns)
         test = self._measure_test(began_at, elapsed_s=max(report.failed_ns - report.began_ns, 0) / 1e9)
-        if test.waited_s <= max(test.charged_s, TEST_WAIT_MIN_S):
-            return
-        if not report.message and test.waited_s < OWN_TIMER_WAIT_SHARE * test.elapsed_s:
+        if not _has_waited(test, has_own_timer=not report.message, is_crowded=is_crowded):
             return
         # The limit of a test's own timer is unknown, but it can't be longer than the test.
         timeout = parse_timeout(report.message) or Timeout(test.elapsed_s, test.elapsed_s)

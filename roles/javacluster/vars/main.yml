@@ -237,4 +237,5 @@ __javacluster_newer_settings:
   - work.ejected_percent_max
   - work.jobs_wait_s
   - work.leader_slots
+  - work.quantum_s
   - work.retries_max

@@ -68,7 +68,7 @@ def test_every_rule_that_is_cited_is_on_the_protocols_page() -> None:
         rule
         for page in DOCS.rglob("*.md")
         for brackets in re.findall(r"\(([^()]*)\)", page.read_text(encoding="utf-8"))
-        for rule in re.findall(r"\b[NELRGWDQVCX]\d+\b", brackets)
+        for rule in re.findall(r"\b[NELRGWTDQVCX]\d+\b", brackets)
     }
     assert "C4" in cited
     assert cited <= rules

@@ -201,3 +201,13 @@ def test_a_failure_is_the_hosts_fault_if_a_pools_thread_finishes_its_task_in_tim
     run.jvm.is_runnable = lambda _thread: False
     run.idle(0.3)
     assert run.is_starved
+
+
+@pytest.mark.parametrize(("message", "seconds"), [(SHORT, 0.1), (LONG, 1), (OWN_TIMER, 0.6)])
+@pytest.mark.parametrize(("share", "is_starved"), [(0.5, True), (0.8, True), (1, False)])
+def test_t6_beside_express_runs_any_wait_excuses_a_failure(message, seconds, share, is_starved):
+    run = TimedRun(share)
+    run.one_shot.budget.is_crowded = True
+    run.compute(seconds, share)
+    run.fail(message)
+    assert run.is_starved is is_starved

@@ -1,0 +1,88 @@
+"""On a single slot, real programs pass one that does not end (T1-T6, T10)."""
+
+import contextlib
+from concurrent.futures import ThreadPoolExecutor
+
+import pytest
+
+from cluster.client import Client, Verdict
+from tests.integration.live import eventually, live_cluster
+from tests.support.holds import Hold
+
+PATIENT = {"wall_s": 120, "cpu_s": 20}
+COMPUTE = "for (long end = System.nanoTime() + %d_000_000L; System.nanoTime() < end;) {}"
+
+
+def program(statements):
+    return f"class A {{ public static void main(String[] a) throws Exception {{ {statements} }} }}"
+
+
+@pytest.fixture(scope="module")
+def cluster(tmp_path_factory):
+    settings = {"work__slots": 1, "work__queue_timeout_s": 60, "limits_max__wall_s": 120}
+    with live_cluster(tmp_path_factory.mktemp("long") / "c", peers=1, **settings) as live:
+        yield live
+
+
+@pytest.fixture
+def client(cluster):
+    return Client(f"http://127.0.0.1:{cluster.http_port}")
+
+
+@contextlib.contextmanager
+def blocked(client, setup=""):
+    """Keep the slot with a program, which must then end well."""
+    hold = Hold()
+    with ThreadPoolExecutor(1) as thread:
+        held = thread.submit(client.run, program(setup + hold.statement), limits=PATIENT)
+        try:
+            hold.wait()
+            yield
+            assert not held.done()
+        finally:
+            hold.release_until(held.done)
+        assert held.result().verdict is Verdict.OK
+
+
+def count_preemptions(cluster):
+    return cluster.metric(1, "dispatch_events_total", event="preempted")
+
+
+def test_t3_a_short_program_passes_and_a_long_one_starts_again_later(cluster, client):
+    before = count_preemptions(cluster)
+    with blocked(client):
+        long = client.submit(program("System.out.print(1); Thread.sleep(4000); System.out.print(2);")).job
+        eventually(lambda: count_preemptions(cluster) > before, "the long program is handed back")
+        assert client.run(program("System.out.print(3);")).runs[0].stdout == "3"
+    assert client.result(long).runs[0].stdout == "12"
+
+
+def test_t4_a_dialogue_passes_after_each_input(client):
+    loop = f"while (System.in.read() > 0) {{ {COMPUTE % 500} System.out.print('!'); }}"
+    with blocked(client), client.connect(program(f"System.out.print('?'); {loop}")) as dialogue:
+        assert dialogue.read() == "?"
+        for _ in range(3):
+            dialogue.send("\n")
+            assert dialogue.read() == "!"
+
+
+def test_t4_a_dialogue_that_loops_after_its_input_leaves_the_express_slot_and_gets_its_verdict(client):
+    source = program("System.out.print('?'); System.in.read(); while (a != null) {}")
+    with client.connect(source, limits={"cpu_s": 3, "wall_s": 60}) as dialogue:
+        assert dialogue.read() == "?"
+        with blocked(client):
+            dialogue.send("\n")
+            for number in range(6):
+                short = program(f"Thread.sleep(300); System.out.print({number});")
+                assert client.run(short).runs[0].stdout == str(number)
+        assert dialogue.read() == ""
+        assert dialogue.result.verdict is Verdict.TIME_LIMIT
+
+
+def test_t10_a_program_that_needs_the_slots_memory_waits_for_the_slot(cluster, client):
+    fill = "var b = new byte[210][]; for (int i = 0; i < 210; i++) b[i] = new byte[1 << 20];"
+    before = count_preemptions(cluster)
+    with blocked(client, fill):
+        large = client.submit(program(f"{fill} Thread.sleep(500); System.out.print(b.length);")).job
+        eventually(lambda: count_preemptions(cluster) > before, "the large program is handed back")
+    assert client.result(large).runs[0].stdout == "210"
