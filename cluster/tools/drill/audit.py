@@ -3,7 +3,7 @@
 A violation is anything that the documentation does not allow: a response that is wrong, later than the
 deadline or missing; a refusal that does not say why or when to retry; a connection that broke although
 its gateway had no fault; one job's response given to two requests; a job started a second time although the
-node that ran it had no fault.
+node that ran it had no fault, and did not hand it back as long (T3).
 """
 
 from __future__ import annotations

@@ -23,6 +23,8 @@ _RUNNING = re.compile(r"running job ([0-9a-f]{8}), attempt (\d+), epoch (\d+)$")
 _NOT_RUN = re.compile(r"finished job ([0-9a-f]{8}): (?:missing_uploads|internal_error)$")
 """A worker that lacks an upload runs nothing and reports this; the gateway resends the job with the file.
 After an internal error, as on a starved host, the leader retries the job (W16)."""
+_PREEMPTED = re.compile(r"job ([0-9a-f]{8}) left its express slot$")
+"""Such a job starts again without a fault (T3). The worker logs this even if its leader is dead."""
 
 
 class Term(msgspec.Struct, frozen=True):
@@ -92,7 +94,7 @@ def parse(lines: Iterable[tuple[float, int, str]]) -> History:
         elif found := _RUNNING.match(text):
             runs.append(Start(found[1], node, at, (int(found[3]), int(found[2]))))
             latest[found[1], node] = len(runs) - 1
-        elif (found := _NOT_RUN.match(text)) and (found[1], node) in latest:
+        elif (found := _NOT_RUN.match(text) or _PREEMPTED.match(text)) and (found[1], node) in latest:
             not_run.add(latest.pop((found[1], node)))
     started = tuple(run for index, run in enumerate(runs) if index not in not_run)
     return History(tuple(terms.values()), tuple(assigned), started)

@@ -576,10 +576,11 @@ class Executor:
         """
         self._counters.returned += 1
         frame = Returned(key, is_long)
+        logs = (self._log(f"job {key.job[:8]} left its express slot"),) if is_long else ()
         if channel is None:
             self._unsent_returns.append(frame)
-            return ()
-        return (SendFrame(channel, frame),)
+            return logs
+        return (*logs, SendFrame(channel, frame))
 
     def _announce_result(self, stored: StoredRunResult) -> Effects:
         """Report the end of a run ahead of a result that may take long to arrive (W19)."""

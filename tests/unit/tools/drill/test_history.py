@@ -6,9 +6,11 @@ from pathlib import Path
 
 import pytest
 
+from cluster.core.effects import Log
 from cluster.tools.drill import history
 from cluster.tools.drill.audit import Outage
 from tests.support.drill import OFFSET, judged
+from tests.support.express_scene import ExpressScene
 
 
 @pytest.mark.parametrize(("verdict", "reruns"), [("missing_uploads", 0), ("internal_error", 0), ("ok", 1)])
@@ -17,6 +19,31 @@ def test_run_after_a_missing_upload_or_a_host_fault_is_no_duplicate(verdict: str
     lines = [(1.0, 1, running), (1.1, 1, f"finished job 0123abcd: {verdict}"), (1.2, 1, running)]
     found = history.parse(lines)
     assert (len(found.reruns()), found.runs[-1].at) == (reruns, 1.2)
+
+
+class LoggedScene(ExpressScene):
+    """Keeps the log of worker 1, with job names as long as real ones."""
+
+    def __init__(self):
+        self.lines = []
+        super().__init__()
+
+    def _perform_one(self, source, effect):
+        if source == 1 and isinstance(effect, Log):
+            text = effect.text.removeprefix("1: ")
+            self.lines.append((self.now, 1, text.replace("job ", "job 0000000")))
+        return super()._perform_one(source, effect)
+
+
+def test_t3_run_after_an_express_run_is_no_duplicate_but_a_further_one_is() -> None:
+    scene = LoggedScene()
+    scene.send(4)
+    handed_back = scene.send(2)
+    scene.advance(8)
+    assert len(handed_back.starts) == 2
+    assert history.parse(scene.lines).reruns() == []
+    further = (9.0, 2, "running job 00000001, attempt 3, epoch 1")
+    assert len(history.parse([*scene.lines, further]).reruns()) == 1
 
 
 def test_leaders_and_runs_are_parsed_from_logs(tmp_path: Path) -> None:
