@@ -49,6 +49,7 @@ def busy(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Live]:
         peers=3,
         gateways=2,
         work__slots=1,
+        work__quantum_s=0,  # express slots would empty the queue that tests fill
         work__queue_max=2,
         work__absence_s=2,
         limits__wall_s=50,

@@ -17,6 +17,8 @@ ECHO = """class A { public static void main(String[] a) throws Exception {
     Thread.sleep(%d); System.in.transferTo(System.out); } }"""
 DATA = b"an uploaded input\n"
 SHA256 = hashlib.sha256(DATA).hexdigest()
+ONE_SLOT = {"work__slots": 1, "work__quantum_s": 0, "limits_max__wall_s": 600}
+"""Without an express slot, in which the waiting job would run."""
 
 
 def check_round_trip(cluster, back_up, restore):
@@ -67,7 +69,7 @@ def test_sqlite(tmp_path):
         ran = javacluster("restore", "--config", str(cluster.directory / "node-0/node.yml"), file)
         assert ran.code == 0, ran.err
 
-    with live_cluster(tmp_path / "c", 1, work__slots=1, limits_max__wall_s=600) as cluster:
+    with live_cluster(tmp_path / "c", 1, **ONE_SLOT) as cluster:
         check_round_trip(cluster, back_up, restore)
 
 
@@ -85,7 +87,7 @@ def test_postgresql(tmp_path):
 
     address = tmp_path / "jobs-database"
     address.touch(0o600)
-    settings = {"work__slots": 1, "limits_max__wall_s": 600, "gateway__jobs_store_file": address}
+    settings = {**ONE_SLOT, "gateway__jobs_store_file": address}
     with postgres.running() as server:
         address.write_text(server.address)
         with live_cluster(tmp_path / "c", 1, **settings) as cluster:

@@ -116,7 +116,8 @@ def test_a_job_with_an_upload_waits_for_postgresql(tmp_path):
     address.touch(0o600)
     with postgres.running() as server:
         address.write_text(server.address)
-        with live_cluster(tmp_path / "c", 1, work__slots=1, gateway__jobs_store_file=address) as cluster:
+        one_slot = {"work__slots": 1, "work__quantum_s": 0}  # in an express slot, the job would not wait
+        with live_cluster(tmp_path / "c", 1, **one_slot, gateway__jobs_store_file=address) as cluster:
             client = Client(url_of(cluster))
             assert cluster.request("PUT", f"/v1/files/{digest}", data).status == 201
             hold = Hold()

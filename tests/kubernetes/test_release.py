@@ -102,7 +102,7 @@ class TestRelease:
         client = connect()
         with under_load(connect, interval_s=3):
             accepted = [submit(client, 12) for _ in range(6)]
-            assert wait_until(lambda: sum(node.running for node in list_workers(client)) == 4, 10, 0.2)
+            assert wait_until(lambda: sum(node.running > 0 for node in list_workers(client)) == 4, 10, 0.2)
             scale(1)
             removed = {each.worker for each in await_results(client, accepted)} - {FIRST_WORKER, 1, 2, 3}
             assert len(removed) >= 2, "one of the three may have had a short job"

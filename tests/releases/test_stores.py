@@ -213,7 +213,7 @@ def restore(version, store, folder, *, move=False):
         settings = {f"java.{name}": value for name, value in java_settings().items()}
         settings["gateway.lti"] = json.dumps(platform.configure(TOOL))
         if move:
-            settings |= {"work.slots": 1, "limits_max.wall_s": 600}
+            settings |= {"work.slots": 1, "work.quantum_s": 0, "limits_max.wall_s": 600}
         cluster = Live(folder / "c", 1, settings)
         stack.callback(cluster.down)
         if store == "postgres":

@@ -42,7 +42,8 @@ QUIET_CORES = 1.0
 """The CPU use below which no compiler is starting any more."""
 QUIET_PATIENCE_S = 60.0
 
-SETTINGS = {**PATIENCE, "work.slots": 1, "java.compiler_warmup_rounds": 1}
+SETTINGS = {**PATIENCE, "work.slots": 1, "work.quantum_s": 0, "java.compiler_warmup_rounds": 1}
+"""Without express slots: a sleeper that begins in one (T3) would raise the rate above that of the slots."""
 SOURCE = """public class Main { public static void main(String[] args) throws Exception {
     Thread.sleep(Long.parseLong(args[0]));
     System.out.print(args[1]);
@@ -201,7 +202,8 @@ def format_page(report: Report) -> str:
     header = ("layout", "nodes that ran programs", "programs a second", "of linear", "CPU cores used")
     return markdown.page(
         "Growth, measured",
-        "Each node is a process with one slot, its own compiler and sandboxed JVMs. The cluster has a "
+        "Each node is a process with one slot, no express slot, its own compiler and sandboxed JVMs. "
+        "The cluster has a "
         f"gateway and {PEERS} peers. Their followers are the first {FOLLOWERS} workers, and further workers "
         "join them; for one worker, a follower is stopped. "
         f"{CLIENTS_PER_SLOT} clients for each slot send a program "

@@ -41,8 +41,15 @@ SLOTS = 2
 QUEUE = 8
 """Two followers of one slot each work; the leader does not."""
 
-SETTINGS = {"work.slots": 1, "work.queue_max": QUEUE, "limits.wall_s": 30, "log.rotate_bytes": 512 * MIB}
-"""All other bounds of the cluster have their default values. The verbose logs are read at the end."""
+SETTINGS = {
+    "work.slots": 1,
+    "work.queue_max": QUEUE,
+    "work.quantum_s": 30,
+    "limits.wall_s": 30,
+    "log.rotate_bytes": 512 * MIB,
+}
+"""The quantum exceeds `LONG_MS`, so jobs wait for the slots' occupants instead of passing them (T2). All
+other bounds of the cluster have their default values. The verbose logs are read at the end."""
 
 REQUEST_TIMEOUT_S = 90.0
 JOB_MS = 200
