@@ -73,7 +73,7 @@ def status(
     wide: bool,
     check: bool,
 ) -> None:
-    """Show every node's process, state and faults, the cluster's health, and the backlog of jobs.
+    """Show every node's process, state and faults, the cluster's health, and long and waiting jobs.
 
     Exits with 3 if no node runs. With --gateway, the nodes are shown as that gateway sees them, without
     processes.

@@ -9,6 +9,7 @@ import msgspec
 
 from cluster import client
 from cluster.api.job_store import JobStoreStatus
+from cluster.api.load import LoadInfo
 from cluster.api.voters import VotersInfo
 from cluster.client.encoding import FaultView
 from cluster.errors import RemoteProtocolError, Unavailable
@@ -67,6 +68,7 @@ class Report(msgspec.Struct, frozen=True):
     remarks: tuple[str, ...]
     database: DatabaseHealth | None = None
     tolerances: Tolerances | None = None
+    load: LoadInfo | None = None
 
 
 def build_report(view: client.ClusterView, remarks: Sequence[str], rows: Sequence[Row]) -> Report:
@@ -84,6 +86,7 @@ def build_report(view: client.ClusterView, remarks: Sequence[str], rows: Sequenc
         remarks=tuple(remarks),
         database=view.database,
         tolerances=view.tolerances,
+        load=view.load,
     )
 
 
@@ -180,6 +183,8 @@ def list_remarks(view: client.ClusterView) -> Iterator[str]:
         yield f"the job store fails: {view.job_store.error}"
     for warning in view.job_store.warnings if view.job_store else ():
         yield f"warning: {warning}"
+    if view.load is not None and view.load.warning:
+        yield f"warning: {view.load.warning}"
     if view.voters is not None and (change := describe_voter_change(view.voters)):
         yield change
     if view.database is not None:

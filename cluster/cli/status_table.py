@@ -11,6 +11,7 @@ from typing import TYPE_CHECKING
 import click
 import msgspec
 
+from cluster.api.load import LoadInfo
 from cluster.cli.status_report import Report, Row
 from cluster.limits import MIB
 from cluster.wire.layout_health import DatabaseHostHealth
@@ -120,6 +121,19 @@ def _list_summaries(report: Report) -> Iterator[str]:
     yield _summarize_store(report)
     for host in report.database.hosts if report.database else ():
         yield _summarize_database_host(host)
+    if report.load is not None:
+        yield from _summarize_load(report.load)
+
+
+def _summarize_load(load: LoadInfo) -> Iterator[str]:
+    if not (load.long_running or load.long_waiting or load.short_waiting):
+        return
+    yield f"long jobs: {load.long_running} running, {_describe_wait(load.long_waiting, load.long_wait_s)}"
+    yield f"short jobs: {_describe_wait(load.short_waiting, load.short_wait_s)}"
+
+
+def _describe_wait(count: int, oldest_s: int) -> str:
+    return f"{count} waiting, the oldest for {oldest_s} s" if count else "0 waiting"
 
 
 def _summarize_health(report: Report) -> str:

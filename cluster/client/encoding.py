@@ -13,6 +13,7 @@ import msgspec
 
 from cluster.api import requests
 from cluster.api.job_store import JobStoreStatus
+from cluster.api.load import LoadInfo
 from cluster.api.schemas import (
     SOURCE_ENDING,
     BatchedJob,
@@ -90,6 +91,7 @@ class ClusterView(msgspec.Struct, frozen=True):
         tolerated_failures: the number of peers or workers that may still fail; the minimum of `tolerances`.
         database, tolerances: None unless the layout is replicated, and from release 0.6.0.
         voters: None from release 0.6.0.
+        load: long jobs, waits and refusals; None without a leader, and from release 0.8.0.
     """
 
     leader: int | None = None
@@ -106,6 +108,7 @@ class ClusterView(msgspec.Struct, frozen=True):
     database: DatabaseHealth | None = None
     tolerances: Tolerances | None = None
     voters: VotersInfo | None = None
+    load: LoadInfo | None = None
 
     def node(self, number: int) -> NodeView | None:
         """The node with this id, or None if it is not listed."""

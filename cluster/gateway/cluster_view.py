@@ -8,6 +8,7 @@ from collections.abc import Sequence
 import attrs
 
 from cluster.api.certificates import list_expiry_warnings
+from cluster.api.load import LoadInfo, describe_load
 from cluster.api.voters import VotersInfo
 from cluster.config import Member
 from cluster.core.health.faults import Fault, decode_trouble, join_faults
@@ -19,6 +20,7 @@ from cluster.ids import NodeId, Role, State, Status
 from cluster.java_releases import DEFAULT_JDK_MISSING
 from cluster.wire.certificates import Expiry
 from cluster.wire.health import Cause
+from cluster.wire.load import Load
 from cluster.wire.messages import NodeMetadata
 from cluster.wire.runtimes import Offer, feature_release, sort_versions
 
@@ -103,6 +105,7 @@ class ClusterView:
         display: programs can have dialogs and windows now (D12).
         lacks_vote: this node is a peer whose state is new, and it can't vote yet (N5).
         health: the faults and usable slots of each node, and the condition of the cluster (G8).
+        load: the leader's long jobs, waits and refusals; None if they are unknown.
     """
 
     me: int
@@ -121,6 +124,7 @@ class ClusterView:
     lacks_vote: bool = False
     health: ClusterHealth = attrs.field(factory=ClusterHealth)
     voters: VotersInfo | None = None
+    load: LoadInfo | None = None
 
     def jdks(self) -> dict[str, list[NodeView]]:
         """Return the live nodes that run programs, by the versions of their JDKs, the oldest first."""
@@ -237,7 +241,17 @@ def view_of(
         lacks_vote=snapshot.rejoin is not None,
         health=snapshot.health,
         voters=_describe_voters(snapshot.voter_set),
+        load=_find_load(snapshot),
     )
+
+
+def _find_load(snapshot: NodeSnapshot) -> LoadInfo | None:
+    """Return the present leader's load. The metadata of a failed leader still has its last one."""
+    members = snapshot.membership.listed
+    metadata = next((member.metadata for member in members if member.node == snapshot.leader), None)
+    if metadata is None or not isinstance(metadata.load, Load):
+        return None
+    return describe_load(metadata.load)
 
 
 def _describe_voters(voter_set: VoterSet) -> VotersInfo:

@@ -14,6 +14,7 @@ from cluster.ids import Role, State, Status
 from cluster.telemetry.metrics import Reading
 from cluster.wire.health import Cause, Condition
 from cluster.wire.layout_health import DatabaseHealth, DatabaseHostHealth
+from cluster.wire.load import Load
 
 _NOTHING: Mapping[str, str] = {}
 
@@ -346,6 +347,15 @@ def _health(health: ClusterHealth) -> Iterator[Reading]:
         yield _gauge("member_degraded", text, bool(node.unexpected_faults), member | cause_label)
 
 
+def _load(load: Load) -> Iterator[Reading]:
+    text = "This leader's long jobs (T1): `running` or `waiting`."
+    yield _gauge("long_jobs", text, load.long_running, {"state": "running"})
+    yield _gauge("long_jobs", text, load.long_waiting, {"state": "waiting"})
+    text = "Age of the oldest `short` or `long` job in this leader's queue, in whole seconds."
+    yield _gauge("queue_oldest_seconds", text, load.short_wait_s, {"length": "short"})
+    yield _gauge("queue_oldest_seconds", text, load.long_wait_s, {"length": "long"})
+
+
 def _work(snapshot: NodeSnapshot) -> Iterator[Reading]:
     work = snapshot.work
     yield _gauge("channels", "Open TLS connections to other nodes.", work.channels)
@@ -365,6 +375,7 @@ def _work(snapshot: NodeSnapshot) -> Iterator[Reading]:
         )
     if work.scheduler is not None:
         yield _gauge("queue", "Jobs that wait in this leader's queue.", work.scheduler.queued)
+        yield from _load(work.scheduler.load)
         text = "Workers that this leader has ejected, because they starved or failed jobs (W17)."
         yield _gauge("workers_ejected", text, len(work.scheduler.ejections))
         for name, value in work.scheduler.counters:

@@ -21,6 +21,7 @@ from cluster.wire.certificates import Expiry
 from cluster.wire.dialogues import DialogueState, FeedAction, Offset
 from cluster.wire.jobs import Compilation, Features, Job, JobResult, LiveResults, Piece, Refusal, Retries
 from cluster.wire.latency import Latency
+from cluster.wire.load import Load
 from cluster.wire.runtimes import Offer
 from cluster.wire.voters import Stamp, VoterList
 from cluster.wire.windows import ScreenFeed, ScreenReport
@@ -216,6 +217,7 @@ class NodeMetadata(msgspec.Struct, frozen=True):
         peers: hash of the peers in its `members` (R1). Release 0.6.0 does not relay it.
         latency: how slow it is (G10). Release 0.7.0 does not relay it.
         expiry: that of the certificates that it has loaded. Release 0.8.0 does not relay it.
+        load: set while it leads. Release 0.8.0 does not relay it.
     """
 
     node: int
@@ -246,6 +248,7 @@ class NodeMetadata(msgspec.Struct, frozen=True):
     peers: str | msgspec.UnsetType = msgspec.UNSET
     latency: Latency | msgspec.UnsetType = msgspec.UNSET
     expiry: Expiry | msgspec.UnsetType = msgspec.UNSET
+    load: Load | msgspec.UnsetType = msgspec.UNSET
 
 
 class Gossip(Message, tag="g", frozen=True):

@@ -200,13 +200,17 @@ class HealthMonitor:
         return {node: detail for node in outdated if node in voter_set}
 
     def _publish_leader_state(self, now: float) -> None:
-        """Publish the workers that this leader has ejected (W17), and how many own slots it uses (W3)."""
+        """Publish this leader's ejected workers (W17), how many own slots it uses (W3), and its load."""
         scheduler = self._work.scheduler
         ejections = () if scheduler is None else scheduler.ejections
         self._reporter.set_observed_faults(
             Cause.EJECTED, {ejection.node: ejection.detail for ejection in ejections}
         )
-        self._membership.update_metadata(now, leader_slots=0 if scheduler is None else scheduler.leader_slots)
+        self._membership.update_metadata(
+            now,
+            leader_slots=0 if scheduler is None else scheduler.leader_slots,
+            load=msgspec.UNSET if scheduler is None else scheduler.sample_load(now),
+        )
 
     def _check_channel(self, now: float) -> str:
         """Return the fault of a node that has had no channel for too long, although there is a leader."""

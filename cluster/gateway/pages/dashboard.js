@@ -46,6 +46,18 @@ function listDatabaseRemarks({ database }) {
   return [...faults, ...hostFaults, ...(database.warnings ?? [])];
 }
 
+/** @type {(view: ClusterInfo) => void} */
+function drawWait({ load }) {
+  if (!load) return drawTile("wait", "–", "no report from a leader");
+  const age = load.long_waiting ? `, the oldest for ${load.long_wait_s}\u00a0s` : "";
+  const lines = [
+    `${count(load.short_waiting, "short job")} waiting`,
+    `${count(load.long_waiting, "long job")} waiting${age}`,
+    load.warning,
+  ];
+  drawTile("wait", `${load.short_wait_s} s`, lines.filter(Boolean).join("\n"), load.warning ? "bad" : "");
+}
+
 async function updateCluster() {
   /** @type {ClusterInfo | null} */
   const view = await gateway.json("v1/cluster").catch(() => null);
@@ -60,11 +72,13 @@ async function updateCluster() {
     `epoch ${view.epoch}`,
     view.leader === null ? "bad" : "",
   );
+  const longJobs = view.load ? `\n${count(view.load.long_running, "long job")}` : "";
   drawTile(
     "slots",
     String(sum("running") + sum("waiting")),
-    `${sum("waiting")} waiting for input\n${sum("running")} of ${count(view.usable_slots, "usable slot")} busy`,
+    `${sum("waiting")} waiting for input\n${sum("running")} of ${count(view.usable_slots, "usable slot")} busy${longJobs}`,
   );
+  drawWait(view);
   const store = view.job_store;
   if (store) {
     const age = store.backlog ? `the oldest for ${formatTime(store.oldest_s)}` : "no stored job is waiting";

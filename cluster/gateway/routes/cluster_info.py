@@ -10,6 +10,7 @@ from __future__ import annotations
 import msgspec
 
 from cluster.api.job_store import JobStoreStatus
+from cluster.api.load import LoadInfo
 from cluster.api.times import round_time
 from cluster.api.voters import VotersInfo
 from cluster.core.health.faults import Fault
@@ -89,6 +90,7 @@ class ClusterInfo(msgspec.Struct, frozen=True):
             replicated layout, gateways and the hosts of the database count too.
         database: the replicated database; null unless the responding gateway's settings describe one.
         tolerances: the parts of `tolerated_failures`; null unless a gateway of a replicated layout responds.
+        load: long jobs, waits and refusals; null until a leader has reported them.
     """
 
     cluster: str
@@ -108,6 +110,7 @@ class ClusterInfo(msgspec.Struct, frozen=True):
     database: DatabaseHealth | None = None
     tolerances: Tolerances | None = None
     voters: VotersInfo | None = None
+    load: LoadInfo | None = None
 
 
 def leader_of(view: ClusterView) -> int | None:
@@ -148,6 +151,7 @@ def as_json(view: ClusterView, job_store: JobStoreStatus | None = None) -> bytes
         database=view.health.database,
         tolerances=view.health.tolerances,
         voters=view.voters,
+        load=view.load,
     )
     return encode_line(info)
 

@@ -31,6 +31,7 @@ class SchedulerCounters:
         overflowed: jobs that went to a reserve worker instead of being refused.
         express: dispatches to express slots.
         preempted: those whose job was handed back as long.
+        no_slot: jobs that were refused for lack of slots.
     """
 
     assigned: int = 0
@@ -54,6 +55,7 @@ class SchedulerCounters:
     overflowed: int = 0
     express: int = 0
     preempted: int = 0
+    no_slot: int = 0
 
 
 @attrs.frozen(kw_only=True)

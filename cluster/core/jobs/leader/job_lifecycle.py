@@ -69,6 +69,7 @@ class JobLifecycle:
         request = self._build_request(gateway, frame, now)
         decision = self._admission.decide(frame, request.kind, now)
         if decision is AdmissionDecision.QUEUE_FULL:
+            self._count_slot_shortage(request)
             self._delivery.refuse(
                 gateway.node, job, self._admission.build_full_queue_refusal(frame.job.needs)
             )
@@ -93,6 +94,7 @@ class JobLifecycle:
         refusal = self._admission.build_long_wait_refusal(frame)
         reserve = self._dispatcher.choose_reserve(request, frozenset(), frame.remaining_s)
         if reserve is None:
+            self._count_slot_shortage(request)
             self._delivery.refuse(request.gateway, job, refusal)
             return
         self._store_request(request, frame, self._job_table.add(job))
@@ -202,6 +204,7 @@ class JobLifecycle:
             return
         has_workers = refusal.reason is RefusalReason.QUEUE_TIMEOUT
         if not has_workers or not self._extensions.extend_wait(request, now):
+            self._count_slot_shortage(request)
             self._refuse(job, refusal)
 
     def on_deadline(self, job: str, now: float) -> None:
@@ -235,6 +238,7 @@ class JobLifecycle:
         elif request.is_query:
             self._refuse(job, self._admission.build_query_refusal(request.job.needs))
         elif (refusal := self._job_table.find_overflow_refusal(job)) is not None:
+            self._count_slot_shortage(request)
             self._refuse(job, refusal)
         elif keeps_place:
             self._timers.set(QueueTimeout(job), max(request.queue_deadline, now))
@@ -313,6 +317,15 @@ class JobLifecycle:
         """Refuse a job that was accepted, and that no worker has."""
         self._delivery.refuse(self._job_table.get_request(job).gateway, job, refusal)
         self._remove(job)
+
+    def _count_slot_shortage(self, request: JobRequest) -> None:
+        """Count a job that may not wait any longer, if more slots would have served it."""
+        if request.is_query:
+            return
+        needs = request.job.needs
+        has_workers = any(pool.slots for pool in self._workers.list_pools(needs))
+        if has_workers and not self._workers.waits_for_transfers(needs):
+            self._counters.no_slot += 1
 
     def cancel(self, job: str) -> None:
         """End a job whose result nobody will fetch (W9)."""

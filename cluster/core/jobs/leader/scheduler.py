@@ -21,6 +21,7 @@ from cluster.core.jobs.leader.express_throttle import ExpressThrottle
 from cluster.core.jobs.leader.extensions import Extensions
 from cluster.core.jobs.leader.job_lifecycle import JobLifecycle
 from cluster.core.jobs.leader.job_table import JobTable
+from cluster.core.jobs.leader.load_meter import LoadMeter
 from cluster.core.jobs.leader.lost_workers import LostWorkers, WorkerAbsence
 from cluster.core.jobs.leader.offer_announcer import OfferAnnouncer
 from cluster.core.jobs.leader.result_delivery import ResultDelivery
@@ -31,6 +32,7 @@ from cluster.core.jobs.leader.worker_table import WorkerTable
 from cluster.core.shared.timers import Timers
 from cluster.ids import Epoch, NodeId, Role
 from cluster.wire.features import FEATURES
+from cluster.wire.load import Load
 from cluster.wire.messages import (
     Feed,
     Finished,
@@ -85,6 +87,7 @@ class SchedulerSnapshot:
         awaits_hellos: the leader is new, and some workers have still to report their jobs.
         counters: the totals of this leadership, by name.
         ejections, leader_slots: see `Scheduler`.
+        load: the last result of `Scheduler.sample_load`.
     """
 
     epoch: Epoch
@@ -97,6 +100,7 @@ class SchedulerSnapshot:
     counters: tuple[tuple[str, int], ...]
     ejections: tuple[Ejection, ...]
     leader_slots: int
+    load: Load
 
 
 class Scheduler:
@@ -143,6 +147,7 @@ class Scheduler:
             counters=self._counters,
         )
         self._delivery = ResultDelivery(context)
+        self._load_meter = LoadMeter(context, now)
         self._offers = OfferAnnouncer(context)
         self._ejections = Ejections(context)
         self._retry_policy = RetryPolicy(context)
@@ -240,6 +245,11 @@ class Scheduler:
         if has_changed and self._job_table.queue.peek(self._workers.has_ready_worker) is not None:
             self._timers.set(timer_keys.DispatchQueuedJobs(), 0.0)
 
+    def sample_load(self, now: float) -> Load:
+        """Return the long jobs, waits and refusals, at most a second old."""
+        self._load_meter.update(now)
+        return self._load_meter.load
+
     def tick(self, now: float) -> Effects:
         """Send pings, and handle the timers that are due."""
         timeout_reason = f"{self._settings.pings_missed_max} pings missed"
@@ -306,6 +316,7 @@ class Scheduler:
             counters=tuple(attrs.asdict(self._counters).items()),
             ejections=self.ejections,
             leader_slots=self.leader_slots,
+            load=self._load_meter.load,
         )
 
     def validate(self) -> None:

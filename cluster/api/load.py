@@ -1,0 +1,45 @@
+"""Long jobs, waits and refusals, as `/v1/cluster` shows them."""
+
+from __future__ import annotations
+
+import msgspec
+
+from cluster.wire.load import REFUSAL_WINDOW_S, Load
+
+
+class LoadInfo(msgspec.Struct, frozen=True):
+    """The leader's jobs, measured once a second.
+
+    Attributes:
+        long_running: number of jobs that have run for `work.quantum_s`, and hold a slot.
+        long_waiting: number of long jobs that wait for a slot.
+        long_wait_s: whole seconds since the oldest of them reached the leader.
+        short_waiting: number of waiting jobs that are not known to be long.
+        short_wait_s: whole seconds since the oldest of them reached the leader.
+        refused: number of jobs that the leader refused for lack of slots in the last minute. Editors'
+            queries do not count.
+        warning: these refusals and their remedy; empty without any.
+    """
+
+    long_running: int
+    long_waiting: int
+    long_wait_s: int
+    short_waiting: int
+    short_wait_s: int
+    refused: int
+    warning: str
+
+
+def describe_load(load: Load) -> LoadInfo:
+    """Return a leader's figures with their warning."""
+    return LoadInfo(**msgspec.structs.asdict(load), warning=_describe_refusals(load.refused))
+
+
+def _describe_refusals(count: int) -> str:
+    if not count:
+        return ""
+    jobs = "1 job was" if count == 1 else f"{count} jobs were"
+    return (
+        f"{jobs} refused for lack of slots in the last {REFUSAL_WINDOW_S} s: "
+        "add workers, or raise work.slots if their cores are idle"
+    )
