@@ -7,11 +7,13 @@ import json
 from tests.browser.pages import Dashboard, Playground, resize
 
 
-def test_it_shows_responses_the_backlog_and_logs(dashboard: Dashboard, cluster):
+def test_it_shows_responses_long_jobs_the_backlog_and_logs(dashboard: Dashboard, cluster):
     source = "public class Slow { public String run() throws Exception { Thread.sleep(9000); return null; } }"
     body = json.dumps({"source": source}).encode()
     job = json.loads(cluster.request("POST", "/v1/jobs", body, {"Content-Type": "application/json"}).text)
     dashboard.wait_for("#backlog", "1 job")
+    dashboard.wait_for("#slots", "1 long job")
+    dashboard.wait_for("#wait", "0 long jobs waiting")
     cluster.request("DELETE", f"/v1/jobs/{job['job']}")
     assert cluster.run('public class A { public String run() { return "a"; } }').status == 200
     dashboard.get("#throughput .bars")

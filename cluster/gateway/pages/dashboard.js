@@ -47,15 +47,16 @@ function listDatabaseRemarks({ database }) {
 }
 
 /** @type {(view: ClusterInfo) => void} */
-function drawWait({ load }) {
+function drawLoad({ load }) {
+  $("refusals").hidden = !load?.refused;
   if (!load) return drawTile("wait", "–", "no report from a leader");
   const age = load.long_waiting ? `, the oldest for ${load.long_wait_s}\u00a0s` : "";
   const lines = [
     `${count(load.short_waiting, "short job")} waiting`,
     `${count(load.long_waiting, "long job")} waiting${age}`,
-    load.warning,
   ];
-  drawTile("wait", `${load.short_wait_s} s`, lines.filter(Boolean).join("\n"), load.warning ? "bad" : "");
+  drawTile("wait", `${load.short_wait_s} s`, lines.join("\n"));
+  drawTile("refusals", count(load.refused, "job"), load.warning, load.refused ? "bad" : "");
 }
 
 async function updateCluster() {
@@ -78,7 +79,7 @@ async function updateCluster() {
     String(sum("running") + sum("waiting")),
     `${sum("waiting")} waiting for input\n${sum("running")} of ${count(view.usable_slots, "usable slot")} busy${longJobs}`,
   );
-  drawWait(view);
+  drawLoad(view);
   const store = view.job_store;
   if (store) {
     const age = store.backlog ? `the oldest for ${formatTime(store.oldest_s)}` : "no stored job is waiting";

@@ -13,6 +13,7 @@ import pytest
 from click.testing import CliRunner
 
 from cluster.api.job_store import BackupStatus, JobStoreStatus, ReplicationStatus
+from cluster.api.load import describe_load
 from cluster.api.schemas import LimitsInfo
 from cluster.cli import main
 from cluster.client import ClusterView, NodeView
@@ -20,6 +21,7 @@ from cluster.core.health.database import assess_hosts
 from cluster.errors import Unavailable
 from cluster.local.cluster import Layout, Life, LocalCluster
 from cluster.local.processes import Process
+from cluster.wire.load import Load
 from tests.support.cli import invoke, set_response
 from tests.support.database_reports import build_reports, change_host
 from tests.support.terminal import Terminal
@@ -319,6 +321,24 @@ def test_status_shows_the_latency_and_warns_without_failing_the_check(gateway, m
     assert row.split()[-4:] == ["210ms", "4%", "-", "1"]
     assert warning == "warning: peer 1: it is far"
     assert ran.exit_code == 0
+
+
+def test_status_shows_long_jobs_and_warns_of_refusals_without_failing_the_check(gateway, monkeypatch):
+    load = msgspec.to_builtins(describe_load(Load(long_running=4, long_waiting=2, long_wait_s=9, refused=3)))
+    set_cluster(monkeypatch, "healthy", load=load)
+    ran = invoke("status", "--gateway", gateway, "--check")
+    assert ran.stderr.splitlines()[1:] == [
+        "long jobs: 4 running, 2 waiting, the oldest for 9 s",
+        "short jobs: 0 waiting",
+    ]
+    assert "warning: 3 jobs were refused for lack of slots in the last 60 s: add workers" in ran.stdout
+    assert ran.exit_code == 0
+    assert json.loads(invoke("status", "--gateway", gateway, "--json").stdout)["load"] == load
+
+
+def test_status_has_no_line_about_the_load_of_an_idle_cluster(gateway, monkeypatch):
+    set_cluster(monkeypatch, "healthy", load=msgspec.to_builtins(describe_load(Load())))
+    assert invoke("status", "--gateway", gateway, "--wide").stdout.splitlines()[-1].startswith("healthy")
 
 
 def test_status_shows_the_outage_of_a_ready_gateway_whose_workers_have_slots(gateway, monkeypatch):

@@ -8,7 +8,7 @@ import msgspec
 import pytest
 
 from cluster.api.certificates import DAY_S, list_https_warnings
-from cluster.config import Member
+from cluster.config import Member, WorkSettings
 from cluster.core import events as ev
 from cluster.gateway.cluster_view import describe_missing_default, view_of
 from cluster.gateway.routes.cluster_info import as_json, as_text
@@ -43,6 +43,24 @@ def test_a_member_is_where_it_is_configured_whatever_its_facts_say() -> None:
     assert node.slots == 9, "the rest is its own word"
     assert other is not None
     assert not other.configured
+
+
+def test_a_gateway_shows_the_load_of_the_present_leader_only() -> None:
+    world = World(3, slots=1, work=WorkSettings(queue_max=1))
+
+    def read_load():
+        view = view_of(world.core(world.gateways[0]).snapshot(world.now), "world", [])
+        return json.loads(as_json(view))["load"]
+
+    assert read_load() is None
+    world.run(2.0)
+    for number in range(5):
+        world.ask(f"job {number}")
+    world.run(2.0)
+    assert read_load()["warning"].startswith("2 jobs were refused")
+    world.crash(world.leader())
+    world.run(3.0)
+    assert read_load()["warning"] == ""
 
 
 def test_a_node_shows_the_present_step_of_its_start_whatever_it_published_before() -> None:
