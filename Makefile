@@ -53,7 +53,7 @@ down: ## stop the local cluster
 ansible: $(VENV)/.ansible ## install Ansible into .venv, for Vagrant and for real hosts
 
 .PHONY: bench
-bench: system $(VENV)/.runtime ## compare a cluster with the fastest plain commands on six workloads (seven minutes)
+bench: system $(VENV)/.runtime ## compare a cluster with the fastest plain commands on seven workloads (nine minutes)
 	@$(BIN)/javacluster bench --output docs/internals/benchmarks
 
 .PHONY: soak

@@ -77,8 +77,9 @@ def _log(text: str) -> None:
         ]
     ),
     multiple=True,
-    help="Measure this part. workloads: hello world, tests by input and output, JUnit 4 and 5, an exercise "
-    "and CPU-bound programs beside the fastest plain commands, in seven minutes; "
+    help="Measure this part. workloads: hello world, tests by input and output, JUnit 4 and 5, an exercise, "
+    "a mix with endless loops and compile errors, "
+    "and CPU-bound programs beside the fastest plain commands, in nine minutes; "
     "compute and tests are other names for it, except with --json, "
     "where they measure only CPU-bound programs, and only tests. java: response times "
     "beside plain java. jdks: JDKs and libraries. calls: a thousand calls at the same "

@@ -41,18 +41,23 @@ class Percentiles(msgspec.Struct, frozen=True):
     @classmethod
     def of(cls, seconds: list[float]) -> Percentiles:
         """Compute the statistics of a list that is not empty."""
-        ordered = sorted(seconds)
 
         def rank(share: float) -> float:
-            return round(ordered[max(0, math.ceil(share * len(ordered)) - 1)] * 1000, 2)
+            return round(find_percentile(seconds, share) * 1000, 2)
 
-        return cls(rank(0.5), rank(0.9), rank(0.99), rank(1.0), len(ordered))
+        return cls(rank(0.5), rank(0.9), rank(0.99), rank(1.0), len(seconds))
 
     def __str__(self) -> str:
         """Format the statistics in whole milliseconds."""
         return (
             f"p50 {self.p50_ms:.0f} ms, p99 {self.p99_ms:.0f} ms, max {self.max_ms:.0f} ms (n={self.count})"
         )
+
+
+def find_percentile(values: list[float], share: float) -> float:
+    """Return the smallest value that this share of the values does not exceed."""
+    rank = math.ceil(share * len(values))
+    return sorted(values)[rank - 1]
 
 
 def machine() -> str:

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import contextlib
+import signal
 import subprocess
 from collections.abc import Iterator, Mapping, Sequence
 from pathlib import Path
@@ -14,8 +15,11 @@ from cluster.java.jdk.find import Jdk
 from cluster.tools.bench import assignment
 from cluster.tools.bench.submissions import Submission
 from cluster.tools.bench.temporary import temporary_directory
+from cluster.wire.jobs import Verdict
 
 TIMEOUT_S = 300.0
+CPU_LIMIT_S = 5
+EXIT_COMPILE_ERROR = 1
 JARS = Path("/usr/share/java")
 
 
@@ -80,6 +84,25 @@ def run_source(jdk: Jdk, submission: Submission) -> None:
         _check_outputs(directory, submission, jdk.java, "Main.java")
 
 
+def judge_classes(jdk: Jdk, flags: Sequence[str], submission: Submission) -> Verdict:
+    """Return the verdict of `javac` and `java` on a submission with one test."""
+    with _create_directory(submission.files) as directory:
+        compilation = _execute(directory, (jdk.javac, *submission.files))
+        if compilation.returncode == EXIT_COMPILE_ERROR:
+            return Verdict.COMPILE_ERROR
+        done = _run_limited(directory, submission, jdk.java, *flags, "-cp", ".", "Main")
+    return _judge_run(done, submission)
+
+
+def judge_source(jdk: Jdk, submission: Submission) -> Verdict:
+    """Return the verdict of `java Main.java` on a submission with one test, which prints at its start."""
+    with _create_directory(submission.files) as directory:
+        done = _run_limited(directory, submission, jdk.java, "Main.java")
+    if done.returncode == EXIT_COMPILE_ERROR and not done.stdout:  # an exception has the same status
+        return Verdict.COMPILE_ERROR
+    return _judge_run(done, submission)
+
+
 def run_junit(jdk: Jdk, junit: Tool, submission: Submission) -> None:
     """Run `javac`, and then JUnit's launcher."""
     with compile_files(jdk, submission.files, "-cp", junit.class_path) as directory:
@@ -108,9 +131,7 @@ def run_command(directory: Path, *argv: str | Path, stdin: str = "") -> str:
     Raises:
         Unavailable: it fails.
     """
-    done = subprocess.run(
-        argv, cwd=directory, input=stdin, capture_output=True, text=True, timeout=TIMEOUT_S, check=False
-    )
+    done = _execute(directory, argv, stdin)
     if done.returncode:
         raise Unavailable(f"{argv[0]} failed: {(done.stderr or done.stdout)[:200]}")
     return done.stdout
@@ -128,6 +149,30 @@ def _create_directory(files: Mapping[str, str]) -> Iterator[Path]:
     with temporary_directory() as directory:
         write_files(directory, files)
         yield directory
+
+
+def _execute(
+    directory: Path, argv: Sequence[str | Path], stdin: str = ""
+) -> subprocess.CompletedProcess[str]:
+    return subprocess.run(
+        argv, cwd=directory, input=stdin, capture_output=True, text=True, timeout=TIMEOUT_S, check=False
+    )
+
+
+def _run_limited(
+    directory: Path, submission: Submission, *argv: str | Path
+) -> subprocess.CompletedProcess[str]:
+    [(stdin, _expected)] = submission.tests
+    return _execute(directory, ("prlimit", f"--cpu={CPU_LIMIT_S}", "--", *argv), stdin)
+
+
+def _judge_run(done: subprocess.CompletedProcess[str], submission: Submission) -> Verdict:
+    [(_stdin, expected)] = submission.tests
+    if done.returncode == -signal.SIGKILL:  # the kernel's signal at the hard limit
+        return Verdict.TIME_LIMIT
+    if done.returncode or done.stdout != expected:
+        raise Unavailable(f"a submission failed with plain java: {(done.stderr or done.stdout)[:200]}")
+    return Verdict.OK
 
 
 def _run_tool(directory: Path, jdk: Jdk, tool: Tool, *operands: str) -> None:

@@ -82,6 +82,18 @@ def make_hello() -> Submission:
     return Submission(_HELLO.replace("TAG", tag), [("", f"hello {tag}\n")])
 
 
+def make_compile_error() -> Submission:
+    """Return a hello-world program with a misspelt method."""
+    hello = make_hello()
+    return attrs.evolve(hello, source=hello.source.replace("println", "printLine"))
+
+
+def make_endless_loop() -> Submission:
+    """Return a hello-world program that computes for ever after its output."""
+    hello = make_hello()
+    return attrs.evolve(hello, source=hello.source.replace(";", "; while (true) { }"))
+
+
 def make_busy(steps: int) -> Submission:
     """Return a program whose CPU time is proportional to `steps`."""
     tag = secrets.token_hex(8)

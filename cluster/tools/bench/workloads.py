@@ -18,7 +18,7 @@ import msgspec
 from cluster.errors import Unavailable
 from cluster.java.jdk.find import Jdk, find
 from cluster.tools import http_client
-from cluster.tools.bench import SETTLE_S, assignment, machine, markdown, plain, submissions
+from cluster.tools.bench import SETTLE_S, assignment, machine, markdown, mistakes, plain, submissions
 from cluster.tools.bench.compute_programs import PROGRAMS, ComputeProgram, make_input
 from cluster.tools.bench.exercise import Exercise
 from cluster.tools.bench.plain import CHECKSTYLE, JUNIT_4, JUNIT_5, TIMEOUT_S, Tool
@@ -41,6 +41,8 @@ PATIENCE = {
 }
 """Settings with which the submissions also succeed on a slow or busy host."""
 
+_JAVA_FLAGS = {"`javac`, `java`": (), "`javac`, `java -XX:+UseSerialGC`": ("-XX:+UseSerialGC",)}
+_SOURCE_LAUNCHER = "`java Main.java`"
 _JUNIT_5_KEY = f"{UNIT_TESTS} JUnit tests"
 _TITLES = {_JUNIT_5_KEY: f"{UNIT_TESTS} JUnit 5 tests"}
 """Names in tables, where they differ from those that programs find in the JSON."""
@@ -93,6 +95,7 @@ class Report(msgspec.Struct, frozen=True):
     java: str
     throughputs: tuple[Throughput, ...]
     cpu_times: tuple[CpuTime, ...]
+    with_mistakes: mistakes.Comparison
 
 
 def measure(home: str, programs: int, base_port: int, log: Callable[[str], None]) -> Report:
@@ -111,19 +114,18 @@ def measure(home: str, programs: int, base_port: int, log: Callable[[str], None]
         throughputs = measure_throughputs(workloads, programs, log)
         log("CPU-bound programs")
         cpu_times = tuple(_measure_cpu_time(cluster.gateway_url, jdk, program) for program in PROGRAMS)
-    return Report(machine(), (before, load()), jdk.version, tuple(throughputs), cpu_times)
+        log(mistakes.TITLE)
+        with_mistakes = _compare_with_mistakes(cluster.gateway_url, jdk, throughputs[0].commands, programs)
+    return Report(machine(), (before, load()), jdk.version, tuple(throughputs), cpu_times, with_mistakes)
 
 
 def list_workloads(gateway: str, jdk: Jdk) -> list[Workload]:
     """Return the workloads whose throughput is measured."""
     send = partial(send_submission, gateway)
     exercise = Exercise(gateway)
-    compiled = {
-        "`javac`, `java`": partial(plain.run_classes, jdk, ()),
-        "`javac`, `java -XX:+UseSerialGC`": partial(plain.run_classes, jdk, ("-XX:+UseSerialGC",)),
-    }
+    compiled = {name: partial(plain.run_classes, jdk, flags) for name, flags in _JAVA_FLAGS.items()}
     # With several tests, `java Main.java` would compile for each.
-    single = {**compiled, "`java Main.java`": partial(plain.run_source, jdk)}
+    single = {**compiled, _SOURCE_LAUNCHER: partial(plain.run_source, jdk)}
     junit_5 = {"`javac`, JUnit's console launcher": partial(plain.run_junit, jdk, JUNIT_5)}
     junit_4 = {"`javac`, `JUnitCore`": partial(plain.run_junit, jdk, JUNIT_4)}
     return [
@@ -179,6 +181,18 @@ def _compare(workload: Workload, count: int) -> Throughput:
     return Throughput(workload.name, statistics.median(ours), statistics.median(theirs), fastest)
 
 
+def _compare_with_mistakes(gateway: str, jdk: Jdk, commands: str, programs: int) -> mistakes.Comparison:
+    """Measure one long round of each side: short ones would mostly wait for their last loop."""
+    judges = {name: partial(plain.judge_classes, jdk, flags) for name, flags in _JAVA_FLAGS.items()}
+    judges[_SOURCE_LAUNCHER] = partial(plain.judge_source, jdk)
+    count = programs * CORES
+    clients = mistakes.CLIENTS_PER_CORE * CORES
+    theirs = mistakes.measure(judges[commands], count * mistakes.PLAIN_SHARE, clients, CORES)
+    measure_rate(partial(send_submission, gateway), submissions.make_hello, programs, CLIENTS)  # warm-up
+    ours = mistakes.measure(partial(mistakes.judge_on_cluster, gateway), count, clients, clients)
+    return mistakes.Comparison(ours, theirs, commands)
+
+
 def measure_rate(perform: Callable[[Any], None], make: Callable[[], Any], count: int, at_once: int) -> float:
     """Return the submissions per second, when `count` new ones are performed by `at_once` threads."""
     made = [make() for _ in range(count)]
@@ -225,21 +239,29 @@ def send_submission(gateway: str, submission: Submission) -> None:
 def format_table(report: Report) -> str:
     """Format the README's table."""
     rows = [
-        (
-            _TITLES.get(row.workload, row.workload),
-            _per_s(row.cluster),
-            _per_s(row.plain),
-            f"{row.cluster / row.plain:.1f} times as many",
-        )
+        _format_rates(_TITLES.get(row.workload, row.workload), row.cluster, row.plain)
         for row in report.throughputs
     ]
+    mixed = report.with_mistakes
+    rows.append(_format_rates(mistakes.TITLE, mixed.cluster.per_s, mixed.plain.per_s))
+    rows.append(
+        _format_times(
+            "the right programs among these, p95", mixed.cluster.right_p95_s, mixed.plain.right_p95_s, "time"
+        )
+    )
     computing = [row for row in report.cpu_times if not row.reads]
     ours = statistics.geometric_mean(row.cluster for row in computing)
     theirs = statistics.geometric_mean(row.plain for row in computing)
-    rows.append(
-        ("CPU-bound programs", f"{ours:.2f} s", f"{theirs:.2f} s", f"{ours / theirs:.2f} of the CPU time")
-    )
+    rows.append(_format_times("CPU-bound programs", ours, theirs, "CPU time"))
     return markdown.table(("submissions", "javacluster", "fastest plain commands", "ratio"), rows)
+
+
+def _format_rates(title: str, ours: float, theirs: float) -> tuple[str, ...]:
+    return (title, _per_s(ours), _per_s(theirs), f"{ours / theirs:.1f} times as many")
+
+
+def _format_times(title: str, ours: float, theirs: float, quantity: str) -> tuple[str, ...]:
+    return (title, f"{ours:.2f} s", f"{theirs:.2f} s", f"{ours / theirs:.2f} of the {quantity}")
 
 
 def _per_s(rate: float) -> str:
@@ -254,7 +276,8 @@ def format_page(reports: Sequence[Report]) -> str:
             (row.program, f"{row.cluster:.2f}", f"{row.plain:.2f}", f"{row.cluster / row.plain:.2f}")
             for row in report.cpu_times
         )
-        commands = ((_TITLES.get(row.workload, row.workload), row.commands) for row in report.throughputs)
+        commands = [(_TITLES.get(row.workload, row.workload), row.commands) for row in report.throughputs]
+        commands.append((mistakes.TITLE, report.with_mistakes.commands))
         sections += [
             f"## JDK {report.java}",
             format_table(report),
@@ -272,6 +295,7 @@ def format_page(reports: Sequence[Report]) -> str:
         "and Google's configuration for the installed Checkstyle. Its time ends when the student has the "
         "stored result. Each submission passes all tests. The plain commands do not check the code rule. "
         "A workload is skipped if its Debian package is missing: `junit4`, `junit5` or `checkstyle`.",
+        mistakes.describe_method(reports[0].with_mistakes),
         f"CPU-bound programs run one at a time, and the lowest CPU time of {REPETITIONS} runs counts. The "
         "cluster's is `cpu_s`, which excludes the start of the JVM. That of plain `java` includes it, with "
         f"the flags of a contest judge: `{' '.join(JUDGE_FLAGS)}`. The first table has the geometric mean of "

@@ -8,14 +8,16 @@ from click.testing import CliRunner
 from cluster.cli import main
 from cluster.tools.bench import workloads
 from cluster.tools.bench.earlier import compute, submission, unit_tests
+from cluster.tools.bench.mistakes import TITLE, Comparison, Measurement
 from cluster.tools.bench.plain import Tool
 from cluster.tools.bench.workloads import CpuTime, Report, Throughput, Workload
 
 CPU_TIMES = (CpuTime("a", False, 1.0, 2.0), CpuTime("b", False, 4.0, 8.0), CpuTime("input", True, 9.0, 1.0))
+WITH_MISTAKES = Comparison(Measurement(200, 6.0, 0.5), Measurement(60, 1.5, 5.0), "java")
 
 
 def report(java="17"):
-    return Report("host", (0.0, 1.0), java, (Throughput("hello world", 45.0, 1.8),), CPU_TIMES)
+    return Report("host", (0.0, 1.0), java, (Throughput("hello world", 45.0, 1.8),), CPU_TIMES, WITH_MISTAKES)
 
 
 @pytest.fixture
@@ -28,6 +30,8 @@ def measured_homes(monkeypatch):
 def test_table_has_ratios_and_a_mean_without_the_programs_that_read_input():
     assert workloads.format_table(report()).splitlines()[2:] == [
         "| hello world | 45.0 a second | 1.80 a second | 25.0 times as many |",
+        f"| {TITLE} | 6.00 a second | 1.50 a second | 4.0 times as many |",
+        "| the right programs among these, p95 | 0.50 s | 5.00 s | 0.10 of the time |",
         "| CPU-bound programs | 2.00 s | 4.00 s | 0.50 of the CPU time |",
     ]
 

@@ -1,0 +1,100 @@
+"""The workload in which right programs share the host with endless loops and compile errors."""
+
+from __future__ import annotations
+
+import json
+import math
+import time
+from collections.abc import Callable
+from concurrent.futures import ThreadPoolExecutor
+
+import msgspec
+
+from cluster.errors import Unavailable
+from cluster.tools import http_client
+from cluster.tools.bench import find_percentile, submissions
+from cluster.tools.bench.plain import CPU_LIMIT_S, TIMEOUT_S
+from cluster.tools.bench.submissions import Submission
+from cluster.wire.jobs import Verdict
+
+Judge = Callable[[Submission], Verdict]
+
+TITLE = "hello world, with 5 % endless loops and 30 % compile errors"
+BLOCK = (Verdict.TIME_LIMIT, Verdict.OK, *(Verdict.COMPILE_ERROR, Verdict.OK, Verdict.OK) * 6)
+"""The verdicts of consecutive submissions. A loop at the end would run on while the other cores are idle."""
+CLIENTS_PER_CORE = 4
+"""Twice the slots of the two workers. With a slot for each client, no job could wait for a loop."""
+PLAIN_SHARE = 0.3
+"""The plain commands' submissions for each of the cluster's."""
+
+_MAKERS = {
+    Verdict.OK: submissions.make_hello,
+    Verdict.COMPILE_ERROR: submissions.make_compile_error,
+    Verdict.TIME_LIMIT: submissions.make_endless_loop,
+}
+
+
+class Measurement(msgspec.Struct, frozen=True):
+    """The number and rate of all submissions, and the 95th percentile of the right ones' response times."""
+
+    count: int
+    per_s: float
+    right_p95_s: float
+
+
+class Comparison(msgspec.Struct, frozen=True):
+    """The measurements of the cluster and of the named plain commands."""
+
+    cluster: Measurement
+    plain: Measurement
+    commands: str
+
+
+def measure(judge: Judge, count: float, clients: int, at_once: int) -> Measurement:
+    """Send `count` submissions, rounded up to whole blocks. Those beyond `at_once` wait in a queue.
+
+    Raises:
+        Unavailable: a verdict is wrong or missing.
+    """
+    verdicts = BLOCK * math.ceil(count / len(BLOCK))
+    made = [_MAKERS[verdict]() for verdict in verdicts]
+    with ThreadPoolExecutor(at_once) as judges, ThreadPoolExecutor(clients) as senders:
+
+        def time_response(submission: Submission, expected: Verdict) -> float:
+            sent = time.perf_counter()
+            verdict = judges.submit(judge, submission).result()
+            if verdict is not expected:
+                raise Unavailable(f"a submission got the verdict {verdict.value} instead of {expected.value}")
+            return time.perf_counter() - sent
+
+        began = time.perf_counter()
+        times = list(senders.map(time_response, made, verdicts))
+        elapsed_s = time.perf_counter() - began
+    right_times = [seconds for seconds, verdict in zip(times, verdicts, strict=True) if verdict is Verdict.OK]
+    return Measurement(len(made), len(made) / elapsed_s, find_percentile(right_times, 0.95))
+
+
+def judge_on_cluster(gateway: str, submission: Submission) -> Verdict:
+    """Return a cluster's verdict under the plain commands' limit.
+
+    Raises:
+        Unavailable: the response has none.
+    """
+    request = {**submission.request, "limits": {"cpu_s": CPU_LIMIT_S}}
+    response = http_client.post_json(f"{gateway}/v1/run", request, TIMEOUT_S)
+    if response.status != http_client.OK:
+        raise Unavailable(f"a submission failed on the cluster: {response.text[:200]}")
+    result = json.loads(response.text)
+    return Verdict(result["verdict"])
+
+
+def describe_method(comparison: Comparison) -> str:
+    """Return the workload's paragraph of the page."""
+    return (
+        f"With loops and compile errors, both sides have {CLIENTS_PER_CORE} clients for each core, so "
+        f"submissions wait, and their times include that. There is one round: {comparison.cluster.count} "
+        f"submissions for the cluster, and {comparison.plain.count} for the commands that were fastest for "
+        f"hello world. Each loop is ended after {CPU_LIMIT_S} s of CPU time, the default limit. Plain `java` "
+        "gets it from `prlimit`, which also counts the JVM's start, and the compilation in `java Main.java`. "
+        f"The cluster's queue timeout is {TIMEOUT_S:g} s, so that it refuses nothing."
+    )
