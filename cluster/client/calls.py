@@ -44,8 +44,8 @@ from cluster.wire.jobs import Verdict
 T = TypeVar("T")
 Parts = TypeVar("Parts", bound=ProgramParts)
 
-PATIENCE_S = 270.0
-"""Default read timeout: above a gateway's deadline (`work.deadline_s`) for its longest default program."""
+PATIENCE_S = 500.0
+"""Default read timeout: above a gateway's deadline for its longest default program, which T5 may double."""
 
 CONNECT_S = 5.0
 """Connect timeout: short, so that a host that is down does not delay the failover."""

@@ -94,6 +94,7 @@ def create_gateway_context(
         writer.read_uploads,
         offloader,
         share_jvm=config.gateway.share_jvm,
+        has_quantum=config.work.quantum_s > 0,
     )
     times = config.work.jobs_wait_s, config.gateway.jobs_s
     if isinstance(engine, SqliteEngine):

@@ -7,6 +7,7 @@ goes on.
 
 from __future__ import annotations
 
+import hashlib
 import itertools
 from collections.abc import Callable
 
@@ -28,6 +29,7 @@ from cluster.core.events import (
     ScreenInputArrived,
 )
 from cluster.gateway.dialogue import Dialogue
+from cluster.limits import TENANT_MAX
 from cluster.wire.jobs import JobResult, JobRetry, Program, Refusal, Verdict
 from cluster.wire.messages import Progressed
 
@@ -81,6 +83,7 @@ class SubmitOptions:
         read_cache, write_cache: whether a cached or in-flight result is acceptable (C3, C4), and whether the
             result may be cached.
         tenant, share: the fair queue that the job waits in, and its weight.
+        backlog: names a separate queue of the tenant, so that its other requests do not wait behind the job.
         job_id: the id to use if this becomes a job of its own; empty: a random one.
         watch: receives the job's live progress until the response (W13).
         on_uploads_stored: receives the worker that has stored the program's `contents` (W20).
@@ -95,6 +98,7 @@ class SubmitOptions:
     write_cache: bool = True
     tenant: str = ""
     share: int = 1
+    backlog: str = ""
     job_id: str = ""
     watch: Callable[[Progressed], None] | None = None
     on_uploads_stored: Callable[[int], None] | None = None
@@ -111,6 +115,16 @@ class SubmitOptions:
     is_client_retry: bool = False
     student: str = ""
     patience_s: float = 0.0
+
+
+def _name_queue(options: SubmitOptions) -> str:
+    """Return a job's tenant at the leader. No client's name has an `@`."""
+    if not options.backlog:
+        return options.tenant
+    name = f"@{options.backlog}/{options.tenant}"
+    if len(name) > TENANT_MAX:
+        name = "@" + hashlib.sha256(name.encode()).hexdigest()
+    return name[:TENANT_MAX]
 
 
 def _describe_retry(retry: JobRetry) -> str:
@@ -170,14 +184,14 @@ class CoreBridge:
             program,
             options.read_cache,
             options.write_cache,
-            options.tenant,
+            _name_queue(options),
             options.share,
             progress=options.watch is not None,
             queue_s=options.queue_s,
             run_s=options.run_s,
             lease=options.lease,
             worker=options.worker,
-            owner=options.owner,
+            owner=options.tenant if options.backlog else options.owner,
             is_client_retry=options.is_client_retry,
             student=options.student,
             patience_s=options.patience_s,

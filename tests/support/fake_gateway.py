@@ -17,7 +17,7 @@ from twisted.internet.task import Clock
 from twisted.web.resource import IResource
 
 from cluster.config import GatewaySettings, WorkSettings
-from cluster.core.effects import Level, Respond, StreamProgress
+from cluster.core.effects import Level, ReportProlonged, Respond, StreamProgress
 from cluster.core.events import Event, RequestArrived
 from cluster.core.health.model import ClusterHealth, NodeHealth
 from cluster.exercises.extension import Exercises
@@ -30,7 +30,6 @@ from cluster.gateway.callbacks.http_client import CallbackResponse
 from cluster.gateway.cluster_view import ClusterView, NodeView, ShownState
 from cluster.gateway.context import NodeContext
 from cluster.gateway.core_bridge import CoreBridge
-from cluster.gateway.jobs.dispatcher import TENANT
 from cluster.gateway.jobs.jobs import Jobs
 from cluster.gateway.routes.app import node_resource
 from cluster.gateway.routes.context import GatewayContext
@@ -296,12 +295,7 @@ class Gateway:
     def owner(self) -> tuple[str, int]:
         """Tenant and share of the last request, or of the stored job that it is for."""
         arrived = self.arrived()
-        if arrived.tenant != TENANT:
-            return arrived.tenant, arrived.share
-        found: tuple[str, int] = self.store.database.engine.execute(
-            "SELECT tenant, share FROM jobs WHERE id = ?", (arrived.job_id,)
-        ).fetchone()
-        return found
+        return arrived.tenant if arrived.owner is None else arrived.owner, arrived.share
 
     def progress(
         self, *pieces: Piece, attempt: int = 1, compilation: Compilation | None = None, **fields: Any
@@ -319,3 +313,8 @@ def header(response: Any, name: str) -> str | None:
     """One header of a response."""
     values = response.headers.getRawHeaders(name)
     return None if values is None else ", ".join(values)
+
+
+def report_long(core: CoreBridge, *arrived: RequestArrived) -> None:
+    """Report that these requests' jobs are long, as the core does (T1)."""
+    core.report_prolonged(ReportProlonged(tuple(each.request for each in arrived), True, 0.0))

@@ -40,7 +40,8 @@ def result(work: Coroutine[Any, Any, T]) -> T:
 class Scene:
     """The jobs of a gateway, and a fake core that records its events."""
 
-    def __init__(self, path: Path = Path(":memory:"), slots: int = 2) -> None:
+    def __init__(self, path: Path = Path(":memory:"), slots: int = 2, *, has_quantum: bool = True) -> None:
+        self.has_quantum = has_quantum
         self.events: list[Event] = []
         self.ended: list[tuple[JobResponse, float]] = []
         numbers = count(1)
@@ -56,7 +57,15 @@ class Scene:
     def create_jobs(self, kind, me):
         writer, slots = RetryingWriter(self.store, self.clock), lambda: self.slots
         offloader = Offloader(self.clock, execute)
-        submitter = ShardingSubmitter(self.requests, self.clock, slots, 60.0, writer.read_uploads, offloader)
+        submitter = ShardingSubmitter(
+            self.requests,
+            self.clock,
+            slots,
+            60.0,
+            writer.read_uploads,
+            offloader,
+            has_quantum=self.has_quantum,
+        )
         return kind(submitter, self.store, writer, self.clock.seconds, me, slots, 1000, SETTINGS.jobs_s)
 
     def send(self, text: str = "class A {}", key: str = "", tenant: str = "") -> StoredJob:

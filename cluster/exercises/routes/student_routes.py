@@ -8,6 +8,7 @@ from functools import partial
 from http import HTTPStatus
 from typing import NamedTuple
 
+import attrs
 import msgspec
 
 from twisted.web.server import Request
@@ -30,6 +31,7 @@ from cluster.exercises.service.documents import (
     parse_number,
     parse_submission,
 )
+from cluster.exercises.service.practice_quota import PracticeQuota
 from cluster.exercises.service.queue import POLL_S, AttemptQueue
 from cluster.exercises.service.runner import Runner
 from cluster.exercises.service.sessions import Call, Session, list_student_ids, read_callers
@@ -39,19 +41,17 @@ from cluster.exercises.service.submissions import Submission, accept_submissions
 from cluster.exercises.store import attempts, standings
 from cluster.exercises.store.attempts import StoredAttempt
 from cluster.gateway.auth.early_check import GuardedRoute
+from cluster.gateway.core_bridge import SubmitOptions
 from cluster.gateway.parsing.request_parser import key_of
 from cluster.gateway.problems import HttpProblem, Reply, line_reply
 from cluster.gateway.routes.context import RouteContext
-from cluster.gateway.routes.endpoint import Endpoint, within_quota
+from cluster.gateway.routes.endpoint import Endpoint
 from cluster.gateway.routes.jobs import WAIT_MAX_S
 from cluster.gateway.routes.query_parameters import integer
 from cluster.gateway.server.requests import body_of, correlation_of
 from cluster.gateway.store.engine import Engine
 
 ATTEMPT = f"{ATTEMPTS}/<number>"
-
-PRACTICE_MAX = 64
-"""Practice submissions that one gateway grades at once."""
 
 
 class _Overview(NamedTuple):
@@ -79,7 +79,7 @@ class StudentRoutes:
         self._runner = runner
         self._queue = queue
         self._waits = Quota(max(2, context.settings.connections_max // 2))
-        self._practice = Quota(PRACTICE_MAX)
+        self._practice = PracticeQuota()
 
     def endpoints(self) -> Iterable[tuple[str, str, Endpoint]]:
         return ((STUDENT, "GET", self.show), (ATTEMPTS, "POST", self.submit), (ATTEMPT, "GET", self.attempt))
@@ -181,9 +181,11 @@ class StudentRoutes:
             raise HttpProblem(HTTPStatus.FORBIDDEN, refusal)
         loaded = await self._catalog.get(exercise.id, exercise.version)
         correlation = msgspec.structs.replace(correlation_of(request), attempt=exercise.id)
-        with within_quota(self._practice, self._context.holder(request), "submissions"):
-            results = (await self._runner.grade(exercise.tenant, loaded, submitted, correlation)).results
-        result = results.select(reveal=_is_revealed(session))
+        student = self._context.holder(request)
+        options = SubmitOptions(tenant=exercise.tenant, student=student, correlation=correlation)
+        with self._practice.hold(student, len(body_of(request))) as on_long:
+            graded = await self._runner.grade(loaded, submitted, attrs.evolve(options, on_long=on_long))
+        result = graded.results.select(reveal=_is_revealed(session))
         created = datetime.fromtimestamp(round(session.now, 3), UTC)
         attempt = Attempt(0, exercise.version, created, "graded", result.points, result.points_max, result)
         return line_reply(

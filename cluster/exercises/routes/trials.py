@@ -111,6 +111,7 @@ class TrialRoutes:
             write_cache=False,
             tenant=tenant,
             share=share,
+            student=self._context.holder(request),
             correlation=correlation_of(request),
         )
         return ParsedRequest(program, options)

@@ -1,12 +1,13 @@
 """Grades the stored attempts that have no result yet, also those of gateways that have died.
 
-Regrades take the capacity that new submissions leave.
+Regrades take the capacity that their tenant's new submissions leave.
 """
 
 from __future__ import annotations
 
-from collections import defaultdict
-from collections.abc import Container, Sequence
+from collections import Counter, defaultdict
+from collections.abc import Container, Mapping, Sequence
+from functools import partial
 
 import attrs
 import msgspec
@@ -23,7 +24,9 @@ from cluster.exercises.service.runner import Graded, Runner
 from cluster.exercises.service.students import Students
 from cluster.exercises.store import attempts, exercises, regrades, rosters
 from cluster.exercises.store.attempts import ClaimedAttempt, GradedAttempt
+from cluster.gateway.backlog_window import EVERYONE, PATIENCE_S, BacklogWindow, Place
 from cluster.gateway.claim_loop import Claim, ClaimLoop
+from cluster.gateway.core_bridge import SubmitOptions
 from cluster.gateway.routes.context import RouteContext
 from cluster.gateway.store.engine import Engine, Topic
 from cluster.gateway.store.lanes import Lane
@@ -48,7 +51,7 @@ RETRY_AFTER_MAX_S = 30.0
 """The longest wait after a refusal."""
 
 PER_SLOT = 2
-"""Attempts that are graded at once, for each slot of the cluster. Regrades take only free slots."""
+"""Attempts in a `BacklogWindow`, for each slot of the cluster. Regrades take only free slots."""
 
 _BACKOFFS_S = [compute_backoff(tries, first_s=RETRY_S) for tries in range(HOST_TRIES_MAX - 1)]
 _LONGEST_S = [max(wait_s, RETRY_AFTER_MAX_S) for wait_s in (HOLD_S, *_BACKOFFS_S)]
@@ -63,6 +66,32 @@ class _Finished:
     now: float
 
 
+@attrs.frozen
+class _Room:
+    """A window's state for the store's thread, in the terms of `attempts.choose_due`."""
+
+    width: int
+    taken: Counter[str]
+    per_tenant: bool
+
+    @classmethod
+    def measure(cls, window: BacklogWindow) -> _Room:
+        return cls(window.width, window.count_by_holder(), window.per_tenant)
+
+    def reduce(self, taken: Counter[str]) -> _Room:
+        return attrs.evolve(self, taken=self.taken + taken)
+
+    @property
+    def limit(self) -> int:
+        return max(self.width - self.taken[EVERYONE], 0)
+
+    @property
+    def by_tenant(self) -> Mapping[str, int] | None:
+        if not self.per_tenant:
+            return None
+        return {tenant: self.width - count for tenant, count in self.taken.items()}
+
+
 class AttemptQueue:
     """This gateway's part of the queue."""
 
@@ -75,6 +104,9 @@ class AttemptQueue:
         self._catalog = catalog
         self._runner = runner
         self._waiters: dict[str, list[Deferred[None]]] = {}
+        requests = context.jobs.requests
+        self._attempts = BacklogWindow(lambda: PER_SLOT * requests.slots(), per_tenant=requests.has_quantum)
+        self._regrades = BacklogWindow(requests.slots, per_tenant=requests.has_quantum)
         self._loop = ClaimLoop(
             context.node.clock, self._claim, self._complete, lambda each: (each.id, each.is_regrade), POLL_S
         )
@@ -106,7 +138,8 @@ class AttemptQueue:
 
     def _claim(self, in_progress: Sequence[ClaimedAttempt]) -> Deferred[Claim[ClaimedAttempt]]:
         """Claim further attempts, and renew the claims of those in progress."""
-        slots = self._jobs.requests.slots()
+        attempt_room = _Room.measure(self._attempts)
+        regrade_room = _Room.measure(self._regrades).reduce(attempt_room.taken)
         local = self._jobs.now()
         held = [each.id for each in in_progress if not each.is_regrade]
         regrading = [each.id for each in in_progress if each.is_regrade]
@@ -114,10 +147,10 @@ class AttemptQueue:
         def claim(store: JobStore) -> tuple[bytes, list[ClaimedAttempt]]:
             execute = store.engine.execute
             now = store.engine.now(local)
-            free = max(max(PER_SLOT * slots, 1) - len(held), 0)
-            claimed = attempts.claim(execute, free, now, now + HOLD_S, held)
-            idle = max(max(slots, 1) - len(in_progress) - len(claimed), 0)
-            claimed += regrades.claim(execute, idle, now, now + HOLD_S, regrading)
+            until = now + HOLD_S
+            claimed = attempts.claim(execute, attempt_room.limit, now, until, held, attempt_room.by_tenant)
+            idle = regrade_room.reduce(Counter(self._regrades.find_holder(each.tenant) for each in claimed))
+            claimed += regrades.claim(execute, idle.limit, now, until, regrading, idle.by_tenant)
             return exercises.read_key(execute), claimed
 
         def keep_key(found: tuple[bytes, list[ClaimedAttempt]]) -> Claim[ClaimedAttempt]:
@@ -127,8 +160,30 @@ class AttemptQueue:
         return self._jobs.store.do_in(Lane.EXERCISES, claim).addCallback(keep_key)
 
     async def _complete(self, attempt: ClaimedAttempt) -> None:
+        window = self._regrades if attempt.is_regrade else self._attempts
+        place = window.take(attempt.tenant, len(attempt.files))
+        backlog = "regrades" if attempt.is_regrade else "attempts"
+        options = SubmitOptions(
+            tenant=attempt.tenant,
+            backlog=backlog if window.per_tenant else "",
+            student=f"@{attempt.exercise}/{attempt.student}",
+            patience_s=PATIENCE_S,
+            on_long=partial(self._on_long, window, place),
+            correlation=Correlation(attempt=f"{attempt.exercise}/{attempt.student}/{attempt.number}"),
+            is_client_retry=attempt.tries > 0,
+        )
         try:
-            graded = await self._grade(attempt)
+            await self._grade_and_store(attempt, options)
+        finally:
+            window.release(place)
+
+    def _on_long(self, window: BacklogWindow, place: Place) -> None:
+        if window.mark_long(place):
+            self.wake()
+
+    async def _grade_and_store(self, attempt: ClaimedAttempt, options: SubmitOptions) -> None:
+        try:
+            graded = await self._grade(attempt, options)
         except Unavailable as error:
             await self._postpone(attempt, min(error.retry_after_s, RETRY_AFTER_MAX_S), attempt.tries)
             return
@@ -162,16 +217,12 @@ class AttemptQueue:
         _finish(store.engine, results, now, self._jobs.requests.uploads_in_use)
         return [None] * len(batch)
 
-    async def _grade(self, attempt: ClaimedAttempt) -> Graded:
+    async def _grade(self, attempt: ClaimedAttempt, options: SubmitOptions) -> Graded:
         try:
             loaded = await self._catalog.get(attempt.exercise, attempt.version)
         except ConfigError as error:  # a gateway of a newer release may know the version
             raise Unavailable(str(error), RETRY_S) from error
-        correlation = Correlation(attempt=f"{attempt.exercise}/{attempt.student}/{attempt.number}")
-        files = attempts.decode_files(attempt.files)
-        return await self._runner.grade(
-            attempt.tenant, loaded, files, correlation, is_retry=attempt.tries > 0
-        )
+        return await self._runner.grade(loaded, attempts.decode_files(attempt.files), options)
 
     def _postpone(self, attempt: ClaimedAttempt, delay_s: float, tries: int) -> Deferred[None]:
         now = self._jobs.now()

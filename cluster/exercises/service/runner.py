@@ -15,7 +15,6 @@ from twisted.logger import Logger
 
 from cluster.api import schemas
 from cluster.api.exercises import AttemptResult, SubmittedFiles
-from cluster.api.job_log import Correlation
 from cluster.api.requests import encode_request
 from cluster.api.steps import StepLoop, Work
 from cluster.assessment.published.grader import Run
@@ -71,27 +70,13 @@ class Runner:
         self._offload = context.jobs.offloader.run
         self._files = FileRoutes(context.jobs, context.access, context.limits_max, context.settings)
 
-    async def grade(
-        self,
-        tenant: str,
-        loaded: LoadedVersion,
-        submitted: SubmittedFiles,
-        correlation: Correlation,
-        *,
-        is_retry: bool = False,
-    ) -> Graded:
-        """Return the result of a submission; `is_retry` if an earlier grading of it has failed.
+    async def grade(self, loaded: LoadedVersion, submitted: SubmittedFiles, options: SubmitOptions) -> Graded:
+        """Return the result of a submission, whose programs run with these options.
 
         Raises:
             Unavailable: the cluster does not take programs now.
         """
-        options = SubmitOptions(
-            read_cache=False,
-            write_cache=False,
-            tenant=tenant,
-            correlation=correlation,
-            is_client_retry=is_retry,
-        )
+        options = attrs.evolve(options, read_cache=False, write_cache=False)
         try:
             return await self._take_steps(loaded, submitted, options)
         except (Unavailable, CancelledError):

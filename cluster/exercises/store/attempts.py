@@ -30,15 +30,15 @@ _SUMMARY = "number, version, created, due, points, points_max, kept, is_returned
 _SUBMISSION = "attempts JOIN submissions ON attempt = id WHERE student = ? AND number = ?"
 
 _NEXT = """
-SELECT id FROM (
-    SELECT oldest.id, due, number,
+SELECT id, tenant FROM (
+    SELECT oldest.id, tenant, due, number,
         row_number() OVER (PARTITION BY tenant ORDER BY due <= ?, number, oldest.id) AS turn
     FROM (
         SELECT id, student, due, number, row_number() OVER (PARTITION BY student ORDER BY number) AS place
         FROM attempts WHERE due IS NOT NULL
     ) AS oldest JOIN students ON students.id = student JOIN exercises ON exercises.id = exercise
     WHERE place = 1
-) AS ranked WHERE due <= ? ORDER BY turn, number, id LIMIT ?
+) AS ranked WHERE due <= ? ORDER BY turn, number, id
 """
 
 
@@ -265,10 +265,31 @@ def add(execute: Execute, attempts: Sequence[NewAttempt]) -> None:
     )
 
 
+def choose_due(due: Iterable[tuple[int, str]], limit: int, rooms: Mapping[str, int] | None) -> list[int]:
+    """Return the first `limit` of some attempts, which come with their tenants.
+
+    With `rooms`, the limit holds for each tenant instead, unless they have another one for it.
+    """
+    if rooms is None:
+        return [attempt for attempt, _tenant in due][:limit]
+    left = dict(rooms)
+    chosen = []
+    for attempt, tenant in due:
+        if left.setdefault(tenant, limit) > 0:
+            left[tenant] -= 1
+            chosen.append(attempt)
+    return chosen
+
+
 def claim(
-    execute: Execute, limit: int, now: float, until: float, held: Collection[int]
+    execute: Execute,
+    limit: int,
+    now: float,
+    until: float,
+    held: Collection[int],
+    rooms: Mapping[str, int] | None = None,
 ) -> list[ClaimedAttempt]:
-    """Hold the attempts that this gateway has, and up to `limit` more.
+    """Hold the attempts that this gateway has, and more: see `choose_due`.
 
     So that nobody's series of submissions delays the others, a student's attempts are graded one at a time,
     tenants with fewer held attempts come first, and within a tenant, students with fewer attempts.
@@ -277,7 +298,7 @@ def claim(
         execute(
             "UPDATE attempts SET due = ? WHERE id IN ? AND due < ?", (until, list(held), (now + until) / 2)
         )
-    ids = [attempt for (attempt,) in execute(_NEXT, (now, now, limit))] if limit else []
+    ids = choose_due(execute(_NEXT, (now, now)), limit, rooms) if limit else []
     if not ids:
         return []
     execute("UPDATE attempts SET due = ? WHERE id IN ?", (until, ids))

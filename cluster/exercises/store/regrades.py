@@ -5,7 +5,7 @@ Gateways claim them as they claim attempts. Release 0.4.0 does not know the tabl
 
 from __future__ import annotations
 
-from collections.abc import Collection, Sequence
+from collections.abc import Collection, Mapping, Sequence
 from typing import NamedTuple
 
 import attrs
@@ -13,7 +13,7 @@ import attrs
 from cluster.api.exercises import AttemptSummary
 from cluster.api.gradebook import RegradeConfirmation
 from cluster.exercises.store import exercises
-from cluster.exercises.store.attempts import ClaimedAttempt, GradedAttempt
+from cluster.exercises.store.attempts import ClaimedAttempt, GradedAttempt, choose_due
 from cluster.exercises.store.exercises import ExerciseRecord, Selection
 from cluster.exercises.store.quota import has_room
 from cluster.gateway.store.engine import Engine, Execute
@@ -193,9 +193,14 @@ def discard(execute: Execute, selection: Selection, *, except_version: int = 0) 
 
 
 def claim(
-    execute: Execute, limit: int, now: float, until: float, held: Collection[int]
+    execute: Execute,
+    limit: int,
+    now: float,
+    until: float,
+    held: Collection[int],
+    rooms: Mapping[str, int] | None = None,
 ) -> list[ClaimedAttempt]:
-    """Hold the attempts that this gateway regrades, and up to `limit` more."""
+    """Hold the attempts that this gateway regrades, and more: see `attempts.choose_due`."""
     if held:
         execute(
             "UPDATE regrades SET due = ? WHERE attempt IN ? AND due < ?",
@@ -203,21 +208,27 @@ def claim(
         )
     if not limit:
         return []
+    due = execute(
+        "SELECT id, tenant FROM (SELECT attempts.id, tenant, regrades.due,"  # noqa: S608 (constants)
+        " row_number() OVER (PARTITION BY tenant ORDER BY regrades.due, attempts.id) AS turn"
+        f" FROM {_JOINED} JOIN exercises ON exercises.id = exercise"
+        " WHERE regrades.due <= ? AND EXISTS (SELECT 1 FROM versions"
+        " WHERE versions.exercise = exercises.id AND versions.number = regrades.version)"
+        ") AS ranked WHERE turn <= ? ORDER BY due, id",
+        (now, limit),
+    )
+    ids = choose_due(due, limit, rooms)
+    if not ids:
+        return []
+    execute("UPDATE regrades SET due = ? WHERE attempt IN ?", (until, ids))
     rows = execute(
         "SELECT attempts.id, exercise, tenant, student, number, regrades.version, regrades.tries, created,"  # noqa: S608 (constants)
         f" files FROM {_JOINED} JOIN exercises ON exercises.id = exercise"
-        " JOIN submissions ON submissions.attempt = attempts.id"
-        " WHERE regrades.due <= ? AND EXISTS (SELECT 1 FROM versions"
-        " WHERE versions.exercise = exercises.id AND versions.number = regrades.version)"
-        " ORDER BY regrades.due LIMIT ?",
-        (now, limit),
-    ).fetchall()
-    claimed = [attrs.evolve(ClaimedAttempt(*row), is_regrade=True) for row in rows]
-    if claimed:
-        execute(
-            "UPDATE regrades SET due = ? WHERE attempt IN ?", (until, [attempt.id for attempt in claimed])
-        )
-    return claimed
+        " JOIN submissions ON submissions.attempt = attempts.id WHERE regrades.attempt IN ?",
+        (ids,),
+    )
+    claimed = {row[0]: attrs.evolve(ClaimedAttempt(*row), is_regrade=True) for row in rows}
+    return [claimed[attempt] for attempt in ids]
 
 
 def postpone(execute: Execute, attempt: ClaimedAttempt, due: float, tries: int) -> None:

@@ -1,8 +1,8 @@
 """Dispatches queued jobs to the core, a few at a time, and requeues those that are refused.
 
-The core and the leader hold about two jobs per slot, so that no slot idles; the rest wait in the store. At
-the leader these jobs belong to one tenant (`TENANT`), which is queued fairly with the synchronous requests.
-The store does the fair queuing among the jobs' own tenants.
+The core and the leader hold about two jobs per slot of each tenant (`BacklogWindow`), so that no slot idles;
+the rest wait in the store. The leader divides the slot time (T8). Without a quantum, all jobs share one
+window and one queue at the leader (`TENANT`), and the store's turns decide among their tenants.
 
 Jobs of one kind need the same worker features. A kind that no worker accepts does not block the others: they
 get as much capacity again, and after a refusal that kind is retried one job at a time, with backoff.
@@ -27,12 +27,13 @@ from cluster.api.job_log import PREFIX_DIGITS
 from cluster.backoff import increase_backoff
 from cluster.core.jobs.gateway.library_detector import count_tests
 from cluster.core.jobs.gateway.timing import with_queue_time
+from cluster.gateway.backlog_window import EVERYONE, PATIENCE_S, BacklogWindow, Place
 from cluster.gateway.capacity import JOBS_PER_SLOT, SlotCount
 from cluster.gateway.core_bridge import JobResponse, SubmitOptions, report_failure
 from cluster.gateway.jobs.stored_job import StoredJob
 from cluster.gateway.server.offloader import Offloader, weigh_program
 from cluster.gateway.sharding.submitter import ShardingSubmitter
-from cluster.gateway.store.claims import ClaimedJobs
+from cluster.gateway.store.claims import ClaimedJobs, Room
 from cluster.gateway.store.lanes import AsyncStore
 from cluster.gateway.store.records import ClaimedJob, JobSpec
 from cluster.gateway.store.retries import RETRY_S, RetryingWriter
@@ -40,7 +41,7 @@ from cluster.limits import MIB, WAIT_MAX_S
 from cluster.wire.jobs import JobResult, Program, Refusal, RefusalReason, TestVerdict, Verdict
 
 TENANT = "@jobs"
-"""The tenant of all these jobs at the leader; no client's name has an `@`."""
+"""The tenant of all these jobs at the leader, without a quantum; no client's name has an `@`."""
 
 
 BYTES_MAX = 64 * MIB
@@ -73,7 +74,7 @@ BACKOFF_MAX_S = 60.0
 _CLUSTER_WIDE = frozenset(
     {RefusalReason.OVERLOADED, RefusalReason.NO_LEADER, RefusalReason.QUEUE_TIMEOUT, RefusalReason.STOPPING}
 )
-"""Reasons that concern all jobs; the others concern those of one kind."""
+"""Reasons that concern all jobs of a window; the others concern those of one kind."""
 
 
 def longest_s(program: Program) -> float:
@@ -102,6 +103,8 @@ class _Sent:
     needs: str
     size: int
     waited_s: float
+    share: int
+    place: Place
     in_time: bool = True
     is_protected: bool = False
 
@@ -128,13 +131,14 @@ class _ClaimLimits(NamedTuple):
     number: int
     size: int
     kind_max: dict[str, int]
+    rooms: dict[str, Room]
 
 
 class Dispatcher:
     """The jobs that the core has, and when it gets the next ones.
 
     Invariants: a job is in `_sent` until the core has responded, and then in `_ending` until the store has
-    the result; `_kinds` counts those in `_sent`, `_bytes` those in both.
+    the result; `_kinds` and `_window` count those in `_sent`, `_bytes` those in both.
     """
 
     _log = Logger()
@@ -169,19 +173,23 @@ class Dispatcher:
         self._sent: dict[str, _Sent] = {}
         self._ending: set[str] = set()
         self._kinds: Counter[str] = Counter()
+        self._window = BacklogWindow(
+            lambda: JOBS_PER_SLOT * self._count_slots(), per_tenant=requests.has_quantum
+        )
         self._bytes = 0
         self._backoffs: dict[str, Backoff] = {}
         self._requeues: dict[str, _Requeues] = {}
         self._held_s: float | None = None
         """Average time for which the latest jobs held a slot."""
-        self._paused_until = 0.0
+        self._pauses: dict[str, float] = {}
+        """Until when the holders of windows get no job. The pause of `EVERYONE` holds for all."""
         self._running = False
         self._claiming = False
         self._woken = False
         """Whether something has changed since the last claim."""
         self._may_have_queued = True
         """False while the queue is known to be empty, so that a job's end causes no claim."""
-        self._limits = _ClaimLimits(0, 0, {})
+        self._limits = _ClaimLimits(0, 0, {}, {})
         """The store's thread reads them when the claim begins, as more jobs may have ended by then."""
         self._timer: IDelayedCall | None = None
 
@@ -221,22 +229,30 @@ class Dispatcher:
     def _find_limits(self) -> _ClaimLimits | None:
         """Return None if no job may be sent now."""
         now = self._clock.seconds()
-        if now < self._paused_until:
-            self._call_at(self._paused_until)
-            return None
-        capacity = JOBS_PER_SLOT * self._count_slots()
-        full = [kind for kind, number in self._kinds.items() if number >= capacity]
-        # A kind at capacity leaves as much to the others, in case no worker accepts it.
-        free = capacity * (2 if full else 1) - len(self._sent)
-        size = BYTES_MAX - self._bytes
-        if full:
+        self._pauses = {holder: until for holder, until in self._pauses.items() if until > now}
+        if self._pauses:
+            self._call_at(min(self._pauses.values()))
+        rooms = {holder: self._measure_room(holder) for holder in self._window.count_by_holder()}
+        if any(room.full_kinds for room in rooms.values()):
             self._call_at(now + GROWTH_S)
-        if free <= 0 or size <= 0 or len(self._ending) >= capacity:  # the last one: the disk is slow
+        rooms |= dict.fromkeys(self._pauses, Room(0))
+        common = rooms.pop(EVERYONE, Room(self._window.width))
+        size = BYTES_MAX - self._bytes
+        is_disk_slow = len(self._ending) >= JOBS_PER_SLOT * self._count_slots()
+        if not common.free or size <= 0 or is_disk_slow:
             return None
-        kind_max = dict.fromkeys(full, 0)
+        kind_max = dict.fromkeys(common.full_kinds, 0)
         for kind, backoff in self._backoffs.items():
             kind_max[kind] = 1 if backoff.until <= now and not self._kinds[kind] else 0
-        return _ClaimLimits(free, size, kind_max)
+        return _ClaimLimits(common.free, size, kind_max, rooms)
+
+    def _measure_room(self, holder: str) -> Room:
+        width = self._window.width
+        kinds = self._window.count_kinds(holder)
+        full = frozenset(kind for kind, number in kinds.items() if number >= width)
+        # A kind at capacity leaves as much to the others, in case no worker accepts it.
+        free = width * (2 if full else 1) - kinds.total()
+        return Room(max(free, 0), full)
 
     def ahead_max(self) -> float:
         """Return how many jobs may wait before a new one, so that it does not wait for too long."""
@@ -265,14 +281,16 @@ class Dispatcher:
     def _claim_failed(self, failure: Failure) -> None:
         self._claiming = False
         self._log.error("jobs can't be read: {why}", why=failure.getErrorMessage())
-        self._pause(RETRY_S)
+        self._pause(EVERYONE, RETRY_S)
 
     def _send(self, claimed: ClaimedJob) -> None:
         if claimed.record.id in self._sent:  # reclaimed under a new lease while it still runs here
             return
         job = self._job_of(claimed)
         spec = claimed.spec
-        sent = self._sent[job.id] = _Sent(job, claimed.needs, job.size, max(0.0, self._utc() - job.created))
+        waited_s = max(0.0, self._utc() - job.created)
+        place = self._window.take(job.tenant, job.size, claimed.needs)
+        sent = self._sent[job.id] = _Sent(job, claimed.needs, job.size, waited_s, claimed.share, place)
         self._kinds[claimed.needs] += 1
         self._bytes += sent.size
         if spec is None:
@@ -303,12 +321,21 @@ class Dispatcher:
             queue_s=QUEUE_S,
             run_s=min(run_s, RUN_MAX_S),
             lease=job.lease,
+            patience_s=PATIENCE_S,
+            on_long=lambda: self._on_long(sent),
         )
+        if self._window.per_tenant:
+            options = attrs.evolve(options, tenant=job.tenant, share=sent.share, backlog="jobs")
         return self._requests.submit(spec.program, options)
+
+    def _on_long(self, sent: _Sent) -> None:
+        if self._window.mark_long(sent.place):
+            self._use_capacity()
 
     def _release(self, sent: _Sent) -> None:
         del self._sent[sent.job.id]
         self._ending.add(sent.job.id)
+        self._window.release(sent.place)
         self._kinds[sent.needs] -= 1
         if not self._kinds[sent.needs]:
             del self._kinds[sent.needs]
@@ -342,7 +369,7 @@ class Dispatcher:
         """
         pause_s = min(max(refusal.retry_after_s, 0.1), BACKOFF_MAX_S)
         if refusal.reason in _CLUSTER_WIDE:
-            self._pause(pause_s)
+            self._pause(sent.place.holder, pause_s)
         elif self._utc() - sent.job.created > self._wait_s:
             self._end(sent, JobResponse(sent.job.id, JobResult(Verdict.EXPIRED, refusal.message)))
             return
@@ -389,9 +416,9 @@ class Dispatcher:
 
     # --- time ---------------------------------------------------------------------------------------------
 
-    def _pause(self, seconds: float) -> None:
-        self._paused_until = self._clock.seconds() + seconds
-        self._call_at(self._paused_until)
+    def _pause(self, holder: str, seconds: float) -> None:
+        self._pauses[holder] = self._clock.seconds() + seconds
+        self._call_at(self._pauses[holder])
 
     def _call_at(self, when: float) -> None:
         """Wake at that time at the latest."""

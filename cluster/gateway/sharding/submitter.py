@@ -104,9 +104,12 @@ class ShardingSubmitter:
         offloader: Offloader,
         *,
         share_jvm: bool = False,
+        has_quantum: bool = True,
     ) -> None:
         """`deadline_s` and `share_jvm` are the settings `work.deadline_s` and `gateway.share_jvm`."""
         self._share_jvm = share_jvm
+        self.has_quantum = has_quantum
+        """Whether `work.quantum_s` lets short jobs pass long ones."""
         self.has_mixed_releases: Callable[[], bool] = lambda: False
         """An old worker would run a large shard to its end, however slow its tests are."""
         self.core = core

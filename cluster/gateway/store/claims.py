@@ -2,7 +2,9 @@
 
 from __future__ import annotations
 
-from collections.abc import Mapping, Sequence
+from collections import Counter
+from collections.abc import Iterable, Mapping, Sequence
+from typing import NamedTuple
 
 import attrs
 
@@ -11,11 +13,68 @@ from cluster.gateway.store import job_rows
 from cluster.gateway.store.engine import Engine
 from cluster.gateway.store.job_rows import ANY_SIZE, JobRow
 from cluster.gateway.store.records import LARGE, ClaimedJob, unpack_spec
+from cluster.gateway.store.usage import Usage
 
-_HEADS = (
-    "ended IS NULL AND needs = ? AND (SELECT job FROM sent WHERE job = seq) IS NULL"
-    " ORDER BY turn, seq LIMIT ?"
-)
+_QUEUED = "ended IS NULL AND (SELECT job FROM sent WHERE job = seq) IS NULL ORDER BY turn, seq LIMIT ?"
+_HEADS = f"needs = ? AND {_QUEUED}"
+_TENANT_HEADS = f"tenant || ' ' || needs = ? AND {_QUEUED}"
+
+
+@attrs.frozen
+class Room:
+    """How many jobs of a tenant may be claimed, and of which kinds none."""
+
+    free: int
+    full_kinds: frozenset[str] = frozenset()
+
+
+class _Search(NamedTuple):
+    """A query for the first jobs in a range of an index."""
+
+    condition: str
+    key: str
+    limit: int
+
+
+@attrs.frozen
+class _Limits:
+    """See `claim_jobs`."""
+
+    number: int
+    kind_max: Mapping[str, int]
+    rooms: Mapping[str, Room]
+
+    def count_free(self, tenant: str, kind: str) -> int:
+        room = self.rooms.get(tenant)
+        if room is None:
+            return self.number
+        return 0 if kind in room.full_kinds else room.free
+
+    def plan_searches(self, usage: Usage) -> set[_Search]:
+        """Return one search for each kind, or one for each tenant if that would meet a blocked backlog."""
+        searches = set()
+        for kind in usage.kinds:
+            limit = min(self.number, self.kind_max.get(kind, self.number))
+            free = {tenant: self.count_free(tenant, kind) for tenant in usage.pending.jobs.holders}
+            if all(free.values()):
+                searches.add(_Search(_HEADS, kind, min(limit, sum(free.values()))))
+                continue
+            for tenant, count in free.items():
+                searches.add(_Search(_TENANT_HEADS, f"{tenant} {kind}", min(limit, count)))
+        return searches
+
+    def choose(self, heads: Iterable[JobRow]) -> list[JobRow]:
+        """Return the first jobs that are within all limits."""
+        tenants: Counter[str] = Counter()
+        kinds: Counter[str] = Counter()
+        chosen = []
+        for row in sorted(heads, key=lambda row: (row.turn, row.seq)):
+            has_room = tenants[row.tenant] < self.count_free(row.tenant, row.needs)
+            if has_room and kinds[row.needs] < self.kind_max.get(row.needs, self.number):
+                tenants[row.tenant] += 1
+                kinds[row.needs] += 1
+                chosen.append(row)
+        return chosen[: self.number]
 
 
 @attrs.frozen
@@ -26,43 +85,43 @@ class ClaimedJobs:
     is_drained: bool
 
 
-def claim_jobs(engine: Engine, number: int, size: int, kind_max: Mapping[str, int]) -> ClaimedJobs:
+def claim_jobs(
+    engine: Engine, number: int, size: int, kind_max: Mapping[str, int], rooms: Mapping[str, Room]
+) -> ClaimedJobs:
     """Return the next jobs to run; they are not returned again unless they are requeued.
 
     Args:
         number: the maximum number of jobs.
         size: their maximum bytes; the first job is returned whatever its size.
         kind_max: lower maxima for some kinds of jobs (`NewJob.needs`).
+        rooms: lower maxima for some tenants.
     """
-
-    def read_heads(kinds: set[str]) -> list[JobRow]:
-        whole_bytes = min(LARGE, size // max(1, number * len(kinds)))
-        queries = []
-        for kind in kinds:
-            limit = min(number, kind_max.get(kind, number))
-            if not limit:
-                continue
-            queries.append(
-                job_rows.build_query(engine, _HEADS, kind, limit, whole_bytes=whole_bytes, blobs="orders")
-            )
-        found = []
-        for rows in engine.fetch(*queries):
-            found += job_rows.parse(rows)
-        return found
-
-    # A transaction's first round trip also brings the kinds that other gateways have added.
-    known_kinds = set(engine.usage.kinds)
-    heads = read_heads(known_kinds)
-    heads += read_heads(engine.usage.kinds.keys() - known_kinds)
-    heads.sort(key=lambda row: (row.turn, row.seq))
-    chosen = _take_within(heads[:number], size)
-    is_drained = not kind_max and len(chosen) == len(heads) < number
+    limits = _Limits(number, kind_max, rooms)
+    found = _search(engine, limits.plan_searches(engine.usage), size)
+    # A transaction's first round trip also brings the kinds and tenants that other gateways have added.
+    found |= _search(engine, limits.plan_searches(engine.usage) - found.keys(), size)
+    heads = {row.seq: row for rows in found.values() for row in rows}
+    chosen = _take_within(limits.choose(heads.values()), size)
+    has_seen_all = all(len(rows) < search.limit for search, rows in found.items())
+    is_drained = not kind_max and has_seen_all and len(chosen) == len(heads)
     if not chosen:
         return ClaimedJobs([], is_drained)
     chosen = _load_large(engine, chosen)
     engine.acquire([row.id for row in chosen])
     engine.usage.clock = max(engine.usage.clock, chosen[-1].turn)
     return ClaimedJobs([_decode(engine, row) for row in chosen], is_drained)
+
+
+def _search(engine: Engine, searches: set[_Search], size: int) -> dict[_Search, list[JobRow]]:
+    """Perform searches in one round trip, which brings at most `size` bytes of programs."""
+    needed = [search for search in searches if search.limit]
+    rows_max = sum(search.limit for search in needed)
+    whole_bytes = min(LARGE, size // max(1, rows_max))
+    queries = [
+        job_rows.build_query(engine, *search, whole_bytes=whole_bytes, blobs="orders") for search in needed
+    ]
+    results = dict(zip(needed, engine.fetch(*queries), strict=True))
+    return {search: job_rows.parse(results.get(search, ())) for search in searches}
 
 
 def _take_within(rows: Sequence[JobRow], size: int) -> list[JobRow]:
@@ -91,4 +150,4 @@ def _decode(engine: Engine, row: JobRow) -> ClaimedJob:
         spec = unpack_spec(row.blob or b"")
     except StorageError:
         spec = None
-    return ClaimedJob(row.to_record(), row.needs, spec)
+    return ClaimedJob(row.to_record(), row.needs, spec, row.share)

@@ -13,7 +13,7 @@ from cluster.gateway.store.usage import Usage
 ANY_SIZE = 2**62
 
 _COLUMNS = """seq, id, tenant, key, digest, needs, turn, size, created, ended, accepted, deleted, label,
-    (SELECT state FROM calls WHERE job = seq),
+    share, (SELECT state FROM calls WHERE job = seq),
     coalesce((SELECT length(data) FROM notes WHERE job = seq), 0)
         + coalesce((SELECT length(url) FROM calls WHERE job = seq), 0),
     size <= ?,
@@ -46,6 +46,7 @@ class JobRow(NamedTuple):
     accepted: int
     deleted: int
     label: str
+    share: int
     callback_state: str | None
     extra_bytes: int
     is_whole: int

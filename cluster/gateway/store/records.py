@@ -224,6 +224,7 @@ class ClaimedJob:
     record: JobRecord
     needs: str
     spec: JobSpec | None
+    share: int
 
 
 class Ownership(Enum):

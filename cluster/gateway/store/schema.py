@@ -152,6 +152,8 @@ INDEXES = {
     "lti_nonces_by_expiry": "lti_nonces (expires)",
     "jobs_by_eviction": "jobs (tenant, ended, seq) WHERE ended IS NOT NULL",
     "jobs_by_backlog": "jobs (created) WHERE ended IS NULL",
+    # With an expression, no plan can prefer `jobs_by_turn`, and scan the backlogs of other tenants.
+    "jobs_by_tenant_and_kind": "jobs ((tenant || ' ' || needs), turn, seq) WHERE ended IS NULL",
     # Only lists ask for `deleted`, so no query of the queue can choose this index instead of its own.
     "pending_jobs_by_owner": "jobs (tenant, created, seq) WHERE ended IS NULL AND deleted = 0",
 }

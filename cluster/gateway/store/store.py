@@ -81,9 +81,15 @@ class JobStore:
         """See `admission.add_jobs`."""
         return admission.add_jobs(self.engine, additions)
 
-    def claim(self, number: int, size: int, kind_max: Mapping[str, int]) -> claims.ClaimedJobs:
+    def claim(
+        self,
+        number: int,
+        size: int,
+        kind_max: Mapping[str, int],
+        rooms: Mapping[str, claims.Room] | None = None,
+    ) -> claims.ClaimedJobs:
         """See `claims.claim_jobs`."""
-        return claims.claim_jobs(self.engine, number, size, kind_max)
+        return claims.claim_jobs(self.engine, number, size, kind_max, rooms or {})
 
     def requeue(self, job: str, behind: int) -> None:
         """Return a claimed job to the queue, behind up to `behind` jobs of each tenant."""

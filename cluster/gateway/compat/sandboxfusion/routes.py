@@ -16,6 +16,7 @@ from twisted.web.server import Request
 
 from cluster.gateway.auth.early_check import GuardedRoute
 from cluster.gateway.auth.tokens_and_rate_limits import Header
+from cluster.gateway.backlog_window import PATIENCE_S, BacklogWindow, WindowSemaphore
 from cluster.gateway.capacity import JOBS_PER_SLOT
 from cluster.gateway.compat.context import CompatContext
 from cluster.gateway.compat.sandboxfusion import translate as fusion
@@ -29,7 +30,6 @@ from cluster.gateway.routes.context import weigh_response
 from cluster.gateway.routes.endpoint import Endpoint
 from cluster.gateway.routes.query_parameters import integer
 from cluster.gateway.routes.responses import cache_headers, entry_headers
-from cluster.gateway.semaphore import FairSemaphore
 from cluster.gateway.server.large_json import encode_large_reply
 from cluster.gateway.server.offloader import weigh_program
 from cluster.gateway.server.requests import body_of, sender_of
@@ -58,7 +58,10 @@ class SandboxFusion:
     def __init__(self, context: CompatContext) -> None:
         self._context = context
         self._kept = DetachedCalls(context.node.clock)
-        self._permits = FairSemaphore(lambda: JOBS_PER_SLOT * context.jobs.requests.slots())
+        requests = context.jobs.requests
+        window = BacklogWindow(lambda: JOBS_PER_SLOT * requests.slots(), per_tenant=requests.has_quantum)
+        self._backlog = "calls" if requests.has_quantum else ""
+        self._permits = WindowSemaphore(window)
         """A call waits here as long as its client does; the limits on connections and bodies bound them."""
 
     def guarded_routes(self) -> Iterable[GuardedRoute]:
@@ -98,7 +101,7 @@ class SandboxFusion:
         options = context.options_for(request, caller)
 
         async def run() -> JobResponse:
-            return await context.measure(lambda: self._perform(call, options), options)
+            return await context.measure(lambda: self._perform(call, options, len(body)), options)
 
         key = caller.name or "", body
         response = await (
@@ -111,13 +114,15 @@ class SandboxFusion:
             request, weigh_response(response), partial(_reply, response, call, ignored)
         )
 
-    async def _perform(self, call: Call, options: SubmitOptions) -> JobResponse:
+    async def _perform(self, call: Call, options: SubmitOptions, size: int) -> JobResponse:
         """Run a program when its turn comes."""
-        await self._permits.acquire(options.tenant, options.share)
+        place = await self._permits.acquire(options.tenant, options.share, size)
+        on_long = partial(self._permits.mark_long, place)
+        options = attrs.evolve(options, backlog=self._backlog, patience_s=PATIENCE_S, on_long=on_long)
         try:
             return await self._run(call, options)
         finally:
-            self._permits.release()
+            self._permits.release(place)
 
     async def _run(self, call: Call, options: SubmitOptions) -> JobResponse:
         """Run a program, again if its end was not its own fault."""

@@ -21,7 +21,7 @@ def test_a_submission_is_stored_before_it_is_acknowledged_and_graded_as_the_teac
     world = ExerciseWorld()
     status, attempt = world.submit(world.first)
     assert (status, attempt["number"], attempt["status"]) == (202, 1, "pending")
-    assert {(each.tenant, each.use_cache) for each in world.list_waiting()} == {("ann", False)}
+    assert {(each.owner, each.use_cache) for each in world.list_waiting()} == {("ann", False)}
     world.respond(passed=1)
     _status, attempt = world.call("GET", f"{ATTEMPTS}/1", world.first)
     assert (attempt["points"], attempt["points_max"], attempt["submission"]["files"]) == (

@@ -6,6 +6,7 @@ import pytest
 from cluster.api.exercises import FREE_FAILURES
 from cluster.exercises.service import submissions
 from cluster.exercises.service.queue import HOLD_S, HOST_TRIES_MAX, POLL_S, RETRY_S, TRIES_MAX
+from cluster.gateway.backlog_window import PATIENCE_S
 from cluster.wire.jobs import (
     Compilation,
     HostFault,
@@ -16,7 +17,8 @@ from cluster.wire.jobs import (
     Verdict,
     build_host_fault,
 )
-from tests.support.exercise_world import ExerciseWorld, build_version, describe_publication
+from tests.support.exercise_world import FILES, ExerciseWorld, build_version, describe_publication
+from tests.support.fake_gateway import report_long
 
 
 def wait(world, seconds):
@@ -161,3 +163,46 @@ def test_attempts_are_graded_after_the_clock_is_set_back(is_interrupted):
     assert len(world.list_waiting()) == programs
     world.respond()
     assert world.list_statuses(world.first) == ["graded", "graded"]
+
+
+def count_students(world):
+    return len({each.student for each in world.list_waiting()})
+
+
+def overfill_window(world):
+    """Submit two attempts more than the window takes, and return its width."""
+    width = 2 * world.gateway.view.slots
+    for student in world.enrol(*(f"t{number}" for number in range(width + 2))):
+        world.submit(student["credential"])
+    assert count_students(world) == width
+    return width
+
+
+def test_long_attempt_gives_its_place_to_the_next():
+    world = ExerciseWorld()
+    width = overfill_window(world)
+    report_long(world.gateway.requests, world.list_waiting()[0])
+    world.gateway.clock.advance(0)
+    assert count_students(world) == width + 1
+    assert {(each.patience_s, each.run_s) for each in world.list_waiting()} == {(PATIENCE_S, 0)}
+
+
+def test_attempt_passes_the_backlog_of_another_tenant():
+    world = ExerciseWorld()
+    width = overfill_window(world)
+    exercise = world.call("POST", "/v1/exercises", "bob", describe_publication())[1]
+    enrolled = world.call(
+        "POST", f"/v1/exercises/{exercise['id']}/students", "bob", {"students": [{"id": "b"}]}
+    )
+    world.submit(enrolled[1]["students"][0]["credential"])
+    assert (count_students(world), world.list_waiting()[-1].owner) == (width + 1, "bob")
+
+
+def test_t9_runs_name_their_student_and_do_not_queue_behind_attempts():
+    world = ExerciseWorld()
+    world.submit(world.first)
+    for credential in (world.first, world.second):
+        world.send("POST", "/v1/student/run", credential, FILES)
+    attempt, own, other = world.list_waiting()[-3:]
+    assert attempt.student == own.student != other.student
+    assert attempt.tenant != own.tenant == "ann"

@@ -11,13 +11,14 @@ from twisted.internet.defer import Deferred, fail
 
 from cluster.core.events import RequestArrived
 from cluster.errors import StorageError
+from cluster.gateway import backlog_window
 from cluster.gateway.core_bridge import SubmitOptions
 from cluster.gateway.jobs import dispatcher
 from cluster.gateway.jobs.dispatcher import GROWTH_S, QUEUE_S, SPARE_S, TENANT
 from cluster.gateway.jobs.jobs import JobRequest
 from cluster.gateway.jobs.stored_job import StoredJob
 from cluster.gateway.store.retries import RETRY_S
-from cluster.limits import Limits
+from cluster.limits import TENANT_MAX, Limits
 from cluster.wire.jobs import (
     Input,
     JobResult,
@@ -32,6 +33,8 @@ from cluster.wire.jobs import (
     Upload,
     Verdict,
 )
+from tests.support import jobs_scene
+from tests.support.fake_gateway import report_long
 from tests.support.jobs_scene import Scene, result
 
 
@@ -80,7 +83,7 @@ def test_c5_a_stored_job_uses_the_caches_of_its_own_tenant() -> None:
     scene = Scene()
     request = JobRequest(Program((Source("", "class A {}"),)), SubmitOptions(tenant="ann"))
     arrived = scene.arrived(result(scene.jobs.send(request)).id)
-    assert (arrived.tenant, arrived.owner) == (TENANT, "ann")
+    assert (arrived.tenant, arrived.owner) == ("@jobs/ann", "ann")
 
 
 def test_a_job_runs_for_as_long_as_its_own_limits_allow() -> None:
@@ -89,7 +92,7 @@ def test_a_job_runs_for_as_long_as_its_own_limits_allow() -> None:
     program = Program((Source("", "class A {}"),), inputs=(Input(),) * 9, limits=limits)
     job = result(scene.jobs.send(JobRequest(program)))
     arrived = scene.arrived(job.id)
-    assert (arrived.tenant, arrived.queue_s, arrived.run_s) == (TENANT, QUEUE_S, 940)
+    assert (arrived.tenant, arrived.queue_s, arrived.run_s) == ("@jobs/", QUEUE_S, 940)
 
 
 @pytest.mark.parametrize(
@@ -240,3 +243,51 @@ def test_job_that_comes_alone_causes_one_claim():
     with patch.object(database, "claim", wraps=database.claim) as claim:
         scene.end(scene.send())
     assert claim.call_count == 1
+
+
+@pytest.mark.parametrize("bound", ["LONG_MAX", "LONG_BYTES_MAX"])
+def test_long_jobs_leave_the_window_up_to_a_bound(monkeypatch, bound):
+    monkeypatch.setattr(backlog_window, bound, 3 if bound == "LONG_MAX" else 3 * Scene().send().size)
+    scene = Scene(slots=1)
+    jobs = [scene.send() for _ in range(9)]
+    for job in jobs[:5]:
+        report_long(scene.requests, scene.arrived(job.id), scene.arrived(job.id))
+    assert len(sent(scene)) == 2 + 3
+    scene.end(jobs[0])
+    assert len(sent(scene)) == 6
+
+
+def test_backlog_and_refusals_of_a_tenant_hold_up_no_other():
+    scene = Scene(slots=1)
+    backlog = [scene.send(tenant="ann") for _ in range(10)]
+    first = scene.send(tenant="bob")
+    scene.end(backlog[0], refused(RefusalReason.OVERLOADED))
+    second = scene.send(tenant="bob")
+    assert sent(scene) == [job.id for job in (*backlog[:2], first, second)]
+
+
+def test_many_tenants_get_narrower_windows(monkeypatch):
+    monkeypatch.setattr(backlog_window, "SHARED_PLACES", 8)
+    scene = Scene(slots=2)
+    for tenant in "abcd" * 4:
+        scene.send(tenant=tenant)
+    assert len(sent(scene)) == 8
+
+
+def test_t8_each_tenants_jobs_wait_in_their_own_queue_with_its_share():
+    scene = Scene()
+    for letter, share in (("a", 1), ("b", 3)):
+        options = SubmitOptions(tenant=letter.rjust(TENANT_MAX, "x"), share=share)
+        result(scene.jobs.send(JobRequest(jobs_scene.program(), options)))
+    first, second = scene.events
+    assert first.tenant[:TENANT_MAX] != second.tenant[:TENANT_MAX]
+    assert (first.share, second.share, first.patience_s) == (1, 3, backlog_window.PATIENCE_S)
+
+
+def test_without_a_quantum_all_tenants_share_one_window_queue_and_pause():
+    scene = Scene(slots=1, has_quantum=False)
+    jobs = [scene.send(tenant=tenant) for tenant in "abc"]
+    scene.end(jobs[0], refused(RefusalReason.OVERLOADED))
+    assert [(each.tenant, each.owner) for each in scene.events] == [(TENANT, "a"), (TENANT, "b")]
+    scene.clock.advance(2)
+    assert len(sent(scene)) == 3

@@ -15,7 +15,6 @@ from twisted.internet.defer import CancelledError, Deferred
 from cluster.api.schemas import RunRequest
 from cluster.core.events import RequestAbandoned, RequestArrived
 from cluster.errors import Unavailable
-from cluster.gateway.jobs.dispatcher import TENANT
 from cluster.gateway.jobs.jobs import KeyConflict
 from cluster.gateway.jobs.stored_job import StoredJob, digest_of
 from cluster.gateway.parsing.run_request import program_of
@@ -176,7 +175,7 @@ def test_a_run_that_was_accepted_as_a_job_meanwhile_is_not_refused(scene: Scene)
     assert scene.send(key="k") is job
     scene.end(job, Refusal(RefusalReason.OVERLOADED, "full"))
     assert job.response is None
-    assert scene.arrived(job.id).tenant == TENANT, "it is sent again when its turn comes"
+    assert scene.arrived(job.id).tenant == "@jobs/", "it is sent again when its turn comes"
     scene.end(job)
     assert job.response is not None
 

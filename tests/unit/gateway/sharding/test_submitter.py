@@ -11,7 +11,7 @@ import pytest
 from twisted.internet.defer import CancelledError, Deferred, execute, fail, succeed
 from twisted.internet.task import Clock
 
-from cluster.core.effects import Respond, StreamProgress
+from cluster.core.effects import ReportProlonged, Respond, StreamProgress
 from cluster.core.events import Event, RequestAbandoned, RequestArrived
 from cluster.errors import StorageError
 from cluster.gateway.core_bridge import CoreBridge, JobResponse, SubmitOptions
@@ -641,3 +641,15 @@ def test_tests_are_split_at_once_while_an_old_worker_could_not_return_them() -> 
     _occupy(scene, 3)
     scene.submit(program(50))
     assert len(scene.shards) == 8
+
+
+@pytest.mark.parametrize(("extension_s", "run_s"), [(0.0, 9.0), (20.0, 29.0)])
+def test_t5_a_later_shard_gets_the_extension_of_its_siblings_once(extension_s, run_s) -> None:
+    scene = Scene(slots=3)
+    scene.submit(program(7))
+    first, second, third = scene.shards
+    scene.clock.advance(50)
+    scene.core.report_prolonged(ReportProlonged((first.request, second.request), True, extension_s))
+    scene.answer(third, Refusal(RefusalReason.OVERLOADED, "busy", 1.0))
+    scene.clock.advance(1)
+    assert scene.shards[-1].run_s == run_s

@@ -17,7 +17,7 @@ import pytest
 
 from cluster.config import GatewaySettings
 from cluster.errors import StorageError
-from cluster.gateway.store import sqlite
+from cluster.gateway.store import claims, job_rows, sqlite
 from cluster.gateway.store.probe import read_backlog
 from cluster.gateway.store.records import (
     JobRecord,
@@ -292,3 +292,9 @@ def test_shared_statements_use_no_syntax_that_sqlite_3_34_lacks():
     texts = [str(node.value) for node in nodes if isinstance(node, ast.Constant) and node not in docstrings]
     assert any("INSERT INTO jobs" in text for text in texts)
     assert list(filter(newer.search, texts)) == []
+
+
+def test_claim_for_one_tenant_scans_no_other_backlog(jobs):
+    query, values = job_rows.build_query(jobs.engine, claims._TENANT_HEADS, "ann ", 1)
+    plan = str(jobs.engine.execute(f"EXPLAIN QUERY PLAN {query}", values).fetchall())
+    assert "SEARCH jobs USING INDEX jobs_by_tenant_and_kind" in plan

@@ -10,6 +10,7 @@ import pytest
 
 from cluster.core.jobs.gateway.inventory import Inventory
 from cluster.errors import StorageError
+from cluster.gateway.store.claims import Room
 from cluster.gateway.store.probe import check_writable, read_backlog
 from cluster.gateway.store.records import (
     JobRecord,
@@ -213,3 +214,15 @@ def test_a_stored_job_runs_with_the_defaults_of_the_release_that_accepted_it(
     stored = subprocess.run(command, cwd=source_of(RELEASES[release]), capture_output=True, check=True).stdout
     program = Inventory().resolve(unpack_spec(stored).program)
     assert (program.options.assertions, program.sharing) == (assertions, sharing)
+
+
+@pytest.mark.parametrize(
+    ("room", "expected"),
+    [(Room(0), {"b"}), (Room(1), {"a0", "b"}), (Room(5, frozenset({job("").needs})), {"other kind", "b"})],
+)
+def test_claim_stays_within_a_tenants_room(jobs, room, expected):
+    add(jobs, job("a0", "a"), job("a1", "a"), job("other kind", "a", java=99), job("b", "b"))
+    with jobs.transaction():
+        claimed = jobs.claim(9, 10**9, {}, {"a": room})
+    assert {each.record.id for each in claimed.jobs} == expected
+    assert not claimed.is_drained

@@ -23,7 +23,7 @@ from cluster.wire.jobs import (
     Verdict,
 )
 from tests.support.deferreds import failure_result_of
-from tests.support.fake_gateway import JOB, Gateway
+from tests.support.fake_gateway import JOB, Gateway, report_long
 from tests.support.sandboxfusion import GOOD, answer, send, told
 
 
@@ -120,3 +120,11 @@ def test_calls_wait_for_their_turn_and_one_whose_client_leaves_frees_its_place(g
                     done.add(number)
                     gateway.requests.answered(Respond(event.request, JOB, GOOD))
                     assert told(gateway, sent[number])[1]["status"] == "Success"
+
+
+def test_long_call_gives_its_place_to_the_next(gateway: Gateway) -> None:
+    places = 2 * gateway.view.slots
+    for number in range(places + 2):
+        send(gateway, stdin=str(number))
+    report_long(gateway.requests, gateway.arrived())
+    assert len(gateway.events) == places + 1
