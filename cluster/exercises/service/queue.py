@@ -51,6 +51,7 @@ RETRY_AFTER_MAX_S = 30.0
 """The longest wait after a refusal."""
 
 PER_SLOT = 2
+REGRADES_PER_SLOT = 1
 """Attempts in a `BacklogWindow`, for each slot of the cluster. Regrades take only free slots."""
 
 _BACKOFFS_S = [compute_backoff(tries, first_s=RETRY_S) for tries in range(HOST_TRIES_MAX - 1)]
@@ -106,7 +107,9 @@ class AttemptQueue:
         self._waiters: dict[str, list[Deferred[None]]] = {}
         requests = context.jobs.requests
         self._attempts = BacklogWindow(lambda: PER_SLOT * requests.slots(), per_tenant=requests.has_quantum)
-        self._regrades = BacklogWindow(requests.slots, per_tenant=requests.has_quantum)
+        self._regrades = BacklogWindow(
+            lambda: REGRADES_PER_SLOT * requests.slots(), per_tenant=requests.has_quantum
+        )
         self._loop = ClaimLoop(
             context.node.clock, self._claim, self._complete, lambda each: (each.id, each.is_regrade), POLL_S
         )
