@@ -42,6 +42,12 @@ T = TypeVar("T")
 IN_FLIGHT_MAX = 100
 """Programs that are submitted and unfinished: enough for a large cluster, and few enough to resubmit."""
 
+SLOW_MAX = 200
+"""Programs that do not count among them, because a poll has found them pending, as it does endless loops."""
+
+SLOW_POLL_INTERVAL = 10
+"""While other jobs are in flight, one of so many polls is for a slow job, whose result must not expire."""
+
 IN_FLIGHT_BYTES = 32 * 1024 * 1024
 """Bytes of their requests, which are kept for a resubmission. Above this, no further submission is read."""
 
@@ -54,8 +60,9 @@ ATTEMPTS_MAX = 3
 BAD_RESPONSES_MAX = 20
 """Consecutive server errors that are tolerated, as a proxy sends them while a gateway starts."""
 
+FIRST_WAIT_S = 1
 WAIT_S = 5
-"""Duration of the long poll for one job, before the next job is polled."""
+"""Duration of a job's first long poll and of its later ones, before the next job is polled."""
 
 LABEL_MAX = 200
 
@@ -168,6 +175,8 @@ class JobQueue:
         self._batch_max = IN_FLIGHT_MAX
         self._waiting: deque[_Program] = deque()
         self._in_flight: deque[_Program] = deque()
+        self._slow: deque[_Program] = deque()
+        self._polls = 0
 
     def add(self, grading: Rounds[Grade | None]) -> Steps:
         """Start to grade a submission. This call or a later one yields any grade, at the latest `drain`."""
@@ -190,12 +199,15 @@ class JobQueue:
                 yield from self._interact(program, Interact(partial(interact, program.wanted)))
             elif self._waiting:
                 yield from self._send()
-            if self._in_flight:
+            if self._in_flight or self._slow:
                 yield from self._poll()
 
     def _exceeds(self, remaining: int) -> bool:
-        programs = (*self._waiting, *self._in_flight)
-        return len(programs) > remaining or sum(program.size for program in programs) > IN_FLIGHT_BYTES
+        programs = (*self._waiting, *self._in_flight, *self._slow)
+        exempt = min(len(self._slow), SLOW_MAX) if remaining else 0
+        return (
+            len(programs) - exempt > remaining or sum(program.size for program in programs) > IN_FLIGHT_BYTES
+        )
 
     def delete_uploads(self) -> Steps:
         """Delete the files that this queue uploaded, unless another job still needs them."""
@@ -291,7 +303,7 @@ class JobQueue:
                 self._waiting.append(program)
             else:
                 yield from self._handle_rejection(program, result.problem)
-        if pause and not self._in_flight:
+        if pause and not self._in_flight and not self._slow:
             yield Pause(pause)
 
     def _post(self, bodies: Sequence[bytes]) -> Generator[Step, Any, Sequence[Accepted]]:
@@ -341,10 +353,19 @@ class JobQueue:
                 raise
             self._uploaded.add(name)
 
+    def _choose_poll(self) -> tuple[_Program, int]:
+        """Take the next job to poll, and return it with the seconds to wait for it."""
+        self._polls += 1
+        if not self._in_flight:
+            return self._slow.popleft(), WAIT_S
+        if self._slow and self._polls % SLOW_POLL_INTERVAL == 0:
+            return self._slow.popleft(), 0
+        return self._in_flight.popleft(), FIRST_WAIT_S
+
     def _poll(self) -> Steps:
-        """Poll the oldest job; if it is still pending, move it to the end of the queue."""
-        program = self._in_flight.popleft()
-        call = Send("GET", f"/v1/jobs/{program.job}?wait={WAIT_S}", Job, search="reachable")
+        """Poll one job; if it is still pending, move it to the end of the slow ones."""
+        program, wait_s = self._choose_poll()
+        call = Send("GET", f"/v1/jobs/{program.job}?wait={wait_s}", Job, search="reachable")
         try:
             job = yield from _send_with_retry(call)
         except Rejected as error:
@@ -362,7 +383,7 @@ class JobQueue:
             program.record(job.problem.result)
             yield from self._handle_failure(program, job.problem)
         else:
-            self._in_flight.append(program)
+            self._slow.append(program)
 
     def _handle_failure(self, program: _Program, problem: Problem) -> Steps:
         """Retry a program that the cluster did not finish; after the last attempt, use its partial result."""

@@ -161,3 +161,21 @@ def test_steps_that_are_left_after_the_grade_end_without_the_garbage_collector()
         assert perform_until_grade()() is None
     finally:
         gc.enable()
+
+
+def test_pending_jobs_do_not_keep_later_submissions_from_the_gateway(url, gateway, course, monkeypatch):
+    monkeypatch.setattr(job_queue, "IN_FLIGHT_MAX", 2)
+    monkeypatch.setattr(job_queue, "SLOW_MAX", 3)
+    made(course, **{f"many/s{n}/Sum.java": f"class Sum {{ }} // prints {n}" for n in range(6)})
+    answer = gateway.answer
+    polled = []
+
+    def delay_results(method, path, token, body):
+        if method != "GET" or not path.startswith("/v1/jobs/") or len(polled) == 12:
+            return answer(method, path, token, body)
+        polled.append(path.partition("?")[0])
+        return 200, {"job": "x", "status": "pending", "age_s": 1}
+
+    monkeypatch.setattr(gateway, "answer", delay_results)
+    assert len(points(Client(url).grade(course / "sum", course / "many"))) == 6
+    assert len(set(polled)) == 2 + 3
