@@ -45,7 +45,7 @@ def blocked(client, setup=""):
 
 
 def count_preemptions(cluster):
-    return cluster.metric(1, "dispatch_events_total", event="preempted")
+    return cluster.metric(1, "dispatch_events", event="preempted")
 
 
 def test_t3_a_short_program_passes_and_a_long_one_starts_again_later(cluster, client):
