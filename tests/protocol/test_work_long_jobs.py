@@ -9,9 +9,11 @@ from msgspec.structs import replace
 
 from cluster.config import WorkSettings
 from cluster.core.effects import ResumeRun, SuspendRun
-from cluster.core.events import RunProgressed
+from cluster.core.events import OWN_CHANNEL, RunProgressed
+from cluster.core.jobs.leader.scheduler import Scheduler
 from cluster.core.jobs.worker.executor import Executor
 from cluster.core.shared.express import count_express_slots
+from cluster.ids import Role
 from cluster.wire.dialogues import DialogueState, SlotUse
 from cluster.wire.features import QUERIES
 from cluster.wire.jobs import HostFault, RefusalReason, Verdict, build_host_fault
@@ -26,9 +28,12 @@ from tests.support.work import (
     build_result,
     durable_state,
     frames,
+    hello,
     job,
     list_dispatches,
     submit,
+    welcome_gateway,
+    welcome_worker,
 )
 
 STARVED = build_host_fault(HostFault.STARVED, "a unit test waited for a CPU")
@@ -155,6 +160,18 @@ def test_t5_a_long_job_is_refused_once_its_patience_is_over(patience_s, refused_
     scene.advance(40)
     assert waiting.result.reason is RefusalReason.QUEUE_TIMEOUT
     assert waiting.took_s == pytest.approx(refused_s, abs=0.1)
+
+
+@pytest.mark.parametrize(("patience_s", "overflows"), [(10, True), (100, False)])
+def test_t5_a_long_job_overflows_only_near_its_refusal(patience_s, overflows):
+    scheduler = Scheduler(WorkSettings(), LEADER, EPOCH, 0.0, awaited=frozenset())
+    scheduler.on_hello(OWN_CHANNEL, LEADER, Role.PEER, hello(LEADER, Role.PEER), 0.0)
+    welcome_worker(scheduler, 1)
+    welcome_gateway(scheduler)
+    for name in "ab":
+        scheduler.on_frame(GATEWAY_CHANNEL, replace(submit(name), is_long=True, patience_s=patience_s), 0.0)
+    assert list_dispatches(scheduler.tick(10.0)) == [(OWN_CHANNEL, "b")] * overflows
+    assert scheduler.queued == (not overflows)
 
 
 def test_v3_an_old_gateway_gets_no_new_frame():

@@ -720,14 +720,15 @@ class OneShot:
         limit_s = self._limits.wall_s
         timing = Timing(self._measure_wall(), self.meter.read())
         spare_s = self._measure_spare()
+        delay_s = self.budget.delay_s
         if self._shutdown_meter is not None:
             # Samples take a hook that yields on a busy host for starved, so they may only extend the limit.
             sampled = Timing(timing.elapsed_s, max(self._shutdown_meter.sample(), timing.waited_s))
-            if decide_expiry(limit_s, sampled, spare_s) is Expiry.EXTENDED:
+            if decide_expiry(limit_s, sampled, spare_s, delay_s) is Expiry.EXTENDED:
                 timing = sampled
-        match decide_expiry(limit_s, timing, spare_s) if self.running else Expiry.EXCEEDED:
+        match decide_expiry(limit_s, timing, spare_s, delay_s) if self.running else Expiry.EXCEEDED:
             case Expiry.EXTENDED:
-                self._schedule_wall_check(measure_extension(limit_s, timing, spare_s))
+                self._schedule_wall_check(measure_extension(limit_s, timing, spare_s, delay_s))
             case Expiry.STARVED:
                 self._end_starved(timing.describe("the program"))
             case Expiry.EXCEEDED:

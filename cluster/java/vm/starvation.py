@@ -62,18 +62,18 @@ class Timing:
         )
 
 
-def decide_expiry(limit_s: float, timing: Timing, spare_s: float = 0.0) -> Expiry:
-    """Return the consequence of an expired limit; `spare_s` is the time available for an extension."""
+def decide_expiry(limit_s: float, timing: Timing, spare_s: float = 0.0, delay_s: float = 0.0) -> Expiry:
+    """Return the consequence of an expired limit; for `spare_s` and `delay_s` see `WaitBudget`."""
     if limit_s - timing.charged_s < EXTENSION_MIN_S:
         return Expiry.EXCEEDED
-    if measure_extension(limit_s, timing, spare_s) >= EXTENSION_MIN_S:
+    if measure_extension(limit_s, timing, spare_s, delay_s) >= EXTENSION_MIN_S:
         return Expiry.EXTENDED
     return Expiry.STARVED if timing.waited_s > max(timing.charged_s, WAIT_MIN_S) else Expiry.EXCEEDED
 
 
-def measure_extension(limit_s: float, timing: Timing, spare_s: float) -> float:
+def measure_extension(limit_s: float, timing: Timing, spare_s: float, delay_s: float = 0.0) -> float:
     """Return the seconds until an extended limit expires again."""
-    return min(limit_s - timing.charged_s, bound_extension(limit_s) - timing.waited_s, spare_s)
+    return min(limit_s - timing.charged_s, bound_extension(limit_s) + delay_s - timing.waited_s, spare_s)
 
 
 def bound_extension(limit_s: float) -> float:

@@ -18,6 +18,7 @@ class Extensions:
         self._settings = context.settings
         self._job_table = context.job_table
         self._timers = context.timers
+        self._workers = context.workers
         self._delivery = delivery
         self._last_express_at = -inf
 
@@ -25,9 +26,15 @@ class Extensions:
         """Count all jobs that wait now as delayed."""
         self._last_express_at = now
 
+    def is_patient(self, request: JobRequest) -> bool:
+        """Return whether a long job is so far from its refusal that it leaves the reserve to others (W18)."""
+        is_long = self._job_table.jobs[request.job.id].is_long
+        return is_long and request.patience_s > self._settings.queue_timeout_s
+
     def extend_wait(self, request: JobRequest, now: float) -> bool:
         """Let a delayed job wait beyond its queue timeout, within its patience; return whether it does."""
-        if not request.patience_s or not self._is_delayed(request):
+        has_repeat = any(worker.repeated_runs for worker in self._workers.list_workers())
+        if not request.patience_s or not (has_repeat or self._is_delayed(request)):
             return False
         extension_s = min(request.patience_s, self._settings.queue_timeout_s)
         request.patience_s -= extension_s

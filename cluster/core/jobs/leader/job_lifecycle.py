@@ -199,7 +199,7 @@ class JobLifecycle:
         refusal = self._admission.build_timeout_refusal(request.job.needs)
         avoided = self._job_table.jobs[job].avoided
         reserve = self._dispatcher.choose_reserve(request, avoided, request.deadline - now)
-        if reserve is not None:
+        if reserve is not None and not self._extensions.is_patient(request):
             self._dispatcher.dispatch(job, reserve, now, overflow_refusal=refusal)
             return
         has_workers = refusal.reason is RefusalReason.QUEUE_TIMEOUT

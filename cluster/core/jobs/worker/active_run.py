@@ -56,7 +56,7 @@ class ActiveRun:
         started_at: when the runner last got the job.
         deadline: when its client stops waiting, and `stops_at` when it is stopped, both without extensions.
         extension_s, extension_max_s: by how much these times were postponed, and may be (T5).
-        lost_s: the time that express runs have taken from it since the last extension.
+        lost_s: its time beside express runs since the last extension.
         was_crowded: it has run while express runs made more runs than slots.
         is_long, is_express, is_repeat: see `RunClassified`.
         withheld: its live output while it may still be handed back (T3); None otherwise.
@@ -116,6 +116,11 @@ class ActiveRun:
         self.extension_s += granted_s
         self.lost_s = 0.0
         return granted_s
+
+    def has_time_to_repeat(self, now: float) -> bool:
+        """Return whether the run could get as far again, at twice the speed."""
+        remaining_s = self.stops_at + self.extension_max_s - now
+        return 2 * remaining_s > now - self.started_at
 
     def repeat(self, now: float) -> None:
         """Begin again. All time so far is lost."""

@@ -350,7 +350,7 @@ class Executor:
             if run.withheld is not None:
                 run.is_long = True
                 run.cancel()
-            elif not run.job.interactive:
+            elif not run.job.interactive and run.has_time_to_repeat(now):
                 return self._repeat_run(run, now)
         self._remove_run(job)
         settled = (*self._release_output(run), *self._settle_slots(now))

@@ -21,7 +21,6 @@ class SlotTable:
         self._suspended: dict[str, ActiveRun] = {}
         """The runs that wait for a slot, the oldest first. They come before new jobs (D6)."""
         self._crowded: list[ActiveRun] = []
-        self._lost_share = 0.0
         self._measured_at = 0.0
 
     def remove(self, job: str) -> None:
@@ -80,9 +79,12 @@ class SlotTable:
         return self.count_express() < express_slots and self.accepts_express_run()
 
     def measure_crowding(self, now: float) -> None:
-        """Add the time that the runs have lost since the last call; called after each change of the slots."""
+        """Add the time that the runs have lost since the last call; called after each change of the slots.
+
+        All time beside express runs counts: their compilations and JVM starts take CPU time too.
+        """
         for run in self._crowded:
-            run.lost_s += self._lost_share * (now - self._measured_at)
+            run.lost_s += now - self._measured_at
         self._measured_at = now
         self._crowded = []
         if not self.count_express():
@@ -91,7 +93,6 @@ class SlotTable:
         if len(active) <= self.slots:
             return
         self._crowded = active
-        self._lost_share = 1 - self.slots / len(active)
         for run in active:
             run.was_crowded = True
 

@@ -112,3 +112,12 @@ def test_t5_a_delay_postpones_the_deadline_of_a_run_but_not_its_limit(delay_s, e
     host.one_shot.budget.add_delay(delay_s)
     host.sleep(5)
     assert host.clock.seconds() == pytest.approx(ends_s, abs=0.11)
+
+
+@pytest.mark.parametrize(("delay_s", "is_starved"), [(0, True), (20, False)])
+def test_t5_a_loop_beside_express_runs_gets_its_verdict_on_a_tenth_of_a_cpu(delay_s, is_starved):
+    host = Host()
+    host.one_shot.budget.add_delay(delay_s)
+    host.compute(30, share=0.1)
+    assert host.jvm.kills
+    assert bool(host.one_shot.starvation) is is_starved
