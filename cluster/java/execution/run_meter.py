@@ -45,8 +45,12 @@ class RunMeter:
         self.running_s += used_s if has_waited else interval_s
 
     def measure_footprints(self) -> list[Footprint]:
-        """Return the memory and threads of each JVM."""
-        return [measure_footprint(one.pid, confined=one.jvm.confined) for one in self._list_alive()]
+        """Return the memory and threads of each JVM with a program.
+
+        One that starts may still have the host's root, and all files in the host's `/tmp` would count.
+        """
+        started = [one_shot for one_shot in self._list_alive() if one_shot.has_program]
+        return [measure_footprint(one_shot.pid, confined=one_shot.jvm.confined) for one_shot in started]
 
     def _list_alive(self) -> list[OneShot]:
         return [one_shot for one_shot in self._cpu_s if one_shot.alive]

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import os
 from types import SimpleNamespace
 
 import pytest
@@ -21,6 +22,8 @@ class SteadyJvm:
     """Uses this many cores, and stands for its `OneShot` too."""
 
     alive = True
+    confined = False
+    pid = os.getpid()
 
     def __init__(self, clock, cores, *, is_runnable=True, has_program=True):
         self.jvm = self
@@ -66,6 +69,13 @@ def test_t1_compilation_and_the_start_of_a_jvm_do_not_count():
     work.meter.add(SteadyJvm(worker.clock, 1, has_program=False))
     worker.advance(5)
     assert worker.events == []
+
+
+@pytest.mark.parametrize("has_program", [False, True])
+def test_t10_a_jvm_has_no_footprint_while_its_sandbox_is_built(has_program):
+    meter = RunMeter()
+    meter.add(SteadyJvm(Clock(), 1, has_program=has_program))
+    assert bool(meter.measure_footprints()) is has_program
 
 
 def test_t1_many_jvms_that_no_sample_sees_make_a_job_long():
