@@ -16,7 +16,7 @@ BATCH_MIN = 4
 SILENCE_FACTOR = 2
 """A batch is over if none of its jobs has ended for this multiple of the last one's time."""
 
-SAMPLE_INTERVAL = 50
+SAMPLE_INTERVAL = 100
 """Quanta of a batch's slot time that earn it one express run, in which a short job can end the batch."""
 
 BATCHES_MAX = 1000

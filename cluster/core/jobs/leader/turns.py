@@ -28,7 +28,7 @@ class Turns:
         self._throttle = context.express_throttle
         self._timers = context.timers
         self._ordinary = SlotShares(context.settings.quantum_s)
-        self._express = SlotShares(context.settings.quantum_s)
+        self._express = SlotShares(0.0)  # a turn that goes to a long job costs the others seconds
         self._debtors: set[str] = set()
         """The tenants that are ahead because of long jobs."""
 
