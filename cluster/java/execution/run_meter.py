@@ -26,6 +26,10 @@ class RunMeter:
         self._cpu_s[one_shot] = one_shot.jvm.cpu_s()
         self.running_s += JVM_S
 
+    def exempt(self, seconds: float) -> None:
+        """Leave out so much of the coming running time, in which a tool of the worker starts."""
+        self.running_s -= seconds
+
     def sample(self, interval_s: float) -> None:
         """Add the running time within the interval that has just ended."""
         used_s = 0.0

@@ -22,6 +22,9 @@ from cluster.java.vm.protocol import jar_files
 from cluster.java.vm.shared_jvm import DIVISOR
 from cluster.wire.jobs import Input, JobResult, Source, Verdict
 
+START_S = 3.0
+"""Running time for loading Checkstyle, which does not make a job long (T1). It takes about half as long."""
+
 
 @inlineCallbacks
 def perform(pool: StylePool, work: JobRun) -> Generator[Deferred[Any], Any, JobResult]:
@@ -43,7 +46,11 @@ def perform(pool: StylePool, work: JobRun) -> Generator[Deferred[Any], Any, JobR
 def _check_warm(
     pool: StylePool, work: JobRun, request: StyleRequest
 ) -> Generator[Deferred[Any], Any, JobResult | None]:
-    process: StyleProcess | None = pool.take(request.key) or (yield _start(pool, work, request.key))
+    process = pool.take(request.key)
+    if process is not None:
+        process.add_to_meter(work.meter)
+    else:
+        process = yield _start(pool, work, request.key)
     if process is None:
         return None
     work.stop_with(process.kill)
@@ -76,6 +83,7 @@ def _start(pool: StylePool, work: JobRun, key: bytes) -> Generator[Deferred[Any]
     )
     task = compiled.task(work, pool_key, given, ())
     process = StyleProcess(work.clock, work.take(pool_key), task, compilation)
+    work.meter.exempt(START_S)
     pool.register(key, process)
     _retain_jars(work, process)
     return process

@@ -13,6 +13,7 @@ import msgspec
 from twisted.internet.defer import Deferred
 from twisted.internet.interfaces import IDelayedCall, IReactorTime
 
+from cluster.java.execution.run_meter import RunMeter
 from cluster.java.vm.one_shot import WATCH_S, JvmTask, OneShot
 from cluster.java.vm.process import ProcessUsage
 from cluster.java.vm.shared_jvm import DIVISOR
@@ -80,6 +81,10 @@ class StyleProcess:
             and self._usage.resident <= RESIDENT_MAX
             and self._usage.cpu_s <= self._task.limits.cpu_s / 2
         )
+
+    def add_to_meter(self, meter: RunMeter) -> None:
+        """Count the JVM's running time and memory for a further job (T1, T10)."""
+        meter.add(self._one_shot)
 
     def check(self, payload: bytes, remaining_s: float, budget: WaitBudget) -> Deferred[Run | None]:
         """Check a submission. The result is None if a JVM of its own must decide it; this JVM is then dead.

@@ -213,3 +213,13 @@ def test_jars_with_which_the_server_does_not_compile_are_run_as_an_ordinary_prog
     assert worker.outcomes == [COLD]
     assert not worker.jvms
     assert len(worker.pool.excluded) == 1
+
+
+@pytest.mark.parametrize(("is_warm", "running_s"), [(False, 1), (True, 4)])
+def test_t1_a_check_counts_as_running_time_but_the_start_of_checkstyle_does_not(worker, is_warm, running_s):
+    if is_warm:
+        worker.check()
+    meter = worker.begin().meter
+    worker.jvms[0].has_runnable_thread = lambda: False
+    meter.sample(4)
+    assert meter.running_s == pytest.approx(running_s, abs=0.1)
