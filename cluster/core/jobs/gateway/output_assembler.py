@@ -14,7 +14,7 @@ import attrs
 
 from cluster.core.shared.sizes import live_results_bytes
 from cluster.wire.interleaving import split_output
-from cluster.wire.jobs import Compilation, JobResult, LiveResults, Run, Stream
+from cluster.wire.jobs import Compilation, JobResult, LiveResults, Run, Stream, UnitTest
 from cluster.wire.messages import Progressed
 
 CHUNK_BYTES_MAX = 64 * 1024
@@ -86,6 +86,7 @@ class OutputAssembler:
         self._has_ended = False
         self._buffers: dict[tuple[int, Stream], bytearray | bytes] = {}
         self._emitted: dict[tuple[int, Stream], int] = {}
+        self._emitted_tests: list[UnitTest] = []
         self._reserved_bytes = 0
 
     def on_progress(self, progress: Progressed) -> tuple[LiveEvent, ...]:
@@ -115,6 +116,7 @@ class OutputAssembler:
                 incomplete.add(piece.run)
         if progress.results is not None and self._reserve(size := live_results_bytes(progress.results)):
             self._reserved_bytes += size
+            self._emitted_tests.extend(progress.results.tests)
             events.append(progress.results)
         return tuple(events)
 
@@ -125,7 +127,8 @@ class OutputAssembler:
         self._has_ended = True
         events: list[LiveEvent] = []
         if result is not None:
-            if not all(self._extends_buffers(number, run) for number, run in enumerate(result.runs)):
+            extends_output = all(self._extends_buffers(number, run) for number, run in enumerate(result.runs))
+            if not extends_output or self._contradicts_tests(result):
                 events.extend(self._restart())
             if result.compilation is not None and not self._is_compiled:
                 events.append(JobCompiled(result.compilation))
@@ -164,6 +167,7 @@ class OutputAssembler:
 
     def _release_capacity(self) -> None:
         """Release the capacity of live output that was dropped, or replaced by the result's own bytes."""
+        self._emitted_tests.clear()
         live_bytes = sum(len(data) for data in self._buffers.values() if isinstance(data, bytearray))
         if self._reserved_bytes > live_bytes:
             self._reserve(live_bytes - self._reserved_bytes)
@@ -195,6 +199,13 @@ class OutputAssembler:
             self._emitted[key] = start + step
             yield OutputChunk(*key, start, step)
             start += step
+
+    def _contradicts_tests(self, result: JobResult) -> bool:
+        """Return whether an emitted verdict is obsolete, as after a second run in one dispatch (T6)."""
+        names = {(test.test_class, test.name) for test in result.unit_tests}
+        verdicts = {(test.test_class, test.name, test.verdict) for test in result.unit_tests}
+        comparable = (test for test in self._emitted_tests if (test.test_class, test.name) in names)
+        return any((test.test_class, test.name, test.verdict) not in verdicts for test in comparable)
 
     def _extends_buffers(self, number: int, run: Run) -> bool:
         return all(

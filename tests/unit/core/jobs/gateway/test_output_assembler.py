@@ -16,6 +16,7 @@ from cluster.core.jobs.gateway.output_assembler import (
     OutputReset,
     measure_whole_characters,
 )
+from cluster.wire import jobs
 from cluster.wire.jobs import Compilation, JobResult, LiveResults, Piece, Run, Stream, Verdict
 from cluster.wire.messages import DispatchKey, Progressed
 
@@ -184,3 +185,20 @@ def test_live_results_take_capacity_until_the_end_and_are_dropped_without_it() -
     assert sum(sizes) > 0
     assembler.finish(None)
     assert sum(sizes) == 0
+
+
+@pytest.mark.parametrize(
+    ("verdicts", "restarts"),
+    [(["passed"], True), (["failed"], False), (["failed", "passed"], False), ([], False)],
+)
+def test_t6_a_result_that_contradicts_a_live_one_restarts_the_output(
+    verdicts: list[str], restarts: bool
+) -> None:
+    def build_test(verdict: str) -> jobs.UnitTest:
+        return jobs.UnitTest("A", "timed", "timed()", jobs.TestVerdict(verdict))
+
+    assembler = OutputAssembler(1, MAX)
+    results = LiveResults({"A": 1}, (build_test("failed"),))
+    assembler.on_progress(msgspec.structs.replace(build_progress(), results=results))
+    result = JobResult(Verdict.OK, unit_tests=tuple(map(build_test, verdicts)))
+    assert (OutputReset() in assembler.finish(result)) is restarts
