@@ -9,7 +9,6 @@ from __future__ import annotations
 
 from collections import Counter, OrderedDict
 from collections.abc import Callable, Collection, Iterator
-from itertools import takewhile
 
 import attrs
 
@@ -46,7 +45,11 @@ class _TenantQueue:
             jobs[job] = position
             jobs.move_to_end(job, last=False)
             return
-        later = list(takewhile(lambda other: jobs[other] > position, reversed(jobs)))
+        later = []
+        for other in reversed(jobs):
+            if jobs[other] <= position:
+                break
+            later.append(other)
         jobs[job] = position
         for other in reversed(later):
             jobs.move_to_end(other)
