@@ -138,7 +138,8 @@ groups:
         for: 10m
         labels: {severity: warning}
         annotations:
-          summary: The quota for exercises at gateway {{ $labels.node }} is {{ $value | humanizePercentage }} full.
+          summary: >-
+            The quota for exercises at gateway {{ $labels.node }} is {{ $value | humanizePercentage }} full.
           description: Delete old courses or exercises, or raise gateway.exercises_bytes.
           runbook: docs/operate/alerts.md#javaclusterquotafilling
 
