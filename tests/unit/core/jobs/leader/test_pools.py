@@ -58,8 +58,8 @@ def test_first_jobs_duration_soon_stops_counting() -> None:
         some.record_slot_time(slot_time_s, slot_time_s)
     assert some.slot_time_s == pytest.approx(4.0)
     for _ in range(100):
-        some.record_slot_time(2.0)
-    some.record_slot_time(12.0)
+        some.record_slot_time(2.0, 2.0)
+    some.record_slot_time(12.0, 12.0)
     assert some.slot_time_s == pytest.approx(3.0, abs=0.01)
 
 
