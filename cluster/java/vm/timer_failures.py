@@ -1,7 +1,7 @@
 """Reviews the failures of unit tests with timers, which the node can't extend (`TimeoutReport.java`).
 
 Such a failure is the host's fault if the test has mostly waited for a CPU, and has not used up its time.
-Beside express runs, which the cluster itself has added, any wait suffices (T6).
+Beside express runs, which the cluster itself has added, a short wait suffices (T6).
 
 A test may leave a thread behind, as JUnit does if it ignores its interrupt. If that thread still runs after
 the time that it lost to the host, the failure stands. An endless loop therefore fails on a busy host too.
@@ -31,7 +31,10 @@ SUBJECT = "a unit test"
 TEST_WAIT_MIN_S = 0.05
 """JUnit's own work around a failing test can cause a shorter wait."""
 CROWDED_WAIT_MIN_S = 0.01
-"""The wait that suffices beside express runs. An error costs only a second run there."""
+CROWDED_WAIT_SHARE = 0.05
+"""The wait that suffices beside express runs, and its share of the test's time.
+
+A test that sleeps or is deadlocked also waits a little, and its second run would close the express slots."""
 OWN_TIMER_WAIT_SHARE = 0.6
 """The wait that excuses a test with its own timer, as a share of its time.
 
@@ -86,7 +89,7 @@ def parse_timeout(message: str) -> Timeout | None:
 def _has_waited(test: Timing, *, has_own_timer: bool, is_crowded: bool) -> bool:
     """Return whether a test's wait for a CPU was long enough to doubt its failure."""
     if is_crowded:
-        return test.waited_s > CROWDED_WAIT_MIN_S
+        return test.waited_s > max(CROWDED_WAIT_MIN_S, CROWDED_WAIT_SHARE * test.elapsed_s)
     if test.waited_s <= max(test.charged_s, TEST_WAIT_MIN_S):
         return False
     return not has_own_timer or test.waited_s >= OWN_TIMER_WAIT_SHARE * test.elapsed_s

@@ -205,9 +205,18 @@ def test_a_failure_is_the_hosts_fault_if_a_pools_thread_finishes_its_task_in_tim
 
 @pytest.mark.parametrize(("message", "seconds"), [(SHORT, 0.1), (LONG, 1), (OWN_TIMER, 0.6)])
 @pytest.mark.parametrize(("share", "is_starved"), [(0.5, True), (0.8, True), (1, False)])
-def test_t6_beside_express_runs_any_wait_excuses_a_failure(message, seconds, share, is_starved):
+def test_t6_beside_express_runs_a_short_wait_excuses_a_failure(message, seconds, share, is_starved):
     run = TimedRun(share)
     run.one_shot.budget.is_crowded = True
     run.compute(seconds, share)
     run.fail(message)
     assert run.is_starved is is_starved
+
+
+def test_t6_a_deadlocked_test_fails_beside_express_runs():
+    run = TimedRun(share=1)
+    run.one_shot.budget.is_crowded = True
+    run.compute(0.1, 0.5)
+    run.idle(1.9)
+    run.fail("timed out after 2 seconds")
+    assert not run.is_starved
