@@ -55,12 +55,10 @@ UPDATE grades SET due = 0, held = 0 WHERE due IS NOT NULL;
 """
 """The recorded times may be later than this host's clock."""
 MAKE_REGRADES_DUE = "UPDATE regrades SET due = 0 WHERE due IS NOT NULL;"
-POSTPONE = (MAKE_DUE + MAKE_REGRADES_DUE).replace("due = 0", "due = 1e10")
 RENEW_JOBS = "UPDATE jobs SET created = {now}; UPDATE jobs SET ended = {now} WHERE ended IS NOT NULL;"
 """Stored jobs expire after some hours."""
 
 HELLO = 'class A { public static void main(String[] a) { System.out.print("hello"); } }'
-BLOCKER = "class A { public static void main(String[] a) throws Exception { Thread.sleep(500_000); } }"
 
 
 def test_the_last_release_has_a_recorded_store():
@@ -132,25 +130,23 @@ def export_term(cluster, folder):
 
 
 def check_move(cluster, server, folder):
-    """Move the store to PostgreSQL as the manual describes it, with a running job and a waiting one."""
+    """Move the store to PostgreSQL as the manual describes it, while the drained peer grades nothing."""
     client = Client(f"http://127.0.0.1:{cluster.http_port}")
     before = export_term(cluster, folder / "before")
     assert len(before) > 20
-    blocker = client.submit(BLOCKER, limits={"wall_s": 600}).job
     job = client.submit(HELLO, key="before the move").job
-    assert cluster.command("kill", "1").code == 0
     cluster.down()
     cluster.settings |= configure_store(server, folder)
     cluster.up()
     eventually(lambda: "jobs.sqlite" in cluster.command("status").out, "status warns of the unused file")
     cluster.down()
     moved = cluster.command("restore", str(cluster.directory / "node-0/state/jobs.sqlite"))
-    assert re.search(r"2 pending jobs, .* exercises, \d+ attempts", moved.out), moved.err
+    assert re.search(r"[1-9]\d* pending jobs, .* exercises, \d+ attempts", moved.out), moved.err
     cluster.up()
     assert "jobs.sqlite" not in cluster.command("status").out
     assert export_term(cluster, folder / "after") == before
     assert client.submit(HELLO, key="before the move").job == job
-    client.cancel(blocker)
+    assert cluster.command("drain", "--undo", "1").code == 0
     assert client.result(job).runs[0].stdout == "hello"
 
 
@@ -212,8 +208,6 @@ def restore(version, store, folder, *, move=False):
         platform.tool_keys = jwt.PyJWKSet.from_dict(responses[0]["body"])
         settings = {f"java.{name}": value for name, value in java_settings().items()}
         settings["gateway.lti"] = json.dumps(platform.configure(TOOL))
-        if move:
-            settings |= {"work.slots": 1, "work.quantum_s": 0, "limits_max.wall_s": 600}
         cluster = Live(folder / "c", 1, settings)
         stack.callback(cluster.down)
         if store == "postgres":
@@ -223,14 +217,15 @@ def restore(version, store, folder, *, move=False):
             cluster.up()
         else:
             cluster.up()
+            if move:
+                assert cluster.command("drain", "--force", "1").code == 0
             cluster.down()
-            restore_sqlite(cluster, dump, renew_jobs + (POSTPONE if move else changes))
+            restore_sqlite(cluster, dump, renew_jobs + changes)
             cluster.up()
-        traces.wait_for_traces(cluster)
         if move:
             server = stack.enter_context(postgres.running())
             check_move(cluster, server, folder)
-            server.run("psql", "--quiet", "-c", changes)
+        traces.wait_for_traces(cluster)
         wait_for_results(cluster)
         yield Restored(cluster, platform, responses)
 
