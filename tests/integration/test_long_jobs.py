@@ -36,7 +36,8 @@ def blocked(client, setup=""):
     with ThreadPoolExecutor(1) as thread:
         held = thread.submit(client.run, program(setup + hold.statement), limits=PATIENT)
         try:
-            hold.wait()
+            eventually(lambda: hold.list_jvms() or held.done(), "the program is held")
+            assert not held.done(), held.result()
             yield
             assert not held.done()
         finally:
@@ -80,9 +81,10 @@ def test_t4_a_dialogue_that_loops_after_its_input_leaves_the_express_slot_and_ge
 
 
 def test_t10_a_program_that_needs_the_slots_memory_waits_for_the_slot(cluster, client):
-    fill = "var b = new byte[210][]; for (int i = 0; i < 210; i++) b[i] = new byte[1 << 20];"
+    fill = "var b = new byte[180][]; for (int i = 0; i < 180; i++) b[i] = new byte[1 << 20];"
+    fill += 'var file = new java.io.FileOutputStream("f"); for (int i = 0; i < 50; i++) file.write(b[i]);'
     before = count_preemptions(cluster)
     with blocked(client, fill):
         large = client.submit(program(f"{fill} Thread.sleep(500); System.out.print(b.length);")).job
         eventually(lambda: count_preemptions(cluster) > before, "the large program is handed back")
-    assert client.result(large).runs[0].stdout == "210"
+    assert client.result(large).runs[0].stdout == "180"
