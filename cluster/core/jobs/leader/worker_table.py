@@ -619,7 +619,9 @@ class WorkerTable:
         for worker in workers:
             for dispatch in worker.dispatches.values():
                 usage.count(dispatch, 1)
-        assert usage == self.usage
+        assert usage.ordinary == self.usage.ordinary
+        assert usage.express == self.usage.express
+        assert usage.long == self.usage.long
         assert usage.long.total() == sum(worker.long_runs for worker in workers)
         assert usage.express.total() == sum(worker.express_runs for worker in workers)
         assert self._express_ready == {worker.node for worker in workers if worker.has_free_express_slot()}
