@@ -20,7 +20,7 @@ RESTARTS_S = 3600.0
 
 
 def read_validity(file: Path) -> Validity | None:
-    """Return it for the node of a `node.yml`; None if a file is unusable, which the node itself reports."""
+    """Return the validity for a `node.yml`; None if a file is unusable, which the node itself reports."""
     try:
         tls = load(file).tls
         texts = [Path(name).read_bytes() for name in (tls.authority, tls.certificate)]

@@ -77,7 +77,7 @@ class NodeDirectories:
         """Move a node's directory aside, unless it keeps its owner."""
         config = _load_if_valid(path / CONFIG)
         if config is None:
-            # It may hold a job store, which only a gateway would find.
+            # The directory may hold a job store, which only a gateway would find.
             if not new_owner.startswith(Role.GATEWAY.value):
                 self._move_aside(path, path.name)
         elif _name_owner(config) != new_owner:

@@ -69,7 +69,7 @@ def _renew_authority(directory: Path, cluster: str, at: datetime) -> None:
     key, old = _load_authority(directory, cluster)
     if _lasts(old, at, RENEW_BEFORE):
         return
-    # It begins no later than the old one, in case this host's clock is far ahead.
+    # The new certificate begins no later than the old one, in case this host's clock is far ahead.
     issued_at = min(at, old.not_valid_before_utc + BACKDATED)
     lifetime = at - issued_at + AUTHORITY_LIFETIME
     builder = _start_certificate(old.subject, old.subject, key.public_key(), issued_at, lifetime)

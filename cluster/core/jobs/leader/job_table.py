@@ -112,7 +112,7 @@ class JobRequest:
 
     @property
     def user(self) -> SlotUser:
-        """Who is charged for its slot time."""
+        """The tenant that is charged for the job's slot time."""
         return SlotUser(self.tenant, self.share)
 
     @property

@@ -1,4 +1,4 @@
-"""What operators, teachers and students notice while the quota for exercises fills."""
+"""A filling quota for exercises warns operators and teachers, and keeps a reserve for students."""
 
 import pytest
 
