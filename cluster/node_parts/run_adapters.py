@@ -7,12 +7,14 @@ from typing import TYPE_CHECKING
 
 from twisted.internet.defer import Deferred
 from twisted.internet.interfaces import IReactorTime
+from twisted.logger import Logger
+from twisted.python.failure import Failure
 
 from cluster.core.events import Event, RunFinished, RunNotStarted
 from cluster.node_parts.host_pauses import HostPauses
 from cluster.node_parts.supervised_runs import SupervisedRuns
 from cluster.self_checks import SelfChecks
-from cluster.wire.jobs import Job, JobResult
+from cluster.wire.jobs import Job, JobResult, Verdict
 from cluster.wire.messages import Feed
 
 if TYPE_CHECKING:
@@ -21,6 +23,8 @@ if TYPE_CHECKING:
 
 class JavaRunAdapter:
     """Passes the effects to the Java runner, and reports to the core how each run ended."""
+
+    _log = Logger()
 
     def __init__(
         self, clock: IReactorTime, runner: JavaRunner, checks: SelfChecks, feed_core: Callable[[Event], None]
@@ -36,7 +40,13 @@ class JavaRunAdapter:
         def on_finished(result: JobResult | None) -> None:
             self._feed_core(RunNotStarted(job.id) if result is None else RunFinished(job.id, result))
 
-        Deferred.fromCoroutine(self._runs.run(job, remaining_s)).addCallback(on_finished)
+        running = Deferred.fromCoroutine(self._runs.run(job, remaining_s))
+        running.addErrback(self._report_failure).addCallback(on_finished)
+
+    def _report_failure(self, failure: Failure) -> JobResult:
+        """Turn an unexpected error into a result, without which the core would never free the slot."""
+        self._log.failure("internal error while a job started", failure)
+        return JobResult(Verdict.INTERNAL_ERROR, "the run could not be started")
 
     def _run_once(self, job: Job, remaining_s: float) -> Deferred[JobResult | None]:
         return self._checks.supervise(job, lambda: self._runner.run(job, remaining_s))
