@@ -20,6 +20,9 @@ from cluster.gateway.store.engine import Engine, Execute
 from cluster.gateway.store.statements import Rows
 
 _ATTEMPTS = "attempts JOIN students ON students.id = student"
+LOOKAHEAD = 500
+"""Further rows that a claim reads, to pass tenants without room. Reading all would take quadratic time."""
+
 _JOINED = "regrades JOIN attempts ON attempts.id = regrades.attempt JOIN students ON students.id = student"
 _UNQUEUED = "NOT EXISTS (SELECT 1 FROM regrades WHERE regrades.attempt = attempts.id)"
 _ALL = "(attempts.version <> ? OR attempts.points_max IS NOT NULL)"
@@ -209,13 +212,11 @@ def claim(
     if not limit:
         return []
     due = execute(
-        "SELECT id, tenant FROM (SELECT attempts.id, tenant, regrades.due,"  # noqa: S608 (constants)
-        " row_number() OVER (PARTITION BY tenant ORDER BY regrades.due, attempts.id) AS turn"
-        f" FROM {_JOINED} JOIN exercises ON exercises.id = exercise"
+        f"SELECT attempts.id, tenant FROM {_JOINED} JOIN exercises ON exercises.id = exercise"  # noqa: S608 (constants)
         " WHERE regrades.due <= ? AND EXISTS (SELECT 1 FROM versions"
         " WHERE versions.exercise = exercises.id AND versions.number = regrades.version)"
-        ") AS ranked WHERE turn <= ? ORDER BY due, id",
-        (now, limit),
+        " ORDER BY regrades.due LIMIT ?",
+        (now, limit + LOOKAHEAD),
     )
     ids = choose_due(due, limit, rooms)
     if not ids:
