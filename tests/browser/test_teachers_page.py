@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import csv
 import io
+import os
 import uuid
 from datetime import UTC, datetime, timedelta
 from urllib.parse import quote
@@ -17,7 +18,7 @@ from cluster.client import Client
 from cluster.client.exercises import Link, StudentClient
 from tests.browser.conftest import REBOUND, TOOL
 from tests.browser.pages import ExercisePage, TeacherPage, View, resize
-from tests.integration.live import eventually
+from tests.integration.live import eventually, live_cluster
 from tests.support.exercise_world import build_version
 from tests.support.lti_platform import INSTRUCTOR
 
@@ -393,3 +394,15 @@ def test_unsubmitted_code_is_shown_to_the_student_and_the_teacher_accepts_it(bro
     page.click("Accept")
     page.wait_for("#points", "2 of 2 points")
     assert "accepted draft" in page.text("#attempts")
+
+
+def test_the_page_warns_of_a_nearly_full_quota_and_names_the_remedy(browser, tmp_path):
+    with live_cluster(tmp_path / "c", peers=1, work__slots=1, gateway__exercises_bytes=1 << 20) as cluster:
+        url = f"http://127.0.0.1:{cluster.http_port}/"
+        try:
+            Class.create(url).open(browser)
+            assert browser.find_element("id", "quota").text == ""
+            Class.create(url, build_version(secret_output=os.urandom(440_000))).open(browser)
+            assert "% full: delete old courses or exercises" in browser.find_element("id", "quota").text
+        finally:
+            browser.get("about:blank")  # the page must not poll a gateway that has stopped
