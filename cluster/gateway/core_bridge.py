@@ -7,7 +7,6 @@ goes on.
 
 from __future__ import annotations
 
-import hashlib
 import itertools
 from collections.abc import Callable
 
@@ -28,8 +27,8 @@ from cluster.core.events import (
     RequestArrived,
     ScreenInputArrived,
 )
+from cluster.core.shared.queue_names import name_queue
 from cluster.gateway.dialogue import Dialogue
-from cluster.limits import TENANT_MAX
 from cluster.wire.jobs import JobResult, JobRetry, Program, Refusal, Verdict
 from cluster.wire.messages import Progressed
 
@@ -117,16 +116,6 @@ class SubmitOptions:
     patience_s: float = 0.0
 
 
-def _name_queue(options: SubmitOptions) -> str:
-    """Return a job's tenant at the leader. No client's name has an `@`."""
-    if not options.backlog:
-        return options.tenant
-    name = f"@{options.backlog}/{options.tenant}"
-    if len(name) > TENANT_MAX:
-        name = "@" + hashlib.sha256(name.encode()).hexdigest()
-    return name[:TENANT_MAX]
-
-
 def _describe_retry(retry: JobRetry) -> str:
     return f"{retry.worker}:{retry.cause}"
 
@@ -184,7 +173,7 @@ class CoreBridge:
             program,
             options.read_cache,
             options.write_cache,
-            _name_queue(options),
+            name_queue(options.tenant, options.backlog),
             options.share,
             progress=options.watch is not None,
             queue_s=options.queue_s,

@@ -13,7 +13,9 @@ from cluster.core.events import OWN_CHANNEL, RunProgressed
 from cluster.core.jobs.leader.scheduler import Scheduler
 from cluster.core.jobs.worker.executor import Executor
 from cluster.core.shared.express import count_express_slots
+from cluster.core.shared.queue_names import name_queue
 from cluster.ids import Role
+from cluster.limits import TENANT_MAX
 from cluster.wire.dialogues import DialogueState, SlotUse
 from cluster.wire.features import QUERIES
 from cluster.wire.jobs import HostFault, RefusalReason, Verdict, build_host_fault
@@ -255,8 +257,26 @@ def test_t8_waiting_tenants_get_slot_time_by_their_shares(lengths_s, share):
     assert used_s["quick"] / used_s["slow"] == pytest.approx(share, rel=0.2)
 
 
-def test_t8_a_tenants_short_jobs_do_not_pay_for_its_loops():
-    scene = block(8, slots=2)
+@pytest.mark.parametrize("tenant", ["", "ann", "a" * TENANT_MAX])
+def test_t8_a_tenants_queues_divide_one_share(tenant):
+    scene = ExpressScene(slots=2)
+    queues = [name_queue(tenant, backlog) for backlog in ("", "jobs", "attempts")]
+    lengths_s = dict(zip([*queues, "other"], (0.2, 0.8, 0.4, 0.4), strict=True))
+    streams = [{"length_s": length_s, "tenant": name, "queue_s": 900} for name, length_s in lengths_s.items()]
+    keep_busy(scene, 60, *streams)
+    used_s = Counter()
+    for one in scene.jobs.values():
+        used_s[one.tenant] += one.used_s
+    assert [used_s[name] for name in lengths_s] == pytest.approx([20, 20, 20, 60], rel=0.1)
+    assert max(map(len, queues)) <= TENANT_MAX
+
+
+@pytest.mark.parametrize("backlog", ["", "attempts"])
+def test_t8_a_tenants_short_jobs_do_not_pay_for_its_loops(backlog):
+    scene = ExpressScene(slots=2)
+    for _ in range(2):
+        scene.send(8, tenant=name_queue("", backlog))
+    scene.advance(1.1)
     keep_busy(scene, 15, {"length_s": 0.2, "tenant": "other"})
     assert scene.jobs["0"].result is not None
     short = scene.send(0.1)

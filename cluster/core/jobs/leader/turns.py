@@ -11,6 +11,7 @@ from cluster.core.jobs.leader.worker import Worker
 from cluster.core.shared.express import LONG
 from cluster.core.shared.fair_queue import Kind
 from cluster.core.shared.flow_control import LARGE
+from cluster.core.shared.queue_names import find_account
 
 
 class Turns:
@@ -30,7 +31,8 @@ class Turns:
         self._ordinary = SlotShares(context.settings.quantum_s)
         self._express = SlotShares(0.0)  # a turn that goes to a long job costs the others seconds
         self._debtors: set[str] = set()
-        """The tenants that are ahead because of long jobs."""
+        """The queues that are ahead because of their long jobs."""
+        self._debtor_accounts: set[str] = set()
 
     def begin_round(self, now: float) -> None:
         """Charge the slot time since the last round of dispatches."""
@@ -38,6 +40,7 @@ class Turns:
         self._express.advance(now)
         self._debtors.update(tenant for tenant, _student in self._usage.long)
         self._debtors = {tenant for tenant in self._debtors if self._ordinary.is_ahead(tenant)}
+        self._debtor_accounts = {find_account(tenant) for tenant in self._debtors}
 
     def end_round(self, now: float) -> None:
         """Note who holds slots and who waits until the next round."""
@@ -67,7 +70,8 @@ class Turns:
 
     def list_express_workers(self, tenant: str, kind: Kind) -> list[Worker]:
         """Return the workers with a free express slot for such a job."""
-        return self._workers.list_express_workers(kind, for_debtor=tenant in self._debtors)
+        shares_debt = find_account(tenant) in self._debtor_accounts and self._ordinary.is_ahead(tenant)
+        return self._workers.list_express_workers(kind, for_debtor=tenant in self._debtors or shares_debt)
 
     def _passes_throttle(self, tenant: str, kind: Kind, now: float) -> bool:
         ends_at = self._throttle.find_batch_end(tenant, kind, now)
