@@ -16,13 +16,16 @@ from twisted.python.failure import Failure
 from cluster.config import JavaSettings, SandboxSettings
 from cluster.config.dialogues import DialogueSettings
 from cluster.core.events import QuantumEnded, RunProgressed, RunsOversized
+from cluster.host_resources import measure_usable_memory
 from cluster.java.compile.entry_finder import EntryFinder
+from cluster.java.compile.pool_width import GrowthBudget
 from cluster.java.dialogues.dialogue_run import DialogueRun
 from cluster.java.dialogues.monitor import DialogueMonitor
 from cluster.java.dialogues.probes import measure_host
 from cluster.java.execution import input_runs
 from cluster.java.execution.job_run import JobContext, JobRun, WorkerUnavailable
 from cluster.java.execution.slot_monitor import SlotMonitor
+from cluster.java.host.memory_plan import MemoryPlan
 from cluster.java.host.startup_steps import Receive
 from cluster.java.sandbox.sandbox import SandboxReport
 from cluster.java.snapshot import JavaSnapshot, snapshot_of
@@ -101,8 +104,14 @@ class JavaRunner:
         self._caps = caps
         self._on_progress = on_progress
         usual_limits = bounded(default_limits or caps, caps)
+        memory = MemoryPlan(measure_usable_memory(), slots, usual_limits, java)
+        if shortage := memory.describe_shortage():
+            self._log.warn("{shortage}", shortage=shortage)
+        growth = GrowthBudget(slots, memory.free_bytes)
         self._generations = Generations(
-            GenerationContext(reactor, java, sandbox, state_directory, slots, caps, usual_limits),
+            GenerationContext(
+                reactor, java, sandbox, state_directory, slots, caps, usual_limits, growth=growth
+            ),
             on_capacity=on_capacity,
             on_trouble=on_trouble,
             on_step=on_step,

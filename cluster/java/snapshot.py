@@ -38,6 +38,7 @@ def total(snapshots: Iterable[CompilerSnapshot]) -> CompilerSnapshot:
         timeouts=sum(each.timeouts for each in found),
         abandoned=sum(each.abandoned for each in found),
         lost=sum(each.lost for each in found),
+        processes=sum(each.processes for each in found),
     )
 
 
@@ -50,7 +51,7 @@ class JavaSnapshot:
 
     compiler_ready: bool
     compiler_spare: bool
-    """Whether a second compiler is warm, to replace the first."""
+    """Whether a further compiler is warm, to replace one that serves."""
     running: int
     compilations: int
     recycles: int
@@ -79,6 +80,8 @@ class JavaSnapshot:
     checkstyle_idle: int = 0
     """Warm Checkstyle JVMs that wait for a submission."""
     checkstyle_starts: int = 0
+    compilers: int = 0
+    """Warm compilers for programs, of all JDKs."""
 
 
 def snapshot_of(
@@ -129,8 +132,9 @@ def snapshot_of(
         compilers_lost=compiling.lost,
         archived=archived,
         troubled=troubled,
-        analyzers=sum(each.is_running for each in analyzers),
+        analyzers=sum(each.process_count for each in analyzers),
         analyzer_starts=sum(each.starts for each in analyzers),
         checkstyle_idle=style_pool.idle_count,
         checkstyle_starts=style_pool.starts,
+        compilers=compiling.processes,
     )

@@ -72,7 +72,7 @@ def more_than_rest(node: JavaDriver, patience_s: float = ANSWER_S) -> Counter[st
         cgroups = len(node.cgroups())
         told = node.snapshot().snapshot
         assert told is not None
-        ready = told["compiler_ready"] + told["compiler_spare"] + told["waiting"]
+        ready = told["compilers"] + told["waiting"]
         found.subtract({"java": ready, "bwrap": ready})
         found["a control group"] = max(cgroups - ready, 0)
         found["a run"] = told["running"]

@@ -13,7 +13,7 @@ from pathlib import Path
 
 import attrs
 
-from cluster.java.compile.compiler import SPARE_AFTER_S, SPARE_IDLE_S
+from cluster.java.compile.headroom import SPARE_AFTER_S, SPARE_IDLE_S
 from cluster.local.cluster import PEERS, LocalCluster
 from cluster.tools.bench import machine, submissions
 from cluster.tools.bench.temporary import temporary_directory

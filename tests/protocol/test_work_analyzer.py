@@ -7,8 +7,9 @@ import pytest
 from twisted.internet.defer import Deferred
 from twisted.internet.task import Clock
 
-from cluster.java.assist import analyzer as limits
-from cluster.java.assist.analyzer import Analyzer
+from cluster.java.assist import analyzer_process as limits
+from cluster.java.assist.analyzer import BACKOFF_S, Analyzer
+from cluster.java.compile.pool_width import GrowthBudget, PoolWidth
 from cluster.java.sandbox.sandbox import STDOUT
 from cluster.java.vm.process import Ending
 from cluster.wire.jobs import Program, Source, Verdict
@@ -36,10 +37,16 @@ class FakeJvm:
 
 
 @pytest.fixture
-def world():
+def budget():
+    return GrowthBudget()
+
+
+@pytest.fixture
+def world(budget):
     clock = Clock()
     jvms = []
-    return Analyzer(clock, lambda: jvms.append(FakeJvm()) or jvms[-1]), clock, jvms
+    width = PoolWidth(clock, budget, process_bytes=1)
+    return Analyzer(clock, lambda: jvms.append(FakeJvm()) or jvms[-1], width), clock, jvms
 
 
 def test_q3_analyzer_runs_only_while_it_is_used(world):
@@ -50,7 +57,7 @@ def test_q3_analyzer_runs_only_while_it_is_used(world):
     jvms[0].respond()
     assert success_result_of(result).verdict is Verdict.OK
     clock.advance(limits.IDLE_S)
-    assert analyzer.is_running is False
+    assert analyzer.process_count == 0
     assert clock.getDelayedCalls() == []
 
 
@@ -89,7 +96,7 @@ def test_failed_start_drops_queries_for_a_while(world):
     clock.advance(limits.START_S)
     for result in (first, analyzer.analyze(QUERY)):
         assert success_result_of(result).verdict is Verdict.CANCELLED
-    clock.advance(limits.BACKOFF_S)
+    clock.advance(BACKOFF_S)
     waiting = analyzer.analyze(QUERY)
     success_result_of(analyzer.stop())
     assert success_result_of(waiting).verdict == Verdict.CANCELLED

@@ -8,7 +8,9 @@ from typing import Any
 
 from twisted.internet.task import Clock
 
-from cluster.java.compile.compiler import SPARE_AFTER_S, Compiler
+from cluster.java.compile.compiler import Compiler
+from cluster.java.compile.headroom import SPARE_AFTER_S
+from cluster.java.compile.pool_width import GrowthBudget, PoolWidth
 from cluster.java.compile.warmup_sources import PROGRAMS
 from cluster.java.sandbox.sandbox import STDIN, STDOUT
 from cluster.java.vm.process import Jvm
@@ -63,6 +65,7 @@ class Scene:
         recycle_after: int = 100,
         on_warming: Callable[[int, int], None] = lambda _number, _of: None,
         warmup_rounds: int = WARMUP_ROUNDS,
+        budget: GrowthBudget | None = None,
     ) -> None:
         self.clock = Clock()
         self.processes: list[FakeProcess] = []
@@ -71,6 +74,7 @@ class Scene:
         self.compiler = Compiler(
             self.clock,
             self.spawn,
+            PoolWidth(self.clock, budget or GrowthBudget(), process_bytes=1),
             confined=True,
             recycle_after=recycle_after,
             warmup_rounds=warmup_rounds,

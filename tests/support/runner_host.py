@@ -83,7 +83,7 @@ def started(scene: Scene, directory: Path, compiled: Compiled) -> JavaRunner:
         scene.clock, JavaSettings(), SandboxSettings(), directory, 2, Limits(), on_capacity=lambda _: None
     )
     own = SimpleNamespace(release=17, version="17.0.1", archived=True, snapshot=lambda: NOTHING)
-    own.analyzer = SimpleNamespace(is_running=False, starts=0)
+    own.analyzer = SimpleNamespace(process_count=0, starts=0)
     own.classes = CompilationCache(scene.clock, compiled)
     generation = java._generations.current
     generation.pool = scene.pool

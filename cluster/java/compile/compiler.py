@@ -1,17 +1,18 @@
-"""The warm compiler: one long-lived JVM that compiles programs and never runs them.
+"""The warm compiler: a pool of long-lived JVMs that compile programs and never run them.
 
-Losing the compiler process never loses a job: the program that it was compiling is given once more to the
-next process, unless it filled the heap, and queued programs wait for that process. While programs come, a
-spare process is kept warm, so that a replacement takes a moment and not the seconds of a start.
+The pool's size is its width, which follows the waiting work, plus its headroom. The oldest processes serve.
+javac can't be interrupted, so a slow compilation keeps its process, and the next one serves instead. If slow
+compilations occupy all of them while another tenant waits, one is preempted.
 
-javac can't be interrupted, so a slow compilation keeps its process, and the spare takes over the queue. If
-one tenant occupies both while another waits, the later compilation is preempted.
+Losing a process never loses a job: the program that it was compiling is given once more to another process,
+unless it filled the heap.
 """
 
 from __future__ import annotations
 
 from collections.abc import Callable, Sequence
 from functools import partial
+from itertools import count
 from typing import Protocol
 
 import attrs
@@ -20,10 +21,12 @@ from twisted.internet.defer import Deferred, DeferredList
 from twisted.internet.interfaces import IDelayedCall, IReactorTime
 from twisted.logger import Logger
 
-from cluster.backoff import compute_backoff, increase_backoff
+from cluster.backoff import compute_backoff
 from cluster.core.jobs.leader.probes import PROBE_TENANT
 from cluster.errors import HostExhausted
 from cluster.java.compile.compiler_process import Compiled, CompilerProcess, Ticket
+from cluster.java.compile.headroom import Headroom
+from cluster.java.compile.pool_width import PoolWidth
 from cluster.java.compile.ticket_queue import TicketQueue
 from cluster.java.host.errors import fault_of, is_transient
 from cluster.java.vm.flags import OUT_OF_MEMORY
@@ -31,12 +34,6 @@ from cluster.java.vm.process import Ending, Jvm
 from cluster.java.vm.protocol import CRASHED, CompilerResponse
 from cluster.wire.jobs import Options, Source
 
-SPARE_AFTER_S = 10.0
-"""Delay between the first compilation and the start of a spare: the first programs take priority."""
-SPARE_IDLE_S = 60.0
-SPARE_IDLE_MAX_S = 960.0
-"""A spare ends after `SPARE_IDLE_S` without a compilation. Each such end doubles the time, up to this: a
-warm-up takes seconds of CPU time, and a user who pauses often would otherwise pay them for each program."""
 TRIES = 2
 """How many compiler processes one source may crash before the source is blamed."""
 FIRST_TRIES = 1
@@ -70,7 +67,8 @@ class CompilerSnapshot:
     """Counters since the start.
 
     Attributes:
-        spare: whether a spare process is warm.
+        spare: whether more processes are warm than the pool's width.
+        processes: those that are warm.
         timeouts: processes that were killed at a limit, or preempted.
         abandoned: processes that were killed because no caller waited any more for what they compiled.
         lost: processes that ended without being asked to, whatever they were doing.
@@ -85,16 +83,18 @@ class CompilerSnapshot:
     timeouts: int
     abandoned: int
     lost: int
+    processes: int = 0
 
 
 class Compiler:
-    """Compiles one program after the other, and keeps a process ready for that.
+    """Gives each program to an idle process, and keeps enough processes ready.
 
     Args:
         clock: a reactor's timers.
         spawn: starts a process.
+        width: how many processes serve at once.
         confined: whether the processes run inside bubblewrap.
-        recycle_after: compilations after which a process is replaced by the spare.
+        recycle_after: compilations after which a process is replaced.
         warmup_rounds: how often a process compiles the representative programs before it is ready.
         node_limit_s: see `CompilerProcess`.
 
@@ -104,8 +104,8 @@ class Compiler:
         on_warming: called with the number of the program that the first compiler warms up with, and with how
             many these are.
         on_hopeless: called instead of a retry if no compiler ever became ready, for no transient reason.
-        on_trouble: called with the reason if no compiler is active and none can be started, and with an empty
-            string once one is active.
+        on_trouble: called with the reason if no compiler is ready and none can be started, and with an empty
+            string once one is ready.
         complaint: the error of the last process that did not start.
     """
 
@@ -115,6 +115,7 @@ class Compiler:
         self,
         clock: IReactorTime,
         spawn: Spawn,
+        width: PoolWidth,
         *,
         confined: bool,
         recycle_after: int,
@@ -128,21 +129,19 @@ class Compiler:
         self._warmup_rounds = warmup_rounds
         self._node_limit_s = node_limit_s
         self._queue = TicketQueue()
-        self._active: CompilerProcess | None = None
-        self._spare: CompilerProcess | None = None
-        self._replaced: CompilerProcess | None = None
-        self._all: set[CompilerProcess] = set()
-        self._stopping = False
+        self._width = width
+        width.on_shrunk = self._advance
+        self._headroom = Headroom(clock, self._is_idle, self._advance)
+        self._processes: list[CompilerProcess] = []
+        """The oldest first. A killed one stays until it is reaped, as it has its memory until then."""
+        self._turns = count(1)
+        self._is_running = False
         self._reported_ready = False
         self._failures = self._permanent_failures = 0
         self._ever_ready = False
         self._retry_timer: IDelayedCall | None = None
-        self._spare_timer: IDelayedCall | None = None
-        self._idle_timer: IDelayedCall | None = None
-        self._spare_idle_s = SPARE_IDLE_S
         self._compilations = self._recycles = self._crashes = self._timeouts = 0
         self._abandoned = self._lost_processes = 0
-        self._needs_spare = False
         self.in_use = True
         self.on_ready: Callable[[bool], None] = lambda _ready: None
         self.on_warming: Callable[[int, int], None] = lambda _number, _of: None
@@ -152,12 +151,14 @@ class Compiler:
 
     def start(self) -> None:
         """Start the first compiler process; `on_ready(True)` is called when it is warm."""
-        self._start_spare()
+        self._is_running = True
+        self._advance()
 
     def shorten_warmup(self, rounds: int) -> None:
         """Let the process that warms up now do at most this many rounds; later ones do all."""
-        if self._spare is not None:
-            self._spare.shorten_warmup(rounds)
+        for process in self._processes:
+            if not process.ever_ready:
+                process.shorten_warmup(rounds)
 
     def compile(
         self,
@@ -199,23 +200,25 @@ class Compiler:
 
         ticket.result.addBoth(settle)
         self._queue.append(ticket)
-        self._next()
+        self._advance()
         return ticket.result
 
     def _forget(self, ticket: Ticket) -> None:
         if ticket in self._queue:
             self._queue.remove(ticket)
-        for instance in self._all:
-            if instance.ticket is ticket:
-                instance.abandon()
+        for process in self._processes:
+            if process.ticket is ticket:
+                process.abandon()
+        self._record_load()
 
     def _expire(self, ticket: Ticket) -> None:
         if ticket in self._queue:
             self._queue.remove(ticket)
+            self._record_load()
             ticket.result.callback("expired")
 
     def _read_cpu_times(self) -> dict[CompilerProcess, float]:
-        return {instance: instance.jvm.cpu_s() for instance in self._all}
+        return {process: process.jvm.cpu_s() for process in self._processes}
 
     def _return_probe(self, ticket: Ticket, before: dict[CompilerProcess, float]) -> None:
         """End a probe's wait, unless the compilers have been stalled since it had these CPU times."""
@@ -228,90 +231,95 @@ class Compiler:
             self._queue.remove(ticket)
             ticket.result.callback(BUSY)
 
-    def _next(self) -> None:
-        self._preempt()
-        self._replace_slow()
-        active = self._active
-        if self._queue and self._ever_ready and (active is None or active.slow):
-            self.shorten_warmup(SHORT_WARMUP_ROUNDS)
-        if active is None or not active.ready or active.ticket is not None:
+    def _list_ready(self) -> list[CompilerProcess]:
+        return [process for process in self._processes if process.ready]
+
+    def _list_available(self) -> list[CompilerProcess]:
+        """List the processes that can take a program now or soon."""
+        return [process for process in self._processes if process.ready and not process.slow]
+
+    def _is_idle(self) -> bool:
+        return all(process.ready and process.ticket is None for process in self._processes)
+
+    def _advance(self) -> None:
+        """Bring the pool in line with its queue, after any change."""
+        if not self._is_running:
             return
-        if active.worn or active.compilations >= self._recycle_after:
-            if self._spare is None and self._retry_timer is None:
-                self._start_spare()
-            elif self._spare is not None and self._spare.ready:
-                self._recycles += 1
-                active.kill()
-                return
-        excluded = {each.ticket.tenant for each in self._all if each.ticket and each.excludes_tenant}
-        if ticket := self._queue.pop(excluded):
-            self._needs_spare |= self.in_use
-            active.compile(ticket)
+        self._recycle()
+        self._dispatch()
+        self._record_load()
+        self._dispatch()  # the width may have grown
+        self._resize()
+        self._preempt()
+        if self._queue and self._ever_ready and len(self._list_available()) < self._width.value:
+            self.shorten_warmup(SHORT_WARMUP_ROUNDS)
+
+    def _record_load(self) -> None:
+        if self._is_running:
+            busy = sum(process.ticket is not None for process in self._processes)
+            self._width.record(busy=busy, waiting=len(self._queue))
+
+    def _recycle(self) -> None:
+        """End each worn process as soon as the others can do without it."""
+        for process in self._list_ready():
+            if process.worn and process.ticket is None:
+                self._headroom.require()
+                if len(self._list_available()) > self._width.value:
+                    self._recycles += 1
+                    process.kill()
+
+    def _dispatch(self) -> None:
+        """Let the serving processes take turns: each prepares its next compilation while it is idle."""
+        serving = self._list_available()[: self._width.value]
+        excluded = {each.ticket.tenant for each in self._processes if each.ticket and each.excludes_tenant}
+        for process in sorted(serving, key=lambda each: each.turn):
+            if process.ticket is None and (ticket := self._queue.pop(excluded)):
+                process.turn = next(self._turns)
+                process.compile(ticket)
+
+    def _resize(self) -> None:
+        """End the idle processes beyond the pool's size, or start one. Only one warms up at a time."""
+        if self.in_use and any(process.slow for process in self._processes):
+            self._headroom.require()
+        size = self._width.value + self._headroom.spares
+        ready = self._list_ready()
+        for process in ready[size:]:
+            if process.ticket is None:
+                process.kill()
+        is_warming = not all(process.ever_ready for process in self._processes)
+        if len(self._processes) < size and not is_warming and self._retry_timer is None:
+            self._start_process()
 
     def _preempt(self) -> None:
-        """Free a process for a waiting client if both have an expensive compilation.
+        """Free a process for a waiting client if all are slow, and even the latest compilation is expensive.
 
-        The victim is a compilation that nobody waits for, or else the later of one tenant's two, if another
-        tenant waits. That one starts again after the earlier, as it would only be preempted again before.
+        The victim is a compilation that nobody waits for, or the latest of the tenant with the most, if a
+        tenant without any waits. It starts again after that tenant's earliest, as it would only be preempted
+        again before.
         """
-        earlier = self._replaced
-        later = self._active
-        if earlier is None or earlier.ticket is None or not earlier.ready:
+        if len(self._processes) < 2 or not all(process.slow for process in self._processes):
             return
-        if later is None or later.ticket is None or not later.expensive:
-            return
+        in_order = sorted(self._processes, key=lambda each: each.turn)
         waiting = {ticket.tenant for ticket in self._queue} - {PROBE_TENANT}
-        ticket = later.ticket
-        if waiting and earlier.ticket.result.called:
-            earlier.kill_overdue()
-        elif waiting and ticket.result.called:
-            self._kill_active()
-        elif ticket.tenant == earlier.ticket.tenant and waiting - {ticket.tenant}:
-            later.ticket = None
-            ticket.tries -= 1
-            self._queue.put_back(ticket)
-            earlier.excludes_tenant = True
-            self._kill_active()
-
-    def _kill_active(self) -> None:
-        """Kill the active process; the replaced one takes its place, so that the node keeps its slots."""
-        victim = self._active
-        self._active = self._replaced
-        self._replaced = victim
-        if victim is not None:
+        if not waiting or not in_order[-1].expensive:
+            return
+        tickets = {process: process.ticket for process in in_order if process.ticket is not None}
+        by_tenant: dict[str, list[CompilerProcess]] = {}
+        for process, ticket in tickets.items():
+            if ticket.result.called:
+                process.kill_overdue()
+                return
+            by_tenant.setdefault(ticket.tenant, []).append(process)
+        *earlier, victim = max(by_tenant.values(), key=len)
+        if earlier and waiting - by_tenant.keys():
+            earlier[0].excludes_tenant = True
+            tickets[victim].tries -= 1
+            self._queue.put_back(tickets[victim])
+            victim.ticket = None
             victim.kill_overdue()
 
-    def _replace_slow(self) -> None:
-        """Give the queue to the spare if the active process is slow."""
-        active = self._active
-        spare = self._spare
-        if active is not None and active.slow and self._lacks_spare():
-            self._start_spare()
-        if active is None or spare is None or not (active.slow and spare.ready and self._queue):
-            return
-        if self._replaced is None:  # one at a time, so that slow ones don't take all the memory
-            self._replaced = active
-            self._active = spare
-            self._spare = None
-
-    def _lacks_spare(self) -> bool:
-        """Whether there should be a spare, and none is there, is being retried, or has to wait for memory."""
-        there = self._spare or self._retry_timer or self._replaced
-        return self._needs_spare and there is None
-
-    def _start_spare_later(self) -> None:
-        if self._lacks_spare() and self._spare_timer is None and not self._stopping:
-            self._spare_timer = self._clock.callLater(SPARE_AFTER_S, self._start_spare)
-
-    def _start_spare(self) -> None:
-        for timer in (self._retry_timer, self._spare_timer):
-            if timer is not None and timer.active():
-                timer.cancel()  # only one series of retries at a time
-        self._retry_timer = self._spare_timer = None
-        if self._stopping or self._spare is not None:
-            return
+    def _start_process(self) -> None:
         jvm = Jvm(confined=self._confined)
-        instance = CompilerProcess(self._clock, jvm, self._warmup_rounds, self._node_limit_s)
         try:
             self._spawn(jvm)
         except OSError as error:
@@ -319,159 +327,111 @@ class Compiler:
             self.complaint = f"no process can be started: {error}"
             self._retry_later(transient=isinstance(fault_of("", error), HostExhausted))
             return
-        self._spare = instance
-        self._all.add(instance)
-        instance.on_ready = self._promote
+        process = CompilerProcess(self._clock, jvm, self._warmup_rounds, self._node_limit_s)
+        self._processes.append(process)
+        process.on_ready = self._on_warm
         if not self._ever_ready:
-            instance.on_warming = self.on_warming
-        instance.on_slow = self._next
-        instance.on_worn = partial(self._on_worn, instance)
-        instance.on_expired = self._on_expired
-        instance.on_answer = partial(self._answered, instance)
-        jvm.ended.addCallback(self._ended, instance)
-        instance.warm()
-
-    def _restart_idle_timer(self) -> None:
-        if self._idle_timer is not None and self._idle_timer.active():
-            self._idle_timer.reset(self._spare_idle_s)
-        elif self._spare is not None and not self._stopping:
-            self._idle_timer = self._clock.callLater(self._spare_idle_s, self._end_idle_spare)
-
-    def _end_idle_spare(self) -> None:
-        """Give back the spare's memory; the next program starts another one."""
-        active = self._active
-        spare = self._spare
-        if spare is None or not spare.ready:
-            return  # `_promote` starts the timer again
-        if active is None or not active.ready or active.ticket is not None:
-            self._restart_idle_timer()
-            return
-        self._spare = None
-        self._needs_spare = False
-        self._spare_idle_s = increase_backoff(self._spare_idle_s, max_s=SPARE_IDLE_MAX_S)
-        spare.kill()
+            process.on_warming = self.on_warming
+        process.on_slow = self._advance
+        process.on_worn = self._advance
+        process.on_expired = self._finish
+        process.on_answer = partial(self._answered, process)
+        jvm.ended.addCallback(self._ended, process)
+        process.warm()
 
     def _retry_later(self, *, transient: bool) -> None:
         if not transient:
             self._permanent_failures += 1
         if not self._ever_ready and not transient and self._permanent_failures > FIRST_TRIES:
+            self._is_running = False
             self.on_hopeless()
             return
-        if self._active is None and (self._ever_ready or transient):
-            self.on_trouble(self.complaint.strip() or "the compiler was killed while it started")
-        if self._ever_ready and self._active is None:
-            self._give_up_waiting()
-        most = _RETRY_MAX_S if self._active is None else _SPARE_RETRY_MAX_S
+        is_serving = bool(self._list_ready())
+        most = _SPARE_RETRY_MAX_S if is_serving else _RETRY_MAX_S
         delay = compute_backoff(self._failures, first_s=_RETRY_S, max_s=most)
         self._failures += 1
-        if self._retry_timer is None and not self._stopping:
-            self._retry_timer = self._clock.callLater(delay, self._start_spare)
+        self._retry_timer = self._clock.callLater(delay, self._retry)
+        if not is_serving and (self._ever_ready or transient):
+            self.on_trouble(self.complaint.strip() or "the compiler was killed while it started")
+        if not is_serving and self._ever_ready:
+            self._give_up_waiting()
+
+    def _retry(self) -> None:
+        self._end_backoff()
+        self._advance()
+
+    def _end_backoff(self) -> None:
+        if self._retry_timer is not None and self._retry_timer.active():
+            self._retry_timer.cancel()
+        self._retry_timer = None
 
     def _give_up_waiting(self) -> None:
         """Fail queued requests with `UNAVAILABLE`, so that another node can take their jobs."""
         while ticket := self._queue.pop():
             ticket.result.callback(UNAVAILABLE)
 
-    def _promote(self) -> None:
-        """Make a ready spare the active process if there is none."""
-        if self._spare is not None and self._spare.ready:
-            self._failures = 0
-            self._ever_ready = True
-            if self._active is None:
-                self._active = self._spare
-                self._spare = None
-                self._start_spare_later()
-        self._restart_idle_timer()
+    def _on_warm(self) -> None:
+        self._failures = 0
+        self._ever_ready = True
+        if self._headroom.spares:  # the warm-up was no idle time
+            self._headroom.record_use()
         self._report_ready()
-        self._next()
+        self._advance()
 
     def _report_ready(self) -> None:
-        ready = self._active is not None and self._active.ready
+        ready = bool(self._list_ready())
         if ready != self._reported_ready:
             self._reported_ready = ready
             if ready:
                 self.on_trouble("")
             self.on_ready(ready)
 
-    def _answered(self, instance: CompilerProcess, ticket: Ticket, answer: CompilerResponse) -> None:
+    def _answered(self, process: CompilerProcess, ticket: Ticket, answer: CompilerResponse) -> None:
         self._compilations += 1
         if answer.status == CRASHED:
             self._crashes += 1
-            # The process survived, but is not trusted for long: it serves until a fresh one is warm.
-            instance.worn = True
-        if instance is self._replaced:
-            self._reuse(instance)
+        # A process that has survived a crash is not trusted for long: it serves until a fresh one is warm.
+        if answer.status == CRASHED or process.compilations >= self._recycle_after:
+            process.worn = True
+        self._finish(ticket, answer)
+
+    def _finish(self, ticket: Ticket, result: Compiled) -> None:
+        if self.in_use:
+            self._headroom.record_use()
         if not ticket.result.called:
-            ticket.result.callback(answer)
-        self._start_spare_later()
-        self._restart_idle_timer()
-        self._next()
+            ticket.result.callback(result)
+        self._advance()
 
-    def _reuse(self, replaced: CompilerProcess) -> None:
-        """Keep a process whose slow compilation has ended: a new one would cost seconds of CPU time."""
-        if not replaced.worn and self._active is None:
-            self._active = replaced
-            self._replaced = None
-            self._report_ready()
-        elif not replaced.worn and self._spare is None:
-            self._spare = replaced
-            self._replaced = None
-        else:
-            replaced.kill()
-
-    def _on_worn(self, instance: CompilerProcess) -> None:
-        if instance is self._spare:
-            self._recycles += 1
-            instance.kill()
-        self._next()
-
-    def _on_expired(self, ticket: Ticket, reason: Compiled) -> None:
-        if not ticket.result.called:
-            ticket.result.callback(reason)
-        self._next()
-
-    def _ended(self, ending: Ending, instance: CompilerProcess) -> Ending:
-        self._all.discard(instance)
-        if not instance.killed_by_node:
+    def _ended(self, ending: Ending, process: CompilerProcess) -> Ending:
+        self._processes.remove(process)
+        if not process.killed_by_node:
             self._lost_processes += 1
-        if instance.abandoned:
+        if process.abandoned:
             self._abandoned += 1
-        if instance.overdue:
+        if process.overdue:
             self._timeouts += 1
-        if instance is self._spare:
-            self._spare = None
-            if instance.ever_ready and not self._stopping:
-                self._start_spare()
-                return ending
-            self.complaint = instance.jvm.setup_error or instance.complaint
-            if not self._stopping:
-                self._log.error("a compiler did not start: {why}", why=self.complaint.strip())
-                self._retry_later(transient=is_transient(self.complaint) or ending.killed)
-            return ending
-        if instance is not self._active and instance is not self._replaced:
-            return ending  # an idle spare
-        if instance is self._active:
-            self._active = None
-        if instance is self._replaced:
-            self._replaced = None
-        ticket = instance.ticket
+        ticket = process.ticket
         if ticket is not None and not ticket.result.called:
-            self._lost(ticket, instance, ending)
-        if not self._stopping:
-            self._promote()
-            if self._spare is None:
-                self._start_spare()
-                self._next()
+            self._lost(ticket, process, ending)
+        if not self._is_running:
+            return ending
+        if process.ever_ready:
+            self._report_ready()
+            self._retry()  # its memory is free now
+            return ending
+        self.complaint = process.jvm.setup_error or process.complaint
+        self._log.error("a compiler did not start: {why}", why=self.complaint.strip())
+        self._retry_later(transient=is_transient(self.complaint) or ending.killed)
         return ending
 
-    def _lost(self, ticket: Ticket, instance: CompilerProcess, ending: Ending) -> None:
+    def _lost(self, ticket: Ticket, process: CompilerProcess, ending: Ending) -> None:
         """Retry or fail a request whose compiler process ended.
 
         The source is blamed, unless the process was killed externally.
         """
         if ending.exit_code == OUT_OF_MEMORY:  # no other compiler's heap is larger
             self._blame(ticket, "the compiler ran out of memory on this source")
-        elif ticket.tries >= TRIES and ending.killed and not _full(instance.jvm):
+        elif ticket.tries >= TRIES and ending.killed and not _full(process.jvm):
             ticket.result.callback(UNAVAILABLE)
         elif ticket.tries >= TRIES:
             self._blame(ticket, "the compiler crashed on this source")
@@ -487,25 +447,26 @@ class Compiler:
 
         Queued requests are cancelled; no caller may be waiting for a compilation that has begun.
         """
-        self._stopping = True
-        for timer in (self._retry_timer, self._spare_timer, self._idle_timer):
-            if timer is not None and timer.active():
-                timer.cancel()
+        self._is_running = False
+        self._end_backoff()
+        self._headroom.release()
+        self._width.release()
         for ticket in tuple(self._queue):
             ticket.result.cancel()
         endings: list[Deferred[Ending]] = []
-        for instance in tuple(self._all):
+        for process in tuple(self._processes):
             ended: Deferred[Ending] = Deferred()
-            instance.jvm.ended.addCallback(_pass_on, ended)
+            process.jvm.ended.addCallback(_pass_on, ended)
             endings.append(ended)
-            instance.kill()
+            process.kill()
         return DeferredList(endings).addCallback(lambda _: None)
 
     def snapshot(self) -> CompilerSnapshot:
         """Figures for status and metrics."""
+        processes = len(self._list_ready())
         return CompilerSnapshot(
             ready=self._reported_ready,
-            spare=self._spare is not None and self._spare.ready,
+            spare=processes > self._width.value,
             queued=len(self._queue),
             compilations=self._compilations,
             recycles=self._recycles,
@@ -513,6 +474,7 @@ class Compiler:
             timeouts=self._timeouts,
             abandoned=self._abandoned,
             lost=self._lost_processes,
+            processes=processes,
         )
 
 

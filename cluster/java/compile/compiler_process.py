@@ -21,7 +21,7 @@ from cluster.wire.jobs import DEFAULT_OPTIONS, Options, Source
 START_S = 120.0
 """Time limit from the process's start to its first warm-up response, and from each of these to the next."""
 SLOW_S = 2.0
-"""A compilation that takes longer counts as slow: a spare process may then serve the queue beside it. With
+"""A compilation that takes longer counts as slow: another process then serves the queue instead. With
 this much CPU time it is expensive, and may be preempted."""
 CPU_CHECK_MIN_S = 0.1
 """The shortest time between two checks whether a compilation has become expensive."""
@@ -67,6 +67,7 @@ class CompilerProcess:
         ready: whether it is warm and was not killed.
         ever_ready: whether it has ever been ready.
         ticket: the request that it is compiling.
+        turn: the pool's number of its latest compilation.
         slow: whether the current compilation has already taken `SLOW_S`, or has expired.
         expensive: whether the current compilation has used `SLOW_S` of CPU time.
         excludes_tenant: whether that compilation's tenant gets no other process until it ends.
@@ -92,7 +93,7 @@ class CompilerProcess:
         self._resident_first = 0
         self.jvm = jvm
         self.ready = self.ever_ready = False
-        self.compilations = 0
+        self.compilations = self.turn = 0
         self.ticket: Ticket | None = None
         self.slow = self.expensive = self.excludes_tenant = False
         self.overdue = self.abandoned = False

@@ -92,8 +92,8 @@ class LazyCompiler:
         compiler = self._compiler
         self._compiler = None
         if compiler is not None:
-            self._before = total((self._before, compiler.snapshot()))
             self._ending = compiler.stop()
+            self._before = total((self._before, compiler.snapshot()))
         return self._ending
 
     def snapshot(self) -> CompilerSnapshot:

@@ -10,13 +10,13 @@ from pathlib import Path
 
 import attrs
 
+from cluster.host_resources import read_cgroup_limits
 from cluster.java.sandbox.memory_mounts import MEMORY_DIRECTORIES
 from cluster.java.vm.process import FILE_BYTES, READING
 
 _THREADS_SCANNED = 64
 """Threads that are checked for a blocking read, so that a program with thousands can't slow the node."""
 _KERNEL_STACK_BYTES = 16 * 1024
-_CGROUPS = Path("/sys/fs/cgroup")
 
 
 @attrs.frozen
@@ -61,14 +61,9 @@ def is_reading(pid: int) -> bool:
 
 def measure_host() -> Footprint:
     """Return the memory and the threads that this node and its programs may have together."""
-    own = Path()
-    with contextlib.suppress(OSError):
-        if found := re.search(r"(?m)^0::/(.*)$", Path("/proc/self/cgroup").read_text(encoding="utf-8")):
-            own = Path(found[1])
-    groups = [_CGROUPS / group for group in (own, *own.parents)]
-    memory = _read_numbers([group / "memory.max" for group in groups])
+    memory = read_cgroup_limits("memory", "memory.max")
     kernel = [Path("/proc/sys/kernel", name) for name in ("pid_max", "threads-max")]
-    threads = _read_numbers([*kernel, *(group / "pids.max" for group in groups)])
+    threads = _read_numbers(kernel) + read_cgroup_limits("pids", "pids.max")
     physical = os.sysconf("SC_PHYS_PAGES") * os.sysconf("SC_PAGE_SIZE")
     return Footprint(min([physical, *memory]), min(threads, default=32_768))
 
@@ -76,6 +71,6 @@ def measure_host() -> Footprint:
 def _read_numbers(files: list[Path]) -> list[int]:
     numbers = []
     for file in files:
-        with contextlib.suppress(OSError, ValueError):  # no such controller, or `max`
+        with contextlib.suppress(OSError, ValueError):
             numbers.append(int(file.read_bytes()))
     return numbers

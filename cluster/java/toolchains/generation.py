@@ -16,6 +16,7 @@ from twisted.logger import Logger
 from cluster.config import JavaSettings, SandboxSettings
 from cluster.errors import HostExhausted
 from cluster.java.compile.compiler import Compiler
+from cluster.java.compile.pool_width import GrowthBudget
 from cluster.java.host import libraries
 from cluster.java.host.startup_steps import Receive, do_in_thread, in_thread
 from cluster.java.jdk import find as jdk
@@ -40,6 +41,7 @@ class GenerationContext:
 
     Attributes:
         subtree: the cgroup for JVMs. Without one, `no_cgroups` says why.
+        growth: bounds the pools of compilers and analyzers.
     """
 
     reactor: Any
@@ -51,6 +53,7 @@ class GenerationContext:
     default_limits: Limits
     subtree: Subtree | None = None
     no_cgroups: str = ""
+    growth: GrowthBudget = attrs.Factory(GrowthBudget)
 
 
 class Generation:
@@ -158,6 +161,7 @@ class Generation:
             lambda: self._is_stopping,
             self._libraries.offered,
             self._libraries.kept,
+            shared.growth,
         )
 
     def _raise_if_stopping(self) -> None:

@@ -19,6 +19,7 @@ from cluster.java.compile.compiler import SHORT_WARMUP_ROUNDS, Compiler, Compile
 from cluster.java.compile.compiler_process import Compiled
 from cluster.java.compile.lazy_compiler import LazyCompiler
 from cluster.java.compile.library_hints import find_library_hint
+from cluster.java.compile.pool_width import GrowthBudget, PoolWidth
 from cluster.java.host.startup_steps import Receive, do_in_thread, in_thread
 from cluster.java.jdk import harness
 from cluster.java.jdk.artifact_cache import Artifact
@@ -33,7 +34,7 @@ from cluster.java.toolchains.background_archives import BackgroundArchives
 from cluster.java.toolchains.inspection import Origins, read_origins
 from cluster.java.toolchains.jdk_files import WATCHED, JdkFiles
 from cluster.java.toolchains.self_test import FIRST_COMPILE_S, PROBE, RetryRule, run_probe, run_self_test
-from cluster.java.vm.flags import compiler_flags, compiler_kernel_limits
+from cluster.java.vm.flags import OVERHEAD_BYTES, compiler_flags, compiler_kernel_limits
 from cluster.java.vm.pool import RunnerPool
 from cluster.java.vm.pool_key import PoolKey
 from cluster.java.vm.process import Jvm
@@ -62,6 +63,7 @@ class ToolchainContext:
         is_stopping: whether the node stops.
         offered: the libraries in that directory.
         library_copies: the artifact that is that directory.
+        growth: bounds the pools of compilers and analyzers.
     """
 
     reactor: Any
@@ -75,6 +77,7 @@ class ToolchainContext:
     is_stopping: Callable[[], bool]
     offered: tuple[Library, ...] = ()
     library_copies: Artifact | None = None
+    growth: GrowthBudget = attrs.Factory(GrowthBudget)
 
 
 class Toolchain:
@@ -122,7 +125,9 @@ class Toolchain:
         self.release = feature_release(kit.version)
         self.version = kit.version
         self.classes = CompilationCache(context.reactor, self)
-        self.analyzer = Analyzer(context.reactor, self._spawn_analyzer)
+        self.analyzer = Analyzer(
+            context.reactor, self._spawn_analyzer, self._create_width(context.java.assist_memory_bytes)
+        )
         self.archived = False
         self.junit_archives: BackgroundArchives | None = None
         self.tested_toolkit: Mapping[str, bytes] | None = None
@@ -267,10 +272,14 @@ class Toolchain:
         )
         self._on_step("running a first program", "")
 
+    def _create_width(self, memory_bytes: int) -> PoolWidth:
+        return PoolWidth(self._context.reactor, self._context.growth, memory_bytes + OVERHEAD_BYTES)
+
     def _new_compiler(self, rounds: int) -> Compiler:
         return Compiler(
             self._context.reactor,
             self._spawn_compiler,
+            self._create_width(self._context.java.compiler_memory_bytes),
             confined=self.sandbox.confined,
             recycle_after=self._context.java.compiler_recycle_after,
             warmup_rounds=rounds,

@@ -8,8 +8,9 @@ import struct
 from twisted.internet.defer import CancelledError
 from twisted.python.failure import Failure
 
-from cluster.java.compile.compiler import SPARE_AFTER_S, SPARE_IDLE_S, UNAVAILABLE
+from cluster.java.compile.compiler import UNAVAILABLE
 from cluster.java.compile.compiler_process import ABANDONED_S, GROWN, LOOK_AFTER_S, SLOW_S
+from cluster.java.compile.headroom import SPARE_AFTER_S, SPARE_IDLE_S
 from cluster.java.compile.warmup_sources import PROGRAMS
 from cluster.java.sandbox.cgroups import CgroupUsage
 from cluster.java.sandbox.sandbox import STDERR, STDOUT

@@ -5,8 +5,9 @@ import random
 import pytest
 
 from cluster.core.jobs.leader.probes import PROBE_S, PROBE_TENANT
-from cluster.java.compile.compiler import BUSY, PROBE_WAIT_S, SHORT_WARMUP_ROUNDS, SPARE_AFTER_S
+from cluster.java.compile.compiler import BUSY, PROBE_WAIT_S, SHORT_WARMUP_ROUNDS
 from cluster.java.compile.compiler_process import GROWN, LOOK_AFTER_S, SLOW_S
+from cluster.java.compile.headroom import SPARE_AFTER_S
 from cluster.java.compile.warmup_sources import PROGRAMS
 from cluster.java.vm.process import ProcessUsage
 from cluster.java.vm.protocol import CompilerResponse
@@ -113,8 +114,8 @@ def test_a_tenant_with_both_compilers_gives_up_the_later_and_gets_its_result_aft
     assert scene.results == [("bob", "answer")]
     assert scene.compiler.snapshot().queued == 1, "the new compiler stays free for other tenants"
     scene.processes[0].answer()
-    scene.processes[2].fake.end(1)
-    scene.processes[0].answer()
+    scene.processes[0].fake.end(1)
+    scene.processes[2].answer()
     assert scene.results[1:] == [("ann", "answer")] * 2, "the preemption did not count as a crash"
     assert scene.capacity == [True]
 
@@ -219,7 +220,7 @@ def test_another_tenant_waits_for_two_seconds_and_one_start_whatever_a_tenant_se
         if other is None and generator.random() < 0.1:
             other = submit(scene, "other")
             asked = now
-        live = {instance.jvm: instance for instance in scene.compiler._all}
+        live = {instance.jvm: instance for instance in scene.compiler._processes}
         assert len(live) <= 2
         for process in [process for process in scene.processes if process.real in live]:
             instance = live[process.real]

@@ -1,0 +1,59 @@
+"""The CPUs and the memory that this process may use: the host's, within its affinity and its cgroups."""
+
+from __future__ import annotations
+
+import math
+import os
+from contextlib import suppress
+from pathlib import Path
+
+SYSTEM_SHARE = 0.1
+"""The part of a host's memory that is left to the system."""
+
+_CGROUPS = Path("/sys/fs/cgroup")
+_MEMBERSHIPS = Path("/proc/self/cgroup")
+
+
+def count_cpus() -> int:
+    """Return the CPUs that this process can keep busy. A quota is rounded up, so that all of it is used."""
+    has_affinity = hasattr(os, "sched_getaffinity")  # the client also runs on other systems than Linux
+    counts = [len(os.sched_getaffinity(0)) if has_affinity else os.cpu_count() or 1]
+    for group in _list_cgroups("cpu"):
+        match _read_numbers(group, "cpu.max", "cpu.cfs_quota_us", "cpu.cfs_period_us"):
+            case [quota, period] if quota > 0:
+                counts.append(math.ceil(quota / period))
+    return min(counts)
+
+
+def measure_usable_memory() -> int:
+    """Return the bytes that this process and its descendants may have together."""
+    physical = os.sysconf("SC_PHYS_PAGES") * os.sysconf("SC_PAGE_SIZE")
+    limits = read_cgroup_limits("memory", "memory.max", "memory.limit_in_bytes")
+    return min([int(physical * (1 - SYSTEM_SHARE)), *limits])
+
+
+def read_cgroup_limits(controller: str, *names: str) -> list[int]:
+    """Return the numbers in these files of this process's cgroup and of its ancestors."""
+    return [limit for group in _list_cgroups(controller) for limit in _read_numbers(group, *names)]
+
+
+def _list_cgroups(controller: str) -> list[Path]:
+    """List the directories of cgroup v1 and v2. A container may see only the last of each, as its own."""
+    groups: list[Path] = []
+    with suppress(OSError):
+        for line in os.fsdecode(_MEMBERSHIPS.read_bytes()).splitlines():
+            _hierarchy, controllers, path = line.split(":", 2)
+            if controllers and controller not in controllers.split(","):
+                continue
+            mount = _CGROUPS / controller if controllers else _CGROUPS
+            own = Path(path.lstrip("/"))
+            groups += [mount / group for group in (own, *own.parents)]
+    return groups
+
+
+def _read_numbers(group: Path, *names: str) -> list[int]:
+    numbers: list[int] = []
+    for name in names:
+        with suppress(OSError, ValueError):  # no such controller, or `max`
+            numbers += [int(word) for word in (group / name).read_bytes().split()]
+    return numbers

@@ -1,0 +1,56 @@
+"""The memory that a worker needs if every program uses all that it may (docs/operate/sizing.md)."""
+
+from __future__ import annotations
+
+import attrs
+
+from cluster.config import JavaSettings
+from cluster.limits import MIB, Limits
+
+NODE_BYTES = 400 * MIB
+"""The node's own needs, beside `java.compiler_memory_bytes`."""
+SLOT_BYTES = 212 * MIB
+"""A slot's needs beside its program's heap and files: the JVM, its classes, and the JVM that waits."""
+
+_GIB = 1024 * MIB
+
+
+@attrs.frozen
+class MemoryPlan:
+    """Divides a worker's memory among the node, its slots and its further compilers.
+
+    Attributes:
+        limits: the default limits of a program.
+    """
+
+    usable_bytes: int
+    slots: int
+    limits: Limits
+    java: JavaSettings
+
+    @property
+    def slot_bytes(self) -> int:
+        """The needs of one slot."""
+        return self.limits.memory_bytes + self.limits.tmp_bytes + SLOT_BYTES
+
+    @property
+    def needed_bytes(self) -> int:
+        """The needs of the node and of all slots."""
+        return NODE_BYTES + self.java.compiler_memory_bytes + self.slots * self.slot_bytes
+
+    @property
+    def free_bytes(self) -> int:
+        """The rest; negative if the memory is too small."""
+        return self.usable_bytes - self.needed_bytes
+
+    def describe_shortage(self) -> str:
+        """Return a warning with its remedies if the memory is too small, or else an empty string."""
+        if self.free_bytes >= 0:
+            return ""
+        fitting = self.slots + self.free_bytes // self.slot_bytes
+        fewer = f"set `work.slots` to {fitting}, " if fitting > 0 else ""
+        slots = "1 slot" if self.slots == 1 else f"{self.slots} slots"
+        return (
+            f"a worker with {slots} may need {self.needed_bytes / _GIB:.2f} GiB of memory, "
+            f"and can use {self.usable_bytes / _GIB:.2f} GiB: {fewer}add memory, or lower `limits`"
+        )
