@@ -33,6 +33,8 @@ RUN python3 -m venv /opt/javacluster \
 # The web page's libraries come from an npm registry: `--build-arg NPM_CONFIG_REGISTRY=...` names your own.
 ARG NPM_CONFIG_REGISTRY=""
 COPY frontend frontend
+COPY cluster/gateway/pages cluster/gateway/pages
+COPY cluster/exercises/pages cluster/exercises/pages
 RUN python3 -B -m frontend build --optional && rm -rf /root/.cache
 
 COPY LICENSE README.md setup.py ./

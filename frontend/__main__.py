@@ -55,7 +55,7 @@ def check(*options: str) -> int:
 def main() -> int:
     parser = argparse.ArgumentParser(prog="python -m frontend", description=__doc__)
     commands = parser.add_subparsers(dest="command", required=True)
-    bundling = commands.add_parser("build", help="bundle the libraries into cluster/gateway/pages/bundle")
+    bundling = commands.add_parser("build", help="bundle the pages into cluster/gateway/pages/bundle")
     bundling.add_argument("--optional", action="store_true", help="only warn if that fails")
     mirroring = commands.add_parser("mirror", help="copy the bundle's packages into a folder, as a registry")
     mirroring.add_argument("folder", type=Path)

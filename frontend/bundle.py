@@ -1,4 +1,4 @@
-"""The bundle of the web page's libraries, and their licences."""
+"""The bundles of the web pages and their libraries, and the licences."""
 
 from __future__ import annotations
 
@@ -7,7 +7,8 @@ import shutil
 import subprocess
 import sys
 import tempfile
-from collections.abc import Iterable
+from collections.abc import Iterable, Mapping
+from functools import partial
 from pathlib import Path
 
 from frontend.packages import (
@@ -20,11 +21,14 @@ from frontend.packages import (
     locked_packages,
     write_atomically,
 )
+from frontend.pages import bundle_pages
 
 OUTPUT = HERE.parent / "cluster" / "gateway" / "pages" / "bundle"
 SCRIPT = "libraries.js"
 LICENCES = "licences.txt"
 ENTRIES = (HERE / SCRIPT, HERE / "katex.js", HERE / "dagre.js")
+PAGE_PACKAGES = ("gateway", "exercises")
+TARGETS = "safari16.4,firefox115,chrome117"
 
 _KATEX_STYLES = (
     "node_modules/katex/dist/katex.min.css",
@@ -45,39 +49,72 @@ def bundle_packages() -> list[Package]:
     return [package for package in locked_packages() if not package.development]
 
 
+def list_sources() -> dict[Path, str]:
+    """List the pages' own files, each with its package."""
+    return {
+        file: package
+        for package in PAGE_PACKAGES
+        for file in sorted((HERE.parent / "cluster" / package / "pages").rglob("[!.]*"))
+        if file.suffix in {".js", ".css", ".html"} and OUTPUT not in file.parents
+    }
+
+
 def build(output: Path = OUTPUT) -> None:
-    """Write the bundle, unless `output` has one from the same inputs."""
-    inputs = b"".join(file.read_bytes() for file in (LOCK, *ENTRIES, Path(__file__)))
-    banner = f"/*! Licences: {LICENCES}. Inputs: {hashlib.sha256(inputs).hexdigest()} */"
+    """Write the bundles, unless `output` has those of the same inputs."""
+    sources = list_sources()
+    inputs = (LOCK, *ENTRIES, Path(__file__), HERE / "pages.py", *sources)
+    digest = hashlib.sha256(b"".join(file.name.encode() + file.read_bytes() for file in inputs))
+    stamp = f"/* Inputs: {digest.hexdigest()} */\n".encode()
     script = output / SCRIPT
-    if script.is_file() and script.read_bytes().startswith(banner.encode()):
+    if script.is_file() and script.read_bytes().startswith(stamp):
         return
-    script.unlink(missing_ok=True)  # if this build fails, an outdated bundle would break the page
+    try:
+        contents = _bundle(sources)
+    except (BuildError, OSError):
+        shutil.rmtree(output, ignore_errors=True)  # outdated bundles would hide the sources
+        raise
+    script.unlink(missing_ok=True)
+    for file in output.glob("*/[!.]*"):
+        if file.relative_to(output).as_posix() not in contents:
+            file.unlink(missing_ok=True)
+    libraries = contents.pop(SCRIPT)
+    for name, content in contents.items():
+        write_atomically(output / name, content.encode())
+    write_atomically(script, stamp + libraries.encode())  # last, as it marks the bundles as complete
+
+
+def _bundle(sources: Mapping[Path, str]) -> dict[str, str]:
+    """Return the files of the output folder. The pages have a folder for each package."""
     packages = bundle_packages()
-    with tempfile.TemporaryDirectory() as name:
-        directory = Path(name)
+    with tempfile.TemporaryDirectory() as temporary:
+        directory = Path(temporary)
         install(packages, directory)
-        for entry in ENTRIES:
-            shutil.copy(entry, directory)
-        options = ("--format=esm", "--target=es2022", f"--banner:js={banner}")
-        contents = {
-            LICENCES: _licences(packages, directory).encode(),
-            "katex.css": _run_esbuild(directory, *_KATEX_STYLES),
-            "katex.js": _run_esbuild(directory, "katex.js", *options),
-            "dagre.js": _run_esbuild(directory, "dagre.js", *options),
-            SCRIPT: _run_esbuild(directory, SCRIPT, *options),  # last, as it marks the bundle as complete
+        for file in (*ENTRIES, *sources):
+            shutil.copy(file, directory)
+        bundle = partial(_run_esbuild, directory)
+        on_demand = {
+            "katex.css": bundle(*_KATEX_STYLES),
+            "katex.js": bundle("katex.js"),
+            "dagre.js": bundle("dagre.js"),
         }
-    for file, content in contents.items():
-        write_atomically(output / file, content)
+        pages = bundle_pages(directory, on_demand, bundle)
+        folders = {file.name: package for file, package in sources.items()}
+        return {
+            LICENCES: _licences(packages, directory),
+            SCRIPT: bundle(SCRIPT),  # for the unbundled pages of earlier releases, during an update
+            **on_demand,
+            **{f"{folders[name]}/{name}": content for name, content in pages.items()},
+        }
 
 
-def _run_esbuild(directory: Path, *arguments: str) -> bytes:
+def _run_esbuild(directory: Path, *arguments: str) -> str:
     binary = "esbuild.exe" if sys.platform == "win32" else "bin/esbuild"
     command = [str(directory / "node_modules" / "@esbuild" / PLATFORM / binary), "--bundle", "--minify"]
+    command += ["--format=esm", f"--target={TARGETS}", f"--banner:js=/*! Licences: {LICENCES} */"]
     done = subprocess.run([*command, *arguments], cwd=directory, capture_output=True, check=False)
     if done.returncode:
         raise BuildError(f"esbuild failed:\n{done.stderr.decode(errors='replace')}")
-    return done.stdout
+    return done.stdout.decode()
 
 
 def build_or_warn(output: Path = OUTPUT) -> None:

@@ -61,7 +61,7 @@ interface Editor {
 interface EditorHooks {
   changed(): void;
   clickLine?(clicked: ClickedLine): void;
-  complete(file: ProjectFile, position: Position): Promise<CompletionsResponse | null>;
+  complete(file: ProjectFile, position: Position, explicit: boolean): Promise<CompletionsResponse | null>;
 }
 
 /** The files to which a result links. */
@@ -88,13 +88,19 @@ interface ShownTest extends Omit<UnitTestResult, "verdict" | "tags" | "wall_s" |
   verdict: string;
 }
 
+interface ImportMeta {
+  /** The style sheets that `frontend/pages.py` has put into a bundle, by name. */
+  sheets?: Record<string, string>;
+}
+
 type RunEvent =
   | { type: "compiled"; hints?: Hint[] }
   | { type: "output"; stream: "stdout" | "stderr"; text?: string; base64?: string }
   | { type: "waiting"; input_bytes: number }
   | { type: "restarted"; reason?: string }
   | ({ type: "frame"; key_locations?: boolean } & ScreenFrame)
-  | { type: "input_unavailable" };
+  | { type: "input_unavailable" }
+  | { type: "waiting_for_capacity" };
 
 type RunEnd =
   | { type: "result"; result: ProgramResult }

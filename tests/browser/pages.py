@@ -203,6 +203,11 @@ class View:
                 found += [f"{theme}: {one['target']}: {one['failureSummary']}" for one in rule["nodes"]]
         return found
 
+    def list_requests(self) -> list[str]:
+        """Return the paths of the page's finished requests, without those that the cache has served."""
+        return self.script("""return performance.getEntries()
+            .filter(one => one.transferSize).map(one => new URL(one.name).pathname)""")
+
     def overflows(self) -> bool:
         """Return whether the page can be scrolled sideways."""
         return self.script(

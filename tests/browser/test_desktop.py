@@ -266,7 +266,7 @@ def test_a_program_without_swing_asks_for_no_display_and_loads_no_desktop(page):
     page.click("Run")
     (start,) = page.until(lambda: FakeGateway(page).list_received("start"), "the run starts")
     assert "display" not in start["request"]
-    assert not page.all("link[href$='windows.css']")
+    assert not page.script("return performance.getEntries().some(one => one.name.includes('/windows'))")
 
 
 def test_a_run_is_repeated_without_a_display_if_no_worker_has_one(page, gateway):

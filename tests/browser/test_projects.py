@@ -271,17 +271,3 @@ def test_an_archive_above_the_limit_is_refused(page: Playground, tmp_path):
     page.get("#pick-files").send_keys(str(tmp_path / "large.zip"))
     page.wait_for("#notice", "at most 500 files and 8 MiB. The largest files: Main.java (9 MiB)")
     assert page.tabs() == ["Hello.java"]
-
-
-def test_without_the_libraries_there_is_a_text_area_and_a_warning(browser, url):
-    browser.execute_cdp_cmd("Network.enable", {})
-    browser.execute_cdp_cmd("Network.setBlockedURLs", {"urls": ["*/libraries.js"]})
-    try:
-        page = Playground.visit(browser, url)
-        page.wait_for("#notice", "plain text area")
-        page.get("#editor textarea").clear()
-        page.get("#editor textarea").send_keys('public class A { public String run() { return "plain"; } }')
-        assert (page.run(), page.console()) == ("Finished", "plain\n")
-    finally:
-        browser.execute_cdp_cmd("Network.setBlockedURLs", {"urls": []})
-        browser.execute_cdp_cmd("Network.disable", {})

@@ -104,7 +104,8 @@ def test_the_default_libraries_work():
 def test_the_image_has_the_libraries_of_the_web_page() -> None:
     listing = "ls /opt/javacluster/lib/*/site-packages/cluster/gateway/pages/bundle"
     files = podman("run", "--rm", *CONFINED, IMAGE, "sh", "-c", listing)
-    assert sorted(files.split()) == ["dagre.js", "katex.css", "katex.js", "libraries.js", "licences.txt"]
+    libraries = {"dagre.js", "katex.css", "katex.js", "libraries.js", "licences.txt"}
+    assert set(files.split()) == {*libraries, "exercises", "gateway"}
 
 
 @pytest.mark.usefixtures("cluster")

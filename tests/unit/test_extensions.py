@@ -7,6 +7,7 @@ import pytest
 
 from cluster.config import GatewaySettings
 from cluster.config.lti import LtiSettings
+from frontend import bundle
 from tests.support.fake_gateway import Gateway
 
 
@@ -37,13 +38,10 @@ def test_disabled_exercises_have_no_description_and_no_service(disabled):
 
 def test_the_gateways_own_scripts_import_none_of_exercises(disabled):
     assert disabled.fetch("GET", "/pages/student.js")[0].code == 404
-    waiting = {"page.js", "embed.js", "dashboard.js"}
-    seen = {"libraries.js"}
-    while waiting:
-        seen.add(name := waiting.pop())
-        response, body = disabled.fetch("GET", f"/pages/{name}")
-        assert response.code == 200, name
-        waiting |= {*re.findall(r'"\./([\w-]+\.js)"', body.decode())} - seen
+    assert disabled.fetch("GET", "/pages/exercise.js")[0].code == 404
+    own = [file for file, package in bundle.list_sources().items() if package == "gateway"]
+    imported = {name for file in own for name in re.findall(r'"\./([\w-]+\.js)"', file.read_text())}
+    assert imported <= {file.name for file in (*own, *bundle.ENTRIES)}
 
 
 def test_lti_needs_exercises():

@@ -137,7 +137,7 @@ export class Assignment {
   switchTo(name) {
     if (name !== this.#root.dataset.view) this.#side.scrollTop = 0;
     this.#root.dataset.view = name;
-    for (const one of this.#switches) one.ariaCurrent = one.dataset.view === name ? "true" : null;
+    for (const one of this.#switches) one.setAttribute("aria-current", String(one.dataset.view === name));
   }
 
   /** A wide screen always shows the code. */

@@ -1,5 +1,6 @@
 // A student's course page: the exercises of the term, with their deadlines and points.
 
+import { requireBrowser } from "./browser.js";
 import { $, button, el } from "./dom.js";
 import { OWN_URL } from "./gateway.js";
 import {
@@ -103,6 +104,7 @@ async function show() {
   $("course").replaceChildren(...(await load()));
 }
 
+requireBrowser();
 setUpTheme();
 window.addEventListener("hashchange", () => location.reload());
 // The browser restores this page from its cache after the student has earned points.

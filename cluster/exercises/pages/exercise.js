@@ -1,6 +1,7 @@
 // The students' page: it reads the link, and shows the exercise or the reason why it can't.
 
 import { Assignment, explainRefusal } from "./assignment.js";
+import { requireBrowser } from "./browser.js";
 import { $, button, el } from "./dom.js";
 import { DraftPanel } from "./draft-panel.js";
 import { Drafts } from "./drafts.js";
@@ -17,6 +18,7 @@ import { messageOf } from "./text.js";
 const OPENING_POLL_MS = 60_000;
 const NOT_STORED = "This browser can't keep a draft here. Submit or download your code before you leave.";
 
+requireBrowser();
 setUpTheme();
 window.addEventListener("hashchange", () => location.reload());
 const { parent: root, createEditor } = await mount($("host"), "page", [
@@ -28,7 +30,7 @@ const { parent: root, createEditor } = await mount($("host"), "page", [
 /** @type {(title: string, text: string, kind: string, ...more: HTMLElement[]) => void} */
 function showState(title, text, kind, ...more) {
   const state = drawState(title, text, kind);
-  state.role = "status";
+  state.setAttribute("role", "status");
   state.append(...more);
   root.replaceChildren(state);
 }

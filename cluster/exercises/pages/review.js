@@ -120,7 +120,7 @@ export class ReviewScreen {
 
   /** @param {Place} previous */
   focus({ student }) {
-    if (!student || !this.parts[0].matches(":has(:focus:enabled)")) this.#name.focus();
+    if (!student || !this.parts[0].querySelector(":focus:enabled")) this.#name.focus();
   }
 
   async load() {
@@ -138,7 +138,7 @@ export class ReviewScreen {
   /** @param {string} name */
   #switchTo(name) {
     this.#page.root.dataset.view = name;
-    for (const one of this.#switches) one.ariaCurrent = one.dataset.view === name ? "true" : null;
+    for (const one of this.#switches) one.setAttribute("aria-current", String(one.dataset.view === name));
   }
 
   /** Return the table's rows, in their order and with its filter, and the student's index among them. */

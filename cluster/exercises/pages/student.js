@@ -44,6 +44,9 @@ export class StudentGateway extends Gateway {
   /** The submission that may be stored without our knowing. Sending it again must cost no further attempt.
    * @type {{content: string, key: string} | null} */
   #unconfirmed = null;
+  /** The requests for attempts in flight, by path: several parts of a page want the latest attempt at once.
+   * @type {Map<string, Promise<Attempt>>} */
+  #readings = new Map();
 
   /**
    * @param {URL} url
@@ -78,7 +81,11 @@ export class StudentGateway extends Gateway {
   /** Return an attempt with its files; with `wait`, after some time for its grading.
    * @type {(number: number, wait?: boolean) => Promise<Attempt>} */
   attempt(number, wait = false) {
-    return this.#call(`${this.api}attempts/${number}${wait ? `?wait=${WAIT_S}` : ""}`, {});
+    const path = `${this.api}attempts/${number}${wait ? `?wait=${WAIT_S}` : ""}`;
+    const reading =
+      this.#readings.get(path) ?? this.#call(path, {}).finally(() => this.#readings.delete(path));
+    this.#readings.set(path, reading);
+    return reading;
   }
 
   /** Return an image or a handout of the statement.

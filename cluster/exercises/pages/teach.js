@@ -1,6 +1,7 @@
 // The teacher's page: it reads the link, moves between a course, an exercise and a student, and refreshes them.
 // The place is kept in the history's state, because the fragment is the credential and a frame may have no storage.
 
+import { requireBrowser } from "./browser.js";
 import { $, button, el } from "./dom.js";
 import { OWN_URL } from "./gateway.js";
 import { formatDate, formatError } from "./grade-notes.js";
@@ -17,6 +18,7 @@ import { TermScreen } from "./term.js";
 const REFRESH_MS = 60_000;
 const BUSY_REFRESH_MS = 4000;
 
+requireBrowser();
 setUpTheme();
 window.addEventListener("hashchange", () => location.reload());
 const { parent: root, createEditor } = await mount($("host"), "page", ["exercise.css", "teach.css"]);
@@ -24,7 +26,7 @@ const { parent: root, createEditor } = await mount($("host"), "page", ["exercise
 /** @type {(title: string, text: string, kind: string, ...more: HTMLElement[]) => void} */
 function showState(title, text, kind, ...more) {
   const state = drawState(title, text, kind);
-  state.role = "status";
+  state.setAttribute("role", "status");
   state.append(...more);
   root.classList.remove("exercise");
   root.replaceChildren(state);
@@ -116,7 +118,7 @@ class Router {
     const visit = ++this.#visits;
     const shown = this.#screen;
     this.#screen = undefined;
-    root.ariaBusy = "true";
+    root.setAttribute("aria-busy", "true");
     // The browser's Back button works during a dialog, which would then edit another student.
     root.querySelector("dialog")?.close();
     try {
@@ -137,7 +139,7 @@ class Router {
       showFailure(error, () => this.#visit(place));
     }
     $("stale").textContent = "";
-    root.ariaBusy = null;
+    root.removeAttribute("aria-busy");
   }
 }
 

@@ -11,7 +11,7 @@ from twisted.web.server import Request
 from cluster.api.exercises import ID_DIGITS, PAGE
 from cluster.api.gradebook import COURSE_PAGE, TEACHER_PAGE
 from cluster.gateway.problems import HttpProblem, Reply
-from cluster.gateway.routes.assets import POLICY, page_reply, read_pages
+from cluster.gateway.routes.assets import prepare_page, read_pages
 from cluster.gateway.routes.endpoint import Endpoint
 
 PACKAGE = "cluster.exercises"
@@ -19,7 +19,7 @@ PACKAGE = "cluster.exercises"
 EXERCISE_PAGE = f"{PAGE}/<exercise>"
 OWN_COURSE_PAGE = f"{COURSE_PAGE}/<course>"
 
-_ANY_FRAME = {"Content-Security-Policy": POLICY.format(ancestors="*")}
+_ANY_FRAME = "*"
 """Every site may frame a page that can do nothing without the credential in the frame's own address."""
 
 
@@ -39,16 +39,16 @@ class PageRoutes:
     async def exercise(self, _request: Request, exercise: str) -> Reply:
         """Return the students' page of an exercise."""
         _require_id(exercise, "an exercise")
-        return page_reply(self._files["exercise.html"], _ANY_FRAME)
+        return prepare_page(self._files["exercise.html"], _ANY_FRAME)
 
     async def course(self, _request: Request, course: str) -> Reply:
         """Return the students' list of exercises."""
         _require_id(course, "a course")
-        return page_reply(self._files["course.html"], _ANY_FRAME)
+        return prepare_page(self._files["course.html"], _ANY_FRAME)
 
     async def teacher(self, _request: Request) -> Reply:
         """Return the teacher's page."""
-        return page_reply(self._files["teach.html"], _ANY_FRAME)
+        return prepare_page(self._files["teach.html"], _ANY_FRAME)
 
 
 def _require_id(text: str, what: str) -> None:

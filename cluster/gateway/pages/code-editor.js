@@ -164,7 +164,9 @@ export function createEditor(parent, hooks) {
         EXTENSIONS,
         stepLine,
         isSource(file) ? JAVA_EXTENSIONS : [],
-        isSource(file) && !file.access ? completion((position) => hooks.complete(file, position)) : [],
+        isSource(file) && !file.access
+          ? completion((position, explicit) => hooks.complete(file, position, explicit))
+          : [],
         file.access ? READ_ONLY : [],
         file.earlier === undefined ? [] : cm.unifiedMergeView({ ...DIFFERENCE, original: file.earlier }),
         cm.EditorView.contentAttributes.of(() => ({

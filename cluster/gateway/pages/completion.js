@@ -72,7 +72,7 @@ const FOCUSABLE_LIST = cm.EditorView.updateListener.of(({ view }) =>
   view.dom.querySelector(".cm-tooltip-autocomplete > ul")?.setAttribute("tabindex", "0"),
 );
 
-/** @param {(position: Position) => Promise<CompletionsResponse | null>} complete */
+/** @param {(position: Position, explicit: boolean) => Promise<CompletionsResponse | null>} complete */
 export function completion(complete) {
   const proposals = cm.autocompletion({
     activateOnTypingDelay: 150,
@@ -86,7 +86,7 @@ export function completion(complete) {
         const node = cm.syntaxTree(state).resolveInner(pos, -1).name;
         if (NO_COMPLETION.test(node) || /^\d/.test(word)) return null;
         if (!explicit && (node === "Definition" || (!member && word.length < 2))) return null;
-        const found = await complete({ line: line.number, column: pos - line.from + 1 });
+        const found = await complete({ line: line.number, column: pos - line.from + 1 }, explicit);
         if (!found) return explicit ? cm.completeAnyWord(context) : null;
         return {
           from,

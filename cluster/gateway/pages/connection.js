@@ -6,6 +6,22 @@ import { problemOf } from "./gateway.js";
 import { toBase64 } from "./text.js";
 
 const MESSAGE_BYTES = 32 * 1024;
+/** For this long, a run that the server has no capacity for is sent again. */
+const PATIENCE_MS = 120_000;
+const BACKOFF_MS = 1000;
+const BACKOFF_MAX_MS = 8000;
+
+/** Return the milliseconds that a server without capacity asks to wait; null after any other end.
+ * @param {RunEnd} end */
+function readRetryAfter(end) {
+  if (end.type !== "error") return null;
+  const { status, verdict } = end.problem;
+  // The gateway's own limits have no verdict. A proxy whose gateway is down names no time.
+  const lacksCapacity = verdict
+    ? ["overloaded", "queue_timeout"].includes(verdict)
+    : [429, 503].includes(status) && Boolean(end.retry_after_s);
+  return lacksCapacity ? 1000 * (end.retry_after_s || 1) : null;
+}
 
 /** @typedef {{seed?: number, trace?: {typed_input?: boolean}}} ReplayFields */
 
@@ -57,25 +73,61 @@ export class Connection {
 
   /** Run a program. Rejects if it is cancelled or the connection is lost.
    * @type {(request: RunFields) => Promise<RunEnd>} */
-  async run(request) {
-    const withFiles = { ...request, return_files: true };
-    const end = await this.#connect(withFiles);
-    if (end && this.#stopped) return end;
-    const simpler = end && this.#simplify(request, end);
-    if (simpler) return this.run(simpler);
-    const oldWorkers = this.#lacksWorker(end);
-    if (end && !oldWorkers) return end;
-    this.#socket = null;
-    this.#listener({ type: "input_unavailable" });
-    return this.post(oldWorkers ? request : withFiles);
+  run(request) {
+    return this.#awaitTurn(() => this.#tryRun(request));
   }
 
   /** Run a program without typed input.
    * @type {(body: object) => Promise<RunEnd>} */
-  async post(body) {
+  post(body) {
+    return this.#awaitTurn(() => this.#tryPost(body));
+  }
+
+  /** Repeat a request while the server lacks capacity. A program that has begun is never repeated.
+   * @type {(send: () => Promise<RunEnd>) => Promise<RunEnd>} */
+  async #awaitTurn(send) {
+    const deadline = performance.now() + PATIENCE_MS;
+    for (let backoff = BACKOFF_MS; ; backoff = Math.min(2 * backoff, BACKOFF_MAX_MS)) {
+      const end = await send();
+      const retryAfter = readRetryAfter(end);
+      const remaining = deadline - performance.now();
+      if (retryAfter === null || retryAfter > remaining || this.#started || this.#stopped) return end;
+      this.#listener({ type: "waiting_for_capacity" });
+      // With jitter, so that a class does not come back all at once.
+      const delay = Math.max(retryAfter, backoff) * (1 + Math.random() / 2);
+      await this.#sleep(Math.min(delay, remaining));
+    }
+  }
+
+  /** Rejects if the run is cancelled.
+   * @param {number} milliseconds */
+  #sleep(milliseconds) {
+    const { signal } = this.#abort;
+    return new Promise((resolve, reject) => {
+      setTimeout(resolve, milliseconds);
+      signal.addEventListener("abort", () => reject(signal.reason));
+    });
+  }
+
+  /** @type {(request: RunFields) => Promise<RunEnd>} */
+  async #tryRun(request) {
+    const withFiles = { ...request, return_files: true };
+    const end = await this.#connect(withFiles);
+    if (end && this.#stopped) return end;
+    const simpler = end && this.#simplify(request, end);
+    if (simpler) return this.#tryRun(simpler);
+    const oldWorkers = this.#lacksWorker(end);
+    if (end && !oldWorkers) return end;
+    this.#socket = null;
+    this.#listener({ type: "input_unavailable" });
+    return this.#tryPost(oldWorkers ? request : withFiles);
+  }
+
+  /** @type {(body: object) => Promise<RunEnd>} */
+  async #tryPost(body) {
     const end = await this.#fetch(body);
     const simpler = this.#simplify(body, end);
-    return simpler ? this.post(simpler) : end;
+    return simpler ? this.#tryPost(simpler) : end;
   }
 
   /** @type {(request: object) => object} */

@@ -1,5 +1,6 @@
 // The cluster dashboard.
 
+import { requireBrowser } from "./browser.js";
 import { drawCharts } from "./charts.js";
 import { $ } from "./dom.js";
 import { Gateway, OWN_URL } from "./gateway.js";
@@ -8,6 +9,7 @@ import { LogView } from "./logs.js";
 import { drawNodes } from "./nodes.js";
 import { count, formatSize, formatTime } from "./text.js";
 
+requireBrowser();
 const gateway = new Gateway(OWN_URL);
 const log = new LogView(gateway);
 

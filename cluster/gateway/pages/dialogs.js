@@ -83,19 +83,52 @@ export function confirm(parent, title, text, action) {
   });
 }
 
+/** Lets a button open a list, which `draw` fills first. Returns the function that closes it.
+ * @typedef {(opener: HTMLButtonElement, list: HTMLElement, draw: () => void) => () => void} ListOpener */
+
+/** @type {ListOpener} */
+function attachPopover(opener, list, draw) {
+  opener.popoverTargetElement = list;
+  list.addEventListener("beforetoggle", ({ newState }) => newState === "open" && draw());
+  return () => list.hidePopover();
+}
+
+/** For browsers before Safari 17 and Firefox 125.
+ * @type {ListOpener} */
+function imitatePopover(opener, list, draw) {
+  /** @param {Event} event */
+  const dismiss = (event) => {
+    const isOutside = !event.composedPath().some((target) => target === list || target === opener);
+    if (event instanceof KeyboardEvent ? event.key === "Escape" : isOutside) setOpen(false);
+  };
+  /** @param {boolean} isOpen */
+  const setOpen = (isOpen) => {
+    if (list.matches(":focus-within")) opener.focus();
+    if (isOpen) draw();
+    list.hidden = !isOpen;
+    opener.setAttribute("aria-expanded", String(isOpen));
+    for (const name of ["pointerdown", "keydown"]) {
+      if (isOpen) document.addEventListener(name, dismiss, true);
+      else document.removeEventListener(name, dismiss, true);
+    }
+  };
+  list.removeAttribute("popover");
+  opener.addEventListener("click", () => setOpen(Boolean(list.hidden)));
+  setOpen(false);
+  return () => setOpen(false);
+}
+
 /** Make a button that opens a list of actions; `listItems` is called each time.
  * @type {(label: string, listItems: () => [string, () => unknown][]) => HTMLElement} */
 export function menu(label, listItems) {
   const list = el("div", { class: "menu", popover: "auto" });
   const opener = el("button", { type: "button", class: "plain" }, label, icon("down"));
-  opener.popoverTargetElement = list;
-  list.addEventListener("beforetoggle", (event) => {
-    if (event.newState !== "open") return;
+  const draw = () => {
     const items = listItems().map(([text, action]) =>
       button(
         { class: "plain" },
         () => {
-          list.hidePopover();
+          close();
           action();
         },
         text,
@@ -105,11 +138,12 @@ export function menu(label, listItems) {
     const { left, bottom } = opener.getBoundingClientRect();
     list.style.top = `${bottom + 4}px`;
     list.style.left = `min(${left}px, 100vw - 17em)`;
-  });
+  };
+  const close = ("popover" in HTMLElement.prototype ? attachPopover : imitatePopover)(opener, list, draw);
   const wrapper = el("div", {}, opener, list);
   wrapper.addEventListener("keydown", (event) => {
     const step = { ArrowDown: 1, ArrowUp: -1 }[event.key];
-    if (!step || !list.matches(":popover-open")) return;
+    if (!step || !list.offsetHeight) return;
     event.preventDefault();
     const items = [...list.querySelectorAll("button")];
     const current = items.findIndex((item) => item.matches(":focus"));

@@ -1,5 +1,6 @@
 // The element <java-playground>, which makes the code blocks inside it editable and runnable.
 
+import { requireBrowser } from "./browser.js";
 import { button, el } from "./dom.js";
 import { parseLink } from "./exercise-link.js";
 import { Gateway, OWN_URL } from "./gateway.js";
@@ -20,10 +21,12 @@ function readBlock(block) {
   const code = /** @type {HTMLElement} */ (
     document.implementation.createHTMLDocument().importNode(block, true)
   );
-  for (const control of code.querySelectorAll(
-    ":scope > :is(button, nav):has(~ code), :scope > code ~ button",
-  ))
-    control.remove(); // a site generator's copy button
+  const children = [...code.children];
+  const lastCode = children.findLastIndex((child) => child.matches("code"));
+  for (const [index, child] of children.entries()) {
+    const isCopyButton = child.matches(index < lastCode ? "button, nav" : "code ~ button"); // of a site generator
+    if (isCopyButton) child.remove();
+  }
   const tag = code.querySelector(`:not(${FORMATTING})`);
   if (tag) throw new Error(`the page's HTML has <${tag.localName}> in it. Write < as &lt;`);
   for (const lineBreak of code.querySelectorAll("br")) lineBreak.replaceWith("\n");
@@ -68,7 +71,8 @@ class JavaPlayground extends HTMLElement {
   connectedCallback() {
     if (this.shadowRoot) return;
     this.#start().catch((error) => {
-      this.shadowRoot?.replaceChildren(
+      const root = this.shadowRoot ?? this.attachShadow({ mode: "open" });
+      root.replaceChildren(
         el("slot"),
         el("p", { role: "alert" }, `This code can't be run: ${messageOf(error)}.`),
       );
@@ -98,8 +102,8 @@ class JavaPlayground extends HTMLElement {
    * @param {string} link */
   #showExercise(link) {
     const root = this.attachShadow({ mode: "open" });
-    const url = URL.canParse(link, document.baseURI) && new URL(link, document.baseURI);
-    if (!url || !/^https?:$/.test(url.protocol) || !parseLink(url))
+    const url = el("a", { href: link }); // unlike `new URL`, it takes any text
+    if (!/^https?:$/.test(url.protocol) || !parseLink(url))
       throw new Error('the attribute "exercise" must be a whole link, including the part after #');
     const frame = el("iframe", {
       src: url.href,
@@ -123,6 +127,7 @@ class JavaPlayground extends HTMLElement {
   async #start() {
     const link = this.getAttribute("exercise");
     if (link !== null) return this.#showExercise(link);
+    requireBrowser();
     const { parent, createEditor } = await mount(this, "embedded");
     const original = this.#readProject();
     const gateway = new Gateway(new URL(this.getAttribute("gateway") ?? OWN_URL, document.baseURI));

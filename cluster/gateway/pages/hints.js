@@ -96,7 +96,7 @@ export function describeProblem({ status, detail, verdict, host_fault: hostFault
     const cause = hasToken ? "This server does not know your token." : "This server requires a token.";
     return `${cause} Run the program again to enter ${hasToken ? "another" : "one"}.`;
   }
-  if (verdict === "overloaded") return "The server is busy.";
+  if (verdict === "overloaded" || verdict === "queue_timeout") return "The server is busy.";
   if (hostFault === "starved")
     return "The server is too busy to give your program its time. Run it again later.";
   if (status >= 500 && verdict && !["worker_lost", "expired"].includes(verdict))

@@ -185,7 +185,9 @@ function readEclipse(folder) {
   /** @param {string} filter */
   const paths = (filter) =>
     select(`:root > classpathentry${filter}`).map((one) => one.getAttribute("path") ?? "");
-  const marked = paths(":has(attribute[name=test][value=true])");
+  const marked = select(":root > classpathentry attribute[name=test][value=true]").map(
+    (one) => one.closest("classpathentry")?.getAttribute("path") ?? "",
+  );
   const roots = paths("[kind=src]").map((path) => ({
     root: folderOf("", path),
     test: marked.includes(path),

@@ -3,10 +3,31 @@
 
 import { el } from "./dom.js";
 
+/** The playgrounds of a page share their sheets.
+ * @type {Map<string, CSSStyleSheet>} */
+const parsedSheets = new Map();
+
 /** Add a style sheet to the shadow root that has this element, unless it is there.
  * @type {(element: Element, name: string) => Promise<unknown>} */
-export function loadStyles(element, name) {
+export async function loadStyles(element, name) {
   const root = /** @type {ShadowRoot} */ (element.getRootNode());
+  const bundled = import.meta.sheets?.[name];
+  return bundled ? adoptSheet(root, bundled) : linkSheet(root, name);
+}
+
+/** @type {(root: ShadowRoot, text: string) => void} */
+function adoptSheet(root, text) {
+  let sheet = parsedSheets.get(text);
+  if (!sheet) {
+    sheet = new CSSStyleSheet();
+    sheet.replaceSync(text);
+    parsedSheets.set(text, sheet);
+  }
+  if (!root.adoptedStyleSheets.includes(sheet)) root.adoptedStyleSheets = [...root.adoptedStyleSheets, sheet];
+}
+
+/** @type {(root: ShadowRoot, name: string) => Promise<unknown>} */
+function linkSheet(root, name) {
   const { href } = new URL(name, import.meta.url);
   const link =
     [...root.querySelectorAll("link")].find((each) => each.href === href) ??
@@ -24,17 +45,11 @@ export function loadStyles(element, name) {
 /** Load the styles and the editor; until then the host shows its own content.
  * @type {(host: HTMLElement, layout: "page" | "embedded", styles?: string[]) => Promise<{parent: HTMLElement, plain: boolean, createEditor: (parent: HTMLElement, hooks: EditorHooks) => Editor}>} */
 export async function mount(host, layout, styles = []) {
-  const sheets = ["theme.css", "playground.css", "editor.css", ...styles].map((name) =>
-    el("link", { rel: "stylesheet", href: new URL(name, import.meta.url).href }),
-  );
-  const loaded = sheets.map(
-    (sheet) =>
-      new Promise((resolve) => {
-        sheet.onload = sheet.onerror = resolve;
-      }),
-  );
   const slot = el("slot");
-  host.attachShadow({ mode: "open" }).append(...sheets, slot);
+  host.attachShadow({ mode: "open" }).append(slot);
+  const loaded = ["theme.css", "playground.css", "editor.css", ...styles].map((name) =>
+    loadStyles(slot, name),
+  );
   const [editor] = await Promise.all([import("./code-editor.js").catch(() => null), ...loaded]);
   const { createEditor } = editor ?? (await import("./text-editor.js"));
   const parent = el("div", { id: "playground", class: `${layout}${editor ? "" : " plain-editor"}` });

@@ -1,5 +1,6 @@
 // The gateway's playground page: a playground with examples, files from disk, share links and the JDK choice.
 
+import { requireBrowser } from "./browser.js";
 import { menu } from "./dialogs.js";
 import { checkSize, downloadProject, listDropped, openFiles } from "./disk.js";
 import { $, button, el, icon } from "./dom.js";
@@ -14,6 +15,7 @@ import { SavedProjects } from "./saved.js";
 import { fromFragment, PREFIX, toFragment } from "./share.js";
 import { count, decodeText, listNames, messageOf } from "./text.js";
 
+requireBrowser();
 const gateway = new Gateway(OWN_URL);
 setUpHeader(gateway);
 const { parent, plain, createEditor } = await mount($("host"), "page");
@@ -270,6 +272,6 @@ await followLink();
 workspace.check();
 if (plain && !notice.element.children.length) {
   notice.show(
-    "This is a plain text area: the code editor was not downloaded when this server was installed.",
+    "This is a plain text area. If a reload does not help, the code editor was not downloaded when this server was installed.",
   );
 }

@@ -46,6 +46,8 @@ const VERDICTS = {
 const NO_FILES =
   "If the program has saved files, they were not returned. To get them, let it exit by itself.";
 
+const WAITING = "The server is busy. Your program starts by itself when it is its turn.";
+
 const BUILD_FILE = /(?:^|\/)(?:pom\.xml|build\.gradle(?:\.kts)?)$/;
 
 /** Explain the failures of projects that work on a desktop.
@@ -113,7 +115,7 @@ export class Runner extends EventTarget {
   /** On a phone, the output gives way to the code. */
   #collapseButton = button(
     { id: "collapse", class: "plain square", "aria-label": "Output", title: "Hide or show the output" },
-    () => this.#expand(this.#collapseButton.ariaExpanded === "false"),
+    () => this.#expand(this.#collapseButton.getAttribute("aria-expanded") === "false"),
     icon("down"),
   );
 
@@ -405,6 +407,11 @@ export class Runner extends EventTarget {
       this.#typing = this.element.classList.contains("run") && !this.#workspace.project.stdin;
       this.#setStatus("Running", "busy");
       this.#showInput(true);
+    } else if (event.type === "waiting_for_capacity") {
+      this.#inputUnavailable = false; // the next try may get a WebSocket
+      this.#setStatus("Waiting for the server", "busy");
+      this.#showMessage([WAITING]);
+      this.#announcement.textContent = WAITING;
     } else if (event.type === "input_unavailable") this.#inputUnavailable = this.#typing;
   }
 
@@ -462,6 +469,7 @@ export class Runner extends EventTarget {
   /** @type {(end: RunEnd | null, hasRun: boolean) => void} */
   #showStop(end, hasRun) {
     this.#setStatus("Stopped", "warn");
+    if (this.#message.textContent === WAITING) this.#showMessage([]);
     const result = end?.type === "result" ? end.result : end?.problem.result;
     if (result) this.#showFiles(result.runs.at(0));
     else if (hasRun) this.#message.append(this.#message.textContent && "\n", NO_FILES);

@@ -35,7 +35,9 @@ export function splitter(panes, label = "Width of the editor", initial = 60) {
     const step = { ArrowLeft: -STEP, ArrowRight: STEP }[event.key];
     if (step) move(Number(handle.getAttribute("aria-valuenow")) + step);
   });
-  panes.addEventListener("widen-output", () => move(Math.min(NARROW, Number(handle.ariaValueNow))));
+  panes.addEventListener("widen-output", () =>
+    move(Math.min(NARROW, Number(handle.getAttribute("aria-valuenow")))),
+  );
   move(initial);
   return handle;
 }

@@ -24,7 +24,7 @@ export function createEditor(parent, hooks) {
       shown = file;
       area.value = file.text;
       area.readOnly = Boolean(file.access);
-      area.ariaLabel = `Content of ${file.name}`;
+      area.setAttribute("aria-label", `Content of ${file.name}`);
     },
     select(position) {
       const offset = offsetOf(area.value, position);

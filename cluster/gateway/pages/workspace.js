@@ -53,6 +53,7 @@ export class Workspace extends EventTarget {
   #binary = el("div", { id: "binary", hidden: true });
   #problems = el("ul", { id: "problems", "aria-label": "Problems" });
   #summary = el("span", { id: "summary" });
+  #footer = el("div", { class: "pane-foot" }, this.#summary);
   #renameButton = iconButton("rename", "Rename file", () => this.#rename());
   #removeButton = iconButton("remove", "Delete file", () => this.#remove());
 
@@ -78,13 +79,14 @@ export class Workspace extends EventTarget {
       this.#removeButton,
     );
     const keys = el("span", { id: "editor-keys" }, "Ctrl+Space completes · Esc, then Tab leaves the editor");
+    this.#footer.append(keys);
     this.element = el(
       "div",
       { id: "workspace", role: "group", "aria-label": "Code" },
       el("div", { class: "pane-head" }, this.#tabs, actions),
       el("div", { id: "file", role: "tabpanel", "aria-label": "Open file" }, this.#host, this.#binary),
       this.#problems,
-      el("div", { class: "pane-foot" }, this.#summary, keys),
+      this.#footer,
     );
     parent.append(this.element);
     this.#assistant = new Assistant(gateway, this.element, (found) => {
@@ -95,7 +97,8 @@ export class Workspace extends EventTarget {
     this.#editor = createEditor(this.#host, {
       changed: () => this.changed(),
       clickLine: (detail) => this.dispatchEvent(new CustomEvent("line-click", { detail })),
-      complete: (file, position) => this.#assistant.complete(this.project, file, position),
+      complete: (file, position, explicit) =>
+        this.#assistant.complete(this.project, file, position, explicit),
     });
     gateway.addEventListener("token", () => this.check());
     this.#tabs.addEventListener("keydown", (event) => this.#moveBetweenTabs(event));
@@ -371,6 +374,7 @@ export class Workspace extends EventTarget {
     const counts = [errors && count(errors, "error"), warnings && count(warnings, "warning")].filter(Boolean);
     this.#summary.textContent = diagnostics ? counts.join(", ") || "No problems" : "";
     this.#summary.className = errors ? "bad" : warnings ? "warn" : "good";
+    this.#footer.classList.remove("obstacle");
     if (!diagnostics) this.#showObstacle();
     this.#drawTabs();
   }
@@ -379,8 +383,12 @@ export class Workspace extends EventTarget {
     const obstacle = this.#assistant.findObstacle(this.project);
     if (!obstacle) return;
     this.#summary.className = "muted";
+    // Small layouts show the footer only for what the user does not expect.
+    this.#footer.classList.toggle("obstacle", obstacle !== "jars");
     const askToken = () => this.#gateway.askToken(this.element, "This server requires a token.");
     if (obstacle === "jars") this.#summary.append("With jars, errors show only after Run");
+    else if (obstacle === "unavailable")
+      this.#summary.append("Live checks are unavailable: errors show after Run");
     else
       this.#summary.append(
         "Live errors need a token. ",

@@ -2,8 +2,10 @@
 
 from __future__ import annotations
 
+import base64
 import gzip
 import hashlib
+import re
 from collections.abc import Iterable, Mapping
 from functools import cache
 from http import HTTPStatus
@@ -30,6 +32,7 @@ of the page.
 
 _NO_FRAMES = POLICY.format(ancestors="'none'")
 _HTML = "text/html"
+_IMMUTABLE = "max-age=31536000, immutable"
 
 _POINTER = (
     "This is a javacluster gateway. To compile and run Java, POST JSON to /v1/run, or source to "
@@ -52,12 +55,13 @@ class _Asset:
 
 @cache
 def read_pages(package: str) -> Mapping[str, bytes]:
-    """Read a package's pages with their folders, one of which has the bundled libraries (see `frontend`).
+    """Read a package's pages. Bundles (see `frontend`) replace their sources, which also work without them.
 
-    All files are served side by side, so their names must differ.
+    The files of all folders are served side by side, so their names must differ.
     """
     folder = files(package).joinpath("pages")
-    folders = [folder, *(one for one in folder.iterdir() if one.is_dir())]
+    bundles = files("cluster.gateway") / "pages" / "bundle" / package.removeprefix("cluster.")
+    folders = [one for one in (folder, *folder.iterdir(), bundles) if one.is_dir()]
     return {file.name: file.read_bytes() for one in folders for file in one.iterdir() if file.is_file()}
 
 
@@ -67,11 +71,15 @@ def _prepare_asset(name: str, body: bytes) -> _Asset:
     return _Asset(media_type, body, gzip.compress(body, 6, mtime=0), hashlib.sha256(body).hexdigest()[:32])
 
 
-def page_reply(html: bytes, headers: dict[str, str]) -> Reply:
-    """Return a page; `headers` has its content security policy."""
-    return Reply(
-        HTTPStatus.OK, html, f"{_HTML}; charset=utf-8", {"Referrer-Policy": "no-referrer", **headers}
-    )
+@cache
+def prepare_page(html: bytes, ancestors: str) -> Reply:
+    """Return a page of a package, which `ancestors` may frame. Its policy allows the page's own styles."""
+    policy = POLICY.format(ancestors=ancestors)
+    for style in re.findall(b"<style>(.*?)</style>", html, re.DOTALL):
+        digest = base64.b64encode(hashlib.sha256(style).digest()).decode()
+        policy = policy.replace("style-src 'self'", f"style-src 'self' 'sha256-{digest}'")
+    headers = {"Referrer-Policy": "no-referrer", "Content-Security-Policy": policy}
+    return Reply(HTTPStatus.OK, html, f"{_HTML}; charset=utf-8", headers)
 
 
 class Page:
@@ -91,7 +99,7 @@ class Page:
                 "the web page has a plain text area: its editor was not downloaded during installation. "
                 "Set NPM_CONFIG_REGISTRY to a reachable npm registry, and install again"
             )
-        self._playground_policy = POLICY.format(ancestors=" ".join(origins) or "'none'")
+        self._playground_ancestors = " ".join(origins) or "'none'"
 
     def endpoints(self) -> Iterable[tuple[str, str, Endpoint]]:
         return (
@@ -105,22 +113,23 @@ class Page:
         accept = parse_accept_header(request.getHeader("Accept"), MIMEAccept)
         if accept.best_match(["text/plain", _HTML], "text/plain") != _HTML:
             return Reply(HTTPStatus.OK, _POINTER.encode(), TEXT, {"Vary": "Accept"})
-        return page_reply(
-            self._files["index.html"], {"Content-Security-Policy": self._playground_policy, "Vary": "Accept"}
-        )
+        page = prepare_page(self._files["index.html"], self._playground_ancestors)
+        return attrs.evolve(page, headers={**page.headers, "Vary": "Accept"})
 
     async def dashboard(self, _request: Request) -> Reply:
-        return page_reply(self._files["dashboard.html"], {"Content-Security-Policy": _NO_FRAMES})
+        return prepare_page(self._files["dashboard.html"], "'none'")
 
     async def asset(self, request: Request, name: str) -> Reply:
         """Return a style sheet, a script or the licences. Every site may load them: they hold no data."""
         if PurePath(name).suffix not in _TYPES or name not in self._files:
             raise HttpProblem(HTTPStatus.NOT_FOUND, "the web page has no such file")
         asset = _prepare_asset(name, self._files[name])
+        # A page of another release names another digest. It gets this file too, but must not keep it.
+        is_named_by_content = request.uri.endswith(f"?v={asset.tag}".encode())
         headers = {
             "Content-Security-Policy": _NO_FRAMES,
             "Access-Control-Allow-Origin": "*",
-            "Cache-Control": "no-cache",  # revalidated, so that a page never mixes two releases
+            "Cache-Control": _IMMUTABLE if is_named_by_content else "no-cache",
             "ETag": f'W/"{asset.tag}"',
             "Vary": "Accept-Encoding",
         }

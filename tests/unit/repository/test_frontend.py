@@ -151,6 +151,24 @@ def test_a_failed_download_warns_and_leaves_no_outdated_bundle(registry, tmp_pat
         bundle.build(script.parent)
 
 
+def test_a_changed_source_is_bundled_again_and_an_unchanged_one_is_not(tmp_path, monkeypatch):
+    source = tmp_path / "page.js"
+    output = tmp_path / "bundle"
+    built = []
+
+    def bundle_source(_sources):
+        built.append(source.read_text())
+        return {bundle.SCRIPT: "", f"gateway/{source.read_text()}.js": ""}
+
+    monkeypatch.setattr(bundle, "list_sources", lambda: {source: "gateway"})
+    monkeypatch.setattr(bundle, "_bundle", bundle_source)
+    for text in ("first", "first", "second"):
+        source.write_text(text)
+        bundle.build(output)
+    assert built == ["first", "second"]
+    assert [file.name for file in output.glob("gateway/*")] == ["second.js"]
+
+
 def test_the_lock_file_has_the_declared_versions_and_names_no_registry():
     declared = json.loads((packages.HERE / "package.json").read_bytes())
     wanted = declared["dependencies"] | declared["devDependencies"]

@@ -86,7 +86,7 @@ export class Stepper {
   #overview = button(
     { class: "plain", "aria-pressed": "false", title: "Show the whole diagram" },
     () => {
-      this.#overview.ariaPressed = String(this.#diagram.toggleOverview());
+      this.#overview.setAttribute("aria-pressed", String(this.#diagram.toggleOverview()));
       this.#onChange();
     },
     "Fit",
@@ -213,7 +213,7 @@ export class Stepper {
   #drawZoomButton(sign, label, factor) {
     const zoom = () => {
       this.#diagram.zoomBy(factor);
-      this.#overview.ariaPressed = "false";
+      this.#overview.setAttribute("aria-pressed", "false");
       this.#onChange();
     };
     return button({ class: "plain", "aria-label": label, title: label }, zoom, sign);
@@ -327,10 +327,10 @@ export class Stepper {
     const outdated = this.#outdated;
     this.#slider.value = String(position + 1);
     this.#counter.textContent = `${position + 1} of ${last + 1}`;
-    this.#slider.ariaValueText = this.#counter.textContent;
+    this.#slider.setAttribute("aria-valuetext", this.#counter.textContent);
     // A disabled button would lose the focus, and with it the keys.
-    for (const control of this.#backward) control.ariaDisabled = String(position === 0);
-    for (const control of this.#forward) control.ariaDisabled = String(position === last);
+    for (const control of this.#backward) control.setAttribute("aria-disabled", String(position === 0));
+    for (const control of this.#forward) control.setAttribute("aria-disabled", String(position === last));
     const { file, line, event } = state.step;
     this.#event.replaceChildren(el("b", {}, `${baseName(file)}:${line}`), " ", describeStep(state));
     this.#event.className = event;

@@ -37,7 +37,7 @@ export class Desktop {
   #tasks = el("div", { id: "window-tasks" });
   #note = el("span", { id: "window-note" }, LEAVE_HINT);
   #consoleButton = iconButton("console", "Enlarge the console", () => {
-    this.#consoleButton.ariaPressed = String(this.#element.classList.toggle("tall-console"));
+    this.#consoleButton.setAttribute("aria-pressed", String(this.#element.classList.toggle("tall-console")));
   });
   #scale = el("span", { id: "window-scale" });
   /** A program that draws for the screen's size is cut off in a smaller frame. */
@@ -48,7 +48,7 @@ export class Desktop {
       title: "Give the maximised window its whole screen, scaled down",
     },
     () => {
-      this.#zoomButton.ariaPressed = String(!this.#isZoomedOut);
+      this.#zoomButton.setAttribute("aria-pressed", String(!this.#isZoomedOut));
       this.#keyboard.focus();
       this.#arrange();
     },
@@ -57,7 +57,7 @@ export class Desktop {
   #enlargeLabel = el("span");
   #enlargeButton = button(
     { id: "enlarge", class: "plain" },
-    () => this.#enlarge(!this.#element.popover),
+    () => this.#enlarge(!this.#isLarge),
     icon("enlarge"),
     this.#enlargeLabel,
   );
@@ -96,7 +96,7 @@ export class Desktop {
       if (relatedTarget instanceof Node && !this.#element.contains(relatedTarget)) this.#enlarge(false);
     });
     this.#enlarge(false);
-    this.#consoleButton.ariaPressed = "false";
+    this.#consoleButton.setAttribute("aria-pressed", "false");
     host.console.before(this.#element);
     this.#observer.observe(this.#room);
   }
@@ -105,8 +105,12 @@ export class Desktop {
     return this.#state === "used" && this.#keyboard.focused && this.#views.length > 0;
   }
 
+  get #isLarge() {
+    return this.#element.classList.contains("large");
+  }
+
   get #isZoomedOut() {
-    return this.#zoomButton.ariaPressed === "true";
+    return this.#zoomButton.getAttribute("aria-pressed") === "true";
   }
 
   /** The window that gets the keys. */
@@ -203,7 +207,7 @@ export class Desktop {
   #arrange() {
     if (!this.#room.clientWidth) return; // the output is collapsed
     const windows = this.#views.map(({ state }) => state);
-    if (!this.#element.popover) {
+    if (!this.#isLarge) {
       this.#height = Math.max(this.#height, measureHeight(windows, this.#room.clientWidth));
       this.#room.style.setProperty("--needed-height", `${Math.ceil(this.#height)}px`);
     }
@@ -223,7 +227,7 @@ export class Desktop {
     const percent = Math.round(100 * Math.min(1, ...windows.map(({ place }) => place.scale)));
     this.#scale.textContent = percent < 100 ? `Shown at ${percent}%` : "";
     const lacksRoom = percent < 100 || maximized.length > 0;
-    this.#enlargeButton.className = isLive && lacksRoom && !this.#element.popover ? "primary" : "plain";
+    this.#enlargeButton.className = isLive && lacksRoom && !this.#isLarge ? "primary" : "plain";
   }
 
   /** The other windows are pinned too, or they would follow the one that moves.
@@ -272,9 +276,10 @@ export class Desktop {
    * @param {boolean} large */
   #enlarge(large) {
     this.#enlargeLabel.textContent = large ? "Back to the code" : "Fill the page";
-    if (large === Boolean(this.#element.popover)) return;
+    if (large === this.#isLarge) return;
+    this.#element.classList.toggle("large", large);
     this.#element.popover = large ? "manual" : null;
-    if (large) this.#element.showPopover();
+    if (large) this.#element.showPopover?.(); // without popovers, the class covers most pages
     if (large && this.#state !== "ended") this.#keyboard.focus();
     this.#pinned.clear();
     this.#arrange();

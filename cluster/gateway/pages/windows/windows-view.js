@@ -78,17 +78,17 @@ export class WindowView {
     this.#canvas.style.cursor = CURSORS[state.blocked ? 0 : state.cursor];
     element.style.zIndex = String(level);
     element.dataset.kind = state.kind;
-    element.ariaLabel = name;
+    element.setAttribute("aria-label", name);
     element.classList.toggle("decorated", hasTitleBar(state));
     for (const flag of /** @type {const} */ (["resizable", "focused", "blocked", "maximized"]))
       element.classList.toggle(flag, Boolean(state[flag]));
     this.#title.textContent = state.title;
-    this.#closeButton.ariaLabel = `Close ${name}`;
+    this.#closeButton.setAttribute("aria-label", `Close ${name}`);
     this.#closeButton.disabled = state.blocked;
     this.taskButton.textContent = name;
     this.taskButton.hidden = state.kind === "popup";
     this.taskButton.disabled = state.blocked;
-    this.taskButton.ariaCurrent = String(state.focused);
+    this.taskButton.setAttribute("aria-current", String(state.focused));
   }
 
   /** @param {DecodedPatch} patch */

@@ -3,7 +3,9 @@
 from __future__ import annotations
 
 import gzip
+import hashlib
 import re
+from pathlib import Path
 
 import pytest
 
@@ -13,6 +15,7 @@ from twisted.web.test.requesthelper import DummyRequest
 
 from cluster.gateway.routes import assets
 from cluster.gateway.routes.assets import Page
+from frontend import bundle
 from tests.support.deferreds import success_result_of
 from tests.support.fake_gateway import Gateway, header
 
@@ -42,17 +45,35 @@ def test_a_browser_gets_the_page_and_nothing_from_elsewhere(gateway: Gateway, st
     assert "unsafe" not in policy
     page = body.decode()
     assert not re.search(r"""(?:src|href)=["']?(?:https?:|/)""", page), "relative, for path prefixes"
-    assert not re.search(r"<script(?![^>]* src=)|<style|\son\w+=|\sstyle=", page)
-    named = set(re.findall(r'(?:src|href)="(?:\.\./)?pages/([^"]*)"', page))
-    seen = {"libraries.js", "katex.js", "dagre.js"}  # the build may not have made them
-    while named - seen:
-        seen.add(name := min(named - seen))
-        response, text = gateway.fetch("GET", f"/pages/{name}")
-        assert response.code == 200, name
-        named |= set(re.findall(r'(?:from |import\()"\./([^"]*)"', text.decode()))
-        assert not re.search(r"""["'(](?:https?:)?//(?!www\.w3\.org/2000/svg)""", text.decode()), name
-        assert not re.search("innerHTML|outerHTML|insertAdjacentHTML", text.decode()), name
-    assert "dom.js" in seen
+    assert not re.search(r"<script(?![^>]* src=)|\son\w+=|\sstyle=", page)
+    named = re.findall(r'(?:src|href)="(?:\.\./)?pages/([^"]*)"', page)
+    assert named
+    for name in named:
+        assert gateway.fetch("GET", f"/pages/{name}")[0].code == 200, name
+
+
+def find_sources(pattern: str) -> list[Path]:
+    sources = (file for file in bundle.list_sources() if file.suffix != ".html")
+    return [file for file in sources if re.search(pattern, file.read_text())]
+
+
+def test_the_sources_name_no_other_site_and_write_no_markup() -> None:
+    assert not find_sources(r"""["'(](?:https?:)?//(?!www\.w3\.org/2000/svg)""")
+    assert not find_sources("innerHTML|outerHTML|insertAdjacentHTML")
+
+
+def test_the_sources_avoid_what_the_oldest_browsers_lack_and_the_bundler_does_not_translate() -> None:
+    assert not find_sources(r"\.aria[A-Z]|\.role = |URL\.(canParse|parse)|:popover-open")
+    assert not find_sources(r"light-dark\((?!#\w+, #\w+\)|red, red)")
+    assert {file.suffix for file in find_sources(r":has\(")} == {".css"}
+
+
+def test_a_file_may_be_cached_only_under_its_own_digest(gateway: Gateway) -> None:
+    body = gateway.fetch("GET", "/pages/dashboard.js")[1]
+    own = hashlib.sha256(body).hexdigest()[:32]
+    for digest, expected in ((own, "max-age=31536000, immutable"), ("0" * 32, "no-cache")):
+        response, served = gateway.fetch("GET", f"/pages/dashboard.js?v={digest}")
+        assert (header(response, "Cache-Control"), served) == (expected, body)
 
 
 def test_scripts_are_compressed_revalidated_and_open_to_every_site(gateway: Gateway) -> None:

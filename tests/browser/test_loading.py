@@ -1,0 +1,166 @@
+"""How the pages load: bundled and cached, without bundles, beside an earlier release, and in old browsers."""
+
+from __future__ import annotations
+
+import contextlib
+import http.client
+import mimetypes
+import threading
+import uuid
+import zlib
+from collections.abc import Callable, Iterator
+from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
+from pathlib import Path
+from urllib.parse import quote, urlsplit
+
+import pytest
+from selenium.webdriver import Chrome
+from selenium.webdriver.common.keys import Keys
+
+from cluster.api.exercises import Enrolment, RulesAsked
+from cluster.client import Client
+from frontend import bundle
+from tests.browser.pages import ExercisePage, Playground, View, list_errors
+from tests.support.exercise_world import build_version
+from tests.support.releases import RELEASES, source_of
+
+BROWSERS = "at least Safari 16.4, Firefox 115 or Chrome 117"
+PAGES = ["", "dashboard", "teach", f"exercises/{'0' * 32}", f"courses/{'0' * 32}"]
+
+
+@pytest.fixture
+def link(url: str) -> str:
+    """A student's link, without the gateway's address."""
+    teacher = Client(url.rstrip("/")).exercises
+    exercise = teacher.publish(uuid.uuid4().hex, build_version(), RulesAsked())
+    (student,) = teacher.enrol(exercise.id, [Enrolment(id="ann")])
+    return f"exercises/{exercise.id}#{student.credential}"
+
+
+@contextlib.contextmanager
+def balance(gateway: str, files: list[Path], chooses_other: Callable[[str], bool]) -> Iterator[str]:
+    """Serve a load balancer, which sends the requests for some names to another gateway with these files."""
+    by_name = {file.name: file for file in files}
+
+    class Balancer(BaseHTTPRequestHandler):
+        def do_GET(self) -> None:
+            folder, _, name = urlsplit(self.path).path[1:].partition("/")
+            name = {"": "index.html", "exercises": "exercise.html", "pages": name}.get(folder)
+            if not name or not chooses_other(name):
+                self.do_POST()
+            elif name in by_name:
+                self.respond(200, mimetypes.guess_type(name)[0], by_name[name].read_bytes())
+            else:
+                self.send_error(404)
+
+        def do_POST(self) -> None:
+            body = self.rfile.read(int(self.headers.get("Content-Length", 0)))
+            headers = {name: self.headers[name] for name in ("Accept", "Authorization", "Content-Type")}
+            with contextlib.closing(http.client.HTTPConnection(urlsplit(gateway).netloc)) as connection:
+                connection.request(self.command, self.path, body, {k: v for k, v in headers.items() if v})
+                response = connection.getresponse()
+                self.respond(response.status, response.getheader("Content-Type"), response.read())
+
+        def respond(self, status: int, media_type: str, body: bytes) -> None:
+            self.send_response(status)
+            self.send_header("Content-Type", media_type)
+            self.end_headers()
+            self.wfile.write(body)
+
+        def log_message(self, *_arguments: object) -> None:
+            """Say nothing."""
+
+    with ThreadingHTTPServer(("127.0.0.1", 0), Balancer) as server:
+        server.socket.listen(64)
+        threading.Thread(target=server.serve_forever, kwargs={"poll_interval": 0.01}).start()
+        try:
+            yield f"http://127.0.0.1:{server.server_port}/"
+        finally:
+            server.shutdown()
+
+
+@contextlib.contextmanager
+def remove_feature(browser: Chrome, name: str) -> Iterator[None]:
+    script = browser.execute_cdp_cmd("Page.addScriptToEvaluateOnNewDocument", {"source": f"delete {name}"})
+    try:
+        yield
+    finally:
+        browser.execute_cdp_cmd("Page.removeScriptToEvaluateOnNewDocument", script)
+
+
+def test_an_exercise_takes_one_script_and_the_next_visit_has_it_cached(browser, url, link):
+    def list_requests(page: ExercisePage) -> list[str]:
+        page.until(lambda: "/v1/student/diagnostics" in page.list_requests(), "the code is checked")
+        return [path.rpartition("/")[2] for path in page.list_requests()[1:]]
+
+    browser.execute_cdp_cmd("Network.clearBrowserCache", {})
+    page = ExercisePage.open(browser, url + link)
+    assert list_requests(page) == ["exercise.js", "student", "draft", "diagnostics"]
+    assert not View(browser).script("return root.querySelector('#loading').checkVisibility()")
+    page.click("Submit")
+    page.get("#attempts li")
+    page.until(lambda: not page.all("#result .busy"), "the attempt is graded")
+    page = ExercisePage.open(browser, url + link)
+    assert list_requests(page) == ["student", "draft", "1", "diagnostics"]
+
+
+@pytest.mark.parametrize(
+    ("old_names", "parity"),
+    [({"exercise.html"}, 0), ({"exercise.js"}, 0), ({"exercise.html", "exercise.js"}, 1)],
+    ids=["old page", "old script", "both old"],
+)
+def test_an_exercise_loads_while_an_unbundled_release_serves_half_of_its_files(
+    browser, url, link, old_names, parity
+):
+    files = list(source_of(RELEASES["0.8.0"]).glob("cluster/*/pages/**/*.*"))
+    files.append(bundle.OUTPUT / bundle.SCRIPT)
+
+    def is_old(name: str) -> bool:
+        if name in {"exercise.html", "exercise.js"}:
+            return name in old_names
+        return zlib.crc32(name.encode()) % 2 == parity
+
+    with balance(url, files, is_old) as balancer:
+        page = ExercisePage.open(browser, balancer + link)
+        assert page.code()
+
+
+def test_without_bundles_there_is_a_text_area_and_a_warning(browser, url):
+    with balance(url, list(bundle.list_sources()), lambda _name: True) as balancer:
+        page = Playground.visit(browser, balancer)
+        page.wait_for("#notice", "plain text area")
+        page.get("#editor textarea").clear()
+        page.get("#editor textarea").send_keys('public class A { public String run() { return "plain"; } }')
+        assert (page.run(), page.console()) == ("Finished", "plain\n")
+
+
+def test_a_page_whose_script_is_lost_asks_for_a_reload(browser, url):
+    with balance(url, [], lambda name: name.endswith(".js")) as balancer:
+        for path in PAGES:
+            browser.get(balancer + path)
+            assert "reload it" in View(browser).get("main").text, path
+
+
+def test_a_browser_that_is_too_old_is_told_the_minimum(browser, url, sites):
+    with remove_feature(browser, "Array.prototype.toSorted"):
+        for path in PAGES:
+            browser.get(url + path)
+            assert BROWSERS in View(browser).get("main").text, path
+        script = f'<script type="module" src="{url}pages/embed.js"></script>'
+        browser.get(f"{sites[0]}/?" + quote(f"{script}<java-playground>class A {{ }}</java-playground>"))
+        View(browser, "java-playground").wait_for("[role=alert]", BROWSERS)
+    assert [BROWSERS in error for error in list_errors(browser)] == [True] * len(PAGES)
+
+
+def test_menus_open_and_close_in_a_browser_without_popovers(browser, url):
+    with remove_feature(browser, "HTMLElement.prototype.popover"):
+        page = Playground.visit(browser, url)
+    for close in (lambda: page.press(Keys.ESCAPE), page.get("#welcome").click):
+        page.click("Examples")
+        assert len(page.all(".menu:not([hidden])")) == 1
+        close()
+        assert not page.all(".menu:not([hidden])")
+    page.click("Examples")
+    page.press(Keys.UP, Keys.ENTER)
+    assert page.tabs() != ["Hello.java"]
+    assert not page.all(".menu:not([hidden])")
