@@ -13,9 +13,9 @@ from cluster.limits import SLOTS_MAX
 class DialogueSettings(Section, frozen=True):
     """Limits of interactive programs, which hold no slot while they wait for input (protocol D6, D7)."""
 
-    gateway_max: Count = 1000
+    gateway_max: Count = 4000
     """Interactive programs of one gateway; further ones are refused as OVERLOADED."""
-    tenant_max: Count = 250
+    tenant_max: Count = 2500
     """Interactive programs of one tenant at one gateway; further ones are refused as OVERLOADED."""
     waiting_max: Annotated[int, Meta(ge=1, le=SLOTS_MAX)] = 250
     """Programs that wait without a slot on one worker; fewer if it lacks file descriptors or threads."""

@@ -88,7 +88,7 @@ class DatabaseHost(Section, frozen=True):
 class GatewaySettings(Section, frozen=True):
     """The HTTP server of a gateway."""
 
-    pending_max: Count = 2000
+    pending_max: Count = 5000
     """Requests that may wait for a response at once; further ones get 503."""
     pending_bytes: Bytes = 256 * MIB
     source_bytes: Bytes = MIB
@@ -115,7 +115,7 @@ class GatewaySettings(Section, frozen=True):
     """The standbys that an operator's own database should have; with fewer, the cluster is degraded."""
     virtual_address: str = ""
     """The IP address that keepalived gives to one gateway. Health reports if several have it."""
-    connections_max: Count = 4000
+    connections_max: Count = 6000
     idle_timeout_s: Seconds = 75.0
     tls_certificate_file: str = ""
     """PEM file with the certificate for HTTPS, followed by intermediate certificates. Empty: no TLS."""

@@ -31,6 +31,7 @@ class Reply:
 
     Attributes:
         cause: why the request failed, for the log; empty if the body says it.
+        is_static: the body is a file of the pages, which is in memory anyway.
     """
 
     status: int
@@ -39,6 +40,7 @@ class Reply:
     headers: Mapping[str, str] = attrs.field(factory=dict)
     chunks: BodyChunks | None = None
     cause: str = attrs.field(default="", eq=False)
+    is_static: bool = False
 
 
 def encode_reply(

@@ -24,8 +24,8 @@ connections may exist beyond every limit, so the number is far below `fd_limits.
 itself accepts ever more connections at once while more are waiting; a process that has no descriptor left
 accepts the next client only to reset it.
 """
-BACKLOG = 1024
-"""Clients that may wait in the port's queue while a gateway is restarted."""
+BACKLOG = 4096
+"""Clients that may wait in the port's queue while a gateway is restarted, or while a class connects."""
 
 
 def listen(

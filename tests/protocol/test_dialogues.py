@@ -172,6 +172,18 @@ def test_d7_dialogues_are_bounded_by_tenant_and_gateway():
     gateway.requests.validate()
 
 
+@pytest.mark.parametrize("setting", ["tenant_max", "gateway_max"])
+def test_d7_a_refusal_names_its_setting(setting):
+    (response,) = list_responses(Gateway(**{setting: 1}).ask(2, "b"))
+    assert response.result.message.endswith(f"(work.dialogues.{setting})")
+
+
+def test_d7_the_default_limits_admit_a_program_for_each_of_2000_students():
+    gateway = Gateway()
+    for number in range(2, 2001):
+        assert not list_responses(gateway.ask(number, f"job{number}"))
+
+
 def test_v3_old_leader_gets_neither_job_nor_input_and_the_client_the_reason():
     gateway = Gateway(features=set(FEATURES) - {INTERACTIVE})
     assert not frames(gateway.first, Submit)

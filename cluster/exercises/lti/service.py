@@ -32,8 +32,8 @@ LOGIN = "/lti/login"
 
 FORM_BYTES_MAX = 64 * 1024
 RATE = 50.0
-BURST = 2000.0
-"""Requests a second, and at once, from one address: a lecture hall may share one."""
+BURST = 5000.0
+"""Requests a second, and at once, from one address: a lecture hall may share one, and a launch takes two."""
 
 _refuse = partial(problem_reply, plain=True)
 

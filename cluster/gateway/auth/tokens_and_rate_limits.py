@@ -240,7 +240,7 @@ class Access:
         burst = max(1.0, ADDRESS_BURST * rate)
         bucket = _find_bucket(self._addresses, _subscriber(address), burst, now)
         if (wait_s := bucket.fill(now, rate, burst)) is not None:
-            what = f"may send {rate:g} programs a second without a token"
+            what = f"may send {rate:g} programs a second without a token (gateway.anonymous_rate)"
             raise self._limited("", what, wait_s, "one address")
         return bucket
 
@@ -290,7 +290,8 @@ class Access:
         bucket = _find_bucket(self._queries, _bucket_key(caller), burst, now)
         if (wait_s := bucket.fill(now, rate, burst)) is not None:
             who = caller.name or "one address"
-            text = f"{who} may ask for {rate:g} diagnostics and completions a second: try again in {wait_s} s"
+            what = f"may ask for {rate:g} diagnostics and completions a second (gateway.assist_rate)"
+            text = f"{who} {what}: try again in {wait_s} s"
             raise HttpProblem(HTTPStatus.TOO_MANY_REQUESTS, text, {"Retry-After": str(wait_s)})
         bucket.level -= 1
 

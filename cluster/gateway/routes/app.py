@@ -9,6 +9,7 @@ from __future__ import annotations
 
 import re
 from collections.abc import Callable, Collection, Iterable, Mapping
+from contextlib import AsyncExitStack
 from http import HTTPStatus
 from types import MappingProxyType
 from typing import TYPE_CHECKING, cast
@@ -49,6 +50,7 @@ from cluster.gateway.routes.root import COMPILE_AND_RUN, RootResource, path_of
 from cluster.gateway.routes.voters import VoterRoutes
 from cluster.gateway.server.body_stream import LARGE, Outgoing, chunks_of
 from cluster.gateway.server.connection import OTHER
+from cluster.gateway.server.download_queue import DownloadQueue
 from cluster.gateway.server.requests import address_of
 from cluster.gateway.unavailable_log import UnavailableLog
 from cluster.ids import Role
@@ -85,6 +87,7 @@ class NodeSite:
         self.unavailable_log = UnavailableLog(context.logs, context.clock)
         self._followers = Quota(FOLLOWERS_MAX)
         self._outgoing = Outgoing(context.clock)
+        self._downloads = DownloadQueue(context.clock)
         self.klein = Klein()
         self.klein.url_map.merge_slashes = False
         self._methods: dict[str, set[str]] = {}
@@ -257,7 +260,11 @@ class NodeSite:
         if request.method == b"HEAD":
             return self._send(request, route, reply)
         chunks = reply.chunks or chunks_of(reply.body)
-        with self._outgoing.counted(self.holder(request), chunks):
+        async with AsyncExitStack() as place:
+            if reply.is_static:
+                await place.enter_async_context(self._downloads.hold(self.holder(request)))
+            else:
+                place.enter_context(self._outgoing.counted(self.holder(request), chunks))
             self._send(request, route, reply)
             await self._outgoing.write(request, chunks)
         return None

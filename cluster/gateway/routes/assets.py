@@ -137,5 +137,5 @@ class Page:
             return Reply(HTTPStatus.NOT_MODIFIED, b"", asset.media_type, headers)
         if parse_accept_header(request.getHeader("Accept-Encoding")).quality("gzip"):
             headers["Content-Encoding"] = "gzip"
-            return Reply(HTTPStatus.OK, asset.compressed, asset.media_type, headers)
-        return Reply(HTTPStatus.OK, asset.body, asset.media_type, headers)
+            return Reply(HTTPStatus.OK, asset.compressed, asset.media_type, headers, is_static=True)
+        return Reply(HTTPStatus.OK, asset.body, asset.media_type, headers, is_static=True)

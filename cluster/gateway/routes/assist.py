@@ -36,7 +36,7 @@ from cluster.gateway.server.requests import body_of, sender_of
 from cluster.wire.jobs import JobResult, Program, Refusal, RefusalReason, Verdict
 from cluster.wire.queries import QueryResult
 
-PENDING_MAX = 64
+PENDING_MAX = 256
 """Queries that wait for a response at one gateway."""
 QUEUE_S = 1.0
 """Time for which a query waits for a leader."""
@@ -131,7 +131,8 @@ class AssistRoutes:
             text = f"the request has {len(body)} bytes: at most {BODY_BYTES_MAX} are allowed here"
             raise HttpProblem(HTTPStatus.REQUEST_ENTITY_TOO_LARGE, text)
         if gateway.requests.pending > gateway.settings.pending_max // 2:
-            raise Unavailable("this gateway is busy with programs: try again later", RETRY_S)
+            text = "this gateway is busy with programs: try again later (gateway.pending_max)"
+            raise Unavailable(text, RETRY_S)
         kind = request.getHeader("Content-Type"), request.getHeader("Content-Encoding")
 
         def parse() -> tuple[DiagnosticsRequest, Program]:

@@ -37,14 +37,19 @@ def begin_stream(request: Request, content_type: str) -> None:
 
 
 @contextlib.contextmanager
-def within_quota(quota: Quota, holder: str, what: str) -> Iterator[None]:
+def within_quota(quota: Quota, holder: str, what: str, setting: str = "") -> Iterator[None]:
     """Hold one place of a quota for the client while the body of the `with` statement runs.
 
     Raises:
-        Unavailable: the client holds as many places as it may; `what` names them in the error text.
+        Unavailable: the client holds as many places as it may, or none is free. The error text names them
+            with `what`, and the `setting` that decides their number.
     """
     if not quota.admits(holder):
-        raise Unavailable(f"you have too many open {what}: close one, or try again later", RETRY_S)
+        if quota.get_held(holder):
+            text = f"you have too many open {what}: close one, or try again later"
+        else:
+            text = f"this node has too many open {what}: try again later"
+        raise Unavailable(f"{text} ({setting})" if setting else text, RETRY_S)
     quota.take(holder)
     try:
         yield

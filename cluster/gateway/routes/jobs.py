@@ -192,7 +192,9 @@ class JobRoutes:
                     raise Unavailable(f"{STORE_UNAVAILABLE}: {store.error}", RETRY_DISK_S) from None
 
     def _waiting(self, request: Request) -> AbstractContextManager[None]:
-        return within_quota(self._waits, self._holder(request), "requests that wait for jobs")
+        return within_quota(
+            self._waits, self._holder(request), "requests that wait for jobs", "gateway.connections_max"
+        )
 
     async def _find(self, request: Request, job: str) -> StoredJob:
         """Return a job of the caller; without a token, any job whose tenant has no token.

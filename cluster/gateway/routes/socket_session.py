@@ -157,7 +157,8 @@ class SocketSession:
             request.requestHeaders.setRawHeaders("Authorization", [f"Bearer {token}"])
         caller = self._sessions.admit(request)
         self._holder = self.socket.holder = self._context.holder(request)
-        self._cleanup.enter_context(within_quota(self._sessions.running, self._holder, "WebSockets"))
+        place = within_quota(self._sessions.running, self._holder, "WebSockets", "gateway.connections_max")
+        self._cleanup.enter_context(place)
         self._cleanup.callback(access.watch(lambda: caller, self._revoke))
         self.socket.keep()
         return caller

@@ -86,6 +86,10 @@ LENGTH_LINE_MAX = 80
 OF_BROWSERS = (b"accept-language", b"origin", b"sec-fetch-site")
 """Headers of which each request of a browser has one, and no page can leave out the first."""
 
+MEMORY_FULL = (
+    "the gateway's memory for requests is full, or your part of it: try again later (gateway.pending_bytes)"
+)
+
 _HEADER = "a malformed header"
 _NO_LENGTH = "its length is no number, is given twice, or its Transfer-Encoding is not chunked"
 
@@ -592,8 +596,7 @@ class BoundedRequest(Request):
         if self._held + len(data) > self._limit:
             self._refuse_large()
         elif not self._server.bodies.admits(self._holder, len(data)):
-            text = "the gateway's memory for requests is full, or your part of it: try again later"
-            self._refuse(HttpProblem(HTTPStatus.SERVICE_UNAVAILABLE, text, {"Retry-After": "1"}))
+            self._refuse(HttpProblem(HTTPStatus.SERVICE_UNAVAILABLE, MEMORY_FULL, {"Retry-After": "1"}))
         else:
             self._held += len(data)
             self._server.bodies.take(self._holder, len(data))

@@ -34,7 +34,7 @@ from cluster.gateway.server.time_budget import TimeBudget
 SPARE_BELOW = 0.25
 """Half of what one client may use (`Quota`), so that its waiting requests leave room for its others."""
 
-_FULL_TEXT = b"too many connections are open here; try later\n"
+_FULL_TEXT = b"too many connections are open here; try later (gateway.connections_max)\n"
 _FULL = (
     b"HTTP/1.1 503 Service Unavailable\r\nConnection: close\r\nRetry-After: 1\r\nCached-Response: false\r\n"
     b"Content-Type: text/plain; charset=utf-8\r\nContent-Length: %d\r\n" % len(_FULL_TEXT)

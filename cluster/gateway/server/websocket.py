@@ -33,7 +33,7 @@ from twisted.web.websocket import WebSocketResource
 
 from cluster.core.shared.quota import Quota
 from cluster.gateway.problems import HttpProblem
-from cluster.gateway.server.connection import LINGER_S, STALLED_S, HttpConnection
+from cluster.gateway.server.connection import LINGER_S, MEMORY_FULL, STALLED_S, HttpConnection
 
 PING_S = 20.0
 """Interval of pings, which keep proxies from closing a silent connection. No pong is required: a blocking
@@ -241,8 +241,7 @@ class WebSocket:
         if size > FREE_BYTES:
             quota, holder, held = self._charged if self._charged[2] else (self.quota, self.holder, 0)
             if not quota.admits(holder, size - held):
-                text = "the gateway's memory for requests is full, or your part of it: try again later"
-                self.interrupt(HttpProblem(HTTPStatus.SERVICE_UNAVAILABLE, text, {"Retry-After": "1"}))
+                self.interrupt(HttpProblem(HTTPStatus.SERVICE_UNAVAILABLE, MEMORY_FULL, {"Retry-After": "1"}))
                 return
             quota.take(holder, size - held)
             self._charged = (quota, holder, size)

@@ -61,11 +61,13 @@ class DialogueTable:
         """Return why there is no capacity for this interactive request, or None."""
         if len(self._entries) >= self._settings.gateway_max:
             text = f"this gateway has {len(self._entries)} interactive programs: try again later"
+            setting = "work.dialogues.gateway_max"
         elif (count := self._tenants[event.tenant[:TENANT_MAX]]) >= self._settings.tenant_max:
             text = f"this tenant has {count} interactive programs: end one, or try again later"
+            setting = "work.dialogues.tenant_max"
         else:
             return None
-        return Refusal(RefusalReason.OVERLOADED, text, RETRY_UNAVAILABLE_S)
+        return Refusal(RefusalReason.OVERLOADED, f"{text} ({setting})", RETRY_UNAVAILABLE_S)
 
     def open(self, event: RequestArrived, now: float) -> None:
         """Add the job of a request."""

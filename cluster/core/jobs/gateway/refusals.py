@@ -32,7 +32,10 @@ def refuse_stopping() -> Refusal:
 
 def refuse_queue_full(requests: int) -> Refusal:
     """Refuse because there is no capacity for another request, or for another one of this tenant."""
-    text = f"the gateway's queue is full ({requests} requests), or this tenant's part of it: try again later"
+    text = (
+        f"the gateway's queue is full ({requests} requests), or this tenant's part of it: try again later "
+        "(gateway.pending_max, gateway.pending_bytes)"
+    )
     return Refusal(RefusalReason.OVERLOADED, text, RETRY_OVERLOADED_S)
 
 

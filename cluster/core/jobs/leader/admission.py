@@ -67,14 +67,15 @@ class AdmissionControl:
 
     def build_full_queue_refusal(self, needs: Features) -> Refusal:
         """Return the refusal of a job for which the queue, or its tenant's quota, has no capacity."""
-        text = f"the leader's queue is full ({self._job_table.count_waiting()} jobs): try again later"
+        waiting = self._job_table.count_waiting()
+        text = f"the leader's queue is full ({waiting} jobs): try again later (work.queue_max)"
         return Refusal(RefusalReason.OVERLOADED, text, self._estimate_retry_after(needs))
 
     def build_long_wait_refusal(self, frame: Submit) -> Refusal:
         """Return the refusal of a job that would probably time out in the queue."""
         text = (
             f"the leader's queue is full ({self._job_table.count_waiting()} jobs), as a further one would "
-            f"wait longer than {frame.queue_s:.0f} s: try again later"
+            f"wait longer than {frame.queue_s:.0f} s: try again later (work.queue_timeout_s)"
         )
         return Refusal(RefusalReason.OVERLOADED, text, self._estimate_retry_after(frame.job.needs))
 
@@ -84,7 +85,8 @@ class AdmissionControl:
         slots = sum(pool.slots for pool in self._workers.list_pools(needs))
         if slots:
             is_network_slow = self._workers.waits_for_transfers(needs)
-            text = _SLOW_NETWORK if is_network_slow else f"all {slots} slots stayed busy: try again later"
+            busy = f"all {slots} slots stayed busy: try again later (work.queue_timeout_s)"
+            text = _SLOW_NETWORK if is_network_slow else busy
             return Refusal(RefusalReason.QUEUE_TIMEOUT, text, retry_after_s)
         if self._workers.count_slots():
             text = self._describe_unmet_needs(needs)

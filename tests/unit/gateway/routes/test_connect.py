@@ -214,7 +214,9 @@ def test_strangers_take_no_memory_from_requests_and_no_connection_from_programs(
         True,
         False,
     )
-    assert problem_of(world.start(token="ann"))["status"] == 503
+    refusal = problem_of(world.start(token="ann"))
+    assert refusal["status"] == 503
+    assert refusal["detail"].endswith("(gateway.connections_max)")
     world.clock.advance(START_S)
     assert problem_of(strangers[-1])["status"] == 408
 

@@ -370,3 +370,27 @@ def test_logs_that_nobody_reads_count_too(gateway: Gateway, clock: Clock, peer: 
     assert outgoing.held == 2 * 350_000
     assert readers[0].transport.take_all().endswith(b"\r\n\r\n" + b"a line\n" * 50_000)
     assert outgoing.held == 350_000
+
+
+def test_downloads_of_a_script_wait_for_their_turn_and_shut_out_nobody(
+    monkeypatch: pytest.MonkeyPatch,
+) -> None:
+    script = b"x" * (8 * LARGE)
+    monkeypatch.setattr("cluster.gateway.routes.assets.read_pages", lambda _package: {"libraries.js": script})
+    monkeypatch.setattr("cluster.gateway.server.download_queue.DOWNLOADS_MAX", 4)
+    gateway = Gateway(GatewaySettings())
+    site = make_site(gateway.resource, GatewaySettings(), gateway.clock)
+    readers = [Reader(site, host) for host in [*["192.0.2.1"] * 5, "192.0.2.2"]]
+
+    def list_statuses() -> list[bytes]:
+        gateway.clock.advance(0)
+        return [bytes(reader.transport.value())[9:12] for reader in readers]
+
+    for reader in readers:
+        reader.get("/pages/libraries.js")
+    assert list_statuses() == [b"200", b"200", b"", b"", b"", b"200"]
+    for number in (2, 5, 0):
+        readers[number].gone()
+    assert list_statuses()[2:5] == [b"", b"200", b""]
+    readers[1].gone()
+    assert list_statuses()[4] == b"200"
