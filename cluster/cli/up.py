@@ -23,6 +23,7 @@ from cluster.java.host.libraries import list_missing_packages
 from cluster.java.host.library_advice import NO_JUNIT, build_junit_command, needs_junit_download
 from cluster.java.host.packages import build_install_script, found, wrap_as_root
 from cluster.local.cluster import GATEWAY, PEERS, PEERS_MAX, Layout, LocalCluster
+from cluster.local.diagnosis import describe_memory_shortage
 from cluster.local.jdks import add_found_jdks, describe_missing_default
 from cluster.local.lost_layout import restore_layout
 from cluster.local.memory import choose_memory_max, measure_host_memory
@@ -131,6 +132,7 @@ def up(
             click.echo(f"warning: {warning}", err=True)
     if not all(process.pid for process in cluster.processes()):
         _report_missing_libraries(cluster)
+        _report_memory_shortage(cluster)
     _start_all(cluster)
     if example is not None:
         click.echo(f"running {example}:")
@@ -155,6 +157,12 @@ def _apply_layout(cluster: LocalCluster, layout: Layout) -> None:
         _report_new_addresses(old, layout)
     if warning := poor_number(len(layout.peer_ids())):
         click.echo(f"warning: {warning}", err=True)
+
+
+def _report_memory_shortage(cluster: LocalCluster) -> None:
+    peer = config_of(cluster.layout.document(min(cluster.layout.peer_ids())))
+    if shortage := describe_memory_shortage([peer]):
+        click.echo(f"warning: {shortage}", err=True)
 
 
 def _report_new_addresses(old: Layout, new: Layout) -> None:

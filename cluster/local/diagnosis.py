@@ -20,9 +20,11 @@ from cluster.api.certificates import describe_expiry, list_expiry_warnings
 from cluster.config import JavaSettings, NodeConfig, SandboxSettings
 from cluster.errors import EnvironmentFault
 from cluster.gateway.store.sqlite import SQLITE_MIN
+from cluster.host_resources import measure_usable_memory
 from cluster.ids import Role
 from cluster.java.host import libraries
 from cluster.java.host.library_advice import NO_JUNIT, needs_junit_download
+from cluster.java.host.memory_plan import MemoryPlan
 from cluster.java.host.packages import look_up
 from cluster.java.jdk.cache_directories import ENTRY_BYTES, find_user_cache
 from cluster.java.jdk.discover import newest_by_release
@@ -32,17 +34,16 @@ from cluster.java.sandbox import apparmor, cgroups, seccomp
 from cluster.java.sandbox.advice import explain_permission, is_container
 from cluster.java.sandbox.bubblewrap import examine, try_sandbox
 from cluster.java.sandbox.sandbox import build_nobody_prefix
-from cluster.limits import MIB
+from cluster.limits import MIB, bounded
 from cluster.local.memory import measure_host_memory
 from cluster.local.processes import Port, arguments_of, raise_open_files
 from cluster.net.clock import unix_seconds
 from cluster.net.disk.write_check import check_writable
-from cluster.net.fd_limits import limit_gateway_settings
+from cluster.net.fd_limits import count_slots, limit_gateway_settings
 from cluster.net.tls.identity import read_expiry
 from cluster.wire.runtimes import feature_release
 
 GIB = 1024 * MIB
-SLOT_MEMORY_BYTES = int(1.6 * GIB)
 SLOT_TASKS = 1300
 """The needs of a node with one slot at the default limits (docs/operate/sizing.md)."""
 FREE_BYTES_MIN = 4 * ENTRY_BYTES
@@ -214,9 +215,8 @@ def check_limits(nodes: Sequence[NodeConfig]) -> Iterator[Finding]:
     memory = measure_host_memory()
     tasks = resource.getrlimit(resource.RLIMIT_NPROC)[0]
     if any(node.me.role is not Role.GATEWAY for node in nodes):
-        if memory < SLOT_MEMORY_BYTES:
-            text = f"{_format_size(memory)} of memory; a worker may need {_format_size(SLOT_MEMORY_BYTES)}"
-            problems.append(Finding("limits", Status.WARNING, f"{text}: add memory, or lower `limits`"))
+        if shortage := describe_memory_shortage(nodes):
+            problems.append(Finding("limits", Status.WARNING, shortage))
         if tasks != resource.RLIM_INFINITY and tasks < SLOT_TASKS:
             text = f"{tasks} processes and threads; a worker may need {SLOT_TASKS}: raise `ulimit -u`"
             problems.append(Finding("limits", Status.WARNING, text))
@@ -224,6 +224,17 @@ def check_limits(nodes: Sequence[NodeConfig]) -> Iterator[Finding]:
     yield from problems or [
         Finding("limits", Status.OK, f"{files} open files, {_format_size(memory)} of memory")
     ]
+
+
+def describe_memory_shortage(nodes: Iterable[NodeConfig]) -> str:
+    """Return a warning if this host's memory is too small for the slots of one of these nodes."""
+    memory = measure_usable_memory()
+    for node in nodes:
+        if node.me.role is not Role.GATEWAY:
+            plan = MemoryPlan(memory, count_slots(node), bounded(node.limits, node.limits_max), node.java)
+            if shortage := plan.describe_shortage():
+                return shortage
+    return ""
 
 
 def check_sqlite() -> Finding:

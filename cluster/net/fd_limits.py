@@ -6,7 +6,6 @@ of client connections is bounded such that they never take the descriptors that 
 
 from __future__ import annotations
 
-import os
 import resource
 
 import msgspec
@@ -16,6 +15,7 @@ from twisted.logger import Logger
 from cluster.config import GatewaySettings, NodeConfig
 from cluster.config.dialogues import DialogueSettings
 from cluster.errors import EnvironmentFault
+from cluster.host_resources import count_cpus
 from cluster.ids import Role
 from cluster.limits import JOINED_MAX
 from cluster.net.tls.connections import CHANNELS_PER_PEER, HALF_OPEN_MAX
@@ -60,15 +60,15 @@ def limit_gateway_settings(config: NodeConfig) -> GatewaySettings:
 
 
 def count_slots(config: NodeConfig) -> int:
-    """Return how many programs run at once: as configured, or one per CPU core if descriptors suffice."""
+    """Return how many programs run at once: as configured, or one per usable CPU if descriptors suffice."""
     files_max = _read_files_max()
     slots = _choose_slots(config, files_max)
-    if not config.work.slots and slots < _count_cores():
+    if not config.work.slots and slots < count_cpus():
         _log.warn(
             "{slots} slots for {processors} processors, as this process may have {files} files open: "
             "raise `ulimit -n`, or LimitNOFILE of the service",
             slots=slots,
-            processors=_count_cores(),
+            processors=count_cpus(),
             files=files_max,
         )
     return slots
@@ -129,7 +129,7 @@ def _choose_slots(config: NodeConfig, files_max: int) -> int:
     if config.work.slots:
         return config.work.slots
     return fit_slots(
-        files_max, _count_cores(), members=len(config.members), joined=count_joined_channels(config)
+        files_max, count_cpus(), members=len(config.members), joined=count_joined_channels(config)
     )
 
 
@@ -143,10 +143,6 @@ def _fit_parked_runs(config: NodeConfig, files_max: int) -> int:
         )
     )
     return max(0, min(config.work.dialogues.waiting_max, spare // 2 // PER_PARKED_RUN))
-
-
-def _count_cores() -> int:
-    return os.cpu_count() or 1
 
 
 def _read_files_max() -> int:

@@ -7,7 +7,7 @@ import attrs
 from cluster.config import JavaSettings
 from cluster.limits import MIB, Limits
 
-NODE_BYTES = 400 * MIB
+NODE_BYTES = 368 * MIB
 """The node's own needs, beside `java.compiler_memory_bytes`."""
 SLOT_BYTES = 212 * MIB
 """A slot's needs beside its program's heap and files: the JVM, its classes, and the JVM that waits."""

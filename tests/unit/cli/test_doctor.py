@@ -114,7 +114,7 @@ def test_a_gateway_is_checked_for_all_its_problems_at_once(tmp_path, dead_port, 
 
 
 def test_little_memory_and_disk_space_are_warnings(tmp_path, free_ports, monkeypatch):
-    monkeypatch.setattr(diagnosis, "measure_host_memory", lambda: 2**30)
+    monkeypatch.setattr(diagnosis, "measure_usable_memory", lambda: 2**30)
     monkeypatch.setattr(shutil, "disk_usage", lambda _path: SimpleNamespace(free=2**20))
     result = run_doctor(tmp_path)
     assert result.exit_code == 0
