@@ -19,6 +19,7 @@ from cluster.core.events import QuantumEnded, RunProgressed, RunsOversized
 from cluster.host_resources import measure_usable_memory
 from cluster.java.compile.entry_finder import EntryFinder
 from cluster.java.compile.pool_width import GrowthBudget
+from cluster.java.compile.reader_pool import ReaderPool
 from cluster.java.dialogues.dialogue_run import DialogueRun
 from cluster.java.dialogues.monitor import DialogueMonitor
 from cluster.java.dialogues.probes import measure_host
@@ -100,7 +101,6 @@ class JavaRunner:
         on_slot_event: Callable[[QuantumEnded | RunsOversized], None] = lambda _event: None,
     ) -> None:
         self._reactor = reactor
-        self._entry_finder = EntryFinder(reactor)
         self._caps = caps
         self._on_progress = on_progress
         usual_limits = bounded(default_limits or caps, caps)
@@ -108,6 +108,8 @@ class JavaRunner:
         if shortage := memory.describe_shortage():
             self._log.warn("{shortage}", shortage=shortage)
         growth = GrowthBudget(slots, memory.free_bytes)
+        self._readers = ReaderPool(reactor, growth)
+        self._entry_finder = EntryFinder(reactor, self._readers)
         self._generations = Generations(
             GenerationContext(
                 reactor, java, sandbox, state_directory, slots, caps, usual_limits, growth=growth
@@ -327,7 +329,8 @@ class JavaRunner:
         """Cancel all jobs and end all processes; fires when no process is left."""
         for job_id in (*self._works, *self._awaiting_jdk):
             self.cancel(job_id)
-        return self._generations.stop()
+        readers_stopped = self._readers.stop()
+        return self._generations.stop().addCallback(lambda _: readers_stopped)
 
     def snapshot(self) -> JavaSnapshot:
         """Figures for status and metrics."""

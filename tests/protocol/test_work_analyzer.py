@@ -9,7 +9,7 @@ from twisted.internet.task import Clock
 
 from cluster.java.assist import analyzer_process as limits
 from cluster.java.assist.analyzer import BACKOFF_S, Analyzer
-from cluster.java.compile.pool_width import GrowthBudget, PoolWidth
+from cluster.java.compile.pool_width import GROW_AFTER_S, SHRINK_AFTER_S, GrowthBudget, PoolWidth
 from cluster.java.sandbox.sandbox import STDOUT
 from cluster.java.vm.process import Ending
 from cluster.wire.jobs import Program, Source, Verdict
@@ -100,4 +100,39 @@ def test_failed_start_drops_queries_for_a_while(world):
     waiting = analyzer.analyze(QUERY)
     success_result_of(analyzer.stop())
     assert success_result_of(waiting).verdict == Verdict.CANCELLED
+    assert len(jvms) == 2
+
+
+def delay_queries(world):
+    """Return the results of four queries, which have waited for one process. It works on the second."""
+    analyzer, clock, jvms = world
+    results = [analyzer.analyze(QUERY) for _ in range(4)]
+    jvms[0].respond(b"")
+    clock.advance(GROW_AFTER_S)
+    jvms[0].respond()
+    return results
+
+
+@pytest.mark.parametrize("budget", [GrowthBudget(slots=4, free_bytes=1)])
+def test_q3_waiting_queries_get_a_further_process_until_it_is_idle(world):
+    analyzer, clock, jvms = world
+    results = delay_queries(world)
+    jvms[1].respond(b"")
+    jvms[1].respond(b'{"prefix": "third"}')
+    jvms[1].respond(b'{"prefix": "fourth"}')
+    jvms[0].respond(b'{"prefix": "second"}')
+    assert [success_result_of(result).query.prefix for result in results[1:]] == ["second", "third", "fourth"]
+    clock.pump([SHRINK_AFTER_S] * 2)
+    assert [jvm.ended.called for jvm in jvms] == [False, True]
+    assert analyzer.process_count == 1
+
+
+@pytest.mark.parametrize("budget", [GrowthBudget(slots=4, free_bytes=1)])
+def test_failed_start_of_a_further_process_drops_no_query(world):
+    _analyzer, _clock, jvms = world
+    results = delay_queries(world)
+    jvms[1].kill()
+    for _ in range(3):
+        jvms[0].respond()
+    assert {success_result_of(result).verdict for result in results} == {Verdict.OK}
     assert len(jvms) == 2

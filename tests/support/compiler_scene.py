@@ -9,6 +9,7 @@ from typing import Any
 from twisted.internet.task import Clock
 
 from cluster.java.compile.compiler import Compiler
+from cluster.java.compile.compiler_process import CompilerProcess
 from cluster.java.compile.headroom import SPARE_AFTER_S
 from cluster.java.compile.pool_width import GrowthBudget, PoolWidth
 from cluster.java.compile.warmup_sources import PROGRAMS
@@ -93,6 +94,11 @@ class Scene:
             self.results.append
         )
 
+    def list_alive(self) -> list[tuple[FakeProcess, CompilerProcess]]:
+        """Return each process that has not ended, with the compiler's view of it."""
+        fakes = {process.real: process for process in self.processes}
+        return [(fakes[process.jvm], process) for process in self.compiler._processes]
+
     def start_spare(self) -> None:
         """Compile a first program, after which the spare starts."""
         self.compile()
@@ -101,9 +107,9 @@ class Scene:
         self.clock.advance(SPARE_AFTER_S)
 
 
-def spared() -> Scene:
+def spared(budget: GrowthBudget | None = None) -> Scene:
     """Return a scene whose compiler has a warm spare."""
-    scene = Scene()
+    scene = Scene(budget=budget)
     scene.processes[0].warm()
     scene.start_spare()
     assert not scene.compiler.snapshot().spare

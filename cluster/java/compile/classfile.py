@@ -33,6 +33,8 @@ _WIDE = frozenset({5, 6})
 _CONSTANT_BYTES = {3: 4, 4: 4, 5: 8, 6: 8, 7: 2, 8: 2, 9: 4, 10: 4, 11: 4, 12: 4, 15: 3, 16: 2, 17: 4, 18: 4}
 _CONSTANT_BYTES |= {19: 2, 20: 2}
 
+_unpack_pair = struct.Struct(">HH").unpack_from
+
 _NAMED = frozenset({b"run", b"main", b"Run", b"Main", b"<init>"})
 """Names of the methods that decide whether a class is an entry point, and of those meant to be one."""
 _STEP = 1024
@@ -91,14 +93,14 @@ class Reader:
     """A cursor over bytes that refuses to run past their end."""
 
     def __init__(self, data: bytes) -> None:
-        self._data = data
+        self.data = data
         self._at = 0
         self._parts = 0
 
     @property
     def size(self) -> int:
         """Number of all bytes."""
-        return len(self._data)
+        return len(self.data)
 
     @property
     def position(self) -> int:
@@ -113,9 +115,9 @@ class Reader:
     def take(self, count: int) -> bytes:
         """Read so many bytes."""
         end = self._at + count
-        if end > len(self._data):
+        if end > len(self.data):
             raise MalformedClass("truncated")
-        piece = self._data[self._at : end]
+        piece = self.data[self._at : end]
         self._at = end
         return piece
 
@@ -125,7 +127,11 @@ class Reader:
 
     def u2(self) -> int:
         """Read two bytes."""
-        return int.from_bytes(self.take(2), "big")
+        at = self._at
+        if at + 2 > len(self.data):
+            raise MalformedClass("truncated")
+        self._at = at + 2
+        return self.data[at] << 8 | self.data[at + 1]
 
     def u4(self) -> int:
         """Read four bytes."""
@@ -156,27 +162,42 @@ class Pool:
         count = reader.u2()
         index = 1
         while index < count:
-            tag = reader.u1()
-            if tag == _UTF8:
-                self.texts[index] = reader.take(reader.u2())
-            elif tag in _CONSTANT_BYTES:
-                body = reader.take(_CONSTANT_BYTES[tag])
-                if tag == _CLASS:
-                    self.classes[index] = struct.unpack(">H", body)[0]
-                elif tag in _MEMBERS:
-                    self.members[index] = struct.unpack(">HH", body)
-                    self.member_offsets[index] = reader.position - len(body)
-                elif tag == _METHOD_HANDLE:
-                    self.handles[index] = struct.unpack(">xH", body)[0]
-                elif tag == _INVOKE_DYNAMIC:
-                    self.call_sites[index], self.call_signatures[index] = struct.unpack(">HH", body)
-                elif tag == _NAME_AND_TYPE:
-                    self.signatures[index] = struct.unpack(">HH", body)
-            else:
-                raise MalformedClass("unknown constant")
-            index += 2 if tag in _WIDE else 1
-            if index % (8 * _STEP) < 2:
+            try:
+                index = self._read_constants(reader, index, min(count, index + 8 * _STEP))
+            except (IndexError, struct.error):
+                raise MalformedClass("truncated") from None
+            if index < count:
                 yield
+
+    def _read_constants(self, reader: Reader, index: int, stop: int) -> int:
+        """Read up to the index `stop`; return the next one. Calls of the reader would triple the time."""
+        data = reader.data
+        at = reader.position
+        while index < stop:
+            tag = data[at]
+            body = at + 1
+            if tag == _UTF8:
+                at = body + 2 + (data[body] << 8 | data[body + 1])
+                self.texts[index] = data[body + 2 : at]
+                index += 1
+                continue
+            if tag in _MEMBERS:
+                self.members[index] = _unpack_pair(data, body)
+                self.member_offsets[index] = body
+            elif tag == _NAME_AND_TYPE:
+                self.signatures[index] = _unpack_pair(data, body)
+            elif tag == _CLASS:
+                self.classes[index] = data[body] << 8 | data[body + 1]
+            elif tag == _METHOD_HANDLE:
+                self.handles[index] = data[body + 1] << 8 | data[body + 2]
+            elif tag == _INVOKE_DYNAMIC:
+                self.call_sites[index], self.call_signatures[index] = _unpack_pair(data, body)
+            elif tag not in _CONSTANT_BYTES:
+                raise MalformedClass("unknown constant")
+            at = body + _CONSTANT_BYTES[tag]
+            index += 2 if tag in _WIDE else 1
+        reader.take(at - reader.position)
+        return index
 
     def text(self, index: int) -> str:
         """Return the text with this number."""
@@ -198,6 +219,8 @@ class Pool:
 
 def decode_text(data: bytes) -> str:
     """Decode Java's own UTF-8: NUL has two bytes, a supplementary character two surrogates of three bytes."""
+    if data.isascii():
+        return data.decode()
     try:
         text = data.replace(b"\xc0\x80", b"\x00").decode("utf-8", "surrogatepass")
         return text.encode("utf-16-be", "surrogatepass").decode("utf-16-be", "surrogatepass")

@@ -1,6 +1,6 @@
-"""Reads compiled programs in short reactor turns: finds entry points, tests, and what chance decides.
+"""Reads compiled programs: finds entry points, tests, and what chance decides.
 
-The results are cached with the classes.
+The work runs in a reader's process, or else in short reactor turns. The results are cached with the classes.
 """
 
 from __future__ import annotations
@@ -17,6 +17,8 @@ from twisted.internet.task import Cooperator
 from cluster.java.compile.classfile import MalformedClass
 from cluster.java.compile.entry_point import Entry, NoEntry, choosing
 from cluster.java.compile.nondeterminism import detect_nondeterminism
+from cluster.java.compile.pool_width import GrowthBudget
+from cluster.java.compile.reader_pool import ReaderPool, Work
 from cluster.java.compile.tests_finder import TestClasses, finding
 from cluster.java.vm.protocol import CompilerResponse
 
@@ -33,9 +35,11 @@ class EntryFinder:
 
     Args:
         clock: a reactor's timers.
+        readers: by default there are none.
     """
 
-    def __init__(self, clock: IReactorTime) -> None:
+    def __init__(self, clock: IReactorTime, readers: ReaderPool | None = None) -> None:
+        self._readers = readers or ReaderPool(clock, GrowthBudget())
         self._cooperator = Cooperator(scheduler=partial(clock.callLater, 0.0))
 
     @inlineCallbacks
@@ -49,8 +53,9 @@ class EntryFinder:
         key = repr((wanted, expected))
         if cached := answer.chosen.get(key):
             return cached
-        steps = choosing(answer.classes.values(), wanted, files, answer.beside.values(), expected)
-        chosen: Entry | NoEntry = yield self.complete(answer, steps)
+        classes = tuple(answer.classes.values())
+        work = partial(choosing, classes, wanted, files, tuple(answer.beside.values()), expected)
+        chosen: Entry | NoEntry = yield self.complete(answer, work)
         if len(answer.chosen) >= CACHED_MAX:
             answer.chosen.clear()
         answer.chosen[key] = chosen
@@ -64,28 +69,33 @@ class EntryFinder:
 
         Sets `answer.varies`, too.
         """
-        steps = finding(answer.classes.values(), sources, answer.beside.values())
+        work = partial(finding, tuple(answer.classes.values()), tuple(sources), tuple(answer.beside.values()))
         try:
-            found: TestClasses = yield self.complete(answer, steps)
+            found: TestClasses = yield self.complete(answer, work)
         except MalformedClass:
+            answer.varies = True
             return TestClasses()
         return found
 
-    def complete(self, answer: CompilerResponse, work: Generator[None, None, T]) -> Deferred[T]:
-        """Set `answer.varies` and finish `work`."""
+    def complete(self, answer: CompilerResponse, work: Work[T]) -> Deferred[T]:
+        """Set `answer.varies`, and do `work` on its classes."""
+        classes = (*answer.classes.values(), *answer.beside.values())
+        if answer.varies is not None:
+            return self.read(work, classes)
 
-        def all_steps() -> Generator[None, None, T]:
-            if answer.varies is None:
-                answer.varies = yield from detect_nondeterminism(
-                    (*answer.classes.values(), *answer.beside.values())
-                )
-            return (yield from work)
+        def record(results: tuple[bool, T]) -> T:
+            answer.varies, result = results
+            return result
 
-        return self.finish(all_steps())
+        return self.read(partial(_detect_and_do, classes, work), classes).addCallback(record)
+
+    def read(self, work: Work[T], classes: Iterable[bytes]) -> Deferred[T]:
+        """Do `work`, which reads these classes, in parallel if possible."""
+        return self._readers.run(work, sum(map(len, classes)), lambda own: self.finish(own()))
 
     @inlineCallbacks
     def finish(self, work: Generator[None, None, T]) -> Generator[Deferred[Any], Any, T]:
-        """Finish `work`, in this reactor turn if the steps are few."""
+        """Finish `work` on the reactor, in this turn if the steps are few."""
         results: list[T] = []
 
         def all_steps() -> Generator[None, None, None]:
@@ -97,3 +107,8 @@ class EntryFinder:
         if not results:
             yield self._cooperator.coiterate(steps)
         return results[0]
+
+
+def _detect_and_do(classes: Sequence[bytes], work: Work[T]) -> Generator[None, None, tuple[bool, T]]:
+    varies = yield from detect_nondeterminism(classes)
+    return varies, (yield from work())

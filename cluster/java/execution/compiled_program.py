@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Generator, Mapping
+from functools import partial
 from typing import Any
 
 import attrs
@@ -29,11 +30,16 @@ from cluster.java.vm.one_shot import JvmTask
 from cluster.java.vm.pool_key import PoolKey
 from cluster.java.vm.protocol import CRASHED, FAILED, CompilerResponse, describe_first_error
 from cluster.java.windows.console_dialogs import redirect_dialogs
-from cluster.java.windows.sound import SERVICE_FILES
+from cluster.java.windows.screen_api import mentions_toolkit
+from cluster.java.windows.sound import SERVICE_FILES, mentions_sound_device
 from cluster.java.windows.toolkit_jars import ToolkitJars
 from cluster.java.windows.usage import DisplayMode, Usage, find_usage
+from cluster.limits import MIB
 from cluster.wire.jobs import Compilation, DataFile, Input, JobResult, Verdict
 from cluster.wire.windows import Display
+
+_SEARCHED_BYTES_MAX = MIB
+"""Class files that are searched in one turn of the reactor."""
 
 
 @attrs.frozen
@@ -124,7 +130,7 @@ def _add_display(
     work: JobRun, compiled: CompiledProgram
 ) -> Generator[Deferred[Any], Any, JobResult | CompiledProgram]:
     """Return the program as its `display` needs it. The cached classes stay as they are."""
-    if work.options.display is Display.NONE:
+    if work.options.display is Display.NONE or not _may_use_devices(work, compiled):
         return compiled
     compilation = compiled.compilation
     jars = ToolkitJars(work.program, work.jar_cache)
@@ -159,10 +165,23 @@ def _add_console(
     dialogs = yield compile_harness_part(work, "dialogs", "the console for dialogs")
     if isinstance(dialogs, JobResult):
         return dialogs
-    redirected = yield work.entry_finder.finish(redirect_dialogs(compiled.classes))
+    redirect = partial(redirect_dialogs, compiled.classes)
+    redirected = yield work.entry_finder.read(redirect, compiled.classes.values())
     is_scanned = not list_jars(work.program) and compilation.main_class.replace(".", "/") in compiled.classes
     compilation = msgspec.structs.replace(compilation, varies=redirected.varies or not is_scanned)
     return CompiledProgram(compilation, {**redirected.classes, **dialogs}, compiled.display_mode)
+
+
+def _may_use_devices(work: JobRun, compiled: CompiledProgram) -> bool:
+    """Return whether a program may need a screen or sound, without parsing a class."""
+    classes = compiled.classes.values()
+    if (
+        work.program.support is not None
+        or work.options.libraries
+        or sum(map(len, classes)) > _SEARCHED_BYTES_MAX
+    ):
+        return True
+    return any(mentions_toolkit(data) or mentions_sound_device(data) for data in classes)
 
 
 def _is_compiled(name: str, response: CompilerResponse) -> bool:

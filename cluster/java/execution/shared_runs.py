@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Generator
+from functools import partial
 from typing import Any
 
 import attrs
@@ -152,8 +153,9 @@ def prepare_sharing(
     allowance = Allowance.of(work.limits, work.options)
     if allowance is None:
         return None
-    obstacle = yield work.entry_finder.finish(find_obstacle(compiled.classes.values()))
+    class_files = tuple(compiled.classes.values())
+    obstacle = yield work.entry_finder.read(partial(find_obstacle, class_files), class_files)
     if obstacle:
         return None
-    classes = yield work.entry_finder.finish(add_guards(compiled.classes))
+    classes = yield work.entry_finder.read(partial(add_guards, compiled.classes), class_files)
     return None if classes is None else Shareable(attrs.evolve(compiled, classes=classes), allowance)

@@ -13,7 +13,7 @@ import signal
 import tempfile
 from collections.abc import Iterator, Sequence
 from contextlib import contextmanager, suppress
-from functools import partial
+from functools import cached_property, partial
 from pathlib import Path
 from typing import Any
 
@@ -183,7 +183,7 @@ class Sandbox:
         if self._root is None:  # which has copies of the libraries
             ours = {str(path): within for path, within in self._libraries.items()} | ours
         return [
-            *build_nobody_prefix(),
+            *self._nobody_prefix,
             *nice,
             *(() if sized_here else mounter()),
             self._bwrap.path,
@@ -208,6 +208,11 @@ class Sandbox:
             *self.launch.class_path(for_program=for_program, tested_with=tested_with),
             *java,
         ]
+
+    @cached_property
+    def _nobody_prefix(self) -> list[str]:
+        """Kept, because it takes a search of the PATH."""
+        return build_nobody_prefix()
 
     def _user(self) -> tuple[int, int]:
         """Return the ids of the user and the group that JVMs run as."""

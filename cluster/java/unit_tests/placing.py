@@ -131,9 +131,7 @@ def compiled_with_tests(
     compilation, error = add_jar_hint(
         program, compilation, describe_first_error(answer) if has_errors else ""
     )
-    compilation = yield work.entry_finder.complete(
-        answer, warn_of_ignored(compilation, answer, found, sources)
-    )
+    compilation = yield work.entry_finder.finish(warn_of_ignored(compilation, answer, found, sources))
     names = [name.replace("/", ".") for name in answer.classes]
     wanted = tuple(_resolved(name, names) for name in tests.classes) or found.names
     if unknown := [name for name, known in zip(tests.classes, wanted, strict=False) if not known]:
@@ -190,13 +188,13 @@ def _analyze(
         protected=tests.protected,
         strict=tests.strict,
     )
-    analysis: Analysis = yield work.entry_finder.complete(answer, start())
+    analysis: Analysis = yield work.entry_finder.complete(answer, start)
     if not tests.protected or not list_jars(work.program):
         return analysis
     read = partial(read_with_superclasses, work.program.support or Support(), work.jar_cache)
     if analysis.foreign:
         classes = yield work.in_thread(read, sorted(analysis.foreign))
-        analysis = yield work.entry_finder.complete(answer, start(jar_classes=classes))
+        analysis = yield work.entry_finder.complete(answer, partial(start, jar_classes=classes))
     if not tests.submitted:
         return analysis
     unasked, missing = yield work.in_thread(_compare_with_task, answer, tests)

@@ -10,6 +10,7 @@ from __future__ import annotations
 import secrets
 import struct
 from collections.abc import Generator, Mapping, Sequence
+from functools import partial
 from typing import Any
 
 from msgspec.structs import replace
@@ -150,7 +151,8 @@ def _compile(
         raise _Undecided(placed.error or "a part of the code was left out", number)
     if any(map(_configures_junit, placed.files)):
         raise _Undecided("a data file may configure JUnit")
-    if obstacle := (yield work.entry_finder.finish(find_obstacle(placed.classes.values()))):
+    class_files = tuple(placed.classes.values())
+    if obstacle := (yield work.entry_finder.read(partial(find_obstacle, class_files), class_files)):
         raise _Undecided(f"{obstacle.decode(errors='replace')} is not on the allowlist", number)
     return placed
 

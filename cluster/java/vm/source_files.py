@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 from collections.abc import Iterable
-from pathlib import PurePosixPath
 
 from cluster.java.vm.flags import SOURCES_BYTES
 from cluster.wire.jobs import DataFile, Source
@@ -15,15 +14,18 @@ _PATH_BYTES_MAX = 4000
 
 def add_sources(files: tuple[DataFile, ...], sources: Iterable[Source]) -> tuple[DataFile, ...]:
     """Return the data files and the sources; a source is left out if its path is taken or invalid."""
-    taken = {PurePosixPath(file.name) for file in files}
-    folders = {folder for path in taken for folder in path.parents}
+    taken = {_split(file.name) for file in files if not file.name.startswith("/")}
+    folders = {folder for path in taken for folder in _list_parents(path)}
     added = []
     for source in sources:
-        path = PurePosixPath(source.name)
-        if _is_valid(path) and path not in folders and taken.isdisjoint((path, *path.parents)):
+        path = _split(source.name)
+        if source.name.startswith("/") or not _is_valid(path):
+            continue
+        parents = _list_parents(path)
+        if path not in folders and taken.isdisjoint((path, *parents)):
             taken.add(path)
-            folders.update(path.parents)
-            added.append(DataFile(str(path), source.text.encode("utf-8", "replace")))
+            folders.update(parents)
+            added.append(DataFile("/".join(path), source.text.encode("utf-8", "replace")))
     return (*files, *added)
 
 
@@ -36,8 +38,17 @@ def measure_extra_tmp_bytes(sources: Iterable[Source]) -> int:
     return max(pages * _PAGE - 1, 0) // SOURCES_BYTES * SOURCES_BYTES
 
 
-def _is_valid(path: PurePosixPath) -> bool:
-    name = str(path).encode("utf-8", "replace")
-    is_inside = bool(path.parts) and not path.is_absolute() and ".." not in path.parts
+def _split(name: str) -> tuple[str, ...]:
+    """Return the parts of a path, several times faster than `pathlib`."""
+    return tuple(part for part in name.split("/") if part not in {"", "."})
+
+
+def _list_parents(path: tuple[str, ...]) -> list[tuple[str, ...]]:
+    return [path[:length] for length in range(len(path))]
+
+
+def _is_valid(path: tuple[str, ...]) -> bool:
+    name = "/".join(path).encode("utf-8", "replace")
+    is_inside = bool(path) and ".." not in path
     is_short = len(name) <= _PATH_BYTES_MAX and max(map(len, name.split(b"/"))) <= _NAME_BYTES_MAX
     return is_inside and is_short and b"\0" not in name

@@ -8,6 +8,7 @@ from cluster.core.jobs.leader.probes import PROBE_S, PROBE_TENANT
 from cluster.java.compile.compiler import BUSY, PROBE_WAIT_S, SHORT_WARMUP_ROUNDS
 from cluster.java.compile.compiler_process import GROWN, LOOK_AFTER_S, SLOW_S
 from cluster.java.compile.headroom import SPARE_AFTER_S
+from cluster.java.compile.pool_width import GrowthBudget
 from cluster.java.compile.warmup_sources import PROGRAMS
 from cluster.java.vm.process import ProcessUsage
 from cluster.java.vm.protocol import CompilerResponse
@@ -200,11 +201,12 @@ START_S = 1.5
 
 
 @pytest.mark.exhaustive
-@pytest.mark.parametrize("seed", range(20))
-def test_another_tenant_waits_for_two_seconds_and_one_start_whatever_a_tenant_sends(seed):
+@pytest.mark.parametrize("slots", [2, 8])
+@pytest.mark.parametrize("seed", range(10))
+def test_another_tenant_waits_for_two_seconds_and_one_start_whatever_a_tenant_sends(seed, slots):
     """The slow tenant keeps eight jobs on the worker, with any limits, and cancels some."""
     generator = random.Random(seed)
-    scene = spared()
+    scene = spared(GrowthBudget(slots, free_bytes=99))
     scene.clock.advance(SPARE_AFTER_S)
     slow_jobs = []
     started = {}
@@ -220,10 +222,9 @@ def test_another_tenant_waits_for_two_seconds_and_one_start_whatever_a_tenant_se
         if other is None and generator.random() < 0.1:
             other = submit(scene, "other")
             asked = now
-        live = {instance.jvm: instance for instance in scene.compiler._processes}
-        assert len(live) <= 2
-        for process in [process for process in scene.processes if process.real in live]:
-            instance = live[process.real]
+        alive = scene.list_alive()
+        assert len(alive) <= slots // 2 + 1
+        for process, instance in alive:
             if process.fake.kills:
                 process.fake.end(signal=9)
             elif not instance.ready and now - started.setdefault(process, now) >= START_S:
