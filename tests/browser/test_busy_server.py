@@ -39,11 +39,11 @@ REFUSING_SOCKET = """
 ANALYZER = """
     Object.assign(window, {asked: [], reply: {status: 200, seconds: 0.05}});
     window.fetch = async (url, {body}) => {
-        const {status, seconds} = reply;
+        const {status, seconds, busy} = reply;
         const [text] = Object.values(JSON.parse(body).files);
         asked.push({at: performance.now() / 1000, text});
         await new Promise(resolve => setTimeout(resolve, 1000 * seconds));
-        const headers = new Headers({"Retry-After": "3"});
+        const headers = new Headers({"Retry-After": "3", ...(busy && {"X-Busy": "true"})});
         return {status, headers, ok: status === 200, json: async () => ({diagnostics: []})};
     };"""
 
@@ -143,11 +143,10 @@ def test_a_check_waits_for_the_one_in_flight_and_has_the_latest_text(editor):
     assert editor.script("return advance(5).then(() => reports)") == ["d"]
 
 
-@pytest.mark.parametrize("reply", [{"status": 503}, {"seconds": 0.6}])
+@pytest.mark.parametrize("reply", [{"status": 503}, {"busy": True}])
 def test_pauses_grow_while_the_cluster_is_busy_and_vanish_afterwards(editor, reply):
-    edit(editor, "a")
     assert 2 <= len(edit(editor, range(60), **reply)) <= 10
-    edit(editor, range(100, 300), status=200, seconds=0.05)
+    edit(editor, range(100, 300), status=200, busy=False)
     assert len(edit(editor, "bcdef")) == 5
 
 

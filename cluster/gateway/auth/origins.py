@@ -46,7 +46,7 @@ MAX_AGE_S = 7200
 METHODS = b"GET, HEAD, POST, PUT, DELETE"
 EXPOSED = (
     b"Age, Allow, Cached-Response, Location, Retry-After, Server-Timing, WWW-Authenticate, X-Job-Id, "
-    b"X-Job-Verdict, X-Output-Truncated, X-Ignored, X-Entry-Point, X-Exited-Early"
+    b"X-Job-Verdict, X-Output-Truncated, X-Ignored, X-Entry-Point, X-Exited-Early, X-Busy"
 )
 """Headers of responses that a page may read, beside those that every page may."""
 

@@ -10,12 +10,10 @@ const RETRIES = 8;
 const FAILURES_TOLERATED = 1;
 /** Checked texts whose results are kept, for an undo or a deleted typo. */
 const RESULTS_MAX = 8;
-/** The shortest pauses after a slow response and after a refusal, and the limits of all pauses. */
-const PAUSE_MS = { slow: 2000, refused: 8000, min: 1000, max: 30_000 };
+/** The first pause on a busy cluster, and the limits of all pauses. */
+const PAUSE_MS = { first: 8000, min: 1000, max: 30_000 };
 /** From this pause on, completions that the user has not asked for keep it too. */
 const BUSY_MS = 4000;
-/** A response is slow if it takes twice as long as the fastest one, and this much more. */
-const SLOW_MS = 150;
 const WRONG_FILE_NAME = "compiler.err.class.public.should.be.in.file";
 
 /** @param {number} milliseconds */
@@ -28,40 +26,32 @@ const hasJars = ({ files }) => files.some((file) => file.name.endsWith(".jar"));
 /** @typedef {"diagnostics" | "completions"} Kind */
 /** @typedef {{diagnostics: EditorDiagnostic[], hints?: Hint[]}} Findings */
 
-/** The pause between two requests of a kind. An idle cluster has none. Responses become slow before the cluster
- * refuses any, so the pause grows with both. Times are those of `performance.now`. */
-export class Pacer {
-  pause = 0;
+/** The pause between two requests of a kind. It grows while the cluster is busy, and an idle cluster has none.
+ * Times are those of `performance.now`. */
+class Pacer {
+  #pause = 0;
   /** Time before which the gateway would refuse further requests. */
   refusedUntil = 0;
   #next = { diagnostics: 0, completions: 0 };
-  /** What this network and this project take without load. */
-  #fastest = { diagnostics: Infinity, completions: Infinity };
 
   /** Return the earliest time for a request that the user has not asked for.
    * @param {Kind} kind */
   findTurn(kind) {
-    const isPaced = kind === "diagnostics" || this.pause >= BUSY_MS;
+    const isPaced = kind === "diagnostics" || this.#pause >= BUSY_MS;
     return Math.max(this.refusedUntil, isPaced ? this.#next[kind] : 0);
-  }
-
-  /** @type {(kind: Kind, now: number, duration: number) => void} */
-  noteAnswer(kind, now, duration) {
-    const isSlow = duration > 2 * this.#fastest[kind] + SLOW_MS;
-    this.#fastest[kind] = Math.min(this.#fastest[kind], duration);
-    this.#setPause(kind, now, isSlow ? Math.max(1.5 * this.pause, PAUSE_MS.slow) : 0.7 * this.pause);
   }
 
   /** @type {(kind: Kind, now: number, retryAfter: number) => void} */
   noteRefusal(kind, now, retryAfter) {
     this.refusedUntil = now + retryAfter;
-    this.#setPause(kind, now, Math.max(2 * this.pause, PAUSE_MS.refused));
+    this.noteResponse(kind, now, true);
   }
 
-  /** @type {(kind: Kind, now: number, pause: number) => void} */
-  #setPause(kind, now, pause) {
-    this.pause = pause < PAUSE_MS.min ? 0 : Math.min(pause, PAUSE_MS.max);
-    this.#next[kind] = now + this.pause * (0.75 + Math.random() / 2);
+  /** @type {(kind: Kind, now: number, isBusy: boolean) => void} */
+  noteResponse(kind, now, isBusy) {
+    const pause = isBusy ? Math.max(2 * this.#pause, PAUSE_MS.first) : 0.7 * this.#pause;
+    this.#pause = pause < PAUSE_MS.min ? 0 : Math.min(pause, PAUSE_MS.max);
+    this.#next[kind] = now + this.#pause * (0.75 + Math.random() / 2);
   }
 }
 
@@ -177,12 +167,11 @@ export class Assistant {
   async #post(kind, body) {
     const { api, token } = this.#gateway;
     if (token === this.#refusedToken) return {};
-    const start = performance.now();
     const response = await this.#gateway.fetch(api + kind, { body }).catch(() => null);
     const now = performance.now();
     const found = response?.ok && (await response.json().catch(() => null));
-    if (found) {
-      this.#pacer.noteAnswer(kind, now, now - start);
+    if (response && found) {
+      this.#pacer.noteResponse(kind, now, response.headers.has("X-Busy"));
       return { found };
     }
     const status = response?.status ?? 0;

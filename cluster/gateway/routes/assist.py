@@ -12,6 +12,7 @@ from twisted.web.server import Request
 
 from cluster.api.assist import (
     BODY_BYTES_MAX,
+    BUSY_HEADER,
     COMPLETIONS,
     DIAGNOSTICS,
     Completion,
@@ -42,6 +43,8 @@ QUEUE_S = 1.0
 """Time for which a query waits for a leader."""
 RUN_S = 10.0
 """Time for which a query waits for its worker, which may have to start a compiler first."""
+BUSY_S = 5.0
+"""Time after an overloaded leader's refusal for which answers have `BUSY_HEADER`."""
 BYTES_PER_QUERY = 32 * 1024
 """A request counts towards the rate once more for each this many bytes, as larger projects cost more."""
 
@@ -76,6 +79,7 @@ class AssistRoutes:
         self._admit = admit or self._admit_tenant
         self._paths = paths
         self._pending = Quota(PENDING_MAX)
+        self._busy_until = 0.0
 
     def endpoints(self) -> Iterable[tuple[str, str, Endpoint]]:
         """Return each endpoint with its path and method."""
@@ -104,7 +108,7 @@ class AssistRoutes:
             (msgspec.structs.replace(each, file=match_name(each.file, names) or "") for each in result.hints),
             self._context.node.view,
         )
-        return line_reply(DiagnosticsResponse(found, result.truncated, hints or msgspec.UNSET))
+        return self._reply(DiagnosticsResponse(found, result.truncated, hints or msgspec.UNSET))
 
     async def completions(self, request: Request) -> Reply:
         """Return the names that may stand at the cursor."""
@@ -113,7 +117,11 @@ class AssistRoutes:
             Completion(each.name, each.kind, each.detail, each.imported or None)
             for each in result.completions
         )
-        return line_reply(CompletionsResponse(result.prefix, found, result.truncated))
+        return self._reply(CompletionsResponse(result.prefix, found, result.truncated))
+
+    def _reply(self, answer: DiagnosticsResponse | CompletionsResponse) -> Reply:
+        is_busy = self._context.node.clock.seconds() < self._busy_until
+        return line_reply(answer, headers={BUSY_HEADER: "true"} if is_busy else None)
 
     async def _admit_tenant(self, request: Request, size: int) -> Asker:
         access = self._context.access
@@ -147,6 +155,8 @@ class AssistRoutes:
         )
         with within_quota(self._pending, gateway.holder(request), "requests for diagnostics or completions"):
             response = await gateway.requests.submit(program, options)
+        if isinstance(response.result, Refusal) and response.result.reason is RefusalReason.OVERLOADED:
+            self._busy_until = gateway.node.clock.seconds() + BUSY_S
         return asked, _unwrap(response.result)
 
 

@@ -90,6 +90,23 @@ def test_only_failures_that_a_retry_can_fix_are_503(result, status):
     assert post(Gateway(), DIAGNOSTICS, result)[0] == status
 
 
+@pytest.mark.parametrize("reason", [RefusalReason.OVERLOADED, RefusalReason.NO_WORKER])
+def test_answers_say_busy_only_shortly_after_a_refusal_for_capacity(reason):
+    gateway = Gateway()
+
+    def is_busy():
+        body = json.dumps({"files": FILES}).encode()
+        pending = gateway.send("POST", DIAGNOSTICS, data=body, headers={"Content-Type": "application/json"})
+        gateway.answer(JobResult(Verdict.OK, query=QueryResult()))
+        return gateway.result(pending)[0].headers.hasHeader("X-Busy")
+
+    assert not is_busy()
+    post(gateway, DIAGNOSTICS, Refusal(reason, "no"))
+    assert is_busy() == (reason is RefusalReason.OVERLOADED)
+    gateway.clock.advance(5)
+    assert not is_busy()
+
+
 def test_limits_and_the_switch():
     assert post(Gateway(), DIAGNOSTICS, files={"A.java": " " * BODY_BYTES_MAX})[0] == 413
     assert post(Gateway(GatewaySettings(assist_rate=0)), DIAGNOSTICS)[0] == 404
