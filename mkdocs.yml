@@ -194,6 +194,7 @@ nav:
           - Jars in requests: internals/benchmarks/jars.md
           - Expensive requests: internals/benchmarks/stalls.md
           - Interactive programs: internals/benchmarks/dialogues.md
+          - A worker's busiest thread: internals/benchmarks/threads.md
           - Diagnostics and completion: internals/benchmarks/assist.md
           - Traces: internals/benchmarks/traces.md
           - Windows: internals/benchmarks/windows.md
