@@ -118,6 +118,7 @@ class Exercises(Extension):
 
         @wraps(endpoint)
         async def handle(request: Request, **variables: str) -> Reply | None:
+            self.students.record_arrival(request)
             await self.students.load_key()
             return await endpoint(request, **variables)
 

@@ -106,6 +106,7 @@ class ClusterView:
         lacks_vote: this node is a peer whose state is new, and it can't vote yet (N5).
         health: the faults and usable slots of each node, and the condition of the cluster (G8).
         load: the leader's long jobs, waits and refusals; None if they are unknown.
+        reaches_leader: the leader has welcomed this node on its channel.
     """
 
     me: int
@@ -125,6 +126,7 @@ class ClusterView:
     health: ClusterHealth = attrs.field(factory=ClusterHealth)
     voters: VotersInfo | None = None
     load: LoadInfo | None = None
+    reaches_leader: bool = False
 
     def jdks(self) -> dict[str, list[NodeView]]:
         """Return the live nodes that run programs, by the versions of their JDKs, the oldest first."""
@@ -242,6 +244,7 @@ def view_of(
         health=snapshot.health,
         voters=_describe_voters(snapshot.voter_set),
         load=_find_load(snapshot),
+        reaches_leader=snapshot.leader is not None and snapshot.work.welcomed,
     )
 
 

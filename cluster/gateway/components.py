@@ -137,9 +137,8 @@ def _open_lanes(
     has_spare_capacity: Callable[[], bool],
 ) -> LaneRouter:
     wait_s = config.gateway.store_wait_s if shared else 0.0
-    outage = Outage()
 
-    def create_thread(engine: Engine) -> StoreThread:
+    def create_thread(engine: Engine, outage: Outage | None = None) -> StoreThread:
         return StoreThread(reactor, JobStore(engine), reactor.seconds, wait_s, has_spare_capacity, outage)
 
     if shared is None:
@@ -147,8 +146,11 @@ def _open_lanes(
         lanes = LaneRouter({Lane.QUEUE: create_thread(queue), Lane.REPORTS: create_thread(reader)})
         opened.append(("job store", lanes.close))
         return lanes
-    lanes = LaneRouter({lane: create_thread(engine) for lane, engine in shared.engines.items()})
-    watchdog = Watchdog(shared.interrupt)
+    threads = {Lane.QUEUE: create_thread(queue)}
+    for lane in shared.engines.keys() - {Lane.QUEUE}:
+        threads[lane] = create_thread(shared.engines[lane], threads[Lane.QUEUE].outage)
+    lanes = LaneRouter(threads)
+    watchdog = Watchdog(shared.interrupt, lanes.expire)
 
     def close() -> None:
         watchdog.begin_shutdown()

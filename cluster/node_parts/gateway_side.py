@@ -49,6 +49,7 @@ class GatewaySide:
         """Open the job store. Each component that must be closed later is added to `cleanups`."""
         self._config = config
         self._access = access
+        self._node = node
         self._context = create_gateway_context(
             requests=bridge,
             access=access,
@@ -70,6 +71,8 @@ class GatewaySide:
 
     def start_jobs(self) -> None:
         """Begin to submit asynchronous jobs to the core."""
+        if self._config.gateway.jobs_store_file:
+            self._jobs.leader.start(lambda: self._node.view().reaches_leader)
         self._jobs.start()
 
     def stop_jobs(self) -> None:

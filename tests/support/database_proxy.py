@@ -16,6 +16,7 @@ class DatabaseProxy:
     Attributes:
         round_trips: how often a client has sent after it had received.
         should_cut: is asked before each piece of data in either direction.
+        before_request, before_response: are called before data is passed on, and may block.
     """
 
     def __init__(self, listener, server, delay_s):
@@ -24,6 +25,7 @@ class DatabaseProxy:
         self.round_trips = 0
         self.cuts = 0
         self.should_cut = lambda: False
+        self.before_request = self.before_response = lambda: None
         self._listener = listener
         self._target = str(server.folder / ".s.PGSQL.5432")
         self._delay_s = delay_s
@@ -42,9 +44,11 @@ class DatabaseProxy:
             if has_responded.is_set():
                 has_responded.clear()
                 self.round_trips += 1
+            self.before_request()
             server.sendall(data)
 
         def delay_response(data):
+            self.before_response()
             responses.put((time.monotonic() + self._delay_s, data))
 
         def pump(source, forward):

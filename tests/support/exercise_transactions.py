@@ -159,15 +159,15 @@ def revoke(store, name):
 
 def merge_students(store, name):
     on_platform, in_class, _other = exercises.list_students(store.engine.execute, name)
-    merges.merge(store.engine.execute, in_class, on_platform)
+    merges.merge(store.engine.execute, name, [(in_class, on_platform)])
     assert len(attempts.list_own(store.engine.execute, [in_class.id])[in_class.id]) == 1
 
 
 def end_term(store, name):
     course = find_course(store, name)
     courses.set_archived(store.engine.execute, course, is_archived=True)
-    rosters.erase_member(store.engine, course, "s2")
-    rosters.remove_offering(store.engine, courses.find_offering(store.engine.execute, course, name), ())
+    rosters.erase_members(store.engine, course, ["s2"])
+    rosters.remove_offering(store.engine, courses.find_offering(store.engine.execute, course, name))
 
 
 def purge(store, name):

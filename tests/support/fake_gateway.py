@@ -40,6 +40,7 @@ from cluster.gateway.site import gateway_resource
 from cluster.gateway.store.lanes import READING_LANES
 from cluster.gateway.store.records import Totals
 from cluster.gateway.store.retries import RetryingWriter
+from cluster.gateway.store.sqlite import MemoryEngine
 from cluster.gateway.store.store import JobStore
 from cluster.ids import Role, State, Status
 from cluster.limits import HIGHEST, Limits
@@ -47,7 +48,6 @@ from cluster.wire.jobs import Compilation, JobResult, Piece, Refusal, Run, Verdi
 from cluster.wire.messages import DispatchKey, Progressed
 from tests.support.deferreds import success_result_of
 from tests.support.job_store import perform, refuse_writes
-from tests.support.memory_engine import MemoryEngine
 
 JOB = "0123456789abcdef0123456789abcdef"
 AUTHORITY_KEY = ec.derive_private_key(1234, ec.SECP256R1())

@@ -55,6 +55,7 @@ class GradebookWorld(LtiWorld):
     def __init__(self, database=None):
         if database:
             database.engine.now = lambda local: local  # the fake clock, in place of the server's
+            database.engine.convert_time = lambda moment: moment.unix
         super().__init__(database=database)
         self.gateway.access.spend = self.gateway.access.read = lambda _caller: None
         self.gateway.access.spend_own = lambda *_request: None

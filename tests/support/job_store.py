@@ -62,7 +62,9 @@ def perform(jobs: JobStore, works: Sequence[Work]) -> list[Any]:
     """Return the results of work that is queued together and may not wait; errors are `Failure`s."""
     completions: list[Completion] = []
     requests = [StoreRequest(work, 0, 0, lambda _result: None) for work in works]
-    WorkQueue(jobs, lambda: 0, completions.extend).run(requests)
+    queue = WorkQueue(jobs, lambda: 0, completions.extend)
+    queue.add(requests)
+    queue.run()
     return [result for _request, result in completions]
 
 

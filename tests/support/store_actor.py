@@ -30,9 +30,9 @@ def perform_once(store, work):
     """Return the result of work that outwaits all lost connections."""
     completions = []
     queue = WorkQueue(store, time.monotonic, completions.extend)
-    queue.run([StoreRequest(work, time.monotonic(), 120, print)])
+    queue.add([StoreRequest(work, time.monotonic(), 120, print)])
     while not completions:
-        queue.run([])
+        queue.run()
     ((_request, result),) = completions
     if hasattr(result, "raiseException"):
         result.raiseException()

@@ -9,12 +9,13 @@ from twisted.web.server import Request
 from cluster.api.class_changes import ClassChange, Erasure, ExerciseRemoval, StudentsChange
 from cluster.exercises.routes.course_routes import COURSE
 from cluster.exercises.routes.gradebook_routes import STUDENTS
-from cluster.exercises.service.adoption import adopt
-from cluster.exercises.service.departures import Eraser, list_ids, resolve_ids, set_admission
-from cluster.exercises.service.preview import savepoint
+from cluster.exercises.service.adoption import adopt, find_extent
+from cluster.exercises.service.departures import ErasurePlanner, describe_admission, list_ids, resolve_ids
+from cluster.exercises.service.preview import open_change
 from cluster.exercises.service.teachers import Scope, Teacher, Teachers, refuse_archived
-from cluster.exercises.store import courses
+from cluster.exercises.store import courses, rosters
 from cluster.exercises.store.courses import CourseRecord
+from cluster.exercises.store.deletions import Deletion
 from cluster.exercises.store.exercises import Admission
 from cluster.gateway.problems import Reply, invalid, line_reply
 from cluster.gateway.routes.context import RouteContext
@@ -23,7 +24,7 @@ from cluster.gateway.store.engine import Engine
 
 
 class ClassRoutes:
-    """The endpoints. A dry run makes the change and rolls it back."""
+    """The endpoints."""
 
     def __init__(self, context: RouteContext, teachers: Teachers) -> None:
         self._jobs = context.jobs
@@ -41,46 +42,61 @@ class ClassRoutes:
         teacher, asked = await self._teachers.read(request, StudentsChange, links=True)
         local = self._jobs.now()
 
+        def find_ids(engine: Engine, record: CourseRecord) -> set[str]:
+            return resolve_ids(asked.students, list_ids(engine.execute, record), record.name, "$.students")
+
+        def plan(engine: Engine, record: CourseRecord) -> tuple[ClassChange, Deletion]:
+            return self._create_planner(engine, teacher).erase_from_course(record, find_ids(engine, record))
+
         def change(engine: Engine, record: CourseRecord) -> ClassChange:
             execute = engine.execute
-            if asked.action != "erase":
-                refuse_archived(record)
-            ids = resolve_ids(asked.students, list_ids(execute, record), record.name, "$.students")
-            with savepoint(execute, is_dry_run=asked.dry_run):
-                if asked.action == "adopt":
-                    return adopt(execute, record, ids, engine.now(local))
-                if asked.action == "erase":
-                    return self._create_eraser(engine, teacher).erase_from_course(record, ids)
-                admission = Admission.DROPPED if asked.action == "drop" else Admission.ADMITTED
-                return set_admission(execute, record, ids, admission)
+            refuse_archived(record)
+            ids = find_ids(engine, record)
+            if asked.action == "adopt":
+                with open_change(engine, find_extent(execute, record), is_dry_run=asked.dry_run) as target:
+                    return adopt(target.execute, record, ids, engine.now(local))
+            admission = Admission.DROPPED if asked.action == "drop" else Admission.ADMITTED
+            described = describe_admission(execute, record, ids, admission)
+            if not asked.dry_run:
+                for external in ids:
+                    rosters.set_admission(execute, record, external, admission)
+            return described
 
-        return line_reply(await self._teachers.on_course(teacher, course, change))
+        if asked.action == "erase":
+            planned = await self._teachers.on_course(teacher, course, plan, is_preview=True)
+            return await self._delete(*planned, is_dry_run=asked.dry_run)
+        return line_reply(await self._teachers.on_course(teacher, course, change, is_preview=asked.dry_run))
 
     async def remove_exercise(self, request: Request, course: str) -> Reply:
         """Remove an exercise from a course."""
         teacher, asked = await self._teachers.read(request, ExerciseRemoval, links=True)
 
-        def remove(engine: Engine, record: CourseRecord) -> ClassChange:
+        def plan(engine: Engine, record: CourseRecord) -> tuple[ClassChange, Deletion]:
             refuse_archived(record)
             for offering, exercise in courses.list_exercises(engine.execute, record):
                 if exercise.id == asked.remove:
-                    with savepoint(engine.execute, is_dry_run=asked.dry_run):
-                        return self._create_eraser(engine, teacher).remove_exercise(offering, exercise)
+                    return self._create_planner(engine, teacher).remove_exercise(offering, exercise)
             raise invalid("$.remove", "the course has no such exercise")
 
-        return line_reply(await self._teachers.on_course(teacher, course, remove))
+        planned = await self._teachers.on_course(teacher, course, plan, is_preview=True)
+        return await self._delete(*planned, is_dry_run=asked.dry_run)
 
     async def erase(self, request: Request, exercise: str) -> Reply:
         """Erase students of an exercise who are in no course."""
         teacher, asked = await self._teachers.read(request, Erasure)
 
-        def erase(scope: Scope) -> ClassChange:
-            with savepoint(scope.engine.execute, is_dry_run=asked.dry_run):
-                return self._create_eraser(scope.engine, teacher).erase_from_exercise(
-                    scope.exercise, asked.erase
-                )
+        def plan(scope: Scope) -> tuple[ClassChange, Deletion]:
+            return self._create_planner(scope.engine, teacher).erase_from_exercise(
+                scope.exercise, asked.erase
+            )
 
-        return line_reply(await self._teachers.on_exercise(teacher, exercise, erase))
+        planned = await self._teachers.on_exercise(teacher, exercise, plan, is_reading=True)
+        return await self._delete(*planned, is_dry_run=asked.dry_run)
 
-    def _create_eraser(self, engine: Engine, teacher: Teacher) -> Eraser:
-        return Eraser(engine, teacher, self._jobs.requests.uploads_in_use)
+    async def _delete(self, change: ClassChange, deletion: Deletion, *, is_dry_run: bool) -> Reply:
+        if not is_dry_run:
+            await self._teachers.delete(deletion)
+        return line_reply(change)
+
+    def _create_planner(self, engine: Engine, teacher: Teacher) -> ErasurePlanner:
+        return ErasurePlanner(engine, teacher, self._jobs.requests.uploads_in_use)

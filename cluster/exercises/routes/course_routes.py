@@ -33,6 +33,7 @@ from cluster.exercises.service.students import Students
 from cluster.exercises.service.teachers import QUOTA_FULL, Teacher, Teachers, refuse_archived
 from cluster.exercises.store import courses, drafts, rosters, standings
 from cluster.exercises.store.courses import CourseRecord, MemberRecord
+from cluster.exercises.store.deletions import Deletion
 from cluster.exercises.store.exercises import OVERHEAD, Selection
 from cluster.exercises.store.quota import has_room
 from cluster.gateway.problems import HttpProblem, Reply, line_reply
@@ -99,15 +100,15 @@ class CourseRoutes:
 
     async def delete(self, request: Request, course: str) -> Reply:
         """Delete a course with its students and their attempts."""
+        teacher = self._teachers.authenticate(request)
 
-        def delete(engine: Engine, record: CourseRecord) -> Course:
-            described = read_course(engine.execute, record)
-            courses.delete(engine, record)
-            return described
+        def plan(engine: Engine, _now: float) -> tuple[Course, Deletion]:
+            record = self._teachers.find_course(engine, teacher, course)
+            return read_course(engine.execute, record), Deletion.of_course(record)
 
-        return line_reply(
-            await self._teachers.on_course(self._teachers.authenticate(request), course, delete)
-        )
+        described, deletion = await self._teachers.transact(plan, Lane.REPORTS)
+        await self._teachers.delete(deletion)
+        return line_reply(described)
 
     async def enrol(self, request: Request, course: str) -> Reply:
         """Add students, and list all with their links. A teacher's link adds and gets only new ones."""

@@ -82,11 +82,11 @@ class DraftRoutes:
             return _ParsedDraft(asked, msgspec.msgpack.encode(asked.draft))
 
         parsed = await self._context.offload(request, len(body), parse)
-        version, record = await self._students.write(credential, _write, parsed)
+        version, record = await self._students.write(request, credential, _write, parsed)
         with suppress(ConfigError, Unavailable):  # the draft is stored, and at worst counts as unsubmitted
             loaded = await self._catalog.get(credential.exercise, version)
             if unsubmitted.is_starter(parsed.request.draft.files, loaded.files):
-                await self._students.write(credential, _mark_starter, record.revision)
+                await self._students.write(request, credential, _mark_starter, record.revision)
         return line_reply(StoredDraft(record.time))
 
 

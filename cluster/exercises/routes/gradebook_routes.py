@@ -7,6 +7,7 @@ from datetime import UTC, datetime
 from functools import partial
 from http import HTTPStatus
 
+import attrs
 import msgspec
 
 from twisted.web.server import Request
@@ -24,13 +25,14 @@ from cluster.exercises.service.documents import (
 )
 from cluster.exercises.service.enrolment import find_changed_ids, list_people
 from cluster.exercises.service.outcome_table import tabulate_outcomes
-from cluster.exercises.service.preview import Grades, savepoint
+from cluster.exercises.service.preview import Grades, open_change
 from cluster.exercises.service.rules import check_extension, list_warnings
 from cluster.exercises.service.standings import read_standing, read_standings, resolve_class_rules
 from cluster.exercises.service.students import Students
 from cluster.exercises.service.teachers import QUOTA_FULL, Scope, Teacher, Teachers, select_course
 from cluster.exercises.store import attempts, courses, drafts, exercises, lti, standings
 from cluster.exercises.store.exercises import Selection
+from cluster.exercises.store.scratch import Extent
 from cluster.gateway.problems import HttpProblem, Reply, line_reply
 from cluster.gateway.routes.context import RouteContext
 from cluster.gateway.routes.endpoint import Endpoint
@@ -134,16 +136,20 @@ class GradebookRoutes:
         number = parse_number(student)
 
         def adjust(scope: Scope) -> StudentDetails:
-            execute = scope.engine.execute
             found = scope.find_student(number)
             selection = Selection(scope.exercise.id, students=(number,))
-            with savepoint(execute, is_dry_run=bool(asked.dry_run)):
+            extent = Extent(scope.exercise.tenant, [selection])
+            with open_change(scope.engine, extent, is_dry_run=bool(asked.dry_run)) as engine:
+                scope = attrs.evolve(scope, engine=engine)
+                execute = engine.execute
                 before = Grades.read(execute, scope.exercise, selection)
                 adjust_student(scope, found, asked)
                 changed = Grades.read(execute, scope.exercise, selection).list_changes(before)
                 return msgspec.structs.replace(self._detail(number, scope), changed_grades=changed)
 
-        return line_reply(await self._teachers.on_exercise(teacher, exercise, adjust))
+        return line_reply(
+            await self._teachers.on_exercise(teacher, exercise, adjust, is_reading=bool(asked.dry_run))
+        )
 
     async def attempt(self, request: Request, exercise: str, student: str, number: str) -> Reply:
         """Return an attempt with its files, and with the details of hidden tests."""

@@ -132,7 +132,7 @@ class StudentRoutes:
         )
         if credential.student == PRACTICE:
             return await self._practise(request, credential, submitted)
-        number = await self._students.write(credential, accept_submissions, Submission(key, encoded))
+        number = await self._students.write(request, credential, accept_submissions, Submission(key, encoded))
         self._queue.wake()
         attempt = await self._wait(request, credential, number, wait_s)
         status = HTTPStatus.ACCEPTED if attempt.status == "pending" else HTTPStatus.OK

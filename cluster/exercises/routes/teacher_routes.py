@@ -33,16 +33,18 @@ from cluster.errors import ConfigError, Unavailable
 from cluster.exercises.service.adjustments import mark_extensions
 from cluster.exercises.service.catalog import Catalog, LoadedVersion, load_version
 from cluster.exercises.service.documents import Totals, describe_exercise, read_totals
-from cluster.exercises.service.preview import Snapshot, add_preview, savepoint
-from cluster.exercises.service.publication import NewVersion, store_publication
-from cluster.exercises.service.recorder import RULES_CHANGED, record_stale
+from cluster.exercises.service.preview import Snapshot, add_preview, open_change
+from cluster.exercises.service.publication import NewVersion, find_extent, store_publication
+from cluster.exercises.service.recorder import RULES_CHANGED
 from cluster.exercises.service.rules import change_own_rules, change_rules, list_overrides
 from cluster.exercises.service.standings import resolve_version
 from cluster.exercises.service.students import Students
 from cluster.exercises.service.teachers import QUOTA_FULL, Scope, Teachers, refuse_archived, select_course
 from cluster.exercises.store import courses, exercises
+from cluster.exercises.store.deletions import Deletion
 from cluster.exercises.store.exercises import ExerciseRecord, Selection
 from cluster.exercises.store.quota import list_quota_warnings
+from cluster.exercises.store.scratch import Extent
 from cluster.gateway.jobs.jobs import shielded, unavailable
 from cluster.gateway.problems import HttpProblem, Reply, invalid, line_reply
 from cluster.gateway.routes.context import RouteContext
@@ -95,13 +97,10 @@ class TeacherRoutes:
 
         new = NewVersion(first, content, await self._find_same_tests(request, first, loaded))
 
-        def store(engine: Engine, now: float) -> Exercise:
-            execute = engine.execute
-            earlier = exercises.find_named(execute, first.tenant, first.name)
-            while earlier and record_stale(execute, Selection(earlier.id), now):  # it is not their cause
-                pass
-            with savepoint(execute, is_dry_run=bool(asked.dry_run)):
-                before = _begin_change(execute, earlier) if earlier else None
+        def store(source: Engine, earlier: ExerciseRecord | None, now: float) -> Exercise:
+            extent = find_extent(source.execute, earlier or first, asked)
+            with open_change(source, extent, is_dry_run=bool(asked.dry_run)) as engine:
+                before = _begin_change(engine.execute, earlier) if earlier else None
                 record, course = store_publication(engine, earlier, new, asked, now)
                 scope = Scope(engine, teacher, record, None, now)
                 rules = list_overrides(asked.rules)
@@ -111,7 +110,7 @@ class TeacherRoutes:
                 warnings = (*exercise.warnings, *list_quota_warnings(engine, teacher.tenant))
                 return msgspec.structs.replace(exercise, warnings=warnings)
 
-        published = await self._teachers.transact(store)
+        published = await self._teachers.on_name(teacher, asked.name, store, is_reading=bool(asked.dry_run))
         if asked.dry_run:
             return line_reply(published)
         self._catalog.put(published.id, published.version, loaded)
@@ -214,16 +213,19 @@ class TeacherRoutes:
         def change(scope: Scope) -> Exercise:
             if scope.offering:
                 raise HttpProblem(HTTPStatus.FORBIDDEN, "this link can change only the rules of its course")
-            execute = scope.engine.execute
             changed = attrs.evolve(scope.exercise, rules=change_rules(scope.exercise.rules, asked))
-            with savepoint(execute, is_dry_run=bool(asked.dry_run)):
+            extent = Extent(changed.tenant, [scope.selection])
+            with open_change(scope.engine, extent, is_dry_run=bool(asked.dry_run)) as engine:
+                execute = engine.execute
                 before = _begin_change(execute, scope.exercise)
                 exercises.set_rules(execute, changed.id, changed.rules)
-                scope = attrs.evolve(scope, exercise=changed)
+                scope = attrs.evolve(scope, engine=engine, exercise=changed)
                 scope.record_grades(RULES_CHANGED)
                 return add_preview(scope.describe(self._sign), before, scope, "", list_overrides(asked))
 
-        return line_reply(await self._teachers.on_exercise(teacher, exercise, change))
+        return line_reply(
+            await self._teachers.on_exercise(teacher, exercise, change, is_reading=bool(asked.dry_run))
+        )
 
     async def change_in_course(self, request: Request, exercise: str, course: str) -> Reply:
         """Change the rules of an exercise in one course. A token also adds it to a class list's course."""
@@ -243,7 +245,9 @@ class TeacherRoutes:
             if offering is None and not courses.can_offer(engine, record, exercise):
                 text = f"an exercise may have {STUDENTS_MAX} students, or {QUOTA_FULL}"
                 raise HttpProblem(HTTPStatus.REQUEST_ENTITY_TOO_LARGE, text)
-            with savepoint(engine.execute, is_dry_run=bool(asked.dry_run)):
+            extent = Extent(record.tenant, [Selection(exercise)], members_of=record.id)
+            with open_change(scope.engine, extent, is_dry_run=bool(asked.dry_run)) as engine:
+                scope = attrs.evolve(scope, engine=engine)
                 before = _begin_change(engine.execute, scope.exercise)
                 offering = offering or courses.offer(engine.execute, record, exercise)
                 changed = attrs.evolve(offering, own_rules=own_rules)
@@ -252,20 +256,26 @@ class TeacherRoutes:
                 described = attrs.evolve(scope, offering=scope.offering and changed).describe(self._sign)
                 return add_preview(described, before, scope, course, {*list_overrides(asked), *asked.inherit})
 
-        return line_reply(await self._teachers.on_exercise(teacher, exercise, change))
+        return line_reply(
+            await self._teachers.on_exercise(teacher, exercise, change, is_reading=bool(asked.dry_run))
+        )
 
     async def delete(self, request: Request, exercise: str) -> Reply:
         """Delete an exercise with all its submissions, unless an archived course has it."""
         teacher = self._teachers.authenticate(request)
 
-        def delete(engine: Engine, now: float) -> Exercise:
-            described = self._teachers.find_scope(engine, teacher, exercise, "", now).describe(self._sign)
-            for offering in courses.list_of_exercise(engine.execute, exercise):
+        def select(execute: Execute) -> list[Selection]:
+            for offering in courses.list_of_exercise(execute, exercise):
                 refuse_archived(offering.course)
-            exercises.delete(engine, exercise)
-            return described
+            return [Selection(exercise)]
 
-        described = await self._teachers.transact(delete)
+        def describe(engine: Engine, now: float) -> Exercise:
+            return self._teachers.find_scope(engine, teacher, exercise, "", now).describe(self._sign)
+
+        described = await self._teachers.transact(describe, Lane.REPORTS)
+        await self._teachers.delete(
+            Deletion(teacher.tenant, select, partial(exercises.delete, exercise=exercise))
+        )
         self._catalog.forget(exercise)
         return line_reply(described)
 

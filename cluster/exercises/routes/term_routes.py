@@ -15,14 +15,16 @@ from cluster.api.gradebook import Course, CourseChange, CourseCopy, CourseCopyAs
 from cluster.exercises.routes.course_routes import COURSE
 from cluster.exercises.service import terms
 from cluster.exercises.service.documents import read_course
-from cluster.exercises.service.preview import savepoint
+from cluster.exercises.service.preview import open_change
 from cluster.exercises.service.teachers import Teachers
 from cluster.exercises.service.unfinished import list_unfinished
 from cluster.exercises.store.courses import CourseRecord
+from cluster.exercises.store.scratch import Extent
 from cluster.gateway.problems import Reply, invalid, line_reply
 from cluster.gateway.routes.context import RouteContext
 from cluster.gateway.routes.endpoint import Endpoint
 from cluster.gateway.store.engine import Engine
+from cluster.gateway.store.lanes import Lane
 
 
 class TermRoutes:
@@ -36,7 +38,7 @@ class TermRoutes:
         return ((COURSE, "PATCH", self.change), (f"{COURSE}/copies", "POST", self.copy))
 
     async def change(self, request: Request, course: str) -> Reply:
-        """Archive or unarchive a course. A dry run makes the change and rolls it back."""
+        """Archive or unarchive a course."""
         teacher, asked = await self._teachers.read(request, CourseChange, links=True)
         local = self._jobs.now()
 
@@ -44,13 +46,16 @@ class TermRoutes:
             execute = engine.execute
             is_archiving = asked.archived and not record.is_archived
             warnings = list_unfinished(execute, record, engine.now(local)) if is_archiving else ()
-            if asked.archived != record.is_archived:
-                with savepoint(execute, is_dry_run=bool(asked.dry_run)):
-                    (terms.archive if asked.archived else terms.unarchive)(execute, record)
+            if is_archiving:
+                terms.check_archivable(execute, record)
+            if asked.archived != record.is_archived and not asked.dry_run:
+                (terms.archive if asked.archived else terms.unarchive)(execute, record)
             changed = read_course(execute, attrs.evolve(record, is_archived=asked.archived))
             return replace(changed, warnings=warnings or UNSET)
 
-        return line_reply(await self._teachers.on_course(teacher, course, change))
+        return line_reply(
+            await self._teachers.on_course(teacher, course, change, is_preview=bool(asked.dry_run))
+        )
 
     async def copy(self, request: Request, course: str) -> Reply:
         """Create a course with another's exercises, and with shifted times."""
@@ -62,7 +67,8 @@ class TermRoutes:
 
         def copy(engine: Engine, now: float) -> CourseCopy:
             source = self._teachers.find_course(engine, teacher, course)
-            with savepoint(engine.execute, is_dry_run=bool(asked.dry_run)):
-                return terms.copy(engine, source, asked, zone, now)
+            with open_change(engine, Extent(source.tenant), is_dry_run=bool(asked.dry_run)) as target:
+                return terms.copy(target, source, asked, zone, now)
 
-        return line_reply(await self._teachers.transact(copy))
+        lane = Lane.REPORTS if asked.dry_run else Lane.EXERCISES
+        return line_reply(await self._teachers.transact(copy, lane))

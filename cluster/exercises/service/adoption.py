@@ -20,6 +20,7 @@ from cluster.exercises.service.twins import Twins, find_twins
 from cluster.exercises.store import attempts, courses, exercises, merges, rosters
 from cluster.exercises.store.courses import CourseRecord
 from cluster.exercises.store.exercises import NO_COURSE, ExerciseRecord, Selection, StudentRecord
+from cluster.exercises.store.scratch import Extent
 from cluster.formatting import abbreviate, pluralize
 from cluster.gateway.store.engine import Execute
 
@@ -49,6 +50,14 @@ def count_adoptable(execute: Execute, course: CourseRecord) -> int:
     return len(adoptable)
 
 
+def find_extent(execute: Execute, course: CourseRecord) -> Extent:
+    """Return the rows that `adopt` needs."""
+    offered = [offering.exercise for offering in courses.list_of_course(execute, course)]
+    shared = {student.exercise for student in exercises.list_of_course(execute, offered, NO_COURSE)}
+    students = [Selection(exercise, key) for exercise in shared for key in (NO_COURSE, course.key)]
+    return Extent(course.tenant, students, members_of=course.id)
+
+
 def adopt(execute: Execute, course: CourseRecord, named: Collection[str], now: float) -> ClassChange:
     """Adopt the members with these ids, or without any, all whose names match too."""
     tally = Tally()
@@ -67,9 +76,10 @@ def adopt(execute: Execute, course: CourseRecord, named: Collection[str], now: f
         both = Selection(exercise.id, students=tuple(row.id for each in found for row in each))
         record_grades(execute, exercise, both, _ADOPTED, now)  # applies a confirmed regrade first
         before = Grades.read(execute, exercise, both)
+        merges.merge(execute, exercise.id, [(outside, member) for member, outside in found])
         for member, outside in found:
             tally.add(member, work[outside.id])
-            conflicts = _merge(execute, member, outside)
+            conflicts = _merge_adjustments(execute, member, outside)
             if work[member.id].drafts and work[outside.id].drafts:
                 conflicts.append("only the newer of two drafts stays")
             if work[member.id].attempts and work[outside.id].attempts:
@@ -121,7 +131,7 @@ def _check_names(
             )
 
 
-def _merge(execute: Execute, member: StudentRecord, outside: StudentRecord) -> list[str]:
+def _merge_adjustments(execute: Execute, member: StudentRecord, outside: StudentRecord) -> list[str]:
     """Return the settings of `outside` that give way to those in the course."""
     own = member.adjustments
     earlier = outside.adjustments
@@ -147,7 +157,6 @@ def _merge(execute: Execute, member: StudentRecord, outside: StudentRecord) -> l
         comment=comment,
         is_extension=extended.is_extension,
     )
-    merges.merge(execute, outside, member)
     if adjustments != earlier:
         merged = attrs.evolve(outside, adjustments=adjustments, manual_max=graded.manual_max)
         exercises.write_adjustments(execute, merged)

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Collection, Container, Iterable, Iterator, Sequence
+from functools import partial
 
 import attrs
 
@@ -12,9 +13,10 @@ from cluster.assessment.gradebook.student_identity import fold_id
 from cluster.exercises.service.adoption import read_twins
 from cluster.exercises.service.standings import resolve_version
 from cluster.exercises.service.tally import NO_WORK, Tally, describe_amount, describe_students, describe_work
-from cluster.exercises.service.teachers import Teacher
+from cluster.exercises.service.teachers import Teacher, refuse_archived
 from cluster.exercises.store import courses, exercises, rosters
 from cluster.exercises.store.courses import CourseRecord, Offering
+from cluster.exercises.store.deletions import Deletion
 from cluster.exercises.store.exercises import NO_COURSE, Admission, ExerciseRecord, Selection, StudentRecord
 from cluster.formatting import abbreviate, number, pluralize
 from cluster.gateway.problems import invalid
@@ -45,20 +47,18 @@ def list_ids(execute: Execute, course: CourseRecord) -> set[str]:
     """Return the ids of a course's students, also of the dropped ones."""
     if not course.platform:
         return {each.external for each in courses.list_members(execute, course)}
-    selections = (Selection(each.exercise, course.key) for each in courses.list_of_course(execute, course))
+    selections = courses.list_selections(execute, course)
     return {
         each.external for selection in selections for each in exercises.select_students(execute, selection)
     }
 
 
-def set_admission(
+def describe_admission(
     execute: Execute, course: CourseRecord, ids: Collection[str], admission: Admission
 ) -> ClassChange:
-    """Drop or readmit students."""
+    """Return the effect of dropping or readmitting students."""
     students = _count(execute, course, ids).list_students()
     dropped = rosters.list_dropped(execute, course)
-    for external in ids:
-        rosters.set_admission(execute, course, external, admission)
     if admission is Admission.DROPPED:
         description = (
             f"{course.name} drops {describe_students(students)}: no access, and no row in any table. "
@@ -89,8 +89,8 @@ def _select(execute: Execute, selection: Selection, ids: Collection[str]) -> lis
 
 
 @attrs.frozen
-class Eraser:
-    """Deletes data within one transaction.
+class ErasurePlanner:
+    """Only reads. Each method returns the description of a change, and the deletion that makes it.
 
     Attributes:
         uploads_in_use: the hashes of the uploads that this gateway's running jobs need.
@@ -100,12 +100,14 @@ class Eraser:
     teacher: Teacher
     uploads_in_use: Container[str]
 
-    def erase_from_course(self, course: CourseRecord, ids: Collection[str]) -> ClassChange:
+    def erase_from_course(self, course: CourseRecord, ids: Collection[str]) -> tuple[ClassChange, Deletion]:
         """Erase students, also with the rows that the course could adopt."""
         execute = self.engine.execute
         tally = _count(execute, course, ids)
         warnings = []
-        for offering, exercise in courses.list_exercises(execute, course):
+        separate = []
+        places = {(course.id, external) for external in ids}
+        for _offering, exercise in courses.list_exercises(execute, course):
             twins = [each for each in read_twins(execute, exercise.id, course) if each.member.external in ids]
             work = rosters.count_work(execute, Selection(exercise.id, NO_COURSE)) if twins else {}
             for member, outside in twins:
@@ -113,15 +115,24 @@ class Eraser:
             if twins:
                 names = abbreviate([each.member.external for each in twins])
                 warnings.append(f"This includes the separate link for {exercise.name} of {names}")
-            own = _select(execute, Selection(offering.exercise, course.key), ids)
-            self._erase(exercise, [*own, *(each.outside for each in twins)])
-        for external in ids:
-            rosters.erase_member(self.engine, course, external)
+                externals = tuple(each.outside.external for each in twins)
+                separate.append(Selection(exercise.id, NO_COURSE, externals=externals))
+                places.update((exercise.id, external) for external in externals)
         if course.platform:
             warnings.append("The learning platform keeps its grades, and can admit these students again")
-        return self._describe_erasure(course.name, course.tenant, tally, warnings)
 
-    def erase_from_exercise(self, exercise: ExerciseRecord, asked: Iterable[str]) -> ClassChange:
+        def select(execute: Execute) -> list[Selection]:
+            """The separate rows come first, as only those in the course lead to them."""
+            offered = courses.list_selections(execute, course)
+            return [*separate, *(attrs.evolve(each, externals=tuple(ids)) for each in offered)]
+
+        finish = partial(rosters.erase_members, course=course, externals=ids)
+        change = self._describe_erasure(course, tally, warnings, places)
+        return change, Deletion(course.tenant, select, finish, self.uploads_in_use)
+
+    def erase_from_exercise(
+        self, exercise: ExerciseRecord, asked: Iterable[str]
+    ) -> tuple[ClassChange, Deletion]:
         """Erase students who are in no course."""
         execute = self.engine.execute
         selection = Selection(exercise.id, NO_COURSE)
@@ -133,10 +144,15 @@ class Eraser:
         tally = Tally()
         for student in students:
             tally.add(student, work[student.id])
-        self._erase(exercise, students)
-        return self._describe_erasure(exercise.name, exercise.tenant, tally, [])
+        erased = attrs.evolve(selection, externals=tuple(each.external for each in students))
+        change = self._describe_erasure(
+            exercise, tally, [], {(exercise.id, each.external) for each in students}
+        )
+        return change, Deletion(
+            exercise.tenant, lambda _execute: [erased], uploads_in_use=self.uploads_in_use
+        )
 
-    def remove_exercise(self, offering: Offering, exercise: ExerciseRecord) -> ClassChange:
+    def remove_exercise(self, offering: Offering, exercise: ExerciseRecord) -> tuple[ClassChange, Deletion]:
         """Remove an exercise from a course."""
         execute = self.engine.execute
         course = offering.course
@@ -146,7 +162,6 @@ class Eraser:
         for student in exercises.select_students(execute, selection):
             if work[student.id] != NO_WORK:
                 tally.add(student, work[student.id])
-        rosters.remove_offering(self.engine, offering, self.uploads_in_use)
         students = tally.list_students()
         maximum = number(resolve_version(exercise, offering).points_max)
         description = (
@@ -161,25 +176,36 @@ class Eraser:
             warnings.append(
                 "Delete its activity on the learning platform too, or the next launch adds it again"
             )
-        return ClassChange(description, students, tuple(warnings))
 
-    def _erase(self, exercise: ExerciseRecord, students: Sequence[StudentRecord]) -> None:
-        if students:  # a selection without numbers has everyone
-            selection = Selection(exercise.id, students=tuple(each.id for each in students))
-            rosters.erase_students(self.engine, exercise.tenant, selection, self.uploads_in_use)
+        def select(execute: Execute) -> list[Selection]:
+            refuse_archived(courses.find(execute, course.id))
+            return [selection]
+
+        finish = partial(rosters.remove_offering, offering=offering)
+        change = ClassChange(description, students, tuple(warnings))
+        return change, Deletion(course.tenant, select, finish, self.uploads_in_use)
 
     def _describe_erasure(
-        self, owner: str, tenant: str, tally: Tally, warnings: Sequence[str]
+        self,
+        owner: CourseRecord | ExerciseRecord,
+        tally: Tally,
+        warnings: Sequence[str],
+        erased: Container[tuple[str, str]],
     ) -> ClassChange:
+        """`erased` has the id of each course or exercise with that of a student whom it loses."""
         students = tally.list_students()
-        description = f"{owner} erases {describe_work(students)}. {_FINAL} Earlier backups keep this data."
-        remaining = self._list_remaining(tenant, {fold_id(each.id) for each in students})
+        description = (
+            f"{owner.name} erases {describe_work(students)}. {_FINAL} Earlier backups keep this data."
+        )
+        remaining = self._list_remaining(owner.tenant, {fold_id(each.id) for each in students}, erased)
         return ClassChange(description, students, (*warnings, *remaining))
 
-    def _list_remaining(self, tenant: str, folded_ids: Container[str]) -> Iterator[str]:
+    def _list_remaining(
+        self, tenant: str, folded_ids: Container[str], erased: Container[tuple[str, str]]
+    ) -> Iterator[str]:
         if self.teacher.link:  # it must tell nothing about other courses
             yield "Other courses keep their data of these students"
             return
-        for external, kind, name in rosters.list_places(self.engine.execute, tenant):
-            if fold_id(external) in folded_ids:
+        for external, kind, name, place in rosters.list_places(self.engine.execute, tenant):
+            if fold_id(external) in folded_ids and (place, external) not in erased:
                 yield f"The {kind} {name} still has {external}: `javacluster {kind}s erase` erases them there"

@@ -1,6 +1,6 @@
 """The preview of a teacher's change: its warnings, and the grades that it changes.
 
-A dry run makes the change and rolls it back, so a preview cannot differ from the change.
+A dry run makes the change in a copy of its rows, so a preview cannot differ from the change.
 """
 
 from __future__ import annotations
@@ -23,22 +23,34 @@ from cluster.exercises.service.teachers import Scope
 from cluster.exercises.service.twins import find_twins
 from cluster.exercises.store import exercises, standings
 from cluster.exercises.store.exercises import NO_COURSE, ExerciseRecord, Selection, StudentRecord
+from cluster.exercises.store.scratch import Extent, open_copy
 from cluster.exercises.store.standings import RecordedGrade
 from cluster.formatting import abbreviate, pluralize
 from cluster.gateway.problems import HttpProblem
-from cluster.gateway.store.engine import Execute
+from cluster.gateway.store.engine import Engine, Execute
 
 
 @contextmanager
-def savepoint(execute: Execute, *, is_dry_run: bool = False) -> Iterator[None]:
-    """Roll back the writes of the block after a dry run, or after a refusal."""
+def open_change(engine: Engine, extent: Extent, *, is_dry_run: bool) -> Iterator[Engine]:
+    """Yield the engine for a change. A dry run only reads from the store; a refusal changes nothing."""
+    if is_dry_run:
+        with open_copy(engine, extent) as copy:
+            yield copy
+    else:
+        with savepoint(engine.execute):
+            yield engine
+
+
+@contextmanager
+def savepoint(execute: Execute) -> Iterator[None]:
+    """Roll back the writes of the block after a refusal."""
     execute("SAVEPOINT change", ())
     try:
         yield
     except HttpProblem:
         _release(execute, is_kept=False)
         raise
-    _release(execute, is_kept=not is_dry_run)
+    _release(execute, is_kept=True)
 
 
 def _release(execute: Execute, *, is_kept: bool) -> None:

@@ -17,6 +17,7 @@ from cluster.exercises.service.teachers import QUOTA_FULL, refuse_archived
 from cluster.exercises.store import attempts, courses, exercises
 from cluster.exercises.store.courses import CourseRecord
 from cluster.exercises.store.exercises import ExerciseRecord, Selection, VersionRecord
+from cluster.exercises.store.scratch import Extent
 from cluster.gateway.problems import HttpProblem, invalid
 from cluster.gateway.store.engine import Engine, Execute
 
@@ -33,6 +34,13 @@ class NewVersion:
     exercise: ExerciseRecord
     content: bytes
     same_tests: Collection[int]
+
+
+def find_extent(execute: Execute, exercise: ExerciseRecord, asked: Publication) -> Extent:
+    """Return the rows that `store_publication` needs."""
+    course = _find_course(execute, exercise, asked)
+    members_of = course.id if course else ""
+    return Extent(exercise.tenant, [Selection(exercise.id)], members_of, versions_of=exercise.id)
 
 
 def store_publication(

@@ -22,11 +22,12 @@ from cluster.exercises.service.catalog import Catalog
 from cluster.exercises.service.recorder import EARLIER_RELEASE, Reason, record_students
 from cluster.exercises.service.runner import Graded, Runner
 from cluster.exercises.service.students import Students
-from cluster.exercises.store import attempts, exercises, regrades, rosters
+from cluster.exercises.store import attempts, deletions, exercises, regrades
 from cluster.exercises.store.attempts import ClaimedAttempt, GradedAttempt
 from cluster.gateway.backlog_window import EVERYONE, PATIENCE_S, BacklogWindow, Place
 from cluster.gateway.claim_loop import Claim, ClaimLoop
 from cluster.gateway.core_bridge import SubmitOptions
+from cluster.gateway.jobs.leader_watch import LeaderLost
 from cluster.gateway.routes.context import RouteContext
 from cluster.gateway.store.engine import Engine, Topic
 from cluster.gateway.store.lanes import Lane
@@ -105,6 +106,9 @@ class AttemptQueue:
         self._catalog = catalog
         self._runner = runner
         self._waiters: dict[str, list[Deferred[None]]] = {}
+        self._postponed: set[ClaimedAttempt] = set()
+        """In progress until the store has their new time, which no renewal may replace."""
+        self._jobs.leader.on_found.append(self.wake)
         requests = context.jobs.requests
         self._attempts = BacklogWindow(lambda: PER_SLOT * requests.slots(), per_tenant=requests.has_quantum)
         self._regrades = BacklogWindow(
@@ -143,6 +147,9 @@ class AttemptQueue:
         """Claim further attempts, and renew the claims of those in progress."""
         attempt_room = _Room.measure(self._attempts)
         regrade_room = _Room.measure(self._regrades).reduce(attempt_room.taken)
+        if not self._jobs.leader.may_claim:
+            attempt_room = regrade_room = _Room(0, Counter(), per_tenant=False)
+        in_progress = [each for each in in_progress if each not in self._postponed]
         local = self._jobs.now()
         held = [each.id for each in in_progress if not each.is_regrade]
         regrading = [each.id for each in in_progress if each.is_regrade]
@@ -179,6 +186,7 @@ class AttemptQueue:
             await self._grade_and_store(attempt, options)
         finally:
             window.release(place)
+            self._postponed.discard(attempt)
 
     def _on_long(self, window: BacklogWindow, place: Place) -> None:
         if window.mark_long(place):
@@ -186,7 +194,10 @@ class AttemptQueue:
 
     async def _grade_and_store(self, attempt: ClaimedAttempt, options: SubmitOptions) -> None:
         try:
-            graded = await self._grade(attempt, options)
+            graded = await self._jobs.leader.hold(Deferred.fromCoroutine(self._grade(attempt, options)))
+        except LeaderLost:
+            await self._postpone(attempt, 0.0, attempt.tries)
+            return
         except Unavailable as error:
             await self._postpone(attempt, min(error.retry_after_s, RETRY_AFTER_MAX_S), attempt.tries)
             return
@@ -229,6 +240,7 @@ class AttemptQueue:
 
     def _postpone(self, attempt: ClaimedAttempt, delay_s: float, tries: int) -> Deferred[None]:
         now = self._jobs.now()
+        self._postponed.add(attempt)
         postpone = regrades.postpone if attempt.is_regrade else attempts.postpone
         return self._jobs.store.do_in(
             Lane.EXERCISES,
@@ -248,7 +260,7 @@ def _finish(
     new = attempts.finish(execute, [graded for graded in results if not graded.attempt.is_regrade])
     for graded in results:
         if graded not in new and graded not in regraded:  # the student may have been erased meanwhile
-            rosters.delete_uploads(engine, graded.attempt.tenant, graded.attempt.files, uploads_in_use)
+            deletions.delete_uploads(engine, graded.attempt.tenant, [graded.attempt.files], uploads_in_use)
     reasons: defaultdict[str, dict[int, Reason]] = defaultdict(dict)
     for graded in (*regraded, *new):
         attempt = graded.attempt

@@ -13,6 +13,7 @@ from cluster.exercises.service.rules import adjust_rules
 from cluster.exercises.service.standings import Cohort, Standing, complete_standings, read_own_cohorts
 from cluster.exercises.store import exercises, merges
 from cluster.exercises.store.exercises import ExerciseRecord, StudentRecord
+from cluster.gateway.store.clock_offset import Moment
 from cluster.gateway.store.engine import Engine
 from cluster.gateway.store.store import JobStore
 
@@ -67,14 +68,12 @@ class StudentRequest:
     """A request whose credential has a valid signature.
 
     Attributes:
-        now: the gateway's Unix time when the whole request had arrived.
-        arrived_at: the same moment in monotonic seconds.
+        moment: for a write, when the whole request had arrived.
     """
 
     credential: Credential
     asked: Any
-    now: float
-    arrived_at: float
+    moment: Moment
 
 
 @attrs.frozen
@@ -132,9 +131,8 @@ class StudentBatch:
                 cohort = Cohort.resolve(exercise, None)
             else:
                 return None
-            now = engine.now(request.now)
-            if self.is_writing and engine.is_shared:  # an outage must not make punctual work late
-                now -= max(0.0, store.began_at - request.arrived_at)
+            moment = request.moment
+            now = engine.convert_time(moment) if self.is_writing else engine.now(moment.unix)
             return Session(exercise.with_version(cohort.version), student, cohort, now)
 
         return [open_session(request) for request in requests]

@@ -6,6 +6,7 @@ from collections.abc import Sequence
 from functools import partial
 from http import HTTPStatus
 from typing import TypeVar, cast
+from weakref import WeakKeyDictionary
 
 from twisted.web.server import Request
 
@@ -27,6 +28,7 @@ from cluster.gateway.jobs.jobs import shielded, unavailable
 from cluster.gateway.problems import HttpProblem, problem_reply
 from cluster.gateway.routes.context import RouteContext
 from cluster.gateway.server.requests import address_of
+from cluster.gateway.store.clock_offset import Moment
 from cluster.gateway.store.engine import Engine
 from cluster.gateway.store.lanes import Lane
 from cluster.gateway.store.store import JobStore
@@ -63,8 +65,16 @@ class Students:
         self._access = context.access
         self._jobs = context.jobs
         self._clock = context.node.clock
+        self._arrivals: WeakKeyDictionary[Request, Moment] = WeakKeyDictionary()
         self.key = b""
         """Signs all credentials; empty until the store has been read."""
+
+    def record_arrival(self, request: Request) -> None:
+        """Note the time of a complete request, before it waits for the key, a parser or the store."""
+        self._arrivals[request] = self._read_clocks()
+
+    def _read_clocks(self) -> Moment:
+        return Moment(self._jobs.now(), self._clock.seconds())
 
     async def load_key(self) -> None:
         """Wait for the key, as for other work in the store.
@@ -166,19 +176,27 @@ class Students:
             HttpProblem: 401, the credential was revoked, or its exercise deleted; or the operation's.
             Unavailable: the store fails.
         """
-        return await self._perform(Lane.STUDENTS, credential, operation, asked)
+        return await self._perform(
+            Lane.STUDENTS, operation, StudentRequest(credential, asked, self._read_clocks())
+        )
 
     async def write(
-        self, credential: Credential, operation: Operation[AskedT, T | HttpProblem], asked: AskedT
+        self,
+        request: Request,
+        credential: Credential,
+        operation: Operation[AskedT, T | HttpProblem],
+        asked: AskedT,
     ) -> T:
-        """Write for a student, in the transaction that checks the credential; see `read`."""
-        return await self._perform(Lane.EXERCISES, credential, operation, asked)
+        """Write as of the request's arrival, in the transaction that checks the credential; see `read`."""
+        return await self._perform(
+            Lane.EXERCISES, operation, StudentRequest(credential, asked, self._arrivals[request])
+        )
 
     async def _perform(
-        self, lane: Lane, credential: Credential, operation: Operation[AskedT, T | HttpProblem], asked: AskedT
+        self, lane: Lane, operation: Operation[AskedT, T | HttpProblem], request: StudentRequest
     ) -> T:
         batch = StudentBatch(operation, self._access.has_tenant, is_writing=lane is Lane.EXERCISES)
-        work = Batched(batch, StudentRequest(credential, asked, self._jobs.now(), self._clock.seconds()))
+        work = Batched(batch, request)
         result = await shielded(self._jobs.store.do_in(lane, work).addErrback(unavailable))
         if result is REFUSED:
             raise self.refuse()

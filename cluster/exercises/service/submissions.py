@@ -41,6 +41,8 @@ def accept_submissions(engine: Engine, calls: Sequence[Call[Submission]]) -> lis
     standings = read_callers(engine, calls)
     keys = {session.student_id: asked.key for session, asked in calls if asked.key}
     retried = attempts.find_by_keys(execute, keys)
+    if retried:
+        engine.require_replication()
     stored_bytes = attempts.measure_own(execute, list_student_ids(calls))
     space = Space(engine)
     accepted = []

@@ -10,6 +10,7 @@ from typing import Generic, TypeVar
 
 import attrs
 
+from twisted.internet.defer import Deferred
 from twisted.web.server import Request
 
 from cluster.api.exercises import ID_DIGITS, Exercise
@@ -21,6 +22,7 @@ from cluster.exercises.service.standings import Cohort, read_cohorts, resolve_ve
 from cluster.exercises.service.students import Students
 from cluster.exercises.store import courses, exercises, standings
 from cluster.exercises.store.courses import CourseRecord, Offering
+from cluster.exercises.store.deletions import Deletion
 from cluster.exercises.store.exercises import ExerciseRecord, Selection, StudentRecord, VersionRecord
 from cluster.gateway.auth.early_check import GuardedRoute
 from cluster.gateway.auth.tokens_and_rate_limits import Access, Caller, Header, bearer
@@ -211,6 +213,8 @@ class Teachers:
         local = self._context.jobs.now()
 
         def catch(store: JobStore) -> T | HttpProblem:
+            if lane is Lane.EXERCISES:  # a repeated change may find nothing left to write
+                store.engine.require_replication()
             try:
                 return work(store.engine, store.engine.now(local))
             except HttpProblem as problem:
@@ -220,6 +224,31 @@ class Teachers:
         if isinstance(result, HttpProblem):
             raise result
         return result
+
+    async def delete(self, deletion: Deletion) -> None:
+        """Take all steps, each in its own transaction, also if the client leaves meanwhile."""
+
+        async def take_steps() -> None:
+            while not await self.transact(lambda engine, _now: deletion.take_step(engine)):
+                pass
+
+        await shielded(Deferred.fromCoroutine(take_steps()))
+
+    async def on_name(
+        self,
+        teacher: Teacher,
+        name: str,
+        work: Callable[[Engine, ExerciseRecord | None, float], T],
+        *,
+        is_reading: bool,
+    ) -> T:
+        """Do work on the exercise of this name, which need not exist; see `on_exercise`."""
+
+        def prepare(engine: Engine, now: float) -> _Prepared[T]:
+            record = exercises.find_named(engine.execute, teacher.tenant, name)
+            return _Prepared([Selection(record.id)] if record else [], partial(work, engine, record, now))
+
+        return await self._run_with_current_grades(prepare, is_reading=is_reading)
 
     async def on_exercise(
         self,
@@ -251,8 +280,11 @@ class Teachers:
         work: Callable[[Engine, CourseRecord], T],
         *,
         is_reading: bool = False,
+        is_preview: bool = False,
     ) -> T:
         """Do work on a whole course whose recorded grades are up to date; see `on_exercise`.
+
+        Work that `is_preview` gets a snapshot too, but needs the right to make the change.
 
         Raises:
             HttpProblem: 403, an assistant's link does more than reading.
@@ -264,11 +296,9 @@ class Teachers:
             record = self.find_course(engine, teacher, course)
             if teacher.link and teacher.link.is_assistant and not is_reading:
                 raise HttpProblem(HTTPStatus.FORBIDDEN, _ONLY_GRADES)
-            offerings = courses.list_of_course(engine.execute, record)
-            selections = [Selection(offering.exercise, record.key) for offering in offerings]
-            return _Prepared(selections, partial(work, engine, record))
+            return _Prepared(courses.list_selections(engine.execute, record), partial(work, engine, record))
 
-        return await self._run_with_current_grades(prepare, is_reading=is_reading)
+        return await self._run_with_current_grades(prepare, is_reading=is_reading or is_preview)
 
     def find_exercise(self, engine: Engine, teacher: Teacher, exercise: str) -> ExerciseRecord:
         """Return an exercise of the teacher's tenant. The caller must check a link's course.

@@ -28,14 +28,13 @@ from cluster.gateway.store.engine import Engine, Execute
 _COURSE_RULES: tuple[str, ...] = get_args(CourseRule)
 
 
-def archive(execute: Execute, course: CourseRecord) -> None:
-    """Pin a course's versions, make all rules its own, and close its exercises.
+def check_archivable(execute: Execute, course: CourseRecord) -> None:
+    """Refuse to archive a course too early.
 
     Raises:
         HttpProblem: 409, a grade is still going to change.
     """
-    offered = courses.list_exercises(execute, course)
-    for _offering, exercise in offered:
+    for _offering, exercise in courses.list_exercises(execute, course):
         selection = Selection(exercise.id, course.key)
         results = regrades.list_by_student(execute, selection).values()
         is_regrading = any(each.confirmation for own in results for each in own.values())
@@ -44,6 +43,11 @@ def archive(execute: Execute, course: CourseRecord) -> None:
                 f"attempts of {exercise.name} are still being graded: archive the course when they are done"
             )
             raise HttpProblem(HTTPStatus.CONFLICT, text)
+
+
+def archive(execute: Execute, course: CourseRecord) -> None:
+    """Pin a course's versions, make all rules its own, and close its exercises; see `check_archivable`."""
+    offered = courses.list_exercises(execute, course)
     courses.set_archived(execute, course, is_archived=True)
     for offering, exercise in offered:
         regrades.discard(execute, Selection(exercise.id, course.key))

@@ -118,9 +118,8 @@ def update(execute: Execute, course: CourseRecord) -> None:
 
 
 def delete(engine: Engine, course: CourseRecord) -> None:
-    """Delete a course with its students and their attempts. Its exercises stay."""
+    """Delete a course whose students are deleted (`deletions`). Its exercises stay."""
     for offering in list_of_course(engine.execute, course):
-        exercises.delete_students(engine.execute, Selection(offering.exercise, course.key))
         exercises.charge(engine.execute, offering.exercise, -OVERHEAD)
     engine.execute("DELETE FROM courses WHERE id = ?", (course.id,))
     engine.scrub()
@@ -129,6 +128,11 @@ def delete(engine: Engine, course: CourseRecord) -> None:
 def list_of_course(execute: Execute, course: CourseRecord) -> list[Offering]:
     """Return the exercises of a course, in the order in which they were added."""
     return _select_offerings(execute, "course = ?", course.id)
+
+
+def list_selections(execute: Execute, course: CourseRecord) -> list[Selection]:
+    """Return the students of a course, for each of its exercises."""
+    return [Selection(offering.exercise, course.key) for offering in list_of_course(execute, course)]
 
 
 def list_of_exercise(execute: Execute, exercise: str) -> list[Offering]:

@@ -130,12 +130,17 @@ class StudentRecord:
 
 @attrs.frozen
 class Selection:
-    """The students of an exercise: all, those of a course by its platform and context, or some by number."""
+    """The students of an exercise: all, those of a course by its platform and context, or some by number.
+
+    Attributes:
+        externals: only those with these ids. Unlike a number, an id is not given out again after a deletion.
+    """
 
     exercise: str
     course: tuple[str, str] | None = None
     students: tuple[int, ...] = ()
     without_dropped: bool = False
+    externals: tuple[str, ...] | None = None
 
     @property
     def condition(self) -> str:
@@ -145,14 +150,20 @@ class Selection:
             condition += " AND students.platform = ? AND students.context = ?"
         if self.students:
             condition += " AND students.id IN ?"
+        if self.externals is not None:
+            condition += " AND students.external IN ?"
         if self.without_dropped:
             condition += f" AND students.revoked <> {Admission.DROPPED:d}"
         return condition
 
     @property
     def values(self) -> tuple[object, ...]:
-        values = (self.exercise, *(self.course or ()))
-        return (*values, list(self.students)) if self.students else values
+        values: list[object] = [self.exercise, *(self.course or ())]
+        if self.students:
+            values.append(list(self.students))
+        if self.externals is not None:
+            values.append(list(self.externals))
+        return tuple(values)
 
 
 def draw_generation() -> int:
@@ -266,17 +277,35 @@ def set_id_column(execute: Execute, exercise: str, id_column: str) -> None:
 
 
 def delete(engine: Engine, exercise: str) -> None:
-    """Delete an exercise with its students and their attempts."""
+    """Delete an exercise, also with any students that `deletions` has left."""
     engine.execute("DELETE FROM exercises WHERE id = ?", (exercise,))
     engine.scrub()
 
 
 def delete_students(execute: Execute, selection: Selection) -> None:
     """Delete students with all their data, and release their part of the quota."""
-    for table, size in _SIZES.items():
-        query = f"SELECT coalesce(sum({size}), 0) FROM {table} WHERE {selection.condition}"  # noqa: S608 (constants)
-        charge(execute, selection.exercise, -int(execute(query, selection.values).fetchone()[0]))
+    _release_quota(execute, selection, _SIZES)
     execute(f"DELETE FROM students WHERE {selection.condition}", selection.values)  # noqa: S608 (constants)
+
+
+def delete_work(execute: Execute, selection: Selection) -> None:
+    """Delete all data of students but their own rows. A learning platform keeps their grades."""
+    _release_quota(execute, selection, [table for table in _SIZES if table != "students"])
+    students = f"SELECT id FROM students WHERE {selection.condition}"  # noqa: S608 (constants)
+    for table in ("grades", "grade_changes", "drafts", "outcomes", "attempts"):
+        execute(f"DELETE FROM {table} WHERE student IN ({students})", selection.values)  # noqa: S608 (constants)
+    execute(
+        "UPDATE students SET grade_points = NULL, grade_max = NULL, grade_source = '', grade_count = 0,"  # noqa: S608 (constants)
+        f" is_stale = 1 WHERE {selection.condition}",
+        selection.values,
+    )
+
+
+def _release_quota(execute: Execute, selection: Selection, tables: Iterable[str]) -> None:
+    for table in tables:
+        size = f"SELECT coalesce(sum({_SIZES[table]}), 0) FROM {table} WHERE {selection.condition}"  # noqa: S608 (constants)
+        update = f"UPDATE exercises SET size = size - ({size}) WHERE id = ?"  # noqa: S608 (constants)
+        execute(update, (*selection.values, selection.exercise))
 
 
 def charge(execute: Execute, exercise: str, size: int) -> None:

@@ -6,7 +6,7 @@ the row's own generation is `OWN`, so a revocation ends it, also one by an earli
 
 from __future__ import annotations
 
-from collections.abc import Collection, Sequence
+from collections.abc import Collection, Mapping, Sequence
 from typing import NamedTuple
 
 import attrs
@@ -18,6 +18,10 @@ from cluster.gateway.store.engine import Execute
 
 LINKS_MAX = 8
 """Links of deleted rows that one student keeps; a further one replaces the oldest."""
+
+
+Pair = tuple[StudentRecord, StudentRecord]
+"""The row that is kept, and the other one."""
 
 
 class Link(NamedTuple):
@@ -54,29 +58,36 @@ def _find_merged(execute: Execute, links: Collection[Link]) -> dict[Link, Studen
     return {link: students[number] for link, number in numbers.items()}
 
 
-def merge(execute: Execute, kept: StudentRecord, other: StudentRecord) -> None:
-    """Give `kept` the work, the id and the course of `other`, which is deleted.
+def merge(execute: Execute, exercise: str, pairs: Sequence[Pair]) -> None:
+    """Give each kept row the work, the id and the course of the other, which is deleted.
 
-    The caller must write the adjustments, and record the grade.
+    There must be a pair. The caller must write the adjustments, and record the grades.
     """
-    both = Selection(kept.exercise, students=(kept.id, other.id))
+    owners = {row.id: kept.id for kept, other in pairs for row in (kept, other)}
+    both = Selection(exercise, students=tuple(owners))
     regrades.discard(execute, both)  # the two may have been confirmed with different options
-    _merge_attempts(execute, kept.id, other.id)
-    _merge_drafts(execute, kept, other)
-    _merge_histories(execute, kept, other)
-    links = [*_list_links(execute, kept), *_list_links(execute, other), f"{other.id}.{other.generation}"]
-    merged_links = " ".join(f"{link}>{kept.generation}" for link in links[-LINKS_MAX:])
-    (admission,) = execute("SELECT revoked FROM students WHERE id = ?", (other.id,)).fetchone()
-    exercises.delete_students(execute, Selection(other.exercise, students=(other.id,)))
-    execute(
-        "UPDATE students SET context = ?, external = ?, name = ?, revoked = ?, merged_links = ? WHERE id = ?",
-        (other.context, other.external, other.name, admission, merged_links, kept.id),
+    _merge_attempts(execute, pairs, owners)
+    _merge_drafts(execute, exercise, owners)
+    _merge_histories(execute, pairs, both)
+    rows = execute(
+        "SELECT id, revoked, merged_links, generation FROM students WHERE id IN ?", (list(owners),)
     )
-
-
-def _list_links(execute: Execute, student: StudentRecord) -> list[str]:
-    (text,) = execute("SELECT merged_links FROM students WHERE id = ?", (student.id,)).fetchone()
-    return _parse_links(text, student.generation)
+    admissions = {}
+    own_links = {}
+    for student, admission, text, generation in rows.fetchall():
+        admissions[student] = admission
+        own_links[student] = _parse_links(text, generation)
+    exercises.delete_students(
+        execute, Selection(exercise, students=tuple(other.id for _kept, other in pairs))
+    )
+    for kept, other in pairs:
+        links = [*own_links[kept.id], *own_links[other.id], f"{other.id}.{other.generation}"]
+        merged_links = " ".join(f"{link}>{kept.generation}" for link in links[-LINKS_MAX:])
+        execute(
+            "UPDATE students SET context = ?, external = ?, name = ?, revoked = ?, merged_links = ?"
+            " WHERE id = ?",
+            (other.context, other.external, other.name, admissions[other.id], merged_links, kept.id),
+        )
 
 
 def _parse_links(text: str, generation: int) -> list[str]:
@@ -84,45 +95,63 @@ def _parse_links(text: str, generation: int) -> list[str]:
     return [link for link, _separator, own in words if int(own) == generation]
 
 
-def _merge_attempts(execute: Execute, kept: int, other: int) -> None:
+def _merge_attempts(execute: Execute, pairs: Sequence[Pair], owners: Mapping[int, int]) -> None:
     """Number all attempts by their times, because the last one may be the one that counts."""
-    query = "SELECT id FROM attempts WHERE student = ? ORDER BY number"
-    if not execute(query, (other,)).fetchall():
-        return
-    execute(
-        "UPDATE attempts SET key = NULL WHERE student = ?"
-        " AND key IN (SELECT key FROM attempts WHERE student = ?)",
-        (other, kept),
-    )
-    query = "SELECT id FROM attempts WHERE student IN (?, ?) ORDER BY created, id"
-    for number, (attempt,) in enumerate(execute(query, (kept, other)).fetchall(), 1):
-        # Negative at first, so that a student's numbers stay unique.
-        execute("UPDATE attempts SET student = ?, number = ? WHERE id = ?", (kept, -number, attempt))
-    execute("UPDATE attempts SET number = -number WHERE student = ?", (kept,))
-
-
-def _merge_drafts(execute: Execute, kept: StudentRecord, other: StudentRecord) -> None:
-    """Keep the newer draft."""
-    query = "SELECT student, length(data) FROM drafts WHERE student IN (?, ?) ORDER BY saved DESC"
-    for student, size in execute(query, (kept.id, other.id)).fetchall()[1:]:
-        execute("DELETE FROM drafts WHERE student = ?", (student,))
-        exercises.charge(execute, kept.exercise, -size - exercises.OVERHEAD)
-    execute("UPDATE drafts SET student = ? WHERE student = ?", (kept.id, other.id))
-
-
-def _merge_histories(execute: Execute, kept: StudentRecord, other: StudentRecord) -> None:
-    own = standings.list_changes(execute, kept.id)
-    others = standings.list_changes(execute, other.id)
-    selection = Selection(kept.exercise, students=(kept.id,))
-    recorded = standings.list_recorded(execute, selection)[kept.id]
-    if others:
-        history = sorted((*own, *others), key=lambda change: change.time)[-HISTORY_MAX:]
-        execute("DELETE FROM grade_changes WHERE student = ?", (kept.id,))
-        exercises.charge(execute, kept.exercise, -CHANGE_BYTES * len(own))
-        standings.add_changes(
-            execute, [standings.NewChange(kept, number, change) for number, change in enumerate(history, 1)]
+    query = "SELECT student, id FROM attempts WHERE student IN ? ORDER BY created, id"
+    authors = set()
+    merged: dict[int, list[int]] = {}
+    for student, attempt in execute(query, (list(owners),)).fetchall():
+        authors.add(student)
+        merged.setdefault(owners[student], []).append(attempt)
+    for kept, other in pairs:
+        if other.id not in authors:
+            continue
+        execute(
+            "UPDATE attempts SET key = NULL WHERE student = ?"
+            " AND key IN (SELECT key FROM attempts WHERE student = ?)",
+            (other.id, kept.id),
         )
-        last = history[-1]
-        recorded = RecordedGrade(last.points, last.points_max, "", len(history), recorded.is_corrected)
-    # The number of the attempt that counts may now be that of another attempt.
-    standings.record(execute, {kept.id: attrs.evolve(recorded, source=standings.OUTDATED_SOURCE)})
+        for number, attempt in enumerate(merged[kept.id], 1):
+            # Negative at first, so that a student's numbers stay unique.
+            execute("UPDATE attempts SET student = ?, number = ? WHERE id = ?", (kept.id, -number, attempt))
+        execute("UPDATE attempts SET number = -number WHERE student = ?", (kept.id,))
+
+
+def _merge_drafts(execute: Execute, exercise: str, owners: Mapping[int, int]) -> None:
+    """Keep the newer draft of each pair."""
+    query = "SELECT student, length(data) FROM drafts WHERE student IN ? ORDER BY saved DESC"
+    newest: dict[int, int] = {}
+    freed = 0
+    for student, size in execute(query, (list(owners),)).fetchall():
+        if owners[student] in newest:
+            execute("DELETE FROM drafts WHERE student = ?", (student,))
+            freed += size + exercises.OVERHEAD
+        else:
+            newest[owners[student]] = student
+    exercises.charge(execute, exercise, -freed)
+    for kept, author in newest.items():
+        if author != kept:
+            execute("UPDATE drafts SET student = ? WHERE student = ?", (kept, author))
+
+
+def _merge_histories(execute: Execute, pairs: Sequence[Pair], both: Selection) -> None:
+    histories = standings.list_histories(execute, list(both.students))
+    earlier = standings.list_recorded(execute, both)
+    grades = {}
+    changes = []
+    freed = 0
+    for kept, other in pairs:
+        recorded = earlier[kept.id]
+        own = histories[kept.id]
+        if others := histories[other.id]:
+            history = sorted((*own, *others), key=lambda change: change.time)[-HISTORY_MAX:]
+            execute("DELETE FROM grade_changes WHERE student = ?", (kept.id,))
+            freed += CHANGE_BYTES * len(own)
+            changes += [standings.NewChange(kept, number, change) for number, change in enumerate(history, 1)]
+            last = history[-1]
+            recorded = RecordedGrade(last.points, last.points_max, "", len(history), recorded.is_corrected)
+        # The number of the attempt that counts may now be that of another attempt.
+        grades[kept.id] = attrs.evolve(recorded, source=standings.OUTDATED_SOURCE)
+    exercises.charge(execute, both.exercise, -freed)
+    standings.add_changes(execute, changes)
+    standings.record(execute, grades)

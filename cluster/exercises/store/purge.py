@@ -5,16 +5,17 @@ from __future__ import annotations
 from collections import Counter
 
 from cluster.exercises.store import courses, exercises
+from cluster.exercises.store.deletions import Deletion
 from cluster.gateway.store.store import JobStore
 
 
 def purge_exercises(store: JobStore, tenant: str) -> Counter[str]:
-    """Delete one exercise, or else one course."""
+    """Take a step in deleting one exercise, or else one course. It counts 0 until its last step."""
     engine = store.engine
     if own_exercises := exercises.list_all(engine.execute, tenant):
-        exercises.delete(engine, own_exercises[0].id)
-        return Counter(exercises=1)
+        is_complete = Deletion.of_exercise(own_exercises[0]).take_step(engine)
+        return Counter(exercises=int(is_complete))
     if own_courses := courses.list_all(engine.execute, tenant):
-        courses.delete(engine, own_courses[0])
-        return Counter(courses=1)
+        is_complete = Deletion.of_course(own_courses[0]).take_step(engine)
+        return Counter(courses=int(is_complete))
     return Counter()

@@ -2,14 +2,12 @@
 
 from __future__ import annotations
 
-import hashlib
-from collections.abc import Container, Iterator
+from collections.abc import Collection
 from typing import NamedTuple
 
-from cluster.exercises.store import attempts, exercises
+from cluster.exercises.store import courses, exercises
 from cluster.exercises.store.courses import CourseRecord, Offering
 from cluster.exercises.store.exercises import OVERHEAD, Admission, Selection
-from cluster.gateway.store import uploads
 from cluster.gateway.store.engine import Engine, Execute
 
 _OF_PERSON = (
@@ -31,6 +29,7 @@ class Place(NamedTuple):
     external: str
     kind: str
     name: str
+    id: str
 
 
 def set_admission(execute: Execute, course: CourseRecord, external: str, admission: Admission) -> None:
@@ -85,58 +84,32 @@ def list_outside_ids(execute: Execute, course: CourseRecord) -> set[str]:
 def list_places(execute: Execute, tenant: str) -> list[Place]:
     """Return where a tenant has each student."""
     rows = execute(
-        "SELECT external, 'course', courses.name FROM members JOIN courses ON courses.id = course"
-        " WHERE tenant = ? UNION SELECT external, 'course', courses.name"
+        "SELECT external, 'course', courses.name, courses.id FROM members JOIN courses ON courses.id = course"
+        " WHERE tenant = ? UNION SELECT external, 'course', courses.name, courses.id"
         " FROM courses JOIN offerings ON course = courses.id"
         " JOIN students USING (exercise, platform, context)"
-        " WHERE tenant = ? AND platform <> '' UNION SELECT external, 'exercise', exercises.name"
+        " WHERE tenant = ? AND platform <> '' UNION SELECT external, 'exercise', exercises.name, exercises.id"
         " FROM students JOIN exercises ON exercises.id = exercise WHERE tenant = ? AND context = ''",
         (tenant, tenant, tenant),
     )
     return sorted(map(Place._make, rows.fetchall()))
 
 
-def erase_students(engine: Engine, tenant: str, selection: Selection, in_use: Container[str]) -> None:
-    """Delete students with all their data; see `delete_uploads`."""
-    execute = engine.execute
-    if execute("SELECT 1 FROM files WHERE tenant = ? LIMIT 1", (tenant,)).fetchall():
-        for files in _read_submissions(execute, selection):
-            delete_uploads(engine, tenant, files, in_use)
-    exercises.delete_students(execute, selection)
-    engine.scrub()
-
-
-def _read_submissions(execute: Execute, selection: Selection) -> Iterator[bytes]:
-    """Yield one at a time, as a student's may have `STUDENT_BYTES_MAX`."""
-    query = (
-        f"SELECT attempts.id FROM attempts JOIN students ON students.id = student WHERE {selection.condition}"  # noqa: S608 (constants)
+def erase_members(engine: Engine, course: CourseRecord, externals: Collection[str]) -> None:
+    """Delete students from a class list."""
+    members = "members WHERE course = ? AND external IN ?"
+    values = (course.id, list(externals))
+    engine.execute(
+        f"UPDATE courses SET size = size - {OVERHEAD} * (SELECT count(*) FROM {members}) WHERE id = ?",  # noqa: S608 (constants)
+        (*values, course.id),
     )
-    for row in execute(query, selection.values).fetchall():
-        yield bytes(execute("SELECT files FROM submissions WHERE attempt = ?", row).fetchone()[0])
+    engine.execute(f"DELETE FROM {members}", values)  # noqa: S608 (constants)
 
 
-def delete_uploads(engine: Engine, tenant: str, files: bytes, in_use: Container[str]) -> None:
-    """Delete the uploads that grading has made of a submission's large files, unless a job runs with one."""
-    submitted = attempts.decode_files(files)
-    contents = (*(text.encode() for text in submitted.files.values()), *submitted.files_base64.values())
-    hashes = {hashlib.sha256(content).hexdigest() for content in contents}
-    engine.lock_queue()
-    if uploads.delete(engine.execute, tenant, [each for each in hashes if each not in in_use], ()):
-        engine.scrub()
-
-
-def erase_member(engine: Engine, course: CourseRecord, external: str) -> None:
-    """Delete a student from a class list."""
-    values = (course.id, external)
-    if engine.execute("SELECT 1 FROM members WHERE course = ? AND external = ?", values).fetchall():
-        engine.execute("DELETE FROM members WHERE course = ? AND external = ?", values)
-        engine.execute("UPDATE courses SET size = size - ? WHERE id = ?", (OVERHEAD, course.id))
-        engine.scrub()
-
-
-def remove_offering(engine: Engine, offering: Offering, in_use: Container[str]) -> None:
-    """Remove an exercise from a course, with the data of the course's students for it."""
+def remove_offering(engine: Engine, offering: Offering) -> None:
+    """Remove an exercise from a course, if it is still there. Its students are deleted (`deletions`)."""
+    execute = engine.execute
     course = offering.course
-    erase_students(engine, course.tenant, Selection(offering.exercise, course.key), in_use)
-    engine.execute("DELETE FROM offerings WHERE exercise = ? AND course = ?", (offering.exercise, course.id))
-    exercises.charge(engine.execute, offering.exercise, -OVERHEAD)
+    if courses.find_offering(execute, course, offering.exercise):
+        execute("DELETE FROM offerings WHERE exercise = ? AND course = ?", (offering.exercise, course.id))
+        exercises.charge(execute, offering.exercise, -OVERHEAD)

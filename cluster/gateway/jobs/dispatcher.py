@@ -30,6 +30,7 @@ from cluster.core.jobs.gateway.timing import with_queue_time
 from cluster.gateway.backlog_window import EVERYONE, PATIENCE_S, BacklogWindow, Place
 from cluster.gateway.capacity import JOBS_PER_SLOT, SlotCount
 from cluster.gateway.core_bridge import JobResponse, SubmitOptions, report_failure
+from cluster.gateway.jobs.leader_watch import LeaderLost, LeaderWatch
 from cluster.gateway.jobs.stored_job import StoredJob
 from cluster.gateway.server.offloader import Offloader, weigh_program
 from cluster.gateway.sharding.submitter import ShardingSubmitter
@@ -155,6 +156,7 @@ class Dispatcher:
         job_of: Callable[[ClaimedJob], StoredJob],
         finish: Callable[[StoredJob, JobResponse, Callable[[], None]], None],
         offloader: Offloader,
+        leader: LeaderWatch,
     ) -> None:
         """`writer` is for writes that must not be lost; `wait_s` is how long jobs may be queued.
 
@@ -170,6 +172,8 @@ class Dispatcher:
         self._job_of = job_of
         self._finish = finish
         self._offloader = offloader
+        self._leader = leader
+        leader.on_found.append(self.wake)
         self._sent: dict[str, _Sent] = {}
         self._ending: set[str] = set()
         self._kinds: Counter[str] = Counter()
@@ -214,7 +218,7 @@ class Dispatcher:
 
     def _use_capacity(self) -> None:
         self._woken = True
-        limits = self._find_limits() if self._running else None
+        limits = self._find_limits() if self._running and self._leader.may_claim else None
         if limits is None:
             return
         self._limits = limits
@@ -302,7 +306,8 @@ class Dispatcher:
             weigh_program(spec.program), job.tenant, lambda: longest_s(spec.program)
         )
         job.abandon = pending.cancel
-        pending.addCallback(lambda longest: self._submit(sent, spec, longest + SPARE_S)).addCallbacks(
+        pending.addCallback(lambda longest: self._submit(sent, spec, longest + SPARE_S))
+        self._leader.hold(pending).addCallbacks(
             lambda response: self._on_response(sent, response), lambda failure: self._abandoned(sent, failure)
         )
 
@@ -388,7 +393,10 @@ class Dispatcher:
         requeues.total += 1
         if has_expired:
             requeues.expired += 1
-        behind = requeues.total
+        self._return_to_queue(sent, behind=requeues.total)
+
+    def _return_to_queue(self, sent: _Sent, behind: int) -> None:
+        job = sent.job.id
         self._release(sent)
         done = self._writer.do(lambda database: database.requeue(job, behind))
         done.addCallback(lambda _done: self._forget(sent))
@@ -400,7 +408,10 @@ class Dispatcher:
         self._finish(sent.job, response, lambda: self._forget(sent))
 
     def _abandoned(self, sent: _Sent, failure: Failure) -> None:
-        """Forget a job that its client deleted (W9), and end one that failed here."""
+        """Forget a job that its client deleted (W9), return one without a leader, and end one that failed."""
+        if failure.check(LeaderLost):
+            self._return_to_queue(sent, behind=0)
+            return
         if not failure.check(CancelledError):
             self._end(sent, report_failure(sent.job.id, failure))
             return

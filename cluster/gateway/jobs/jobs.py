@@ -32,6 +32,7 @@ from cluster.core.shared.sizes import program_bytes
 from cluster.errors import StorageError, Unavailable
 from cluster.gateway.core_bridge import JobResponse, SubmitOptions, ignore_cancellation
 from cluster.gateway.jobs.dispatcher import Dispatcher
+from cluster.gateway.jobs.leader_watch import LeaderWatch
 from cluster.gateway.jobs.long_polls import LongPolls
 from cluster.gateway.jobs.sse import LIVES, EventLog
 from cluster.gateway.jobs.stored_job import ID_DIGITS, LiveOutputQuota, StoredJob, digest_of
@@ -148,6 +149,7 @@ class Jobs:
         self.store = store
         self.offloader = offloader
         self.long_polls = LongPolls(clock)
+        self.leader = LeaderWatch(clock)
         self._clock = clock
         self.now = utc
         self._me = me
@@ -168,6 +170,7 @@ class Jobs:
             self._prepare,
             self._finish,
             offloader,
+            self.leader,
         )
         self.on_end: list[Callable[[StoredJob], None]] = []
         """Called with each stored job that has ended, also if it was accepted before a restart."""
@@ -202,6 +205,7 @@ class Jobs:
         """Start no further jobs; those that wait are run after the next start."""
         for service in self.services:
             service.stop()
+        self.leader.stop()
         self._dispatcher.stop()
         self._writer.stop()
 

@@ -81,6 +81,8 @@ class _Batch:
         with_keys = job_rows.parse(results.pop()) if keys else []
         for rows in results:
             self._last_turns.update(rows)
+        if with_keys:
+            engine.require_replication()
         expired = []
         for row in with_keys:
             if job_rows.is_expired(engine, row.ended, now):

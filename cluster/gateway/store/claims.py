@@ -12,7 +12,7 @@ from cluster.errors import StorageError
 from cluster.gateway.store import job_rows
 from cluster.gateway.store.engine import Engine
 from cluster.gateway.store.job_rows import ANY_SIZE, JobRow
-from cluster.gateway.store.records import LARGE, ClaimedJob, unpack_spec
+from cluster.gateway.store.records import LARGE, ClaimedJob, JobRecord, unpack_spec
 from cluster.gateway.store.usage import Usage
 
 _QUEUED = "ended IS NULL AND (SELECT job FROM sent WHERE job = seq) IS NULL ORDER BY turn, seq LIMIT ?"
@@ -83,6 +83,15 @@ class ClaimedJobs:
 
     jobs: list[ClaimedJob]
     is_drained: bool
+
+
+def list_acquired(result: object) -> list[str]:
+    """Return the jobs that the receiver of some work's result must run: claimed, or added `at_once`."""
+    if isinstance(result, ClaimedJobs):
+        return [job.record.id for job in result.jobs]
+    if isinstance(result, JobRecord) and result.new and not result.accepted:
+        return [result.id]
+    return []
 
 
 def claim_jobs(

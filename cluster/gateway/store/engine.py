@@ -9,6 +9,7 @@ from typing import Any, Protocol
 
 from cluster.config import GatewaySettings
 from cluster.errors import StorageError
+from cluster.gateway.store.clock_offset import Moment
 from cluster.gateway.store.records import Ownership
 from cluster.gateway.store.statements import Parameters, Query, Row
 from cluster.gateway.store.usage import Usage
@@ -21,8 +22,8 @@ UNREACHABLE = "the database of jobs does not answer"
 class ConnectionLost(StorageError):
     """The connection ended, or there is none. The transaction has changed nothing, and may be retried."""
 
-    def __init__(self) -> None:
-        super().__init__(UNREACHABLE)
+    def __init__(self, text: str = UNREACHABLE) -> None:
+        super().__init__(text)
 
 
 class WriteRefused(Exception):
@@ -87,6 +88,18 @@ class Engine(Protocol):
 
     def now(self, local: float) -> float:
         """Return the Unix time by the database's clock; `local` is the gateway's."""
+
+    def convert_time(self, moment: Moment) -> float:
+        """Return the Unix time that the database's clock showed at an earlier moment."""
+
+    def measure_silence(self) -> float:
+        """Return the seconds for which the engine has been waiting for a server's response. Thread-safe."""
+
+    def require_replication(self) -> None:
+        """Let the commit wait until synchronous standbys have all that this transaction has read.
+
+        A retry may find the rows of a commit whose own wait was cut short, and would write nothing itself.
+        """
 
     def acquire(self, jobs: Sequence[str]) -> None:
         """Record in the table `sent` that this gateway runs the jobs, and count their leases."""

@@ -5,12 +5,16 @@ from __future__ import annotations
 from collections.abc import Iterable, Sequence
 from typing import NamedTuple
 
+from cluster.errors import StorageError
 from cluster.gateway.store.engine import Engine
 from cluster.gateway.store.records import CallbackState, JobRecord, StoredResult, unpack
 from cluster.gateway.store.statements import Query, Row
 from cluster.gateway.store.usage import Usage
+from cluster.wire.jobs import JobResult, Verdict
 
 ANY_SIZE = 2**62
+
+_DAMAGED = StoredResult(JobResult(Verdict.INTERNAL_ERROR, "the stored result is damaged: send the job again"))
 
 _COLUMNS = """seq, id, tenant, key, digest, needs, turn, size, created, ended, accepted, deleted, label,
     share, (SELECT state FROM calls WHERE job = seq),
@@ -56,10 +60,13 @@ class JobRow(NamedTuple):
     owner: int | None = None
 
     def to_record(self) -> JobRecord:
-        """Decode the row, or raise `StorageError` if its result is damaged."""
+        """Decode the row. A damaged result fails its job, not the store."""
         result = None
         if self.ended is not None and self.blob is not None:
-            result = unpack(self.blob, StoredResult)
+            try:
+                result = unpack(self.blob, StoredResult)
+            except StorageError:
+                result = _DAMAGED
         return JobRecord(
             id=self.id,
             tenant=self.tenant,

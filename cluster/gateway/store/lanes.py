@@ -1,4 +1,4 @@
-"""Divides the store's work into lanes, which do not wait for each other.
+"""Divides the store's work into lanes, so that one kind of work does not queue behind another.
 
 With PostgreSQL, each lane has a thread and a session. SQLite has one writer and no round trips, so only
 `REPORTS` has its own there. Work sees all work that had returned before it was submitted, in any lane.
@@ -53,7 +53,7 @@ class AsyncStore(Protocol):
 
         A lane works in the order of the calls, except for `Batched` work, and also if the Deferred is
         cancelled. The Deferred fails with `StorageError` if the work was rolled back, or if its commit stays
-        in doubt. While a shared database is unreachable, the work waits for up to `gateway.store_wait_s`.
+        in doubt. While a shared database is unreachable or stalled, the work waits for `store_wait_s`.
         """
 
     def do(self, work: Callable[[JobStore], T]) -> Deferred[T]:
@@ -94,6 +94,11 @@ class LaneRouter:
         """Deliver a notification. A newer release may send topics that this one does not know."""
         for subscriber in self._subscribers.get(topic, ()):
             subscriber(names)
+
+    def expire(self) -> None:
+        """Fail the requests of all lanes that may wait no longer. Thread-safe."""
+        for thread in self._threads.values():
+            thread.expire()
 
     def close(self) -> None:
         """Finish the queued work. `QUEUE` is last, so that SQLite's writer removes the write-ahead log."""

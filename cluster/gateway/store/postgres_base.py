@@ -12,6 +12,7 @@ import psycopg
 from cluster.config import GatewaySettings
 from cluster.errors import StorageError
 from cluster.gateway.store import postgres_notifications
+from cluster.gateway.store.clock_offset import Moment
 from cluster.gateway.store.engine import CommitInDoubt, CommitOutcome, Topic, WriteRefused
 from cluster.gateway.store.postgres_connection import Lock, PostgresConnection, is_connection_lost
 from cluster.gateway.store.postgres_migration import is_current, migrate
@@ -41,6 +42,15 @@ class PostgresBase:
 
     def now(self, local: float) -> float:
         return self._connection.read_clock()
+
+    def convert_time(self, moment: Moment) -> float:
+        return self._connection.convert_time(moment.monotonic)
+
+    def measure_silence(self) -> float:
+        return self._connection.measure_silence()
+
+    def require_replication(self) -> None:
+        raise WriteRefused
 
     def acquire(self, jobs: Sequence[str]) -> None:
         raise WriteRefused
@@ -82,8 +92,12 @@ class PostgresBase:
 
         A primary shows a commit whose wait for the standby was cut short, and a failover could still lose it.
         A commit waits for the standby only after a write to the log, such as this lock, which blocks nobody.
+
+        The server keeps a session that waits for a standby even after its client has left. Only one can do so
+        here: the others wait for `Lock.REPLICATION`, which has a timeout.
         """
         self._connection.execute("SELECT 1 FROM javacluster FOR KEY SHARE")
+        self._connection.lock(Lock.REPLICATION)
         self._connection.commit()
 
 
@@ -95,6 +109,9 @@ class PostgresWriter(PostgresBase, ABC):
     ) -> None:
         super().__init__(connection, settings, cluster)
         self._node = node
+
+    def require_replication(self) -> None:
+        self._connection.wrote = True  # so the commit writes its record
 
     def lock_queue(self) -> None:
         self._connection.lock(Lock.QUEUE)

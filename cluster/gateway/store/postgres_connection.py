@@ -29,6 +29,7 @@ from psycopg.errors import (
 )
 
 from cluster.errors import ConfigError, StorageError
+from cluster.gateway.store.clock_offset import ClockOffset
 from cluster.gateway.store.engine import ConnectionLost
 from cluster.gateway.store.postgres_session import PostgresSession
 from cluster.gateway.store.statements import (
@@ -48,11 +49,12 @@ LOCK = 0x6A636C6A
 
 
 class Lock(enum.Enum):
-    """A transaction's lock, as SQL. `EXERCISES` may be followed by `QUEUE`, not vice versa."""
+    """A transaction's lock, as SQL. `EXERCISES` may be followed by `QUEUE`, and any by `REPLICATION`."""
 
     NONE = "NULL"
     QUEUE = f"pg_advisory_xact_lock_shared({LOCK}), pg_advisory_xact_lock({LOCK}, 1)"
     EXERCISES = f"pg_advisory_xact_lock_shared({LOCK}), pg_advisory_xact_lock({LOCK}, 2)"
+    REPLICATION = f"pg_advisory_xact_lock({LOCK}, 3)"
     EVERYTHING = f"pg_advisory_xact_lock({LOCK})"
 
 
@@ -76,7 +78,7 @@ _BEGIN = """SELECT set_config('lock_timeout', '20s', true), set_config('statemen
         THEN set_config('tcp_user_timeout', '5000', true) END,
     set_config('client_min_messages', 'warning', true), set_config('jit', 'off', true),
     set_config('enable_seqscan', 'off', true), set_config('enable_mergejoin', 'off', true),
-    set_config('enable_hashjoin', 'off', true),
+    set_config('enable_hashjoin', 'off', true), set_config('enable_sort', '{sorts}', true),
     CASE WHEN current_setting('plan_cache_mode', true) IS NOT NULL
         THEN set_config('plan_cache_mode', '{plans}', true) END,
     CASE current_setting('synchronous_commit')
@@ -93,6 +95,8 @@ transaction, because a pooler such as PgBouncer shares the server's sessions.
 
 _LOCKED_IDLE_S = 10
 _SNAPSHOT_IDLE_S = 120
+
+_BUSY = "the database of jobs is busy"
 
 _CONNECTION_EXCEPTION = "08"
 """The class of SQLSTATEs with which a pooler reports that it has lost the server."""
@@ -178,6 +182,7 @@ class PostgresConnection:
         self._unsent: list[tuple[Query, Result]] = []
         self._is_in_transaction = False
         self._beginning = Result(self._send)
+        self._offset = ClockOffset()
         self._not_before = 0.0
         self._waiting_since = math.inf
         self.wrote = False
@@ -204,12 +209,13 @@ class PostgresConnection:
         self.close()
         if self._clock() < self._not_before:
             raise ConnectionLost
-        with self.translate_errors():
+        with self.translate_errors(), self._waiting():
             try:
                 self._connection = borrow() if borrow else PostgresSession.connect(self._address)
             except BaseException:
                 self.back_off()
                 raise
+        self._connection.on_progress = self._restart_wait
         return self._connection
 
     def back_off(self) -> None:
@@ -230,9 +236,20 @@ class PostgresConnection:
         self._unsent = []
         self._is_in_transaction = False
 
-    def has_waited(self, seconds: float) -> bool:
-        """Whether the current round trip has lasted this long. Thread-safe."""
-        return self._clock() - self._waiting_since >= seconds
+    def measure_silence(self) -> float:
+        """Return the seconds for which it has waited for a session, or for any byte. Thread-safe."""
+        return max(0.0, self._clock() - self._waiting_since)
+
+    @contextmanager
+    def _waiting(self) -> Iterator[None]:
+        self._restart_wait()
+        try:
+            yield
+        finally:
+            self._waiting_since = math.inf
+
+    def _restart_wait(self) -> None:
+        self._waiting_since = self._clock()
 
     def interrupt(self) -> None:
         """Shut down the socket on which another thread blocks."""
@@ -255,9 +272,11 @@ class PostgresConnection:
                 self.back_off()
             if is_connection_lost(error):
                 raise ConnectionLost from error
-            timed_out = isinstance(error, LockNotAvailable | QueryCanceled)
-            state = "is busy" if timed_out else "failed: the log of the gateway shows why"
-            raise StorageError(f"the database of jobs {state}") from error
+            if isinstance(error, LockNotAvailable):
+                raise ConnectionLost(_BUSY) from error
+            if isinstance(error, QueryCanceled):
+                raise StorageError(_BUSY) from error
+            raise StorageError("the database of jobs failed: the log of the gateway shows why") from error
 
     def begin(self, lock: Lock) -> None:
         """Begin a transaction. Its statements see all that the lock's earlier holders have committed."""
@@ -272,7 +291,11 @@ class PostgresConnection:
         self.execute(statement)
         # Each of the queue's statements has one good plan, and planning takes longer than running it.
         plans = "force_generic_plan" if lock is Lock.QUEUE else "auto"
-        self._beginning = self.execute(_BEGIN.format(lock=lock.value, plans=plans, idle_s=idle_s))
+        # By the statistics of an idle queue, sorting the whole backlog looks as cheap as reading its head.
+        sorts = "off" if lock is Lock.QUEUE else "on"
+        self._beginning = self.execute(
+            _BEGIN.format(lock=lock.value, plans=plans, sorts=sorts, idle_s=idle_s)
+        )
         self.wrote = False
 
     def lock(self, lock: Lock) -> None:
@@ -283,6 +306,11 @@ class PostgresConnection:
         """Return the database's Unix time at which the last transaction got its lock."""
         ((*_settings, now),) = self._beginning
         return float(now)
+
+    def convert_time(self, monotonic: float) -> float:
+        """Return the database's Unix time at a moment before the last transaction."""
+        self.read_clock()  # its round trip updates the offset
+        return monotonic + self._offset.seconds
 
     def commit(self) -> None:
         """Make the transaction durable. If the connection is lost meanwhile, the outcome is unknown."""
@@ -321,16 +349,17 @@ class PostgresConnection:
     def _send(self) -> None:
         unsent = self._unsent
         self._unsent = []
-        self._waiting_since = self._clock()
+        sent_at = self._clock()
         try:
-            responses = self._live.exchange([query for query, _result in unsent])
+            with self._waiting():
+                responses = self._live.exchange([query for query, _result in unsent])
         except BaseException:
             self.close()
             raise
-        finally:
-            self._waiting_since = math.inf
         for (_query, result), rows in zip(unsent, responses, strict=True):
             result.rows = rows
+            if result is self._beginning:
+                self._offset.observe(self.read_clock(), sent_at, self._clock())
 
     @property
     def _live(self) -> PostgresSession:

@@ -44,7 +44,7 @@ class PostgresDatabase:
     def interrupt(self, waited_s: float) -> None:
         """Abort the transactions that have waited this long for a response. Thread-safe."""
         for connection in self.connections.values():
-            if connection.has_waited(waited_s):
+            if connection.measure_silence() > waited_s:
                 connection.interrupt()
 
     def close(self) -> None:

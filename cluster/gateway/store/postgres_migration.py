@@ -6,7 +6,16 @@ from collections.abc import Callable
 from typing import Any
 
 from cluster.errors import StorageError
-from cluster.gateway.store.postgres_schema import COLUMNS, FORMAT, MIGRATIONS, OLDEST, TABLES, TRIGGERS
+from cluster.gateway.store.postgres_schema import (
+    COLUMNS,
+    DROPPED_INDEXES,
+    FORMAT,
+    KEYLESS_TABLES,
+    MIGRATIONS,
+    OLDEST,
+    TABLES,
+    TRIGGERS,
+)
 from cluster.gateway.store.schema import INDEXES, LATER_TABLES
 
 _Execute = Callable[..., Any]
@@ -18,6 +27,10 @@ _HAS_TABLES = "SELECT 1 FROM pg_class WHERE oid = to_regclass('javacluster')"
 _RELATIONS = "SELECT name FROM unnest(?::text[]) AS name WHERE to_regclass(name) IS NOT NULL"
 _COLUMNS = (
     "SELECT name, attname FROM unnest(?::text[]) AS name JOIN pg_attribute ON attrelid = to_regclass(name)"
+)
+_IDENTIFIED = (
+    "SELECT name FROM unnest(?::text[]) AS name JOIN pg_class ON pg_class.oid = to_regclass(name)"
+    " WHERE relreplident = 'f'"
 )
 _TRIGGERS = "SELECT name FROM unnest(?::text[]) AS name JOIN pg_trigger ON tgfoid = to_regproc(name)"
 
@@ -64,8 +77,9 @@ def migrate(execute: _Execute, cluster: str) -> None:
 
 
 def _list_missing(execute: _Execute) -> list[str]:
-    """Return the statements that create the missing parts of the schema that need no new format."""
-    relation_rows = execute(_RELATIONS, ([*TABLES, *INDEXES],))
+    """Return the statements for the missing changes of the schema that need no new format."""
+    relation_rows = execute(_RELATIONS, ([*TABLES, *INDEXES, *DROPPED_INDEXES],))
+    identified_rows = execute(_IDENTIFIED, (list(KEYLESS_TABLES),))
     trigger_rows = execute(_TRIGGERS, (list(TRIGGERS),))
     columns = set(execute(_COLUMNS, (list({table for table, _name in COLUMNS}),)))
     names = {name for (name,) in (*relation_rows, *trigger_rows)}
@@ -77,4 +91,9 @@ def _list_missing(execute: _Execute) -> list[str]:
     for name, statements in TRIGGERS.items():
         if name not in names:
             missing += statements
+    identified = {name for (name,) in identified_rows}
+    missing += [
+        f"ALTER TABLE {name} REPLICA IDENTITY FULL" for name in KEYLESS_TABLES if name not in identified
+    ]
+    missing += [f"DROP INDEX {name}" for name in DROPPED_INDEXES if name in names]
     return missing

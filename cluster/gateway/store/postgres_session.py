@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import select
-from collections.abc import Sequence
+from collections.abc import Callable, Sequence
 from contextlib import ExitStack
 from typing import Any, Self
 
@@ -18,10 +18,12 @@ from cluster.gateway.store.statements import Query, Row, number_placeholders
 PREPARED_MAX = 1000
 """Statements that a session prepares; further ones are parsed each time."""
 
+_PROCESS_ID = "SELECT pg_backend_pid()"
+
 
 def is_behind_pooler(connection: psycopg.Connection[Row]) -> bool:
     """Whether a pooler such as PgBouncer shares the server's sessions: it has process ids of its own."""
-    return connection.execute("SELECT pg_backend_pid()").fetchone() != (connection.info.backend_pid,)
+    return connection.execute(_PROCESS_ID).fetchone() != (connection.info.backend_pid,)
 
 
 class PostgresSession(psycopg.Connection[Row]):
@@ -34,12 +36,15 @@ class PostgresSession(psycopg.Connection[Row]):
     Attributes:
         is_unreplicated: the server has ended a commit before a synchronous standby had it.
         verified_at: for `postgres_reads`.
+        on_progress: called whenever bytes were sent or received.
     """
 
     def __init__(self, *args: Any, **kwargs: Any) -> None:
         super().__init__(*args, **kwargs)
         self.is_unreplicated = False
         self.verified_at: int | None = None
+        self.on_progress: Callable[[], None] = lambda: None
+        self._is_new = True
         self._statement_names: dict[object, bytes] = {}
         """The names of statements, by their texts and the types of their parameters."""
         self._names_max = 0
@@ -61,14 +66,20 @@ class PostgresSession(psycopg.Connection[Row]):
         return session
 
     def configure(self) -> None:
-        """Prepare a new session for `exchange`."""
+        """Prepare a new session for `exchange`. It sends nothing, as no timeout covers it."""
         self.add_notice_handler(self._handle_notice)
-        if not is_behind_pooler(self):
-            self._names_max = PREPARED_MAX
         self.pgconn.enter_pipeline_mode()
 
     def exchange(self, queries: Sequence[Query]) -> list[list[Row]]:
         """Return the rows of each statement. After an error, the session must be closed."""
+        if self._is_new:
+            self._is_new = False
+            (rows,) = self._exchange([Query(_PROCESS_ID)])
+            if rows == [(self.info.backend_pid,)]:  # see `is_behind_pooler`
+                self._names_max = PREPARED_MAX
+        return self._exchange(queries)
+
+    def _exchange(self, queries: Sequence[Query]) -> list[list[Row]]:
         result_counts = [self._enqueue(query) for query in queries]
         self.pgconn.pipeline_sync()
         while self.pgconn.flush():
@@ -123,6 +134,7 @@ class PostgresSession(psycopg.Connection[Row]):
         poll.register(self.pgconn.socket, events)
         poll.poll()
         self.pgconn.consume_input()
+        self.on_progress()
 
     def _load_rows(self, result: PGresult) -> list[Row]:
         if not result.ntuples:

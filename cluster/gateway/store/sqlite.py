@@ -7,9 +7,11 @@ import sqlite3
 from collections.abc import Iterable, Iterator, Sequence
 from contextlib import contextmanager, suppress
 from pathlib import Path
+from typing import ClassVar
 
 from cluster.config import GatewaySettings
 from cluster.errors import StorageError
+from cluster.gateway.store.clock_offset import Moment
 from cluster.gateway.store.engine import Topic, WriteRefused
 from cluster.gateway.store.schema import APPLICATION, COLUMNS, FORMAT, INDEXES, MIGRATIONS, TABLES, TRIGGERS
 from cluster.gateway.store.statements import (
@@ -207,6 +209,15 @@ class SqliteEngine:
     def now(self, local: float) -> float:
         return local
 
+    def convert_time(self, moment: Moment) -> float:
+        return moment.unix
+
+    def measure_silence(self) -> float:
+        return 0.0
+
+    def require_replication(self) -> None:
+        """Do nothing: there is no standby."""
+
     def acquire(self, jobs: Sequence[str]) -> None:
         self.execute("INSERT INTO sent SELECT seq FROM jobs WHERE id IN ?", (list(jobs),))
 
@@ -252,3 +263,21 @@ class SqliteReader(SqliteEngine):
         if is_write(statement):
             raise WriteRefused
         return super().execute(statement, parameters)
+
+
+class MemoryEngine(SqliteEngine):
+    """An empty store in memory. The first of a process runs the migrations, and the others copy it."""
+
+    _template: ClassVar[sqlite3.Connection | None] = None
+
+    def __init__(self, settings: GatewaySettings) -> None:
+        super().__init__(Path(":memory:"), settings)
+
+    def _migrate(self) -> None:
+        if MemoryEngine._template is not None:
+            MemoryEngine._template.backup(self._db)
+            return
+        super()._migrate()
+        template = sqlite3.connect(":memory:", check_same_thread=False)
+        self._db.backup(template)
+        MemoryEngine._template = template

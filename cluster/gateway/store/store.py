@@ -7,7 +7,6 @@ takes a sequence needs a fixed number of round trips.
 
 from __future__ import annotations
 
-import math
 from collections import Counter
 from collections.abc import Iterable, Mapping, Sequence
 from contextlib import AbstractContextManager
@@ -51,8 +50,6 @@ class JobStore:
 
     def __init__(self, engine: Engine) -> None:
         self.engine = engine
-        self.began_at = -math.inf
-        """Monotonic seconds when `WorkQueue` began the transaction, before a shared engine read its clock."""
         self._execute = engine.execute
         self._usage = engine.usage
         self._retention_s = engine.settings.jobs_s

@@ -5,11 +5,8 @@ Requests that arrive while the thread is busy share one transaction (group commi
 
 from __future__ import annotations
 
-import math
 from collections.abc import Callable, Sequence
-from contextlib import suppress
-from queue import Empty, SimpleQueue
-from threading import Thread
+from threading import Event, Thread
 from typing import TypeVar
 
 from twisted.internet.defer import Deferred, fail
@@ -19,7 +16,7 @@ from cluster.errors import StorageError
 from cluster.gateway.store.engine import ConnectionLost
 from cluster.gateway.store.records import Totals
 from cluster.gateway.store.store import JobStore
-from cluster.gateway.store.work_queue import BATCH_MAX, Completion, Outage, StoreRequest, WorkQueue
+from cluster.gateway.store.work_queue import Completion, Outage, StoreRequest, WorkQueue
 
 T = TypeVar("T")
 
@@ -28,9 +25,6 @@ WAITING_MAX = 1000
 
 RETRY_S = 0.2
 """Seconds between two retries of waiting requests. The connection has its own backoff."""
-
-STALLED_S = 5.0
-"""Seconds without progress after which new requests count as waiting, although no error has occurred."""
 
 
 class StoreThread:
@@ -51,10 +45,10 @@ class StoreThread:
             reactor: gets the results.
             database: the store.
             clock: returns monotonic seconds, in any thread.
-            wait_s: how long requests wait for a database that is unreachable.
+            wait_s: how long requests wait for a database that is unreachable or stalled.
             has_spare_capacity: whether one more waiting request leaves enough connections and memory to
                 those that need no store.
-            outage: shared with the other lanes.
+            outage: see `WorkQueue`.
         """
         self.generation = database.engine.generation
         self._reactor = reactor
@@ -62,12 +56,12 @@ class StoreThread:
         self._clock = clock
         self._wait_s = wait_s
         self._has_spare_capacity = has_spare_capacity
-        self._inbox: SimpleQueue[StoreRequest | None] = SimpleQueue()
+        self._has_news = Event()
         self._work = WorkQueue(database, clock, self._deliver_from_thread, outage)
+        self.outage = self._work.outage
         self._thread: Thread | None = None
         self._closed = False
         self._outstanding = 0
-        self._busy_since = math.inf
 
     def totals(self) -> Totals:
         """See `lanes.AsyncStore`."""
@@ -77,17 +71,20 @@ class StoreThread:
         """See `lanes.AsyncStore`."""
         if self._is_blocked() and (self._outstanding >= WAITING_MAX or not self._has_spare_capacity()):
             return fail(ConnectionLost())
-        return self._submit(work, self._wait_s)
+        return self._submit(work, is_retried=True)
 
     def do_without_waiting(self, work: Callable[[JobStore], T]) -> Deferred[T]:
         """See `lanes.AsyncStore`."""
-        return fail(ConnectionLost()) if self._is_blocked() else self._submit(work, 0.0)
+        return fail(ConnectionLost()) if self._is_blocked() else self._submit(work, is_retried=False)
+
+    def expire(self) -> None:
+        """See `WorkQueue.expire`."""
+        self._work.expire()
 
     def stop(self) -> None:
         """Accept no further work."""
-        if not self._closed:
-            self._closed = True
-            self._inbox.put(None)
+        self._closed = True
+        self._has_news.set()
 
     def close(self) -> None:
         """Finish the queued work, and close the database. Blocks on the disk, but waits for no outage."""
@@ -97,11 +94,9 @@ class StoreThread:
         self._database.engine.close()
 
     def _is_blocked(self) -> bool:
-        """Whether a new request would have to wait for the database to return."""
-        is_stalled = self._clock() - self._busy_since >= STALLED_S
-        return self._wait_s > 0 and (self._work.is_waiting or is_stalled)
+        return self._wait_s > 0 and self._work.is_blocked
 
-    def _submit(self, work: Callable[[JobStore], T], wait_s: float) -> Deferred[T]:
+    def _submit(self, work: Callable[[JobStore], T], *, is_retried: bool) -> Deferred[T]:
         if self._closed:
             return fail(StorageError("this gateway is stopping: use another one"))
         if self._thread is None:
@@ -109,31 +104,20 @@ class StoreThread:
             self._thread.start()
         done: Deferred[T] = Deferred()
         self._outstanding += 1
-        self._inbox.put(StoreRequest(work, self._clock(), wait_s, done.callback))
+        self._work.add([StoreRequest(work, self._clock(), self._wait_s, done.callback, is_retried)])
+        self._has_news.set()
         return done
 
     def _run(self) -> None:
         is_running = True
         while is_running:
-            received = self._receive()
-            is_running = None not in received  # `stop` queues None last
-            self._busy_since = self._clock()
-            self._work.run([request for request in received if request is not None])
-            self._busy_since = math.inf
+            self._has_news.wait(RETRY_S if self._work.is_waiting else None)
+            self._has_news.clear()
+            is_running = not self._closed
+            self._work.run()
         self._work.abort()
 
-    def _receive(self) -> list[StoreRequest | None]:
-        """Return the next requests; none if it is time to retry those that wait."""
-        received = []
-        with suppress(Empty):
-            received.append(self._inbox.get(timeout=RETRY_S if self._work.is_waiting else None))
-            # In an outage, each call of `run` can take a connection's timeout: take all, to expire them.
-            while len(received) < BATCH_MAX or self._work.is_waiting:
-                received.append(self._inbox.get_nowait())
-        return received
-
     def _deliver_from_thread(self, completions: Sequence[Completion]) -> None:
-        self._busy_since = self._clock()
         self._reactor.callFromThread(self._deliver, completions)
 
     def _deliver(self, completions: Sequence[Completion]) -> None:

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Callable
 from threading import Event, Thread
 
-CHECK_S = 1.0
+CHECK_S = 0.5
 
 STUCK_S = 31.0
 """Seconds without a response after which a server counts as hung. It exceeds `statement_timeout`."""
@@ -17,8 +17,9 @@ SHUTDOWN_S = 4.0
 class Watchdog:
     """A thread is needed, as the reactor waits for the store's threads when the gateway stops."""
 
-    def __init__(self, interrupt: Callable[[float], None]) -> None:
-        """`interrupt` aborts the transactions that have waited for so many seconds."""
+    def __init__(self, interrupt: Callable[[float], None], expire: Callable[[], None]) -> None:
+        """`interrupt` aborts transactions that have waited for so many seconds; `expire` fails requests."""
+        self._expire = expire
         self._interrupt = interrupt
         self._limit_s = STUCK_S
         self._stopped = Event()
@@ -34,4 +35,5 @@ class Watchdog:
 
     def _run(self) -> None:
         while not self._stopped.wait(CHECK_S):
+            self._expire()
             self._interrupt(self._limit_s)

@@ -1,4 +1,4 @@
-"""Groups the store's work into transactions, and keeps it waiting while the database is unreachable.
+"""Groups work into transactions, and keeps it waiting while the database is unreachable or stalled.
 
 Work is retried only if it is known to have changed nothing. A commit that is in doubt is looked up instead.
 """
@@ -7,6 +7,8 @@ from __future__ import annotations
 
 import math
 from collections.abc import Callable, Sequence
+from itertools import islice
+from threading import Lock
 from typing import Any, Generic, TypeVar
 
 import attrs
@@ -14,11 +16,15 @@ import attrs
 from twisted.python.failure import Failure
 
 from cluster.errors import StorageError
-from cluster.gateway.store.engine import CommitInDoubt, CommitOutcome, ConnectionLost
+from cluster.gateway.store.claims import list_acquired
+from cluster.gateway.store.engine import UNREACHABLE, CommitInDoubt, CommitOutcome, ConnectionLost
 from cluster.gateway.store.store import JobStore
 
 BATCH_MAX = 64
 """Requests in one transaction; the reactor handles all their results in one step."""
+
+STALLED_S = 5.0
+"""Seconds without a response after which a database counts as stalled, and no longer as working."""
 
 Work = Callable[[JobStore], Any]
 """Must have no effect outside the store: it is retried after a failed transaction."""
@@ -48,25 +54,27 @@ class Batched(Generic[ItemT, ResultT]):
 
 @attrs.define
 class Outage:
-    """When the database became unreachable. Lanes share it, because an idle one would notice that late."""
+    """When the database ceased to work. The queue's lane records it for all, as it writes every 2 s."""
 
     began_at: float = math.inf
 
 
-@attrs.frozen
+@attrs.frozen(eq=False)
 class StoreRequest:
     """Work, and how long it may wait.
 
     Attributes:
         submitted_at: monotonic seconds.
-        wait_s: how long it may wait for a database that is unreachable.
+        wait_s: how long it may wait for a database that is unreachable or stalled.
         on_result: gets the work's result, or a `Failure`.
+        is_retried: it also waits after a lost connection.
     """
 
     work: Work
     submitted_at: float
     wait_s: float
     on_result: Callable[[Any], object]
+    is_retried: bool = True
 
 
 Completion = tuple[StoreRequest, Any]
@@ -85,11 +93,15 @@ class _UnconfirmedBatch:
         return [request for request, _result in self.completions]
 
 
-class WorkQueue:
-    """Performs requests in their order. All methods block, and belong to one thread.
+class _RequestExpired(Exception):
+    """Rolls back a transaction with the work of a request that has failed meanwhile."""
 
-    A request waits at most `wait_s` from its submission, and from the beginning of the outage. Later in a
-    long outage, requests therefore fail at once.
+
+class WorkQueue:
+    """Performs requests in their order. `run` blocks, and belongs to one thread; the rest is thread-safe.
+
+    A request fails `wait_s` after its submission, unless the database works. Once an outage has lasted that
+    long, new requests do not wait. A failed request has no effect, unless its commit was under way.
     """
 
     def __init__(
@@ -99,59 +111,107 @@ class WorkQueue:
         deliver: Callable[[Sequence[Completion]], None],
         outage: Outage | None = None,
     ) -> None:
-        """`clock` returns monotonic seconds; `deliver` gets the requests that have ended together."""
+        """Create an empty queue.
+
+        Args:
+            clock: returns monotonic seconds.
+            deliver: gets the requests that have ended together.
+            outage: that of another queue, to follow in place of its own.
+        """
         self._database = database
         self._clock = clock
         self._deliver = deliver
-        self._queued: list[StoreRequest] = []
+        self._lock = Lock()
+        self._pending: dict[StoreRequest, None] = {}
+        """The requests without a result, in order. The thread that removes one delivers its result."""
         self._unconfirmed: _UnconfirmedBatch | None = None
-        self._outage = outage or Outage()
+        self._unreceived: list[str] = []
+        """Jobs that were acquired for requests that had failed. The next transaction requeues them."""
+        self.outage = Outage()
+        self._followed_outage = outage or self.outage
         self.is_waiting = False
-        """Whether `run` has left requests for a later call. Other threads may read this."""
+        """Whether `run` has left requests for a later call."""
 
-    def run(self, requests: Sequence[StoreRequest]) -> None:
-        """Perform the waiting requests and these, until the database turns out to be unreachable."""
-        self._queued += requests
-        if self._confirm() and self._perform_queued():
-            self.is_waiting = False
-            return
-        now = self._clock()
-        self._outage.began_at = min(self._outage.began_at, now)
-        self._expire(now)
+    @property
+    def is_blocked(self) -> bool:
+        """Whether a new request would have to wait for the database to return."""
+        return self.is_waiting or self._database.engine.measure_silence() >= STALLED_S
+
+    def add(self, requests: Sequence[StoreRequest]) -> None:
+        """Queue requests for `run`."""
+        with self._lock:
+            self._pending.update(dict.fromkeys(requests))
+
+    def run(self) -> None:
+        """Perform the queued requests, until the database turns out to be unreachable."""
+        if not (self._confirm() and self._perform_queued()):
+            self.is_waiting = True
+            self.expire()
+
+    def expire(self) -> None:
+        """Fail the requests that may wait no longer, also while `run` waits for the database."""
+        with self._lock:
+            if not self.is_blocked:
+                return
+            now = self._clock()
+            silent_since = now - self._database.engine.measure_silence()
+            self.outage.began_at = min(self.outage.began_at, silent_since)
+            expired = [request for request in self._pending if self._has_expired(request, now)]
+            if len(expired) == len(self._pending):
+                self.is_waiting = False
+        self._fail(expired)
 
     def abort(self) -> None:
         """Fail all waiting requests."""
-        self._expire(math.inf)
+        with self._lock:
+            requests = list(self._pending)
+        self._fail(requests)
+
+    def _has_expired(self, request: StoreRequest, now: float) -> bool:
+        if self.is_waiting and not request.is_retried:
+            return True
+        is_long_outage = request.submitted_at >= self._followed_outage.began_at + request.wait_s
+        return is_long_outage or now >= request.submitted_at + request.wait_s
 
     def _perform_queued(self) -> bool:
         """Return whether the database was reachable for all queued requests."""
-        while self._queued:
-            if not self._perform_next(min(BATCH_MAX, len(self._queued))):
+        while batch := self._list_next():
+            if not self._perform(batch):
                 return False
         return True
 
-    def _perform_next(self, count: int) -> bool:
+    def _list_next(self) -> list[StoreRequest]:
+        with self._lock:
+            return list(islice(self._pending, BATCH_MAX))
+
+    def _perform(self, batch: Sequence[StoreRequest]) -> bool:
         """Perform requests in one transaction, or one by one if it fails. Return as `_perform_queued`."""
-        batch = self._queued[:count]
         try:
             with self._database.transaction():
-                self._database.began_at = self._clock()
+                for job in self._unreceived:
+                    self._database.requeue(job, 0)
                 completions = _perform_together(self._database, batch)
+                self._require_pending(batch)
+        except _RequestExpired:
+            self._end_outage()
         except ConnectionLost:
             return False
         except CommitInDoubt as error:
             self._unconfirmed = _UnconfirmedBatch(error, completions)
-            del self._queued[:count]
             return False
         except Exception:  # any error is passed on to the caller
-            if count > 1:
-                return all(self._perform_next(1) for _request in batch)
-            completions = [(batch[0], Failure())]
+            if len(batch) > 1:
+                return all(self._perform([request]) for request in batch)
+            self.is_waiting = False
+            self._complete([(batch[0], Failure())])
         else:
-            self._outage.began_at = math.inf
-        del self._queued[:count]
-        self._deliver(completions)
+            self._end_outage()
+            self._complete_committed(completions)
         return True
+
+    def _require_pending(self, batch: Sequence[StoreRequest]) -> None:
+        if any(request not in self._pending for request in batch):
+            raise _RequestExpired
 
     def _confirm(self) -> bool:
         """Look up the commit that is in doubt, if there is one; return whether the database was reachable."""
@@ -160,36 +220,47 @@ class WorkQueue:
             return True
         try:
             outcome = batch.error.look_up()
-        except StorageError:
+        except ConnectionLost:
             return False
-        self._unconfirmed = None
-        self._outage.began_at = math.inf
+        except StorageError:
+            if any(request in self._pending for request in batch.requests):
+                return False
+            outcome = CommitOutcome.UNKNOWN  # a lasting error must not block the lane
+        self._end_outage()
         if outcome is CommitOutcome.COMMITTED:
-            self._deliver(batch.completions)
-        elif outcome is CommitOutcome.ROLLED_BACK:
-            self._queued = batch.requests + self._queued
-        else:
-            self._fail(batch.requests, batch.error)
+            self._complete_committed(batch.completions)
+        elif outcome is CommitOutcome.UNKNOWN:
+            self._fail(batch.requests)
+        self._unconfirmed = None
         return True
 
-    def _expire(self, now: float) -> None:
-        """Fail the requests that may wait no longer. Those of one commit end together."""
+    def _end_outage(self) -> None:
+        with self._lock:
+            self.is_waiting = False
+            self.outage.began_at = math.inf
 
-        def has_expired(request: StoreRequest) -> bool:
-            return now >= min(request.submitted_at, self._outage.began_at) + request.wait_s
+    def _complete_committed(self, completions: Sequence[Completion]) -> None:
+        self._unreceived = []
+        for result in self._complete(completions):
+            self._unreceived += list_acquired(result)
 
-        batch = self._unconfirmed
-        if batch is not None and all(map(has_expired, batch.requests)):
-            self._unconfirmed = None
-            self._fail(batch.requests, batch.error)
-        expired = [request for request in self._queued if has_expired(request)]
-        self._queued = [request for request in self._queued if not has_expired(request)]
-        self.is_waiting = bool(self._queued) or self._unconfirmed is not None
-        self._fail(expired, ConnectionLost())
+    def _fail(self, requests: Sequence[StoreRequest]) -> None:
+        self._complete([(request, Failure(StorageError(UNREACHABLE))) for request in requests])
 
-    def _fail(self, requests: Sequence[StoreRequest], error: StorageError) -> None:
-        if requests:
-            self._deliver([(request, Failure(error)) for request in requests])
+    def _complete(self, completions: Sequence[Completion]) -> list[Any]:
+        """Deliver results; return those whose requests had ended already."""
+        delivered = []
+        too_late = []
+        with self._lock:
+            for request, result in completions:
+                if request in self._pending:
+                    del self._pending[request]
+                    delivered.append((request, result))
+                else:
+                    too_late.append(result)
+        if delivered:
+            self._deliver(delivered)
+        return too_late
 
 
 def _perform_together(database: JobStore, requests: Sequence[StoreRequest]) -> list[Completion]:

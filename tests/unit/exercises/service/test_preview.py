@@ -1,7 +1,11 @@
 """A change's response has its warnings and changed grades, and a dry run has the same."""
 
+import pytest
+
+from cluster.config import GatewaySettings
 from cluster.gateway.store.schema import TABLES
-from tests.support.gradebook_world import DAY, world_fixture  # noqa: F401 (a fixture)
+from tests.support.exercise_world import describe_publication
+from tests.support.gradebook_world import DAY, build_numbered_version, world_fixture  # noqa: F401 (a fixture)
 from tests.support.postgres_store import gateway_fixture, server_fixture  # noqa: F401 (fixtures)
 from tests.support.two_courses import ClassList
 
@@ -27,3 +31,25 @@ def test_link_of_a_course_gets_the_warnings_without_the_names_of_other_courses(w
     changed = world.ask("PATCH", f"/courses/{summer.id}", {"deadline": world.format_time(2 * DAY)}, link)
     assert changed["warnings"][0].startswith("another course sees the hidden tests")
     assert "winter" not in str(changed)
+
+
+@pytest.mark.exhaustive
+def test_dry_runs_see_regrades_class_lists_and_the_quota_of_other_tenants(world):
+    world.solve(world.first, "v2=4 v3=1")
+    world.publish()
+    world.ask("POST", "/regrade")
+    world.work()
+    course = world.ask("POST", "/v1/courses", {"name": "term"})["id"]
+    world.ask("POST", f"/v1/courses/{course}/students", {"students": [{"id": "s1"}]})
+    world.ask("POST", "/v1/courses", {"name": "other"}, "bob")
+    world.query(
+        "UPDATE courses SET size = ? WHERE tenant = 'bob'", int(0.905 * GatewaySettings().exercises_bytes)
+    )
+    publication = describe_publication(version=build_numbered_version(4)) | {"course": "term"}
+    for method, path, body in (
+        ("PATCH", f"/students/{world.first.split('.')[1]}", {"points": 2}),
+        ("POST", "/v1/exercises", publication),
+    ):
+        preview = world.ask(method, path, body | {"dry_run": True})
+        assert world.ask(method, path, body) == preview
+    assert "90% full" in preview["warnings"][-1]

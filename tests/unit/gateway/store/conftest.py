@@ -6,9 +6,9 @@ from collections.abc import Iterator
 
 import pytest
 
+from cluster.gateway.store.sqlite import MemoryEngine
 from cluster.gateway.store.store import JobStore
 from tests.support.job_store import SETTINGS
-from tests.support.memory_engine import MemoryEngine
 from tests.support.postgres import needed
 from tests.support.postgres_store import gateway_fixture, server_fixture  # noqa: F401 (fixtures)
 

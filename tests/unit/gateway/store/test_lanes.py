@@ -165,7 +165,7 @@ def test_watchdog_ends_the_wait_for_a_hung_server_and_leaves_idle_sessions(lanes
     gateway.do(lane, count_jobs)
     gateway.database.interrupt(0)
     gateway.do(lane, count_jobs)
-    guard = watchdog.Watchdog(gateway.database.interrupt)
+    guard = watchdog.Watchdog(gateway.database.interrupt, lambda: None)
     with psycopg.connect(gateway.database._address) as holder:
         holder.execute("SELECT pg_advisory_xact_lock(1)")
         hang = "SELECT set_config('lock_timeout', '0', true), pg_advisory_xact_lock(1)"

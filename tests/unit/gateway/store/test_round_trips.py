@@ -3,24 +3,26 @@
 import itertools
 from collections import Counter
 from contextlib import contextmanager
-from datetime import UTC, datetime
 
 import attrs
 import pytest
 
-from twisted.internet.defer import Deferred
-
 from cluster.api.gradebook import OWN_COURSE
+from cluster.api.requests import UPLOAD_MIN
 from cluster.config import GatewaySettings
+from cluster.exercises.routes.course_routes import COURSE
+from cluster.exercises.routes.gradebook_routes import STUDENT
+from cluster.exercises.routes.teacher_routes import EXERCISE
 from cluster.exercises.store.quota import RESERVE_SHARE
 from cluster.gateway.store.lanes import READING_LANES, Lane
 from cluster.gateway.store.postgres_session import PostgresSession
 from cluster.gateway.store.records import Addition, Ending, Lookup
 from cluster.gateway.store.store import JobStore
-from cluster.gateway.store.work_queue import Batched, StoreRequest, WorkQueue
-from tests.support.exercise_world import FILES, describe_publication
-from tests.support.gradebook_world import GradebookWorld
+from cluster.gateway.store.work_queue import Batched
+from tests.support.exercise_world import describe_publication
+from tests.support.gradebook_world import build_numbered_version
 from tests.support.job_store import add, claim, ended, ending, hash_of, job, perform
+from tests.support.lane_world import LaneWorld
 from tests.support.postgres import needed
 from tests.support.postgres_store import lanes_fixture  # noqa: F401 (fixture)
 
@@ -105,52 +107,6 @@ def test_recently_used_uploads_are_measured_and_read_in_one_round_trip_each(lane
         assert store.read_files(list(files)) == list(files.values())
         assert store.file_sizes("", files, 0) == dict.fromkeys(files, 3)
     assert trips.counts == {"uploads": 2}
-
-
-class LaneWorld(GradebookWorld):
-    """Each lane has its real engine, and work can be collected for one transaction."""
-
-    def __init__(self, stores):
-        super().__init__(stores[Lane.QUEUE])
-        for store in stores.values():
-            store.engine.now = lambda local: local
-        self.gateway.store.do_in = self._do_in
-        self.used_lanes = set()
-        self._stores = stores
-        self._held = None
-        self.gateway.store.do_in(Lane.EXERCISES, lambda _store: None)
-
-    def _do_in(self, lane, work):
-        done = Deferred()
-        request = StoreRequest(work, 0, 0, done.callback)
-        self.used_lanes.add(lane)
-        if self._held is None:
-            self._perform(lane, [request])
-        else:
-            self._held.setdefault(lane, []).append(request)
-        return done
-
-    def _perform(self, lane, requests):
-        completions = []
-        WorkQueue(self._stores[lane], self.gateway.clock.seconds, completions.extend).run(requests)
-        for request, result in completions:
-            request.on_result(result)
-
-    @contextmanager
-    def batched(self):
-        self._held = {}
-        yield
-        self.gateway.clock.advance(0)
-        while self._held:
-            self._perform(*self._held.popitem())
-            self.gateway.clock.advance(0)
-        self._held = None
-
-    def send_together(self, method, path, requests, key=""):
-        """Return the statuses of requests, which are pairs of a credential and a body."""
-        with self.batched():
-            sent = [self.send(method, path, credential, body, key) for credential, body in requests]
-        return [self.read(response)[0] for response in sent]
 
 
 @pytest.fixture
@@ -262,14 +218,99 @@ def test_course_pages_share_their_round_trips_and_show_only_their_own_students(w
     assert trips.counts[2] == trips.counts[12]
 
 
-@pytest.mark.parametrize(("deadline_s", "status"), [(10, 202), (-10, 403)], ids=["punctual", "late"])
-def test_submission_that_waits_for_the_database_counts_from_its_arrival(world, deadline_s, status):
-    jobs = world.gateway.jobs
-    world._stores[Lane.EXERCISES].engine.now = lambda _local: jobs.now()
-    credential = world.enrol("a")[-1]["credential"]
-    world.ask("PATCH", "", {"deadline": datetime.fromtimestamp(jobs.now() + deadline_s, UTC).isoformat()})
-    with world.batched():
-        sent = world.send("POST", "/v1/student/attempts", credential, FILES)
-        world.gateway.clock.advance(0)
-        world.gateway.clock.advance(30)
-    assert world.read(sent)[0] == status
+class Term:
+    """A course whose students have work with uploads, both in the course and by separate links."""
+
+    def __init__(self, world, trips, size):
+        self._world = world
+        self._trips = trips
+        self.routes = set()
+        self.ids = [f"m{number}" for number in range(size)]
+        self.variables = {"number": 1}
+        trips.counts = Counter()
+
+    def ask(self, method, route, body=None, *, has_preview=False):
+        """Count a request. A preview must use no lane that writes."""
+        world = self._world
+        path = route.replace("<", "{").replace(">", "}").format(**self.variables)
+        name = f"{len(self._trips.counts)}: {method} {route}"
+        self.routes.add((route, method))
+        if has_preview:
+            world.used_lanes.clear()
+            with self._trips.of(f"{name}, preview"):
+                world.ask(method, path, body | {"dry_run": True})
+            assert world.used_lanes <= READING_LANES, name
+        with self._trips.of(name):
+            return world.ask(method, path, body)
+
+    def begin(self):
+        people = {"students": [{"id": each} for each in self.ids]}
+        self.variables["course"] = self.ask("POST", "/v1/courses", {"name": "term"})["id"]
+        self.variables["exercise"] = self.publish(1)["id"]
+        self.ask("POST", f"{COURSE}/students", people)
+        self.ask("PATCH", f"{EXERCISE}/courses/<course>", {}, has_preview=True)
+        students = self.ask("POST", f"{EXERCISE}/students", people)["students"]
+        self.variables["student"] = students[0]["number"]
+        credentials = [student["credential"] for student in students]
+        files = {"Main.java": "class Main { } // v1=1", "data.txt": "x" * UPLOAD_MIN}
+        self._world.service.queue.start()
+        for path, body in (("attempts", {"files": files}), ("draft", make_draft("a"))):
+            self._world.send_together("POST", f"/v1/student/{path}", [(each, body) for each in credentials])
+        with self._world.batched():
+            self._world.work()
+        self._world.service.queue.stop()  # grading is no part of a teacher's request
+        assert self._world.query("SELECT 1 FROM files")
+
+    def publish(self, number):
+        publication = describe_publication("task", build_numbered_version(number))
+        return self.ask("POST", "/v1/exercises", publication, has_preview=True)
+
+    def manage(self):
+        self.ask("PATCH", EXERCISE, {"counts": "last"}, has_preview=True)
+        self.ask("PATCH", STUDENT, {"points": 1}, has_preview=True)
+        self.publish(2)
+        for method, body in (("POST", None), ("PATCH", {"version": 2}), ("DELETE", None)):
+            self.ask(method, f"{EXERCISE}/regrade", body)
+        for is_archived in (True, False):
+            self.ask("PATCH", COURSE, {"archived": is_archived}, has_preview=True)
+        self.ask("POST", f"{STUDENT}/draft", {"revision": "a"})
+        self.ask("POST", "/v1/teacher/links", {"course": self.variables["course"]})
+        self.ask("DELETE", STUDENT)
+
+    def end(self):
+        copy = self.ask(
+            "POST", f"{COURSE}/copies", {"name": "next", "days": 7, "zone": "UTC"}, has_preview=True
+        )
+        self.variables["student"] = self.ask("GET", COURSE)["students"][0]["number"]
+        self.ask("DELETE", f"{COURSE}/students/<student>")
+        self.ask("PATCH", f"{EXERCISE}/students", {"erase": self.ids[::2]}, has_preview=True)
+        for action in ("adopt", "drop", "readmit", "erase"):
+            change = {"action": action, "students": self.ids[1::2]}
+            self.ask("PATCH", f"{COURSE}/students", change, has_preview=True)
+        self.ask("PATCH", f"{COURSE}/exercises", {"remove": self.variables["exercise"]}, has_preview=True)
+        self.ask("DELETE", COURSE)
+        self.variables["course"] = copy["course"]["id"]
+        self.ask("DELETE", COURSE)
+        self.ask("DELETE", EXERCISE)
+
+
+def test_round_trips_of_no_teachers_route_grow_with_the_students_and_no_preview_locks(world, trips):
+    routes = {
+        (path, method)
+        for group in world.service._teacher_routes
+        for path, method, _endpoint in group.endpoints()
+        if path.startswith(("/v1/exercises", "/v1/courses", "/v1/teacher/links"))
+    }
+    world.ask("PUT", f"/v1/files/{hash_of(b'1')}", 1)
+    counts = []
+    for size in (2, 6):
+        term = Term(world, trips, size)
+        term.begin()
+        for path, method in sorted(routes):
+            if method == "GET":
+                term.ask(method, path)
+        term.manage()
+        term.end()
+        assert term.routes == routes
+        counts.append(trips.counts)
+    assert counts[0] == counts[1]

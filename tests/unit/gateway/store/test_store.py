@@ -20,7 +20,7 @@ from cluster.gateway.store.records import (
     unpack_spec,
 )
 from cluster.gateway.store.store import JobStore
-from cluster.wire.jobs import Program, Sharing, Source, UnitTests
+from cluster.wire.jobs import Program, Sharing, Source, UnitTests, Verdict
 from tests.support.job_store import add, add_one, claim, end_one, ended, ending, job, perform
 from tests.support.releases import RELEASES, source_of
 
@@ -226,3 +226,12 @@ def test_claim_stays_within_a_tenants_room(jobs, room, expected):
         claimed = jobs.claim(9, 10**9, {}, {"a": room})
     assert {each.record.id for each in claimed.jobs} == expected
     assert not claimed.is_drained
+
+
+def test_damaged_result_fails_only_its_job_which_can_be_deleted(jobs):
+    ended(jobs, "a")
+    with jobs.transaction():
+        jobs.engine.execute("UPDATE endings SET data = ?", (b"x",))
+        assert jobs.find("a", 1).result.outcome.verdict is Verdict.INTERNAL_ERROR
+        jobs.delete_all(["a"], 1)
+        assert jobs.find("a", 1) is None

@@ -17,7 +17,8 @@ from cluster.errors import StorageError
 from cluster.gateway.store.engine import ConnectionLost
 from cluster.gateway.store.sqlite import SqliteEngine
 from cluster.gateway.store.store import JobStore
-from cluster.gateway.store.thread import STALLED_S, WAITING_MAX, StoreThread
+from cluster.gateway.store.thread import WAITING_MAX, StoreThread
+from cluster.gateway.store.work_queue import STALLED_S
 from tests.support.deferreds import failure_result_of, success_result_of
 
 
@@ -108,7 +109,7 @@ class BlockedThread:
         self.first = self.thread.do(lambda _database: "first")
         self.database.has_begun.wait(60)
         if fault == "stalled":
-            self.now = STALLED_S
+            self.database.engine.measure_silence = lambda: STALLED_S
         while not self.thread._is_blocked():
             time.sleep(0.01)
 
@@ -157,4 +158,4 @@ def test_close_fails_the_waiting_requests():
     blocked = BlockedThread("unreachable")
     blocked.thread.close()
     blocked.reactor.perform()
-    failure_result_of(blocked.first, ConnectionLost)
+    failure_result_of(blocked.first, StorageError)

@@ -7,7 +7,6 @@ import pytest
 
 from cluster.errors import StorageError
 from cluster.gateway.store import postgres_connection
-from cluster.gateway.store.engine import CommitInDoubt, ConnectionLost
 from cluster.gateway.store.work_queue import StoreRequest, WorkQueue
 from tests.support.job_store import add, add_one, claim, job
 from tests.support.postgres import needed, pooled, pooler_needed, running
@@ -37,16 +36,17 @@ class Requests:
         for request, result in completions:
             request.on_result(result)
 
-    def submit(self, name, work=None, wait_s=WAIT_S):
+    def submit(self, name, work=None, is_retried=True):
         def record(result):
             assert name not in self.results
             self.results[name] = getattr(result, "type", result)
 
-        self.queue.run([StoreRequest(work or increment, self.now, wait_s, record)])
+        self.queue.add([StoreRequest(work or increment, self.now, WAIT_S, record, is_retried)])
+        self.queue.run()
 
     def retry_at(self, now):
         self.now = now
-        self.queue.run([])
+        self.queue.run()
 
 
 def increment(store):
@@ -127,16 +127,18 @@ def test_request_is_retried_if_pgbouncer_loses_its_server(gateway, server):
         assert requests.results == {"request": 1}
 
 
-def test_requests_fail_at_once_after_the_outage_has_lasted_for_the_wait(requests, outage):
+def test_each_request_has_its_whole_wait_until_the_outage_has_lasted_that_long(requests, outage):
     outage.begin()
     requests.submit("first")
     requests.now = WAIT_S - 1
     requests.submit("second")
-    requests.submit("impatient", wait_s=0)
-    assert requests.results == {"impatient": ConnectionLost}
+    requests.submit("impatient", is_retried=False)
+    assert requests.results == {"impatient": StorageError}
     requests.retry_at(WAIT_S)
     requests.submit("late")
-    assert requests.results == dict.fromkeys(["impatient", "first", "second", "late"], ConnectionLost)
+    assert requests.results == dict.fromkeys(["impatient", "first", "late"], StorageError)
+    requests.retry_at(2 * WAIT_S - 1)
+    assert requests.results["second"] is StorageError
     assert not requests.queue.is_waiting
 
 
@@ -187,7 +189,7 @@ def test_commit_that_stays_in_doubt_is_not_repeated(requests, outage):
     requests.retry_at(WAIT_S)
     outage.end()
     requests.submit("next")
-    assert requests.results == {"in doubt": CommitInDoubt, "next": 2}
+    assert requests.results == {"in doubt": StorageError, "next": 2}
 
 
 def test_commit_is_not_repeated_if_its_lease_was_revoked_meanwhile(requests, outage, server):
@@ -197,4 +199,4 @@ def test_commit_is_not_repeated_if_its_lease_was_revoked_meanwhile(requests, out
     server.run("psql", "-c", "DELETE FROM gateways")
     outage.end()
     requests.retry_at(1)
-    assert requests.results == {"in doubt": CommitInDoubt, "next": 2}
+    assert requests.results == {"in doubt": StorageError, "next": 2}
