@@ -28,7 +28,7 @@ const hasJars = ({ files }) => files.some((file) => file.name.endsWith(".jar"));
 
 /** The pause between two requests of a kind. It grows while the cluster is busy, and an idle cluster has none.
  * Times are those of `performance.now`. */
-class Pacer {
+export class Pacer {
   #pause = 0;
   /** Time before which the gateway would refuse further requests. */
   refusedUntil = 0;
