@@ -10,12 +10,15 @@ from twisted.logger import Logger
 
 from cluster.net.clock import monotonic_seconds
 
+BULK_TURN_S = 0.02
+"""Time in each iteration for the descriptors whose `is_bulk` is true: the connections of clients."""
+
 
 class BootTimeReactor(EPollReactor):
     """Epoll, with every timer on the node's clock.
 
     A node wakes up with cold CPU caches, so its CPU time depends on how often it wakes up, and on how much
-    code it passes through each time. The two methods below reduce both.
+    code it passes through each time. `timeout` and `doIteration` reduce both.
     """
 
     _logger = Logger()
@@ -23,6 +26,7 @@ class BootTimeReactor(EPollReactor):
     def __init__(self) -> None:
         """Make the epoll object; `install` is what a process calls."""
         super().__init__()  # type: ignore[no-untyped-call]  # Twisted does not annotate it
+        self._postponed: list[int] = []
 
     seconds = staticmethod(monotonic_seconds)
 
@@ -37,14 +41,37 @@ class BootTimeReactor(EPollReactor):
 
     def doIteration(self, delay: float | None) -> None:
         """Wait for events and handle them, without the context that Twisted sets up for its legacy log."""
+        bulk = {}
         for descriptor, event in self._poller.poll(-1 if delay is None else delay, len(self._selectables)):
-            selectable = self._selectables.get(descriptor)
-            if selectable is None:  # an earlier handler has removed it
-                continue
-            try:
-                self._doReadOrWrite(selectable, descriptor, event)  # type: ignore[no-untyped-call]
-            except Exception:  # the other events must still be handled
-                self._logger.failure("internal error while a connection was closed: the node continues")
+            if getattr(self._selectables.get(descriptor), "is_bulk", False):
+                bulk[descriptor] = event
+            else:
+                self._handle(descriptor, event)
+        if bulk:
+            self._handle_bulk(bulk)
+
+    def _handle_bulk(self, events: dict[int, int]) -> None:
+        """Handle events for a limited time, so that thousands of TLS clients delay no heartbeat (W12).
+
+        Epoll reports the others again, and then they come first.
+        """
+        earlier = [descriptor for descriptor in self._postponed if descriptor in events]
+        remaining = iter(dict.fromkeys([*earlier, *events]))
+        deadline = self.seconds() + BULK_TURN_S
+        for descriptor in remaining:
+            self._handle(descriptor, events[descriptor])
+            if self.seconds() >= deadline:
+                break
+        self._postponed = list(remaining)
+
+    def _handle(self, descriptor: int, event: int) -> None:
+        selectable = self._selectables.get(descriptor)
+        if selectable is None:  # an earlier handler has removed it
+            return
+        try:
+            self._doReadOrWrite(selectable, descriptor, event)  # type: ignore[no-untyped-call]
+        except Exception:  # the other events must still be handled
+            self._logger.failure("internal error while a connection was closed: the node continues")
 
 
 def install() -> BootTimeReactor:

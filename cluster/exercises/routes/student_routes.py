@@ -53,6 +53,9 @@ from cluster.gateway.store.engine import Engine
 
 ATTEMPT = f"{ATTEMPTS}/<number>"
 
+POLLS_PER_S = 50
+"""Reads of all waiting requests together. At a deadline, each student of a class has one."""
+
 
 class _Overview(NamedTuple):
     """The content of a student's page; `standing` is None for practice."""
@@ -159,7 +162,8 @@ class StudentRoutes:
                     session, stored = await self._students.read(credential, _read_attempts, number)
                     if stored.summary.status != "pending" or clock.seconds() >= end:
                         break
-                    await polls.wait(finished, min(POLL_S, end - clock.seconds()))
+                    poll_s = max(POLL_S, self._waits.held / POLLS_PER_S)
+                    await polls.wait(finished, min(poll_s, end - clock.seconds()))
                     if polls.has_ended:
                         break
                 finally:

@@ -131,7 +131,7 @@ class SocketSession:
             HttpProblem: it is late or too large.
         """
         late = HttpProblem(HTTPStatus.REQUEST_TIMEOUT, f"the program did not arrive within {START_S:g} s")
-        timer = self._context.node.clock.callLater(START_S, self.socket.interrupt, late)
+        timer = self._context.node.clock.callLater(START_S, self.socket.time_out, late)
         try:
             message = await self.socket.receive()
         finally:

@@ -193,6 +193,7 @@ class HttpConnection(HTTPChannel):
 
     def connectionMade(self) -> None:
         self.site.table.joined(self)
+        cast(Any, self.transport).is_bulk = True  # for `net.reactor`
         self._set_read_size(READ_BYTES)
         super().connectionMade()
 

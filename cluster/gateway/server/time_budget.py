@@ -1,7 +1,7 @@
 """Time budget for requests: they are handled in short turns, so that many at once delay no heartbeat (W12).
 
-The event loop serves every socket that has data before it looks at its timers again. A few hundred
-connections that all send requests at once would block it for seconds; here the requests wait in a queue.
+A few hundred connections that all send requests at once would block the event loop for seconds; here the
+requests wait in a queue. `net.reactor` limits the time for reading and decrypting them.
 """
 
 from __future__ import annotations

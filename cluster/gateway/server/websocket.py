@@ -102,6 +102,16 @@ class WebSocket:
         self._schedule()
         _wake(self._receiver)
 
+    def time_out(self, problem: HttpProblem) -> None:
+        """Interrupt the present `receive`, unless its message only waits for a busy gateway to parse it."""
+        receiver = self._receiver
+
+        def interrupt_if_waiting() -> None:
+            if receiver is not None and not receiver.called:
+                self.interrupt(problem)
+
+        self._channel.site.time_budget.do(interrupt_if_waiting)
+
     async def send(self, chunks: Iterable[bytes]) -> None:
         """Send the chunks, which together are UTF-8, as one text message, as fast as the client reads."""
         decoder = codecs.getincrementaldecoder("utf-8")()

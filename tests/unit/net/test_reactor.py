@@ -8,7 +8,7 @@ from twisted.internet.abstract import FileDescriptor
 from twisted.internet.main import CONNECTION_LOST
 from twisted.logger import Logger
 
-from cluster.net.reactor import BootTimeReactor
+from cluster.net.reactor import BULK_TURN_S, BootTimeReactor
 
 
 @pytest.fixture
@@ -59,3 +59,31 @@ def test_an_exception_in_a_handler_is_logged_and_the_other_events_are_handled(re
     reactor.doIteration(0)
     assert [event["log_failure"].type for event in events] == [RuntimeError, RuntimeError]
     assert readers.isdisjoint(reactor.getReaders())
+
+
+class BusyReader(BrokenReader):
+    """Always has input, and records each read."""
+
+    def __init__(self, reactor, reads, *, is_bulk):
+        super().__init__(reactor)
+        self.reads = reads
+        self.is_bulk = is_bulk
+
+    def doRead(self):
+        self.reads.append(self)
+
+
+@pytest.mark.parametrize(("read_s", "in_each_turn"), [(0, 5), (0.6 * BULK_TURN_S, 2), (1, 1)])
+def test_w12_clients_take_turns_and_other_nodes_are_read_in_each_iteration(reactor, read_s, in_each_turn):
+    reads = []
+    reactor.seconds = lambda: read_s * len(reads)
+    clients = [BusyReader(reactor, reads, is_bulk=True) for _ in range(5)]
+    leader = BusyReader(reactor, reads, is_bulk=False)
+    for _ in range(5):
+        reactor.doIteration(0)
+    assert reads[:: in_each_turn + 1] == [leader] * 5
+    assert len(reads) == 5 * (in_each_turn + 1)
+    assert set(clients) < set(reads)
+    for reader in (*clients, leader):
+        for descriptor in reader.pipe:
+            os.close(descriptor)

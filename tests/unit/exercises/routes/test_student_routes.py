@@ -2,10 +2,12 @@
 
 import json
 from datetime import UTC, datetime
+from unittest.mock import Mock
 
 import pytest
 
 from cluster.config import GatewaySettings
+from cluster.exercises.routes import student_routes
 from cluster.exercises.service.credentials import Credential
 from tests.support.exercise_world import FILES, SECRET, ExerciseWorld, build_version, describe_publication
 
@@ -37,6 +39,18 @@ def test_a_request_that_waits_gets_the_result():
     world.respond()
     status, attempt = world.read(sent)
     assert (status, attempt["result"]["feedback"].splitlines()[0]) == (200, "2 of 2 points")
+
+
+def test_many_waiting_requests_poll_rarely_and_still_get_the_result_at_once(monkeypatch):
+    read = Mock(wraps=student_routes.attempts.read_all)
+    monkeypatch.setattr(student_routes.attempts, "read_all", read)
+    monkeypatch.setattr(student_routes, "POLLS_PER_S", 0.1)
+    world = ExerciseWorld()
+    sent = world.send("POST", f"{ATTEMPTS}?wait=30", world.first, FILES)
+    world.gateway.clock.pump([1] * 11)
+    assert read.call_count == 2
+    world.respond()
+    assert world.read(sent)[0] == 200
 
 
 def test_a_request_that_waits_gets_the_pending_attempt_when_the_gateway_stops():

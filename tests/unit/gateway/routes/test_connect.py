@@ -1,6 +1,7 @@
 """The WebSocket `/v1/connect`, from the client's bytes to the core's interface."""
 
 import hashlib
+import json
 
 import pytest
 from wsproto import events
@@ -219,6 +220,18 @@ def test_strangers_take_no_memory_from_requests_and_no_connection_from_programs(
     assert refusal["detail"].endswith("(gateway.connections_max)")
     world.clock.advance(START_S)
     assert problem_of(strangers[-1])["status"] == 408
+
+
+def test_a_program_that_waits_for_a_busy_gateway_is_not_late(world, monkeypatch):
+    punctual, silent = world.connect(), world.connect()
+    queued = []
+    monkeypatch.setattr(world.site.time_budget, "do", queued.append)
+    punctual.send_event(events.TextMessage(json.dumps({"type": "start", "request": REQUEST})))
+    world.clock.advance(START_S)
+    for work in queued:
+        work()
+    assert [message["type"] for message in punctual.take()] == ["queued"]
+    assert problem_of(silent)["status"] == 408
 
 
 @pytest.mark.parametrize("path", ["/v1/connect", "/api/v2/connect"])
