@@ -9,6 +9,8 @@ import attrs
 import click
 import msgspec
 
+from cluster.api.exercises import STUDENTS_MAX
+from cluster.cli.options import gateway_option
 from cluster.local.cluster import PEERS_MAX
 from cluster.tools.bench import (
     assist,
@@ -28,10 +30,17 @@ from cluster.tools.bench import (
     workloads,
 )
 from cluster.tools.bench.earlier import compute, submission, unit_tests
+from cluster.tools.bench.exam import rehearsal
+from cluster.tools.bench.exam.report import format_page as format_exam
+from cluster.tools.bench.exam.scenes import Plan
 
 MAX_PORT = 65535 - 10 * PEERS_MAX - 1000
 
 EXIT_GROWN = 1
+
+STUDENTS = 30
+EXAM_MINUTES = 1
+SATURATION_MINUTES = 10
 
 WORKLOADS = "workloads"
 COMPUTE = "compute"
@@ -48,6 +57,7 @@ JARS = "jars"
 STARVATION = "starvation"
 SATURATION = "saturation"
 GROWTH = "growth"
+EXAM = "exam"
 
 
 def _log(text: str) -> None:
@@ -74,6 +84,7 @@ def _log(text: str) -> None:
             STARVATION,
             SATURATION,
             GROWTH,
+            EXAM,
         ]
     ),
     multiple=True,
@@ -86,7 +97,8 @@ def _log(text: str) -> None:
     "time. dialogues: programs that wait for input. survival: the loss of a leader. failover: each kind of "
     "loss, many times. assist: diagnostics and completion beside hello-world runs. jars: a small program "
     "with and without a 5 MB jar. starvation: one of three workers lacks CPU time. saturation: whether "
-    "full load ejects healthy workers. growth: throughput by number of workers.  [default: workloads]",
+    "full load ejects healthy workers. growth: throughput by number of workers. "
+    "exam: a class opens an exercise, runs, works and submits.  [default: workloads]",
 )
 @click.option(
     "--programs",
@@ -134,9 +146,8 @@ def _log(text: str) -> None:
 @click.option(
     "--minutes",
     type=click.FloatRange(0.1, 24 * 60),
-    default=10.0,
-    show_default=True,
-    help="Part saturation: duration of the load.",
+    help="Parts saturation and exam: duration of the load, and of the students' work.  "
+    f"[default: {SATURATION_MINUTES} and {EXAM_MINUTES}]",
 )
 @click.option(
     "--workers",
@@ -145,6 +156,17 @@ def _log(text: str) -> None:
     show_default=True,
     help="Part growth: largest number of workers.",
 )
+@click.option(
+    "--students",
+    type=click.IntRange(1, STUDENTS_MAX),
+    help=f"Part exam: number of students.  [default: {STUDENTS}]",
+)
+@click.option(
+    "--assignment",
+    type=click.Path(path_type=Path, exists=True),
+    help="Part exam: the assignment, as for `publish`.  [default: two classes with ten unit tests]",
+)
+@gateway_option
 @click.option("--base-port", type=click.IntRange(1024, MAX_PORT), default=18000, show_default=True)
 @click.option(
     "--output",
@@ -160,8 +182,11 @@ def bench(
     kills: int,
     losses: tuple[str, ...],
     peers: int,
-    minutes: float,
+    minutes: float | None,
     workers: int,
+    students: int | None,
+    assignment: Path | None,
+    gateway: str | None,
     base_port: int,
     output: Path | None,
     *,
@@ -170,9 +195,12 @@ def bench(
     """Measure how fast programs run on this host.
 
     The command starts clusters of its own. Each part compares them with plain java, or measures failures.
+    Only the part exam can use your gateway, where it publishes a temporary exercise.
     """
     results: dict[str, Any] = {}
     parts = parts or (WORKLOADS,)
+    if (students or assignment or gateway) and EXAM not in parts:
+        raise click.UsageError("--students, --assignment and --gateway need --part exam")
 
     def publish(name: str, page: str) -> None:
         if output:
@@ -223,11 +251,17 @@ def bench(
         starved = results[STARVATION] = starvation.measure(programs, base_port, _log)
         publish("starvation.md", starvation.format_page(starved))
     if SATURATION in parts:
-        saturated = results[SATURATION] = saturation.measure(minutes, base_port, _log)
+        saturated = results[SATURATION] = saturation.measure(
+            minutes or float(SATURATION_MINUTES), base_port, _log
+        )
         publish("saturation.md", saturation.format_page(saturated))
     if GROWTH in parts:
         grown = results[GROWTH] = growth.measure(workers, base_port, _log)
         publish("growth.md", growth.format_page(grown))
+    if EXAM in parts:
+        plan = Plan(students or STUDENTS, 60 * (minutes or EXAM_MINUTES))
+        rehearsed = results[EXAM] = rehearsal.measure(plan, gateway, assignment, base_port, _log)
+        publish("exam.md", format_exam(rehearsed))
     if as_json:
         click.echo(msgspec.json.format(msgspec.json.encode(results)))
 

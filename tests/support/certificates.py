@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from datetime import UTC, datetime, timedelta
+from ipaddress import ip_address
 from pathlib import Path
 
 from cryptography import x509
@@ -12,13 +13,14 @@ from cryptography.x509.oid import NameOID
 
 
 def write_certificate(file: Path, name: str) -> None:
-    """Write a certificate for that name, signed by itself, and its key into one file."""
+    """Write a certificate for a name or IPv4 address, signed by itself, and its key into one file."""
     key = ec.generate_private_key(ec.SECP256R1())
     subject = x509.Name([x509.NameAttribute(NameOID.COMMON_NAME, name)])
+    alternative = x509.IPAddress(ip_address(name)) if name[-1].isdigit() else x509.DNSName(name)
     first, last = datetime(2020, 1, 1, tzinfo=UTC), datetime(2120, 1, 1, tzinfo=UTC)
     certificate = (
         x509.CertificateBuilder(subject, subject, key.public_key(), 1, first, last)
-        .add_extension(x509.SubjectAlternativeName([x509.DNSName(name)]), critical=False)
+        .add_extension(x509.SubjectAlternativeName([alternative]), critical=False)
         .sign(key, hashes.SHA256())
     )
     pem = serialization.Encoding.PEM

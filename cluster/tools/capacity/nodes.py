@@ -26,14 +26,14 @@ def main(files: list[str]) -> None:
     reactor: Any = monotonic.install()
     # Klein installs a reactor when it is imported, so ours must be there first.
     from cluster.tools.capacity.simulated_node import SimulatedNode
-    from cluster.tools.capacity.simulated_workers import WorkerGroup
+    from cluster.tools.capacity.simulated_workers import SimulatedWorker, WorkerGroup
 
     configs = [load(Path(file)) for file in files]
     nodes = [
         (config, SimulatedNode(config, reactor)) for config in configs if config.me.role is not Role.WORKER
     ]
     workers = [config for config in configs if config.me.role is Role.WORKER]
-    group = WorkerGroup(workers, reactor) if workers else None
+    group = WorkerGroup(workers, reactor, SimulatedWorker) if workers else None
 
     def failed(failure: Failure) -> None:
         failure.printTraceback()

@@ -54,11 +54,11 @@ from cluster.wire.sealing import Opener, Sealer
 class WorkerGroup:
     """All simulated workers of one process, and the one gossip table that they share."""
 
-    def __init__(self, configs: list[NodeConfig], reactor: Any) -> None:
+    def __init__(self, configs: list[NodeConfig], reactor: Any, kind: type[SimulatedWorker]) -> None:
         """Make the simulated workers; no port is opened before `start`."""
         self._reactor = reactor
         self._gossip = configs[0].gossip
-        self.members = [SimulatedWorker(config, reactor, self) for config in configs]
+        self.members = [kind(config, reactor, self) for config in configs]
         self._by_node = {int(member.me): member for member in self.members}
         self._outside = [NodeId(m.id) for m in configs[0].members if m.id not in self._by_node]
         self._heard: dict[NodeId, GossipEntry] = {}

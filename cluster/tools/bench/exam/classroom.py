@@ -1,0 +1,122 @@
+"""Plays the scenes with all students, and then checks that their work is stored."""
+
+from __future__ import annotations
+
+import asyncio
+import contextlib
+import time
+from collections.abc import Callable, Sequence
+from random import Random
+
+import attrs
+import msgspec
+
+from cluster.tools.bench import find_percentile, usage
+from cluster.tools.bench.exam.browser import Browser, Site
+from cluster.tools.bench.exam.calls import Calls, Refusal
+from cluster.tools.bench.exam.figures import Audit, Report, SceneFigures, find_shortages
+from cluster.tools.bench.exam.material import Material
+from cluster.tools.bench.exam.monitor import Monitor
+from cluster.tools.bench.exam.page import Page
+from cluster.tools.bench.exam.scenes import Plan, Scene, Script
+from cluster.tools.bench.exam.tally import Tally
+
+PROGRESS_S = 5.0
+AUDITS_MAX = 32
+"""Students whose work is read at the same time."""
+
+
+@attrs.frozen
+class Target:
+    """A gateway, and the process ids of its cluster if that runs on this host."""
+
+    url: str
+    gateway_pid: int = 0
+    peer_pids: tuple[int, ...] = ()
+
+
+class Classroom:
+    """The students of one rehearsal."""
+
+    def __init__(self, target: Target, plan: Plan, log: Callable[[str], None]) -> None:
+        self._target = target
+        self._plan = plan
+        self._log = log
+        self._site = Site(target.url)
+        self._script = Script(plan)
+        self._tally = Tally()
+        self._pages: list[Page] = []
+
+    async def rehearse(self, exercise: str, credentials: Sequence[str], material: Material) -> Report:
+        with contextlib.ExitStack() as browsers:
+            async with asyncio.TaskGroup() as background:
+                for seed, credential in enumerate(credentials):
+                    browser = browsers.enter_context(contextlib.closing(Browser(self._site)))
+                    calls = Calls(browser, credential, self._tally, Random(seed))  # noqa: S311 (no secret)
+                    self._pages.append(Page(calls, exercise, material, background))
+                scenes = [await self._play(scene) for scene in self._plan.scenes]
+                for page in self._pages:
+                    page.close_editor()
+            self._log("reading each student's draft and attempts")
+            audit = await audit_work(self._pages)
+        pid = self._target.gateway_pid
+        return Report(self._plan, scenes, audit, round(usage.peak_memory_mib(pid)) if pid else None)
+
+    async def _play(self, scene: Scene) -> SceneFigures:
+        tally = self._tally
+        tally.reset()
+        target = self._target
+        read_gateway_cpu = _start_cpu_meter([target.gateway_pid] if target.gateway_pid else [])
+        read_peers_cpu = _start_cpu_meter(target.peer_pids)
+        began = time.monotonic()
+        with contextlib.closing(Browser(self._site)) as browser:
+            monitor = Monitor(browser)
+            async with asyncio.TaskGroup() as tasks:
+                watching = tasks.create_task(monitor.watch())
+                playing = {tasks.create_task(self._script.play(scene, page)) for page in self._pages}
+                self._log_progress(scene, 0, len(playing))
+                while playing:
+                    _done, playing = await asyncio.wait(playing, timeout=PROGRESS_S)
+                    self._log_progress(scene, time.monotonic() - began, len(playing))
+                watching.cancel()
+        figures = SceneFigures(
+            scene=scene,
+            seconds=round(time.monotonic() - began, 1),
+            steps=tally.summarize(),
+            reasons=tally.count_reasons(),
+            queue_s=find_percentile(tally.queue_s or [0.0], 0.95),
+            gateway_lag_s=find_percentile(monitor.gateway_lags_s or [0.0], 0.75),
+            own_lag_s=find_percentile(monitor.own_lags_s or [0.0], 0.75),
+            has_lost_leader=monitor.has_lost_leader,
+            gateway_cpu_s=read_gateway_cpu(),
+            peers_cpu_s=read_peers_cpu(),
+        )
+        return msgspec.structs.replace(figures, shortages=tuple(find_shortages(figures)))
+
+    def _log_progress(self, scene: Scene, seconds: float, playing: int) -> None:
+        students = len(self._pages)
+        refusals = sum(step.refusals for step in self._tally.summarize().values())
+        self._log(f"{scene}, {seconds:.0f} s: {students - playing} of {students} done, refusals: {refusals}")
+
+
+async def audit_work(pages: Sequence[Page]) -> Audit:
+    """Compare the stored work with what was acknowledged. It stops if the gateway stays unavailable."""
+    audit = Audit(unread=len(pages))
+    remaining = iter(pages)
+
+    async def read_students() -> None:
+        with contextlib.suppress(Refusal):
+            for page in remaining:
+                is_draft_lost = await page.drafts.is_lost()
+                lost_attempts = await page.count_lost_attempts()
+                audit.lost_drafts += is_draft_lost
+                audit.lost_attempts += lost_attempts
+                audit.unread -= 1
+
+    await asyncio.gather(*(read_students() for _ in range(AUDITS_MAX)))
+    return audit
+
+
+def _start_cpu_meter(pids: Sequence[int]) -> Callable[[], float | None]:
+    before_s = usage.cpu_seconds(pids)
+    return lambda: round(usage.cpu_seconds(pids) - before_s, 2) if pids else None

@@ -1,0 +1,117 @@
+"""Asks for diagnostics and completions, as `assist.js` and `completion.js` do."""
+
+from __future__ import annotations
+
+import asyncio
+import math
+import re
+import time
+
+import msgspec
+
+from cluster.api.assist import BUSY_HEADER
+from cluster.api.exercises import COMPLETIONS, DIAGNOSTICS, StudentCursor, StudentSources
+from cluster.tools.bench.exam.calls import Calls, Refusal
+from cluster.tools.bench.exam.material import Files
+from cluster.tools.bench.exam.pacing import Pacing
+from cluster.tools.bench.exam.tally import Step
+
+DELAY_S = 0.5
+RETRIES = 8
+COMPLETION_DELAY_S = 0.15
+
+_LASTING = frozenset({401, 403, 404})
+_COMPLETED = re.compile(r"(?:(?<=\.)\w*|\b[A-Za-z]\w+)\Z")
+_DEFINITION = re.compile(r"(?<!\bnew)(?<=[\w\]]) \w+\Z")
+
+
+class _Answer(msgspec.Struct):
+    truncated: bool = False
+
+
+class Editor:
+    """The time of a check begins when an idle editor would send it, so it includes the editor's pauses."""
+
+    def __init__(self, calls: Calls) -> None:
+        self.is_enabled = True
+        self._calls = calls
+        self._pacing = Pacing(calls.random)
+        self._unchecked: Files | None = None
+        self._check_at = math.inf
+        self._is_checking = False
+        self._typed = ""
+        self._is_completing = False
+        self._listed_at = -1
+        """The offset of the word whose completions are all known."""
+
+    async def check_soon(self, files: Files) -> None:
+        """Check after a pause in typing; return at once if an earlier call will do that."""
+        self._unchecked = files
+        self._check_at = time.monotonic() + DELAY_S
+        if self._is_checking:
+            return
+        self._is_checking = True
+        while self._unchecked is not None and self.is_enabled:
+            await self._check()
+        self._is_checking = False
+
+    async def complete_soon(self, typed: str, cursor: StudentCursor) -> None:
+        """Ask for completions at the end of the typed text, unless another key follows at once."""
+        self._typed = typed
+        await asyncio.sleep(COMPLETION_DELAY_S)
+        start = _find_completed_word(typed)
+        if start is None or start == self._listed_at:
+            return
+        if typed != self._typed or self._is_completing or not self.is_enabled:
+            return
+        tally = self._calls.tally
+        began = time.monotonic()
+        if self._pacing.omits_completion(began):
+            tally.add_omission(Step.COMPLETION)
+            self._listed_at = start  # count it once for each word
+            return
+        self._is_completing = True
+        answer = await self._ask(Step.COMPLETION, COMPLETIONS, cursor)
+        self._is_completing = False
+        if answer is None:
+            tally.add_failure(Step.COMPLETION)
+        else:
+            tally.add_success(Step.COMPLETION, began)
+            self._listed_at = -1 if answer.truncated else start
+
+    async def _check(self) -> None:
+        while (delay_s := self._check_at - time.monotonic()) > 0:
+            await asyncio.sleep(delay_s)
+        began = time.monotonic()
+        for _try in range(RETRIES + 1):
+            while (delay_s := max(self._check_at, self._pacing.next_check_at) - time.monotonic()) > 0:
+                await asyncio.sleep(delay_s)
+            files = self._unchecked or {}
+            if await self._ask(Step.CHECK, DIAGNOSTICS, StudentSources(files=files)):
+                self._calls.tally.add_success(Step.CHECK, began)
+                break
+            if not self.is_enabled:
+                return
+        else:
+            self._calls.tally.add_failure(Step.CHECK)
+        if self._unchecked is files:
+            self._unchecked = None
+
+    async def _ask(self, step: Step, path: str, body: StudentSources) -> _Answer | None:
+        try:
+            answer, headers = await self._calls.call_once(step, path, _Answer, body)
+        except Refusal as refusal:
+            self._pacing.note_refusal(step, refusal.retry_after_s, time.monotonic())
+            if refusal.status in _LASTING:
+                self.is_enabled = False
+            return None
+        self._pacing.note_response(step, time.monotonic(), is_busy=BUSY_HEADER.lower() in headers)
+        return answer
+
+
+def _find_completed_word(typed: str) -> int | None:
+    """Return the offset of the last word, unless it is short, in a string, or the name of a new variable."""
+    word = _COMPLETED.search(typed)
+    if word is None or typed.count('"') % 2 or _DEFINITION.search(typed):
+        return None
+    return word.start()

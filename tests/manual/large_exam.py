@@ -1,0 +1,97 @@
+"""Rehearses an exam at a real gateway with HTTPS and default settings, a real leader, and simulated workers.
+
+    python -m tests.manual.large_exam [--students 2000] [--seconds 60] [--json FILE] [SCENE ...]
+
+It fails if work is lost, or if the gateway loses its leader.
+"""
+
+import argparse
+import os
+import sys
+from contextlib import contextmanager
+from functools import partial
+from pathlib import Path
+
+import msgspec
+import yaml
+
+from cluster.client import Client
+from cluster.client.trust import CA_VARIABLE
+from cluster.local.processes import spawn, stop, wait_until
+from cluster.tools.bench import assignment
+from cluster.tools.bench.exam import rehearsal
+from cluster.tools.bench.exam.classroom import Target
+from cluster.tools.bench.exam.figures import Audit
+from cluster.tools.bench.exam.material import Material
+from cluster.tools.bench.exam.report import format_page
+from cluster.tools.bench.exam.scenes import Plan, Scene
+from cluster.tools.bench.temporary import temporary_directory
+from cluster.tools.capacity import measure
+from tests.support.certificates import write_certificate
+from tests.support.exercise_world import build_version
+from tests.support.releases import ROOT
+
+BASE_PORT = 24400
+WORKERS = 16
+SLOTS = 4
+READY_S = 120
+MAIN = "class Main { public static void main(String[] args) { } }"
+
+
+@contextmanager
+def start_cluster(directory):
+    gateway, leader, *workers = files = measure.make_nodes(directory, WORKERS, SLOTS, BASE_PORT)
+    certificate = directory / "https.pem"
+    certificate.touch(0o600)
+    write_certificate(certificate, measure.HOST)
+    os.environ[CA_VARIABLE] = str(certificate)
+    for file in files:
+        document = yaml.safe_load(file.read_text())
+        del document["profile"]  # the default's timeouts are the ones that the gateway must keep
+        if file == gateway:
+            document["gateway"] = {"tls_certificate_file": str(certificate), "tls_key_file": str(certificate)}
+        file.write_text(yaml.safe_dump(document))
+
+    def start(name, *arguments):
+        return spawn([sys.executable, "-m", *map(str, arguments)], ROOT, directory / f"{name}.log")
+
+    started = [measure.start_nodes(directory, "leader", [leader])]
+    try:
+        started.append(start("workers", "tests.support.exam_workers", *workers))
+        started.append(start("gateway", "cluster.cli", "node", "--config", gateway))
+        measure.wait_for_workers(BASE_PORT, WORKERS, directory)
+        is_ready = wait_until(partial(measure.serves, BASE_PORT + 1), READY_S)
+        assert is_ready, (directory / "gateway.log").read_text()
+        yield Target(f"https://{measure.HOST}:{BASE_PORT + 1}", started[-1].pid, (started[0].pid,))
+    finally:
+        stop(reversed(started), measure.STOP_S)
+
+
+def rehearse(target, plan):
+    material = Material({"Main.java": MAIN, **assignment.make_sources()})
+    log = partial(print, file=sys.stderr)
+    return rehearsal.rehearse(target, Client(target.url).exercises, build_version(), material, plan, log)
+
+
+def main():
+    parser = argparse.ArgumentParser(description=__doc__)
+    parser.add_argument("--students", type=int, default=2000)
+    parser.add_argument("--seconds", type=float, default=60)
+    parser.add_argument("--json", type=Path)
+    parser.add_argument("scenes", type=Scene, nargs="*")
+    options = parser.parse_args()
+    scenes = tuple(options.scenes or Scene)
+    plan = Plan(options.students, options.seconds, loops=0, compile_errors=0, scenes=scenes)
+    rehearsal.require_open_files(plan.students)
+    with temporary_directory() as directory, start_cluster(directory) as target:
+        report = rehearse(target, plan)
+        losses = (directory / "gateway.log").read_text().count("lost leader")  # samples may miss a short one
+    print(format_page(report))
+    print(f"Losses of the leader in the gateway's log: {losses}")
+    if options.json:
+        options.json.write_bytes(msgspec.json.encode(report))
+    sys.exit(report.audit != Audit() or losses > 0)
+
+
+if __name__ == "__main__":
+    main()
