@@ -1,7 +1,7 @@
 """Random work of one gateway, for the model test of the store.
 
-As a script, it runs with the source of release 0.7.0, whose store takes one job at a time:
-`python store_actor.py ADDRESS NODE` waits for a line, and prints its history as JSON.
+As a script, it runs with the source of an earlier release:
+`python store_actor.py ADDRESS NODE RELEASE` waits for a line, and prints its history as JSON.
 """
 
 import json
@@ -30,9 +30,14 @@ def perform_once(store, work):
     """Return the result of work that outwaits all lost connections."""
     completions = []
     queue = WorkQueue(store, time.monotonic, completions.extend)
-    queue.add([StoreRequest(work, time.monotonic(), 120, print)])
+    requests = [StoreRequest(work, time.monotonic(), 120, print)]
     while not completions:
-        queue.run()
+        if __name__ == "__main__":  # releases up to 0.8.0
+            queue.run(requests)
+        else:
+            queue.add(requests)
+            queue.run()
+        requests = []
     ((_request, result),) = completions
     if hasattr(result, "raiseException"):
         result.raiseException()
@@ -47,7 +52,7 @@ def increment_counter(store):
 
 
 class Actor:
-    """A gateway of this release."""
+    """A gateway of this release, or of 0.8.0."""
 
     def __init__(self, node, queue, exercises):
         self._node = node
@@ -121,7 +126,7 @@ class Actor:
 
 
 class EarlierActor(Actor):
-    """A gateway of release 0.7.0."""
+    """A gateway of release 0.7.0, whose store takes one job at a time."""
 
     def claim(self, store, count):
         return [claimed.record.id for claimed in store.claim(count, 10**9, {})]
@@ -137,10 +142,16 @@ class EarlierActor(Actor):
         return [store.end(name, RESULT, 0) for name in names]
 
 
-def main(address, node):
+def main(address, node, release):
     connection = PostgresConnection(address, time.monotonic, sys.stderr.write)
     store = JobStore(PostgresEngine(connection, SETTINGS, "demo", int(node)))
-    actor = EarlierActor(int(node), store, store)
+    if release == "0.7.0":
+        actor = EarlierActor(int(node), store, store)
+    else:
+        from cluster.gateway.store.postgres_exercises import ExercisesEngine  # 0.7.0 lacks it
+
+        exercises = JobStore(ExercisesEngine(connection.clone(), SETTINGS, "demo", int(node)))
+        actor = Actor(int(node), store, exercises)
     print("ready", flush=True)
     sys.stdin.readline()
     print(json.dumps(actor.run()))

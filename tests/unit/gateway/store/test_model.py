@@ -86,25 +86,25 @@ class Model:
         return name in self.pending and self.pending[name].owner == node
 
 
-def start_earlier_gateway(stack, server):
-    """Return a function that lets a gateway of release 0.7.0 work, and returns its history."""
-    command = [sys.executable, "-P", store_actor.__file__, server.address, "9"]
-    environment = os.environ | {"PYTHONPATH": str(source_of(RELEASES["0.7.0"]))}
+def start_earlier_gateway(stack, server, release):
+    """Return a function that lets a gateway of a release work, and returns its history."""
+    command = [sys.executable, "-P", store_actor.__file__, server.address, "9", release]
+    environment = os.environ | {"PYTHONPATH": str(source_of(RELEASES[release]))}
     process = subprocess.Popen(command, env=environment, stdin=subprocess.PIPE, stdout=subprocess.PIPE)
     stack.enter_context(process)
     assert process.stdout.readline() == b"ready\n"
     return lambda: json.loads(process.communicate(b"\n")[0])
 
 
-@pytest.mark.parametrize("with_earlier", [False, True], ids=["this release", "with 0.7.0"])
-def test_each_acknowledged_step_has_the_result_of_the_model(lanes, server, monkeypatch, with_earlier):
+@pytest.mark.parametrize("earlier", ["", "0.7.0", "0.8.0"], ids=["this release", "with 0.7.0", "with 0.8.0"])
+def test_each_acknowledged_step_has_the_result_of_the_model(lanes, server, monkeypatch, earlier):
     monkeypatch.setattr(postgres_connection, "BACKOFF_S", 0)
     chance = random.Random(0)
     with ExitStack() as stack:
         admin = stack.enter_context(psycopg.connect(server.address, autocommit=True))
         admin.execute("CREATE SEQUENCE positions; CREATE TABLE counter AS SELECT 0 AS number")
         proxy = stack.enter_context(proxied(server))
-        runs = [start_earlier_gateway(stack, server)] if with_earlier else []
+        runs = [start_earlier_gateway(stack, server, earlier)] if earlier else []
         gateways = {node: lanes(node, proxy.address, SETTINGS).stores for node in range(3)}
         runs += [
             Actor(node, stores[Lane.QUEUE], stores[Lane.EXERCISES]).run for node, stores in gateways.items()
