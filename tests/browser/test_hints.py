@@ -60,7 +60,7 @@ def test_live_errors_and_run_agree_with_a_hint_without_one_and_without_an_error(
     for name in ("unknown variable", "missing semicolon", "== on strings"):
         case = COMMON[name]
         page.load({"Main.java": case.source})
-        live = page.until(lambda: page.text("#summary"), "the project is checked")
+        live = page.until(lambda: page.text("#summary:not(.muted)"), "the project is checked")
         verdict = page.run()
         assert (verdict, live == "No problems") == (
             ("Does not compile", False) if case.words else ("Finished", True)
