@@ -38,6 +38,7 @@ from cluster.gateway.store.claims import ClaimedJobs, Room
 from cluster.gateway.store.lanes import AsyncStore
 from cluster.gateway.store.records import ClaimedJob, JobSpec
 from cluster.gateway.store.retries import RETRY_S, RetryingWriter
+from cluster.gateway.store.work_queue import BATCH_MAX
 from cluster.limits import MIB, WAIT_MAX_S
 from cluster.wire.jobs import JobResult, Program, Refusal, RefusalReason, TestVerdict, Verdict
 
@@ -242,7 +243,8 @@ class Dispatcher:
         rooms |= dict.fromkeys(self._pauses, Room(0))
         common = rooms.pop(EVERYONE, Room(self._window.width))
         size = BYTES_MAX - self._bytes
-        is_disk_slow = len(self._ending) >= JOBS_PER_SLOT * self._count_slots()
+        # Cached jobs end at once. With a lower limit, each claim would wait for the commit of their results.
+        is_disk_slow = len(self._ending) >= max(BATCH_MAX, JOBS_PER_SLOT * self._count_slots())
         if not common.free or size <= 0 or is_disk_slow:
             return None
         kind_max = dict.fromkeys(common.full_kinds, 0)
