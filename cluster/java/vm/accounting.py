@@ -21,26 +21,35 @@ _HOST_READS_PER_S = 10
 """`/proc/stat` is slow on a host with many CPUs, so all JVMs share each reading."""
 
 
-def read_accounting(pid: int, read_cpu: Callable[[], float]) -> Accounting | None:
-    """Return the counters of a process; None if it is gone, or the kernel keeps none."""
+def read_accounting(
+    pid: int, read_cpu: Callable[[], float], earlier: Accounting | None = None
+) -> Accounting | None:
+    """Return the counters of a process; None if it is gone, or the kernel keeps none.
+
+    With an `earlier` reading, the threads that have not run since take less time. Most of a JVM's have not.
+    """
     try:
         names = os.listdir(f"/proc/{pid}/task")
     except OSError:
         return None
-    threads = {int(name): times for name in names if (times := read_thread(pid, int(name)))}
+    known = earlier.threads if earlier else {}
+    threads = {each: times for each in map(int, names) if (times := read_thread(pid, each, known.get(each)))}
     host = read_host_ticks()
     cpu_s = read_cpu()  # last, so that it includes the threads' times
     return Accounting(cpu_s, threads, host.busy, host.stolen) if threads and cpu_s else None
 
 
-def read_thread(pid: int, thread: int) -> ThreadTimes | None:
+def read_thread(pid: int, thread: int, earlier: ThreadTimes | None = None) -> ThreadTimes | None:
     """Return the counters of a thread; None if it has ended."""
     try:
         run, delay, slices = map(int, read_kernel_file(f"/proc/{pid}/task/{thread}/schedstat").split())
+        scheduled = (run / _NANOSECONDS, delay / _NANOSECONDS, slices)
+        if earlier is not None and scheduled == (earlier.run_s, earlier.delay_s, earlier.slices):
+            return earlier
         sleeps = _SLEEPS.search(read_kernel_file(f"/proc/{pid}/task/{thread}/status"))
     except (OSError, ValueError):
         return None
-    return ThreadTimes(run / _NANOSECONDS, delay / _NANOSECONDS, slices, int(sleeps[1]) if sleeps else 0)
+    return ThreadTimes(*scheduled, int(sleeps[1]) if sleeps else 0)
 
 
 def is_runnable(pid: int, thread: int) -> bool:

@@ -212,6 +212,7 @@ class Jvm(ProcessProtocol):
         self.confinement: Confinement | None = None
         self.cgroup_usage: CgroupUsage | None = None
         self._steal_filter = StealFilter() if accounting.kernel_charges_steal() else None
+        self._counters: Accounting | None = None
         self.stolen_s = 0.0
         self.setup_error = ""
         self._is_kill_pending = False
@@ -352,7 +353,10 @@ class Jvm(ProcessProtocol):
 
     def read_accounting(self) -> Accounting | None:
         """Return the scheduler's counters of all threads; None if the JVM is gone, or there are none."""
-        counters = accounting.read_accounting(self.pid, self.cpu_s) if self.pid and self.alive else None
+        if not self.pid or not self.alive:
+            return None
+        counters = accounting.read_accounting(self.pid, self.cpu_s, self._counters)
+        self._counters = counters
         return None if counters is None else attrs.evolve(counters, stolen_s=self.stolen_s)
 
     def read_thread(self, thread: int) -> ThreadTimes | None:

@@ -7,7 +7,7 @@ import threading
 
 import pytest
 
-from cluster.java.vm.accounting import is_runnable, read_accounting
+from cluster.java.vm.accounting import is_runnable, read_accounting, read_thread
 from cluster.java.vm.starvation import (
     Accounting,
     Expiry,
@@ -72,6 +72,18 @@ def test_the_kernels_counters_of_this_process_are_read():
     assert accounting.threads[threading.get_native_id()].slices > 0
     assert accounting.host_busy > 0
     assert is_runnable(os.getpid(), threading.get_native_id())
+
+
+def test_the_status_of_a_thread_is_read_again_only_if_it_has_run(monkeypatch):
+    files = {"schedstat": b"5 6 7", "status": b"\nvoluntary_ctxt_switches: 3"}
+    monkeypatch.setattr(
+        "cluster.java.vm.accounting.read_kernel_file", lambda path: files[path.rpartition("/")[2]]
+    )
+    earlier = read_thread(1, 1)
+    files["status"] = b"\nvoluntary_ctxt_switches: 4"
+    assert read_thread(1, 1, earlier).sleeps == 3
+    files["schedstat"] = b"6 6 7"
+    assert read_thread(1, 1, earlier).sleeps == 4
 
 
 def test_a_short_run_reads_no_accounting():

@@ -104,7 +104,9 @@ class Guest:
         monkeypatch.setattr(accounting, "kernel_charges_steal", lambda: charges_steal)
         monkeypatch.setattr(accounting, "read_host_ticks", self.read_host_ticks)
         monkeypatch.setattr(accounting, "os", SimpleNamespace(listdir=lambda _path: list(self.jvm.threads)))
-        monkeypatch.setattr(accounting, "read_thread", lambda _pid, thread: self.jvm.threads[thread])
+        monkeypatch.setattr(
+            accounting, "read_thread", lambda _pid, thread, _earlier=None: self.jvm.threads[thread]
+        )
         monkeypatch.setattr(process, "_read_cpu_clock", lambda _pid: self.run_s)
         monkeypatch.setattr(process, "read_usage", lambda _pid: ProcessUsage(self.run_s))
         monkeypatch.setattr(process, "read_collector", lambda _pid: Collector(self.run_s / 4))
