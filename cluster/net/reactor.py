@@ -11,7 +11,7 @@ from twisted.logger import Logger
 from cluster.net.clock import monotonic_seconds
 
 BULK_TURN_S = 0.02
-"""Time in each iteration for the descriptors whose `is_bulk` is true: the connections of clients."""
+"""Time in each iteration for the descriptors whose `is_bulk` is true: the port and connections of clients."""
 
 
 class BootTimeReactor(EPollReactor):

@@ -9,7 +9,7 @@ from __future__ import annotations
 import os
 import socket
 from contextlib import suppress
-from typing import Any
+from typing import Any, cast
 
 from twisted.internet import tcp
 from twisted.internet.interfaces import IListeningPort, IProtocolFactory
@@ -48,7 +48,7 @@ def listen(
             if (family := _find_family(kept_fd, host, port)) is not None:
                 os.set_blocking(kept_fd, False)
                 # The reactor duplicates the descriptor, so `kept_fd` is closed below all the same.
-                return limit_accepts(reactor.adoptStreamPort(kept_fd, family, factory)), True
+                return _pace_clients(reactor.adoptStreamPort(kept_fd, family, factory)), True
             _adopt_waiting_clients(reactor, kept_fd, factory)
             _stop_listening(kept_fd)
         finally:
@@ -61,7 +61,7 @@ def listen(
             f"stop the program that has it, or correct `host` or `listen` in node.yml"
         ) from error
     with bound:
-        return limit_accepts(reactor.adoptStreamPort(bound.fileno(), bound.family, factory)), False
+        return _pace_clients(reactor.adoptStreamPort(bound.fileno(), bound.family, factory)), False
 
 
 def limit_accepts(port: IListeningPort) -> IListeningPort:
@@ -76,6 +76,13 @@ def limit_accepts(port: IListeningPort) -> IListeningPort:
 
         tcp_port.doRead = accept_batch
     return port
+
+
+def _pace_clients(port: IListeningPort) -> IListeningPort:
+    """Let the port take turns with its connections (`net.reactor`), so new handshakes don't starve those."""
+    if isinstance(port, tcp.Port):
+        cast(Any, port).is_bulk = True
+    return limit_accepts(port)
 
 
 def _bind(host: str, port: int) -> socket.socket:

@@ -6,6 +6,7 @@ It fails if work is lost, or if the gateway loses its leader.
 """
 
 import argparse
+import gc
 import os
 import sys
 from contextlib import contextmanager
@@ -15,6 +16,7 @@ from pathlib import Path
 import msgspec
 import yaml
 
+from cluster.cli import GC_THRESHOLD
 from cluster.client import Client
 from cluster.client.trust import CA_VARIABLE
 from cluster.local.processes import spawn, stop, wait_until
@@ -83,6 +85,7 @@ def main():
     scenes = tuple(options.scenes or Scene)
     plan = Plan(options.students, options.seconds, loops=0, compile_errors=0, scenes=scenes)
     rehearsal.require_open_files(plan.students)
+    gc.set_threshold(GC_THRESHOLD)  # as `javacluster bench` does
     with temporary_directory() as directory, start_cluster(directory) as target:
         report = rehearse(target, plan)
         losses = (directory / "gateway.log").read_text().count("lost leader")  # samples may miss a short one
