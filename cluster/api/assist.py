@@ -15,7 +15,7 @@ from cluster.wire.queries import CompletionKind, Severity
 DIAGNOSTICS = "/v1/diagnostics"
 COMPLETIONS = "/v1/completions"
 BUSY_HEADER = "X-Busy"
-"""In an answer while other editors are refused, so that each slows down before its own first refusal."""
+"""In an answer while other editors are refused or the gateway lags, so that each slows down early."""
 BODY_BYTES_MAX = 512 * 1024
 
 Ordinal = Annotated[float, Meta(ge=1, le=BODY_BYTES_MAX, multiple_of=1)]

@@ -30,6 +30,11 @@ class BootTimeReactor(EPollReactor):
 
     seconds = staticmethod(monotonic_seconds)
 
+    @property
+    def postponed_count(self) -> int:
+        """Clients whose events did not fit into the last iteration."""
+        return len(self._postponed)
+
     def timeout(self) -> float | None:
         """Return the seconds until the next timer; unlike Twisted, don't wake up for a cancelled one."""
         self._insertNewDelayedCalls()
@@ -47,7 +52,7 @@ class BootTimeReactor(EPollReactor):
                 bulk[descriptor] = event
             else:
                 self._handle(descriptor, event)
-        if bulk:
+        if bulk or self._postponed:
             self._handle_bulk(bulk)
 
     def _handle_bulk(self, events: dict[int, int]) -> None:

@@ -45,6 +45,8 @@ RUN_S = 10.0
 """Time for which a query waits for its worker, which may have to start a compiler first."""
 BUSY_S = 5.0
 """Time after an overloaded leader's refusal for which answers have `BUSY_HEADER`."""
+BUSY_CLIENTS = 50
+"""Answers also have it while so many clients wait for this gateway's CPU (`net.reactor`)."""
 BYTES_PER_QUERY = 32 * 1024
 """A request counts towards the rate once more for each this many bytes, as larger projects cost more."""
 
@@ -120,7 +122,8 @@ class AssistRoutes:
         return self._reply(CompletionsResponse(result.prefix, found, result.truncated))
 
     def _reply(self, answer: DiagnosticsResponse | CompletionsResponse) -> Reply:
-        is_busy = self._context.node.clock.seconds() < self._busy_until
+        clock = self._context.node.clock
+        is_busy = clock.seconds() < self._busy_until or getattr(clock, "postponed_count", 0) >= BUSY_CLIENTS
         return line_reply(answer, headers={BUSY_HEADER: "true"} if is_busy else None)
 
     async def _admit_tenant(self, request: Request, size: int) -> Asker:

@@ -83,6 +83,7 @@ def test_w12_clients_take_turns_and_other_nodes_are_read_in_each_iteration(react
         reactor.doIteration(0)
     assert reads[:: in_each_turn + 1] == [leader] * 5
     assert len(reads) == 5 * (in_each_turn + 1)
+    assert reactor.postponed_count == 5 - in_each_turn
     assert set(clients) < set(reads)
     for reader in (*clients, leader):
         for descriptor in reader.pipe:

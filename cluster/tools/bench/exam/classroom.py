@@ -85,7 +85,7 @@ class Classroom:
             steps=tally.summarize(),
             reasons=tally.count_reasons(),
             queue_s=find_percentile(tally.queue_s or [0.0], 0.95),
-            gateway_lag_s=find_percentile(monitor.gateway_lags_s or [0.0], 0.75),
+            gateway_lag_s=monitor.gateway_lag_s,
             own_lag_s=find_percentile(monitor.own_lags_s or [0.0], 0.75),
             has_lost_leader=monitor.has_lost_leader,
             gateway_cpu_s=read_gateway_cpu(),

@@ -13,8 +13,8 @@ from cluster.tools.bench.exam.tally import Step, StepFigures
 SLOW_S = 2.0
 SLOW_GRADE_S = 30.0
 """A step is slow if its 95th percentile is above this."""
-BUSY_LAG_S = 0.02
-"""A gateway whose timers are so late has requests that wait for its CPU (`time_budget.TURN_S`)."""
+BUSY_LAG_S = 0.25
+"""If a request that needs neither store nor workers takes so long, it waits for the gateway's CPU."""
 OWN_LAG_S = 0.25
 """From this delay of its own timers, the rehearsal distorts the times."""
 ANSWERED_MIN = 0.9
@@ -37,7 +37,8 @@ class SceneFigures(msgspec.Struct, frozen=True, kw_only=True):
     Attributes:
         reasons: the messages of refusals and failures, with their counts.
         queue_s: the 95th percentile of the runs' waits for a slot.
-        gateway_lag_s, own_lag_s: the 75th percentiles of the timers' delays.
+        gateway_lag_s: see `Monitor`.
+        own_lag_s: the 75th percentile of the delays of this process's timers.
         gateway_cpu_s, peers_cpu_s: None unless the nodes run on this host. The peers include their JVMs.
     """
 
@@ -81,17 +82,17 @@ def find_shortages(scene: SceneFigures) -> Iterator[Shortage]:
     is_store_slow = max(steps[Step.DRAFT].p95_s, steps[Step.REFRESH].p95_s) > SLOW_S
     is_page_slow = steps[Step.PAGE].p95_s > SLOW_S
     has_waited = scene.queue_s > SLOW_S
-    is_run_slow = steps[Step.REPLY].p95_s > SLOW_S
-    if scene.gateway_lag_s > BUSY_LAG_S and (is_store_slow or is_page_slow or is_run_slow):
+    is_gateway_busy = scene.gateway_lag_s > BUSY_LAG_S + 2 * scene.own_lag_s
+    if is_gateway_busy:
         yield Shortage.GATEWAY_CPU
     elif scene.own_lag_s <= OWN_LAG_S and (is_store_slow or is_page_slow):
         yield Shortage.STORE if is_store_slow else Shortage.NETWORK
-    if has_waited or steps[Step.GRADE].p95_s > SLOW_GRADE_S:
+    if has_waited or (steps[Step.GRADE].p95_s > SLOW_GRADE_S and not is_store_slow):
         yield Shortage.SLOTS
     queries = [steps.pop(Step.CHECK), steps.pop(Step.COMPLETION)]
     answered = sum(each.done for each in queries)
     missed = sum(each.refusals + each.omitted for each in queries)
-    if answered < ANSWERED_MIN * (answered + missed):
+    if answered < ANSWERED_MIN * (answered + missed) and not is_gateway_busy:
         yield Shortage.ANALYZERS
     if has_waited:  # which explains their refusals
         del steps[Step.RUN], steps[Step.FAULTY_RUN]

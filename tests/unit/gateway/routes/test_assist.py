@@ -91,7 +91,7 @@ def test_only_failures_that_a_retry_can_fix_are_503(result, status):
 
 
 @pytest.mark.parametrize("reason", [RefusalReason.OVERLOADED, RefusalReason.NO_WORKER])
-def test_answers_say_busy_only_shortly_after_a_refusal_for_capacity(reason):
+def test_answers_say_busy_only_after_a_refusal_for_capacity_or_while_clients_queue(reason):
     gateway = Gateway()
 
     def is_busy():
@@ -105,6 +105,8 @@ def test_answers_say_busy_only_shortly_after_a_refusal_for_capacity(reason):
     assert is_busy() == (reason is RefusalReason.OVERLOADED)
     gateway.clock.advance(5)
     assert not is_busy()
+    gateway.clock.postponed_count = 50
+    assert is_busy()
 
 
 def test_limits_and_the_switch():
