@@ -231,3 +231,4 @@ nav:
           - Patroni replicates the store: internals/decisions/0022-patroni-replicates-the-store.md
           - One Ansible module updates a node: internals/decisions/0023-one-module-updates-a-node.md
           - Short jobs pass long ones in express slots: internals/decisions/0024-express-slots.md
+          - Roll javac back after each request: internals/decisions/0025-javac-is-rolled-back.md

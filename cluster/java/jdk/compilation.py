@@ -45,6 +45,7 @@ _RELEASES = {LINKED: (17,), LINKAGE: (17,), LAMBDAS: range(17, 22)}
 """The JDKs for the parts that later ones don't need or can't compile."""
 _INTERNAL = {
     HARNESS: (
+        "java.base/jdk.internal.misc",
         "java.base/jdk.internal.vm.annotation",
         "jdk.compiler/com.sun.tools.javac.api",
         "jdk.compiler/com.sun.tools.javac.code",

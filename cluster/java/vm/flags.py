@@ -312,6 +312,7 @@ def compiler_flags(memory_bytes: int) -> tuple[str, ...]:
         "-XX:ActiveProcessorCount=1",
         "-XX:+ExitOnOutOfMemoryError",
         *_MESSAGES_TO_STDERR,
+        "--add-exports=java.base/jdk.internal.misc=ALL-UNNAMED",
         "--add-exports=jdk.compiler/com.sun.tools.javac.api=ALL-UNNAMED",
         "--add-exports=jdk.compiler/com.sun.tools.javac.code=ALL-UNNAMED",
         "--add-exports=jdk.compiler/com.sun.tools.javac.tree=ALL-UNNAMED",

@@ -1,7 +1,6 @@
 package javacluster.internal;
 
 import com.sun.source.util.JavacTask;
-import com.sun.tools.javac.api.JavacTaskPool;
 import java.io.BufferedInputStream;
 import java.io.BufferedOutputStream;
 import java.io.ByteArrayInputStream;
@@ -18,7 +17,6 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.function.Function;
 import javax.tools.DiagnosticListener;
 import javax.tools.JavaCompiler;
 import javax.tools.JavaFileObject;
@@ -30,8 +28,7 @@ import javax.tools.ToolProvider;
  * <p>A request is the index of the cursor's source (negative for diagnostics), the cursor's offset, and a request as
  * for {@link Compiler}. The response is four bytes of length and JSON ({@code cluster.wire.queries.QueryResult}).
  *
- * <p>Each query gets a javac context that has seen no other query and is discarded afterwards. The next one is
- * prepared with {@link #PRIMER} while no request waits.
+ * <p>Each query starts from a state of javac that has nothing of any other ({@link Warm}).
  */
 public final class Analyzer {
     private static final long STACK_BYTES = 4L << 20;
@@ -42,22 +39,6 @@ public final class Analyzer {
 
     /** Completion needs types despite syntax errors, and the names of parameters. */
     private static final List<String> COMPLETION_FLAGS = List.of("-XDshould-stop.ifError=ATTR", "-parameters");
-
-    /** Makes javac read the classes that most programs use. Its class has a name that no source is likely to use. */
-    private static final String PRIMER = """
-            import java.util.*;
-            class $Primer {
-                public static void main(String[] args) throws Exception {
-                    List<Integer> list = new ArrayList<Integer>();
-                    Map<String, Double> map = new HashMap<String, Double>();
-                    for (int each : list) {
-                        map.put(new Scanner(System.in).next().trim(), Math.abs(each + 0.5));
-                    }
-                    list.stream().filter(each -> each > 0).map(String::valueOf).forEach(System.out::println);
-                    System.out.println(new StringBuilder().append(map) + "" + args.length);
-                }
-            }
-            """;
 
     private final JavaCompiler javac = ToolProvider.getSystemJavaCompiler();
     private final ClassIndex index;
@@ -92,9 +73,7 @@ public final class Analyzer {
                 out.writeInt(response.length);
                 out.write(response);
                 out.flush();
-                while (in.available() == 0 && analyzer.prepareOne()) {
-                    // a request may arrive between two contexts
-                }
+                analyzer.configurations.values().forEach(each -> each.warm.rollBack());
             }
         } catch (EOFException end) {
             return;
@@ -106,9 +85,9 @@ public final class Analyzer {
 
     /** Loads the classes of both kinds of query, so that this does not count towards the first one's time limit. */
     private void warmUp() throws IOException {
-        List<Source> sources = new ArrayList<>(List.of(new Source("", PRIMER)));
+        List<Source> sources = new ArrayList<>(List.of(new Source("", Primer.PROGRAM)));
         diagnose(configure(new Key(Options.USUAL, false)), sources);
-        complete(configure(new Key(Options.USUAL, true)), sources, 0, PRIMER.indexOf("trim"));
+        complete(configure(new Key(Options.USUAL, true)), sources, 0, Primer.PROGRAM.indexOf("trim"));
     }
 
     private byte[] respond(int file, int offset, byte[] request) throws IOException {
@@ -135,7 +114,8 @@ public final class Analyzer {
 
     private Map<String, Object> diagnose(Configuration configuration, List<Source> sources) {
         DiagnosticReport report = new DiagnosticReport(index);
-        Map<String, Object> result = new LinkedHashMap<>(configuration.runOnce(sources, report, report::compile));
+        JavacTask task = configuration.createTask(sources, report);
+        Map<String, Object> result = new LinkedHashMap<>(report.compile(task));
         result.put("classes", configuration.files.take());
         return result;
     }
@@ -147,8 +127,8 @@ public final class Analyzer {
         }
         Source marked = cursor.mark(javac, configuration.files, configuration.key.options);
         sources.set(file, marked);
-        return configuration.runOnce(
-                sources, diagnostic -> {}, task -> new Completer(task, index, cursor.prefix).complete(marked));
+        JavacTask task = configuration.createTask(sources, diagnostic -> {});
+        return new Completer(task, index, cursor.prefix).complete(marked);
     }
 
     private Configuration configure(Key key) throws IOException {
@@ -163,67 +143,26 @@ public final class Analyzer {
         return found;
     }
 
-    /** Prepares a context that is missing; returns whether there was one. */
-    private boolean prepareOne() {
-        for (Configuration configuration : configurations.values()) {
-            if (configuration.prepared == null) {
-                configuration.prepare();
-                return true;
-            }
-        }
-        return false;
-    }
-
-    /** The flags and files of queries with the same key, and the context for the next of them. */
+    /** The files and the context of queries with the same key. */
     private final class Configuration {
         private final Key key;
         private final CapturedClasses files;
-        private final List<String> flags;
-        private JavacTaskPool prepared;
+        private final Warm warm;
 
         Configuration(Key key) throws IOException {
             this.key = key;
             files = new CapturedClasses(javac, key.options.libraries());
-            flags = key.options.flags(javac);
+            List<String> flags = key.options.flags(javac);
             if (key.completes) {
                 flags.addAll(COMPLETION_FLAGS);
             }
-        }
-
-        void prepare() {
-            prepared = new JavacTaskPool(1);
-            run(prepared, List.of(new Source("", PRIMER)), diagnostic -> {}, JavacTask::call);
-        }
-
-        <T> T runOnce(List<Source> sources, DiagnosticListener<JavaFileObject> listener, Function<JavacTask, T> work) {
-            JavacTaskPool pool = prepared == null ? new JavacTaskPool(1) : prepared;
-            prepared = null;
-            return run(pool, sources, listener, work);
+            warm = new Warm(javac, files, flags);
         }
 
         /** @throws Warm.Refused if javac does not take the flags */
-        private <T> T run(
-                JavacTaskPool pool,
-                List<Source> sources,
-                DiagnosticListener<JavaFileObject> listener,
-                Function<JavacTask, T> work) {
-            List<T> result = new ArrayList<>();
-            boolean[] started = {false};
+        JavacTask createTask(List<Source> sources, DiagnosticListener<JavaFileObject> listener) {
             files.take(); // those of the primer, or of a query that crashed
-            try {
-                pool.getTask(Writer.nullWriter(), files, listener, flags, null, sources, task -> {
-                    started[0] = true;
-                    return result.add(work.apply(task));
-                });
-            } catch (RuntimeException | AssertionError failure) {
-                if (!started[0] && failure instanceof IllegalArgumentException) {
-                    throw new Warm.Refused(failure.getMessage());
-                }
-                if (result.isEmpty()) { // else only the pool's cleanup failed, on trees with errors
-                    throw failure;
-                }
-            }
-            return result.get(0);
+            return warm.createTask(Writer.nullWriter(), listener, sources);
         }
     }
 }

@@ -24,7 +24,6 @@ import java.io.Writer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Collection;
-import java.util.EnumSet;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -48,10 +47,7 @@ import javax.tools.ToolProvider;
  * diagnostics, and the classes. Sources and classes live in memory, and the class path has the libraries that the
  * request names, so that a source reaches the JDK, these, what came with it and itself, and nothing else.
  *
- * <p>The compiler's context, with the JDK's classes already read, is used again for the next compilation with the
- * same options, where that is safe ({@link Warm}). What fails in one that has seen other sources is compiled once
- * more in another that has not, and that is the response: so nothing that one source leaves makes another fail. Two are
- * made ready in advance, while nobody waits, and one for each of the other options that were asked for last.
+ * <p>Compilations with the same options start from the same state of one context ({@link Warm}).
  *
  * <p>A program with unit tests is compiled with them, without what does not compile, and so that it can't change
  * what its tests mean ({@link Rounds}).
@@ -66,13 +62,9 @@ public final class Compiler {
     private static final int TEXT_MAX = 64 << 10;
     private static final int SUMMARY_MAX = 64;
     private static final long STACK_BYTES = 4L << 20;
-    private static final long AGAIN_MAX_NS = 2_000_000_000L;
 
-    /** Options beside the usual ones for which a context is kept; each takes 10 to 30 MB. */
-    private static final int OTHERS_MAX = 3;
-
-    /** Sets of jars for which a context is kept, too, with the classes in them already read. */
-    private static final int JARS_MAX = 2;
+    /** Options beside the usual ones for which a context is kept; each takes about 10 MB. */
+    private static final int OTHERS_MAX = 6;
 
     /** Exit status; 3 is the machine's own, when its heap is full (flags.py). */
     private static final int BROKEN = 4;
@@ -88,13 +80,10 @@ public final class Compiler {
     static final byte CRASHED = 2;
 
     private final JavaCompiler javac = ToolProvider.getSystemJavaCompiler();
-    private final Kind usual = new Kind(Options.USUAL, Support.NONE);
+    private final Kind usual = new Kind(Options.USUAL);
 
     /** The one that was asked for last is at the end. */
     private final Map<Options, Kind> others = new LinkedHashMap<>(8, 0.75f, true);
-
-    /** Those that know the jars beside a program; the one that was asked for last is at the end. */
-    private final List<Kind> withJars = new ArrayList<>();
 
     private final MeaningsCache resolved = new MeaningsCache();
 
@@ -114,9 +103,6 @@ public final class Compiler {
             Libraries.prepare();
             Compiler compiler = new Compiler();
             while (true) {
-                while (in.available() == 0 && compiler.prepare()) {
-                    // one at a time: somebody may have asked meanwhile
-                }
                 int length;
                 try {
                     length = in.readInt();
@@ -132,6 +118,7 @@ public final class Compiler {
                 out.writeInt(answer.length);
                 out.write(answer);
                 out.flush();
+                compiler.rollBack();
             }
         } catch (Throwable broken) {
             broken.printStackTrace();
@@ -154,14 +141,13 @@ public final class Compiler {
         } catch (Support.Damaged damaged) {
             return new Compilation(texts, roles, Support.NONE, null).refuse(damaged.getMessage()).encode(number);
         }
-        Kind kind = kind(options, support);
+        Kind kind = kind(options);
         Meanings meanings;
         try {
             meanings = roles.own() > 0 ? resolve(kind, texts, roles, support) : null;
         } catch (RuntimeException | AssertionError | StackOverflowError failure) {
             // Flags that javac refuses, or tests that it can't read, fail a plain compilation with the usual message.
             Compilation plain = compiled(kind, texts, Roles.NONE, support, null);
-            kind.renew();
             return (plain.status == SUCCEEDED ? plain.refuse("the tests can't be resolved: " + failure) : plain).encode(number);
         }
         Compilation compilation = compiled(kind, texts, roles, support, meanings);
@@ -175,9 +161,6 @@ public final class Compiler {
                 compilation.crash = "the names of the APIs can't be checked: " + failure;
                 compilation.status = CRASHED;
             }
-        }
-        if (!kind.warm.kept()) {
-            kind.renew();
         }
         return compilation.encode(number);
     }
@@ -197,40 +180,9 @@ public final class Compiler {
     }
 
     private static Compilation compiled(Kind kind, List<String[]> texts, Roles roles, Support support, Meanings meanings) {
-        boolean seen = kind.warm.seen();
-        long began = System.nanoTime();
         Compilation compilation = new Compilation(texts, roles, support, meanings);
         compilation.perform(kind);
-        if (compilation.status != SUCCEEDED && seen && System.nanoTime() - began < AGAIN_MAX_NS) {
-            kind.renew();
-            compilation = new Compilation(texts, roles, support, meanings);
-            compilation.perform(kind);
-        }
         return compilation;
-    }
-
-    /**
-     * Returns the kind for a program. One that knows its jars is made when they first come, and used once it is warm or
-     * nothing else is either.
-     */
-    private Kind kind(Options options, Support support) throws IOException {
-        Kind general = kind(options);
-        if (!support.canStay()) {
-            return general;
-        }
-        Kind found = null;
-        for (Kind kind : withJars) {
-            found = kind.options.equals(options) && kind.known.hasSameClasses(support) ? kind : found;
-        }
-        if (found == null) {
-            if (withJars.size() == JARS_MAX) {
-                withJars.remove(0).close();
-            }
-            found = new Kind(options, support);
-        }
-        withJars.remove(found);
-        withJars.add(found);
-        return found.warm.cold() && !general.warm.cold() ? general : found;
     }
 
     private Kind kind(Options options) throws IOException {
@@ -242,50 +194,30 @@ public final class Compiler {
             if (others.size() == OTHERS_MAX) {
                 others.remove(others.keySet().iterator().next()).close();
             }
-            kind = new Kind(options, Support.NONE);
+            kind = new Kind(options);
             others.put(options, kind);
         }
         return kind;
     }
 
-    /** Gets the next context ready; false: all are. */
-    private boolean prepare() {
-        if (usual.prepare(usual.warm) || usual.prepare(usual.spare)) {
-            return true;
-        }
-        List<Kind> kept = new ArrayList<>(others.values());
-        kept.addAll(withJars);
-        for (Kind kind : kept) {
-            if (kind.prepare(kind.warm)) {
-                return true;
-            }
-        }
-        return false;
+    private void rollBack() {
+        usual.warm.rollBack();
+        others.values().forEach(kind -> kind.warm.rollBack());
     }
 
-    /** The contexts for programs with the same options, and the files that they see. */
+    /** The context for programs with the same options, and the files that they see. */
     final class Kind {
         private final Memory files;
         private final Options options;
-        private final Support known;
         private final List<String> flags;
-        private Warm warm;
-        private Warm spare;
+        private final Warm warm;
 
-        /** @param known the jars that all of its programs have beside them. */
-        Kind(Options options, Support known) throws IOException {
+        Kind(Options options) throws IOException {
             this.options = options;
-            this.known = known;
             files = new Memory(javac, options.libraries());
+            files.owner = new Compilation(List.of(), Roles.NONE, Support.NONE, null);
             flags = options.flags(javac);
-            warm = new Warm(flags, !known.isEmpty());
-            spare = new Warm(flags, !known.isEmpty());
-        }
-
-        /** Replaces the context; what is ready goes first. */
-        void renew() {
-            warm = spare;
-            spare = new Warm(flags, !known.isEmpty());
+            warm = new Warm(javac, files, flags);
         }
 
         /** A task that parses those of the sources that have these numbers. */
@@ -300,25 +232,6 @@ public final class Compiler {
         /** A task in a new context, whose messages are discarded. */
         JavacTask createTask(List<Source> sources) {
             return (JavacTask) javac.getTask(new BoundedWriter(), files, diagnostic -> {}, flags, null, sources);
-        }
-
-        /** Whether one of the libraries has classes in the package. */
-        boolean hasClasses(String packageName) {
-            try {
-                Set<JavaFileObject.Kind> classes = EnumSet.of(JavaFileObject.Kind.CLASS);
-                return files.ofLibraries(packageName, classes, false).iterator().hasNext();
-            } catch (IOException unreadable) {
-                return false;
-            }
-        }
-
-        boolean prepare(Warm next) {
-            if (!next.cold()) {
-                return false;
-            }
-            files.owner = new Compilation(List.of(), Roles.NONE, known, null);
-            next.prime(new BoundedWriter(), files);
-            return true;
         }
 
         void close() throws IOException {
@@ -410,7 +323,9 @@ public final class Compiler {
         private byte performed(Kind kind) {
             try {
                 kind.files.owner = this;
-                success = kind.warm.compile(log, kind.files, this, sources, support, met -> begin(met, kind));
+                JavacTask task = kind.warm.createTask(log, this, sources);
+                begin(((JavacTaskImpl) task).getContext(), kind);
+                success = task.call();
             } catch (Warm.Refused refused) {
                 refuse(refused.getMessage());
             } catch (OutOfMemoryError | StackOverflowError exhausted) {
@@ -483,7 +398,7 @@ public final class Compiler {
                         || name.matches("org\\.(junit\\.(jupiter|platform|vintage)|opentest4j)(\\..*)?")  // also in jars
                         // Mockito and AssertJ use these if they are present, and pass them the expected values.
                         || roles.isProtected() && name.matches("junit\\.framework|org\\.(junit(\\.internal)?|testng|hamcrest)")
-                        || kind.hasClasses(name);
+                        || kind.files.hasClasses(name);
                 precedence = new Precedence(roles.own(), sent, ofLibrary, support, roles.submitted(), met);
                 MultiTaskListener.instance(met).add(precedence);
             }

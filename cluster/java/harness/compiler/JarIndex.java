@@ -38,10 +38,6 @@ final class JarIndex {
         }
     }
 
-    int classes() {
-        return classes;
-    }
-
     /**
      * Returns the index of a jar.
      *

@@ -155,7 +155,6 @@ final class Rounds {
     }
 
     private void compile(Meanings meanings) {
-        kind.renew();
         last = new Compilation(texts, roles, last.support, meanings);
         omissions.misnamed().forEach(last::letNameDiffer);
         if (!isComplete) {

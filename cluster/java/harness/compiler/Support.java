@@ -6,7 +6,6 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.EnumSet;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -29,19 +28,10 @@ final class Support {
     private static final String CLASS = ".class";
     private static final String JAR = ".jar";
 
-    /** Bytes that a context may hold for as long as it is kept. */
-    private static final int STAYING_MAX = 8 << 20;
-
-    /** What a class of a jar on disk counts in {@link #size}: about the length of its name. */
-    private static final int CLASS_SIZE = 40;
-
     /** By package, and there in the order in which the compiler prefers them. */
     private final Map<String, List<Named>> packages = new LinkedHashMap<>();
 
     private final Map<String, byte[]> classes = new LinkedHashMap<>();
-
-    /** Of the files that are no sources, with their names. */
-    private final Map<String, byte[]> binaries = new LinkedHashMap<>();
 
     /** Jars on disk, in class path order; they follow all other files. */
     private final List<DiskJar> jars = new ArrayList<>();
@@ -49,16 +39,9 @@ final class Support {
     private final List<Source> sources = new ArrayList<>();
     private final Map<String, Integer> indexes = new HashMap<>();
 
-    private boolean hasSourcesInPackages;
-    private long size;
-
     private Support() {}
 
-    private record DiskJar(String name, String key, JarIndex index) {
-        boolean isSameAs(DiskJar other) {
-            return name.equals(other.name) && key.equals(other.key);
-        }
-    }
+    private record DiskJar(String name, JarIndex index) {}
 
     /** A class, in a file that the compiler may read. */
     interface Named extends JavaFileObject {
@@ -76,13 +59,11 @@ final class Support {
         for (int count = in.readInt(); count > 0; count--) {
             String name = Compiler.text(in);
             String text = Compiler.text(in);
-            support.size += text.length();
             for (String declared : FileName.classes(text)) {
                 if (support.indexes.putIfAbsent(text, support.sources.size()) == null) {
                     support.sources.add(new Source(name, text, false));
                 }
                 support.add(new SourceFile(declared, name, text));
-                support.hasSourcesInPackages |= declared.indexOf('.') >= 0;
             }
         }
         Damaged damaged = null;
@@ -90,8 +71,6 @@ final class Support {
             String name = Compiler.text(in);
             byte[] bytes = new byte[in.readInt()];
             in.readFully(bytes);
-            support.size += bytes.length;
-            support.binaries.put(name, bytes);
             try {
                 support.add(name, bytes);
             } catch (Damaged first) {
@@ -105,8 +84,7 @@ final class Support {
             String name = Compiler.text(in);
             String key = Compiler.text(in);
             JarIndex index = JarIndex.load(name, key, Compiler.text(in));
-            support.jars.add(new DiskJar(name, key, index));
-            support.size += (long) CLASS_SIZE * index.classes();
+            support.jars.add(new DiskJar(name, index));
             for (String packageName : index.packages.keySet()) {
                 support.packages.putIfAbsent(packageName, List.of());
             }
@@ -138,46 +116,6 @@ final class Support {
         String name = file.binaryName();
         String packageName = name.substring(0, Math.max(name.lastIndexOf('.'), 0));
         packages.computeIfAbsent(packageName, none -> new ArrayList<>()).add(file);
-    }
-
-    boolean isEmpty() {
-        return packages.isEmpty();
-    }
-
-    /** Characters of all sources, and bytes of all others. */
-    long size() {
-        return size;
-    }
-
-    /** Whether there is a class in a package: the compiler remembers packages for longer than classes. */
-    boolean hasPackages() {
-        return packages.size() > (packages.containsKey("") ? 1 : 0);
-    }
-
-    /** Whether a context of the compiler is worth keeping for them: sources would have to be compiled each time. */
-    boolean canStay() {
-        return hasPackages() && !hasSourcesInPackages && size < STAYING_MAX;
-    }
-
-    /** In the same order, too: of two classes with one name the first counts. */
-    boolean hasSameClasses(Support other) {
-        if (jars.size() != other.jars.size()) {
-            return false;
-        }
-        for (int at = 0; at < jars.size(); at++) {
-            if (!jars.get(at).isSameAs(other.jars.get(at))) {
-                return false;
-            }
-        }
-        if (!List.copyOf(binaries.keySet()).equals(List.copyOf(other.binaries.keySet()))) {
-            return false;
-        }
-        for (Map.Entry<String, byte[]> file : binaries.entrySet()) {
-            if (!Arrays.equals(file.getValue(), other.binaries.get(file.getKey()))) {
-                return false;
-            }
-        }
-        return true;
     }
 
     /** The classes of a package, sources first. */

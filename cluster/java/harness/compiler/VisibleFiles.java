@@ -20,6 +20,7 @@ import javax.tools.StandardLocation;
 /** Shows javac the JDK's own modules, the classes of libraries, and nothing else of the host's; discards its output. */
 class VisibleFiles extends ForwardingJavaFileManager<StandardJavaFileManager> {
     private final boolean libraries;
+    private final Listings listings = new Listings(fileManager);
 
     /** @param libraries names of libraries, in the order of the class path */
     VisibleFiles(JavaCompiler javac, List<String> libraries) throws IOException {
@@ -37,6 +38,24 @@ class VisibleFiles extends ForwardingJavaFileManager<StandardJavaFileManager> {
     /** Lists the files that follow the libraries on the class path. */
     List<JavaFileObject> listSupport(String packageName, Set<JavaFileObject.Kind> kinds) throws IOException {
         return List.of();
+    }
+
+    /** Whether {@link #listSupport} has files in the package. */
+    boolean hasSupport(String packageName) {
+        try {
+            return !listSupport(packageName, EnumSet.allOf(JavaFileObject.Kind.class)).isEmpty();
+        } catch (IOException unreadable) {
+            return true;
+        }
+    }
+
+    /** Whether one of the libraries has classes in the package. */
+    boolean hasClasses(String packageName) {
+        try {
+            return ofLibraries(packageName, EnumSet.of(JavaFileObject.Kind.CLASS), false).iterator().hasNext();
+        } catch (IOException unreadable) {
+            return false;
+        }
     }
 
     /** Closes the jars; {@link #close} does not, because javac calls it. */
@@ -75,7 +94,7 @@ class VisibleFiles extends ForwardingJavaFileManager<StandardJavaFileManager> {
             all.addAll(beside);
             return all;
         }
-        return shown(location) ? super.list(location, packageName, kinds, recurse) : List.of();
+        return shown(location) ? listings.list(location, packageName, kinds, recurse) : List.of();
     }
 
     /** The classes of libraries; sources that a jar has beside its classes stay there. */
@@ -86,7 +105,12 @@ class VisibleFiles extends ForwardingJavaFileManager<StandardJavaFileManager> {
         }
         Set<JavaFileObject.Kind> compiled = EnumSet.copyOf(kinds);
         compiled.remove(JavaFileObject.Kind.SOURCE);
-        return super.list(StandardLocation.CLASS_PATH, packageName, compiled, recurse);
+        return listings.list(StandardLocation.CLASS_PATH, packageName, compiled, recurse);
+    }
+
+    @Override
+    public String inferBinaryName(Location location, JavaFileObject file) {
+        return listings.inferBinaryName(location, file);
     }
 
     @Override
