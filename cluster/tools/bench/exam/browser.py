@@ -22,6 +22,9 @@ from cluster.client.trust import ssl_context
 CONNECTIONS_MAX = 6
 """Connections that browsers open to one host, beside their WebSockets."""
 
+HANDSHAKES_MAX = 128
+"""Connections that all students open at once. More would stall this process until the gateway's timeouts."""
+
 READ_BYTES = 32 * 1024
 
 NETWORK_ERRORS = (OSError, h11.ProtocolError, ProtocolError)
@@ -43,6 +46,7 @@ class Site:
 
     def __init__(self, url: str) -> None:
         self.url = urlsplit(url.rstrip("/"))
+        self._handshakes = asyncio.Semaphore(HANDSHAKES_MAX)
         self._tls = None
         if self.url.scheme == "https":
             self._tls = ssl_context() or ssl.create_default_context()
@@ -51,7 +55,8 @@ class Site:
 
     async def connect(self) -> Connection:
         port = self.url.port or (443 if self._tls else 80)
-        return Connection(*await asyncio.open_connection(self.url.hostname, port, ssl=self._tls))
+        async with self._handshakes:
+            return Connection(*await asyncio.open_connection(self.url.hostname, port, ssl=self._tls))
 
 
 class WebSocket:
