@@ -106,7 +106,7 @@ class ClusterView:
         lacks_vote: this node is a peer whose state is new, and it can't vote yet (N5).
         health: the faults and usable slots of each node, and the condition of the cluster (G8).
         load: the leader's long jobs, waits and refusals; None if they are unknown.
-        reaches_leader: the leader has welcomed this node on its channel.
+        reaches_leader: the leader has welcomed this node on its channel, and still responds.
     """
 
     me: int
@@ -244,8 +244,15 @@ def view_of(
         health=snapshot.health,
         voters=_describe_voters(snapshot.voter_set),
         load=_find_load(snapshot),
-        reaches_leader=snapshot.leader is not None and snapshot.work.welcomed,
+        reaches_leader=_reaches_leader(snapshot),
     )
+
+
+def _reaches_leader(snapshot: NodeSnapshot) -> bool:
+    """TCP is slow to close a silent channel, and behind a proxy it never does."""
+    has_slots = any(node.usable_slots for node in snapshot.health.nodes.values())
+    is_silent = has_slots and bool(snapshot.health.outage)  # each other outage concerns the leader
+    return snapshot.leader is not None and snapshot.work.welcomed and not is_silent
 
 
 def _find_load(snapshot: NodeSnapshot) -> LoadInfo | None:

@@ -19,15 +19,15 @@ class DatabaseProxy:
         before_request, before_response: are called before data is passed on, and may block.
     """
 
-    def __init__(self, listener, server, delay_s):
-        port = listener.getsockname()[1]
+    def __init__(self, listener, target, delay_s):
+        self.port = port = listener.getsockname()[1]
         self.address = f"host={HOST} port={port} dbname=postgres user=jobs sslmode=disable gssencmode=disable"
         self.round_trips = 0
         self.cuts = 0
         self.should_cut = lambda: False
         self.before_request = self.before_response = lambda: None
         self._listener = listener
-        self._target = str(server.folder / ".s.PGSQL.5432")
+        self._target = target
         self._delay_s = delay_s
 
     def accept(self):
@@ -60,7 +60,8 @@ class DatabaseProxy:
                     forward(data)
             responses.put(None)
 
-        with client, socket.socket(socket.AF_UNIX) as server, suppress(OSError):
+        family = socket.AF_UNIX if isinstance(self._target, str) else socket.AF_INET
+        with client, socket.socket(family) as server, suppress(OSError):
             client.setsockopt(socket.IPPROTO_TCP, socket.TCP_NODELAY, 1)
             server.connect(self._target)
             pumps = [start_thread(pump, client, forward_request), start_thread(pump, server, delay_response)]
@@ -82,10 +83,15 @@ def start_thread(target, *arguments):
     return thread
 
 
-@contextmanager
 def proxied(server, delay_s=0.0):
+    return relayed(str(server.folder / ".s.PGSQL.5432"), delay_s)
+
+
+@contextmanager
+def relayed(target, delay_s=0.0):
+    """Yield a proxy before any server of the test: the path of its socket, or its host and port."""
     with socket.create_server((HOST, 0)) as listener:
-        proxy = DatabaseProxy(listener, server, delay_s)
+        proxy = DatabaseProxy(listener, target, delay_s)
         thread = start_thread(proxy.accept)
         try:
             yield proxy

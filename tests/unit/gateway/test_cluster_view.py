@@ -169,3 +169,18 @@ def test_a_full_quota_degrades_the_cluster_but_leaves_the_gateway_ready() -> Non
     view = view_of(world.core(gateway).snapshot(world.now), "world", [])
     assert (view.health.condition, view.health.tolerated_failures) == ("degraded", 1)
     assert (view.ready, view.node(gateway).trouble) == (True, "")
+
+
+@pytest.mark.parametrize("fault", ["silent channel", "no slots"])
+def test_a_gateway_reaches_its_leader_exactly_while_that_responds(fault, monkeypatch) -> None:
+    """Without usable slots, workers may still be finishing the gateway's jobs."""
+    world = World(1)
+    world.run(2.0)
+    if fault == "no slots":
+        world.feed(NodeId(1), ev.CapacityChanged(0))
+    else:
+        monkeypatch.setattr(world, "_send_frame", lambda *_arguments: None)
+    world.run(5.0)
+    view = view_of(world.core(world.gateways[0]).snapshot(world.now), "world", [])
+    assert view.health.outage
+    assert view.reaches_leader == (fault == "no slots")
