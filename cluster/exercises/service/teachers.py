@@ -15,6 +15,7 @@ from twisted.web.server import Request
 
 from cluster.api.exercises import ID_DIGITS, Exercise
 from cluster.api.schemas import Asked
+from cluster.errors import Unavailable
 from cluster.exercises.service.credentials import TEACHER_PREFIX, Sign, TeacherCredential, read_bearer
 from cluster.exercises.service.documents import describe_exercise, read_totals
 from cluster.exercises.service.recorder import Reason, record_grades, record_stale
@@ -229,8 +230,12 @@ class Teachers:
         """Take all steps, each in its own transaction, also if the client leaves meanwhile."""
 
         async def take_steps() -> None:
-            while not await self.transact(lambda engine, _now: deletion.take_step(engine)):
-                pass
+            try:
+                while not await self.transact(lambda engine, _now: deletion.take_step(engine)):
+                    pass
+            except Unavailable as error:
+                text = f"{error}. A part may be deleted already: repeat the request to delete the rest"
+                raise Unavailable(text, error.retry_after_s) from error
 
         await shielded(Deferred.fromCoroutine(take_steps()))
 

@@ -9,12 +9,14 @@ results from the previous owner are ignored.
 
 from __future__ import annotations
 
+import math
 from collections.abc import Iterator, Sequence
 from contextlib import contextmanager, suppress
 from typing import Any, NamedTuple
 
 from cluster.config import GatewaySettings
 from cluster.errors import StorageError
+from cluster.gateway.store import postgres_tuning
 from cluster.gateway.store.engine import CommitOutcome, Topic
 from cluster.gateway.store.postgres_base import PostgresWriter
 from cluster.gateway.store.postgres_connection import Lock, PostgresConnection, Result
@@ -23,6 +25,9 @@ from cluster.gateway.store.statements import Parameters, Query, Row, Rows
 from cluster.wire.features import JUDGING, SUPPORT_FILES, UNIT_TESTS, UPLOADS
 
 LEASE_S = 10.0
+
+TUNING_RENEWALS = 30
+"""Renewals of the lease between two attempts at `postgres_tuning`: about a minute."""
 
 _CLOCK = "extract(epoch FROM clock_timestamp())"
 SHORTEN_LEASES = (
@@ -33,16 +38,18 @@ SHORTEN_LEASES = (
 _LATER = frozenset({UNIT_TESTS, JUDGING, UPLOADS, SUPPORT_FILES})
 """Needs that gateways of earlier formats don't know."""
 
+# The conditions with `>= ''` and `>= -1` hold for all rows. They select an index, which skips empty pages.
 _STATE = (
     "SELECT version, clock, EXISTS (SELECT FROM gateways WHERE owner = ? AND node = ? AND wrote >= ?)"
-    " FROM javacluster, progress"
+    " FROM javacluster, progress WHERE cluster >= '' AND life >= -1"
 )
 _TALLIES = (
-    "SELECT kind, name, number, size FROM tallies WHERE version > ?"
-    " UNION ALL SELECT 'kind', name, number, 0 FROM later_kinds WHERE version > ?"
+    "SELECT kind, name, number, size FROM tallies WHERE kind >= '' AND version > ?"
+    " UNION ALL SELECT 'kind', name, number, 0 FROM later_kinds WHERE name >= '' AND version > ?"
 )
 _WRITE_STATE = (
-    "WITH queue AS (UPDATE progress SET clock = ?), store AS (UPDATE javacluster SET version = ?)"
+    "WITH queue AS (UPDATE progress SET clock = ? WHERE life >= -1 AND clock <> ?),"
+    " store AS (UPDATE javacluster SET version = ? WHERE cluster >= '')"
     " UPDATE gateways SET wrote = ? WHERE owner = ?"
 )
 
@@ -78,6 +85,8 @@ class PostgresEngine(PostgresWriter):
         """The id of this gateway's lease; 0 before the first."""
         self._in_doubt = 0
         """The transaction that may or may not have been committed, or 0."""
+        self._renewals_until_tuning = 0.0
+        self._pending_tuning: list[str] = []
 
     def execute(self, statement: str, parameters: Parameters = ()) -> Any:
         self._load_state()
@@ -99,6 +108,8 @@ class PostgresEngine(PostgresWriter):
             if not self._connection.connected:
                 self._connection.connect()
                 self._verify_session()
+            if self._renewals_until_tuning <= 0:
+                self._tune()
             try:
                 self._begin()
                 yield
@@ -109,6 +120,18 @@ class PostgresEngine(PostgresWriter):
                 self._connection.roll_back()
                 raise
             self.usage.changed.clear()
+
+    def _tune(self) -> None:
+        self._renewals_until_tuning = TUNING_RENEWALS
+        pending = postgres_tuning.try_pending(self._connection)
+        if not pending:
+            self._renewals_until_tuning = math.inf
+        elif pending != self._pending_tuning:
+            self._connection.report(
+                "optional changes wait for their tables, as during a backup, and are retried each minute. "
+                f"If the gateway's role does not own the tables, run as their owner: {'; '.join(pending)}"
+            )
+        self._pending_tuning = pending
 
     def _begin(self) -> None:
         """Begin without a round trip, so that the work's first queries share it."""
@@ -158,7 +181,8 @@ class PostgresEngine(PostgresWriter):
             return
         version = self._version + 1
         self._write_tallies(version)
-        self.execute(_WRITE_STATE, (self.usage.clock, version, version, self._owner))
+        clock = self.usage.clock
+        self.execute(_WRITE_STATE, (clock, clock, version, version, self._owner))
         self._in_doubt = version
         self._commit_once()
         self._in_doubt = 0
@@ -220,6 +244,7 @@ class PostgresEngine(PostgresWriter):
 
     def renew(self) -> None:
         """Revoke other leases only after a full lease period of renewals: in an outage, nobody can renew."""
+        self._renewals_until_tuning -= 1
         self._load_state()
         now = self._connection.read_clock()
         self.execute(SHORTEN_LEASES)

@@ -218,6 +218,10 @@ class PostgresConnection:
         self._connection.on_progress = self._restart_wait
         return self._connection
 
+    def report(self, text: str) -> None:
+        """Log a message for the operator."""
+        self._errors.report(f"the database of jobs: {text}")
+
     def back_off(self) -> None:
         """Disconnect, and do not reconnect for `BACKOFF_S`."""
         self.close()

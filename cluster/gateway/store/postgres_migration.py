@@ -6,16 +6,8 @@ from collections.abc import Callable
 from typing import Any
 
 from cluster.errors import StorageError
-from cluster.gateway.store.postgres_schema import (
-    COLUMNS,
-    DROPPED_INDEXES,
-    FORMAT,
-    KEYLESS_TABLES,
-    MIGRATIONS,
-    OLDEST,
-    TABLES,
-    TRIGGERS,
-)
+from cluster.gateway.store import postgres_tuning
+from cluster.gateway.store.postgres_schema import COLUMNS, FORMAT, MIGRATIONS, OLDEST, TABLES, TRIGGERS
 from cluster.gateway.store.schema import INDEXES, LATER_TABLES
 
 _Execute = Callable[..., Any]
@@ -27,10 +19,6 @@ _HAS_TABLES = "SELECT 1 FROM pg_class WHERE oid = to_regclass('javacluster')"
 _RELATIONS = "SELECT name FROM unnest(?::text[]) AS name WHERE to_regclass(name) IS NOT NULL"
 _COLUMNS = (
     "SELECT name, attname FROM unnest(?::text[]) AS name JOIN pg_attribute ON attrelid = to_regclass(name)"
-)
-_IDENTIFIED = (
-    "SELECT name FROM unnest(?::text[]) AS name JOIN pg_class ON pg_class.oid = to_regclass(name)"
-    " WHERE relreplident = 'f'"
 )
 _TRIGGERS = "SELECT name FROM unnest(?::text[]) AS name JOIN pg_trigger ON tgfoid = to_regproc(name)"
 
@@ -72,14 +60,15 @@ def migrate(execute: _Execute, cluster: str) -> None:
         execute(statement)
     if not found:
         execute("INSERT INTO javacluster VALUES (?, ?, ?, 0)", (cluster, FORMAT, OLDEST))
+        for statement in postgres_tuning.list_pending(execute):
+            execute(statement)
     elif found < FORMAT:
         execute("UPDATE javacluster SET format = ?, oldest = ?", (FORMAT, OLDEST))
 
 
 def _list_missing(execute: _Execute) -> list[str]:
-    """Return the statements for the missing changes of the schema that need no new format."""
-    relation_rows = execute(_RELATIONS, ([*TABLES, *INDEXES, *DROPPED_INDEXES],))
-    identified_rows = execute(_IDENTIFIED, (list(KEYLESS_TABLES),))
+    """Return the statements that create the missing parts of the schema that need no new format."""
+    relation_rows = execute(_RELATIONS, ([*TABLES, *INDEXES],))
     trigger_rows = execute(_TRIGGERS, (list(TRIGGERS),))
     columns = set(execute(_COLUMNS, (list({table for table, _name in COLUMNS}),)))
     names = {name for (name,) in (*relation_rows, *trigger_rows)}
@@ -91,9 +80,4 @@ def _list_missing(execute: _Execute) -> list[str]:
     for name, statements in TRIGGERS.items():
         if name not in names:
             missing += statements
-    identified = {name for (name,) in identified_rows}
-    missing += [
-        f"ALTER TABLE {name} REPLICA IDENTITY FULL" for name in KEYLESS_TABLES if name not in identified
-    ]
-    missing += [f"DROP INDEX {name}" for name in DROPPED_INDEXES if name in names]
     return missing

@@ -55,12 +55,6 @@ _SHARED = (
   kinds in `tallies`; they would run a program without its tests.
 """
 
-DROPPED_INDEXES = ("tallies_by_version", "later_kinds_by_version")
-"""They prevented heap-only updates, so each update visited all row versions that a backup keeps alive."""
-
-KEYLESS_TABLES = ("javacluster", "progress", "exercise_key", "lti_key")
-"""Tables of one row. Under logical replication, they can be changed only with a replica identity."""
-
 RUNTIME_TABLES = ("gateways", "sent", "tallies", "later_kinds")
 """The tables of `_SHARED` that gateways fill again when they start, so that a backup omits them."""
 

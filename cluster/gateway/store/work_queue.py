@@ -100,8 +100,8 @@ class _RequestExpired(Exception):
 class WorkQueue:
     """Performs requests in their order. `run` blocks, and belongs to one thread; the rest is thread-safe.
 
-    A request fails `wait_s` after its submission, unless the database works. Once an outage has lasted that
-    long, new requests do not wait. A failed request has no effect, unless its commit was under way.
+    A request fails after `wait_s` of an outage. Once the outage itself has lasted that long,
+    new requests do not wait. A failed request has no effect, unless its commit was under way.
     """
 
     def __init__(
@@ -171,7 +171,10 @@ class WorkQueue:
         if self.is_waiting and not request.is_retried:
             return True
         is_long_outage = request.submitted_at >= self._followed_outage.began_at + request.wait_s
-        return is_long_outage or now >= request.submitted_at + request.wait_s
+        waiting_since = request.submitted_at
+        if not self.is_waiting:  # one slow statement must not fail a long export, and all requests behind it
+            waiting_since = max(waiting_since, self.outage.began_at)
+        return is_long_outage or now >= waiting_since + request.wait_s
 
     def _perform_queued(self) -> bool:
         """Return whether the database was reachable for all queued requests."""

@@ -45,3 +45,33 @@ def test_deletion_that_fails_after_each_step_is_completed_by_repeating_it(world,
     assert status == 200
     assert remaining == set(range(kept, 4))
     assert len(world.query("SELECT id FROM students")) == kept
+
+
+def test_course_stays_usable_after_each_step_of_its_deletion(world, monkeypatch):
+    course = DoubledClass(world)
+    for credential in (course.first, course.second):
+        world.solve(credential, "v2=3")
+    take_step = Deletion.take_step
+    allowed = []
+
+    def take_allowed_step(deletion, engine):
+        if not allowed:
+            raise StorageError("interrupted")
+        return allowed.pop()(deletion, engine)
+
+    def delete_part():
+        allowed.append(take_step)
+        return world.call("DELETE", course.path, "ann")
+
+    monkeypatch.setattr(Deletion, "take_step", take_allowed_step)
+    monkeypatch.setattr(deletions, "STEP_BYTES", 1)
+    monkeypatch.setattr(deletions, "STEP_STUDENTS", 1)
+    for _step in range(3):
+        assert "repeat the request" in delete_part()[1]["detail"]
+        course.read_table()
+        course.change("erase", "s1", "s2", dry_run=True)
+        course.change("adopt", dry_run=True)
+        world.ask("GET", "/gradebook")
+        for link in course.links:
+            world.ask("GET", "/v1/student/course", token=link)
+    assert delete_part()[0] == 200

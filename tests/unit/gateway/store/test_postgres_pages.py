@@ -59,6 +59,17 @@ def test_job_does_not_visit_each_row_version_that_a_snapshot_keeps(admin, gatewa
         assert count_pages(admin, store, "beside") < 3 * alone
 
 
+def test_job_does_not_read_the_empty_pages_that_a_snapshot_has_left(admin, gateway):
+    store = gateway(settings=GatewaySettings())
+    alone = count_pages(admin, store, "alone")
+    for table, column in (("tallies", "size"), ("javacluster", "version"), ("progress", "clock")):
+        # One transaction keeps its row versions as a snapshot does.
+        update = f"UPDATE {table} SET {column} = {column}"
+        admin.execute(f"DO $$ BEGIN FOR n IN 1..1500 LOOP {update}; END LOOP; END $$")
+        admin.execute(f"VACUUM ANALYZE {table}")
+    assert count_pages(admin, store, "after") < alone * 5 / 4
+
+
 def test_every_table_can_be_changed_under_logical_replication(admin, gateway):
     store = gateway()
     claim(store)

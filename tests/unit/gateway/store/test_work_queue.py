@@ -200,3 +200,15 @@ def test_commit_is_not_repeated_if_its_lease_was_revoked_meanwhile(requests, out
     outage.end()
     requests.retry_at(1)
     assert requests.results == {"in doubt": StorageError, "next": 2}
+
+
+@pytest.mark.parametrize(("silent_s", "result"), [(WAIT_S - 1, 1), (WAIT_S, StorageError)])
+def test_only_the_stall_counts_towards_the_deadline_of_long_work(requests, silent_s, result):
+    def export(store):
+        requests.now = 10 * WAIT_S
+        store.engine.measure_silence = lambda: silent_s
+        requests.queue.expire()
+        return increment(store)
+
+    requests.submit("export", export)
+    assert requests.results == {"export": result}
