@@ -48,9 +48,11 @@ from cluster.core.snapshots import NodeSettings, initial_metadata
 from cluster.errors import ClusterError, EnvironmentFault
 from cluster.gateway.auth.operators import OperatorAuth
 from cluster.gateway.auth.tokens_and_rate_limits import access_of
+from cluster.gateway.capacity import SlotCount
 from cluster.gateway.cluster_view import ClusterView, view_of
 from cluster.gateway.context import NodeContext
 from cluster.gateway.core_bridge import CoreBridge
+from cluster.gateway.dialogue_capacity import estimate_dialogue_places
 from cluster.gateway.routes.app import node_resource
 from cluster.gateway.server.offloader import run_in_thread
 from cluster.ids import Boot, NodeId, Role, voters_hash
@@ -174,7 +176,11 @@ class Node:
         self._java = self._create_java_side()
         self._expiry = read_expiry(config.tls)
         self._core = self._create_core(record)
-        self._bridge = CoreBridge(self._feed, new_job_id=partial(secrets.token_hex, JOB_ID_BYTES))
+        self._bridge = CoreBridge(
+            self._feed,
+            new_job_id=partial(secrets.token_hex, JOB_ID_BYTES),
+            count_dialogue_places=SlotCount(self._count_dialogue_places, self._reactor),
+        )
         self._metrics = Metrics(self._read_metrics)
         self._access = access_of(config.gateway, self._read_clock)
         self._datagrams = self._create_datagram_port(Boot(record.boot))
@@ -422,6 +428,10 @@ class Node:
             utc=utc,
             https_warnings=() if https is None else list_https_warnings(https.expires_at, utc),
         )
+
+    def _count_dialogue_places(self) -> int:
+        waiting_max = self._config.work.dialogues.waiting_max
+        return estimate_dialogue_places(self.view(), waiting_max, self._bridge.dialogue_count)
 
     def _read_metrics(self) -> Iterator[Reading]:
         yield from readings_of(self._core.snapshot(self._read_clock()))

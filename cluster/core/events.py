@@ -218,6 +218,7 @@ class RequestArrived(msgspec.Struct, frozen=True):
         worker: see `wire.jobs.Job`.
         owner: the tenant whose caches the job uses (C5), if it is queued as another; None: `tenant`.
         scan: None if the core is to scan the program itself.
+        dialogue_places: how many interactive programs of this gateway the workers can keep (D7).
     """
 
     request: int
@@ -238,6 +239,7 @@ class RequestArrived(msgspec.Struct, frozen=True):
     is_client_retry: bool = False
     student: str = ""
     patience_s: float = 0.0
+    dialogue_places: int = 0
 
 
 class InputArrived(msgspec.Struct, frozen=True):

@@ -139,9 +139,15 @@ class CoreBridge:
     request in `_waiters` may have an entry in `_scans`, `_watchers` or `_dialogues`.
     """
 
-    def __init__(self, feed: Callable[[Event], None], new_job_id: Callable[[], str]) -> None:
+    def __init__(
+        self,
+        feed: Callable[[Event], None],
+        new_job_id: Callable[[], str],
+        count_dialogue_places: Callable[[], int] = lambda: 0,
+    ) -> None:
         """Hand events to `feed`. The core limits how many may wait: it returns `OVERLOADED` (W4)."""
         self._feed = feed
+        self._count_dialogue_places = count_dialogue_places
         self.new_job_id = new_job_id
         """Makes a job id: 128 random bits in hexadecimal (W1)."""
         self._numbers = itertools.count(1)
@@ -159,13 +165,20 @@ class CoreBridge:
         """Number of requests that wait for a response now, without the mostly idle interactive ones."""
         return len(self._waiters) - len(self._dialogues)
 
+    @property
+    def dialogue_count(self) -> int:
+        """Number of interactive requests."""
+        return len(self._dialogues)
+
     def submit(self, program: Program, options: SubmitOptions) -> Deferred[JobResponse]:
         """Request a program's outcome; cancel the Deferred to abandon it (W9)."""
         number = next(self._numbers)
         waiter: Deferred[JobResponse] = Deferred(lambda _waiter: self._abandon(number))
         self._waiters[number] = waiter
         self._watchers[number] = options
+        dialogue_places = 0
         if options.dialogue is not None:
+            dialogue_places = self._count_dialogue_places()
             self._dialogues[number] = options.dialogue
         arrived = RequestArrived(
             number,
@@ -185,6 +198,7 @@ class CoreBridge:
             student=options.student,
             patience_s=options.patience_s,
             interactive=options.dialogue is not None,
+            dialogue_places=dialogue_places,
         )
 
         def feed(scan: ProgramScan | None) -> None:

@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+import itertools
+
 import pytest
 from msgspec.structs import replace
 
@@ -178,10 +180,27 @@ def test_d7_a_refusal_names_its_setting(setting):
     assert response.result.message.endswith(f"(work.dialogues.{setting})")
 
 
-def test_d7_the_default_limits_admit_a_program_for_each_of_2000_students():
-    gateway = Gateway()
-    for number in range(2, 2001):
-        assert not list_responses(gateway.ask(number, f"job{number}"))
+@pytest.mark.parametrize(
+    ("limits", "places", "admitted"),
+    [
+        ({}, 100, [250, 250, 250, 250, 0]),
+        ({}, 2000, [2000, 250, 250, 250, 0]),
+        ({"tenant_max": 600}, 100, [600, 400]),
+        ({"tenant_max": 5, "gateway_max": 8}, 2000, [5, 3]),
+    ],
+)
+def test_d7_only_default_limits_follow_the_workers_places(limits, places, admitted):
+    gateway = Gateway(**limits)
+    numbers = itertools.count(2)
+
+    def fill(tenant):
+        for count, number in enumerate(numbers):
+            if list_responses(gateway.ask(number, f"job{number}", tenant=tenant, dialogue_places=places)):
+                return count
+        raise AssertionError
+
+    first = 1 + fill("")
+    assert [first, *(fill(f"t{other}") for other in range(1, len(admitted)))] == admitted
 
 
 def test_v3_old_leader_gets_neither_job_nor_input_and_the_client_the_reason():

@@ -9,6 +9,7 @@ from cluster.api import exercises as api
 from cluster.api.schemas import KEY_CHARACTERS_MAX, ProgramResult
 from cluster.gateway.routes.jobs import WAIT_MAX_S
 from cluster.gateway.routes.openapi_parts import (
+    ASSIST_HEADERS,
     describe_body,
     describe_operation,
     describe_parameter,
@@ -176,6 +177,7 @@ def _describe_trials(*, has_assist: bool) -> dict[str, Any]:
             assist.CompletionsResponse,
             api.StudentCursor,
         )
+    headers = dict.fromkeys((api.DIAGNOSTICS, api.COMPLETIONS), ASSIST_HEADERS)
     connect = describe_operation(
         "connectOwnCode",
         "Open a WebSocket as `/v1/connect` does; its `request` is a `StudentProgram`.",
@@ -186,20 +188,25 @@ def _describe_trials(*, has_assist: bool) -> dict[str, Any]:
     return {
         api.CONNECT: {"get": connect | {"security": AS_STUDENT}},
         **{
-            path: {"post": describe_guarded(*parts, (403, 411)) | {"security": AS_STUDENT}}
+            path: {"post": describe_guarded(*parts, (403, 411), headers.get(path)) | {"security": AS_STUDENT}}
             for path, parts in posts.items()
         },
     }
 
 
 def describe_guarded(
-    name: str, summary: str, response: type, body: type | None = None, problems: tuple[int, ...] = (404,)
+    name: str,
+    summary: str,
+    response: type,
+    body: type | None = None,
+    problems: tuple[int, ...] = (404,),
+    headers: dict[str, str] | None = None,
 ) -> dict[str, Any]:
     """Describe an operation that needs a token or a credential."""
     return describe_operation(
         name,
         summary,
-        {"200": describe_response("Success.", response)},
+        {"200": describe_response("Success.", response, headers)},
         sorted({*_READ, *problems, *(_WRITE if body else ())}),
         describe_body(body) if body else None,
         guarded=True,

@@ -51,8 +51,18 @@ _RATES = {
 }
 """Requests a second, and at once, of one student."""
 
-PRACTICE_FACTOR = 10
-"""An address with the practice link may send so many times as much: a class may share one."""
+_PRACTICE_RATES = {
+    PROGRAMS: (5.0, 100.0),
+    READS: (100.0, 5000.0),
+    QUERIES: (40.0, 200.0),
+    DOWNLOADS: (40.0, 5000.0),
+    DRAFTS: (20.0, 300.0),
+}
+"""The same of one address with the practice link, so that a lecture hall can open it at once.
+
+Work for the workers stays at ten students' rates: the link is public, and uses the queue of its tenant.
+"""
+_PRACTISING = "all users of practice links at your address together"
 
 INVALID = "this link is not valid, or not any more: ask your teacher for a new one"
 EXPIRED = "your session has expired: open the exercise again in your course"
@@ -158,9 +168,10 @@ class Students:
         is_practice = credential.student == PRACTICE
         holder = address if is_practice else f"@{credential.exercise}/{credential.student}"
         caller = Caller(checked=self._access.generation, address=holder, is_student=True)
-        if kind:
-            rate, burst = (each * (PRACTICE_FACTOR if is_practice else 1) for each in _RATES[kind])
-            self._access.spend_own(caller, kind, rate, burst)
+        if kind and is_practice:
+            self._access.spend_own(caller, kind, *_PRACTICE_RATES[kind], who=_PRACTISING)
+        elif kind:
+            self._access.spend_own(caller, kind, *_RATES[kind])
         return credential, caller
 
     async def open_session(self, credential: Credential) -> Session:

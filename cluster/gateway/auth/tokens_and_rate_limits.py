@@ -295,7 +295,7 @@ class Access:
             raise HttpProblem(HTTPStatus.TOO_MANY_REQUESTS, text, {"Retry-After": str(wait_s)})
         bucket.level -= 1
 
-    def spend_own(self, caller: Caller, kind: str, rate: float, burst: float) -> None:
+    def spend_own(self, caller: Caller, kind: str, rate: float, burst: float, who: str = "you") -> None:
         """Count one request of a caller without a token, towards a rate for requests of this kind.
 
         Raises:
@@ -304,7 +304,7 @@ class Access:
         now = self._clock()
         bucket = _find_bucket(self._own, (kind, _subscriber(caller.address)), burst, now)
         if (wait_s := bucket.fill(now, rate, burst)) is not None:
-            raise self._limited("", f"may send {rate:g} {kind} a second", wait_s, "you")
+            raise self._limited("", f"may send {rate:g} {kind} a second", wait_s, who)
         bucket.level -= 1
 
     def charge_own(self, caller: Caller, kind: str, count: int) -> None:

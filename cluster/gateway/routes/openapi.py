@@ -53,6 +53,7 @@ from cluster.gateway.routes.cluster_info import ClusterInfo
 from cluster.gateway.routes.endpoint import Endpoint
 from cluster.gateway.routes.job_batches import CURSOR, PAGE_MAX
 from cluster.gateway.routes.openapi_parts import (
+    ASSIST_HEADERS,
     STATUS_TEXTS,
     TEMPLATE,
     ApiPart,
@@ -383,7 +384,7 @@ def _assist_paths() -> dict[str, Any]:
             "post": describe_operation(
                 "getDiagnostics",
                 "Return the compiler's errors and warnings for a project, without running it.",
-                {"200": describe_response("The diagnostics.", assist.DiagnosticsResponse)},
+                {"200": describe_response("The diagnostics.", assist.DiagnosticsResponse, ASSIST_HEADERS)},
                 problems,
                 describe_body(assist.DiagnosticsRequest),
                 guarded=True,
@@ -393,7 +394,7 @@ def _assist_paths() -> dict[str, Any]:
             "post": describe_operation(
                 "getCompletions",
                 "Return the names that may stand at a cursor in a project.",
-                {"200": describe_response("The completions.", assist.CompletionsResponse)},
+                {"200": describe_response("The completions.", assist.CompletionsResponse, ASSIST_HEADERS)},
                 problems,
                 describe_body(assist.CompletionsRequest),
                 guarded=True,

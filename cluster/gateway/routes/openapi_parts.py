@@ -7,6 +7,7 @@ from typing import Any
 
 import attrs
 
+from cluster.api.assist import BUSY_HEADER
 from cluster.api.schemas import BATCH_MAX, Problem
 from cluster.gateway.problems import JSON, PROBLEM
 
@@ -29,6 +30,8 @@ STATUS_TEXTS = {
     503: "The cluster is overloaded or has no leader or worker, or the job was cancelled: see `Retry-After`.",
     504: "The job passed its deadline.",
 }
+
+ASSIST_HEADERS = {BUSY_HEADER: "`true` while the cluster is busy, and otherwise absent: ask less often."}
 
 
 @attrs.frozen

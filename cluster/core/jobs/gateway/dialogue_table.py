@@ -19,6 +19,11 @@ from cluster.limits import TENANT_MAX
 from cluster.wire.jobs import JobResult, Refusal, RefusalReason, Verdict
 from cluster.wire.messages import Feed, Progressed
 
+TENANT_PLACES = 250
+"""By default, a tenant may have more interactive jobs only while the workers have places for them."""
+RESERVED_PLACES = 750
+"""By default, a gateway admits this many jobs more than one tenant can have."""
+
 
 @attrs.frozen
 class _DialogueEntry:
@@ -59,10 +64,14 @@ class DialogueTable:
 
     def check_capacity(self, event: RequestArrived) -> Refusal | None:
         """Return why there is no capacity for this interactive request, or None."""
-        if len(self._entries) >= self._settings.gateway_max:
+        count = self._tenants[event.tenant[:TENANT_MAX]]
+        of_other_tenants = len(self._entries) - count
+        default_tenant_max = max(TENANT_PLACES, event.dialogue_places - of_other_tenants)
+        default_gateway_max = max(TENANT_PLACES, event.dialogue_places) + RESERVED_PLACES
+        if len(self._entries) >= (self._settings.gateway_max or default_gateway_max):
             text = f"this gateway has {len(self._entries)} interactive programs: try again later"
             setting = "work.dialogues.gateway_max"
-        elif (count := self._tenants[event.tenant[:TENANT_MAX]]) >= self._settings.tenant_max:
+        elif count >= (self._settings.tenant_max or default_tenant_max):
             text = f"this tenant has {count} interactive programs: end one, or try again later"
             setting = "work.dialogues.tenant_max"
         else:

@@ -9,6 +9,8 @@ import pytest
 from cluster.config import GatewaySettings
 from cluster.exercises.routes import student_routes
 from cluster.exercises.service.credentials import Credential
+from cluster.exercises.service.students import DOWNLOADS, PROGRAMS, READS
+from cluster.gateway.problems import HttpProblem
 from tests.support.exercise_world import FILES, SECRET, ExerciseWorld, build_version, describe_publication
 
 ATTEMPTS = "/v1/student/attempts"
@@ -126,6 +128,17 @@ def test_practice_is_graded_and_not_stored():
     assert world.call("GET", world.path, "ann")[1]["attempts"] == 0
     world.call("PATCH", world.path, "ann", {"practice": False})
     assert world.submit(credential)[0] == 401
+
+
+def test_2000_students_at_one_address_open_the_practice_link_and_share_a_rate_of_programs():
+    world = ExerciseWorld(practice=True)
+    header = f"Bearer {world.exercise['practice_credential']}"
+    admit = world.service.students.admit
+    for kind in 2000 * [READS, READS, DOWNLOADS, DOWNLOADS] + 100 * [PROGRAMS]:
+        admit(header, "192.0.2.1", kind)
+    with pytest.raises(HttpProblem, match="practice links at your address together may send 5 programs"):
+        admit(header, "192.0.2.1", PROGRAMS)
+    admit(f"Bearer {world.first}", "192.0.2.1", PROGRAMS)
 
 
 def test_forged_expired_and_revoked_credentials_are_refused():

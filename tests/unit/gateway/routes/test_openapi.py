@@ -170,3 +170,17 @@ def _values(told: Any, key: str) -> list[Any]:
         return []
     own = [told[key]] if key in told else []
     return own + [found for each in told.values() for found in _values(each, key)]
+
+
+def test_the_editors_answers_describe_the_header_x_busy() -> None:
+    paths = {
+        path
+        for (_method, path), operation in operations(described(a_gateway())).items()
+        if "X-Busy" in operation["responses"].get("200", {}).get("headers", {})
+    }
+    assert paths == {
+        "/v1/diagnostics",
+        "/v1/completions",
+        "/v1/student/diagnostics",
+        "/v1/student/completions",
+    }

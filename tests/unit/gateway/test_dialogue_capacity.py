@@ -1,0 +1,37 @@
+"""The places for interactive programs follow the workers, and reach the core with each such request."""
+
+from unittest.mock import Mock
+
+import pytest
+
+from cluster.core.health.model import ClusterHealth, NodeHealth
+from cluster.gateway.cluster_view import NodeView
+from cluster.gateway.core_bridge import CoreBridge, SubmitOptions
+from cluster.gateway.dialogue_capacity import estimate_dialogue_places
+from cluster.ids import Role
+from tests.support.fake_gateway import a_view
+from tests.support.work import program
+
+
+def build_view(slots, waiting=0):
+    health = {node: NodeHealth(node, Role.WORKER, usable_slots=count) for node, count in enumerate(slots)}
+    nodes = tuple(NodeView(node, Role.WORKER, waiting=waiting) for node in health)
+    return a_view(nodes=nodes, health=ClusterHealth(nodes=health))
+
+
+@pytest.mark.parametrize(("slots", "places"), [([], 0), ([0, 2, 2], 100), ([64], 200), ([8] * 10, 2000)])
+def test_places_follow_the_usable_slots_and_stay_below_each_workers_limit(slots, places):
+    assert estimate_dialogue_places(build_view(slots), 250, 0) == places
+
+
+@pytest.mark.parametrize(("own", "places"), [(0, 100), (100, 200), (350, 400)])
+def test_only_the_programs_of_other_gateways_reduce_the_places(own, places):
+    assert estimate_dialogue_places(build_view([0, 8, 8], waiting=150), 250, own) == places
+
+
+def test_only_interactive_requests_carry_the_places():
+    events = []
+    bridge = CoreBridge(events.append, str, count_dialogue_places=lambda: 400 + bridge.dialogue_count)
+    for dialogue in (Mock(), None, Mock()):
+        bridge.submit(program("a"), SubmitOptions(dialogue=dialogue))
+    assert [event.dialogue_places for event in events] == [400, 0, 401]
