@@ -601,7 +601,7 @@ class OneShot:
 
     def _check_timeouts(self) -> None:
         """End a JVM whose test was starved, or that has no more tests and no undecided timeout."""
-        self._timeouts.check(self._measure_spare())
+        self._timeouts.check(self._measure_spare(), self.budget.delay_s)
         if self._timeouts.starvation:
             self._end_starved(self._timeouts.starvation)
         elif self._state is _State.TESTS_OVER and not self._timeouts.undecided:

@@ -179,14 +179,14 @@ class TimerFailures:
                 jvm_stolen_s=self._jvm.stolen_s,
             )
 
-    def check(self, spare_s: float) -> None:
-        """Decide the failures whose threads have finished or had their time; `spare_s` is left for that."""
+    def check(self, spare_s: float, delay_s: float) -> None:
+        """Decide the failures whose threads have finished or had their time; see `WaitBudget`."""
         for thread in tuple(self._abandoned.values()):
             times = self._jvm.read_thread(thread.id)
             timing = thread.timing if times is None else self._measure_thread(thread, times)
             # The thread of a pool outlives its task.
             is_idle = times == thread.last_times and not self._jvm.is_runnable(thread.id)
-            is_overdue = spare_s <= 0 or timing.waited_s >= bound_extension(thread.limit_s)
+            is_overdue = spare_s <= 0 or timing.waited_s >= bound_extension(thread.limit_s) + delay_s
             thread.last_times = times
             if timing.charged_s >= thread.limit_s:
                 del self._abandoned[thread.id]

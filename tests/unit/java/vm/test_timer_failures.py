@@ -213,6 +213,18 @@ def test_t6_beside_express_runs_a_short_wait_excuses_a_failure(message, seconds,
     assert run.is_starved is is_starved
 
 
+@pytest.mark.parametrize(("delay_s", "is_starved"), [(0, True), (10, False)])
+def test_t5_an_abandoned_thread_gets_the_time_that_express_runs_took(delay_s, is_starved):
+    run = TimedRun(share=0.25)
+    run.one_shot.budget.add_delay(delay_s)
+    run.compute(4, 0.25, TEST_THREAD)
+    run.fail("timed out after 4 seconds", accompanied=True)
+    run.send(b"over")
+    run.compute(60, 0.25, TEST_THREAD)
+    run.jvm.end()
+    assert run.is_starved is is_starved
+
+
 def test_t6_a_deadlocked_test_fails_beside_express_runs():
     run = TimedRun(share=1)
     run.one_shot.budget.is_crowded = True
