@@ -13,6 +13,8 @@ from cluster.tools.bench.exam.tally import Step, StepFigures
 SLOW_S = 2.0
 SLOW_GRADE_S = 30.0
 """A step is slow if its 95th percentile is above this."""
+GRADE_TRANSACTIONS = 4
+"""An attempt is stored, claimed, finished and read."""
 BUSY_LAG_S = 0.25
 """If a request that needs neither store nor workers takes so long, it waits for the gateway's CPU."""
 OWN_LAG_S = 0.25
@@ -79,7 +81,8 @@ def find_shortages(scene: SceneFigures) -> Iterator[Shortage]:
         yield Shortage.LEADER
     if scene.own_lag_s > OWN_LAG_S:
         yield Shortage.OWN_CPU
-    is_store_slow = max(steps[Step.DRAFT].p95_s, steps[Step.REFRESH].p95_s) > SLOW_S
+    store_s = max(steps[Step.DRAFT].p95_s, steps[Step.REFRESH].p95_s)
+    is_store_slow = store_s > SLOW_S
     is_page_slow = steps[Step.PAGE].p95_s > SLOW_S
     has_waited = scene.queue_s > SLOW_S
     is_gateway_busy = scene.gateway_lag_s > BUSY_LAG_S + 2 * scene.own_lag_s
@@ -87,7 +90,7 @@ def find_shortages(scene: SceneFigures) -> Iterator[Shortage]:
         yield Shortage.GATEWAY_CPU
     elif scene.own_lag_s <= OWN_LAG_S and (is_store_slow or is_page_slow):
         yield Shortage.STORE if is_store_slow else Shortage.NETWORK
-    if has_waited or (steps[Step.GRADE].p95_s > SLOW_GRADE_S and not is_store_slow):
+    if has_waited or steps[Step.GRADE].p95_s > SLOW_GRADE_S + GRADE_TRANSACTIONS * store_s:
         yield Shortage.SLOTS
     queries = [steps.pop(Step.CHECK), steps.pop(Step.COMPLETION)]
     answered = sum(each.done for each in queries)

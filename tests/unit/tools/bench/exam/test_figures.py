@@ -23,6 +23,7 @@ REFUSED = StepFigures(done=100, refusals=50, p95_s=0.3)
         ({Step.PAGE: SLOW}, {}, [Shortage.NETWORK]),
         ({Step.DRAFT: SLOW}, {}, [Shortage.STORE]),
         ({Step.GRADE: SLOW}, {}, [Shortage.SLOTS]),
+        ({Step.DRAFT: SLOW, Step.GRADE: StepFigures(p95_s=400)}, {}, [Shortage.STORE, Shortage.SLOTS]),
         ({Step.RUN: REFUSED}, {"queue_s": 9}, [Shortage.SLOTS]),
         ({Step.RUN: REFUSED}, {}, [Shortage.LIMIT]),
         ({Step.RUN: REFUSED}, {"has_lost_leader": True}, [Shortage.LEADER]),
