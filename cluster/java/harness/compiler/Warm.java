@@ -12,6 +12,8 @@ import java.io.Writer;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import javax.tools.DiagnosticListener;
 import javax.tools.JavaCompiler;
 import javax.tools.JavaFileObject;
@@ -23,6 +25,8 @@ import javax.tools.JavaFileObject;
  * same state, which has nothing of any request. Without a checkpoint, each task gets a new context.
  */
 final class Warm {
+    private static final Pattern PACKAGE = Pattern.compile("package\\s++([\\w.]++)\\s*+;");
+
     private final JavaCompiler javac;
     private final VisibleFiles files;
     private final List<String> flags;
@@ -85,7 +89,20 @@ final class Warm {
     private boolean needsNewContext(List<Source> sources) {
         return checkpoint == null
                 || sources.stream().anyMatch(source -> source.getName().endsWith("module-info.java"))
-                || listedPackages.stream().anyMatch(files::hasSupport);
+                || listedPackages.stream().anyMatch(files::hasSupport)
+                || sources.stream().anyMatch(this::mayClash);
+    }
+
+    /** A class with the name of a package is an error only once javac has listed that package. */
+    private boolean mayClash(Source source) {
+        Matcher declaration = PACKAGE.matcher(source.getCharContent(true));
+        while (declaration.find()) {
+            String prefix = declaration.group(1) + ".";
+            if (listedPackages.stream().anyMatch(name -> name.startsWith(prefix))) {
+                return true;
+            }
+        }
+        return false;
     }
 
     private boolean prime() {
