@@ -104,8 +104,8 @@ def test_w14_small_jobs_go_at_once_and_share_their_pings() -> None:
         steps += client_requests.on_request(build_large_request(number, 100), 0.0)
         if number % 100 == 0 and frames(steps, Ping):
             client_requests.on_frame(CHANNEL, Pong(find_last_nonce(tuple(steps))), 0.0)
-    assert len(frames(steps, Submit)) == 2000, "as many as may wait"
-    assert len(frames(steps, Ping)) <= 2
+    assert len(frames(steps, Submit)) == 5000, "as many as may wait"
+    assert len(frames(steps, Ping)) <= 5, "one for a thousand jobs"
     client_requests.validate()
 
 
