@@ -32,7 +32,7 @@ class Mistake(enum.Enum):
 
 @attrs.frozen
 class Material:
-    """What all students begin with.
+    """The material with which all students begin.
 
     Attributes:
         sources: the files that they submit.

@@ -36,7 +36,7 @@ def format_page(report: Report) -> str:
         _describe_audit(report.audit),
         "## Refusals and failures",
         "\n".join(line for scene in report.scenes for line in _list_reasons(scene)) or "None.",
-        "## What ran out",
+        "## Exhausted resources",
         "\n".join(_list_shortages(report)) or "Nothing.",
     )
 

@@ -1,4 +1,4 @@
-"""What the students do in each scene. The rates and the shares of mistakes are assumptions."""
+"""The students' actions in each scene. The rates and the shares of mistakes are assumptions."""
 
 from __future__ import annotations
 
