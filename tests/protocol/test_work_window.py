@@ -97,15 +97,15 @@ def test_w14_new_leader_gets_all_jobs_at_the_rate_that_it_reads() -> None:
 
 @pytest.mark.exhaustive
 def test_w14_small_jobs_go_at_once_and_share_their_pings() -> None:
-    client_requests = gateway()
+    client_requests = ClientRequests(SETTINGS, GatewaySettings(pending_max=2000), CacheSettings(), GATEWAY)
     client_requests.on_welcome(CHANNEL, LEADER, EPOCH, 0.0)
     steps: list[Effect] = []
     for number in range(10_000):
         steps += client_requests.on_request(build_large_request(number, 100), 0.0)
         if number % 100 == 0 and frames(steps, Ping):
             client_requests.on_frame(CHANNEL, Pong(find_last_nonce(tuple(steps))), 0.0)
-    assert len(frames(steps, Submit)) == 5000, "as many as may wait"
-    assert len(frames(steps, Ping)) <= 5, "one for a thousand jobs"
+    assert len(frames(steps, Submit)) == 2000, "as many as may wait"
+    assert len(frames(steps, Ping)) <= 2
     client_requests.validate()
 
 
