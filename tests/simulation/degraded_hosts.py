@@ -163,7 +163,7 @@ class DegradedHosts:
         """Whether a program starves on each host."""
         schedule = self._cluster.schedule
         words = job.program.sources[0].text.split()
-        if not schedule.lengths_by_start or job.id in self.probe_jobs:
+        if not schedule.waste_by_start or job.id in self.probe_jobs:
             return words[0] == STARVING
         if not schedule.requests[self._assign_position(job)].starves:
             return False

@@ -109,7 +109,8 @@ def generate(seed: int) -> Schedule:
             requests += arrive(start_ms, start_ms + BURST_MS, 3 * load * slots)
     else:
         requests += arrive(START_MS, overload_end_ms, load * slots / slowdown)
-    if scenario in {Scenario.WASTEFUL_TENANT, Scenario.WASTEFUL_PROGRAMS}:
+    has_waste = scenario in {Scenario.WASTEFUL_TENANT, Scenario.WASTEFUL_PROGRAMS}
+    if has_waste:
         tenant = "wasteful" if scenario is Scenario.WASTEFUL_TENANT else ""
         wasteful = arrive(START_MS, overload_end_ms - QUEUE_MS, draw.pick((0.1, 0.3, 1.0)) * slots)
         requests += [msgspec.structs.replace(request, tenant=tenant, starves=True) for request in wasteful]
@@ -120,7 +121,8 @@ def generate(seed: int) -> Schedule:
         faults=(background, *_draw_faults(draw, scenario, shape, slowdown)),
         requests=tuple(sorted(requests, key=lambda request: request.at_ms)),
         # Here the program decides whether a job succeeds, so the choice of refused jobs would be luck.
-        lengths_by_start=scenario in {Scenario.EQUAL_STARVATION, Scenario.WASTEFUL_PROGRAMS},
+        lengths_by_start=has_waste or scenario is Scenario.EQUAL_STARVATION,
+        waste_by_start=scenario is Scenario.WASTEFUL_PROGRAMS,
     )
 
 

@@ -312,8 +312,9 @@ class Schedule(msgspec.Struct, frozen=True, forbid_unknown_fields=True):
         first_voters: the peers that vote at first; empty: all.
         stamped: the records have that list, and all peers have passed N5. Otherwise the others are new, and
             get into the `members` of running nodes by a reload.
-        lengths_by_start: the n-th job that starts takes `run_ms` and `starves` from the n-th request, in
-            each of its runs. Two simulations that refuse different requests then run the same programs.
+        lengths_by_start: the n-th job that starts takes `run_ms` from the n-th request, in each of its
+            runs. Two simulations that refuse different requests then run the same programs.
+        waste_by_start: the same for `starves`.
     """
 
     seed: int
@@ -337,6 +338,7 @@ class Schedule(msgspec.Struct, frozen=True, forbid_unknown_fields=True):
     voter_changes: tuple[VoterChange, ...] = ()
     candidacies: tuple[Candidacy, ...] = ()
     lengths_by_start: bool = False
+    waste_by_start: bool = False
 
     @property
     def peer_ids(self) -> tuple[int, ...]:
