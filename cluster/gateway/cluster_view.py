@@ -12,7 +12,7 @@ from cluster.api.load import LoadInfo, describe_load
 from cluster.api.voters import VotersInfo
 from cluster.config import Member
 from cluster.core.health.faults import Fault, decode_trouble, join_faults
-from cluster.core.health.model import DAMAGE_CAUSES, LIVE, ClusterHealth
+from cluster.core.health.model import DAMAGE_CAUSES, LIVE, ClusterHealth, is_default_java_missing
 from cluster.core.membership.node_metadata import PREPARING
 from cluster.core.quorum import VoterSet
 from cluster.core.snapshots import NodeSnapshot
@@ -272,9 +272,9 @@ def _describe_voters(voter_set: VoterSet) -> VotersInfo:
 
 def describe_missing_default(default_java: int, offers: Sequence[Offer]) -> str:
     """Return why a gateway is not ready if workers have reported their JDKs and none has the default."""
-    releases = sorted({feature_release(version) for offer in offers for version in offer.java})
-    if not default_java or not releases or default_java in releases:
+    if not is_default_java_missing(default_java, offers):
         return ""
+    releases = sorted({feature_release(version) for offer in offers for version in offer.java})
     return (
         f"{DEFAULT_JDK_MISSING}: java.default is {default_java}, but the workers have only Java "
         f"{', '.join(map(str, releases))}: install it, or change java.default"

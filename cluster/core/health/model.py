@@ -129,6 +129,7 @@ class Observation:
         limits: None: no figure gives a warning.
         is_welcomed: the leader has accepted this node's channel (W2).
         is_leader_stalled: this node is a gateway, and no leader has responded to it for some seconds.
+        lacks_default_java: this node is a gateway, and no worker has the JDK of `java.default`.
     """
 
     me: NodeId
@@ -144,6 +145,13 @@ class Observation:
     limits: LatencyLimits | None = None
     is_welcomed: bool = True
     is_leader_stalled: bool = False
+    lacks_default_java: bool = False
+
+
+def is_default_java_missing(default_java: int, offers: Iterable[Offer]) -> bool:
+    """Whether workers have reported their JDKs, and none has the default one."""
+    releases = {feature_release(version) for offer in offers for version in offer.java}
+    return bool(default_java and releases) and default_java not in releases
 
 
 def assess_nodes(observation: Observation) -> dict[NodeId, NodeHealth]:
@@ -296,7 +304,7 @@ def assess_cluster(observation: Observation) -> ClusterHealth:
             Condition.UNAVAILABLE, outage, 0, nodes, database=database, tolerances=tolerances
         )
     tolerated_failures = count_tolerated_failures(nodes.values())
-    is_degraded = any(node.unexpected_faults for node in nodes.values())
+    is_degraded = observation.lacks_default_java or any(node.unexpected_faults for node in nodes.values())
     if tolerances is not None:
         tolerated_failures = min(tolerated_failures, tolerances.gateways)
     if database is not None:

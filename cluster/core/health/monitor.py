@@ -17,6 +17,7 @@ from cluster.core.health.model import (
     describe_faults,
     explain_missing_leader,
     has_replacement,
+    is_default_java_missing,
 )
 from cluster.core.health.reporter import HealthReporter
 from cluster.core.jobs.router import JobRouter
@@ -249,6 +250,8 @@ class HealthMonitor:
 
     def _observe(self, members: tuple[MemberView, ...], now: float) -> Observation:
         leader, _epoch = self._consensus.get_known_leader(now)
+        requests = self._work.client_requests
+        offers = () if requests is None else requests.offers
         return Observation(
             me=self._settings.me,
             leader=leader,
@@ -263,6 +266,7 @@ class HealthMonitor:
             limits=self._latency.limits,
             is_welcomed=self._work.is_welcomed,
             is_leader_stalled=self._settings.role is Role.GATEWAY and now - self._traffic_at > self._stall_s,
+            lacks_default_java=is_default_java_missing(self._settings.default_java, offers),
         )
 
     def _explain_epoch_mismatch(self, now: float) -> str:

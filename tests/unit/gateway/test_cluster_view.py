@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import json
 
+import attrs
 import msgspec
 import pytest
 
@@ -14,7 +15,7 @@ from cluster.gateway.cluster_view import describe_missing_default, view_of
 from cluster.gateway.routes.cluster_info import as_json, as_text
 from cluster.ids import NodeId, Role, Status
 from cluster.wire.certificates import Expiry
-from cluster.wire.health import Cause
+from cluster.wire.health import Cause, Condition
 from cluster.wire.messages import FactsDelta
 from cluster.wire.runtimes import Offer
 from tests.support.world import Disk, World
@@ -147,6 +148,18 @@ def test_the_default_jdk_is_missing_only_if_workers_have_reported_others():
     assert "java.default is 21, but the workers have only Java 17, 25" in describe_missing_default(21, offers)
     assert describe_missing_default(25, offers) == describe_missing_default(0, offers) == ""
     assert describe_missing_default(21, (Offer(),)) == ""
+
+
+def test_cluster_is_degraded_until_a_worker_has_the_default_jdk(monkeypatch):
+    settings = World.settings
+    monkeypatch.setattr(World, "settings", lambda *node: attrs.evolve(settings(*node), default_java=17))
+    world = World(3)
+    world.run(2.0)
+    follower = next(node for node in world.peers if node != world.leader())
+    for version, condition in (("25", Condition.DEGRADED), ("17.0.9", Condition.HEALTHY)):
+        world.feed(follower, ev.RunnerOfferChanged(version, "", Offer((version,))))
+        world.run(2.0)
+        assert world.core(world.gateways[0]).snapshot(world.now).health.condition is condition
 
 
 @pytest.mark.parametrize(("day", "warned"), [(39, []), (41, ["peer"]), (91, ["gateway", "peer"])])

@@ -584,6 +584,11 @@ class ClientRequests:
 
     # --- inspection --------------------------------------------------------------------------------
 
+    @property
+    def offers(self) -> tuple[Offer, ...]:
+        """The JDKs and libraries that the workers have."""
+        return self._inventory.offers
+
     def snapshot(self) -> RequestsSnapshot:
         """Return the figures for status and metrics."""
         has_old_leader = self._sender.is_connected and DISPLAY not in self._sender.leader_features
