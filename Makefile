@@ -13,6 +13,7 @@ CHECK_PARTS = $(if $(UNKNOWN_PARTS),$(error unknown part $(UNKNOWN_PARTS): name 
 
 VENV := .venv
 BIN  := $(VENV)/bin
+IS_OUTDATED := $(shell scripts/prepare outdated $(VENV) 2>/dev/null && echo yes)
 
 .SHELLFLAGS := -euc
 .DEFAULT_GOAL := help
@@ -47,7 +48,7 @@ up: system $(VENV)/.runtime bundle ## start a local cluster and run an example; 
 
 .PHONY: down
 down: ## stop the local cluster
-	@if [ -x $(BIN)/javacluster ]; then $(BIN)/javacluster down; else echo 'nothing to stop'; fi
+	@if [ -x $(BIN)/javacluster ] && [ -z '$(IS_OUTDATED)' ]; then $(BIN)/javacluster down; else scripts/stop-nodes; fi
 
 .PHONY: ansible
 ansible: $(VENV)/.ansible ## install Ansible into .venv, for Vagrant and for real hosts
@@ -200,7 +201,7 @@ help: ## print this list
 # Targets list it first, so that a new host learns at once what the virtual environment needs too.
 .PHONY: system
 system:
-	@scripts/prepare system $(if $(wildcard $(BIN)/python),,$(PYTHON))
+	@scripts/prepare system $(if $(IS_OUTDATED),$(PYTHON),$(if $(wildcard $(BIN)/python),,$(PYTHON)))
 
 .PHONY: linters
 linters:
@@ -211,6 +212,7 @@ linters:
 bundle: $(VENV)/.runtime
 	@$(BIN)/python -m frontend build --optional
 
+.PHONY: $(if $(IS_OUTDATED),$(BIN)/python)
 $(BIN)/python:
 	@scripts/prepare python $(VENV) $(PYTHON)
 
