@@ -19,3 +19,10 @@
         install_recommends: false
         lock_timeout: "{{ __base_lock_s }}"
       register: __base_installed
+
+# A package that came as a dependency, such as Python, loses that reason in an upgrade of the distribution.
+- name: Packages | Keep autoremove from removing {{ __base_subject }}
+  ansible.builtin.command:
+    argv: "{{ ['apt-mark', 'manual'] + __base_requested }}"
+  changed_when: true
+  when: __base_requested | intersect(__base_packages_automatic | default([])) | length > 0

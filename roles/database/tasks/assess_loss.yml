@@ -1,17 +1,10 @@
 ---
 # Sets `__database_is_lost`: too few hosts have their data for a majority of etcd. Changes nothing.
-- name: Loss | Inspect the host
-  ansible.builtin.command:
-    argv: ["{{ __database_command }}", inspect]
-    removes: "{{ __database_directory }}/hosts.json"
-  register: __database_inspected
-  changed_when: false
-  check_mode: false
+- name: Check that no upgrade is unfinished
+  ansible.builtin.import_tasks: protect_upgrade.yml
 
-- name: Loss | Note its state
-  ansible.builtin.set_fact:
-    __database_state: "{{ __database_inspected.stdout | from_json }}"
-  when: __database_inspected.start is not none # the command has run
+- name: Inspect the host
+  ansible.builtin.import_tasks: inspect.yml
 
 # A database to which the inventory adds many hosts at once has few copies too.
 - name: Loss | Ask whether the database commits

@@ -1,9 +1,4 @@
 ---
-- name: Install | Ask which packages there are
-  ansible.builtin.include_role:
-    name: base
-    tasks_from: list_packages
-
 # The clocks decide when Patroni's keys expire, and whether an attempt is late.
 - name: Install | Keep the clock
   ansible.builtin.include_role:
@@ -20,7 +15,7 @@
   when: "'etcd-server' not in __base_packages_there"
 
 - name: Prevent the default server of PostgreSQL's package
-  when: "'postgresql-' ~ __database_version not in __base_packages_there"
+  when: __database_server_package not in __base_packages_there
   block:
     - name: Install | Make the directory of the package's settings
       ansible.builtin.file:
@@ -42,4 +37,4 @@
   ansible.builtin.import_role: {name: base, tasks_from: install_packages}
   vars:
     __base_subject: PostgreSQL, Patroni and etcd
-    __base_requested: "{{ __database_packages }}"
+    __base_requested: "{{ __database_packages + __database_further_packages | default([]) }}"

@@ -7,6 +7,9 @@
       PostgreSQL yourself, and set javacluster_jobs_database
     quiet: true
 
+- name: Check that no upgrade is unfinished
+  ansible.builtin.import_tasks: protect_upgrade.yml
+
 - name: Preflight | Read the database's secrets
   ansible.builtin.slurp:
     src: "{{ __database_directory }}/secrets.json"
@@ -30,14 +33,27 @@
       together. Start {{ database_hosts | difference(ansible_play_hosts) | join(', ') }}, and use no --limit
     quiet: true
 
-- name: Preflight | Check that the hosts have one version of PostgreSQL
+- name: Preflight | Ask which packages there are
+  ansible.builtin.include_role:
+    name: base
+    tasks_from: list_packages
+
+- name: Preflight | Check that the host can run the database's version of PostgreSQL
   ansible.builtin.assert:
-    that: __database_version == __database_wanted_version
+    that: >-
+      __database_version == __database_offered_version
+      or (__database_version < __database_offered_version
+          and __database_server_package in __base_packages_there)
     fail_msg: >-
-      the database has PostgreSQL {{ __database_wanted_version }}, and this host's distribution has
-      {{ __database_version }}. Replication needs one version: see docs/operate/several-gateways.md
+      the database has PostgreSQL {{ __database_version }}, and this host's distribution has
+      {{ __database_offered_version }}. Replication needs one version, so install the host with Debian
+      {{ (__database_versions | dict2items | selectattr('value', 'eq', __database_version) | first).key }}.
+      See {{ __database_upgrade_manual }}
     quiet: true
-  vars:
-    __database_wanted_version: >-
-      {{ (__database_found_secrets[0] | b64decode | from_json).version if __database_found_secrets
-         else __database_versions[hostvars[ansible_play_hosts[0]].ansible_facts.distribution_release] }}
+
+- name: Preflight | Name the next step on an upgraded host
+  ansible.builtin.debug:
+    msg: >-
+      the database keeps PostgreSQL {{ __database_version }}. When all its hosts are upgraded, run
+      playbooks/upgrade_database.yml: see {{ __database_upgrade_manual }}
+  when: __database_version < __database_offered_version

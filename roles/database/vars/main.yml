@@ -1,15 +1,21 @@
 ---
 # The major version of PostgreSQL that each distribution has.
 __database_versions: {bookworm: 15, trixie: 17}
-__database_version: "{{ __database_versions[ansible_facts['distribution_release']] }}"
+__database_offered_version: "{{ __database_versions[ansible_facts['distribution_release']] }}"
+# A database keeps its version on upgraded hosts, until upgrade_database.yml changes it.
+__database_version: >-
+  {{ (__database_found_secrets[0] | b64decode | from_json).version | int if __database_found_secrets
+     else __database_versions[hostvars[ansible_play_hosts[0]].ansible_facts.distribution_release] }}
 # Over etcd's API 3, Patroni before 3.0.3 writes the leader key without comparing it: a former primary that
 # returns from a partition takes over again, and the commits of its successor are lost. API 2 compares.
-__database_needs_etcd_v2: "{{ ansible_facts['distribution_release'] == 'bookworm' }}"
+# The two APIs have separate keys, so all hosts must use the same one, whatever their distributions.
+__database_needs_etcd_v2: "{{ __database_version == __database_versions.bookworm }}"
+__database_server_package: postgresql-{{ __database_packaged_version | default(__database_version) }}
 __database_packages:
   - etcd-server
   - nftables
   - patroni
-  - postgresql-{{ __database_version }}
+  - "{{ __database_server_package }}"
   - python3-cryptography
   - python3-etcd
 # files/javacluster_database.py has the same paths and ports.
@@ -70,3 +76,4 @@ __database_intact_states: "{{ __database_states | selectattr('has_etcd_data') | 
 __database_hosts_with_data: >-
   {{ ansible_play_hosts | map('extract', hostvars) | selectattr('__database_state', 'defined')
      | selectattr('__database_state.has_data') | map(attribute='inventory_hostname') }}
+__database_upgrade_manual: docs/operate/maintenance.md#upgrade-debian

@@ -2,6 +2,15 @@
 - name: Find out which JDK the host and its cluster have
   ansible.builtin.import_tasks: survey.yml
 
+- name: Warn if a node has lost its JDK
+  ansible.builtin.debug:
+    msg: >-
+      WARNING: the JDK of {{ inventory_hostname }} was removed, and the host gets {{ java_package }}. Grades
+      can depend on the release: see docs/operate/maintenance.md#upgrade-debian
+  when:
+    - javacluster_found.config | default('') | length > 0
+    - __java_installed | length == 0 and java_package not in __base_packages_there
+
 - name: Install the JDK, the libraries and the sandbox
   ansible.builtin.import_role: {name: base, tasks_from: install_packages}
   vars:

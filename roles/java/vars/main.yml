@@ -14,6 +14,8 @@ __java_package_pattern: openjdk-([0-9]+)-jdk-headless$
 __java_installed: >-
   {{ __base_packages_there | default([]) | map('regex_findall', '^' ~ __java_package_pattern)
      | flatten | map('int') | sort }}
+# After an upgrade of the distribution, a host still has the JDK of the former one. Grades can depend on it.
+__java_available: "{{ __java_offered + __java_installed | intersect(__java_releases.values() | flatten) }}"
 __java_settings: >-
   {{ (javacluster_settings | default({})
       | combine(javacluster_role_settings | default({}), recursive=true)).java | default({}, true) }}
@@ -23,12 +25,12 @@ __java_named: >-
 # The releases that this host's own packages and settings call for, the most important first.
 __java_own_choices: >-
   {{ ((__java_installed | intersect(__java_earlier_releases[ansible_facts['distribution_release']]))
-      + __java_named + __java_installed) | select('in', __java_offered) }}
+      + __java_named + __java_installed) | select('in', __java_available) }}
 __java_of_cluster: >-
   {{ __java_listed.results | default([]) | map(attribute='stdout_lines', default=[]) | flatten
      | map('regex_findall', '^installed ' ~ __java_package_pattern) | flatten | map('int') | sort }}
 __java_release: >-
-  {{ (__java_own_choices + __java_of_cluster + __java_offered) | select('in', __java_offered) | first }}
+  {{ (__java_own_choices + __java_of_cluster + __java_offered) | select('in', __java_available) | first }}
 # What the role has on the host in the end.
 __java_wanted: >-
   {{ [java_package] + java_further_packages + __java_fonts + java_sandbox_packages + java_library_packages }}

@@ -170,6 +170,9 @@ class NodeUpdate:
         if installed != self._release.name:
             self._add(Action.RESTART, f"release {self._release.name}")
             self._add_diff(self._current, f"{installed}\n" if installed else "", f"{self._release.name}\n")
+        python = (self._current / "bin/python").resolve().name
+        if probes.find_running_python() not in {"", python}:
+            self._add(Action.RESTART, python)
         for release in self._list_old_releases():
             self._add(Action.UPDATE, f"removal of release {release.name}")
 

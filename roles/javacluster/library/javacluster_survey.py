@@ -52,6 +52,12 @@ def describe_keys(path: Path) -> dict[str, Any]:
     }
 
 
+def find_pythons(prefix: Path) -> dict[str, str]:
+    """Return the interpreter, such as `python3.11`, of each complete release that still has it."""
+    links = [command.with_name("python") for command in prefix.glob("releases/*/bin/javacluster")]
+    return {link.parents[1].name: link.resolve().name for link in links if link.exists()}
+
+
 def main() -> None:
     """Run the module."""
     names = ("directory", "state_directory", "prefix")
@@ -61,6 +67,7 @@ def main() -> None:
     directory = Path(module.params["directory"])
     prefix = Path(module.params["prefix"])
     current = prefix / "current"
+    pythons = find_pythons(prefix)
     found = {
         "config": read_text(directory / "node.yml"),
         "authority": read_text(directory / "authority.pem"),
@@ -68,7 +75,8 @@ def main() -> None:
         **describe_keys(directory / "cluster.key"),
         "record": read_record(Path(module.params["state_directory"]) / "record.json"),
         "release": current.readlink().name if current.is_symlink() else "",
-        "releases": sorted(path.parents[1].name for path in prefix.glob("releases/*/bin/javacluster")),
+        "releases": sorted(pythons),
+        "pythons": pythons,
         "changes_voters": any(current.glob(f"lib/python*/site-packages/{VOTERS_MODULE}")),
         "running": is_running(),
     }

@@ -6,6 +6,7 @@ import http.client
 import json
 import subprocess
 from concurrent.futures import ThreadPoolExecutor
+from pathlib import Path
 from typing import Any
 
 SERVICE = "javacluster.service"
@@ -22,8 +23,8 @@ class ProbeError(Exception):
 
 
 def read_service() -> dict[str, str]:
-    """Return systemd's `ActiveState` and `UnitFileState` of the node's service."""
-    command = ["systemctl", "show", "--property=ActiveState,UnitFileState", SERVICE]
+    """Return systemd's `ActiveState`, `UnitFileState` and `MainPID` of the node's service."""
+    command = ["systemctl", "show", "--property=ActiveState,UnitFileState,MainPID", SERVICE]
     output = subprocess.run(command, capture_output=True, text=True, check=True).stdout
     return dict(line.split("=", 1) for line in output.splitlines())
 
@@ -31,6 +32,16 @@ def read_service() -> dict[str, str]:
 def is_running() -> bool:
     """Whether this host's node runs."""
     return read_service()["ActiveState"] in {"active", "reloading"}
+
+
+def find_running_python() -> str:
+    """Return the name of the node's interpreter, such as `python3.11`; empty if the node does not run."""
+    try:
+        program = Path("/proc", read_service()["MainPID"], "exe").readlink()
+    except OSError:
+        return ""
+    # dpkg renames a program that it replaces, and the kernel marks it as deleted.
+    return program.name.removesuffix(" (deleted)").partition(".dpkg-")[0]
 
 
 def _get(member: Member, path: str) -> tuple[int, str]:

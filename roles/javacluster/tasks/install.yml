@@ -10,4 +10,4 @@
 
 - name: Install | Put the release beside the running one
   ansible.builtin.include_tasks: install_release.yml
-  when: __javacluster_wanted not in javacluster_found.releases
+  when: __javacluster_wanted not in javacluster_found.releases or __javacluster_has_other_python

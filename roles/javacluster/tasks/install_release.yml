@@ -1,8 +1,16 @@
 ---
 - name: Release | Refuse to go back to what is not there
   ansible.builtin.fail:
-    msg: release {{ javacluster_release }} is not on this host, which has {{ javacluster_found.releases }}
+    msg: >-
+      release {{ javacluster_release }} is not on this host, which has {{ javacluster_found.releases }}.
+      Releases whose Python is gone do not count. Install it from its source: `-e javacluster_source=PATH`
   when: javacluster_release | length > 0
+
+- name: Release | Name the new Python
+  ansible.builtin.debug:
+    msg: the node moves to Python {{ __javacluster_python }}, which needs a restart
+  changed_when: true
+  when: __javacluster_has_other_python
 
 - name: Install the release
   when: not ansible_check_mode # the comparison of the node's files shows it

@@ -9,7 +9,7 @@ __javacluster_pythons:
 __javacluster_python: "{{ __javacluster_pythons[ansible_facts['distribution_release']] }}"
 __javacluster_packages: >-
   {{ ['python3.11', 'python3.11-venv'] if ansible_facts['distribution_release'] == 'jammy'
-     else ['python3', 'python3-venv'] }}
+     else ['python3', 'python3-venv', 'python' ~ __javacluster_python] }}
 # The Python version and the processor of each kind of host in the play, and the command that builds for one.
 __javacluster_platforms: >-
   {%- set facts = ansible_play_hosts | map('extract', hostvars, 'ansible_facts') | list -%}
@@ -49,6 +49,10 @@ __javacluster_running_members: >-
 __javacluster_running_me: >-
   {{ __javacluster_running_members | selectattr('id', 'equalto', __javacluster_installed.node | default(none))
      | first | default(__javacluster_me) }}
+# After an upgrade of the distribution. A release that is selected by its name has no source to build from.
+__javacluster_has_other_python: >-
+  {{ not javacluster_release and __javacluster_wanted in javacluster_found.releases
+     and javacluster_found.pythons[__javacluster_wanted] != 'python' ~ __javacluster_python }}
 # Under --check a new release is not on the host.
 __javacluster_has_release: >-
   {{ not ansible_check_mode or __javacluster_wanted in javacluster_found.releases }}

@@ -17,6 +17,8 @@ pytestmark = [pytest.mark.exhaustive, pytest.mark.skipif(not ANSIBLE, reason="ne
 CASES = {
     "new": ("trixie", 0, {}, {}, 25),
     "installed": ("trixie", 21, {"default": 25}, {}, 21),
+    "upgraded": ("trixie", 17, {}, {}, 17),
+    "upgraded-and-asked": ("trixie", 17, {"default": 25}, {}, 25),
     "second-run": ("resolute", 21, {}, {}, 21),
     "default": ("noble", 0, {"default": "17"}, {}, 17),
     "default-unavailable": ("trixie", 0, {"default": 17}, {}, 25),
