@@ -101,8 +101,8 @@ def clients(fleet: Fleet, address: Address, exercise: str) -> Clients:
     (student,) = (row for row in client.exercises.enrol(exercise, [Enrolment(id=name)]) if row.id == name)
 
     @contextmanager
-    def run_clients() -> Iterator[Traffic]:
-        with sending(address, student.credential) as traffic:
+    def run_clients(slowdown: float = 1) -> Iterator[Traffic]:
+        with sending(address, student.credential, slowdown) as traffic:
             yield traffic
         # A list of jobs needs a token.
         stored = query(fleet, f"SELECT id FROM jobs WHERE label = '{traffic.label}'")

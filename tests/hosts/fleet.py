@@ -295,7 +295,9 @@ class Fleet:
         eventually(whole, "every node alive under one leader", HEALTHY_S)
 
     @contextmanager
-    def load(self, token: str = "", others: Sequence[Callable[[str], None]] = ()) -> Iterator[Load]:
+    def load(
+        self, token: str = "", others: Sequence[Callable[[str], None]] = (), *, slow_clients: int = CLIENTS
+    ) -> Iterator[Load]:
         """Send distinct programs in the background; at the end every answer must have been right.
 
         Each of `others` is a further client: it gets a new label for each request, and raises if that fails.
@@ -315,7 +317,8 @@ class Fleet:
                     load.wrong.append(f"{time.strftime('%X')} {error!r:.300}")
                 stop.wait(PAUSE_S)
 
-        threads = [threading.Thread(target=repeat, args=(send,)) for send in (*[run_slow] * CLIENTS, *others)]
+        senders = (*[run_slow] * slow_clients, *others)
+        threads = [threading.Thread(target=repeat, args=(send,)) for send in senders]
         for thread in threads:
             thread.start()
         try:

@@ -20,7 +20,7 @@ table inet cut {
 }
 END"""
 
-Clients = Callable[[], AbstractContextManager[Traffic]]
+Clients = Callable[..., AbstractContextManager[Traffic]]
 
 
 def wait_until_whole(fleet: Fleet) -> None:

@@ -8,8 +8,8 @@ from pathlib import Path
 
 from tests.hosts.fleet import ROOT, Fleet
 from tests.hosts.operations import select_source
-from tests.hosts.rolls import NEWER, in_turn, releases, runs_first_release
-from tests.support.releases import FIRST
+from tests.hosts.rolls import in_turn, releases
+from tests.support.releases import LAST, RELEASES
 
 
 def changed(tmp_path: Path, suffix: str, service: str = "") -> Path:
@@ -28,13 +28,15 @@ def changed(tmp_path: Path, suffix: str, service: str = "") -> Path:
     return source
 
 
-def test_a_roll_to_the_first_release_and_back_by_name_loses_no_request(fleet: Fleet) -> None:
+def test_a_roll_to_the_last_release_and_back_by_name_loses_no_request(fleet: Fleet) -> None:
     """An update is taken back, and made again with the release that the nodes still have (V1, V4)."""
     fleet.healthy()
     before, leader = releases(fleet, fleet.peers[0]), fleet.leader()
     with fleet.load():
-        said = fleet.playbook("rolling_update", *select_source(FIRST), *NEWER)
-        runs_first_release(fleet, said)
+        said = fleet.playbook("rolling_update", *select_source(RELEASES[LAST]))
+        (earlier,) = {releases(fleet, host) for host in fleet.all}
+        assert earlier.startswith(f"releases/{LAST}-")
+        assert earlier != before
         in_turn(fleet, said, leader)
         fleet.playbook("rolling_update", "-e", f"javacluster_release={Path(before).name}")
     assert {releases(fleet, host) for host in fleet.all} == {before}

@@ -37,9 +37,10 @@ PRINTER = 'public class Printer {{ public static void main(String[] a) {{ System
 
 @attrs.frozen
 class Address:
-    """The gateways' virtual address."""
+    """The gateways' virtual address, and the seconds for which a client repeats a request."""
 
     host: str
+    give_up_s: float = GIVE_UP_S
 
     def send(self, path: str, body: object = None, *, credential: str = "", key: str = "") -> Any:
         """Return the JSON of the first response that is no 429 or 503; it must be a success."""
@@ -48,7 +49,7 @@ class Address:
             headers["Authorization"] = f"Bearer {credential}"
         if key:
             headers["Idempotency-Key"] = key
-        deadline = time.monotonic() + GIVE_UP_S
+        deadline = time.monotonic() + self.give_up_s
         failures = []
         while True:
             connection = http.client.HTTPConnection(self.host, PORT, timeout=REQUEST_S)
@@ -77,7 +78,7 @@ class Address:
             found = self.send(f"{path}?wait=5", credential=credential)
             return found["status"] != "pending" and found
 
-        return eventually(find_ended, f"{path} ends", GIVE_UP_S)
+        return eventually(find_ended, f"{path} ends", self.give_up_s)
 
     def curl(self) -> bool:
         """Whether a new curl gets a program's result within a second; the gateways have it cached."""
@@ -163,7 +164,7 @@ class Traffic:
 
 
 @contextmanager
-def sending(address: Address, credential: str) -> Iterator[Traffic]:
+def sending(address: Address, credential: str, slowdown: float = 1) -> Iterator[Traffic]:
     """Run the clients around a `with` block, and then verify what they had acknowledged."""
     traffic = Traffic(address, credential)
     stop = threading.Event()
@@ -171,7 +172,7 @@ def sending(address: Address, credential: str) -> Iterator[Traffic]:
     def repeat(send: Callable[[], None], pause_s: float) -> None:
         while not stop.is_set():
             send()
-            stop.wait(pause_s)
+            stop.wait(pause_s * slowdown)
 
     # All hosts share one machine, so most writes are drafts, which need no JVM.
     pauses = {traffic.send_program: 4, traffic.send_job: 3, traffic.send_attempt: 3, traffic.send_draft: 0.5}

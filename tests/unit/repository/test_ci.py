@@ -173,7 +173,7 @@ def test_interrupted_release_counts_no_result_of_the_run_before(checkout):
 
 def test_each_module_of_the_host_tests_is_in_a_scenario():
     rows = re.findall(
-        r"(?m)^[a-z].* (?:none|bare|installed|sharing|updated) +(.*)",
+        r"(?m)^[a-z].* (?:none|bare|installed|copied|sharing|updated) +(.*)",
         (ROOT / "tests/hosts/scenarios.txt").read_text(),
     )
     listed = [f"test_{name}.py" for row in rows for name in row.split()]
