@@ -113,8 +113,11 @@ class BacklogWindow:
 
     def _uncount(self, place: Place) -> None:
         self._surplus.pop(place, None)
-        self._counted[place.holder] -= Counter([place.kind])
-        if not self._counted[place.holder]:
+        kinds = self._counted[place.holder]
+        kinds[place.kind] -= 1
+        if not kinds[place.kind]:
+            del kinds[place.kind]
+        if not kinds:
             del self._counted[place.holder]
 
 

@@ -215,15 +215,20 @@ class Dispatcher:
     def wake(self) -> None:
         """Send more jobs if some are queued and there is capacity."""
         self._may_have_queued = True
+        if self._claiming:  # the claim's end looks again
+            self._woken = True
+            return
         self._use_capacity()
 
     def _use_capacity(self) -> None:
         self._woken = True
+        if not self._claiming and not self._may_have_queued:
+            return
         limits = self._find_limits() if self._running and self._leader.may_claim else None
         if limits is None:
             return
         self._limits = limits
-        if self._claiming or not self._may_have_queued:
+        if self._claiming:
             return
         self._woken = False
         self._claiming = True
