@@ -32,6 +32,7 @@ WARM_UP_S = 1.5
 TERM_ATTEMPTS = 50
 """Stored attempts of each student in the part `export`."""
 EXPORT_PAUSE_S = 2.0
+DURABLE = ("fsync=on", "synchronous_commit=on", "full_page_writes=on", "shared_buffers=128MB")
 
 
 def make_source():
@@ -200,7 +201,7 @@ def main():
         trees[options.beside] = source_of(RELEASES[options.beside])
     with postgres.running() as server, proxied(server, options.delay_ms / 1000) as proxy:
         server.stop()
-        server.start("fsync=on", "synchronous_commit=on", "full_page_writes=on", "shared_buffers=128MB")
+        server.start(*DURABLE)
         for part in options.parts or PARTS:
             for release, tree in trees.items():
                 PARTS[part](Benchmark(release, tree, server, proxy, options))
