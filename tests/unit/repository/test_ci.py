@@ -44,12 +44,15 @@ class Checkout:
         for name in (
             "scripts/runs.sh",
             "scripts/list-files",
+            "scripts/release_inputs.py",
             "scripts/summarize_tests.py",
             "tests/hosts/run",
         ):
             shutil.copy(ROOT / name, root / name)
-        (root / ".gitignore").write_text("*\n!/source\n")
-        (root / "source").touch()
+        (root / ".gitignore").write_text("*\n!/source\n!/*.input\n")
+        for name in ("source", "first.input", "second.input"):
+            (root / name).touch()
+        (root / ".ci/release-inputs.toml").write_text('"first hosts-*" = ["first.*"]\nsecond = ["second.*"]')
         (root / "report.xml").write_text(REPORT)
         (root / ".ci/release-parts.txt").write_text("first make up\nsecond  make sim\n")
         (root / "tests/hosts/scenarios.txt").write_text("install\nstore\n")
@@ -154,11 +157,23 @@ def test_release_continues_after_a_failure_and_resumes_with_the_failed_part(chec
     assert read_parts(checkout) == {"first": "passed", "second": failed, "hosts-store": "passed"}
     assert checkout.list_survivors() == []
 
-    (checkout.root / "source").write_text("corrected")
+    (checkout.root / "second.input").write_text("corrected")
     assert checkout.start(".ci/release", RESUME="1").wait() == 0
     assert checkout.take_targets() == ["sim"]
-    outdated = "passed, but files have changed since"
-    assert read_parts(checkout) == {"first": outdated, "second": "passed", "hosts-store": outdated}
+    assert set(read_parts(checkout).values()) == {"passed"}
+    *parts, total = re.findall(r"(?m)^\S+ +(\d+)", checkout.read("output").partition("minutes  result")[2])
+    assert int(total) == sum(map(int, parts))
+
+    (checkout.root / "source").write_text("no part declares this file")
+    assert checkout.start(".ci/release", RESUME="1").wait() == 0
+    assert checkout.take_targets() == ["up", "sim", "test-machines"]
+
+
+def test_release_fails_if_an_input_changes_after_its_part_began(checkout):
+    (checkout.root / ".ci/release-parts.txt").write_text("first true\nsecond echo changed >first.input\n")
+    assert checkout.start(".ci/release").wait() == 1
+    outdated = "outdated: make test-release PART=first"
+    assert read_parts(checkout) == {"first": outdated, "second": "passed", "hosts-store": "passed"}
 
 
 def test_interrupted_release_counts_no_result_of_the_run_before(checkout):
