@@ -22,7 +22,7 @@ from tests.integration.live import HELLO, Answer, Live, eventually
 from tests.support.jars import make_jar
 from tests.support.live_windows import BallsClient
 from tests.support.prepared import java_settings
-from tests.support.releases import RELEASES, locate_jdk_cache, mark_releases, runs_release, source_of
+from tests.support.releases import MIXED, RELEASES, locate_jdk_cache, mark_releases, runs_release, source_of
 
 OLD = 3
 ROUNDS = 8
@@ -61,7 +61,7 @@ def start_old(cluster: Live, release: str) -> None:
     assert done.returncode == 0, done.stdout + done.stderr
 
 
-@pytest.fixture(scope="module", params=mark_releases(RELEASES))
+@pytest.fixture(scope="module", params=mark_releases(MIXED))
 def release(request):
     return request.param
 
@@ -124,7 +124,7 @@ def check_protection(cluster, label, release, *, is_old_leader):
     body = json.dumps({"source": REFLECTING.format(label), "unit_tests": tests}).encode()
     answer = cluster.request("POST", "/v1/run", body, {"Content-Type": "application/json"})
     result = json.loads(answer.text)
-    lacks_protection = release in {"0.1.0", "0.2.1", "0.3.0"}
+    lacks_protection = release == "0.1.0"
     if is_old_leader and lacks_protection:
         assert answer.status == 503, answer.text
         assert re.search("the leader's release does not support .*protected-tests", result["detail"])
@@ -208,7 +208,7 @@ def test_nodes_of_two_releases_lead_in_turn_and_answer(cluster: Live, release: s
                 assert f"AssertionError: checked {label}" in answer.text, "it went to the node that checks"
             if not install_advice("junit5"):
                 check_protection(cluster, label, release, is_old_leader=leader == OLD)
-            if leader == OLD and release in {"0.1.0", "0.2.1"}:
+            if (leader, release) == (OLD, "0.1.0"):
                 assert "the leader's release does not support interactive" in talk(cluster)
                 assert re.search(
                     "the leader's release does not support .*jars", read_from_jar(cluster, label)

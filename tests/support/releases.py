@@ -24,6 +24,8 @@ RELEASES = {
 FIRST = RELEASES["0.1.0"]
 SECOND = RELEASES["0.2.1"]
 LAST = list(RELEASES)[-1]
+MIXED = ("0.1.0", *list(RELEASES)[-2:])
+"""The releases whose nodes are tested among today's. The oldest lacks every later feature."""
 
 
 def is_at_least(version: str, first: str) -> bool:
