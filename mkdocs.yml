@@ -162,6 +162,7 @@ nav:
       - JDKs: reference/jdks.md
       - Dependencies: reference/dependencies.md
       - Configuration: reference/configuration.md
+      - Environment variables: reference/environment.md
       - Build files: reference/build-files.md
       - Protected tests: reference/protected-tests.md
       - Metrics: reference/metrics.md
