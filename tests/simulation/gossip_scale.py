@@ -308,7 +308,7 @@ def format_endurance_page(nodes: int, parts: list[EnduranceResult]) -> str:
     lines = [
         "# Gossip for an hour",
         "",
-        f"A simulated cluster of {nodes} nodes with the delays of `docs/internals/benchmarks/gossip.md`.",
+        f"A simulated cluster of {nodes} nodes whose messages take 0.2 to 10 ms.",
         f"Every 30 s a node is killed; it comes back after {DETECT_S:.0f} s.",
         f"Command: `python -m tests.simulation.gossip_scale --endure {asked} --processes 2`",
         "",
