@@ -2,9 +2,10 @@
 
 from pathlib import Path
 
+import pytest
 from msgspec.structs import replace
 
-from cluster.wire.jobs import Options, Verdict
+from cluster.wire.jobs import Input, Options, Verdict
 from cluster.wire.windows import Display
 from tests.support.java_driver import program
 from tests.support.screen_programs import SHOW_FRAME, create_swing_program
@@ -18,9 +19,10 @@ SONG = """var song = javax.sound.sampled.AudioSystem.getClip();
 """Plays once, for ten minutes."""
 
 
-def test_clips_lines_and_midi_behave_as_on_a_muted_computer(java):
+@pytest.mark.parametrize("display", [Display.AUTO, Display.CONSOLE])
+def test_clips_lines_and_midi_behave_as_on_a_muted_computer(java, display):
     sounds = program(SOUNDS.read_text(), cpu_s=10.0)
-    result = java.outcome(replace(sounds, options=Options(display=Display.AUTO)))
+    result = java.outcome(replace(sounds, options=Options(display=display)))
     (run,) = result.runs
     assert run.stderr == b""
     assert run.verdict is Verdict.OK
@@ -63,3 +65,40 @@ def test_listener_that_is_added_to_a_running_clip_gets_its_end(java):
 def test_program_without_a_display_has_no_mixer(java):
     (run,) = java.outcome(replace(create_swing_program(MUSIC), options=Options())).runs
     assert b"IllegalArgumentException" in run.stderr
+
+
+def run_as_tests(java, source, *names):
+    inputs = tuple(Input(args=(name,)) for name in names)
+    tests = replace(program(source.read_text(), cpu_s=10.0, wall_s=30.0), inputs=inputs)
+    return java.outcome(replace(tests, options=Options(display=Display.CONSOLE))).runs
+
+
+def test_waits_for_minutes_of_sound_fit_into_the_time_limit_of_a_test(java):
+    expected = {
+        "write": "minutes: 2",
+        "sleep": "true false",
+        "poll": "false",
+        "spin": "false",
+        "listener": "Stop",
+        "timeout": "true",
+        "notes": "minutes: 2",
+        "threads": "early late",
+        "unawaited": "",
+        "endless-thread": "",
+        "tune": "minutes: 2",
+        "open-sequencer": "47",
+        "endless-tune": "true",
+    }
+    runs = run_as_tests(java, SOUNDS.with_name("LongSounds.java"), *expected)
+    outcomes = [" ".join(run.stdout.decode().split()) + run.message for run in runs]
+    assert dict(zip(expected, outcomes, strict=True)) == expected
+
+
+def test_sequencer_of_tests_reports_the_same_as_the_jdks(java):
+    source = SOUNDS.with_name("Tune.java")
+    (original,) = java.outcome(
+        replace(program(source.read_text()), options=Options(display=Display.AUTO))
+    ).runs
+    (tested,) = run_as_tests(java, source, "")
+    assert original.verdict is Verdict.OK
+    assert tested.stdout.decode() == original.stdout.decode()

@@ -31,7 +31,12 @@ from cluster.java.vm.pool_key import PoolKey
 from cluster.java.vm.protocol import CRASHED, FAILED, CompilerResponse, describe_first_error
 from cluster.java.windows.console_dialogs import redirect_dialogs
 from cluster.java.windows.screen_api import mentions_toolkit
-from cluster.java.windows.sound import SERVICE_FILES, mentions_sound_device
+from cluster.java.windows.sound import (
+    SERVICE_FILES,
+    SKIPPING_SERVICE_FILES,
+    mentions_sound_device,
+    redirect_time,
+)
 from cluster.java.windows.toolkit_jars import ToolkitJars
 from cluster.java.windows.usage import DisplayMode, Usage, find_usage
 from cluster.limits import MIB
@@ -154,7 +159,16 @@ def _add_sound(
     devices = yield compile_harness_part(work, "sound", "the silent mixer")
     if isinstance(devices, JobResult):
         return devices
-    return attrs.evolve(compiled, classes={**compiled.classes, **devices}, services=SERVICE_FILES)
+    if not _may_be_test(work):
+        return attrs.evolve(compiled, classes={**compiled.classes, **devices}, services=SERVICE_FILES)
+    redirect = partial(redirect_time, compiled.classes)
+    classes = yield work.entry_finder.read(redirect, compiled.classes.values())
+    return attrs.evolve(compiled, classes={**classes, **devices}, services=SKIPPING_SERVICE_FILES)
+
+
+def _may_be_test(work: JobRun) -> bool:
+    """Return whether a job has the only display of tests. One without expected outputs has no other mark."""
+    return work.options.display is Display.CONSOLE and work.dialogue is None and work.options.trace is None
 
 
 @inlineCallbacks

@@ -3,7 +3,6 @@ package javacluster.sound;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.util.Objects;
-import java.util.concurrent.Future;
 import javax.sound.sampled.AudioFormat;
 import javax.sound.sampled.AudioInputStream;
 import javax.sound.sampled.AudioSystem;
@@ -23,7 +22,7 @@ final class SilentClip extends SilentDataLine implements Clip {
     /** The first frame after the loop. */
     private int loopEnd;
     private long loopsLeft;
-    private Future<?> endTimer;
+    private Dispatcher.Task endTimer;
 
     SilentClip(DataLine.Info info, Line.Info wanted) {
         super(info, wanted);
@@ -63,12 +62,12 @@ final class SilentClip extends SilentDataLine implements Clip {
     private void scheduleEnd() {
         synchronized (lock) {
             if (endTimer != null) {
-                endTimer.cancel(false);
+                Dispatcher.cancel(endTimer);
             }
             if (isRunning() && hasListeners() && countPending() != ENDLESS) {
                 endTimer = Dispatcher.schedule(this::scheduleEnd, toNanos(countPending()));
             }
-            lock.notifyAll();
+            Clock.signal();
         }
     }
 

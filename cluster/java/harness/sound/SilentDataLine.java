@@ -1,6 +1,5 @@
 package javacluster.sound;
 
-import java.util.concurrent.TimeUnit;
 import javax.sound.sampled.AudioFormat;
 import javax.sound.sampled.AudioSystem;
 import javax.sound.sampled.Control;
@@ -14,8 +13,7 @@ abstract class SilentDataLine extends SilentLine implements DataLine {
     private static final double NANOS_PER_SECOND = 1e9;
     private static final double MICROS_PER_SECOND = 1e6;
 
-    /** Guards all state. Programs wait on the line's own monitor. */
-    final Object lock = new Object();
+    final Object lock = Clock.LOCK;
 
     private final DataLine.Info info;
     private final Control[] controls = Controls.create();
@@ -71,7 +69,8 @@ abstract class SilentDataLine extends SilentLine implements DataLine {
         if (!running) {
             return;
         }
-        long due = (long) ((System.nanoTime() - startNanos) / NANOS_PER_SECOND * format.getFrameRate());
+        Clock.poll();
+        long due = (long) ((Clock.now() - startNanos) / NANOS_PER_SECOND * format.getFrameRate());
         long played = Math.min(due - framesSinceStart, countPending());
         framesSinceStart = due;
         position += played;
@@ -84,10 +83,10 @@ abstract class SilentDataLine extends SilentLine implements DataLine {
     final void setRunning(boolean wanted) {
         if (running != wanted) {
             running = wanted;
-            startNanos = System.nanoTime();
+            startNanos = Clock.now();
             framesSinceStart = 0;
             post(wanted ? LineEvent.Type.START : LineEvent.Type.STOP, position);
-            lock.notifyAll();
+            Clock.signal();
         }
     }
 
@@ -110,7 +109,7 @@ abstract class SilentDataLine extends SilentLine implements DataLine {
     /** Waits for the duration of some frames, or for a change. */
     final void await(long frames) {
         try {
-            TimeUnit.NANOSECONDS.timedWait(lock, toNanos(frames));
+            Clock.await(Clock.after(toNanos(frames)));
         } catch (InterruptedException ignored) {
             // The JDK's lines swallow an interrupt too.
         }

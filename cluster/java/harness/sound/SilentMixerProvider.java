@@ -4,7 +4,7 @@ import javax.sound.sampled.Mixer;
 import javax.sound.sampled.spi.MixerProvider;
 
 /** Offers the silent mixer to {@code AudioSystem}. */
-public final class SilentMixerProvider extends MixerProvider {
+public class SilentMixerProvider extends MixerProvider {
     /** The JDK creates a provider for each look-up, but all lines belong to one mixer. */
     private static final Mixer MIXER = new SilentMixer();
 
@@ -19,5 +19,12 @@ public final class SilentMixerProvider extends MixerProvider {
             throw new IllegalArgumentException("Unknown mixer: " + info);
         }
         return MIXER;
+    }
+
+    /** The provider in tests. Their clock skips once the program looks for a device. */
+    public static final class Skipping extends SilentMixerProvider {
+        static {
+            Clock.startSkipping();
+        }
     }
 }

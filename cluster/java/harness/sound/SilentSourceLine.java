@@ -120,7 +120,7 @@ final class SilentSourceLine extends SilentDataLine implements SourceDataLine {
             advance();
             bufferedFrames = 0;
             flushes++;
-            lock.notifyAll();
+            Clock.signal();
         }
     }
 }

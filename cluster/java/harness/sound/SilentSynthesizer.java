@@ -51,7 +51,7 @@ final class SilentSynthesizer implements Synthesizer {
     @Override
     public void open() {
         if (!open) {
-            openedNanos = System.nanoTime();
+            openedNanos = Clock.now();
             open = true;
             loadAllInstruments(DEFAULT_BANK);
         }
@@ -71,7 +71,7 @@ final class SilentSynthesizer implements Synthesizer {
 
     @Override
     public long getMicrosecondPosition() {
-        return open ? TimeUnit.NANOSECONDS.toMicros(System.nanoTime() - openedNanos) : 0;
+        return open ? TimeUnit.NANOSECONDS.toMicros(Clock.now() - openedNanos) : 0;
     }
 
     @Override
@@ -194,12 +194,16 @@ final class SilentSynthesizer implements Synthesizer {
         return Arrays.stream(patches).map(bank::getInstrument).filter(Objects::nonNull).toList();
     }
 
-    private final class ChannelReceiver implements MidiDeviceReceiver {
+    final class ChannelReceiver implements MidiDeviceReceiver {
         @Override
         public void send(MidiMessage message, long timeMicros) {
             if (!receivers.contains(this)) {
                 throw new IllegalStateException("The receiver is closed");
             }
+            apply(message);
+        }
+
+        void apply(MidiMessage message) {
             if (message instanceof ShortMessage command) {
                 channels[command.getChannel()].apply(command);
             }

@@ -1,0 +1,80 @@
+package javacluster.sound;
+
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.WeakHashMap;
+import java.util.concurrent.TimeUnit;
+
+/** Tells the clock whether the program does nothing but wait. */
+final class ProgramThreads {
+    /** A thread that was woken still looks waiting until it gets a CPU. */
+    private static final long WAKING = TimeUnit.MILLISECONDS.toNanos(50);
+    /** A wait with a real timeout may be a timer, which must not be overtaken, or a wait for the sound's end. */
+    private static final long TIMEOUT_PATIENCE = TimeUnit.SECONDS.toNanos(2);
+    /** The thread in which the JVM waits for the others after the end of {@code main}. */
+    private static final String EXIT_THREAD = "DestroyJavaVM";
+
+    private final long startNanos = System.nanoTime();
+    private final Map<Thread, Long> waitingSince = new WeakHashMap<>();
+
+    /** Notes that the current thread has run, which the samples of its state may have missed. */
+    void markActive() {
+        waitingSince.remove(Thread.currentThread());
+    }
+
+    static boolean hasMainEnded() {
+        return list().stream().anyMatch(thread -> thread.getName().equals(EXIT_THREAD));
+    }
+
+    /** Returns whether all other threads wait, and the program is not about to end. */
+    boolean areWaiting(Set<Thread> onClock) {
+        boolean allWait = true;
+        boolean staysAlive = false;
+        for (Thread thread : list()) {
+            if (thread.getName().equals(EXIT_THREAD)) {
+                continue;
+            }
+            staysAlive |= !thread.isDaemon();
+            if (thread == Thread.currentThread() || onClock.contains(thread)) {
+                waitingSince.remove(thread);
+            } else {
+                allWait &= waitsElsewhere(thread);
+            }
+        }
+        return allWait && staysAlive;
+    }
+
+    private boolean waitsElsewhere(Thread thread) {
+        long now = System.nanoTime();
+        Thread.State state = thread.getState();
+        if (state == Thread.State.RUNNABLE || state == Thread.State.TERMINATED) {
+            waitingSince.remove(thread);
+            return false;
+        }
+        if (state == Thread.State.TIMED_WAITING) {
+            return now - startNanos > TIMEOUT_PATIENCE;
+        }
+        waitingSince.putIfAbsent(thread, now);
+        return now - waitingSince.get(thread) > WAKING;
+    }
+
+    /** Returns the threads without those of the JVM's services. */
+    private static List<Thread> list() {
+        ThreadGroup root = Thread.currentThread().getThreadGroup();
+        while (root.getParent() != null) {
+            root = root.getParent();
+        }
+        Thread[] all = new Thread[2 * root.activeCount()];
+        List<Thread> threads = new ArrayList<>();
+        for (Thread thread : Arrays.copyOf(all, root.enumerate(all))) {
+            ThreadGroup group = thread.getThreadGroup();
+            if (group != null && group != root && !group.getName().equals("InnocuousThreadGroup")) {
+                threads.add(thread);
+            }
+        }
+        return threads;
+    }
+}
