@@ -13,6 +13,7 @@ from tests.support.further_jdk import list_jdk_homes
 from tests.support.java_driver import JavaDriver
 from tests.support.libraries import needs_libraries
 from tests.support.submissions import JUNIT5, list_verdicts, submit
+from tests.support.traced_runs import create_traced, read_trace, wrap
 
 HOMES = newest_by_release(list_jdk_homes())
 pytestmark = [
@@ -73,6 +74,23 @@ def test_a_test_that_names_a_compact_file_gets_the_advice_to_declare_the_class(w
     (hint,) = submit(worker, files, {"SumTest.java": suite}).compilation.hints
     assert (hint.code, hint.file) == ("compact_class", "Sum.java")
     assert "public class Sum {" in hint.message
+
+
+def test_lambda_with_record_patterns_has_no_step_in_a_skipped_branch(worker):
+    value = """switch (args.length) {
+        case 1 -> 1 + switch ((Object) args) { // skipped
+            case Box(int n) -> n; // skipped
+            default -> 0; }; // skipped
+        default -> 7; }"""
+    body = f"""java.util.function.Supplier<Integer> boxed = () -> {value};
+        Runnable printing = () -> System.out.print(boxed.get() + {value});
+        printing.run();"""
+    source = wrap(body, "record Box(int n) { }")
+    outcome = worker.outcome(create_traced(source, limits=LIMITS))
+    assert outcome.runs[0].stdout == b"14"
+    shown = [source.splitlines()[step.line - 1] for step in read_trace(outcome).steps]
+    assert any("-> 7" in line for line in shown)
+    assert [line for line in shown if "skipped" in line] == []
 
 
 def test_bare_statements_run_or_get_their_hint(worker):

@@ -4,6 +4,7 @@ import com.sun.source.util.TaskEvent;
 import com.sun.source.util.TaskListener;
 import com.sun.tools.javac.code.Symtab;
 import com.sun.tools.javac.code.TypeTag;
+import com.sun.tools.javac.code.Types;
 import com.sun.tools.javac.tree.JCTree;
 import com.sun.tools.javac.tree.JCTree.JCStatement;
 import com.sun.tools.javac.tree.TreeInfo;
@@ -20,10 +21,12 @@ import com.sun.tools.javac.util.Position;
 final class StepPositions extends TreeScanner implements TaskListener {
     private final TreeMaker make;
     private final Symtab symbols;
+    private final Types types;
 
     StepPositions(Context context) {
         make = TreeMaker.instance(context);
         symbols = Symtab.instance(context);
+        types = Types.instance(context);
     }
 
     @Override
@@ -51,6 +54,17 @@ final class StepPositions extends TreeScanner implements TaskListener {
     public void visitConditional(JCTree.JCConditional tree) {
         super.visitConditional(tree);
         tree.pos = TreeInfo.getStartPos(tree);
+    }
+
+    /** For record patterns, javac would add the block itself, at the last position that it has used in any branch. */
+    @Override
+    public void visitLambda(JCTree.JCLambda tree) {
+        super.visitLambda(tree);
+        if (tree.body instanceof JCTree.JCExpression value && hasRecordPattern(value) && !tree.type.isErroneous()) {
+            boolean isVoid = tree.getDescriptorType(types).getReturnType().hasTag(TypeTag.VOID);
+            make.at(TreeInfo.getStartPos(value));
+            tree.body = make.Block(0, List.of(isVoid ? make.Exec(value) : make.Return(value)));
+        }
     }
 
     @Override
@@ -118,20 +132,28 @@ final class StepPositions extends TreeScanner implements TaskListener {
         for (JCTree.JCCase each : cases) {
             patterns.scan(each.labels);
         }
-        if (patterns.isFound) {
+        for (JCTree pattern : patterns.found) {
+            pattern.pos = Position.NOPOS;
+        }
+        if (patterns.found.nonEmpty()) {
             cases.last().stats = cases.last().stats.append(make.at(Position.NOPOS).Skip());
         }
     }
 
-    /** Removes the positions of record patterns, whose class JDK 17 lacks. */
+    private static boolean hasRecordPattern(JCTree tree) {
+        RecordPatterns patterns = new RecordPatterns();
+        patterns.scan(tree);
+        return patterns.found.nonEmpty();
+    }
+
+    /** Collects record patterns, whose class JDK 17 lacks. */
     private static final class RecordPatterns extends TreeScanner {
-        private boolean isFound;
+        private List<JCTree> found = List.nil();
 
         @Override
         public void scan(JCTree tree) {
             if (tree != null && tree.getTag().name().equals("RECORDPATTERN")) {
-                tree.pos = Position.NOPOS;
-                isFound = true;
+                found = found.prepend(tree);
             }
             super.scan(tree);
         }
