@@ -17,6 +17,16 @@ from typing import Self
 class ClusterError(Exception):
     """Base of everything that this package raises on purpose."""
 
+    def __reduce__(self) -> tuple[object, ...]:
+        """Pickle without the constructor: a subclass's parameters differ from its `args`."""
+        return _restore_error, (type(self), self.args), self.__dict__
+
+
+def _restore_error(kind: type[ClusterError], args: tuple[object, ...]) -> ClusterError:
+    error = kind.__new__(kind)
+    error.args = args
+    return error
+
 
 class ConfigError(ClusterError):
     """The configuration can't be used.

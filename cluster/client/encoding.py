@@ -5,7 +5,8 @@ from __future__ import annotations
 import inspect
 import secrets
 import warnings
-from collections.abc import Collection, Mapping, Sequence
+from collections.abc import Collection, Iterator, Mapping, Sequence
+from contextlib import contextmanager
 from http import HTTPStatus
 from typing import Any, Literal, TypedDict, TypeVar, cast
 
@@ -175,19 +176,30 @@ class BatchedProgram(ProgramParts, total=False):
     key: str
 
 
+@contextmanager
+def _require_unicode() -> Iterator[None]:
+    try:
+        yield
+    except UnicodeEncodeError as error:
+        surrogate = error.object[error.start]
+        raise JobError(f"a text has the lone surrogate {surrogate!a}, which UTF-8 lacks: remove it") from None
+
+
 def encode_request(source: str, parts: ProgramParts) -> bytes:
     """Encode a request as JSON."""
-    return requests.encode_request(_collect_fields({"source": source, **parts}))
+    with _require_unicode():
+        return requests.encode_request(_collect_fields({"source": source, **parts}))
 
 
 def encode_batch(programs: Sequence[BatchedProgram]) -> bytes:
     """Encode a batch as JSON; each program gets an idempotency key."""
     batch = []
-    for program in programs:
-        fields: dict[str, Any] = dict(program)
-        key = fields.pop("key", "") or fields.get("idempotency_key") or new_key()
-        batch.append(requests.encode_fields(_collect_fields(fields | {"idempotency_key": key})))
-    return msgspec.json.encode(batch)
+    with _require_unicode():
+        for program in programs:
+            fields: dict[str, Any] = dict(program)
+            key = fields.pop("key", "") or fields.get("idempotency_key") or new_key()
+            batch.append(requests.encode_fields(_collect_fields(fields | {"idempotency_key": key})))
+        return msgspec.json.encode(batch)
 
 
 def drop_unknown(keywords: Mapping[str, Any], known: Collection[str]) -> dict[str, Any]:
@@ -246,7 +258,8 @@ def input_of(stdin: str | bytes = b"", args: Sequence[str] = ()) -> TestInput:
     """Make one of the `tests` of a request."""
     if args and isinstance(args, str):
         raise JobError(f"args: must be a list of strings, such as [{args!r}]")
-    data = stdin.encode() if isinstance(stdin, str) else stdin
+    with _require_unicode():
+        data = stdin.encode() if isinstance(stdin, str) else stdin
     return TestInput(args=tuple(args), stdin_base64=requests.encode_base64(data))
 
 

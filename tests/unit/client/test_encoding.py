@@ -22,7 +22,7 @@ from cluster.client import (
     ProgramParts,
     input_of,
 )
-from cluster.client.encoding import encode_request
+from cluster.client.encoding import encode_batch, encode_request
 from cluster.errors import JobError
 from cluster.gateway.parsing.run_request import program_of
 from cluster.limits import HIGHEST, Limits
@@ -210,3 +210,18 @@ def test_files_may_be_bytes(source: str) -> None:
 )
 def test_protection_and_assertions_are_sent_exactly_if_they_are_given(parts, fields):
     assert json.loads(encode_request("a", parts)) == {"source": "a", **fields}
+
+
+@pytest.mark.parametrize(
+    "encode",
+    [
+        lambda text: encode_request(text, {}),
+        lambda text: encode_request("class A { }", {"stdin": text}),
+        lambda text: encode_batch([{"source": text}]),
+        input_of,
+    ],
+    ids=["source", "stdin", "batch", "test"],
+)
+def test_lone_surrogate_is_a_job_error(encode):
+    with pytest.raises(JobError, match=r"lone surrogate .*ud83d"):
+        encode("half of \ud83d")
