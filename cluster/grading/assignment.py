@@ -49,7 +49,7 @@ from cluster.projects.data_files import NamedPaths, is_document, is_source_backu
 from cluster.projects.layout import PLAIN, TEST_FRAMEWORK_JAR, Layout
 from cluster.projects.recognition import read_layout
 from cluster.projects.skipped_paths import describe_skipped_paths
-from cluster.source.declarations import read_declarations
+from cluster.source.declarations import has_entry_point, read_declarations
 from cluster.source.java_text import (
     DESCRIPTORS,
     ENDING,
@@ -171,6 +171,7 @@ class _Reader:
                 f"{self._folder}: has no tests: neither a class with JUnit's tests, nor an input with its "
                 "output such as 1.in and 1.out",
                 self._suggest_tests(),
+                *_explain_drivers(sources),
                 *_explain_empty_tests(sources),
                 *_explain_ignored_tests(self._ignored_tests),
                 *unread,
@@ -572,6 +573,16 @@ def _provide(source: SourceFile) -> SourceFile:
     if source.role is Role.UNDECIDED:
         source = attrs.evolve(source, role=Role.PROVIDED, reason="students write only tests")
     return attrs.evolve(source, inferred=False)
+
+
+def _explain_drivers(sources: Iterable[SourceFile]) -> Iterator[str]:
+    """Name the setting for tests that are programs, such as `TestCase01.java`."""
+    drivers = [source.path for source in sources if "Test" in source.name and has_entry_point(source.text)]
+    if drivers:
+        yield (
+            f"to grade the output of {abbreviate(drivers)}, give each an entry under `tests` in "
+            "assignment.yml, with `main_class` and `expected`"
+        )
 
 
 def _explain_empty_tests(sources: Iterable[SourceFile]) -> Iterator[str]:

@@ -6,6 +6,7 @@ import re
 from collections import Counter
 from collections.abc import Callable, Collection, Iterable, Iterator, Sequence
 from fnmatch import fnmatchcase
+from functools import partial
 from typing import Literal
 
 import attrs
@@ -23,6 +24,7 @@ from cluster.limits import MIB
 from cluster.projects.case_files import (
     RARE_EXTENSIONS,
     Pair,
+    drop_written,
     find_relatives,
     has_input_name,
     has_output_name,
@@ -81,6 +83,13 @@ def select_programs(cases: Iterable[Case]) -> list[Case]:
     return [case for case in cases if not (case.call or case.launch)]
 
 
+def _describe_written(pair: Pair) -> str:
+    return (
+        f"{pair.output} is an output file, and also the expected output for {pair.input}: if a run has left "
+        "it, remove both; otherwise rename them"
+    )
+
+
 class CaseReader:
     """Decides which files are tests, and how each test starts and is judged.
 
@@ -113,32 +122,50 @@ class CaseReader:
         """
         settings = self._settings
         paths = [path for path in paths if not self._is_rare_data(path)]
+        written = settings.named_output_paths
+        match = partial(self._match, has_other_tests=has_other_tests)
+        has_inline_tests = any(not test.call for test in settings.tests) and not settings.input_file
+        paths = drop_written(paths, written, match, has_other_tests=has_inline_tests)
+        pairs = match(paths)
+        if len(pairs) > 1:
+            self.warnings += [_describe_written(pair) for pair in pairs if pair.output in written]
+        if self._has_solution and not self._is_judged:
+            self._report_unpaired(paths, pairs)
+            self._report_stray_outputs(paths, pairs)
+        return pairs
+
+    def _match(self, paths: Sequence[str], *, has_other_tests: bool) -> list[Pair]:
+        settings = self._settings
         listed = [path for path in paths if matches_pattern(path, settings.inputs)]
         written = settings.output_paths
         pairs = pairs_of(paths, judged=self._is_judged or self._has_solution, inputs=listed, written=written)
         if self._is_judged or not self._has_solution:
             return pairs
-        taken = {path for pair in pairs for path in pair.paths}
-        unpaired = [
-            path for path in paths if path not in taken and has_input_name(path) and not self._is_data(path)
-        ]
         if settings.expected == "solution" or not (
             pairs or has_other_tests or settings.tests or settings.calls
         ):
+            unpaired = self._list_unpaired(paths, pairs)
             pairs = pairs_of(paths, judged=True, inputs=[*listed, *unpaired], written=written)
-        elif unpaired and (pairs or list_calls(settings)):
+        return [
+            pair
+            for pair in pairs
+            if pair.output or pair.files or pair.input in listed or not self._is_data(pair.input)
+        ]
+
+    def _list_unpaired(self, paths: Sequence[str], pairs: Sequence[Pair]) -> list[str]:
+        taken = {path for pair in pairs for path in pair.paths}
+        return [
+            path for path in paths if path not in taken and has_input_name(path) and not self._is_data(path)
+        ]
+
+    def _report_unpaired(self, paths: Sequence[str], pairs: Sequence[Pair]) -> None:
+        unpaired = self._list_unpaired(paths, pairs)
+        if unpaired and (pairs or list_calls(self._settings)):
             self._reported.update(unpaired)
             self.warnings.append(
                 f"{abbreviate(unpaired)} has no output, so it is a data file: to test it with the solution's "
                 f"output, write `expected: solution` in {FILE}"
             )
-        pairs = [
-            pair
-            for pair in pairs
-            if pair.output or pair.files or pair.input in listed or not self._is_data(pair.input)
-        ]
-        self._report_stray_outputs(paths, pairs)
-        return pairs
 
     def report_unused(self, pairs: Sequence[Pair], paths: Sequence[str], literals: Collection[str]) -> None:
         """Warn of those among the other files that are named after a test, and that nothing names.

@@ -12,7 +12,7 @@ import msgspec
 from cluster.assessment.model.assignment import Assignment
 from cluster.assessment.model.submission import Student, Submission
 from cluster.assessment.published.version import STATEMENT_MAX, Version, create_version
-from cluster.assessment.scoring.baseline import STARTER_EARNS_ALL
+from cluster.assessment.scoring.baseline import describe_solved_starter
 from cluster.assessment.scoring.evidence import list_missing_driver_users
 from cluster.assessment.scoring.grades import RESOLVE_DEPENDENCY, Grade
 from cluster.assessment.scoring.rubric import Rubric
@@ -77,7 +77,8 @@ def prepare_version(
         raise DetailedConfigError(
             "the solution must earn every point before you publish", *filter(None, lines)
         )
-    if refusal := next((each for each in warnings if STARTER_EARNS_ALL in each), ""):
+    if grade.rubric.starter_earns_all:
+        refusal = describe_solved_starter(grade.rubric.assignment)
         raise ConfigError(f"students would get a solution: {refusal}")
     statement = read_statement(folder, warnings)
     if not assignment.solution and not assignment.problem:

@@ -11,11 +11,12 @@ from __future__ import annotations
 import posixpath
 import re
 from collections import defaultdict
-from collections.abc import Collection, Iterable, Sequence
+from collections.abc import Callable, Collection, Iterable, Sequence
 
 import attrs
 
 from cluster.errors import ConfigError
+from cluster.projects.data_files import is_document
 
 _INPUT = frozenset({"in", "inp", "input", "inputs", "stdin"})
 _OUTPUT = frozenset(
@@ -64,6 +65,7 @@ _WORDS = re.compile(r"[A-Za-z]+|[0-9]+|[^A-Za-z0-9]")
 _INPUT_EXTENSION = re.compile(r"\.in[p]?\Z", re.IGNORECASE)
 """The extension of a file that is certainly an input."""
 
+_NUMBER = re.compile(r"[0-9]+")
 _GAP = re.compile(r"([. _-])[. _-]+")
 _EDGES = ". _-"
 _TEXT = ".txt"
@@ -152,6 +154,30 @@ def pairs_of(
     return [attrs.evolve(pair, files=expected.get(pair.input, ())) for pair in pairs]
 
 
+def drop_written(
+    files: Sequence[str],
+    written: Collection[str],
+    find_pairs: Callable[[Sequence[str]], list[Pair]],
+    *,
+    has_other_tests: bool = False,
+) -> Sequence[str]:
+    """Return the files without those that programs write, which a run may have left.
+
+    Such a file stays if it is part of the only test, or if an input such as `sales.in` needs it.
+    """
+    others = [file for file in files if file not in written]
+    if len(others) == len(files):
+        return files
+    doubtful = {pair.input for pair in find_pairs(files) if pair.input in written or pair.output in written}
+    if not doubtful:
+        return files
+    try:
+        remaining = {pair.input for pair in find_pairs(others)}
+    except ConfigError:
+        return files
+    return others if has_other_tests or remaining - doubtful else files
+
+
 def remove_extension(name: str) -> str:
     """Return a path without the extension of its file."""
     return posixpath.splitext(name)[0]
@@ -180,8 +206,13 @@ def _find_expected_files(
     return {given: each for given, each in found.items() if each}
 
 
-def find_relatives(pairs: Iterable[Pair], files: Iterable[str]) -> list[str]:
-    """Return the files that are named after one of these tests, as `1.args`, `1_b.txt` and `b/1.txt` are."""
+def find_relatives(pairs: Sequence[Pair], files: Iterable[str]) -> list[str]:
+    """Return the files that are named after one of these tests, as `1.args`, `1_b.txt` and `b/1.txt` are.
+
+    The words may be of any language: `ausgabe1.txt` is numbered like the input `eingabe1.txt`.
+    """
+    numberings = {_read_numbering(pair.input) for pair in pairs if _NUMBER.search(pair.name)}
+    numberings.discard(())
     stems = {posixpath.basename(remove_extension(pair.input)) for pair in pairs}
     stems.update(posixpath.basename(pair.name) for pair in pairs)
     found = []
@@ -191,9 +222,19 @@ def find_relatives(pairs: Iterable[Pair], files: Iterable[str]) -> list[str]:
         starts = {name[: gap.start()] for gap in re.finditer(f"[{_EDGES}]", name)}
         # After a word, as in `want1.txt`, only a number is the name of a test.
         ends = {stem[word.start() :] for word in _WORDS.finditer(stem) if word[0].isdecimal()}
-        if not stems.isdisjoint({name, *starts, *ends}):
+        is_numbered_alike = not is_document(file) and _read_numbering(file) in numberings
+        if is_numbered_alike or not stems.isdisjoint({name, *starts, *ends}):
             found.append(file)
     return found
+
+
+def _read_numbering(path: str) -> tuple[int | str, ...]:
+    """Return the numbers in a file's name, or else its folder if that has one. The 3 of `.mp3` is none."""
+    folder, name = posixpath.split(path)
+    stem, extension = posixpath.splitext(name)
+    if numbers := _NUMBER.findall(name if extension[1:].isdecimal() else stem):
+        return tuple(map(int, numbers))
+    return (folder,) if _NUMBER.search(folder) else ()
 
 
 def has_input_name(name: str) -> bool:

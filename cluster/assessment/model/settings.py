@@ -367,6 +367,11 @@ class Settings(Section, frozen=True):
         return tuple(next(arguments) if entry == ARGUMENT else entry.removeprefix("./") for entry in files)
 
     @property
+    def named_output_paths(self) -> frozenset[str]:
+        """The `output_paths` whose names the teacher has chosen, unlike those for `argument`."""
+        return frozenset(self.output_paths).difference(self.output_arguments)
+
+    @property
     def comparison(self) -> CompareSettings:
         """The keys below `compare`."""
         return self.compare if isinstance(self.compare, CompareSettings) else CompareSettings(self.compare)

@@ -47,8 +47,6 @@ from cluster.wire.jobs import UnverifiedKind
 
 EMPTY = Contents({"EmptySubmission.java": "class EmptySubmission { }"}, {}, ())
 
-STARTER_EARNS_ALL = "earns every point"
-
 _LINKAGE_ERROR = re.compile("NoClassDefFoundError|UnsupportedClassVersionError")
 _TAG_OPENING = ["@", "Tag", "("]
 _POINTS = re.compile(r"po?i?nts?|pts", re.IGNORECASE)
@@ -245,8 +243,8 @@ def _check_dialogs(assignment: Assignment, baseline: Baseline) -> Iterator[str]:
         yield remedy
 
 
-def check_starter(rubric: Rubric, results: Sequence[RunResult]) -> Iterator[str]:
-    """Yield a warning if the assignment's own versions of the students' classes earn every point.
+def check_starter(rubric: Rubric, results: Sequence[RunResult]) -> Rubric:
+    """Mark the rubric, and warn, if the unchanged starter code earns every point.
 
     Raises:
         ConfigError: an exercise has no solution, and its starter code fails as each submission would.
@@ -257,11 +255,18 @@ def check_starter(rubric: Rubric, results: Sequence[RunResult]) -> Iterator[str]
         diagnosis = diagnose(starter, [source.text for source in assignment.select(Role.STUDENT)])
         if diagnosis.cause not in {Cause.OTHER, Cause.WRONG_MAIN_CLASS}:  # students may add the main class
             raise ConfigError(f"no completion of the starter code could pass a test. {diagnosis.describe()}")
-    if starter.points and starter.points == starter.points_max:
-        names = abbreviate([source.path for source in assignment.select(Role.STUDENT)])
-        remedy = "" if assignment.solution else ". If it is your solution, move it into the folder `solution`"
-        others = " of your tests" if assignment.faulty else ", and tests that students write are not graded"
-        yield f"unchanged starter code ({names}) {STARTER_EARNS_ALL}{others}{remedy}"
+    if not starter.points or starter.points != starter.points_max:
+        return rubric
+    warnings = (*rubric.warnings, describe_solved_starter(assignment))
+    return attrs.evolve(rubric, starter_earns_all=True, warnings=warnings)
+
+
+def describe_solved_starter(assignment: Assignment) -> str:
+    """Return the message for starter code that earns every point."""
+    names = abbreviate([source.path for source in assignment.select(Role.STUDENT)])
+    remedy = "" if assignment.solution else ". If it is your solution, move it into the folder `solution`"
+    others = " of your tests" if assignment.faulty else ", and tests that students write are not graded"
+    return f"unchanged starter code ({names}) earns every point{others}{remedy}"
 
 
 def _score(rubric: Rubric, results: Sequence[RunResult]) -> Grade:

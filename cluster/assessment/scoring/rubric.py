@@ -103,6 +103,7 @@ class Rubric:
         is_from_solution: a solution's run defined the items. A published version does not keep that solution.
         solution_failure: why the solution earns nothing; empty if it earns something, as in any exercise.
         idle_program_earns_all: a program that does nothing gets all points of the tests.
+        starter_earns_all: the unchanged starter code gets them, so the assignment can't be published.
     """
 
     assignment: Assignment
@@ -120,6 +121,7 @@ class Rubric:
     is_from_solution: bool = attrs.field(default=False, metadata={IGNORABLE: True})
     solution_failure: str = attrs.field(default="", metadata={IGNORABLE: True})
     idle_program_earns_all: bool = attrs.field(default=False, metadata={IGNORABLE: True})
+    starter_earns_all: bool = attrs.field(default=False, metadata={IGNORABLE: True})
 
     @property
     def has_hidden_units(self) -> bool:

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import os
 from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
+from functools import partial
 from pathlib import Path
 from posixpath import dirname
 
@@ -34,7 +35,7 @@ from cluster.cli.sources import read_files, read_source
 from cluster.errors import ConfigError, JobError
 from cluster.grading.cases import CaseReader
 from cluster.limits import MIB
-from cluster.projects.case_files import Pair, is_expected_file, pairs_of
+from cluster.projects.case_files import Pair, drop_written, is_expected_file, pairs_of
 from cluster.projects.data_files import NamedPaths, is_document
 from cluster.projects.layout import PLAIN
 from cluster.projects.model import Module, Project
@@ -95,8 +96,9 @@ def find_cases(project: Project, module: Module, settings: Settings) -> list[Pai
     names = {path: path.removeprefix(module.folder) for path in paths}
     named = NamedPaths({literal for text in texts for literal in find_literals(text)}, set(names.values()))
     paths = [path for path in paths if not named.has(names[path])]
+    find_pairs = partial(pairs_of, judged=bool(module.tests), written=written)
     try:
-        pairs = pairs_of(paths, judged=bool(module.tests), written=written)
+        pairs = find_pairs(drop_written(paths, settings.named_output_paths, find_pairs))
     except ConfigError:
         if module.tests:  # beside unit tests, such files need not be tests
             return []

@@ -6,6 +6,7 @@ it, a `main` that a student has added for trying things out must not take its pl
 
 from __future__ import annotations
 
+import re
 from collections.abc import Iterable, Iterator, Sequence
 
 import attrs
@@ -16,9 +17,15 @@ from cluster.assessment.model.settings import FILE
 from cluster.assessment.scoring.source_roles import BY_SUBMISSIONS
 from cluster.assessment.tasks.rounds import Rounds
 from cluster.formatting import abbreviate
+from cluster.grading.cases import select_programs
 from cluster.grading.steps.solution_runs import Solution, SolutionRun, check_finished
 from cluster.source.declarations import has_entry_point, list_classes
 from cluster.source.java_text import find_main_classes, fingerprint
+from cluster.source.lexer import strip_code
+
+_CLOCK = re.compile(
+    r"\b(?:nanoTime|currentTimeMillis)\b|(?:Instant|Time)\s*\.\s*now\b|\bnew\s+(?:Date|Stop[wW]atch)\s*\(\s*\)"
+)
 
 
 def name_fallback_driver(assignment: Assignment) -> Assignment:
@@ -61,6 +68,28 @@ def describe_unpinned_driver(assignment: Assignment) -> str:
     return (
         f"a submission's own `main` may start in place of {abbreviate(drivers)}: if that is your driver, "
         f"write `main_class: {drivers[0]}` in {FILE}, or add your solution"
+    )
+
+
+def describe_timed_drivers(assignment: Assignment) -> str:
+    """Warn of the drivers that read a clock: unlike `limits`, their stopwatch also counts the host's load."""
+    started = {
+        case.main_class or assignment.settings.common_main_class for case in select_programs(assignment.cases)
+    }
+    may_start_any = "" in started and not assignment.solution
+    timed = []
+    for source in assignment.select(Role.PROVIDED, Role.FALLBACK, Role.STUDENT):
+        if source.role is Role.STUDENT and source.reason != BY_SUBMISSIONS:
+            continue
+        is_named = any(name.rpartition(".")[2] in source.types for name in started)
+        is_driver = is_named or (may_start_any and has_entry_point(source.text))
+        if is_driver and _CLOCK.search(strip_code(source.text)):
+            timed.append(source.path)
+    if not timed:
+        return ""
+    return (
+        f"the driver {abbreviate(timed)} reads a clock: if its output depends on that, a busy host can cost "
+        f"points. To require speed, set `cpu_s` under `limits` in {FILE} instead"
     )
 
 

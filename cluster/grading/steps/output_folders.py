@@ -46,21 +46,21 @@ def add_output_folders(assignment: Assignment, solution: Solution | None) -> Rou
 
 
 def review_output_folders(assignment: Assignment, solution: Solution | None) -> Rounds[Assignment]:
-    """Drop the folders that given files create anyway, and warn if the solution needs none of the others.
+    """Drop the folders that given files create anyway, and warn of the others unless the solution needs them.
 
     Creating them may then be a part of the task, which no test could check.
     """
     folders = set(assignment.output_folders) - _list_folders(assignment.data_paths)
     assignment = _with_folders(assignment, folders)
-    if not folders or solution is None or not select_programs(assignment.cases):
+    if not folders or not select_programs(assignment.cases):
         return assignment
-    are_needed = yield from _works_better(solution, assignment, _with_folders(assignment, set()))
-    if are_needed:
-        return assignment
-    return assignment.with_warnings(
-        f"programs start with the folder {abbreviate(sorted(folders))}, although the solution does not need "
-        "it: if students must create it, remove it from the assignment"
-    )
+    finding = f"programs start with the folder {abbreviate(sorted(folders))}"
+    if solution is not None:
+        are_needed = yield from _works_better(solution, assignment, _with_folders(assignment, set()))
+        if are_needed:
+            return assignment
+        finding += ", although the solution does not need it"
+    return assignment.with_warnings(f"{finding}: if students must create it, remove it from the assignment")
 
 
 def _works_better(solution: Solution, variant: Assignment, other: Assignment) -> Rounds[bool]:

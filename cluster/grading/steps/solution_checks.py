@@ -23,6 +23,7 @@ from cluster.formatting import abbreviate
 from cluster.grading.steps.file_settings import (
     find_remedy,
 )
+from cluster.grading.steps.main_classes import describe_timed_drivers
 from cluster.grading.steps.solution_runs import Solution, SolutionRun, check_finished, clear_expected
 from cluster.source.declarations import find_declared_types
 
@@ -186,7 +187,10 @@ def check_repeatable(
             difference = review.find_difference(case, decode_output(rerun.output))
         if difference:
             checker = "" if case.output_files else ", or judge with a `checker`"
+            remedy = f"seed random numbers and print no times{checker}"
+            if timed_drivers := describe_timed_drivers(assignment):
+                remedy += f". Note that {timed_drivers}"
             raise ConfigError(
                 f"the solution's output for {run.label} varies between runs ({difference}), so it cannot "
-                f"be the expected one: seed random numbers and print no times{checker}"
+                f"be the expected one: {remedy}"
             )

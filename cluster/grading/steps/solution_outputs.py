@@ -64,9 +64,11 @@ def complete_cases(assignment: Assignment, environment: Environment) -> Rounds[A
     if not assignment.solution or not assignment.cases:
         assignment = yield from _prepare_files(assignment, None)
         assignment = assignment.with_warnings(main_classes.describe_unpinned_driver(assignment))
+        assignment = assignment.with_warnings(main_classes.describe_timed_drivers(assignment))
         return _locate_prompts(assignment)
     solution = Solution(assignment, environment)
     assignment = yield from main_classes.pin_driver(assignment, solution)
+    assignment = assignment.with_warnings(main_classes.describe_timed_drivers(assignment))
     assignment = yield from _prepare_files(assignment, solution)
     if any(case.awaits_solution for case in assignment.cases):
         assignment = yield from _take_outputs(assignment, solution)

@@ -105,8 +105,8 @@ class Verifier:
         rubric: Rubric = yield Work(lambda: baseline.build_rubric(self._assignment, runs, policy))
         warnings = list(rubric.warnings)
         warnings += yield from self._review_unit_tests(policy)
-        warnings += yield from self._review_starter(rubric, policy)
-        return attrs.evolve(rubric, warnings=tuple(warnings))
+        rubric = attrs.evolve(rubric, warnings=tuple(warnings))
+        return (yield from self._review_starter(rubric, policy))
 
     @property
     def _reference_results(self) -> list[RunResult]:
@@ -229,17 +229,17 @@ class Verifier:
         warnings += yield Work(lambda: list(describe_helpers(assignment, solution)))
         return warnings
 
-    def _review_starter(self, rubric: Rubric, policy: Policy) -> Generator[Step, Any, list[str]]:
-        """Return the warnings about what the unchanged starter code earns."""
+    def _review_starter(self, rubric: Rubric, policy: Policy) -> Generator[Step, Any, Rubric]:
+        """Record in the rubric whether the unchanged starter code earns every point."""
         starter = baseline.starter_of(self._assignment)
         if not starter:
-            return []
+            return rubric
         if _STARTER not in self._results:
             try:
                 self._results |= yield from self._run(policy, {_STARTER: starter})
             except ConfigError:  # too large to run: grading does not depend on it
-                return []
-        return list(baseline.check_starter(rubric, self._results[_STARTER]))
+                return rubric
+        return baseline.check_starter(rubric, self._results[_STARTER])
 
     def _run_solution(self, policy: Policy) -> Generator[Step, Any, RunResult]:
         results = yield from self._run(policy, {_SOLUTION: self._programs[_SOLUTION]})

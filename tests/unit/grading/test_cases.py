@@ -280,3 +280,52 @@ def test_a_data_file_gets_no_warning(read_task, files, settings):
     assignment = read_task(SOLUTION | files, settings)
     assert assignment.cases[0].awaits_solution
     assert not assignment.warnings
+
+
+@pytest.mark.parametrize("solution", [SOLUTION, {}])
+@pytest.mark.parametrize("data", ["sales.txt", "sales_input.txt"])
+@pytest.mark.parametrize(("files", "tests"), [(PAIR, ""), ({}, "tests: [{stdin: '20', expected: '30'}]")])
+def test_the_output_file_is_no_test_beside_other_tests(read_task, solution, data, files, tests):
+    leftovers = {data: "10", "sales_output.txt": "30"}
+    assignment = read_task(files | leftovers | solution, f"output_file: sales_output.txt\n{tests}")
+    assert [case.name for case in assignment.cases] == ["1"]
+    assert assignment.data_paths == set(leftovers)
+
+
+@pytest.mark.parametrize(
+    ("files", "output_file", "warns"),
+    [
+        ({"sales.in": "1", "sales.out": "kept", **SOLUTION}, "sales.out", False),
+        ({"sales.in": "1", "sales.out": "kept", **PAIR}, "sales.out", True),
+        ({"input.txt": "1", "output.txt": "kept", "a.in": "", "a.out": ""}, "argument", False),
+    ],
+)
+def test_a_test_keeps_the_expected_output_that_it_needs(read_task, files, output_file, warns):
+    assignment = read_task(files, f"output_file: {output_file}")
+    assert b"kept" in [case.output_files[0].expected for case in assignment.cases]
+    assert ("also the expected output" in "".join(assignment.warnings)) == warns
+
+
+@pytest.mark.parametrize(
+    ("given", "other", "warns"),
+    [
+        ("eingabe#.txt", "ausgabe1.txt", True),
+        ("vhod0#.txt", "izhodi/izhod1.txt", True),
+        ("#-вход.txt", "1-выход.txt", True),
+        ("entree.#", "sortie.1", True),
+        ("fall#/eingabe.txt", "fall1/ausgabe.txt", True),
+        ("eingabe#.txt", "preise2024.txt", False),
+        ("eingabe#.txt", "blatt1.pdf", False),
+        ("eingabe#.txt", "lied.mp3", False),
+        ("blatt1/eingabe#.txt", "blatt1/worte.txt", False),
+    ],
+)
+def test_a_file_that_is_numbered_like_an_input_gets_a_warning(read_task, given, other, warns):
+    inputs = {given.replace("#", number): number for number in "13"}
+    assignment = read_task({**inputs, other: "30", **SOLUTION}, f"inputs: {list(inputs)}")
+    assert (f"{other} is named after a test" in "".join(assignment.warnings)) == warns
+
+
+def test_drivers_without_tests_are_offered_main_class(read_task):
+    with pytest.raises(ConfigError, match=r"TestCase01\.java, give each an entry .* `main_class`"):
+        read_task({"TestCase01.java": "class TestCase01 { public static void main(String[] a) { } }"})

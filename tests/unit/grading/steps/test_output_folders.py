@@ -56,13 +56,12 @@ def test_a_folder_exists_as_in_the_assignment_unless_the_solution_needs_the_oppo
     [
         (write_anyway, KEPT, ("reports",), True),
         (need_folder, KEPT, ("reports",), False),
-        (None, KEPT, ("reports",), False),
+        (None, KEPT, ("reports",), True),
+        (None, {}, (), False),
         (write_anyway, {"reports/plan.txt": "given"}, (), False),
     ],
 )
-def test_an_empty_folder_that_the_solution_does_not_need_gets_a_warning(
-    tmp_path, program, files, folders, warns
-):
+def test_an_empty_folder_that_no_solution_needs_gets_a_warning(tmp_path, program, files, folders, warns):
     assignment, solution = prepare(tmp_path, program, files | {"1.in": "20", "1.out": "30"}, SETTING)
     assignment = finish(add_output_folders(assignment, solution))
     assignment = finish(review_output_folders(assignment, solution))
