@@ -331,6 +331,17 @@ def test_a_gateway_without_the_tokens_that_it_needs_does_not_start(
         access_of(GatewaySettings(tokens_file=str(tmp_path / "none.yml")), Clock().seconds)
 
 
+@pytest.mark.parametrize("has_file", [True, False])
+def test_a_start_with_an_empty_tokens_file_hides_former_tenants_jobs(tmp_path: Path, has_file: bool) -> None:
+    file = tmp_path / "tokens.yml"
+    file.touch()
+    settings = GatewaySettings(tokens_file=str(file) if has_file else "", allow_anonymous=True)
+    started = access_of(settings, Clock().seconds)
+    anonymous = started.caller(None)
+    assert started.hides("former", anonymous) == has_file
+    assert not started.hides("", anonymous)
+
+
 def test_an_address_without_a_token_has_a_rate_if_that_is_set(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(tokens_and_rate_limits, "ADDRESSES_MAX", 3)
     clock = Clock()
