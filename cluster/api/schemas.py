@@ -643,6 +643,8 @@ class RunResult(msgspec.Struct, frozen=True, kw_only=True):
         files: the returned files; present if there are any.
         windows: pictures of the windows that were visible at the end, from back to front; present if the
             program had a screen.
+        files_removed: with `"return_files": true`, the request's files that the program has moved or deleted;
+            present if there are any.
     """
 
     verdict: Verdict
@@ -671,6 +673,7 @@ class RunResult(msgspec.Struct, frozen=True, kw_only=True):
     files_omitted: tuple[OmittedFile, ...] | UnsetType = UNSET
     files: tuple[ReturnedFile, ...] | UnsetType = UNSET
     windows: tuple[Picture, ...] | UnsetType = UNSET
+    files_removed: tuple[str, ...] | UnsetType = UNSET
 
 
 class UnitTestResult(msgspec.Struct, frozen=True, kw_only=True, rename={"test_class": "class"}):

@@ -1,6 +1,7 @@
 """Finds the data files that a program may read, where `java` would look for them.
 
-Files are below the current folder. Resources are also in the folder in which the sources' packages begin.
+Files are below the current folder. Resources are also in the folder in which the sources' packages begin,
+and in the folders beside `src` that people add to the class path in their IDE.
 """
 
 from __future__ import annotations
@@ -12,15 +13,18 @@ from contextlib import suppress
 from itertools import islice
 from pathlib import Path
 
+from cluster.api.jars import JAR_ENDING
 from cluster.api.schemas import FILE_NAME_CHARACTERS_MAX, FILES_MAX
 from cluster.cli.data_selection import CODE_ENDINGS, FoundData, Selection, is_visible
 from cluster.source.declarations import find_identifiers, read_declarations
+from cluster.source.file_api import RESOURCE_READERS
 from cluster.source.path_texts import PathTexts, Pattern
 
 ENTRIES_MAX = 10_000
 """Entries that are read in the search of one folder."""
 
 _CURRENT = Path()
+_RESOURCE_FOLDERS = ("res", "resources")
 _MEDIA_ENDINGS = frozenset({".png", ".jpg", ".jpeg", ".gif", ".bmp", ".wav", ".au", ".aiff", ".mid"})
 _FILE_CLASSES = frozenset(
     {"File", "FileInputStream", "FileOutputStream", "FileReader", "FileWriter", "RandomAccessFile"}
@@ -38,6 +42,30 @@ def uses_files(texts: Iterable[str]) -> bool:
     return any(not _FILE_CLASSES.isdisjoint(find_identifiers(text)) for text in texts)
 
 
+def list_class_path(sources: Mapping[Path, str]) -> list[Path]:
+    """Return the local folders in which the sources' resources may be; none if they ask for no resource."""
+    if all(RESOURCE_READERS.isdisjoint(find_identifiers(text)) for text in sources.values()):
+        return []
+    return [_CURRENT, *_list_source_roots(sources), *_list_resource_roots(sources)]
+
+
+def list_data(root: Path, path: str) -> list[str]:
+    """Return a data file, or the visible ones below a folder, by their paths from a root."""
+    return [entry for entry in _list_tree(root, path) or [path] if _is_data(root / entry)]
+
+
+def add_named_resources(sources: Mapping[Path, str], given: Iterable[Path], selection: Selection) -> None:
+    """Give the data on the command line its place on the class path too, if the program reads resources."""
+    code = [Path(os.path.abspath(file)) for file in sources]
+    named = [Path(os.path.abspath(path)) for path in given if path.suffix != JAR_ENDING]
+    data = [path for path in named if not any(file.is_relative_to(path) for file in code)]
+    roots = {Path(os.path.abspath(root)): root for root in list_class_path(sources)} if data else {}
+    for path in data:
+        if nearest := next((folder for folder in (path, *path.parents) if folder in roots), None):
+            files = list_data(nearest, path.relative_to(nearest).as_posix())
+            selection.add(roots[nearest], map(posixpath.normpath, files))
+
+
 def find_data(
     sources: Mapping[Path, str],
     texts: PathTexts,
@@ -53,19 +81,13 @@ def find_data(
     if not (texts.read or texts.written or texts.mentioned) or any(
         map(_needs_empty_folder, sources.values())
     ):
-        return FoundData()
+        return FoundData(selection.files, selection.origins)
     search = _Search(sources.values(), texts, selection, confirm, arguments)
     roots = [_CURRENT, *(_list_source_roots(sources) if texts.reads_resources else ())]
-    for step in (
-        search.add_files,
-        search.add_matches,
-        search.add_folders,
-        search.add_media,
-        search.add_mentioned,
-    ):
-        for root in roots:
-            step(root)
+    search.add_all(roots)
     search.create_folders()
+    if texts.reads_resources:  # last, because these folders are a guess, and must displace nothing
+        search.add_all(_list_resource_roots(sources))
     written = {posixpath.basename(path) for path in _normalize(texts.written)}
     rewritable = frozenset(path for path in selection.files if posixpath.basename(path) in written)
     return FoundData(selection.files, selection.origins, tuple(selection.withheld), rewritable)
@@ -94,6 +116,12 @@ class _Search:
         self._subfolders: list[str] = []
         self._computed: list[str] = []
         """The files that were found by a part of their path."""
+
+    def add_all(self, roots: Sequence[Path]) -> None:
+        """Perform each step in these folders."""
+        for step in (self.add_files, self.add_matches, self.add_folders, self.add_media, self.add_mentioned):
+            for root in roots:
+                step(root)
 
     def add_files(self, root: Path) -> None:
         """Add the files whose path is one text, or a folder and a text."""
@@ -162,7 +190,7 @@ class _Search:
     def _list_folders(self, root: Path) -> list[str]:
         # A word such as "test" is rarely meant as a folder, unless the program works with files.
         words = [path for path in self._paths if self._uses_files or path in self._likely]
-        paths = (package + path for package in self._starts for path in words)
+        paths = (package + path for package in self._starts for path in words if path != ".")
         return [path for path in paths if os.path.isdir(root / path) and is_visible(root, path)]
 
     def _add_group(self, root: Path, paths: Sequence[str]) -> None:
@@ -177,13 +205,28 @@ def _normalize(texts: Iterable[str]) -> list[str]:
     return list(dict.fromkeys(posixpath.normpath(name) for name in names if name and name.isprintable()))
 
 
+def find_source_root(file: Path, text: str) -> Path:
+    """Return the absolute path of the folder in which a source's package begins."""
+    package = read_declarations(text).folder
+    folder = Path(os.path.abspath(file)).parent.as_posix()
+    return Path(f"{folder}/".removesuffix(f"/{package}") or "/")
+
+
+def _list_resource_roots(sources: Mapping[Path, str]) -> list[Path]:
+    """Return the folders for resources beside the sources' `src`."""
+    folders = []
+    for root in (Path.cwd(), *_list_source_roots(sources)):
+        if root.name == "src":
+            names = [name for name in _RESOURCE_FOLDERS if is_visible(root.parent, name)]
+            folders += [root.parent / name for name in names]
+    return list(filter(os.path.isdir, folders))
+
+
 def _list_source_roots(sources: Mapping[Path, str]) -> list[Path]:
     """Return the other folders of the class path. By its package, a source can claim any folder above it."""
     roots = set()
     for file, text in sources.items():
-        package = read_declarations(text).folder
-        folder = Path(os.path.abspath(file)).parent.as_posix()
-        root = Path(f"{folder}/".removesuffix(f"/{package}") or "/")
+        root = find_source_root(file, text)
         if Path.cwd() in root.parents:
             roots.add(root.relative_to(Path.cwd()))
         elif root.name == "src" and root != Path.cwd():

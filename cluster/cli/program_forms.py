@@ -23,7 +23,7 @@ from cluster.api.requests import Content, encode_base64, encode_data
 from cluster.api.schemas import SOURCE_ENDING, DataAsked, ProgramResult, RunRequest
 from cluster.cli.announcements import Announcer, describe_largest, select_named
 from cluster.cli.class_path import build_class_path, select_jars, select_unnamed
-from cluster.cli.data_finder import find_data
+from cluster.cli.data_finder import add_named_resources, find_data
 from cluster.cli.data_selection import FoundData, Selection
 from cluster.cli.project_additions import find_project, list_source_roots, resolve_libraries
 from cluster.cli.project_resources import Resources, find_providers, read_resources
@@ -59,11 +59,16 @@ _UNFIT = (HTTPStatus.REQUEST_ENTITY_TOO_LARGE, HTTPStatus.UNPROCESSABLE_ENTITY)
 
 @attrs.frozen
 class Origins:
-    """The local files behind a form's further sources, its class path and its project's resources."""
+    """The local files behind a form's further sources, its class path and its project's resources.
+
+    Attributes:
+        texts: the text of each source, named or added.
+    """
 
     sources: Sequence[Path] = ()
     jars: Sequence[Path] = ()
     resources: Sequence[Path] = ()
+    texts: Mapping[Path, str] = attrs.Factory(dict)
 
 
 @attrs.frozen
@@ -274,7 +279,7 @@ class ProgramForms:
         program = replace(program, jars=by_name or UNSET)
         named = self._named or (self._by_file if needed else {})
         start = choose_start(named, needed, self._by_file)
-        origins = Origins(list(needed), class_path, resources.origins)
+        origins = Origins(list(needed), class_path, resources.origins, self._by_file | needed)
         added = {
             name: content for name, content in (found_data.files | data).items() if name not in named_data
         }
@@ -291,6 +296,7 @@ class ProgramForms:
         # Somebody else's program must not choose among the files beside protected tests.
         if self._tests or not self._search.is_enabled:
             return FoundData()
+        add_named_resources(sources, self._given, selection)
         return find_data(sources, paths, selection, self._announcer.confirm, self._search.arguments)
 
     def _read_providers(

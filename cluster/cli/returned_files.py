@@ -43,6 +43,7 @@ def save_files(
     failures = []
     for run in result.runs:
         left_out = {omitted.name for omitted in run.files_omitted or ()}
+        left_out.update(run.files_removed or ())
         files = {
             name: added[name] for name in rewritable if run.verdict is Verdict.OK and name not in left_out
         }

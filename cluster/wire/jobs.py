@@ -498,6 +498,7 @@ class Run(msgspec.Struct, frozen=True):
         shared_jvm: the run shared its JVM with other tests of the program.
         stack: where the program's threads were at its time limit.
         windows: those that were visible at its end, from back to front. Unset if it had no screen.
+        files_removed: the given files that are gone, if `Program.return_files` asks for the changed ones.
     """
 
     verdict: Verdict
@@ -525,6 +526,7 @@ class Run(msgspec.Struct, frozen=True):
     shared_jvm: bool = False
     stack: str | msgspec.UnsetType = msgspec.UNSET
     windows: tuple[Picture, ...] | msgspec.UnsetType = msgspec.UNSET
+    files_removed: tuple[str, ...] | msgspec.UnsetType = msgspec.UNSET
 
 
 class TestVerdict(enum.StrEnum):

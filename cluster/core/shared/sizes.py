@@ -32,6 +32,7 @@ def result_bytes(result: JobResult) -> int:
         )
         total += _SEGMENT_BYTES * len(run.interleaving) + _files_bytes((), run.files)
         total += sum(_text_bytes(file.name) for file in run.files_omitted) + _text_bytes(run.stack or "")
+        total += sum(map(_text_bytes, run.files_removed or ()))
         total += sum(_text_bytes(picture.title) + len(picture.png) for picture in run.windows or ())
     if result.compilation is not None:
         total += _text_bytes(result.compilation.text)

@@ -238,6 +238,7 @@ def run_result(run: Run) -> RunResult:
         points_max=UNSET if run.points_max is None else run.points_max,
         score=UNSET if run.score is None else run.score,
         files_omitted=run.files_omitted or UNSET,
+        files_removed=run.files_removed,
     )
 
 

@@ -61,5 +61,7 @@ class FileCollection:
 
 
 def _attach_files(collected: Collected, run: Run) -> Run:
-    files, omitted = collected
-    return msgspec.structs.replace(run, files=files, files_omitted=omitted)
+    files, omitted, removed = collected
+    return msgspec.structs.replace(
+        run, files=files, files_omitted=omitted, files_removed=removed or msgspec.UNSET
+    )

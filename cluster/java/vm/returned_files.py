@@ -29,8 +29,9 @@ _FLAGS = os.O_RDONLY | os.O_NOFOLLOW | os.O_NONBLOCK | os.O_NOCTTY | os.O_CLOEXE
 
 _Patterns = frozenset[tuple[str, ...]]
 """The components of patterns that remain to be matched below a folder."""
-Collected = tuple[tuple[DataFile, ...], tuple[OmittedFile, ...]]
-UNREADABLE: Collected = (), (OmittedFile(UNLISTED, OmissionReason.UNREADABLE),)
+Collected = tuple[tuple[DataFile, ...], tuple[OmittedFile, ...], tuple[str, ...]]
+"""The returned, the omitted and the removed files."""
+UNREADABLE: Collected = (), (OmittedFile(UNLISTED, OmissionReason.UNREADABLE),), ()
 
 
 class WorkingDirectory:
@@ -49,7 +50,7 @@ class WorkingDirectory:
             raise
 
     def collect(self, wanted: ReturnFiles, given: Mapping[str, bytes]) -> Collected:
-        """Return the wanted files and the omitted ones; blocks. The program started with `given`."""
+        """Return the wanted, omitted and removed files; blocks. The program started with `given`."""
         collector = _Collector(wanted, {} if wanted.patterns else given)
         patterns = frozenset(tuple(pattern.split("/")) for pattern in wanted.patterns or (_ALL_FILES,))
         try:
@@ -74,10 +75,22 @@ class _Collector:
         self._is_incomplete = False
         self._files: list[DataFile] = []
         self._omitted: list[OmittedFile] = []
+        self._seen: set[str] = set()
 
     def finish(self) -> Collected:
         rest = [OmittedFile(UNLISTED, OmissionReason.TOO_MANY)] if self._is_incomplete else []
-        return tuple(sorted(self._files, key=lambda file: file.name)), (*self._omitted, *rest)
+        files = tuple(sorted(self._files, key=lambda file: file.name))
+        return files, (*self._omitted, *rest), self._list_removed()
+
+    def _list_removed(self) -> tuple[str, ...]:
+        """Return the given files that the walk would have met, if they still existed."""
+        if self._is_incomplete:
+            return ()
+        unvisited = tuple(f"{file.name}/" for file in self._omitted)
+        unseen = sorted(self._unchanged.keys() - self._seen)
+        visible = [name for name in unseen if "/." not in f"/{name}"]
+        removed = [name for name in visible if not name.startswith(unvisited)]
+        return tuple(removed[: self._count_max])
 
     def visit(
         self, folder: int, path: tuple[str, ...], patterns: _Patterns, skipped: Collection[str] = ()
@@ -115,6 +128,7 @@ class _Collector:
 
     def _add(self, folder: int, path: tuple[str, ...]) -> None:
         name = "/".join(path)
+        self._seen.add(name)
         with open(os.open(path[-1], _FLAGS, dir_fd=folder), "rb") as file:
             status = os.fstat(file.fileno())
             given = self._unchanged.get(name)

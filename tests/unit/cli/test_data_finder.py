@@ -206,6 +206,8 @@ def test_protected_tests_get_no_files_that_the_program_names(gateway, monkeypatc
         ("", {"stdout": "Name? größe 1.txt (No such file or directory)\n"}, "'größe 1.txt'"),
         ("", {"stderr": "java.nio.file.NoSuchFileException: ./data/b.csv\n"}, "data/b.csv"),
         ("File f;", {"stdin": b"3\na.txt\n"}, "a.txt"),
+        ("File f;", {"stdin": b"data/\n"}, "data"),
+        ("", {"stderr": "java.nio.file.NoSuchFileException: data\n"}, "data"),
         ('File f = new File(".env");', {}, ".env"),
         ("", {"source": "p/A.java", "stderr": "words.txt (No such file or directory)"}, "p/words.txt"),
     ],
@@ -232,3 +234,55 @@ def test_a_program_is_sent_again_without_found_files_that_the_gateway_refuses(ga
     set_response(monkeypatch, 413, "{}")
     assert invoke("run", "--gateway", gateway, "A.java").exit_code == 65
     assert ["files" in json.loads(body) for _kind, body in Gateway.asked] == [True, False]
+
+
+def test_an_added_file_that_the_program_has_removed_is_not_saved(gateway, monkeypatch):
+    run(gateway, monkeypatch, REWRITES, "--save-files", "out", files_removed=["a.txt"])
+    assert not Path("out/a.txt").exists()
+
+
+@pytest.mark.parametrize("name", ["res", "resources"])
+@pytest.mark.parametrize(("current", "source"), [(".", "src/A.java"), ("src", "A.java")])
+def test_resource_beside_src_is_sent_and_announced(gateway, monkeypatch, name, current, source):
+    made(Path(), **{"src/A.java": "", f"{name}/map.txt": "island", f"{name}/other.txt": ""})
+    monkeypatch.chdir(current)
+    ran = run(gateway, monkeypatch, 'Object url = A.class.getResource("/map.txt");', source=source)
+    assert json.loads(Gateway.asked[0][1])["files"] == {"source-resources/map.txt": "island"}
+    assert f"{name}/map.txt (6 B)" in ran.stderr
+
+
+def test_resource_folder_is_not_searched_for_files_without_src_or_through_a_link():
+    made(Path(), **{"src/A.java": "", "res/map.txt": ""})
+    Path("resources").symlink_to("..")
+    assert not find('new File("map.txt")', source="src/A.java").files
+    assert not find('getResource("/map.txt")', source="p/A.java").files
+    assert not find('getResource("/outside.txt")', source="src/A.java").files
+
+
+def test_a_full_stop_does_not_name_the_folder_of_a_package():
+    assert find('package p; getResource(choose("."));', source="p/A.java") == FoundData()
+
+
+@pytest.mark.parametrize("typed", [b"/", b".", b"..", b".ssh", b"out", b"data"])
+def test_a_typed_folder_without_missed_data_gets_no_hint(gateway, monkeypatch, typed):
+    assert "hint" not in run(gateway, monkeypatch, "File f;", "data", stdin=typed).stderr
+
+
+@pytest.mark.parametrize(("root", "place"), [("src", ""), ("res", "source-resources/")])
+def test_resource_that_a_data_file_names_gets_a_command_that_sends_it(gateway, monkeypatch, root, place):
+    made(Path(), **{"src/A.java": "", "a.txt": "1,/img/ace.png", f"{root}/img/ace.png": "ace"})
+    code = 'Object url = A.class.getResource(new Scanner(new File("a.txt")).next());'
+    assert "hint" not in run(gateway, monkeypatch, code, source="src/A.java").stderr
+    failure = {"source": "src/A.java", "stderr": "java.lang.NullPointerException"}
+    addition = run(gateway, monkeypatch, code, **failure).stderr.split()[-1]
+    assert "hint" not in run(gateway, monkeypatch, code, addition, **failure).stderr
+    assert json.loads(Gateway.asked[-1][1])["files"][f"{place}img/ace.png"] == "ace"
+
+
+@pytest.mark.parametrize(
+    ("name", "addition"), [("p.Lamp$Bulb", "p"), ("Other", "Other.java"), ("p.No", ""), ("A", "")]
+)
+def test_a_missed_class_gets_a_command_if_its_source_is_here(gateway, monkeypatch, name, addition):
+    Path("p/Lamp.java").write_text("package p; class Lamp { }")
+    ran = run(gateway, monkeypatch, "", stdout=f"java.lang.ClassNotFoundException: {name}\n")
+    assert ran.stderr.partition(" A.java ")[2].strip() == addition

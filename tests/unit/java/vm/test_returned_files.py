@@ -23,7 +23,7 @@ def collect(work):
 
     def collect(*patterns, bytes_max=100, count_max=10, given=None):
         descriptors = len(os.listdir("/proc/self/fd"))
-        files, omitted = directory.collect(ReturnFiles(bytes_max, count_max, patterns), given or {})
+        files, omitted, _removed = directory.collect(ReturnFiles(bytes_max, count_max, patterns), given or {})
         assert len(os.listdir("/proc/self/fd")) == descriptors
         return [file.name for file in files], {file.name: file.reason for file in omitted}
 
@@ -51,6 +51,17 @@ def write(folder, *names, data=b"data"):
 def test_patterns_select_files(work, collect, patterns, names):
     write(work, "a.png", "b[1].txt", "out/c.png", "out/deep/d.png", ".hidden/e.png", "same")
     assert collect(*patterns, given={"same": b"data", "a.png": b"DATA"}) == (names, {})
+
+
+@pytest.mark.parametrize(("patterns", "removed"), [((), ("data/deleted", "moved")), (("*",), ())])
+def test_given_files_that_are_gone_are_among_the_changes(work, patterns, removed):
+    directory = WorkingDirectory(str(work))
+    kept = ("same", ".hidden", "deep/" * DEPTH_MAX + "file")
+    write(work, *kept)
+    given = dict.fromkeys((*kept, "moved", "data/deleted"), b"data")
+    _files, _omitted, found = directory.collect(ReturnFiles(100, 10, patterns), given)
+    directory.close()
+    assert found == removed
 
 
 def test_only_regular_files_are_read(work, collect, monkeypatch):
