@@ -110,6 +110,8 @@ class StudentDetails(msgspec.Struct, frozen=True):
         warnings: for the teacher, such as that others see the hidden tests before this student's deadline.
         points_max: that of this student's version.
         changed_grades: the effect of a change; empty in other responses.
+        punctual_draft: the time of the last draft from before the deadline, if it was not submitted in time,
+            and the student has edited it since.
     """
 
     student: Student
@@ -119,6 +121,7 @@ class StudentDetails(msgspec.Struct, frozen=True):
     warnings: tuple[str, ...] = ()
     points_max: float = 0.0
     changed_grades: tuple[ChangedGrade, ...] = ()
+    punctual_draft: datetime | UnsetType = UNSET
 
 
 class GradebookColumn(msgspec.Struct, frozen=True):

@@ -203,13 +203,15 @@ class Exercises(TeacherCalls):
         """Delete all data of the students with these ids who are in no course."""
         return self._call("PATCH", f"{_locate(exercise)}/students", ClassChange, Erasure(tuple(ids), dry_run))
 
-    def draft(self, exercise: str, student: int) -> ReviewedDraft:
-        """Return the code that a student's page has saved last."""
-        return self._call("GET", f"{_locate_student(exercise, student)}/draft", ReviewedDraft)
+    def draft(self, exercise: str, student: int, *, punctual: bool = False) -> ReviewedDraft:
+        """Return the code that a student's page has saved last; with `punctual`, last before the deadline."""
+        return self._call("GET", _locate_draft(exercise, student, punctual), ReviewedDraft)
 
-    def accept_draft(self, exercise: str, student: int, revision: str) -> AttemptSummary:
+    def accept_draft(
+        self, exercise: str, student: int, revision: str, *, punctual: bool = False
+    ) -> AttemptSummary:
         """Have the draft with this revision graded as an attempt; see `DraftAcceptance`."""
-        path = f"{_locate_student(exercise, student)}/draft"
+        path = _locate_draft(exercise, student, punctual)
         return self._call("POST", path, AttemptSummary, DraftAcceptance(revision))
 
     def revoke(self, exercise: str, student: int) -> tuple[Student, ...]:
@@ -259,6 +261,10 @@ class Exercises(TeacherCalls):
 
 def _locate(exercise: str) -> str:
     return f"{EXERCISES}/{check_id(exercise, 'an exercise')}"
+
+
+def _locate_draft(exercise: str, student: int, punctual: bool) -> str:
+    return _locate_student(exercise, student) + ("/draft/punctual" if punctual else "/draft")
 
 
 def _locate_student(exercise: str, student: int) -> str:

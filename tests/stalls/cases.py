@@ -596,7 +596,7 @@ def use_gradebook(route, client):
     member = json.loads(post(client, locate(f"{COURSE}/students"), students)[1])["students"][0]
     own = json.loads(client.send("GET", "/v1/student/course", token=member["credential"])[1])["exercises"][0]
     client.send("POST", ATTEMPTS, encode({"files": {"A.java": BROKEN}}), token=own["credential"])
-    if route.endswith("/draft"):
+    if "/draft" in route:
         draft = {"revision": "a", "files": {f"A{at}.java": "é" * 800 for at in range(200)}}
         client.send("POST", "/v1/student/draft", encode({"draft": draft}), token=own["credential"])
     post(client, "/v1/exercises", publication)
@@ -620,6 +620,7 @@ def use_gradebook(route, client):
         f"PATCH {COURSE}/exercises": {"remove": exercise["id"]},
         f"PATCH {EXERCISE}/students": {"erase": []},
         f"POST {EXERCISE}/students/<student>/draft": {"revision": "a"},
+        f"POST {EXERCISE}/students/<student>/draft/punctual": {"revision": "a"},
         "POST /v1/teacher/links": scope,
     }.get(route)
     token = {"/v1/teacher": link, "/v1/student/course": member["credential"]}.get(target, "")
@@ -644,6 +645,8 @@ for _route in (
     f"PATCH {EXERCISE}/students",
     f"GET {EXERCISE}/students/<student>/draft",
     f"POST {EXERCISE}/students/<student>/draft",
+    f"GET {EXERCISE}/students/<student>/draft/punctual",
+    f"POST {EXERCISE}/students/<student>/draft/punctual",
 ):
     case(_route, "a course with 10,000 students", 200)(partial(use_gradebook, _route))
 

@@ -121,6 +121,8 @@ ROUTES = {
     ("PATCH", f"{ONE}/students"): Row(200, 404, 401, {"erase": []}),
     ("GET", f"{ONE}/students/<student>/draft"): Row(200, 404, 401),
     ("POST", f"{ONE}/students/<student>/draft"): Row(200, 404, 401, {"revision": "a"}),
+    ("GET", f"{ONE}/students/<student>/draft/punctual"): Row(200, 404, 401),
+    ("POST", f"{ONE}/students/<student>/draft/punctual"): Row(200, 404, 401, {"revision": "a"}),
     ("POST", "/v1/teacher/links"): Row(200, 404, 401, {"exercise": EXERCISE}),
     ("GET", "/v1/teacher"): Row(401, 401, 401),  # only a link opens it
     ("GET", "/v1/student/course"): Row(401, 401, 401),  # as above
@@ -207,6 +209,7 @@ LINK_ROUTES = {
             ("GET", f"{ONE}/students/<student>/attempts/<number>"),
             ("PATCH", f"{ONE}/courses/<course>"),
             *((method, f"{ONE}/students/<student>/draft") for method in ("GET", "POST")),
+            *((method, f"{ONE}/students/<student>/draft/punctual") for method in ("GET", "POST")),
         ],
         (200, 200, 200, 404, 404),
     ),

@@ -15,9 +15,12 @@ from cluster.formatting import shown
 @exercise_argument
 @course_option
 @click.argument("student", required=False)
+@click.option("--punctual", is_flag=True, help="Take the last draft from before the student's deadline.")
 @click.option("--accept", is_flag=True, help="Grade it as an attempt with the time of its last change.")
 @click.option("--yes", is_flag=True, help="With --accept: do not ask for confirmation.")
-def draft(target: Target, course: str | None, student: str | None, *, accept: bool, yes: bool) -> None:
+def draft(
+    target: Target, course: str | None, student: str | None, *, punctual: bool, accept: bool, yes: bool
+) -> None:
     """Print the draft of the student with the ID STUDENT: the code that the page has saved last.
 
     In place of EXERCISE and STUDENT, you can pass the student's link.
@@ -28,7 +31,7 @@ def draft(target: Target, course: str | None, student: str | None, *, accept: bo
         raise click.UsageError("--yes needs --accept.")
     require_previews(target.exercise, "`exercises draft`")
     owner = target.find_student(student, course)
-    found = target.exercises.draft(target.exercise.id, owner.number)
+    found = target.exercises.draft(target.exercise.id, owner.number, punctual=punctual)
     click.echo(shown(f"Draft of {target.name_student(owner)}, last changed {format_time(found.saved)}"))
     for name, text in () if yes else found.files.items():
         click.echo(shown(f"\n==> {name} <==\n{text}").removesuffix("\n"))
@@ -39,5 +42,7 @@ def draft(target: Target, course: str | None, student: str | None, *, accept: bo
         click.confirm(
             "Accept this draft? The attempt can't be withdrawn. In a script, pass --yes.", abort=True
         )
-    attempt = target.exercises.accept_draft(target.exercise.id, owner.number, found.revision)
+    attempt = target.exercises.accept_draft(
+        target.exercise.id, owner.number, found.revision, punctual=punctual
+    )
     click.echo(f"Accepted as attempt {attempt.number}: `javacluster exercises students` shows its points")

@@ -2,7 +2,8 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Iterator
+from collections.abc import Callable, Iterable, Iterator
+from functools import partial
 from http import HTTPStatus
 
 from twisted.web.server import Request
@@ -29,6 +30,9 @@ from cluster.gateway.routes.endpoint import Endpoint
 from cluster.gateway.store.engine import Execute
 
 STUDENT_DRAFT = f"{STUDENT}/draft"
+PUNCTUAL_DRAFT = f"{STUDENT_DRAFT}/punctual"
+
+_Finder = Callable[[Scope, int], tuple[Standing, DraftRecord]]
 
 
 class AcceptanceRoutes:
@@ -40,15 +44,17 @@ class AcceptanceRoutes:
         self._queue = queue
 
     def endpoints(self) -> Iterable[tuple[str, str, Endpoint]]:
-        return ((STUDENT_DRAFT, "GET", self.show), (STUDENT_DRAFT, "POST", self.accept))
+        for path, find in ((STUDENT_DRAFT, _find_latest), (PUNCTUAL_DRAFT, _find_punctual)):
+            yield path, "GET", partial(self.show, find)
+            yield path, "POST", partial(self.accept, find)
 
-    async def show(self, request: Request, exercise: str, student: str) -> Reply:
+    async def show(self, find: _Finder, request: Request, exercise: str, student: str) -> Reply:
         """Return a student's draft, with the warnings about accepting it."""
         teacher = self._teachers.authenticate(request, links=True)
         number = parse_number(student)
 
         def read(scope: Scope) -> Rendering:
-            standing, draft = _find_draft(scope, number)
+            standing, draft = find(scope, number)
             files = unsubmitted.read_files(draft)
             warnings = tuple(_list_warnings(scope.engine.execute, standing, draft, files))
             reviewed = ReviewedDraft(draft.revision, draft.time, files, warnings)
@@ -58,22 +64,30 @@ class AcceptanceRoutes:
             request, *await self._teachers.on_exercise(teacher, exercise, read, is_reading=True)
         )
 
-    async def accept(self, request: Request, exercise: str, student: str) -> Reply:
+    async def accept(self, find: _Finder, request: Request, exercise: str, student: str) -> Reply:
         """Store a student's draft as an attempt with the draft's time, whatever the rules allow now."""
         teacher, asked = await self._teachers.read(request, DraftAcceptance, links=True)
         number = parse_number(student)
         attempt = await self._teachers.on_exercise(
-            teacher, exercise, lambda scope: _accept(scope, number, asked.revision)
+            teacher, exercise, lambda scope: _accept(scope, find, number, asked.revision)
         )
         self._queue.wake()
         return line_reply(attempt)
 
 
-def _find_draft(scope: Scope, number: int) -> tuple[Standing, DraftRecord]:
+def _find_latest(scope: Scope, number: int) -> tuple[Standing, DraftRecord]:
     execute = scope.engine.execute
     standing = read_standing(execute, scope.exercise, scope.find_student(number))
     if (draft := drafts.read(execute, number)) is None:
         raise HttpProblem(HTTPStatus.NOT_FOUND, "this student has no draft")
+    return standing, draft
+
+
+def _find_punctual(scope: Scope, number: int) -> tuple[Standing, DraftRecord]:
+    execute = scope.engine.execute
+    standing = read_standing(execute, scope.exercise, scope.find_student(number))
+    if (draft := drafts.read_punctual(execute, number, standing.rules.deadline)) is None:
+        raise HttpProblem(HTTPStatus.NOT_FOUND, "this student has no draft from before the deadline")
     return standing, draft
 
 
@@ -85,6 +99,8 @@ def _list_warnings(
     if rules.deadline and rules.deadline < draft.time:
         effect = f"loses {rules.late_penalty:g}% of its points" if rules.late_penalty else "has no penalty"
         yield f"The draft is late work, and {effect}: the deadline was {format_time(rules.deadline)}"
+        if punctual := drafts.find_replaced_time(execute, standing.student.id, rules.deadline):
+            yield f"You can accept the punctual draft of {format_time(punctual)} instead"
     submitted = attempts.read_last_files(execute, [standing.student.id])
     if last and unsubmitted.is_attempt(files, submitted.get(standing.student.id)):
         yield f"The draft has the code of attempt {last.number}"
@@ -98,9 +114,9 @@ def _list_warnings(
         yield "The last attempt counts, so the draft replaces the grade even with fewer points"
 
 
-def _accept(scope: Scope, number: int, revision: str) -> AttemptSummary:
+def _accept(scope: Scope, find: _Finder, number: int, revision: str) -> AttemptSummary:
     engine = scope.engine
-    standing, draft = _find_draft(scope, number)
+    standing, draft = find(scope, number)
     refuse_archived(standing.course)
     if draft.revision != revision:
         raise HttpProblem(

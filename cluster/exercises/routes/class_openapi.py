@@ -33,7 +33,15 @@ def extend_paths(paths: dict[str, Any]) -> dict[str, Any]:
     accept = describe_guarded(
         "acceptDraft", "Grade a student's draft as an attempt.", AttemptSummary, DraftAcceptance, (404, 409)
     )
-    for operation in (change, remove, show, accept, paths[f"{_COURSE}/students"]["post"]):
+    subject = "the last draft from before the student's deadline"
+    punctual = {
+        "get": describe_guarded("getPunctualDraft", f"Show {subject}.", ReviewedDraft),
+        "post": describe_guarded(
+            "acceptPunctualDraft", f"Grade {subject}.", AttemptSummary, DraftAcceptance, (404, 409)
+        ),
+    }
+    enrol = paths[f"{_COURSE}/students"]["post"]
+    for operation in (change, remove, show, accept, enrol, *punctual.values()):
         operation["security"] = [*operation["security"], *AS_TEACHER]
     paths[f"{_COURSE}/students"]["patch"] = change
     paths[_STUDENTS]["patch"] = describe_guarded(
@@ -43,4 +51,5 @@ def extend_paths(paths: dict[str, Any]) -> dict[str, Any]:
     return paths | {
         f"{_COURSE}/exercises": {"parameters": paths[_COURSE]["parameters"], "patch": remove},
         f"{student}/draft": {"parameters": paths[student]["parameters"], "get": show, "post": accept},
+        f"{student}/draft/punctual": {"parameters": paths[student]["parameters"], **punctual},
     }

@@ -120,7 +120,8 @@ def _write(engine: Engine, calls: Sequence[Call[_ParsedDraft]]) -> list[_SavedDr
         # Running punctual code with other input after the deadline must not make it late.
         saved = earlier.saved if earlier and unsubmitted.read_files(earlier) == draft.files else session.now
         is_submitted = unsubmitted.is_attempt(draft.files, submitted.get(student.id))
-        new = NewDraft(student, DraftRecord(draft.revision, saved, parsed.data), earlier, is_submitted)
+        record = DraftRecord(draft.revision, saved, parsed.data)
+        new = NewDraft(student, record, earlier, is_submitted, session.rules.deadline)
         if not space.take(session.exercise.tenant, new.growth, with_reserve=True):
             text = "there is no space for your draft: tell your teacher that the quota for exercises is full"
             return HttpProblem(HTTPStatus.REQUEST_ENTITY_TOO_LARGE, text)

@@ -219,6 +219,7 @@ class GradebookRoutes:
         selection = Selection(exercise.id, students=(number,))
         delivery = lti.list_deliveries(execute, selection).get(number)
         unsubmitted = drafts.list_unsubmitted(execute, selection).get(number)
+        punctual = drafts.find_replaced_time(execute, number, standing.rules.deadline)
         return StudentDetails(
             describe_student(standing, scope.teacher.restrict(self._students.sign), delivery, unsubmitted),
             standing.rules,
@@ -231,4 +232,5 @@ class GradebookRoutes:
                 *check_extension(standing.rules, standing.student.adjustments),
             ),
             standing.version.points_max,
+            punctual_draft=punctual or msgspec.UNSET,
         )

@@ -27,7 +27,8 @@ STEP_BYTES = 8 * MIB
 ATTEMPT_BYTES = 8 * 1024
 """Bytes that an attempt counts besides its own, which bounds the rows of a step."""
 
-_WEIGH = f"""SELECT id, coalesce((SELECT length(data) FROM drafts WHERE student = students.id), 0)
+_WEIGH = f"""SELECT id,
+    coalesce((SELECT {exercises.DRAFT_BYTES} FROM drafts WHERE student = students.id), 0)
     + (SELECT coalesce(sum({ATTEMPT_BYTES} + length(files) + coalesce(length(results), 0)), 0)
         FROM attempts JOIN submissions ON attempt = attempts.id WHERE student = students.id)
     FROM students WHERE id IN ?"""  # noqa: S608 (constants)

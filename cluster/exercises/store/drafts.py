@@ -1,4 +1,4 @@
-"""The students' drafts: one for each, which counts towards the quota and is deleted with its student."""
+"""The students' drafts: the latest of each, and the last punctual one. Both count towards the quota."""
 
 from __future__ import annotations
 
@@ -19,29 +19,48 @@ _RESAVE_S = 30
 
 @attrs.frozen
 class DraftRecord:
-    """An encoded `Draft` with its revision, and the Unix time at which its files last changed."""
+    """An encoded `Draft` with its revision, and the Unix time at which its files last changed.
+
+    Attributes:
+        punctual_bytes: the size of the punctual draft that is kept beside it.
+    """
 
     revision: str
     saved: float
     data: bytes = attrs.field(converter=bytes)
+    punctual_bytes: int = 0
 
     @property
     def time(self) -> datetime:
         return _to_time(self.saved)
 
+    def is_late(self, deadline: datetime | None) -> bool:
+        return deadline is not None and self.time > deadline
+
 
 class NewDraft(NamedTuple):
-    """A draft that replaces `earlier`; for `is_submitted` see `mark`."""
+    """A draft that replaces `earlier`; for `is_submitted` see `mark`. The deadline is its student's."""
 
     student: StudentRecord
     record: DraftRecord
     earlier: DraftRecord | None = None
     is_submitted: bool = False
+    deadline: datetime | None = None
+
+    @property
+    def keeps_earlier(self) -> bool:
+        """Whether it is the first late draft, so that `earlier` is the last punctual one."""
+        if self.earlier is None or self.earlier.is_late(self.deadline):
+            return False
+        return self.record.is_late(self.deadline)
 
     @property
     def growth(self) -> int:
         """The bytes that it adds to the quota."""
-        return len(self.record.data) + (OVERHEAD if self.earlier is None else -len(self.earlier.data))
+        if self.earlier is None:
+            return len(self.record.data) + OVERHEAD
+        freed = self.earlier.punctual_bytes if self.keeps_earlier else len(self.earlier.data)
+        return len(self.record.data) - freed
 
 
 def read(execute: Execute, student: int) -> DraftRecord | None:
@@ -51,12 +70,50 @@ def read(execute: Execute, student: int) -> DraftRecord | None:
 
 def read_all(execute: Execute, students: list[int]) -> dict[int, DraftRecord]:
     """Return the drafts of some students."""
-    rows = execute("SELECT student, revision, saved, data FROM drafts WHERE student IN ?", (students,))
+    rows = execute(
+        "SELECT student, revision, saved, data, coalesce(length(punctual_data), 0)"
+        " FROM drafts WHERE student IN ?",
+        (students,),
+    )
     return {student: DraftRecord(*row) for student, *row in rows}
+
+
+def read_punctual(execute: Execute, student: int, deadline: datetime | None) -> DraftRecord | None:
+    """Return the latest of a student's drafts that is not late. The deadline may have changed since."""
+    rows = execute(
+        "SELECT revision, saved, data FROM drafts WHERE student = ? UNION ALL"
+        " SELECT punctual_revision, punctual_saved, punctual_data FROM drafts"
+        " WHERE student = ? AND punctual_saved IS NOT NULL ORDER BY saved DESC",
+        (student, student),
+    )
+    records = [DraftRecord(*row) for row in rows]
+    return next((record for record in records if not record.is_late(deadline)), None)
+
+
+def find_replaced_time(execute: Execute, student: int, deadline: datetime | None) -> datetime | None:
+    """Return the time of a punctual draft that a late one has replaced, unless it was submitted in time."""
+    if deadline is None:
+        return None
+    row = execute(
+        "SELECT punctual_saved, saved,"
+        " (SELECT coalesce(max(created), 0) FROM attempts WHERE student = drafts.student AND created <= ?)"
+        " FROM drafts WHERE student = ? AND punctual_saved IS NOT NULL",
+        (deadline.timestamp(), student),
+    ).fetchone()
+    if row is None:
+        return None
+    punctual, latest, submitted = map(_to_time, row)
+    return punctual if submitted < punctual <= deadline < latest else None
 
 
 def write(execute: Execute, drafts: Sequence[NewDraft]) -> None:
     """Replace the drafts of different students, even beyond the quota."""
+    if newly_late := [draft.student.id for draft in drafts if draft.keeps_earlier]:
+        execute(
+            "UPDATE drafts SET punctual_revision = revision, punctual_saved = saved, punctual_data = data"
+            " WHERE student IN ?",
+            (newly_late,),
+        )
     values = [
         (
             draft.student.id,

@@ -29,11 +29,14 @@ _STUDENT_COLUMNS = "id, exercise, platform, context, external, name, generation,
 
 _OF_STUDENT = "JOIN students ON students.id = student"
 _OF_ATTEMPT = f"JOIN attempts ON attempts.id = attempt {_OF_STUDENT}"
+DRAFT_BYTES = "length(data) + coalesce(length(punctual_data), 0)"
+"""The size of a row of `drafts`."""
+
 _SIZES = {
     "students": f"{OVERHEAD} + coalesce(length(adjustments), 0)",
     f"grade_changes {_OF_STUDENT}": str(CHANGE_BYTES),
     f"grades {_OF_STUDENT}": f"{OVERHEAD} + length(line_item)",
-    f"drafts {_OF_STUDENT}": f"{OVERHEAD} + length(data)",
+    f"drafts {_OF_STUDENT}": f"{OVERHEAD} + {DRAFT_BYTES}",
     f"outcomes {_OF_STUDENT}": "length(data)",
     f"submissions {_OF_ATTEMPT}": f"{OVERHEAD} + length(files) + coalesce(length(results), 0)",
     f"regrades {_OF_ATTEMPT}": "length(results)",

@@ -119,7 +119,7 @@ def _merge_attempts(execute: Execute, pairs: Sequence[Pair], owners: Mapping[int
 
 def _merge_drafts(execute: Execute, exercise: str, owners: Mapping[int, int]) -> None:
     """Keep the newer draft of each pair."""
-    query = "SELECT student, length(data) FROM drafts WHERE student IN ? ORDER BY saved DESC"
+    query = f"SELECT student, {exercises.DRAFT_BYTES} FROM drafts WHERE student IN ? ORDER BY saved DESC"  # noqa: S608 (constants)
     newest: dict[int, int] = {}
     freed = 0
     for student, size in execute(query, (list(owners),)).fetchall():

@@ -23,6 +23,7 @@ _NO_RESULTS = msgspec.msgpack.encode(StoredResults(AttemptResult(None, 0.0, ""))
 _PLACEHOLDERS = {
     ("versions", "data"): "zeroblob(data)",  # a new version frees the quota of earlier ones
     ("drafts", "data"): "x''",
+    ("drafts", "punctual_data"): "x''",
     ("regrades", "results"): f"x'{_NO_RESULTS.hex()}'",
 }
 """The columns of which only the length is read, and SQLite's expressions for their values."""

@@ -186,6 +186,9 @@ COLUMNS = {
     ("students", "merged_links"): "TEXT NOT NULL DEFAULT ''",
     ("drafts", "compared"): "REAL",
     ("drafts", "is_submitted"): "INTEGER NOT NULL DEFAULT 0",
+    ("drafts", "punctual_revision"): "TEXT",
+    ("drafts", "punctual_saved"): "REAL",
+    ("drafts", "punctual_data"): "BLOB",
 }
 """Columns that need no new format either: earlier releases name the columns that they use in these tables.
 
@@ -196,6 +199,7 @@ Their joins do not qualify names, so a new column must not have the name of one 
 * `merged_links`: see `exercises.store.merges`.
 * `is_submitted`: the draft repeats the last attempt or the starter code. It is valid while `compared` equals
   `saved`, as release 0.5.0 updates only the latter.
+* `punctual_*`: the draft that the first edit after the student's deadline has replaced.
 * `valid_version`: a later version with the same tests as the one that has graded the attempt.
 * `higher_share`: the attempt's share of the points before a regrade that lowered it, and did not keep it.
 * `pinned_version`, `pinned`: the number and the `VersionRecord` of the version that a course keeps, or in

@@ -59,6 +59,21 @@ def test_remove_asks_also_without_attempts(teacher):
     assert teacher.courses.list()[0].exercises == 0
 
 
+def test_punctual_draft_is_accepted_in_place_of_a_late_one(teacher):
+    world = teacher.world
+    teacher.command("courses", "adopt", "cs101", "--yes")
+    saved = []
+    for code in ("// punctual", "// late"):
+        draft = {"revision": "a", "files": {"Main.java": code}}
+        saved.append(world.call("POST", "/v1/student/draft", world.second, {"draft": draft})[1]["saved"])
+        world.call("PATCH", world.path, "ann", {"deadline": saved[0]})
+        world.gateway.clock.advance(5)
+    command = ("exercises", "draft", "twice", "s2", "--punctual")
+    assert "// punctual" in teacher.command(*command).stdout
+    teacher.command(*command, "--accept", "--yes")
+    assert world.call("GET", "/v1/student", world.second)[1]["attempts"][0]["created"] == saved[0]
+
+
 def test_draft_is_listed_printed_and_accepted(teacher):
     teacher.command("courses", "adopt", "cs101", "--yes")
     draft = {"revision": "a", "files": {"Main.java": "class Main { } // \x1b[2J"}}

@@ -76,6 +76,57 @@ def test_punctual_draft_is_accepted_after_the_deadline_once_and_without_penalty(
     assert not is_unsubmitted(world)
 
 
+def edit_past_deadline(world):
+    """Save a draft worth 3 points in time, and a better one late; return the time of the first."""
+    world.ask("PATCH", "", {"deadline": world.format_time(5), "late_penalty": 50})
+    saved = save_draft(world, world.first, "v2=3")["saved"]
+    world.wait(10)
+    save_draft(world, world.first, "v2=4", "r2")
+    return saved
+
+
+def test_punctual_draft_outlasts_late_edits_and_is_accepted_without_penalty(world):
+    saved = edit_past_deadline(world)
+    save_draft(world, world.first, "v2=1", "r3")
+    student = locate(world.first)
+    latest = world.ask("GET", f"{student}/draft")
+    assert latest["revision"] == "r3"
+    assert "punctual draft" in latest["warnings"][1]
+    assert world.call("POST", f"{world.path}{student}/draft", "ann", {"revision": "r1"})[0] == 409
+    assert world.ask("GET", student)["punctual_draft"] == saved
+    assert world.ask("GET", f"{student}/draft/punctual")["warnings"] == []
+    for _retry in range(2):
+        assert world.ask("POST", f"{student}/draft/punctual", {"revision": "r1"})["number"] == 1
+    world.work()
+    assert world.list_points()["s1"] == 3
+    assert "punctual_draft" not in world.ask("GET", student)
+    assert world.ask("GET", "/v1/student/draft", token=world.first)["draft"]["revision"] == "r3"
+
+
+def test_punctual_draft_follows_an_extension(world):
+    edit_past_deadline(world)
+    student = locate(world.first)
+    world.adjust(world.first, deadline=world.format_time(5))
+    assert "punctual_draft" not in world.ask("GET", student)
+    assert world.ask("GET", f"{student}/draft/punctual")["revision"] == "r2"
+    world.wait(10)
+    save_draft(world, world.first, "v2=1", "r3")
+    assert world.ask("GET", f"{student}/draft/punctual")["revision"] == "r2"
+
+
+def test_punctual_draft_is_still_offered_after_a_late_attempt(world):
+    saved = edit_past_deadline(world)
+    world.ask("POST", f"{locate(world.first)}/draft", {"revision": "r2"})
+    assert world.ask("GET", locate(world.first))["punctual_draft"] == saved
+
+
+def test_kept_draft_is_not_punctual_for_an_earlier_deadline(world):
+    edit_past_deadline(world)
+    world.ask("PATCH", "", {"deadline": world.format_time(-60)})
+    assert "punctual_draft" not in world.ask("GET", locate(world.first))
+    assert world.call("GET", f"{world.path}{locate(world.first)}/draft/punctual", "ann")[0] == 404
+
+
 def test_late_draft_beyond_the_limit_has_warnings_and_a_penalty(world):
     world.solve(world.first, "v2=1")
     world.ask(

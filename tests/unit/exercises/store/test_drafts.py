@@ -23,9 +23,10 @@ def add_student(engine):
     return empty
 
 
-def save(engine, draft):
+def save(engine, draft, deadline=None):
     (student,) = exercises.list_students(engine.execute, "e")
-    drafts.write(engine.execute, [drafts.NewDraft(student, draft, drafts.read(engine.execute, student.id))])
+    earlier = drafts.read(engine.execute, student.id)
+    drafts.write(engine.execute, [drafts.NewDraft(student, draft, earlier, deadline=deadline)])
 
 
 def measure(engine):
@@ -42,6 +43,21 @@ def test_a_draft_counts_towards_the_quota_until_its_student_is_deleted(jobs):
             assert drafts.read(engine.execute, 1) == draft
         exercises.delete_students(engine.execute, Selection("e"))
         assert (measure(engine), drafts.read(engine.execute, 1)) == (empty, None)
+
+
+def test_a_punctual_draft_counts_towards_the_quota_until_it_is_replaced_or_deleted(jobs):
+    first, second, third, fourth = (DraftRecord("r", at, b"x" * 10**at) for at in range(4))
+    with jobs.transaction():
+        engine = jobs.engine
+        empty = add_student(engine)
+        enrolled = measure(engine)
+        save(engine, first)
+        for latest, punctual in ((second, first), (third, first), (fourth, third)):
+            save(engine, latest, deadline=punctual.time)
+            assert drafts.read_punctual(engine.execute, 1, punctual.time) == punctual
+            assert measure(engine) == enrolled + OVERHEAD + len(latest.data) + len(punctual.data)
+        exercises.delete_students(engine.execute, Selection("e"))
+        assert measure(engine) == empty
 
 
 @pytest.mark.parametrize(

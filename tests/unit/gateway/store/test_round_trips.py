@@ -274,6 +274,7 @@ class Term:
         for is_archived in (True, False):
             self.ask("PATCH", COURSE, {"archived": is_archived}, has_preview=True)
         self.ask("POST", f"{STUDENT}/draft", {"revision": "a"})
+        self.ask("POST", f"{STUDENT}/draft/punctual", {"revision": "a"})
         self.ask("POST", "/v1/teacher/links", {"course": self.variables["course"]})
         self.ask("DELETE", STUDENT)
 
