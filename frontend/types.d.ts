@@ -94,6 +94,7 @@ interface ImportMeta {
 }
 
 type RunEvent =
+  | { type: "connected" }
   | { type: "compiled"; hints?: Hint[] }
   | { type: "output"; stream: "stdout" | "stderr"; text?: string; base64?: string }
   | { type: "waiting"; input_bytes: number }

@@ -22,6 +22,9 @@ from tests.support.lti_platform import LearningPlatform
 REBOUND = "rebound.example"
 """A name that its owner has given this machine's address."""
 
+HOST_NAME = "java.test"
+"""The gateway's name for Firefox and WebKit. Unlike a loopback address, it is no secure context."""
+
 TOOL = "https://tool.test"
 """The gateway's address, as the learning platform knows it."""
 
@@ -78,7 +81,10 @@ def cluster(
 ) -> Iterator[Live]:
     """One gateway, three peers."""
     bundle.build()
-    settings = {"gateway__cors_origins": f"['{sites[0]}']", "gateway__compat__interfaces": "[jobe, judge0]"}
+    settings = {
+        "gateway__cors_origins": f"['{sites[0]}', 'http://{HOST_NAME}']",
+        "gateway__compat__interfaces": "[jobe, judge0]",
+    }
     settings["gateway__lti"] = json.dumps(platform.configure(TOOL))
     with live_cluster(tmp_path_factory.mktemp("browser") / "c", **settings) as live:
         yield live

@@ -10,7 +10,7 @@ import zlib
 from collections.abc import Callable
 from functools import cache
 from typing import Any
-from urllib.parse import urljoin
+from urllib.parse import quote, urljoin
 
 import attrs
 import pytest
@@ -50,6 +50,13 @@ def list_errors(chrome: Chrome) -> list[str]:
 def clear_storage(chrome: Chrome, url: str) -> None:
     chrome.get(urljoin(url, "livez"))
     chrome.execute_script("localStorage.clear(); sessionStorage.clear()")
+
+
+def enter_frame(chrome: Chrome, site: str, link: str) -> None:
+    """Open a page of another site that frames a link, with the size that Moodle gives it on a laptop."""
+    frame = f'<iframe title="Java" src="{link}" width="967" height="408"></iframe>'
+    chrome.get(f"{site}/?{quote(frame)}")
+    View(chrome).get("iframe").apply(chrome.switch_to.frame)
 
 
 def fragment_of(value: object) -> str:
@@ -154,7 +161,8 @@ class View:
             return eventually(condition, what, PATIENCE_S, retry_on=_REDRAWN)
         except NotInTime as error:
             shown = self.script("return root.querySelector('#playground, main')?.innerText.slice(-2000)")
-            logged = [one["message"] for one in self.chrome.get_log("browser")]  # also failed downloads
+            entries = self.chrome.get_log("browser") if isinstance(self.chrome, Chrome) else []
+            logged = [one["message"] for one in entries]  # also failed downloads
             pytest.fail(f"{error}\n{shown}\n{logged}")
 
     def wait_for(self, selector: str, text: str) -> None:
@@ -262,6 +270,21 @@ class Playground(View):
         """Return the open file, and the text of the line with the cursor."""
         name = self.get("[aria-selected=true][role=tab]").get_attribute("title")
         return name, self.text(".cm-activeLine").strip()
+
+    def measure_editor(self) -> dict[str, Any]:
+        """Return the `lines` that fit on the screen, and the height of the `cursor`; None if it is hidden."""
+        return self.script("""return (async () => {
+            for (let frame = 0; frame < 3; frame += 1) await new Promise(requestAnimationFrame);
+            const scroller = root.querySelector('.cm-scroller');
+            const {top, left} = scroller.getBoundingClientRect();
+            const bottom = Math.min(top + scroller.clientHeight, innerHeight);
+            const {paddingTop, lineHeight} = getComputedStyle(root.querySelector('.cm-content'));
+            const line = root.querySelector('.cm-activeLine').getBoundingClientRect();
+            const isVisible = [line.top + 4, line.bottom - 4]
+                .every(y => y < bottom && scroller.contains(root.elementFromPoint(left + 80, y)));
+            const lines = Math.floor((bottom - top - parseFloat(paddingTop)) / parseFloat(lineHeight));
+            return {lines, cursor: isVisible ? line.top : null};
+        })()""")
 
     def focus_editor(self) -> None:
         self.script("root.querySelector('.cm-content').focus()")

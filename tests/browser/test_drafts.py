@@ -3,18 +3,20 @@
 import json
 import uuid
 from contextlib import contextmanager
+from datetime import datetime
 from urllib.parse import quote
 
 import attrs
 import pytest
 import urllib3
+from selenium.webdriver.common.keys import Keys
 
-from cluster.api.exercises import Enrolment
+from cluster.api.exercises import Enrolment, RulesAsked
 from cluster.assessment.published.version import PublicFile
 from cluster.client import Client
 from cluster.client.exercises import Link, StudentClient
 from tests.browser.conftest import REBOUND
-from tests.browser.pages import ExercisePage, View, resize
+from tests.browser.pages import ExercisePage, TeacherPage, View, resize
 from tests.support.exercise_world import build_version
 
 STARTER = "class Main { }"
@@ -248,3 +250,83 @@ def test_a_gateway_without_drafts_and_a_lost_response_cause_retries_and_no_quest
     dispatch(page, "online")
     page.wait_for("#draft-state", "Draft saved")
     assert (student.read_code(), page.text("#draft-bar")) == (write_code("second"), "")
+
+
+def test_a_stalled_save_warns_and_asks_before_leaving_until_it_is_confirmed(browser, url):
+    page = ExercisePage.open(browser, Student(url).link)
+    intercept(page, "(send) => new Promise(resolve => { window.resume = resolve }).then(send)")
+    page.script("""const real = setTimeout;
+        window.setTimeout = (action, delay) => {
+            if (delay === 10000) window.passTenSeconds = action;
+            return real(action, delay < 1000 ? delay : 1e6);
+        }""")
+    page.paste(write_code("stalled"))
+    page.chord(Keys.CONTROL, "s")
+    assert page.text("#draft-state") == "Saving…"
+    assert not dispatch(page, "beforeunload")
+    before = page.measure_editor()
+    page.script("passTenSeconds()")
+    assert "Your draft is not saved. The server does not respond." in page.text("#draft-bar")
+    assert dispatch(page, "beforeunload")
+    assert page.measure_editor() == before
+    page.script("resume()")
+    page.wait_for("#draft-state", "Draft saved")
+    assert page.text("#draft-bar") == ""
+    page.script("window.WebSocket = class { close() {} }")
+    page.click("Run")
+    assert page.text("#verdict") == "Connecting"
+
+
+def test_a_submission_without_a_response_asks_before_leaving_and_is_named_after_a_reload(browser, url):
+    page = ExercisePage.open(browser, Student(url).link)
+    page.script("""const real = fetch;
+        window.fetch = (url, options) => real(url, options).then(response =>
+            `${url}`.includes('/attempts') ? new Promise(() => { window.isLost = true }) : response)""")
+    page.click("Submit")
+    page.until(lambda: page.script("return window.isLost"), "the gateway has the attempt")
+    assert dispatch(page, "beforeunload")
+    page.reload()
+    page.wait_for("#result", "Attempt 1")
+    assert not dispatch(page, "beforeunload")
+    page.click("Submit")
+    assert "You have submitted this code already, as attempt 1." in page.text("dialog")
+    page.click("Cancel")
+    page.paste(write_code("other"))
+    page.click("Submit")
+    page.wait_for("#attempts", "Attempt 2")
+
+
+@pytest.mark.lengthy
+def test_a_conflict_after_an_outage_is_a_question_and_no_error(browser, url):
+    student = Student(url)
+    page = ExercisePage.open(browser, student.link)
+    intercept(page, "() => Promise.reject(new TypeError('offline'))")
+    page.paste(write_code("offline"))
+    page.wait_for("#draft-bar", "can't be reached")
+    student.call({"draft": {"revision": "a", "files": {"Main.java": write_code("other")}}})
+    intercept(
+        page, "(send) => { window.shown += root.querySelector('#draft-bar').textContent; return send() }"
+    )
+    page.wait_for("#draft-bar", "Another tab or computer saved different code")
+    assert "replaces" not in page.script("return shown")
+
+
+def test_the_teacher_accepts_the_draft_from_before_the_deadline(browser, url):
+    student = Student(url)
+    saved = student.call({"draft": {"revision": "a", "files": {"Main.java": write_code("punctual")}}})[
+        "saved"
+    ]
+    student.teacher.change(student.exercise, RulesAsked(deadline=datetime.fromisoformat(saved)))
+    page = TeacherPage.open(browser, url, student.teacher.open(student.exercise).credential)
+    student.call({"draft": {"revision": "b", "files": {"Main.java": write_code("late")}}, "replaces": ["a"]})
+    page.click("ann")
+    wait_for_code(page, "punctual")
+    page.get("#attempts button").click()
+    wait_for_code(page, "late")
+    page.click("Draft at the deadline")
+    wait_for_code(page, "punctual")
+    page.click("Accept the draft…")
+    page.click("Accept")
+    page.wait_for("#result", "Attempt 1")
+    assert page.code() == write_code("punctual")
+    assert page.texts("#attempts b") == ["Draft", "Attempt 1"]

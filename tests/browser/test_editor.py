@@ -83,3 +83,18 @@ def test_common_members_come_first_and_overloads_share_a_row(page: Playground):
     page.press("s.su")
     page.complete("substring")
     assert page.cursor_line()[1] == "System.out.println(s.substring())"
+
+
+def test_keys_of_altgr_and_of_a_composition_are_left_to_the_browser_and_ctrl_s_is_not(page: Playground):
+    def is_taken(selector: str, **key: object) -> bool:
+        script = """const key = {...arguments[1], bubbles: true, cancelable: true};
+            return !root.querySelector(arguments[0]).dispatchEvent(new KeyboardEvent('keydown', key))"""
+        return page.script(script, selector, key)
+
+    assert is_taken(".cm-content", key="s", ctrlKey=True)
+    for character in "s\\":
+        assert not is_taken(".cm-content", key=character, ctrlKey=True, altKey=True)
+    page.click("New file")
+    for field in ("dialog input", "#input"):
+        assert not is_taken(field, key="Enter", keyCode=229)
+        assert is_taken(field, key="Enter", keyCode=13)

@@ -271,3 +271,24 @@ def test_an_archive_above_the_limit_is_refused(page: Playground, tmp_path):
     page.get("#pick-files").send_keys(str(tmp_path / "large.zip"))
     page.wait_for("#notice", "at most 500 files and 8 MiB. The largest files: Main.java (9 MiB)")
     assert page.tabs() == ["Hello.java"]
+    assert "silent music" not in page.text("#notice")
+
+
+def test_a_game_with_large_music_starts_with_silence(page: Playground, tmp_path):
+    game = """import java.io.File; import javax.sound.sampled.*;
+        public class Game { public static void main(String[] args) throws Exception {
+            Clip clip = AudioSystem.getClip();
+            clip.open(AudioSystem.getAudioInputStream(Game.class.getResource("/theme.wav")));
+            clip.start();
+            System.out.print(clip.getMicrosecondLength() + " " + new File("coin.wav").length());
+            System.exit(0);
+        } }"""
+    with zipfile.ZipFile(tmp_path / "game.zip", "w", zipfile.ZIP_DEFLATED) as archive:
+        archive.writestr("src/Game.java", game)
+        for name, size in {"src/theme.wav": 9 * 2**20, "end.mp3": 9 * 2**20, "coin.wav": 5000}.items():
+            archive.writestr(name, bytes(size))
+    page.get("#pick-files").send_keys(str(tmp_path / "game.zip"))
+    page.click("Open with silent music")
+    page.wait_for("#notice", "A second of silence replaces theme.wav")
+    assert page.run() == "Finished"
+    assert "1000000 5000" in page.console()

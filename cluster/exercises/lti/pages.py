@@ -1,4 +1,4 @@
-"""The page on which an instructor chooses an exercise. It has no scripts."""
+"""The pages of a launch: the choice of an exercise, and a refusal. They have no scripts."""
 
 from __future__ import annotations
 
@@ -6,9 +6,11 @@ from collections.abc import Iterable, Sequence
 from html import escape
 from http import HTTPStatus
 
+import attrs
+
 from cluster.exercises.store.exercises import ExerciseRecord
 from cluster.formatting import number
-from cluster.gateway.problems import Reply
+from cluster.gateway.problems import HttpProblem, Reply
 
 _HEADERS = {
     # Any site may frame it: only a launch shows it, and the browser holds no session.
@@ -33,6 +35,15 @@ def render_choice(return_url: str, choices: Sequence[tuple[ExerciseRecord, str]]
     form = f'<form method="post" action="{escape(return_url)}">{table}</form>{note}'
     empty = "<p>There is no exercise yet. Publish one with <code>javacluster publish</code>.</p>"
     return _render_page("Choose an exercise", form if choices else empty)
+
+
+def render_refusal(problem: HttpProblem) -> Reply:
+    """Return the page that the platform's frame shows in place of the exercise."""
+    reason = problem.detail[:1].upper() + problem.detail[1:]
+    advice = "Open the activity from your course again. If that does not help, show your teacher this page."
+    page = _render_page("The exercise can't be opened", f"<p>{escape(reason)}.</p><p>{advice}</p>")
+    headers = {**page.headers, **problem.headers}
+    return attrs.evolve(page, status=problem.status, headers=headers, cause=problem.detail)
 
 
 def _render_table(headings: Iterable[str], rows: Iterable[Iterable[str]]) -> str:

@@ -16,6 +16,7 @@ from cluster.exercises.lti.gradebook import GradebookClient
 from cluster.exercises.lti.http_client import Fetch
 from cluster.exercises.lti.keys import KeyLoader, ToolKey
 from cluster.exercises.lti.launches import LAUNCH, Rendering, VerifiedLaunch
+from cluster.exercises.lti.pages import render_refusal
 from cluster.exercises.lti.platforms import PlatformClient
 from cluster.exercises.lti.sender import GradeSender
 from cluster.gateway.auth.early_check import GuardedRoute
@@ -24,6 +25,7 @@ from cluster.gateway.jobs.jobs import shielded, unavailable
 from cluster.gateway.problems import HttpProblem, Reply, line_reply, problem_of, problem_reply
 from cluster.gateway.routes.context import RouteContext
 from cluster.gateway.routes.endpoint import Endpoint
+from cluster.gateway.routes.query_parameters import preferred
 from cluster.gateway.server.requests import address_of, body_of
 from cluster.gateway.store.lanes import Lane
 from cluster.gateway.store.store import JobStore
@@ -87,13 +89,15 @@ class Lti:
         return caller
 
     async def _serve(self, handle: Callable[[Request, ToolKey], Awaitable[Reply]], request: Request) -> Reply:
-        """Report errors as text, because people read them."""
+        """Report errors as a page or as text, because people read them."""
         try:
             if getattr(request, "caller", None) is None:
                 self._admit(address_of(request))
             return await handle(request, await self._key.get())
         except (HttpProblem, Unavailable) as error:
-            return _refuse(problem_of(error))
+            problem = problem_of(error)
+            is_browser = preferred(request, "text/plain", "text/html") == "text/html"
+            return render_refusal(problem) if is_browser else _refuse(problem)
 
     async def _show_key_set(self, _request: Request, key: ToolKey) -> Reply:
         return line_reply({"keys": [key.jwk]})

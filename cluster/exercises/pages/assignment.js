@@ -62,7 +62,7 @@ export class Assignment {
   #shown;
   #rules = el("dl", { id: "rules" });
   #banner = el("p", { id: "banner", role: "status" });
-  #result = el("div", { id: "result" });
+  #result = el("div", { id: "result", tabindex: -1 });
   #attempts = el("div", { id: "attempts" });
   #history = el("div", { id: "changes" });
   #status = el("div", { class: "hidden", role: "status" });
@@ -105,9 +105,10 @@ export class Assignment {
       el("div", { id: "results" }, this.#result, this.#attempts, this.#history),
     );
     playground.element.querySelector("#splitter")?.remove();
+    const notices = playground.element.querySelectorAll("#draft-bar, #notice");
     playground.element.before(
-      this.#banner,
       el("nav", { id: "views", "aria-label": "Views" }, ...this.#switches),
+      el("div", { id: "messages" }, ...notices, this.#banner),
       this.#side,
       splitter(root, "Width of the task", 38),
       this.#status,
@@ -115,7 +116,6 @@ export class Assignment {
     playground.toolbar.querySelector("#run")?.classList.remove("primary");
     playground.toolbar.append(
       this.#submitButton,
-      el("span", { class: "gap" }),
       el("span", { id: "saving" }, this.#reminder.tag, draftPanel.state),
       menu("Project", () => this.#listActions()),
     );
@@ -126,6 +126,7 @@ export class Assignment {
       true,
     );
     document.addEventListener("visibilitychange", () => document.hidden || this.#refresh());
+    window.addEventListener("beforeunload", (event) => this.#submitting && event.preventDefault());
     this.#showState("No result yet", "Submit runs your teacher's tests on your code.", "empty");
     this.switchTo("task");
     this.#showView();
@@ -232,6 +233,7 @@ export class Assignment {
   /** @param {Attempt} attempt */
   #showAttempt(attempt) {
     const { number, created, submission, status } = attempt;
+    if (submission) this.#reminder.noteSubmission(number, this.#drafts.fromAttempt(attempt));
     const restore = () => {
       const skipped = Object.keys(submission?.files_base64 ?? {});
       const note = skipped.length ? ` Files that are not UTF-8 were left out: ${skipped.join(", ")}.` : "";
@@ -288,8 +290,10 @@ export class Assignment {
     const { attempts_left: left, attempts, rules, grade } = this.#view;
     const late = warnOfLateWork(this.#view);
     const { doubt } = this.#draftPanel;
-    if (left === null && !late && !doubt) return true;
+    const { sameAttempt } = this.#reminder;
+    if (left === null && !late && !doubt && !sameAttempt) return true;
     const text = [
+      sameAttempt && `You have submitted this code already, as attempt ${sameAttempt}.`,
       doubt,
       late,
       left !== null &&
@@ -310,7 +314,7 @@ export class Assignment {
     this.#showView();
     this.#showState("Submitting", "Keep this page open.", "busy");
     this.switchTo("results");
-    this.#side.focus();
+    this.#result.focus({ preventScroll: true });
     this.#playground.workspace.updateNames();
     const retrying = () =>
       this.#showState(

@@ -20,6 +20,7 @@ import {
 import { setUpTheme } from "./header.js";
 import { capitalize } from "./hints.js";
 import { LinkGateway } from "./link-gateway.js";
+import { offerOwnTab } from "./own-tab.js";
 import { Refusal } from "./student.js";
 
 /** @type {(exercise: OwnExercise, now: string) => HTMLElement} */
@@ -106,6 +107,7 @@ async function show() {
 
 requireBrowser();
 setUpTheme();
+offerOwnTab();
 window.addEventListener("hashchange", () => location.reload());
 // The browser restores this page from its cache after the student has earned points.
 window.addEventListener("pageshow", ({ persisted }) => persisted && show());

@@ -5,19 +5,19 @@ import { button, el } from "./dom.js";
 import { drawTag, formatDate } from "./grade-notes.js";
 import { drawState } from "./grades.js";
 
-/** Stands for the draft among the numbers of attempts. */
+/** Stands for the latest draft among the numbers of attempts. */
 export const DRAFT = -1;
 
-/** Return the draft's row in the list of attempts.
- * @type {(saved: string, isShown: boolean, open: () => unknown) => HTMLElement} */
-export const drawDraftRow = (saved, isShown, open) =>
+/** Return a draft's row in the list of attempts.
+ * @type {(saved: string, isShown: boolean, open: () => unknown, number?: number) => HTMLElement} */
+export const drawDraftRow = (saved, isShown, open, number = DRAFT) =>
   el(
     "li",
     {},
     button(
-      { class: "plain", "aria-current": isShown && "true", "data-number": DRAFT },
+      { class: "plain", "aria-current": isShown && "true", "data-number": number },
       open,
-      el("b", {}, "Draft"),
+      el("b", {}, number === DRAFT ? "Draft" : "Draft at the deadline"),
       el("span", { class: "muted" }, formatDate(saved, false)),
       drawTag("not submitted", "caution"),
     ),

@@ -8,6 +8,8 @@ import { messageOf } from "./text.js";
 /** A draft is saved after this pause in typing, and at least once in the longer time. */
 const IDLE_MS = 1500;
 const TYPING_MAX_MS = 10_000;
+/** Without a confirmation for this long, the student is warned. The request goes on, as the network may be slow. */
+const STALL_MS = 10_000;
 const BACKOFF_MS = 500;
 const BACKOFF_MAX_MS = 30_000;
 /** Failures in a row that are not reported: during an update, some gateways have no drafts yet. */
@@ -18,7 +20,7 @@ const SENT_MAX = 40;
 /** @type {(draft: Draft) => string} */
 const fingerprint = ({ revision, attempt, version }) => `${revision} ${attempt} ${version}`;
 
-/** Dispatches `change` after each request. */
+/** Dispatches `change` after each request, and when one stalls. */
 export class DraftSync extends EventTarget {
   /** The gateway's draft, if it and the editor both have work that the other lacks. Nothing is saved meanwhile.
    * @type {{saved: string, draft: Draft} | null} */
@@ -36,6 +38,7 @@ export class DraftSync extends EventTarget {
   #isBusy = false;
   #failures = 0;
   #timer = 0;
+  #stallTimer = 0;
   /** The time by which the current edits are due. */
   #deadline = Infinity;
 
@@ -55,6 +58,7 @@ export class DraftSync extends EventTarget {
     if (stored) this.#reconcile(stored);
     this.#mustRead = !stored;
     playground.workspace.addEventListener("change", () => this.schedule());
+    playground.workspace.addEventListener("save", () => this.#synchronize());
     const read = () => {
       this.#mustRead = true;
       this.#synchronize();
@@ -120,14 +124,14 @@ export class DraftSync extends EventTarget {
     this.#isBusy = true;
     this.#deadline = Infinity;
     clearTimeout(this.#timer);
+    this.#stallTimer ||= setTimeout(() => this.#reportStall(), STALL_MS);
     try {
       if (this.#mustRead) {
         this.#reconcile(await this.#gateway.draft());
         this.#mustRead = false;
       }
       if (this.#mustSend) await this.#save();
-      this.#failures = 0;
-      this.failure = "";
+      this.#clearFailures();
       if (this.#mustRead || this.#mustSend) this.#wait(IDLE_MS);
     } catch (error) {
       this.#retry(error);
@@ -136,12 +140,30 @@ export class DraftSync extends EventTarget {
     this.dispatchEvent(new Event("change"));
   }
 
+  #reportStall() {
+    this.failure ||= "the server does not respond";
+    this.dispatchEvent(new Event("change"));
+  }
+
+  #clearFailures() {
+    clearTimeout(this.#stallTimer);
+    this.#stallTimer = 0;
+    this.#failures = 0;
+    this.failure = "";
+  }
+
   /** @param {unknown} error */
   #retry(error) {
     const status = error instanceof Refusal ? error.status : 0;
+    if (status === 409) {
+      // The gateway works, and has another draft, about which the student must be asked.
+      this.#clearFailures();
+      this.#mustRead = true;
+      this.#wait(BACKOFF_MS);
+      return;
+    }
     const isMissing = status === 404 || status === 405; // a gateway of release 0.4.0
-    const mayPass = isMissing || status === 409 || (error instanceof Refusal && error.transient);
-    if (status === 409) this.#mustRead = true;
+    const mayPass = isMissing || (error instanceof Refusal && error.transient);
     if (!mayPass || this.#failures >= FAILURES_TOLERATED)
       this.failure = isMissing ? "the server is being updated" : messageOf(error);
     this.#wait(Math.min(BACKOFF_MS * 2 ** this.#failures, BACKOFF_MAX_MS) * (1 + Math.random() / 2));

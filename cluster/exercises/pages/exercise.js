@@ -11,7 +11,9 @@ import { drawState } from "./grades.js";
 import { setUpTheme } from "./header.js";
 import { capitalize } from "./hints.js";
 import { mount } from "./mount.js";
+import { offerOwnTab } from "./own-tab.js";
 import { Playground } from "./playground.js";
+import { addHeightSplitter } from "./splitter.js";
 import { Refusal, StudentGateway } from "./student.js";
 import { messageOf } from "./text.js";
 
@@ -20,6 +22,7 @@ const NOT_STORED = "This browser can't keep a draft here. Submit or download you
 
 requireBrowser();
 setUpTheme();
+offerOwnTab();
 window.addEventListener("hashchange", () => location.reload());
 const { parent: root, createEditor } = await mount($("host"), "page", [
   "exercise.css",
@@ -79,6 +82,7 @@ async function start(link) {
     createEditor,
     notStored: NOT_STORED,
   });
+  addHeightSplitter(playground.runner.element);
   const draftPanel = new DraftPanel({ gateway, playground, drafts, stored, practice: link.practice });
   const assignment = new Assignment({ root, gateway, playground, drafts, draftPanel, view });
   if (last) playground.announce(`This is the code of attempt ${last.number}.`);

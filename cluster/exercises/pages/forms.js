@@ -25,6 +25,9 @@ export function timeField(name, label, time, hint = "") {
   const value = time ? toLocal(new Date(time)) : "";
   const step = value.length > 16 ? 1 : 60;
   const control = el("input", { type: "datetime-local", value, step, max: "9999-01-01T00:00" });
+  const markEmpty = () => control.classList.toggle("empty", !control.value && !control.validity.badInput);
+  for (const event of ["input", "blur"]) control.addEventListener(event, markEmpty);
+  markEmpty();
   const read = () => {
     if (!control.value) return null;
     const entered = new Date(control.value);

@@ -22,6 +22,12 @@ import { exercisePath } from "./link-gateway.js";
 import { splitter } from "./splitter.js";
 
 const VIEWS = { results: "Attempts", code: "Code", history: "History" };
+/** Stands for the last draft from before the deadline, if a late one has replaced it. */
+const PUNCTUAL_DRAFT = -2;
+const DRAFT_ROUTES = new Map([
+  [DRAFT, "/draft"],
+  [PUNCTUAL_DRAFT, "/draft/punctual"],
+]);
 
 /** @param {StudentDetails} details */
 function drawStudent({ student, rules }) {
@@ -175,7 +181,9 @@ export class ReviewScreen {
     this.#previous.disabled = index <= 0;
     this.#next.disabled = index < 0 || index === listed.length - 1;
     if (this.#shown === DRAFT && !student.unsubmitted) this.#shown = attempts.at(-1)?.number;
-    const draft = student.unsubmitted ? DRAFT : undefined;
+    if (this.#shown === PUNCTUAL_DRAFT && !details.punctual_draft) this.#shown = attempts.at(-1)?.number;
+    const latest = student.unsubmitted ? DRAFT : undefined;
+    const draft = details.punctual_draft ? PUNCTUAL_DRAFT : latest;
     await this.#open(this.#shown ?? student.grade?.attempt ?? attempts.at(-1)?.number ?? draft);
   }
 
@@ -188,21 +196,26 @@ export class ReviewScreen {
   /** @param {number | undefined} number */
   async #open(number) {
     if (!this.#details) return;
-    const { student, attempts } = this.#details;
+    const { student, attempts, punctual_draft: punctual } = this.#details;
     this.#shown = number;
     const list = drawAttempts({ attempts, grade: student.grade }, number, (other) => this.#open(other));
+    if (punctual) {
+      const open = () => this.#open(PUNCTUAL_DRAFT);
+      list.prepend(drawDraftRow(punctual, number === PUNCTUAL_DRAFT, open, PUNCTUAL_DRAFT));
+    }
     if (student.unsubmitted)
       list.prepend(drawDraftRow(student.unsubmitted, number === DRAFT, () => this.#open(DRAFT)));
     keepFocus(this.#attempts, () => this.#attempts.replaceChildren(list));
+    const draftRoute = DRAFT_ROUTES.get(number ?? 0);
     // A draft's warnings depend on the rules and the attempts.
-    const summary = number === DRAFT ? this.#details : attempts.find((one) => one.number === number);
-    const wanted = JSON.stringify([student.number, summary]);
+    const summary = draftRoute ? this.#details : attempts.find((one) => one.number === number);
+    const wanted = JSON.stringify([student.number, number, summary]);
     if (wanted === this.#drawn) return;
     this.#drawn = wanted;
     if (!number)
       return this.#showWithoutCode(drawState("Not started", "This student has submitted nothing.", "empty"));
     try {
-      if (number === DRAFT) return await this.#showDraft(wanted, attempts.at(-1)?.number);
+      if (draftRoute) return await this.#showDraft(draftRoute, wanted, attempts.at(-1)?.number);
       /** @type {[Attempt, Attempt | null]} */
       const [attempt, previous] = await Promise.all([
         this.#call("GET", `/attempts/${number}`),
@@ -212,28 +225,28 @@ export class ReviewScreen {
     } catch (error) {
       if (wanted !== this.#drawn) return;
       this.#drawn = "";
-      const subject = number === DRAFT ? "The draft" : `Attempt ${number}`;
+      const subject = draftRoute ? "The draft" : `Attempt ${number}`;
       this.#showWithoutCode(drawState(`${subject} can't be shown`, formatError(error), "caution"));
     }
   }
 
-  /** @type {(wanted: string, last: number | undefined) => Promise<void>} */
-  async #showDraft(wanted, last) {
+  /** @type {(route: string, wanted: string, last: number | undefined) => Promise<void>} */
+  async #showDraft(route, wanted, last) {
     /** @type {[ReviewedDraft, Attempt | null]} */
     const [draft, previous] = await Promise.all([
-      this.#call("GET", "/draft"),
+      this.#call("GET", route),
       last ? this.#call("GET", `/attempts/${last}`) : null,
     ]);
     if (wanted !== this.#drawn) return;
     this.#viewer.element.hidden = false;
     this.#viewer.show({ submission: { files: draft.files, files_base64: {} } }, previous);
-    this.#result.replaceChildren(...drawDraft(this.#page.root, draft, () => this.#accept(draft)));
+    this.#result.replaceChildren(...drawDraft(this.#page.root, draft, () => this.#accept(route, draft)));
   }
 
-  /** @param {ReviewedDraft} draft */
-  async #accept({ revision }) {
+  /** @type {(route: string, draft: ReviewedDraft) => Promise<void>} */
+  async #accept(route, { revision }) {
     try {
-      const { number } = await this.#call("POST", "/draft", { revision });
+      const { number } = await this.#call("POST", route, { revision });
       this.#notice.show(`The draft is now attempt ${number}.`);
     } catch (error) {
       this.#notice.show(formatError(error), { error: true });

@@ -133,6 +133,7 @@ export function drawStatement(html, title, load) {
   const { body } = new DOMParser().parseFromString(aligned, "text/html");
   const heading = body.firstElementChild?.localName === "h1" ? [] : [el("h2", {}, title)];
   const article = el("article", { id: "statement" }, ...heading, ...[...body.childNodes].flatMap(rebuild));
+  if (article.firstElementChild?.textContent === title) article.firstElementChild.classList.add("page-title");
   connectFragments(article);
   connectHandouts(article, load);
   loadImages(article, load);

@@ -29,6 +29,9 @@ export class SubmissionReminder extends EventTarget {
   #latest = 0;
   /** The files of the latest attempt that this page knows. */
   #submitted = { number: 0, files: "" };
+  /** The numbers of all attempts that this page has sent or shown, by their files.
+   * @type {Map<string, number>} */
+  #numbers = new Map();
 
   /**
    * @param {object} parts
@@ -42,6 +45,11 @@ export class SubmissionReminder extends EventTarget {
     this.#playground = playground;
     this.#drafts = drafts;
     playground.workspace.addEventListener("change", () => queueMicrotask(() => this.#update()));
+  }
+
+  /** The number of an attempt with the editor's code; 0 if the page knows none. */
+  get sameAttempt() {
+    return this.#numbers.get(describeFiles(this.#playground.project)) ?? 0;
   }
 
   /** Compare the code with the latest attempt of a view.
@@ -59,8 +67,10 @@ export class SubmissionReminder extends EventTarget {
 
   /** @type {(number: number, project: Project) => void} */
   noteSubmission(number, project) {
+    const files = describeFiles(project);
+    this.#numbers.set(files, Math.max(number, this.#numbers.get(files) ?? 0));
     if (number <= this.#submitted.number) return;
-    this.#submitted = { number, files: describeFiles(project) };
+    this.#submitted = { number, files };
     this.#latest = Math.max(this.#latest, number);
     this.#update();
   }

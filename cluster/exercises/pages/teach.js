@@ -11,6 +11,7 @@ import { setUpTheme } from "./header.js";
 import { drawText } from "./hints.js";
 import { LinkGateway } from "./link-gateway.js";
 import { mount } from "./mount.js";
+import { offerOwnTab } from "./own-tab.js";
 import { ReviewScreen } from "./review.js";
 import { Refusal } from "./student.js";
 import { TermScreen } from "./term.js";
@@ -20,6 +21,7 @@ const BUSY_REFRESH_MS = 4000;
 
 requireBrowser();
 setUpTheme();
+offerOwnTab();
 window.addEventListener("hashchange", () => location.reload());
 const { parent: root, createEditor } = await mount($("host"), "page", ["exercise.css", "teach.css"]);
 

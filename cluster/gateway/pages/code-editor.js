@@ -10,6 +10,7 @@ import { offsetOf } from "./text.js";
 const PHONE_COLUMNS = 38;
 /** Pixels that stay visible below the line of a trace's step. */
 const STEP_MARGIN = 30;
+const CURSOR_MARGIN = 4;
 
 /** Indent the selected lines, or insert spaces up to the next tab stop.
  * @param {cm.EditorView} view */
@@ -83,7 +84,7 @@ const EXTENSIONS = [
     { key: "Alt-Enter", run: applyQuickFix },
     { key: "F8", run: cm.nextDiagnostic },
     ...cm.closeBracketsKeymap,
-    ...cm.defaultKeymap,
+    ...cm.defaultKeymap.filter(({ key }) => key !== "Mod-Alt-\\"), // Ctrl+Alt is AltGr on Windows
     ...cm.searchKeymap,
     ...cm.historyKeymap,
   ]),
@@ -115,6 +116,22 @@ function toMark(text, diagnostic) {
   };
 }
 
+/** Scroll just enough that a visible cursor stays so when the editor shrinks.
+ * @type {(view: cm.EditorView, isWanted: () => boolean) => void} */
+function keepCursorVisible(view, isWanted) {
+  const { scrollDOM } = view;
+  let height = 0;
+  new ResizeObserver(() => {
+    const before = height;
+    height = scrollDOM.clientHeight;
+    if (!height || height >= before || !isWanted()) return;
+    const cursor = view.coordsAtPos(view.state.selection.main.head);
+    const { top } = scrollDOM.getBoundingClientRect();
+    if (cursor && cursor.top < top + before && cursor.bottom > top + height)
+      scrollDOM.scrollTop += cursor.bottom + CURSOR_MARGIN - top - height;
+  }).observe(scrollDOM);
+}
+
 /** @type {(parent: HTMLElement, hooks: EditorHooks) => Editor} */
 export function createEditor(parent, hooks) {
   const view = new cm.EditorView({ parent, root: /** @type {ShadowRoot} */ (parent.getRootNode()) });
@@ -126,6 +143,7 @@ export function createEditor(parent, hooks) {
   let shown;
   /** @type {MarkedLine | null} */
   let marked = null;
+  keepCursorVisible(view, () => !marked);
   const stepLine = cm.EditorView.decorations.of(({ state: { doc } }) => {
     if (!marked || marked.file !== shown || marked.line < 1 || marked.line > doc.lines)
       return cm.Decoration.none;

@@ -250,6 +250,7 @@ export class Connection {
       });
       socket.onopen = () => {
         opened = true;
+        this.#listener({ type: "connected" });
         this.#send({
           type: "start",
           request: this.#encode(request),

@@ -39,7 +39,8 @@ export function ask(parent, { title, text, label, confirm, value = "", type = "t
   );
   dialog.addEventListener("keydown", (event) => {
     event.stopPropagation();
-    if (event.key !== "Enter" || event.target !== input || event.isComposing) return;
+    if (event.isComposing || event.keyCode === 229) return; // Safari ends a composition with this code
+    if (event.key !== "Enter" || event.target !== input) return;
     event.preventDefault(); // or it would press the button that gets the focus back
     submit();
   });

@@ -17,12 +17,15 @@ import { decodeText, formatSize, toBase64 } from "./text.js";
 
 /** @typedef {{name: string, file: Blob}} Chosen */
 /** @typedef {{sizes: Map<string, number>, read: (names: string[]) => Promise<Map<string, Uint8Array>>}} Listing */
+/** Returns the content to open in place of a file's, or null.
+ * @typedef {(file: import("./project.js").Sized) => Uint8Array | null} Substitute */
 /**
  * @typedef {object} Opened
  * @property {ProjectFile[]} files
  * @property {Layout} [layout] of a folder or an archive
  * @property {number | null} release the Java release that the project declares
  * @property {string[]} skipped
+ * @property {string[]} substituted
  * @property {string[]} converted the sources that were read as Windows-1252
  * @property {string[]} malformed the project files that were ignored
  */
@@ -35,10 +38,17 @@ const CLUTTER = /(?:^|\/)(?:Thumbs\.db|desktop\.ini|gradle\/wrapper\/.*)$/;
 /** The hidden files that describe a project; they are read, but not opened. */
 const IDE_FILE = /^(?:[^/]+\/)?(?:\.classpath|\.idea\/(?:misc\.xml|[^/]+\.iml))$/;
 
+export class SizeError extends Error {
+  /** @param {import("./project.js").Sized[]} files */
+  constructor(files) {
+    super(`${TOO_LARGE}. ${describeLargest(files)}`);
+    this.files = files;
+  }
+}
+
 /** @param {import("./project.js").Sized[]} files */
 export function checkSize(files) {
-  if (files.reduce((sum, { size }) => sum + size, 0) > BYTES_MAX)
-    throw new Error(`${TOO_LARGE}. ${describeLargest(files)}`);
+  if (files.reduce((sum, { size }) => sum + size, 0) > BYTES_MAX) throw new SizeError(files);
   if (files.length > FILES_MAX) throw new Error(`${TOO_LARGE}, and this one has ${files.length} files`);
 }
 
@@ -72,7 +82,8 @@ function decodePath(name) {
 
 /** @type {(archive: Blob) => Promise<Listing>} */
 async function listArchive(archive) {
-  if (archive.size > ARCHIVE_MAX) throw new Error(TOO_LARGE);
+  if (archive.size > ARCHIVE_MAX)
+    throw new Error(`an archive has at most ${formatSize(ARCHIVE_MAX)}. Unpack it, and open the folder`);
   const libraries = await import("./libraries.js").catch(() => null);
   if (!libraries) throw new Error("this gateway can't read zip archives. Unpack it, and open the folder");
   const bytes = new Uint8Array(await archive.arrayBuffer());
@@ -115,8 +126,8 @@ function findRoot(paths) {
   return root !== "src/" && paths.every((path) => path.startsWith(root)) ? root : "";
 }
 
-/** @type {(chosen: Chosen[]) => Promise<Opened>} */
-export async function openFiles(chosen) {
+/** @type {(chosen: Chosen[], substitute?: Substitute) => Promise<Opened>} */
+export async function openFiles(chosen, substitute) {
   const zipped = chosen.length === 1 && /^[^/]*\.zip$/i.test(chosen[0].name);
   const whole = zipped || chosen.some(({ name }) => name.includes("/"));
   const listing = zipped ? await listArchive(chosen[0].file) : listChosen(chosen);
@@ -126,10 +137,20 @@ export async function openFiles(chosen) {
   const root = findRoot([...own, ...ideFiles]);
   /** @param {string} path */
   const nameOf = (path) => (path.startsWith(root) ? path.slice(root.length) : path).normalize(); // macOS decomposes accents
+  /** @type {string[]} */
+  const substituted = [];
   /** @param {string[]} some */
   const read = async (some) => {
-    checkSize(some.map((path) => ({ name: nameOf(path), size: listing.sizes.get(path) ?? 0 })));
-    return [...(await listing.read(some))].map(([path, bytes]) => ({ name: nameOf(path), bytes }));
+    const entries = some.map((path) => {
+      const file = { name: nameOf(path), size: listing.sizes.get(path) ?? 0 };
+      const bytes = substitute?.(file);
+      return { path, bytes, name: file.name, size: bytes?.length ?? file.size };
+    });
+    checkSize(entries);
+    const substitutes = entries.flatMap(({ name, bytes }) => (bytes ? [{ name, bytes }] : []));
+    substituted.push(...substitutes.map(({ name }) => name));
+    const contents = await listing.read(entries.filter(({ bytes }) => !bytes).map(({ path }) => path));
+    return [...substitutes, ...[...contents].map(([path, bytes]) => ({ name: nameOf(path), bytes }))];
   };
   const described = whole ? await read([...ideFiles, ...own.filter((path) => PROJECT_FILE.test(path))]) : [];
   const names = own.map(nameOf);
@@ -151,7 +172,7 @@ export async function openFiles(chosen) {
     .map(nameOf)
     .filter((name) => !used.has(name) && !texts.has(name))
     .sort((one, other) => rank(one) - rank(other));
-  return { files, layout: whole ? layout : undefined, release, skipped, converted, malformed };
+  return { files, layout: whole ? layout : undefined, release, skipped, substituted, converted, malformed };
 }
 
 /** List dropped files, with the contents of dropped folders.

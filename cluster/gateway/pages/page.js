@@ -2,26 +2,36 @@
 
 import { requireBrowser } from "./browser.js";
 import { menu } from "./dialogs.js";
-import { checkSize, downloadProject, listDropped, openFiles } from "./disk.js";
+import { checkSize, downloadProject, listDropped, openFiles, SizeError } from "./disk.js";
 import { $, button, el, icon } from "./dom.js";
 import { BLANK, EXAMPLES } from "./examples.js";
 import { Gateway, OWN_URL } from "./gateway.js";
 import { setUpHeader } from "./header.js";
 import { chooseJdk, isStrayJar } from "./layout.js";
 import { mount } from "./mount.js";
+import { IS_FRAMED, offerOwnTab, openTab } from "./own-tab.js";
+import { PageProjects } from "./page-projects.js";
 import { Playground } from "./playground.js";
 import { baseName, listMissing, measureFiles, parseProject } from "./project.js";
-import { SavedProjects } from "./saved.js";
 import { fromFragment, PREFIX, toFragment } from "./share.js";
+import { fitsWithSilence, silence } from "./silence.js";
+import { addHeightSplitter } from "./splitter.js";
 import { count, decodeText, listNames, messageOf } from "./text.js";
 
 requireBrowser();
 const gateway = new Gateway(OWN_URL);
 setUpHeader(gateway);
 const { parent, plain, createEditor } = await mount($("host"), "page");
-const originals = [...Object.values(EXAMPLES), BLANK];
-const playground = new Playground({ parent, gateway, saved: new SavedProjects(""), originals, createEditor });
+/** A frame's link stays in its address, and is an assignment: the student's version of it is saved apart. */
+const framedLink = IS_FRAMED && location.hash.startsWith(PREFIX) ? location.search + location.hash : "";
+const assigned = framedLink ? await fromFragment(location.hash).catch(() => null) : null;
+const saved = new PageProjects(framedLink);
+/** Up to release 0.8.0, all frames saved their work among these projects. */
+const commonProjects = framedLink ? new PageProjects("").listAll() : [];
+const originals = [...(assigned ? [assigned.project] : []), ...Object.values(EXAMPLES), BLANK];
+const playground = new Playground({ parent, gateway, saved, originals, createEditor });
 const { notice, workspace } = playground;
+addHeightSplitter(playground.runner.element);
 
 /** @param {string[]} names of files that were read as Windows-1252 */
 function describeConverted(names) {
@@ -31,10 +41,13 @@ function describeConverted(names) {
 }
 
 /** @param {import("./disk.js").Opened} opened */
-function listWarnings({ files, layout, converted, malformed }) {
+function listWarnings({ files, layout, converted, malformed, substituted }) {
   const jar = layout && files.find(({ name }) => isStrayJar(layout, name));
   return [
     describeConverted(converted),
+    substituted.length
+      ? `A second of silence replaces ${listNames(substituted.map(baseName))}, also in a download.`
+      : "",
     malformed.length ? `${malformed[0]} is not valid XML, and was ignored.` : "",
     jar ? `${jar.name} is used here, but a build would ignore it. Move it to lib/.` : "",
   ].filter(Boolean);
@@ -44,7 +57,8 @@ function listWarnings({ files, layout, converted, malformed }) {
 function showOpened(opened) {
   const { files, layout, release, skipped } = opened;
   const { project } = playground;
-  const fresh = layout || (!playground.modified && files.some(({ name }) => name.endsWith(".java")));
+  const fresh =
+    layout || (!playground.modified && !assigned && files.some(({ name }) => name.endsWith(".java")));
   const kept = fresh ? [] : project.files.filter((file) => !files.some(({ name }) => name === file.name));
   const locked = !fresh && project.files.find((file) => file.access && !kept.includes(file));
   if (locked) throw new Error(`${locked.name} belongs to the exercise, and can't be replaced`);
@@ -93,15 +107,24 @@ function addMissing(found, openAll) {
   );
 }
 
-/** @param {Promise<import("./disk.js").Chosen[]> | import("./disk.js").Chosen[]} chosen */
-async function open(chosen, missing = listMissing(playground.project)) {
+/**
+ * @param {Promise<import("./disk.js").Chosen[]> | import("./disk.js").Chosen[]} chosen
+ * @param {import("./disk.js").Substitute} [substitute]
+ */
+async function open(chosen, substitute, missing = listMissing(playground.project)) {
   try {
-    const opened = await openFiles(await chosen);
+    const opened = await openFiles(await chosen, substitute);
     const found = opened.files.filter(({ name }) => missing.includes(name));
-    if (found.length) addMissing(found, () => open(chosen, []));
+    if (found.length) addMissing(found, () => open(chosen, substitute, []));
     else showOpened(opened);
   } catch (error) {
-    playground.announce(`Nothing was opened: ${messageOf(error)}.`, { error: true });
+    const text = `Nothing was opened: ${messageOf(error)}.`;
+    if (error instanceof SizeError && fitsWithSilence(error.files, measureFiles(playground.project.files)))
+      playground.announce(`${text} Sound is not played here, and the project fits without its music.`, {
+        warning: true,
+        action: ["Open with silent music", () => open(chosen, silence, missing)],
+      });
+    else playground.announce(text, { error: true });
   }
 }
 
@@ -132,34 +155,66 @@ async function dropInput(field, file) {
   }
 }
 
+/** Return a link to the project; null after a notice if there can be none. */
+async function createLink() {
+  try {
+    const fragment = await toFragment(playground.project, playground.runner.currentStep);
+    return new URL(fragment, location.href).href;
+  } catch (error) {
+    playground.announce(`This project can't be shared: ${messageOf(error)}. Download it instead.`, {
+      error: true,
+    });
+    return null;
+  }
+}
+
+async function openCopy() {
+  const link = await createLink();
+  if (link) openTab(link);
+}
+
 async function share() {
   const step = playground.runner.currentStep;
   const warning = playground.runner.stepsMayVary;
   const caveat = warning ? " This run can't be repeated exactly, so the link may show other steps." : "";
   const content = `It contains the whole project as it is now${step ? ", and opens this step" : ""}.${caveat}`;
+  const link = await createLink();
+  if (!link) return;
+  if (!IS_FRAMED) history.replaceState(null, "", link);
   try {
-    history.replaceState(null, "", await toFragment(playground.project, step));
-  } catch (error) {
-    playground.announce(`This project can't be shared: ${messageOf(error)}. Download it instead.`, {
-      error: true,
-    });
-    return;
-  }
-  try {
-    await navigator.clipboard.writeText(location.href);
+    await navigator.clipboard.writeText(link);
     playground.announce(`Link copied. ${content}`, { warning });
   } catch {
-    playground.announce(`Copy the link from the address bar. ${content}`, { warning });
+    playground.announce(`Copy this link. ${content}`, { warning });
+    const field = el("input", { type: "text", readonly: true, value: link, "aria-label": "Link" });
+    notice.element.firstElementChild?.after(field);
+    field.focus();
+    field.select();
   }
+}
+
+/** @param {Project} project */
+function showCopy(project) {
+  saved.noteViewed(project, playground.project);
+  playground.replace(project);
+}
+
+/** Each call shows an older one. */
+function copyCommonProject() {
+  const [project] = commonProjects.splice(0, 1);
+  commonProjects.push(project);
+  showCopy(project);
 }
 
 async function followLink() {
   const { hash } = location;
   if (!hash.startsWith(PREFIX)) return;
   try {
-    const { project, step } = await fromFragment(hash);
-    playground.replace(project);
-    history.replaceState(null, "", hash); // until the project is changed
+    const { project, step } = assigned ?? (await fromFragment(hash));
+    if (!assigned) {
+      showCopy(project);
+      history.replaceState(null, "", hash); // until the project is changed
+    } else if (playground.modified) return; // the step belongs to other code
     if (step && !plain) playground.runner.start("trace", step);
   } catch {
     playground.announce("The project in this link can't be read. The link may be incomplete.", {
@@ -220,7 +275,9 @@ playground.toolbar.append(
       ["Open a folder…", () => pickFolder.click()],
       ["Download", () => downloadProject(playground.project)],
     ];
+    if (assigned) items.push(["Reset to the starter code", () => playground.replace(assigned.project)]);
     if (playground.canRestore) items.push(["Restore an earlier project", () => playground.restore()]);
+    if (commonProjects.length) items.push(["Restore from other pages", copyCommonProject]);
     return items;
   }),
   button({ class: "plain" }, share, icon("share"), "Share"),
@@ -234,13 +291,13 @@ javaChoice.addEventListener("change", () => {
 });
 workspace.addEventListener("change", () => {
   // A reload must not bring back the project of the link.
-  if (location.hash) history.replaceState(null, "", location.pathname + location.search);
+  if (location.hash && !framedLink) history.replaceState(null, "", location.pathname + location.search);
   if (javaChoice.value !== playground.project.java) showJavaChoice();
 });
 playground.runner.addEventListener("state", () => {
   if (!runtimes?.runtimes.length && !playground.runner.running) loadRuntimes(); // the cluster was still starting
 });
-window.addEventListener("hashchange", followLink);
+window.addEventListener("hashchange", IS_FRAMED ? () => location.reload() : followLink);
 document.addEventListener("keydown", (event) => {
   if (event.target !== $("host")) playground.handleShortcut(event);
 });
@@ -266,6 +323,7 @@ $("skip").addEventListener("click", (event) => {
   workspace.focus();
 });
 
+offerOwnTab("Open a copy in a new tab", openCopy);
 showJavaChoice();
 loadRuntimes();
 await followLink();

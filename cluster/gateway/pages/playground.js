@@ -84,7 +84,7 @@ export class Playground {
     // Exercises have no traces, which could reveal their tests. The diagram needs the bundled libraries.
     const traces = !gateway.restricted && !parent.classList.contains("plain-editor");
     this.toolbar.append(this.#runButton, ...(traces ? [this.#stepButton] : []), this.testButton);
-    parent.append(this.toolbar, this.notice.element, panes);
+    parent.append(this.toolbar, panes, this.notice.element); // above the editor, a notice would move it
     const project = saved.load() ?? structuredClone(originals[0]);
     this.workspace = new Workspace({ parent: panes, project, gateway, notice: this.notice, createEditor });
     this.runner = new Runner(gateway, this.workspace, traces, (files, mark) => this.#addFiles(files, mark));
@@ -237,7 +237,13 @@ export class Playground {
 
   /** @param {KeyboardEvent} event */
   handleShortcut(event) {
-    if (event.key !== "Enter" || !(event.ctrlKey || event.metaKey) || event.repeat) return;
+    if (!(event.ctrlKey || event.metaKey)) return;
+    if (event.key.toLowerCase() === "s" && !event.altKey && !event.shiftKey) {
+      event.preventDefault(); // the browser would save the page's HTML
+      this.save();
+      this.workspace.dispatchEvent(new Event("save"));
+    }
+    if (event.key !== "Enter" || event.repeat) return;
     event.preventDefault();
     if (event.shiftKey && this.gateway.runsTests) this.#test();
     else this.#run();

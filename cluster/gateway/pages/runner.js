@@ -244,7 +244,8 @@ export class Runner extends EventTarget {
     this.#inputUnavailable = false;
     this.element.className = action;
     this.#title.textContent = { run: "Console", test: "Tests", trace: "Steps" }[action];
-    this.#setStatus("Compiling", "busy");
+    if (action === "run") this.#setStatus("Connecting", "busy connecting");
+    else this.#setStatus("Compiling", "busy");
     this.dispatchEvent(new Event("state"));
     const running = this.#submit(connection, action, choice);
     const display = action === "trace" ? this.#loadStepper() : null;
@@ -381,6 +382,7 @@ export class Runner extends EventTarget {
 
   /** @param {RunEvent} event */
   #handleEvent(event) {
+    if (this.#verdict.classList.contains("connecting")) this.#setStatus("Compiling", "busy");
     if (event.type === "compiled") {
       this.#showMessage(event.hints?.map(({ message }) => message) ?? []);
       this.#setStatus("Running", "busy");
@@ -444,8 +446,8 @@ export class Runner extends EventTarget {
   /** @param {KeyboardEvent} event */
   #handleKey(event) {
     const { value, selectionStart, selectionEnd } = this.#console.input;
-    if (event.key === "Enter" && !event.ctrlKey && !event.metaKey && !event.isComposing)
-      this.#send(`${value}\n`);
+    if (event.isComposing || event.keyCode === 229) return; // Safari ends a composition with this code
+    if (event.key === "Enter" && !event.ctrlKey && !event.metaKey) this.#send(`${value}\n`);
     else if (event.ctrlKey && event.key === "d") this.#endInput();
     else if (event.ctrlKey && event.key === "c" && selectionStart === selectionEnd) this.stop();
     else return;

@@ -3,7 +3,7 @@
 import { contentOf, isSource, isVisible, listMissing, parseProject } from "./project.js";
 import { read, write } from "./storage.js";
 
-const REPLACED_MAX = 10;
+export const REPLACED_MAX = 10;
 /** Characters of data files to keep if a project does not fit, in the order of trial. Browsers store about 5 Mi. */
 const DATA_BUDGETS = [2 ** 20, 2 ** 16, 0];
 

@@ -29,7 +29,8 @@ const withExtension = (name) => (name && !baseName(name).includes(".") ? `${name
 /** @param {EditorDiagnostic} diagnostic */
 const isError = ({ severity }) => severity === "error";
 
-/** Dispatches `change` after each change of the project, `select` when another file is shown, and `line-click`. */
+/** Dispatches `change` after each change of the project, `select` when another file is shown, and `line-click`.
+ * The playground dispatches `save` on it for Ctrl+S. */
 export class Workspace extends EventTarget {
   /** Counts the changes. */
   revision = 0;
@@ -54,6 +55,8 @@ export class Workspace extends EventTarget {
   #problems = el("ul", { id: "problems", "aria-label": "Problems" });
   #summary = el("span", { id: "summary" });
   #footer = el("div", { class: "pane-foot" }, this.#summary);
+  #checks = el("div", { id: "checks" }, this.#problems, this.#footer);
+  #expandButton = iconButton("down", "All problems", () => this.#toggleProblems());
   #renameButton = iconButton("rename", "Rename file", () => this.#rename());
   #removeButton = iconButton("remove", "Delete file", () => this.#remove());
 
@@ -79,14 +82,15 @@ export class Workspace extends EventTarget {
       this.#removeButton,
     );
     const keys = el("span", { id: "editor-keys" }, "Ctrl+Space completes · Esc, then Tab leaves the editor");
-    this.#footer.append(keys);
+    this.#expandButton.id = "all-problems";
+    this.#expandButton.setAttribute("aria-expanded", "false");
+    this.#footer.append(keys, this.#expandButton);
     this.element = el(
       "div",
       { id: "workspace", role: "group", "aria-label": "Code" },
       el("div", { class: "pane-head" }, this.#tabs, actions),
       el("div", { id: "file", role: "tabpanel", "aria-label": "Open file" }, this.#host, this.#binary),
-      this.#problems,
-      this.#footer,
+      this.#checks,
     );
     parent.append(this.element);
     this.#assistant = new Assistant(gateway, this.element, (found) => {
@@ -366,6 +370,7 @@ export class Workspace extends EventTarget {
       this.#editor.mark(file, file.access ? found.map((one) => ({ ...one, imports: [] })) : found);
     }
     const problems = located
+      .toSorted((one, other) => Number(isError(other.found)) - Number(isError(one.found)))
       .slice(0, PROBLEMS_SHOWN)
       .map(({ file, found }) => this.#drawProblem(file, found));
     keepFocus(this.#problems, () => this.#problems.replaceChildren(...problems));
@@ -379,11 +384,16 @@ export class Workspace extends EventTarget {
     this.#drawTabs();
   }
 
+  #toggleProblems() {
+    const isExpanded = this.#checks.classList.toggle("expanded");
+    this.#expandButton.setAttribute("aria-expanded", String(isExpanded));
+  }
+
   #showObstacle() {
     const obstacle = this.#assistant.findObstacle(this.project);
     if (!obstacle) return;
     this.#summary.className = "muted";
-    // Small layouts show the footer only for what the user does not expect.
+    // An embedded playground shows the footer only for what the user does not expect.
     this.#footer.classList.toggle("obstacle", obstacle !== "jars");
     const askToken = () => this.#gateway.askToken(this.element, "This server requires a token.");
     if (obstacle === "jars") this.#summary.append("With jars, errors show only after Run");
@@ -418,6 +428,6 @@ export class Workspace extends EventTarget {
     const link = isVisible(file)
       ? button({ class: "plain" }, () => this.goTo(file, line, column), place, " ", text)
       : el("span", { class: "plain" }, place, " (hidden file) ", text);
-    return el("li", { class: severity === "error" ? "error" : "warning" }, link, ...fixes);
+    return el("li", { class: severity === "error" ? "error" : "warning", title: text }, link, ...fixes);
   }
 }
