@@ -40,8 +40,8 @@ def require(systems: frozenset[str], what: str) -> None:
         here = _NAMES.get(system(), system())
         raise EnvironmentFault(
             f"{what} needs {names_of(systems)}, and this is {here}: "
-            "`run`, `test`, `grade`, `runtimes`, `status` and `logs` work here with --gateway URL"
-            + _ROUTES.get(system(), "")
+            "`run`, `test`, `grade`, `runtimes`, `mcp`, `publish`, `exercises`, `courses`, `status` and "
+            "`logs` work here with --gateway URL, and `submit` with its link" + _ROUTES.get(system(), "")
         )
 
 

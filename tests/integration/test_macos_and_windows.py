@@ -12,6 +12,7 @@ import pytest
 
 from cluster.client import Client
 from tests.integration.live import Live, eventually
+from tests.support.grading_files import made
 
 ROOT = Path(__file__).parents[2]
 
@@ -36,6 +37,25 @@ for name, *arguments in (
     ran[" ".join((name, *arguments[:1]))] = result.exit_code, result.stdout, result.stderr
 ran["client"] = Client(gateway).run(open(source, encoding="utf-8").read()).runs[0].stdout
 print(json.dumps(ran))
+"""
+
+EXERCISE = """
+import re, sys
+from click.testing import CliRunner
+from cluster.cli import main
+
+def call(*arguments):
+    result = CliRunner().invoke(main, arguments, catch_exceptions=False)
+    assert result.exit_code == 0, result.output
+    return result.stdout
+
+gateway, task = sys.argv[1:]
+deadline = "2099-01-15 23:59:59 Europe/Berlin"
+published = call("publish", "--gateway", gateway, "--practice", "--deadline", deadline, task)
+link = re.findall("http[^ \\n]+", published)[-1]
+print(published, call("submit", link, task + "/solution"))
+call("exercises", "list", "--gateway", gateway)
+call("courses", "list", "--gateway", gateway)
 """
 
 
@@ -71,6 +91,20 @@ def test_commands_and_client_work_without_what_only_linux_has(
     assert [row["id"] for row in json.loads(ran["status --json"][1])["nodes"]] == [0, 1, 2, 3]
     assert ran["logs -n"][1].count("\n") == 1
     assert json.loads(ran["logs --json"][1])["node"] == 2
+
+
+@pytest.mark.parametrize("system", ["darwin", "win32"])
+def test_exercise_with_a_named_zone_is_published_and_solved(
+    three_peers: Live, tmp_path: Path, system: str
+) -> None:
+    script = tmp_path / "exercise.py"
+    script.write_text(EXERCISE)
+    source = "class Six { public static void main(String[] a) { System.out.print(6 * 7); } }"
+    task = made(tmp_path / f"six-{system}", **{"1.in": "", "1.out": "42", "solution/Six.java": source})
+    process = _start(system, script, f"127.0.0.1:{three_peers.http_port}", str(task))
+    out, err = process.communicate(timeout=90)
+    assert process.returncode == 0, err
+    assert "1 of 1" in out
 
 
 def test_ctrl_c_on_windows_cancels_a_silent_program(three_peers: Live, tmp_path: Path) -> None:

@@ -19,6 +19,7 @@ import socket
 import sys
 import threading
 import time
+import zoneinfo
 
 LIBRARIES = (
     *("attrs", "click", "click.shell_completion", "click.testing", "msgspec", "msgspec.json", "yaml"),
@@ -55,6 +56,7 @@ def imitate(system: str) -> None:
     for name in LIBRARIES:
         importlib.import_module(name)
     if system == "win32":
+        zoneinfo.reset_tzpath([])  # Windows has no database of time zones that Python can read
         signal.signal(signal.SIGINT, signal.default_int_handler)  # a shell's job in the background ignores it
         threading.Thread(target=threading.Event().wait, daemon=True).start()
         signal.pthread_sigmask(signal.SIG_BLOCK, {signal.SIGINT})
