@@ -7,7 +7,7 @@ from msgspec.structs import replace
 
 from cluster.wire.jobs import Input, Options, Verdict
 from cluster.wire.windows import Display
-from tests.support.java_driver import program
+from tests.support.java_driver import main_class, program
 from tests.support.screen_programs import SHOW_FRAME, create_swing_program
 
 SOUNDS = Path(__file__).with_name("window_programs") / "Sounds.java"
@@ -67,31 +67,52 @@ def test_program_without_a_display_has_no_mixer(java):
     assert b"IllegalArgumentException" in run.stderr
 
 
-def run_as_tests(java, source, *names):
-    inputs = tuple(Input(args=(name,)) for name in names)
-    tests = replace(program(source.read_text(), cpu_s=10.0, wall_s=30.0), inputs=inputs)
-    return java.outcome(replace(tests, options=Options(display=Display.CONSOLE))).runs
+def run_as_test(java, text, *args):
+    test = program(text, Input(args=args), cpu_s=10.0)
+    (run,) = java.outcome(replace(test, options=Options(display=Display.CONSOLE))).runs
+    assert run.verdict is Verdict.OK, run
+    return run.stdout.decode()
 
 
-def test_waits_for_minutes_of_sound_fit_into_the_time_limit_of_a_test(java):
-    expected = {
-        "write": "minutes: 2",
-        "sleep": "true false",
-        "poll": "false",
-        "spin": "false",
-        "listener": "Stop",
-        "timeout": "true",
-        "notes": "minutes: 2",
-        "threads": "early late",
-        "unawaited": "",
-        "endless-thread": "",
-        "tune": "minutes: 2",
-        "open-sequencer": "47",
-        "endless-tune": "true",
-    }
-    runs = run_as_tests(java, SOUNDS.with_name("LongSounds.java"), *expected)
-    outcomes = [" ".join(run.stdout.decode().split()) + run.message for run in runs]
-    assert dict(zip(expected, outcomes, strict=True)) == expected
+@pytest.mark.parametrize(
+    ("wait", "expected"),
+    [
+        ("write", "minutes: 2"),
+        ("sleep", "true false"),
+        ("poll", "false"),
+        ("spin", "false"),
+        ("listener", "Stop"),
+        ("notes", "minutes: 2"),
+        ("threads", "early late"),
+        ("unawaited", ""),
+        ("endless-thread", ""),
+        ("tune", "minutes: 2"),
+        ("open-sequencer", "47"),
+        ("endless-tune", "true"),
+        pytest.param("timeout", "true", marks=pytest.mark.lengthy),  # takes half of its time limit
+    ],
+)
+def test_wait_for_minutes_of_sound_fits_into_the_time_limit_of_a_test(java, wait, expected):
+    output = run_as_test(java, SOUNDS.with_name("LongSounds.java").read_text(), wait)
+    assert output.split() == expected.split()
+
+
+def test_sleep_in_a_test_does_not_overtake_a_timeout(java):
+    body = """var sleeper = new Thread(() -> { try { Thread.sleep(60_000); } catch (Exception e) { } });
+        sleeper.start(); sleeper.join(2500); System.out.print(sleeper.isAlive()); sleeper.interrupt();"""
+    assert run_as_test(java, main_class(MUSIC + body)) == "true"
+
+
+@pytest.mark.parametrize("clock", ["java.time.Instant.now().toEpochMilli()", "new Date().getTime()"])
+def test_sleep_in_a_test_shows_on_a_clock_that_does_not_jump(java, clock):
+    body = f"long start = {clock}; Thread.sleep(600); System.out.print({clock} - start > 500);"
+    assert run_as_test(java, main_class(MUSIC + body)) == "true"
+
+
+@pytest.mark.lengthy
+def test_long_sound_fits_into_a_test_whose_program_reads_the_date(java):
+    body = "new Date(); Thread.sleep(601_000); System.out.print(song.isRunning());"
+    assert run_as_test(java, main_class(SONG + body)) == "false"
 
 
 def test_sequencer_of_tests_reports_the_same_as_the_jdks(java):
@@ -99,6 +120,5 @@ def test_sequencer_of_tests_reports_the_same_as_the_jdks(java):
     (original,) = java.outcome(
         replace(program(source.read_text()), options=Options(display=Display.AUTO))
     ).runs
-    (tested,) = run_as_tests(java, source, "")
     assert original.verdict is Verdict.OK
-    assert tested.stdout.decode() == original.stdout.decode()
+    assert run_as_test(java, source.read_text()) == original.stdout.decode()

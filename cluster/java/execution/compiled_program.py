@@ -33,7 +33,7 @@ from cluster.java.windows.console_dialogs import redirect_dialogs
 from cluster.java.windows.screen_api import mentions_toolkit
 from cluster.java.windows.sound import (
     SERVICE_FILES,
-    SKIPPING_SERVICE_FILES,
+    create_test_services,
     mentions_sound_device,
     redirect_time,
 )
@@ -163,7 +163,9 @@ def _add_sound(
         return attrs.evolve(compiled, classes={**compiled.classes, **devices}, services=SERVICE_FILES)
     redirect = partial(redirect_time, compiled.classes)
     classes = yield work.entry_finder.read(redirect, compiled.classes.values())
-    return attrs.evolve(compiled, classes={**classes, **devices}, services=SKIPPING_SERVICE_FILES)
+    create = partial(create_test_services, compiled.classes, work.limits.wall_s)
+    services = yield work.entry_finder.read(create, compiled.classes.values())
+    return attrs.evolve(compiled, classes={**classes, **devices}, services=services)
 
 
 def _may_be_test(work: JobRun) -> bool:

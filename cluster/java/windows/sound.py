@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import re
+import struct
 from collections.abc import Generator, Mapping
 from contextlib import suppress
 
@@ -18,7 +19,7 @@ SERVICE_FILES = {
     _MIDI: b"javacluster.sound.SilentMidiProvider\n",
     _MIXER: b"javacluster.sound.SilentMixerProvider\n",
 }
-SKIPPING_SERVICE_FILES = {
+_SKIPPING_SERVICE_FILES = {
     _MIDI: SERVICE_FILES[_MIDI] + b"javacluster.sound.SequencerProvider\n",
     _MIXER: b"javacluster.sound.SilentMixerProvider$Skipping\n",
 }
@@ -32,6 +33,19 @@ _DEVICE = re.compile(
     |x/sound/midi/(MidiDevice|Receiver|Sequencer|Synthesizer))""",
     re.VERBOSE,
 )
+
+_PATIENCE_FILE = "META-INF/javacluster-patience"
+_PATIENCE_SHARE = 0.5
+"""The part of the time limit in which no wait is skipped if the program could notice that."""
+_UNAFFECTED = re.compile(
+    rb"""java/time/(Instant|\w*Time)\.now:
+    |java/time/(Clock|InstantSource)\.
+    |java/util/(Date|GregorianCalendar)\.<init>:\(\)
+    |java/util/\w*Calendar\.getInstance:
+    |java/(lang/Thread|util/concurrent/Executors)\.\w*Virtual""",
+    re.VERBOSE,
+)
+"""The clocks that do not jump, and the virtual threads, whose work the devices' clock can't see."""
 
 _TIME = b"javacluster/sound/ProgramTime"
 _THREAD = b"java/lang/Thread"
@@ -54,6 +68,20 @@ def mentions_sound_device(class_file: bytes) -> bool:
 def uses_sound_device(member: Member) -> bool:
     """Return whether a member belongs to a device or returns one. Reading a sound file needs none."""
     return mentions_sound_device(member.owner) or mentions_sound_device(member.signature)
+
+
+def create_test_services(
+    classes: Mapping[str, bytes], wall_s: float
+) -> Generator[None, None, dict[str, bytes]]:
+    """Return the files that register and configure the devices of a test. Yields between steps."""
+    notices_jumps = False
+    for data in classes.values():
+        with suppress(MalformedClass):
+            references = yield from read_references(data)
+            notices_jumps |= any(_UNAFFECTED.match(b"%b.%b" % member) for member in references.members)
+        yield
+    patience_ms = round(wall_s * _PATIENCE_SHARE * 1000)
+    return {**_SKIPPING_SERVICE_FILES, _PATIENCE_FILE: struct.pack(">q?", patience_ms, notices_jumps)}
 
 
 def redirect_time(classes: Mapping[str, bytes]) -> Generator[None, None, dict[str, bytes]]:

@@ -36,7 +36,7 @@ final class Clock {
     static void startSkipping() {
         synchronized (LOCK) {
             if (threads == null) {
-                threads = new ProgramThreads();
+                threads = new ProgramThreads(Patience.read(ORIGIN));
                 signal();
             }
         }
@@ -62,6 +62,13 @@ final class Clock {
             threads.markActive();
         }
         LOCK.notifyAll();
+    }
+
+    /** Delays the next jump, because a program may sleep to let a thread work that it has just woken. */
+    static void beginSleep() {
+        if (threads != null) {
+            threads.markAllActive();
+        }
     }
 
     /** Counts a question about a device's progress. */

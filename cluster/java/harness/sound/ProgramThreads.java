@@ -12,13 +12,22 @@ import java.util.concurrent.TimeUnit;
 final class ProgramThreads {
     /** A thread that was woken still looks waiting until it gets a CPU. */
     private static final long WAKING = TimeUnit.MILLISECONDS.toNanos(50);
-    /** A wait with a real timeout may be a timer, which must not be overtaken, or a wait for the sound's end. */
-    private static final long TIMEOUT_PATIENCE = TimeUnit.SECONDS.toNanos(2);
     /** The thread in which the JVM waits for the others after the end of {@code main}. */
     private static final String EXIT_THREAD = "DestroyJavaVM";
 
-    private final long startNanos = System.nanoTime();
+    private final Patience patience;
     private final Map<Thread, Long> waitingSince = new WeakHashMap<>();
+
+    ProgramThreads(Patience patience) {
+        this.patience = patience;
+    }
+
+    /** Notes that the current thread may have woken any other. */
+    void markAllActive() {
+        if (patience.lasts()) {
+            waitingSince.clear();
+        }
+    }
 
     /** Notes that the current thread has run, which the samples of its state may have missed. */
     void markActive() {
@@ -31,6 +40,9 @@ final class ProgramThreads {
 
     /** Returns whether all other threads wait, and the program is not about to end. */
     boolean areWaiting(Set<Thread> onClock) {
+        if (patience.forbidsJumps()) {
+            return false;
+        }
         boolean allWait = true;
         boolean staysAlive = false;
         for (Thread thread : list()) {
@@ -50,12 +62,14 @@ final class ProgramThreads {
     private boolean waitsElsewhere(Thread thread) {
         long now = System.nanoTime();
         Thread.State state = thread.getState();
-        if (state == Thread.State.RUNNABLE || state == Thread.State.TERMINATED) {
+        // A timer, or a thread that needs the clock's lock, must not be overtaken. Both look like a wait for the sound's end.
+        boolean mayContinue = state != Thread.State.WAITING && patience.lasts();
+        if (mayContinue || state == Thread.State.RUNNABLE || state == Thread.State.TERMINATED) {
             waitingSince.remove(thread);
             return false;
         }
         if (state == Thread.State.TIMED_WAITING) {
-            return now - startNanos > TIMEOUT_PATIENCE;
+            return true;
         }
         waitingSince.putIfAbsent(thread, now);
         return now - waitingSince.get(thread) > WAKING;

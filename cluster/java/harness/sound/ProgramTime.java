@@ -42,6 +42,7 @@ public final class ProgramTime {
     private static void sleepNanos(long nanos) throws InterruptedException {
         long deadline = Clock.after(nanos);
         synchronized (Clock.LOCK) {
+            Clock.beginSleep();
             while (Clock.now() < deadline && !Thread.currentThread().isInterrupted()) {
                 try {
                     Clock.await(deadline);
