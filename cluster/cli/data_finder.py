@@ -42,9 +42,13 @@ def uses_files(texts: Iterable[str]) -> bool:
     return any(not _FILE_CLASSES.isdisjoint(find_identifiers(text)) for text in texts)
 
 
+def _asks_for_resources(texts: Iterable[str]) -> bool:
+    return any(not RESOURCE_READERS.isdisjoint(find_identifiers(text)) for text in texts)
+
+
 def list_class_path(sources: Mapping[Path, str]) -> list[Path]:
     """Return the local folders in which the sources' resources may be; none if they ask for no resource."""
-    if all(RESOURCE_READERS.isdisjoint(find_identifiers(text)) for text in sources.values()):
+    if not _asks_for_resources(sources.values()):
         return []
     return [_CURRENT, *_list_source_roots(sources), *_list_resource_roots(sources)]
 
@@ -86,8 +90,13 @@ def find_data(
     roots = [_CURRENT, *(_list_source_roots(sources) if texts.reads_resources else ())]
     search.add_all(roots)
     search.create_folders()
-    if texts.reads_resources:  # last, because these folders are a guess, and must displace nothing
-        search.add_all(_list_resource_roots(sources))
+    # These folders come last, because they are a guess, and must displace nothing.
+    guessed = _list_resource_roots(sources) if texts.reads_resources else []
+    if guessed and _asks_for_resources(sources.values()):
+        search.add_all(guessed)
+    else:  # only a library could read them, and any word that it gets could name a private folder
+        for root in guessed:
+            search.add_files(root)
     written = {posixpath.basename(path) for path in _normalize(texts.written)}
     rewritable = frozenset(path for path in selection.files if posixpath.basename(path) in written)
     return FoundData(selection.files, selection.origins, tuple(selection.withheld), rewritable)

@@ -80,7 +80,7 @@ class Selection:
         new = set(map(os.path.abspath, wanted.values())) - self._counted
         try:
             size = sum(map(os.path.getsize, new))
-            if size > self._room or not confirm(list(wanted.values())):
+            if size > max(self._room, 0) or not confirm(list(wanted.values())):
                 return False
             self._store({path: file.read_bytes() for path, file in wanted.items()}, wanted)
         except OSError:

@@ -259,6 +259,21 @@ def test_resource_folder_is_not_searched_for_files_without_src_or_through_a_link
     assert not find('getResource("/outside.txt")', source="src/A.java").files
 
 
+def test_program_with_only_a_library_gets_no_whole_folder_beside_src():
+    made(Path(), **{"src/A.java": "", "resources/map.txt": "", "resources/exams/final.txt": ""})
+    found = find('import course.In; File f; new In("map.txt"); In.ask("exams");', source="src/A.java")
+    assert list_local(found) == ["resources/map.txt"]
+
+
+def test_resource_beyond_the_size_limit_gets_a_command_that_sends_it(gateway, monkeypatch):
+    monkeypatch.setattr(data_selection, "FOUND_BYTES_MAX", 3)
+    made(Path(), **{"src/A.java": "", "res/map.txt": "island"})
+    code = 'Object url = A.class.getResource("/map.txt");'
+    addition = run(gateway, monkeypatch, code, source="src/A.java").stderr.split()[-1]
+    run(gateway, monkeypatch, code, addition, source="src/A.java")
+    assert json.loads(Gateway.asked[-1][1])["files"]["source-resources/map.txt"] == "island"
+
+
 def test_a_full_stop_does_not_name_the_folder_of_a_package():
     assert find('package p; getResource(choose("."));', source="p/A.java") == FoundData()
 
