@@ -25,4 +25,6 @@
   ansible.builtin.command:
     argv: "{{ ['apt-mark', 'manual'] + __base_requested }}"
   changed_when: true
-  when: __base_requested | intersect(__base_packages_automatic | default([])) | length > 0
+  when:
+    - __base_installed is skipped # an installation marks them too
+    - __base_requested | intersect(__base_packages_automatic | default([])) | length > 0

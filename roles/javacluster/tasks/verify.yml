@@ -4,11 +4,14 @@
   vars:
     __javacluster_awaited: "{{ ansible_play_hosts | map('extract', hostvars, 'javacluster_id') }}"
 
+# Nodes become ready minutes apart, and an election may lie in between.
+- name: Ask the nodes again, now that all are ready
+  ansible.builtin.include_tasks: wait_until_ready.yml
+  when: __javacluster_leaders | length > 1
+
 - name: Verify | Check that all follow one leader
   ansible.builtin.assert:
-    that: >-
-      ansible_play_hosts | map('extract', hostvars, ['__javacluster_settled', 'leader'])
-      | unique | length == 1
+    that: __javacluster_leaders | length == 1
     fail_msg: the nodes do not agree who leads
     quiet: true
   run_once: true

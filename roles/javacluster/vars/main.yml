@@ -67,6 +67,9 @@ __javacluster_step_text: >-
        'document': __javacluster_text | from_yaml | combine({'members': __javacluster_step_members})}) }}
 __javacluster_step_section: >-
   {{ {'members': __javacluster_step_members} | to_nice_yaml(indent=2, sort_keys=false, width=110) }}
+# The leaders that the nodes of the play followed when they were ready.
+__javacluster_leaders: >-
+  {{ ansible_play_hosts | map('extract', hostvars, ['__javacluster_settled', 'leader']) | unique }}
 # How many requests a change of the voters may take in one run.
 __javacluster_requests_max: 50
 # The connection string of the database of the group `jobs_database`, whose role writes the two files.
