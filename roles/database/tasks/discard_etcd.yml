@@ -1,6 +1,6 @@
 ---
 # Needs inspect.yml. main.yml then creates a new etcd, in which a host with data becomes the primary.
-- name: Discard the host's etcd
+- name: Stop the host's etcd
   when: __database_state.is_running | default(false) or __database_state.has_etcd_data | default(false)
   block:
     # Without this file, a reboot does not start etcd with its former members.
@@ -16,8 +16,9 @@
         state: stopped
       loop: "{{ __database_units | reverse }}"
 
-    - name: Discard | Delete etcd's data
-      ansible.builtin.file:
-        path: "{{ __database_state_directory }}/etcd"
-        state: absent
-      diff: false
+# Also what an interrupted deletion has left.
+- name: Discard | Delete etcd's data
+  ansible.builtin.file:
+    path: "{{ __database_state_directory }}/etcd"
+    state: absent
+  diff: false
