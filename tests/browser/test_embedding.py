@@ -40,6 +40,20 @@ def test_code_blocks_on_a_listed_site_are_edited_run_and_tested(browser, sites, 
     assert "Hello, " in hello.code()
 
 
+def test_reset_brings_its_undo_onto_the_screen(browser, sites, url):
+    resize(browser, 967, 408)
+    code = "class Main {" + "\n" * 40 + "}"
+    script = f'<script type="module" src="{url}pages/embed.js"></script>'
+    browser.get(f"{sites[0]}/?" + quote(f"{script}<java-playground><pre>{code}</pre></java-playground>"))
+    page = Playground(browser, "java-playground")
+    page.get(".cm-line")
+    page.paste("class Mine { }")
+    page.click("Reset")
+    assert page.script("return root.querySelector('#notice button').getBoundingClientRect().bottom") <= 408
+    page.click("Restore it")
+    assert page.code() == "class Mine { }"
+
+
 def open_exercise(browser, site, gateway):
     """Open a page with the manual's example of read-only and hidden files."""
     (example,) = (

@@ -138,19 +138,24 @@ class JavaPlayground extends HTMLElement {
     const playground = new Playground({ parent, gateway, saved, originals: [original], createEditor });
     this.#playground = playground;
     playground.testButton.hidden = !original.files.some(isTest);
+    // The notice is below the code, and so may be off the screen.
+    const revealNotice = () => playground.notice.element.scrollIntoView({ block: "nearest" });
+    const reset = () => {
+      const { modified } = playground;
+      playground.replace(original, modified ? "Your version was replaced." : "");
+      if (modified) revealNotice();
+    };
     const openInPlayground = () =>
       toFragment(playground.project).then(
         (fragment) => window.open(new URL(fragment, gateway.url), "_blank", "noopener"),
-        (error) =>
-          playground.announce(`This project can't be opened there: ${messageOf(error)}.`, { error: true }),
+        (error) => {
+          playground.announce(`This project can't be opened there: ${messageOf(error)}.`, { error: true });
+          revealNotice();
+        },
       );
     playground.toolbar.append(
       el("span", { class: "gap" }),
-      button(
-        { class: "plain" },
-        () => playground.replace(original, playground.modified ? "Your version was replaced." : ""),
-        "Reset",
-      ),
+      button({ class: "plain" }, reset, "Reset"),
       button(
         { class: "plain" },
         openInPlayground,
