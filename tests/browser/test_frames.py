@@ -161,6 +161,18 @@ def test_each_framed_link_keeps_its_own_edit_and_viewing_stores_nothing(page, br
     assert read_own_tab(browser) == answer
 
 
+def test_a_framed_link_has_a_whole_menu_a_tall_diagram_and_no_link_that_leaves_it(browser, sites, url):
+    code = "class Main { public static void main(String[] a) { System.out.print(1); } }"
+    page = open_frame(browser, sites[0], share(url, code))
+    assert not View(browser).get("nav a").is_displayed()
+    Steps.open(page)
+    assert page.get("#diagram").size["height"] >= 180
+    page.click("Examples")
+    page.press(Keys.UP)
+    assert page.focused() == page.texts(".menu button")[-1]
+    assert page.script("return root.activeElement.getBoundingClientRect().bottom") <= 408
+
+
 def test_following_many_links_does_not_displace_an_edit(page):
     page.paste("class Mine { }")
     for number in range(12):

@@ -139,6 +139,7 @@ export function menu(label, listItems) {
     list.replaceChildren(...items);
     const { left, bottom } = opener.getBoundingClientRect();
     list.style.top = `${bottom + 4}px`;
+    list.style.maxHeight = `calc(100dvh - ${bottom + 8}px)`;
     list.style.left = `min(${left}px, 100vw - 17em)`;
   };
   const close = ("popover" in HTMLElement.prototype ? attachPopover : imitatePopover)(opener, list, draw);

@@ -25,6 +25,8 @@ const { parent, plain, createEditor } = await mount($("host"), "page");
 /** A frame's link stays in its address, and is an assignment: the student's version of it is saved apart. */
 const framedLink = IS_FRAMED && location.hash.startsWith(PREFIX) ? location.search + location.hash : "";
 const assigned = framedLink ? await fromFragment(location.hash).catch(() => null) : null;
+// The header's links would drop the frame's own, and with it the student's work.
+if (framedLink) document.querySelector("nav")?.style.setProperty("visibility", "hidden");
 const saved = new PageProjects(framedLink);
 /** Up to release 0.8.0, all frames saved their work among these projects. */
 const commonProjects = framedLink ? new PageProjects("").listAll() : [];
