@@ -137,6 +137,10 @@ def open_webkit(home: Path, proxy_port: int) -> Iterator[WebDriver]:
     options.binary_location = str(program)
     for argument in ("--automation", f"--proxy=socks5://127.0.0.1:{proxy_port}"):
         options.add_argument(argument)
+    # Without a GPU, the pages' animations take CPU time from the cluster.
+    settings = home / ".config/gtk-3.0/settings.ini"
+    settings.parent.mkdir(parents=True)
+    settings.write_text("[Settings]\ngtk-enable-animations=false\n")
     with _open_display() as display:
         environment = _isolate(home) | {"DISPLAY": display, "WEBKIT_DISABLE_COMPOSITING_MODE": "1"}
         service = webdriver.WebKitGTKService(driver, env=environment)

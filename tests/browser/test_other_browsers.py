@@ -99,7 +99,7 @@ def test_a_student_solves_a_courses_exercise_in_a_small_page_and_the_teacher_rea
     assert before["cursor"]
     assert before["lines"] >= 10
     page.press("1")
-    page.wait_for("#summary", "error")
+    page.get("#problems .error")
     assert page.measure_editor() == before
     page.press(Keys.BACKSPACE)
     page.click("Run")
