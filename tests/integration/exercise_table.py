@@ -46,7 +46,7 @@ ATTEMPTS = "/v1/student/attempts"
 ENROL = json.dumps({"students": [{"id": "s3"}]})
 COPY = json.dumps({"name": "copy", "days": 7, "zone": "UTC"})
 REMOVAL = '{"remove": "{exercise}", "dry_run": true}'
-STUDENT_DRAFT = f"{ONE}/students/{{student}}/draft"
+STUDENT_DRAFTS = (f"{ONE}/students/{{student}}/draft", f"{ONE}/students/{{student}}/draft/punctual")
 SUBMIT = (*JSON, *data(json.dumps(FILES)))
 PATCH, DELETE = ("-X", "PATCH"), ("-X", "DELETE")
 
@@ -88,7 +88,7 @@ _WITH_BODIES = (
     (f"{COURSE}/students", PATCH),
     (f"{COURSE}/exercises", PATCH),
     (f"{ONE}/students", PATCH),
-    (STUDENT_DRAFT, ()),
+    *((path, ()) for path in STUDENT_DRAFTS),
 )
 CONNECT = "/v1/student/connect"
 DRAFT = "/v1/student/draft"
@@ -193,11 +193,12 @@ EXERCISES = [
     Row(CONNECT, UPGRADE, 400, (PROBLEM,), "handshake"),
     Row(CONNECT, AS_STUDENT, 426, (PROBLEM, "Upgrade: websocket")),
     *(
-        Row(STUDENT_DRAFT, (*token, *body), status)
+        Row(path, (*token, *body), status)
+        for path in STUDENT_DRAFTS
         for body in ((), (*JSON, *data('{"revision": "a"}')))
         for token, status in (((), 401), (AS_BOB, 404), (AS_ANN, 200))
     ),
-    Row(STUDENT_DRAFT, put('{"revision": "b"}'), 409, (PROBLEM,)),
+    *(Row(path, put('{"revision": "b"}'), 409, (PROBLEM,)) for path in STUDENT_DRAFTS),
     Row(f"/exercises/{NOBODY}", (), 200, ("text/html", "Referrer-Policy: no-referrer"), "<!doctype html>"),
     Row("/exercises/bank", (), 404, (PROBLEM,)),
     Row(f"/courses/{NOBODY}", (), 200, ("text/html", "Referrer-Policy: no-referrer"), "<!doctype html>"),

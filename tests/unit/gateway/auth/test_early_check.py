@@ -49,6 +49,7 @@ ENTRANCES = [
             *("/v1/courses", "/v1/courses/e/students", "/v1/teacher/links"),
             "/v1/courses/e/copies",
             "/v1/exercises/e/students/<student>/draft",
+            "/v1/exercises/e/students/<student>/draft/punctual",
         )
     ),
 ]
