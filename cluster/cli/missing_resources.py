@@ -64,9 +64,8 @@ def explain_missing_classes(result: ProgramResult, form: Form, arguments: Sequen
             missed[name] = file.parent if "." in name else file
     started = result.compilation.main_class if result.compilation and result.runs else ""
     is_chosen = any(word.startswith("--main-class") for word in arguments)
-    options = (
-        ["--main-class", started] if started and not is_chosen else []
-    )  # an added class may have a `main`
+    # An added class may have a `main` too.
+    options = ["--main-class", started] if started and not is_chosen else []
     return _describe(missed, [*options, *arguments])
 
 
