@@ -87,9 +87,14 @@ class Clients:
     def on_placed(self, host: Host, incarnation: Incarnation, frame: Placed) -> None:
         """A leader tells which worker has a job; no frame shows that it has given the job to itself (W3)."""
         for job, place in frame.jobs:
-            dispatches = self._dispatches.setdefault(job, [])
-            if place.node == host.id and all(attempt.to is not incarnation for attempt in dispatches):
-                dispatches.append(SentDispatch(incarnation, self._cluster.now))
+            if place.node == host.id:
+                self.record_holder(incarnation, job)
+
+    def record_holder(self, incarnation: Incarnation, job: str) -> None:
+        """Note that a node has a job. A leader may run one without any frame, if its gateway is away."""
+        dispatches = self._dispatches.setdefault(job, [])
+        if all(attempt.to is not incarnation for attempt in dispatches):
+            dispatches.append(SentDispatch(incarnation, self._cluster.now))
 
     def check_loss_count(self, host: Host, incarnation: Incarnation, frame: LossCounted) -> None:
         """A leader tells a gateway how many workers a job has lost; so many must really be lost (W6)."""

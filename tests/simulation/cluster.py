@@ -558,11 +558,13 @@ class Cluster:
             return
         if effect.job.interactive:
             self.dialogues.start(host, incarnation, effect.job)
+            self.checks.clients.record_holder(incarnation, effect.job.id)
             self.degraded.on_run_started(host, incarnation, effect.job)
             self.dialogues.check_slots(host, incarnation)
             return
         incarnation.running[effect.job.id] = run = Run(text)
         self.dialogues.check_slots(host, incarnation)
+        self.checks.clients.record_holder(incarnation, effect.job.id)
         self.degraded.on_run_started(host, incarnation, effect.job)
         length = self.degraded.stretch(host, effect.job) * MS
         if effect.job.progress:
