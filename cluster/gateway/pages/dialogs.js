@@ -123,7 +123,8 @@ function imitatePopover(opener, list, draw) {
  * @type {(label: string, listItems: () => [string, () => unknown][]) => HTMLElement} */
 export function menu(label, listItems) {
   const list = el("div", { class: "menu", popover: "auto" });
-  Object.assign(list.style, { position: "fixed", zIndex: 999 }); // for browsers without popovers
+  // Browsers without popovers lack these defaults.
+  Object.assign(list.style, { position: "fixed", zIndex: 999, overflow: "auto" });
   const opener = el("button", { type: "button", class: "plain" }, label, icon("down"));
   const draw = () => {
     const items = listItems().map(([text, action]) =>
