@@ -86,6 +86,11 @@ class HostFiles:
         file = self._data / "PG_VERSION"
         return int(file.read_text()) if file.exists() else 0
 
+    def _measure_free_space(self) -> int:
+        """Include the copy of an interrupted conversion, which the next one deletes first."""
+        leftovers = measure(self._converted / "base") + measure(self.state / "converting/data/base")
+        return shutil.disk_usage(self.state).free + leftovers
+
     def inspect(self) -> dict[str, Any]:
         """Return the fields of `Host` in filter_plugins/upgrade_plan.py."""
         version = self._read_version()
@@ -98,7 +103,7 @@ class HostFiles:
             "is_paused": bool(read_json(self._data / "patroni.dynamic.json").get("pause")),
             "kept": sorted(str(path) for path in self.state.glob("postgres-*")),
             "data_bytes": measure(self._data / "base"),
-            "free_bytes": shutil.disk_usage(self.state).free if version else 0,
+            "free_bytes": self._measure_free_space() if version else 0,
         }
 
     def mark(self, mark: dict[str, Any]) -> None:

@@ -109,3 +109,16 @@ def test_empty_database_never_replaces_a_lost_source(hosts, lost, expected):
 )
 def test_conversion_needs_each_host_ready(hosts, third, expected):
     assert plan(hosts, **third).startswith(expected)
+
+
+@pytest.mark.parametrize("leftover", ["converted", "converting/data"])
+def test_copy_of_an_interrupted_conversion_counts_as_free_space(hosts, monkeypatch, leftover):
+    primary = hosts["primary"]
+    usage = shutil.disk_usage(primary.state)
+    monkeypatch.setattr("shutil.disk_usage", lambda _path: usage)
+    assert primary.inspect()["free_bytes"] == usage.free
+
+    table = primary.state / leftover / "base/1/2"
+    table.parent.mkdir(parents=True)
+    table.write_bytes(bytes(100))
+    assert primary.inspect()["free_bytes"] == usage.free + 100
