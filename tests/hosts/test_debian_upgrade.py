@@ -145,13 +145,6 @@ def test_site_repairs_a_gateway_whose_python_is_gone(fleet, load):
     assert read_python(fleet, host) == "/usr/bin/python3.13"
 
 
-def test_programs_keep_their_java_and_its_libraries(fleet):
-    assert set(javas(fleet).values()) == {17}
-    result = fleet.run_program({"source": default_libraries.SOURCE})
-    assert result["java"].startswith("17.")
-    assert [run["value"] for run in result["runs"]] == [default_libraries.VALUE], result
-
-
 def test_old_database_serves_after_a_failed_conversion(cluster, load):
     query(cluster, "CREATE SCHEMA own; CREATE TABLE own.refused_by_pg_upgrade (name regproc)")
     with load():
@@ -190,3 +183,10 @@ def test_all_jobs_and_grades_survive_the_loss_of_the_new_primary(fleet, load, ac
             for earlier in acknowledged:
                 earlier.verify()
         wait_until_whole(fleet)
+
+
+def test_programs_keep_their_java_and_its_libraries(fleet):
+    assert set(javas(fleet).values()) == {17}
+    result = fleet.run_program({"source": default_libraries.SOURCE})
+    assert result["java"].startswith("17.")
+    assert [run["value"] for run in result["runs"]] == [default_libraries.VALUE], result
