@@ -138,17 +138,28 @@ def _open_lanes(
 ) -> LaneRouter:
     wait_s = config.gateway.store_wait_s if shared else 0.0
 
-    def create_thread(engine: Engine, outage: Outage | None = None) -> StoreThread:
-        return StoreThread(reactor, JobStore(engine), reactor.seconds, wait_s, has_spare_capacity, outage)
+    def create_thread(lane: Lane, engine: Engine, outage: Outage | None = None) -> StoreThread:
+        # A report on a large course is slow without a fault, and a wait of 0 is no time limit for queries.
+        allows_slow_queries = lane is Lane.REPORTS or wait_s == 0
+        return StoreThread(
+            reactor,
+            JobStore(engine),
+            reactor.seconds,
+            wait_s,
+            has_spare_capacity,
+            outage,
+            allows_slow_queries=allows_slow_queries,
+        )
 
+    threads = {Lane.QUEUE: create_thread(Lane.QUEUE, queue)}
     if shared is None:
         reader = SqliteReader(Path(config.state_directory) / FILE, config.gateway)
-        lanes = LaneRouter({Lane.QUEUE: create_thread(queue), Lane.REPORTS: create_thread(reader)})
+        threads[Lane.REPORTS] = create_thread(Lane.REPORTS, reader)
+        lanes = LaneRouter(threads)
         opened.append(("job store", lanes.close))
         return lanes
-    threads = {Lane.QUEUE: create_thread(queue)}
     for lane in shared.engines.keys() - {Lane.QUEUE}:
-        threads[lane] = create_thread(shared.engines[lane], threads[Lane.QUEUE].outage)
+        threads[lane] = create_thread(lane, shared.engines[lane], threads[Lane.QUEUE].outage)
     lanes = LaneRouter(threads)
     watchdog = Watchdog(shared.interrupt, lanes.expire)
 

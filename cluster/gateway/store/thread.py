@@ -38,6 +38,8 @@ class StoreThread:
         wait_s: float = 0.0,
         has_spare_capacity: Callable[[], bool] = lambda: True,
         outage: Outage | None = None,
+        *,
+        allows_slow_queries: bool = False,
     ) -> None:
         """Take ownership of `database`.
 
@@ -49,6 +51,7 @@ class StoreThread:
             has_spare_capacity: whether one more waiting request leaves enough connections and memory to
                 those that need no store.
             outage: see `WorkQueue`.
+            allows_slow_queries: see `WorkQueue`.
         """
         self.generation = database.engine.generation
         self._reactor = reactor
@@ -57,7 +60,9 @@ class StoreThread:
         self._wait_s = wait_s
         self._has_spare_capacity = has_spare_capacity
         self._has_news = Event()
-        self._work = WorkQueue(database, clock, self._deliver_from_thread, outage)
+        self._work = WorkQueue(
+            database, clock, self._deliver_from_thread, outage, allows_slow_queries=allows_slow_queries
+        )
         self.outage = self._work.outage
         self._thread: Thread | None = None
         self._closed = False

@@ -110,6 +110,8 @@ class WorkQueue:
         clock: Callable[[], float],
         deliver: Callable[[Sequence[Completion]], None],
         outage: Outage | None = None,
+        *,
+        allows_slow_queries: bool = False,
     ) -> None:
         """Create an empty queue.
 
@@ -117,10 +119,12 @@ class WorkQueue:
             clock: returns monotonic seconds.
             deliver: gets the requests that have ended together.
             outage: that of another queue, to follow in place of its own.
+            allows_slow_queries: silence counts as a stall only during the followed outage.
         """
         self._database = database
         self._clock = clock
         self._deliver = deliver
+        self._allows_slow_queries = allows_slow_queries
         self._lock = Lock()
         self._pending: dict[StoreRequest, None] = {}
         """The requests without a result, in order. The thread that removes one delivers its result."""
@@ -135,7 +139,11 @@ class WorkQueue:
     @property
     def is_blocked(self) -> bool:
         """Whether a new request would have to wait for the database to return."""
-        return self.is_waiting or self._database.engine.measure_silence() >= STALLED_S
+        if self.is_waiting:
+            return True
+        if self._allows_slow_queries and self._followed_outage.began_at == math.inf:
+            return False
+        return self._database.engine.measure_silence() >= STALLED_S
 
     def add(self, requests: Sequence[StoreRequest]) -> None:
         """Queue requests for `run`."""

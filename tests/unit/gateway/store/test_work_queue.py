@@ -2,11 +2,13 @@
 
 from __future__ import annotations
 
+import math
+
 import psycopg
 import pytest
 
 from cluster.errors import StorageError
-from cluster.gateway.store import postgres_connection
+from cluster.gateway.store import postgres_connection, work_queue
 from cluster.gateway.store.work_queue import StoreRequest, WorkQueue
 from tests.support.job_store import add, add_one, claim, job
 from tests.support.postgres import needed, pooled, pooler_needed, running
@@ -25,11 +27,11 @@ def _without_backoff(monkeypatch):
 class Requests:
     """A work queue with a manual clock. Each request increments a counter, which reveals a repetition."""
 
-    def __init__(self, store):
+    def __init__(self, store, **options):
         self.store = store
         self.now = 0
         self.results = {}
-        self.queue = WorkQueue(store, lambda: self.now, self._deliver)
+        self.queue = WorkQueue(store, lambda: self.now, self._deliver, **options)
         add(store, job("a"))
 
     def _deliver(self, completions):
@@ -207,6 +209,20 @@ def test_only_the_stall_counts_towards_the_deadline_of_long_work(requests, silen
     def export(store):
         requests.now = 10 * WAIT_S
         store.engine.measure_silence = lambda: silent_s
+        requests.queue.expire()
+        return increment(store)
+
+    requests.submit("export", export)
+    assert requests.results == {"export": result}
+
+
+@pytest.mark.parametrize(("outage_began_at", "result"), [(math.inf, 1), (0, StorageError)])
+def test_allowed_slow_query_fails_only_while_the_followed_lane_stalls(gateway, outage_began_at, result):
+    requests = Requests(gateway(), outage=work_queue.Outage(outage_began_at), allows_slow_queries=True)
+
+    def export(store):
+        requests.now = 2 * WAIT_S
+        store.engine.measure_silence = lambda: 2 * WAIT_S
         requests.queue.expire()
         return increment(store)
 
