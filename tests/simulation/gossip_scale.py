@@ -420,7 +420,7 @@ def _parse_loss_and_minutes(text: str) -> tuple[float, float]:
 def main() -> int:
     """Measure; write `gossip.md` and `gossip.svg` after each row, so that a long run shows its progress."""
     parser = argparse.ArgumentParser(description=__doc__)
-    parser.add_argument("--into", type=Path, help="default: docs/internals/benchmarks, with --endure build")
+    parser.add_argument("--into", type=Path, help="default: build")
     parser.add_argument("--most", type=int, default=max(SIZES), help="the largest size")
     parser.add_argument("--whole", type=int, default=max(SIZES), help="joins and heals up to this size")
     parser.add_argument(
@@ -433,7 +433,7 @@ def main() -> int:
     parser.add_argument("--processes", type=int, default=1)
     given = parser.parse_args()
     if given.into is None:
-        given.into = Path("build" if given.endure else "docs/internals/benchmarks")
+        given.into = Path("build")
         given.into.mkdir(parents=True, exist_ok=True)
     if not given.into.is_dir():
         parser.error(f"--into: {given.into} is no directory")
