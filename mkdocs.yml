@@ -196,9 +196,8 @@ nav:
           - Diagnostics and completion: internals/benchmarks/assist.md
           - Mutation testing: internals/benchmarks/canaries.md
           - Failover: internals/benchmarks/failover.md
-          - A saturated cluster: internals/benchmarks/saturation.md
           - Growth: internals/benchmarks/growth.md
-          - Throughput, overload and startup: internals/benchmarks/load.md
+          - Throughput and overload: internals/benchmarks/load.md
           - Further benchmarks: internals/benchmarks/further.md
       - Decisions:
           - A core without I/O: internals/decisions/0001-pure-cores.md
