@@ -194,7 +194,6 @@ nav:
           - Interactive programs: internals/benchmarks/dialogues.md
           - A worker's busiest thread: internals/benchmarks/threads.md
           - Diagnostics and completion: internals/benchmarks/assist.md
-          - Mutation testing: internals/benchmarks/canaries.md
           - Failover: internals/benchmarks/failover.md
           - Growth: internals/benchmarks/growth.md
           - Throughput and overload: internals/benchmarks/load.md

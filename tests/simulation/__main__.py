@@ -106,7 +106,7 @@ def main() -> int:
     canaries_parser.add_argument(
         "--only", choices=sorted(canaries.CANARIES), metavar="NAME", help="the name of one"
     )
-    canaries_parser.add_argument("--table", type=Path, help="write the page here, and the numbers beside it")
+    canaries_parser.add_argument("--table", type=Path, help="write the numbers of seeds here, as JSON")
     determinism_parser = parts.add_parser("determinism", help="run seeds twice, under different hash seeds")
     determinism_parser.add_argument("--seeds", type=number, default=50, help="how many, from 0 (50)")
     compile_parser = parts.add_parser("compile", help="a copy of cores and simulator compiled: faster sweeps")

@@ -142,7 +142,7 @@ def search_canary(name: str, seeds_max: int) -> CanaryResult:
 
 
 def report(seeds_max: int, only: str | None, table: Path | None) -> int:
-    """Search for all mutations, or `only` one; print and write the page; return 0 when each was found."""
+    """Search for all mutations, or `only` one; print and write the table; return 0 when each was found."""
     names = [only] if only else list(CANARIES)
     found = []
     with ProcessPoolExecutor(max_workers=2) as pool:
@@ -154,26 +154,8 @@ def report(seeds_max: int, only: str | None, table: Path | None) -> int:
             if result.seeds and CANARIES[result.name].schedule:
                 print_line(f"  replay: {REPLAY} {result.seeds - 1} --canary '{result.name}'")
     if table:
-        table.write_text(format_page(found), encoding="utf-8")
         kept = {
             result.name: {"breaks": CANARIES[result.name].breaks, "seeds": result.seeds} for result in found
         }
-        table.with_suffix(".json").write_text(json.dumps(kept, indent=1) + "\n", encoding="utf-8")
+        table.write_text(json.dumps(kept, indent=1) + "\n", encoding="utf-8")
     return 0 if all(result.seeds for result in found) else 1
-
-
-def format_page(found: list[CanaryResult]) -> str:
-    """The page, in Markdown; a file beside it has the number of each mutation."""
-    seeds = sorted(result.seeds for result in found if result.seeds) or [0]
-    lines = [
-        "# Mutation testing",
-        "",
-        "Each *mutant* is a deliberate code change that breaks a [rule of the protocol](../protocol.md).",
-        "The commands call it a *canary*: if it goes unnoticed, the simulator does not check that rule. The",
-        f"simulator finds {sum(result.seeds > 0 for result in found)} of {len(found)} mutants: half of them",
-        f"within {seeds[len(seeds) // 2]} simulated clusters, and the last one after {seeds[-1]}.",
-        "[`canaries.json`](canaries.json) has the number for each mutant.",
-        "",
-        "Command: `python -m tests.simulation canaries --table docs/internals/benchmarks/canaries.md`",
-    ]
-    return "\n".join(lines) + "\n"

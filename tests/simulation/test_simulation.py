@@ -387,9 +387,9 @@ def test_a_stale_mutation_counts_as_missed(monkeypatch: pytest.MonkeyPatch) -> N
 
 
 @pytest.mark.exhaustive
-def test_the_page_of_mutations_lists_each_as_found() -> None:
-    """After adding a mutation, run `canaries --table docs/internals/benchmarks/canaries.md`."""
-    kept = msgspec.json.decode((ROOT / "docs/internals/benchmarks/canaries.json").read_bytes())
+def test_the_table_of_mutations_lists_each_as_found() -> None:
+    """After adding a mutation, run `canaries --table tests/simulation/canaries.json`."""
+    kept = msgspec.json.decode((HERE / "canaries.json").read_bytes())
     found = {name for name, result in kept.items() if result["seeds"]}
     assert found == set(CANARIES)
 
