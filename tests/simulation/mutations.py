@@ -529,14 +529,13 @@ def _accept_any_needs(self: Executor, offer: Offer) -> Effects:
 _described = Executor.on_offer_changed
 
 
-def _block_behind_head(self: FairQueue, fits: Any = None, skipped: Any = ()) -> str | None:
+def _block_behind_head(self: FairQueue, fits: Any, skipped: Any) -> dict[str, str]:
     """The job whose turn it is holds up all others until it can be sent."""
-    job = _real_head(self)
-    suits = fits is None or job is None or fits(self._tenant_and_kind[job][1])
-    return job if suits and job not in skipped else None
-
-
-_real_head = FairQueue.peek
+    job = self.peek(skipped=skipped)
+    if job is None:
+        return {}
+    tenant, kind = self._tenant_and_kind[job]
+    return {tenant: job} if fits(tenant, kind) else {}
 
 
 def _treat_all_as_new(_self: MemberTable, _node: NodeId, _boot: int, _heartbeat: int) -> bool:
@@ -623,7 +622,7 @@ MUTATIONS: dict[str, tuple[str, tuple[tuple[Any, str, Any], ...]]] = {
             (Executor, "on_offer_changed", _accept_any_needs),
         ),
     ),
-    HEAD_OF_LINE_BLOCKING: ("W15", ((FairQueue, "peek", _block_behind_head),)),
+    HEAD_OF_LINE_BLOCKING: ("W15", ((FairQueue, "list_heads", _block_behind_head),)),
     "first sight is alive": ("G2", ((MemberTable, "merge", _first_sight_is_alive),)),
     "tombstone forgotten": ("G3", ((MemberTable, "remove", _tombstone_forgotten),)),
     "hearsay keeps alive": (
