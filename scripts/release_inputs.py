@@ -18,6 +18,7 @@ from pathlib import Path
 
 ROOT = Path(__file__).parents[1]
 DECLARATIONS = ".ci/release-inputs.toml"
+RESULTS = ".ci/release-results.txt"
 SCENARIOS = "tests/hosts/scenarios.txt"
 MODULES_COLUMN = 6
 
@@ -93,9 +94,10 @@ def read_declarations() -> Declarations:
 
 
 def list_tree() -> list[str]:
-    """Return the files of the working tree."""
+    """Return the files of the working tree, except the results, which would outdate themselves."""
     output = subprocess.check_output([ROOT / "scripts/list-files"])
-    return [name for name in os.fsdecode(output).split("\0") if (ROOT / name).is_file()]
+    names = os.fsdecode(output).split("\0")
+    return [name for name in names if name != RESULTS and (ROOT / name).is_file()]
 
 
 @cache

@@ -13,6 +13,7 @@ import tomllib
 import psutil
 import pytest
 
+from scripts.release_inputs import RESULTS
 from tests.integration.live import eventually
 from tests.support.repository import ROOT
 
@@ -49,7 +50,8 @@ class Checkout:
             "tests/hosts/run",
         ):
             shutil.copy(ROOT / name, root / name)
-        (root / ".gitignore").write_text("*\n!/source\n!/*.input\n")
+        (root / RESULTS).unlink(missing_ok=True)
+        (root / ".gitignore").write_text(f"*\n!/source\n!/*.input\n!/.ci\n!/{RESULTS}\n")
         for name in ("source", "first.input", "second.input"):
             (root / name).touch()
         (root / ".ci/release-inputs.toml").write_text('"first hosts-*" = ["first.*"]\nsecond = ["second.*"]')
@@ -167,6 +169,22 @@ def test_release_continues_after_a_failure_and_resumes_with_the_failed_part(chec
     (checkout.root / "source").write_text("no part declares this file")
     assert checkout.start(".ci/release", RESUME="1").wait() == 0
     assert checkout.take_targets() == ["up", "sim", "test-machines"]
+
+
+def test_another_clone_resumes_a_release_from_the_file_of_results(checkout):
+    assert checkout.start(".ci/release first hosts-store").wait() == 0
+    checkout.take_targets()
+    shutil.rmtree(checkout.root / "build")
+    assert checkout.start(".ci/release", RESUME="1").wait() == 0
+    assert checkout.take_targets() == ["sim"]
+    assert set(read_parts(checkout).values()) == {"passed"}
+
+
+def test_simultaneous_releases_keep_each_others_results(checkout):
+    runs = [checkout.start(f".ci/release {part}") for part in ("first", "second", "hosts-store")]
+    assert [run.wait() for run in runs] == [0, 0, 0]
+    rows = [line.split() for line in checkout.read(RESULTS).splitlines()]
+    assert {row[0]: row[2] for row in rows} == dict.fromkeys(("first", "second", "hosts-store"), "passed")
 
 
 def test_release_fails_if_an_input_changes_after_its_part_began(checkout):
