@@ -99,7 +99,10 @@ def cluster(tmp_path_factory, host):
 
 def run(cluster, request, *, uses_cache=False):
     headers = {"Content-Type": "application/json"} | ({} if uses_cache else {"Cache-Control": "no-store"})
-    return json.loads(cluster.request("POST", "/v1/run", json.dumps(request).encode(), headers).text)
+    body = json.dumps(request).encode()
+    # A seeded request waits for the JDK's preparation, and the gateway limits that wait.
+    answer = cluster.request("POST", "/v1/run", body, headers, seconds=PREPARATION_S)
+    return json.loads(answer.text)
 
 
 def get_verdict(cluster, request):
