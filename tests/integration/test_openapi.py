@@ -159,7 +159,7 @@ def _run(
         command = [
             *(sys.executable, "-m", "schemathesis.cli", "run", "--no-color", "--checks", "all"),
             *("--phases", phases, "-n", str(examples), "--generation-deterministic"),
-            *("--max-response-time", str(PATIENCE_S)),
+            *("--max-response-time", str(PATIENCE_S), "--request-timeout", str(PATIENCE_S)),
             *(("--header", f"Authorization: Bearer {token}") if token else ()),
             *(*scope, "--url", f"http://127.0.0.1:{cluster.http_port}", "openapi.json"),
         ]
