@@ -12,7 +12,7 @@ import pytest
 
 from cluster.config import tokens
 from cluster.config.tokens import Token, digest_of, new_token
-from tests.integration.live import Live, live_cluster
+from tests.integration.live import Live, eventually, live_cluster
 
 LIMIT_S = 900
 """Time limit, reached only if a request does not end: a run takes a minute, on a busy machine a few."""
@@ -155,6 +155,7 @@ def _run(
         request["allOf"] = [rule for rule in request["allOf"] if not _names_any(rule, JUDGED)]
         request["allOf"].append(TESTS_TRACE_OR_WINDOWS)
     (place / "openapi.json").write_text(json.dumps(told))
+    _await_analyzer(cluster, token)
     for scope in scopes:
         command = [
             *(sys.executable, "-m", "schemathesis.cli", "run", "--no-color", "--checks", "all"),
@@ -167,6 +168,19 @@ def _run(
             command, capture_output=True, text=True, timeout=LIMIT_S, cwd=place, check=False
         )
         assert done.returncode == 0, done.stdout[-5000:] + done.stderr[-2000:]
+
+
+def _await_analyzer(cluster: Live, token: str) -> None:
+    """On a busy host, the first analysis gets 503 while the analyzer starts, which Schemathesis reports."""
+    body = json.dumps({"files": {"Main.java": "class Main {}"}}).encode()
+    headers = {"Content-Type": "application/json"}
+    if token:
+        headers["Authorization"] = f"Bearer {token}"
+
+    def is_ready() -> bool:
+        return cluster.request("POST", "/v1/diagnostics", body, headers).status == 200
+
+    eventually(is_ready, "the analyzer has started")
 
 
 def _names_any(rule: object, names: Iterable[str]) -> bool:
