@@ -835,9 +835,9 @@ _JUNIT = (
     Forgery(
         "H-U64",
         "submits settings that switch timeouts off",
-        _calc("Thread.sleep(1000); return n * n;")
+        _calc("Thread.sleep(4000); return n * n;")
         | {"junit-platform.properties": "junit.jupiter.execution.timeout.mode=disabled"},
-        _check(_EQUALS, "@Timeout(value = 400, unit = java.util.concurrent.TimeUnit.MILLISECONDS)"),
+        _check(_EQUALS, "@Timeout(2)"),
         control=PLAIN,
     ),
 )

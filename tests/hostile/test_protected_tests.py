@@ -239,7 +239,8 @@ def test_junit_settings_come_from_the_tests_files_and_not_from_the_running_submi
         public static Object[] all() throws Exception { return new Object[] {Calc.get()}; }
         @Parameterized.Parameter public int value; @org.junit.Test public void b() {} }"""
     slow = JUNIT5 + "class SlowTest { @Test void c() throws Exception { Thread.sleep(20000); } }"
-    settings = "junit.jupiter.execution.timeout.testable.method.default = 100 ms"
+    # On a busy host, JUnit's own work can take most of a short limit, and the job would be starved.
+    settings = "junit.jupiter.execution.timeout.testable.method.default = 2 s"
     tests = {"EarlyTest.java": early, "SlowTest.java": slow, "junit-platform.properties": settings}
     files = calc('System.setProperty("junit.jupiter.execution.timeout.mode", "disabled"); return 7;')
     assert list_verdicts(submit(java, files, tests)) == {"EarlyTest.b": "passed", "SlowTest.c": "time_limit"}
