@@ -21,7 +21,7 @@ from cluster.gateway.server.site import make_site
 from tests.fuzz.bodies import BYTES_MAX, JOBE, JUDGE0, PISTON, SOURCE, V1
 from tests.fuzz.target import Target, require
 from tests.support.fake_gateway import Gateway, returned
-from tests.support.http_connection import Connection
+from tests.support.http_connection import Connection, Transport
 
 
 @implementer(ILogObserver)
@@ -39,6 +39,17 @@ class _Logged:
     def take(self) -> list[LogEvent]:
         taken, self.events = self.events, []
         return taken
+
+
+class _ClosableTransport(Transport):
+    """A transport that may be resumed and closed again while it closes, as those of TCP and TLS may."""
+
+    def __init__(self) -> None:
+        super().__init__(lenient=True)
+
+    def unregisterProducer(self) -> None:
+        if self.producer is not None:
+            super().unregisterProducer()
 
 
 _SETTINGS = GatewaySettings(
@@ -89,7 +100,7 @@ def _connection(gateway: Gateway, logged: _Logged, data: bytes, held_max: int) -
         gateway.resource.refuse_body,
         gateway.resource.site.origins,
     )
-    one = Connection(site, address=IPv4Address("TCP", "127.0.0.1", 1))
+    one = Connection(site, _ClosableTransport(), IPv4Address("TCP", "127.0.0.1", 1))
     cut, stream = data[0], data[1:]
     one.send(stream[:cut])
     if not one.transport.disconnecting:
