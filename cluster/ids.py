@@ -18,9 +18,6 @@ Round = NewType("Round", int)
 Epoch = NewType("Epoch", int)
 Boot = NewType("Boot", int)
 
-JobId = NewType("JobId", str)
-"""32 lower-case hexadecimal digits: 128 random bits made by a gateway (W1)."""
-
 NO_EPOCH = Epoch(0)
 """The accepted epoch of a record before any leader was accepted."""
 

@@ -1,4 +1,4 @@
-"""Layer 2: the decisions of a node. Pure: events in, effects out; time and randomness are arguments.
+"""The decisions of a node. Pure: events in, effects out; time and randomness are arguments.
 
 Start with `node.py`, which composes the packages:
 

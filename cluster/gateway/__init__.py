@@ -1,1 +1,1 @@
-"""Layer 4: the HTTP interface, for clients and for the operators of a node."""
+"""The HTTP interface, for clients and for the operators of a node."""

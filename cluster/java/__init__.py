@@ -1,1 +1,1 @@
-"""Layer 4: run submitted programs as processes. No submitted byte runs outside the sandbox."""
+"""Run submitted programs as processes. No submitted byte runs outside the sandbox."""

@@ -1,1 +1,1 @@
-"""Layer 4: Twisted adapters between the node's core and sockets, disks and clocks."""
+"""Twisted adapters between the node's core and sockets, disks and clocks."""

@@ -1,1 +1,1 @@
-"""Layer 5: the larger parts that `cluster.node_process` connects, each with its own wiring and metrics."""
+"""The larger parts that `cluster.node_process` connects, each with its own wiring and metrics."""

@@ -1,1 +1,1 @@
-"""Layer 4: logs, metrics, and notifications to the service manager."""
+"""Logs, metrics, and notifications to the service manager."""

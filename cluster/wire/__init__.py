@@ -1,1 +1,1 @@
-"""Layer 1: encodes messages to bytes and decodes them. Pure: no socket, no clock, no Twisted."""
+"""Encodes messages to bytes and decodes them. Pure: no socket, no clock, no Twisted."""

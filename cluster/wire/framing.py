@@ -20,7 +20,6 @@ FIRST_FRAME_MAX = MIB
 """Bytes of a channel's first frame: a HELLO, which lists its sender's running jobs and stored results."""
 
 _LENGTH = struct.Struct(">I")
-LENGTH_PREFIX_BYTES = _LENGTH.size
 _CHUNK = 1 << 31
 _LAST_CHUNK = 1 << 30
 

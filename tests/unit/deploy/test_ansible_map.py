@@ -1,4 +1,4 @@
-"""The playbooks' references lead to files, and docs/internals/ansible.md describes what is there."""
+"""The playbooks' references lead to files and to required collections."""
 
 import re
 
@@ -7,7 +7,6 @@ import yaml
 from tests.support.repository import ROOT
 
 PLAYBOOKS = sorted(ROOT.glob("playbooks/*.yml"))
-PAGE = (ROOT / "docs/internals/ansible.md").read_text()
 
 
 def walk(value):
@@ -46,35 +45,6 @@ def test_each_imported_or_included_file_exists():
 def test_each_task_file_is_used():
     unused = set(ROOT.glob("roles/*/tasks/*.yml")) - TARGETS
     assert {file.name for file in unused} <= {"main.yml"}
-
-
-def test_page_lists_exactly_the_entry_points():
-    listed = {
-        (role, name)
-        for role, table in re.findall(r"(?m)^### (\w+)\n\n((?:\|.*\n)+)", PAGE)
-        for cell in re.findall(r"(?m)^\| (`.*?) \|", table)
-        for name in re.findall(r"`(\w+)`", cell)
-    }
-    assert {name for _, name in listed ^ ENTRY_POINTS} <= {"main"}
-
-
-def test_page_names_each_playbook():
-    assert [file.name for file in PLAYBOOKS if f"`{file.name}`" not in PAGE] == []
-
-
-def test_paths_on_the_page_exist():
-    paths = re.findall(r"`(\w+/[\w./-]+)`", PAGE.partition("## Where to change what")[2])
-    assert paths
-    assert [
-        path for path in paths if not (ROOT / path).exists() and not (ROOT / "roles" / path).exists()
-    ] == []
-
-
-def test_readme_lists_each_playbook_once_and_the_internal_ones_say_so():
-    table = (ROOT / "playbooks/README.md").read_text().partition("| for |")[2]
-    assert sorted(re.findall(r"`(\w+\.yml)`", table)) == [file.name for file in PLAYBOOKS]
-    internal = re.findall(r"`(\w+\.yml)`", table.partition("| internal")[2])
-    assert [file.name for file in PLAYBOOKS if "\n# Internal:" in file.read_text()] == internal
 
 
 def test_requirements_name_exactly_the_collections_of_the_modules():

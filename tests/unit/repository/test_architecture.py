@@ -67,19 +67,3 @@ def test_only_the_command_line_imports_the_global_reactor() -> None:
     files = [file for folder in ("local", "tools") for file in (ROOT / "cluster" / folder).rglob("*.py")]
     statement = re.compile(r"twisted\.internet(\.| import .*\b)reactor\b")
     assert [file for file in files if statement.search(file.read_text())] == []
-
-
-def test_the_layer_in_a_docstring_is_that_of_the_architecture_page() -> None:
-    page = (ROOT / "docs/internals/architecture.md").read_text(encoding="utf-8")
-    documented = {}
-    layer = None
-    for number, folders in re.findall(r"(?m)^\| (\d?) ?\| (`.*?) \|", page):
-        layer = number or layer
-        documented.update(dict.fromkeys(re.findall(r"`(\w+)/`", folders), layer))
-    stated = {
-        file.parent.name: found[1]
-        for file in ROOT.glob("cluster/*/__init__.py")
-        if (found := re.match(r'"""Layer (\d)', file.read_text(encoding="utf-8")))
-    }
-    assert stated
-    assert stated == {package: documented[package] for package in stated}

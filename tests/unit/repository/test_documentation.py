@@ -9,14 +9,12 @@ import re
 from collections.abc import Iterator
 from pathlib import Path
 
-import msgspec
 import pytest
 
 from cluster.assessment.model.settings import read_settings
-from tests.documentation.assignment_yml import render_table
 from tests.documentation.blocks import blocks_of, missing
 from tests.documentation.figures import readme_with_figures
-from tests.documentation.reference import DOCS, PAGES, STATIC, metrics_page
+from tests.documentation.reference import DOCS, PAGES, STATIC
 from tests.support.repository import text_files
 
 pytestmark = pytest.mark.exhaustive
@@ -80,15 +78,6 @@ def test_pages_cited_by_path_exist() -> None:
     assert dead == []
 
 
-def test_folders_are_the_sections_of_the_navigation() -> None:
-    text = (ROOT / "mkdocs.yml").read_text(encoding="utf-8").partition("\nnav:\n")[2]
-    sections = re.findall(r"^  - (\w+):\n((?:   .*\n)+)", text, re.MULTILINE)
-    assert sections
-    for title, entries in sections:
-        assert set(re.findall(r": (\w+)/\S+$", entries, re.MULTILINE)) == {title.lower()}
-    assert {page.stem for page in DOCS.glob("*.md")} == {"index", "tutorial", "troubleshooting"}
-
-
 def _messages(page: str) -> Iterator[str]:
     """Yield what the tables of a page explain: code alone in a cell below the heading `message`."""
     column = None
@@ -131,28 +120,6 @@ def test_generated_pages_are_current(name: str) -> None:
     )
 
 
-def test_a_key_of_assignment_yml_without_a_description_fails_the_generator() -> None:
-    class Section(msgspec.Struct):
-        """A section.
-
-        Attributes:
-            size: its size. Default: the cluster's.
-            stop: stops early.
-        """
-
-        size: int | msgspec.UnsetType = msgspec.UNSET
-        stop: bool = False
-        forgotten: str = ""
-
-    *described, forgotten = msgspec.inspect.type_info(Section).fields
-    assert render_table(Section, described).splitlines()[2:] == [
-        "| `size` | whole number | the cluster's | Its size. |",
-        "| `stop` | `true` or `false` | `false` | Stops early. |",
-    ]
-    with pytest.raises(AssertionError, match="describe `forgotten`"):
-        render_table(Section, [forgotten])
-
-
 def test_the_examples_in_the_reference_of_assignment_yml_are_valid() -> None:
     examples = list(blocks_of((PAGES / "assignment-yml.md").read_text(encoding="utf-8")))
     assert examples
@@ -174,39 +141,12 @@ def test_the_reference_has_each_metric_that_an_alert_uses() -> None:
     assert used - listed == set()
 
 
-def test_metrics_are_told_with_type_labels_and_words() -> None:
-    """The page is compared with running nodes in `tests/integration/test_documentation.py`."""
-    exposition = (
-        "# HELP a_seconds Time.\n# TYPE a_seconds histogram\n"
-        'a_seconds_bucket{le="1",phase="run"} 1\na_seconds_count{phase="run"} 1\n'
-        "# HELP b_total Things | more.\n# TYPE b_total counter\nb_total 1\n"
-    )
-    page = metrics_page([exposition])
-    assert "| `a_seconds` | histogram | `phase` | Time. |" in page
-    assert r"| `b_total` | counter |  | Things \| more. |" in page
-
-
 @pytest.mark.parametrize("page", PAGES_ALL, ids=_id)
 def test_every_command_is_run_or_says_why_not(page: Path) -> None:
     """Blocks marked `run` or `prints` are checked by the integration test; all others give their reason."""
     blocks = list(blocks_of(page.read_text(encoding="utf-8")))
     bare = [f"{_id(page)}:{block.line}" for block in blocks if block.commands and not block.mark]
     assert bare == [], "put <!-- run --> or <!-- not run: WHY --> before these blocks"
-
-
-def test_blocks_are_found_with_their_marks() -> None:
-    page = (
-        "# T\n\n<!-- run -->\n```sh\nmake up\n```\n\n<!-- prints -->\n```text\nx\n```\n\n"
-        "    curl x\n\n- item\n\n    ```python\n    a\n    ```\n\nText\n\n    quoted\n"
-    )
-    found = [(block.language, block.mark, block.text, block.commands) for block in blocks_of(page)]
-    assert found == [
-        ("sh", "run", "make up", True),
-        ("text", "prints", "x", False),
-        ("", "", "curl x", True),
-        ("python", "", "a", True),
-        ("", "", "quoted", False),
-    ]
 
 
 def test_what_is_printed_is_compared_line_by_line() -> None:

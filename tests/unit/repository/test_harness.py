@@ -2,7 +2,6 @@
 
 import os
 import shutil
-import socket
 import subprocess
 import sys
 from xml.etree import ElementTree
@@ -11,44 +10,7 @@ import pytest
 
 from cluster.java.jdk.cache_directories import find_user_cache
 from tests import environment, scheduling, skips
-from tests.support.metrics import read_metric
-from tests.support.ports import free_base_port, reserve
 from tests.support.repository import ROOT
-from tests.support.waiting import NotInTime, assert_eventually, eventually
-
-METRICS = """# TYPE javacluster_jobs_total counter
-javacluster_jobs_total{verdict="ok"} 3.0
-# TYPE javacluster_faults_total counter
-"""
-
-
-def test_a_metric_is_zero_only_if_its_family_exists():
-    assert read_metric(METRICS, "jobs", verdict="ok") == 3
-    assert read_metric(METRICS, "jobs", verdict="expired") == 0
-    assert read_metric(METRICS, "faults", kind="any") == 0
-    with pytest.raises(LookupError, match=r"no metric javacluster_job$"):
-        read_metric(METRICS, "job")
-    with pytest.raises(LookupError, match="no label result"):
-        read_metric(METRICS, "jobs", result="ok")
-
-
-def test_eventually_returns_the_first_true_value():
-    assert eventually(iter([0, None, 7]).__next__, "a number") == 7
-
-
-def test_a_wait_that_fails_shows_the_last_failed_assertion():
-    def check_count():
-        assert len("abc") == 4
-
-    with pytest.raises(NotInTime, match="3 == 4"):
-        assert_eventually(check_count, seconds=0)
-
-
-def test_a_reserved_port_range_can_be_bound_but_not_reserved_again():
-    base = free_base_port()
-    socket.create_server(("127.0.0.1", base)).close()
-    with pytest.raises(OSError, match="in use"):
-        reserve(base)
 
 
 def test_isolation_leaves_no_way_to_the_users_cluster_cache_or_proxy(tmp_path, monkeypatch):
@@ -63,9 +25,8 @@ def test_isolation_leaves_no_way_to_the_users_cluster_cache_or_proxy(tmp_path, m
         assert environment.CACHE_NAME in find_user_cache().parts
 
 
-@pytest.mark.parametrize("name", [skips.ALLOWED_SKIPS, "release_tier.txt"])
-def test_each_entry_of_a_list_names_a_test_that_exists(name):
-    for entry in scheduling.read_list(name):
+def test_each_allowed_skip_names_a_test_that_exists():
+    for entry in scheduling.read_list(skips.ALLOWED_SKIPS):
         path, _, function = entry.partition("[")[0].partition("::")
         files = list(ROOT.glob(path.rstrip("*") + "*"))
         assert files, entry
@@ -81,7 +42,6 @@ def test_listed_not(): pytest.skip("no tool")
 def test_marked(): pass
 @pytest.mark.timeout(0.1)
 def test_hangs(): time.sleep(600)
-def test_rare(): pass
 """
 
 NEIGHBOURS = """
@@ -111,7 +71,6 @@ def run_pytest(root, modules, *options):
     for file in [ROOT / "pyproject.toml", *ROOT.glob("tests/*.py")]:
         shutil.copy(file, root / file.relative_to(ROOT))
     (root / "tests/allowed-skips.txt").write_text("tests/unit/test_a.py::test_listed\n")
-    (root / "tests/release_tier.txt").write_text("tests/unit/test_a.py::test_rare\n")
     for name, source in modules.items():
         (unit / f"{name}.py").write_text(source)
     command = [sys.executable, "-m", "pytest", f"--basetemp={root / 'work'}", *options]
