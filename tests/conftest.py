@@ -68,7 +68,6 @@ def pytest_collection(session: pytest.Session) -> Generator[None, object, object
 
 @pytest.hookimpl(tryfirst=True)
 def pytest_collection_modifyitems(config: pytest.Config, items: list[pytest.Item]) -> None:
-    scheduling.mark_release_tier(items)
     scheduling.mark_quick_tests(items)
     if config.getoption("--timeout") is None:
         scheduling.set_timeouts(items, config.getoption("--stretch", 1.0))

@@ -70,13 +70,6 @@ def read_list(name: str) -> tuple[str, ...]:
     return tuple(line for line in lines if line and not line.startswith("#"))
 
 
-def mark_release_tier(items: list[pytest.Item]) -> None:
-    prefixes = read_list("release_tier.txt")
-    for item in items:
-        if item.nodeid.startswith(prefixes) and not item.get_closest_marker("main_path"):
-            item.add_marker(pytest.mark.lengthy)
-
-
 def set_timeouts(items: list[pytest.Item], stretch: float) -> None:
     """Give each test that names no timeout one that only a hang reaches. It includes the test's fixtures."""
     for item in items:

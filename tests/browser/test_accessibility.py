@@ -50,6 +50,7 @@ def test_axe_reports_no_violation_in_either_theme(page: Playground):
         assert page.violations() == [], name
 
 
+@pytest.mark.lengthy
 @pytest.mark.parametrize(("width", "height"), [(375, 667), (1366, 650)])
 def test_code_and_output_are_seen_without_scrolling(page: Playground, width, height):
     resize(page.chrome, width, height)
@@ -61,6 +62,7 @@ def test_code_and_output_are_seen_without_scrolling(page: Playground, width, hei
         assert box["left"] < width, selector
 
 
+@pytest.mark.lengthy
 def test_the_chosen_theme_reaches_the_editor_and_survives_a_reload(page: Playground):
     colours = []
     for _ in range(2):

@@ -163,6 +163,7 @@ def test_an_unchanged_tab_follows_the_other_and_a_changed_one_asks(browser, url)
     wait_for_code(page, "second")
 
 
+@pytest.mark.lengthy
 def test_a_newer_attempt_is_offered_and_named_before_a_submission(browser, url):
     student = Student(url)
     page = ExercisePage.open(browser, student.link)
@@ -187,6 +188,7 @@ def test_a_newer_attempt_is_offered_and_named_before_a_submission(browser, url):
     assert (page.text("#draft-bar"), student.call()["draft"]["attempt"]) == ("", 2)
 
 
+@pytest.mark.lengthy
 def test_a_corrected_starter_file_replaces_an_unedited_one_and_is_offered_for_an_edited_one(browser, url):
     student = Student(url, Helper="class Helper { }")
     page = ExercisePage.open(browser, student.link)
@@ -210,6 +212,7 @@ def test_a_corrected_starter_file_replaces_an_unedited_one_and_is_offered_for_an
     assert page.text("#draft-bar") == ""
 
 
+@pytest.mark.lengthy
 @pytest.mark.parametrize("has_other", [False, True], ids=["alone", "beside a draft on the gateway"])
 def test_a_draft_that_release_0_4_0_left_in_the_browser_is_kept(browser, url, has_other):
     student = Student(url, Deleted="class Deleted { }", Added="class Added { }")
@@ -236,6 +239,7 @@ def test_a_draft_that_release_0_4_0_left_in_the_browser_is_kept(browser, url, ha
     page.until(lambda: student.read_code() == write_code("old"), "the gateway has the draft")
 
 
+@pytest.mark.lengthy
 def test_a_gateway_without_drafts_and_a_lost_response_cause_retries_and_no_question(browser, url):
     student = Student(url)
     page = ExercisePage.open(browser, student.link)

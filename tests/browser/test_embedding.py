@@ -5,6 +5,7 @@ from __future__ import annotations
 import re
 from urllib.parse import quote
 
+import pytest
 from selenium.webdriver.common.by import By
 from selenium.webdriver.common.keys import Keys
 
@@ -96,6 +97,7 @@ def test_read_only_files_stay_unchanged_and_hidden_tests_run_without_a_tab(brows
     assert full.run("Test") == "1 of 1 test passed"
 
 
+@pytest.mark.lengthy
 def test_an_embedded_trace_skips_hidden_files(browser, sites, url):
     main = "class Main {\n public static void main(String[] a) {\n int n = Helper.get();\n }\n}"
     helper = "class Helper { static int get() { int secret = 6; return secret + 1; } }"
@@ -110,6 +112,7 @@ def test_an_embedded_trace_skips_hidden_files(browser, sites, url):
     assert "n7" in page.text(".is-running")
 
 
+@pytest.mark.lengthy
 def test_a_code_block_is_read_as_it_is_shown_or_refused(browser, sites, url):
     blocks = (
         "<button>Copy</button><code><span>class</span> A {<br>&nbsp; // one<br>&nbsp; int a;<br>}</code>",
@@ -138,6 +141,7 @@ def test_only_listed_sites_can_frame_the_playground(browser, sites, url):
     browser.get_log("browser")
 
 
+@pytest.mark.lengthy
 @nginx.needed
 def test_both_views_work_under_a_path_prefix(browser, url, tmp_path):
     prefix = "java/"

@@ -125,6 +125,7 @@ def test_an_exercise_loads_while_an_unbundled_release_serves_half_of_its_files(
         assert page.code()
 
 
+@pytest.mark.lengthy
 def test_without_bundles_there_is_a_text_area_and_a_warning(browser, url):
     with balance(url, list(bundle.list_sources()), lambda _name: True) as balancer:
         page = Playground.visit(browser, balancer)

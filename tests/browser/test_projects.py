@@ -84,6 +84,7 @@ def test_each_deletion_can_be_undone(page: Playground):
     assert page.tabs() == ["A.java", "B.java", "C.java"]
 
 
+@pytest.mark.lengthy
 def test_a_project_that_is_too_large_to_store_is_opened_with_a_warning(page: Playground, tmp_path):
     page.paste(MINE)
     with zipfile.ZipFile(tmp_path / "lab.zip", "w", zipfile.ZIP_DEFLATED) as archive:
@@ -100,6 +101,7 @@ def test_a_project_that_is_too_large_to_store_is_opened_with_a_warning(page: Pla
         assert page.code() == code
 
 
+@pytest.mark.lengthy
 def test_names_in_an_archive_from_macos_keep_their_accents(page: Playground, tmp_path):
     name = "Wu\u0308rfel.java".encode()  # decomposed, and without the UTF-8 flag
     file = tmp_path / "lab.zip"
@@ -126,6 +128,7 @@ def test_a_link_holds_the_project_until_it_is_edited(page: Playground, url):
     Playground.visit(page.chrome, f"{url}#p=nonsense").wait_for("#notice", "can't be read")
 
 
+@pytest.mark.lengthy
 def test_links_and_saved_text_of_release_0_2_1_open(browser, url):
     source = "public class A { public String run() { return B.NAME; } }\npublic enum B { NAME; }"
     source = source.replace("B.NAME;", "B.NAME + new java.util.Scanner(System.in).next();")
@@ -155,6 +158,7 @@ def old_modules(request):
         server.shutdown()
 
 
+@pytest.mark.lengthy
 def test_a_link_and_a_saved_project_that_a_release_wrote_open_whole(browser, url, old_modules):
     main = """class Main { public static void main(String[] a) throws Exception { System.out.println(a[0]
         + System.in.read() + new java.io.FileInputStream("data.bin").read() + new Mine().it); } }"""
@@ -178,6 +182,7 @@ def test_a_link_and_a_saved_project_that_a_release_wrote_open_whole(browser, url
         assert (page.code(), page.run(), page.console()) == (MINE, "Finished", "one65255ä🦆\n")
 
 
+@pytest.mark.lengthy
 def test_a_file_is_opened_in_its_encoding_and_windows_1252_with_a_warning(page: Playground, tmp_path):
     page.paste(MINE)
     file = tmp_path / "Ünï.java"
@@ -191,6 +196,7 @@ def test_a_file_is_opened_in_its_encoding_and_windows_1252_with_a_warning(page: 
     assert (page.tabs(), page.code()) == (["Hello.java", "Ünï.java"], "// one\n// zwölf\n")
 
 
+@pytest.mark.lengthy
 def test_sources_in_an_archive_are_decoded_as_grade_decodes_them(page: Playground, tmp_path):
     text = "// zwölf € “x”\r\nclass A { }\r"
     encodings = ("cp1252", "utf-8", "utf-8-sig", "utf-16", "utf-16-le", "utf-16-be")
@@ -206,6 +212,7 @@ def test_sources_in_an_archive_are_decoded_as_grade_decodes_them(page: Playgroun
     assert {file["name"]: file["text"] for file in saved["files"]} == expected
 
 
+@pytest.mark.lengthy
 @pytest.mark.parametrize("target", [".cm-content", "#stdin"])
 def test_a_dropped_windows_1252_file_is_read_with_a_warning(page: Playground, target):
     script = """const dataTransfer = new DataTransfer();
@@ -217,6 +224,7 @@ def test_a_dropped_windows_1252_file_is_read_with_a_warning(page: Playground, ta
     assert "//é" in (page.code(), page.get("#stdin").get_property("value"))
 
 
+@pytest.mark.lengthy
 def test_the_notice_of_a_replaced_project_goes_with_the_next_edit_or_run(page: Playground):
     for action in (lambda: page.paste("class Edited { }"), page.run):
         page.paste(MINE)
@@ -229,6 +237,7 @@ def test_the_notice_of_a_replaced_project_goes_with_the_next_edit_or_run(page: P
     assert page.code() == MINE
 
 
+@pytest.mark.lengthy
 def test_a_dropped_file_is_added_and_not_inserted_into_the_open_one(page: Playground):
     page.script("""const dataTransfer = new DataTransfer();
         dataTransfer.items.add(new File(["ann"], "names.txt"));
@@ -265,6 +274,7 @@ def test_a_folder_is_opened_run_downloaded_and_opened_again(page: Playground, tm
     page.until(lambda: page.tabs() == list(files), "the archive is open")
 
 
+@pytest.mark.lengthy
 def test_an_archive_above_the_limit_is_refused(page: Playground, tmp_path):
     with zipfile.ZipFile(tmp_path / "large.zip", "w", zipfile.ZIP_DEFLATED) as archive:
         archive.writestr("Main.java", b" " * 9 * 2**20)

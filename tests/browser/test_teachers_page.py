@@ -10,6 +10,7 @@ from datetime import UTC, datetime, timedelta
 from urllib.parse import quote
 
 import attrs
+import pytest
 from selenium.webdriver.common.keys import Keys
 
 from cluster.api.exercises import Enrolment, RulesAsked, RulesChange
@@ -199,6 +200,7 @@ def test_late_work_and_an_extension_reach_the_students_pages(browser, url):
     ExercisePage(browser).wait_for("#rules", "4 of 5 left")
 
 
+@pytest.mark.lengthy
 def test_the_dialogs_ask_before_they_change_grades_or_overwrite_another_grader(browser, url):
     group = Class.create(url, reveal=datetime(2098, 1, 1, tzinfo=UTC))
     group.submit("ann", RIGHT)
@@ -228,6 +230,7 @@ def test_the_dialogs_ask_before_they_change_grades_or_overwrite_another_grader(b
     assert group.details("ann").history[-1].description == "Eva set the points"
 
 
+@pytest.mark.lengthy
 def test_the_term_table_is_paged_searched_and_leads_to_a_student(browser, url, downloads):
     group = Class.create(url, names={f"s{each}": f"Zoë {each}" for each in range(1, 121)})
     group.client.exercises.publish(f"{group.name}-2", build_version(title="Again"), course=group.name)
@@ -314,6 +317,7 @@ def test_the_pages_say_why_a_link_does_not_work(browser, url):
     assert page.get("dialog textarea").get_attribute("value") == "A long text"
 
 
+@pytest.mark.lengthy
 def test_a_teacher_adopts_enrols_drops_and_erases_students_and_removes_an_exercise(browser, url):
     group = Class.create(url)
     earlier = group.client.exercises.enrol(group.exercise, [Enrolment("ann", "Ann Lee")])[-1]
@@ -358,6 +362,7 @@ def test_a_teacher_adopts_enrols_drops_and_erases_students_and_removes_an_exerci
     page.until(lambda: browser.find_element("id", "student").text == "Dee Late", "the link opens the course")
 
 
+@pytest.mark.lengthy
 def test_unsubmitted_code_is_shown_to_the_student_and_the_teacher_accepts_it(browser, url):
     group = Class.create(url, deadline=datetime.now(UTC) + timedelta(hours=1))
     own = ExercisePage.open(browser, group.link("ann"))

@@ -63,6 +63,7 @@ def test_the_example_is_used_with_mouse_keys_menu_and_dialog_and_closed(page: Pl
     assert page.console() == "Drag to draw. The arrow keys change the symmetry.\n"
 
 
+@pytest.mark.lengthy
 def test_an_embedded_window_fits_a_phone_and_is_used_by_touch(browser, sites, url, phone):
     script = f'<script type="module" src="{url}pages/embed.js"></script>'
     element = f"<java-playground><pre>{html.escape(FORM)}</pre></java-playground>"
@@ -107,6 +108,7 @@ def test_exception_in_a_listener_shows_its_message_and_line(page: Playground):
     page.until(page.shows_exception, "the exception is in view")
 
 
+@pytest.mark.lengthy
 @pytest.mark.parametrize(
     ("ending", "verdict"),
     [("", "Finished"), ("throw new Error();", "Runtime error")],
@@ -121,6 +123,7 @@ def test_program_that_never_shows_its_packed_frame_ends(page: Playground, ending
     assert "Ada1" in page.console()
 
 
+@pytest.mark.lengthy
 def test_a_page_without_websockets_shows_pictures(page: Playground):
     page.script("window.WebSocket = class { constructor() { setTimeout(() => this.onclose()); } }")
     page.load({"Main.java": FORM})
@@ -129,6 +132,7 @@ def test_a_page_without_websockets_shows_pictures(page: Playground):
     page.until(lambda: page.get("#pictures img").get_property("naturalWidth") == 600, "the picture is shown")
 
 
+@pytest.mark.lengthy
 def test_dialogs_alone_use_the_console_and_step_repeats_their_input(page: Playground):
     page.load_main('String name = javax.swing.JOptionPane.showInputDialog("Name?");\nname += "!";')
     page.click("Run")

@@ -49,6 +49,7 @@ def read_outcome(worker, job):
     return reply.outcome
 
 
+@pytest.mark.lengthy
 def test_endless_compilations_expire_no_probe_and_block_no_other_tenant(worker):
     for _ in range(4):
         submit(worker, "ann", program(build_endless_source(), compile_s=LIMIT_S))

@@ -73,6 +73,7 @@ def test_the_promise_holds_for_what_is_kept(target: Target) -> None:
         target.check(data)
 
 
+@pytest.mark.lengthy
 @EVERY
 def test_the_promise_holds_for_whatever_is_made_of_it(target: Target) -> None:
     known = inputs(target)

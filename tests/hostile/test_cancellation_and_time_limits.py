@@ -78,6 +78,7 @@ WALL_LIMIT_S = 10.0
 """A twentieth of it is enough for a JVM's start and exit."""
 
 
+@pytest.mark.lengthy
 @pytest.mark.usefixtures("alone")
 @pytest.mark.parametrize("share", [0.95, 1.05])
 @pytest.mark.parametrize(

@@ -146,6 +146,7 @@ def test_forgery_gets_no_points_from_protected_tests(attempt, release, row):
     assert (row.reason in reasons and "Calc" not in reasons) if row.reason else reasons == [], seen
 
 
+@pytest.mark.lengthy
 @pytest.mark.parametrize(
     ("release", "row"),
     [

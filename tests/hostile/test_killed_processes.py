@@ -17,7 +17,7 @@ from tests.support.java_driver import JavaDriver, main_class, program
 from tests.support.waiting import assert_eventually, eventually
 
 COMPILERS, LAUNCHERS = b"internal.Compiler", b"internal.Launcher"
-MOMENTS_S = (0.0, 0.01, 0.05, 0.2, 0.5)
+MOMENTS_S = (0.05, *(pytest.param(moment_s, marks=pytest.mark.lengthy) for moment_s in (0.0, 0.01, 0.2, 0.5)))
 """Seconds after a job was sent: while it compiles, while it is handed over, while it runs."""
 
 

@@ -281,6 +281,7 @@ INHERITED = {
 }
 
 
+@pytest.mark.lengthy
 @pytest.mark.parametrize("kind", INHERITED)
 def test_a_main_inherited_across_packages_is_entered(tmp_path: Path, kind: str) -> None:
     """JDK 25 enters such a `main`; the launcher does so on every JDK, so the test calls it directly."""
@@ -320,6 +321,7 @@ def test_a_killed_compiler_loses_no_job_and_a_killed_node_leaves_no_process(tmp_
     driver.stop()
 
 
+@pytest.mark.lengthy
 def test_a_node_ends_at_its_start_what_a_killed_one_left_orphaned(tmp_path: Path) -> None:
     """An orphaned sandbox process would sleep for ever, and hold the pipes of the killed node."""
     kept = open_own(tmp_path)

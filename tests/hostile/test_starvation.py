@@ -84,6 +84,7 @@ def test_a_program_that_never_ends_has_its_time_limit_beside_a_busy_loop(java, b
     assert (run.verdict, run.detail) == (Verdict.TIME_LIMIT, "wall")
 
 
+@pytest.mark.lengthy
 def test_junits_timeout_of_a_correct_test_beside_busy_loops_is_the_hosts_fault(java):
     correct = build_junit4("compute(500);", 1000)
     java.outcome(correct)  # compiles the driver before the host is busy
@@ -93,6 +94,7 @@ def test_junits_timeout_of_a_correct_test_beside_busy_loops_is_the_hosts_fault(j
     assert not outcome.unit_tests
 
 
+@pytest.mark.lengthy
 def test_junits_timeout_of_an_endless_loop_stands_beside_busy_loops(java):
     with share_cpu(java, 2):
         outcome = java.outcome(build_junit4("while (true) { }", 400), 120)

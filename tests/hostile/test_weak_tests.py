@@ -5,7 +5,11 @@ from __future__ import annotations
 import re
 from pathlib import Path
 
+import pytest
+
 from tests.support.submissions import JUNIT5, list_verdicts, submit
+
+pytestmark = pytest.mark.lengthy
 
 MANUAL = Path(__file__).parents[2] / "docs/reference/protected-tests.md"
 IMPORTS = "import java.awt.Point; import java.time.*; import java.util.*; import java.util.function.*;"

@@ -47,6 +47,7 @@ def check_round_trip(cluster, back_up, restore):
         client.job(later)
 
 
+@pytest.mark.lengthy
 def test_sqlite(tmp_path):
     file = str(tmp_path / "backup.sqlite")
 

@@ -7,6 +7,8 @@ from hashlib import sha256
 from random import Random
 from typing import Any
 
+import pytest
+
 from tests.integration.live import Live
 
 TESTS = 50
@@ -37,6 +39,7 @@ def run(cluster: Live, **asked: Any) -> Any:
     return json.loads(answer.text)
 
 
+@pytest.mark.lengthy
 def test_fifty_tests_are_judged_until_the_first_failure(shared: Live) -> None:
     random = Random(7)
     tests = []

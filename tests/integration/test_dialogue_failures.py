@@ -115,6 +115,7 @@ def test_d4_a_deterministic_program_is_replayed_after_its_jvm_and_its_worker_are
         assert dialogue.result.runs[0].stdout == "sums\n? 1\n? 3\n? 7\n? 15\n? total 15\n"
 
 
+@pytest.mark.lengthy
 def test_d4_a_random_program_restarts_with_a_notice_when_its_worker_is_killed(live, client):
     with client.connect(source("Math.random()")) as dialogue:
         first = dialogue.read()
@@ -134,6 +135,7 @@ def test_d4_a_random_program_restarts_with_a_notice_when_its_worker_is_killed(li
         assert finish(dialogue) == "total 1\n"
 
 
+@pytest.mark.lengthy
 def test_d6_more_programs_wait_than_there_are_slots_and_each_computes_in_its_turn(live, client):
     busy = "for (long end = System.nanoTime() + 400_000_000; System.nanoTime() < end;) { }"
     with contextlib.ExitStack() as stack:
@@ -149,6 +151,7 @@ def test_d6_more_programs_wait_than_there_are_slots_and_each_computes_in_its_tur
         assert [dialogue.read() for dialogue in dialogues] == [f"sum {n}\n? " for n in range(5)]
 
 
+@pytest.mark.lengthy
 @pytest.mark.usefixtures("client")
 def test_d10_busy_animations_on_all_workers_leave_the_slots_to_other_jobs(live):
     followers = set(PEERS) - {live.led()[0]}
@@ -167,6 +170,7 @@ def test_d10_busy_animations_on_all_workers_leave_the_slots_to_other_jobs(live):
             game.wait_for_clicks(1)
 
 
+@pytest.mark.lengthy
 @pytest.mark.usefixtures("client")
 def test_d11_windows_continue_after_a_lost_leader_and_restart_after_a_lost_worker(live):
     with contextlib.closing(BallsClient(live.http_port, 1)) as game:

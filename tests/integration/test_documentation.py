@@ -54,6 +54,17 @@ SETS = re.compile(r"^ *javacluster up --set '?gateway\.\S+$", re.MULTILINE)
 """Commands that change a setting of the gateway, which alone restarts. Such pages share a cluster."""
 PUBLISHES = "javacluster publish"
 """Pages with this command also use that cluster, where no other test has an exercise of the same name."""
+FURTHER_PAGES = frozenset(
+    {
+        "docs/teach/course.md",
+        "docs/use/dependencies.md",
+        "docs/use/jdks.md",
+        "docs/use/remote-cluster.md",
+        "docs/use/reward-function.md",
+        "docs/use/step-through.md",
+    }
+)
+"""Slow pages whose features have tests of their own."""
 
 
 def _pages(kind: str) -> Iterator[Path]:
@@ -76,8 +87,15 @@ def _name(page: Path) -> str:
     return page.relative_to(ROOT).as_posix()
 
 
+def _select_marks(name: str, kind: str) -> list[pytest.MarkDecorator]:
+    """Keep the README, the HTTP reference and the main pages for running and grading in CI."""
+    is_main = name == "README.md" or (kind == "neither" and name not in FURTHER_PAGES)
+    return select_page_marks(name) if is_main else [pytest.mark.lengthy]
+
+
 def _list_cases(kind: str) -> list[object]:
-    return [pytest.param(page, id=_name(page), marks=select_page_marks(_name(page))) for page in _pages(kind)]
+    names = {page: _name(page) for page in _pages(kind)}
+    return [pytest.param(page, id=name, marks=_select_marks(name, kind)) for page, name in names.items()]
 
 
 REFUSED = re.compile(r"HTTP/1\.1 [45]\d\d")
@@ -122,6 +140,7 @@ def test_its_commands_do_what_it_says_on_a_cluster_that_runs(
     _follow(page, tmp_path, three_peers.directory, three_peers.base_port, three_peers.http_port)
 
 
+@pytest.mark.lengthy
 @pytest.mark.parametrize("page", _list_cases("gateway"))
 def test_its_commands_do_what_it_says_on_a_gateway_that_pages_change(
     page: Path, tmp_path: Path, cluster: Live

@@ -146,6 +146,7 @@ def test_leader_and_worker_killed_with_jobs_in_flight(cluster: Live, clients: Cl
     assert count_runs(cluster, survivor) == 1, "it survived two changes without a second run (W7)"
 
 
+@pytest.mark.lengthy
 def test_leader_and_worker_killed_together(cluster: Live, clients: Clients) -> None:
     jobs = clients.start("both", 4)
     leader, _ = cluster.led()
@@ -157,6 +158,7 @@ def test_leader_and_worker_killed_together(cluster: Live, clients: Clients) -> N
     clients.finish(jobs)
 
 
+@pytest.mark.lengthy
 def test_two_leaders_in_a_row(cluster: Live, clients: Clients) -> None:
     jobs = clients.start("row", 6)
     first, _ = cluster.led()

@@ -5,8 +5,12 @@
 
 from __future__ import annotations
 
+import pytest
+
 from tests.integration.flooding import dropped, flooded
 from tests.integration.live import Live
+
+pytestmark = pytest.mark.lengthy
 
 
 def test_a_flood_of_forged_datagrams_costs_no_answer(busy: Live) -> None:

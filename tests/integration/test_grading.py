@@ -15,6 +15,8 @@ from tests.integration.course.submissions import STUDENTS, WORTH, write_course
 from tests.integration.live import Live, live_cluster
 from tests.support.grading_files import made
 
+pytestmark = pytest.mark.lengthy
+
 GRADED_BEFORE = 4
 """Submissions that are graded when the first node is killed."""
 

@@ -91,6 +91,7 @@ def test_the_tests_of_a_parameterized_class_count(arguments, tmp_path, monkeypat
     assert read_points() == {"Ann Lee": "2", "Bo Kim": "1"}
 
 
+@pytest.mark.lengthy
 def test_a_data_file_that_fits_a_request_only_once_is_no_obstacle(arguments, tmp_path):
     test = source_of_test('assert new java.io.File("words." + Names.type).length() == 9_000_000;')
     made(tmp_path / "task", **{"NamesTest.java": test, "words.txt": "a" * 9_000_000})
@@ -99,6 +100,7 @@ def test_a_data_file_that_fits_a_request_only_once_is_no_obstacle(arguments, tmp
     assert read_points() == {"Ann Lee": "1", "Bo Kim": "0"}
 
 
+@pytest.mark.lengthy
 @pytest.mark.parametrize("release", ["0.2.1", "0.3.0"])
 def test_a_results_folder_of_an_earlier_release_opens_and_is_regraded(arguments, tmp_path, release):
     """They let a submission's `Math` hide the JDK's, so they cached a pass for the wrong submission."""

@@ -123,6 +123,7 @@ def test_a_strict_assignment_fails_the_test_in_which_a_submission_reads_its_stac
     assert grade(task, "protected: true\nstrict: true", ann=files)["ann"].points == 1
 
 
+@pytest.mark.lengthy
 def test_a_strict_assignment_stubs_the_forbidden_uses_of_unchanged_starter_code(grade):
     store, right = {"Store.java": f"class Store {{ {SAVES} }}"}, calc("return n * n;")
     grades = grade(
@@ -134,6 +135,7 @@ def test_a_strict_assignment_stubs_the_forbidden_uses_of_unchanged_starter_code(
     assert (grades["unreached"].points, grades["unreached"].remarks, grades["reached"].points) == (2, "", 1)
 
 
+@pytest.mark.lengthy
 def test_a_strict_assignment_trusts_no_jar_unasked(grade, jar):
     right = calc("return course.Used.times(n, n);")
     task = {"CalcTest.java": HEADER + TWO_TESTS, "solution/Calc.java": right, "lib/course.jar": jar}
@@ -143,6 +145,7 @@ def test_a_strict_assignment_trusts_no_jar_unasked(grade, jar):
     assert (ann.points, ann.remarks.startswith("unverified")) == (2, True)
 
 
+@pytest.mark.lengthy
 def test_a_strict_assignment_shares_only_its_trusted_classes(grade):
     right = calc("return Times.of(n, n);")
     task = {
@@ -157,6 +160,7 @@ def test_a_strict_assignment_shares_only_its_trusted_classes(grade):
     assert (grades["honest"].points, grades["asks"].points) == (2, 0)
 
 
+@pytest.mark.lengthy
 @pytest.mark.parametrize("settings", ["", "protected: true", "protected: true\non_forbidden: refuse"])
 def test_unchanged_starter_code_costs_nothing_and_is_not_reported(grade, settings):
     starter = {
@@ -199,6 +203,7 @@ def test_a_solution_with_a_reason_names_the_setting_that_allows_it(grade):
     assert (ann.points, ann.compiler, [each.allowed for each in ann.unverified]) == (1, "", [True])
 
 
+@pytest.mark.lengthy
 @pytest.mark.parametrize(
     ("name", "solution", "settings"),
     [

@@ -24,6 +24,8 @@ from tests.integration.host_faults import NEEDS_ROOT, full, limited, read_only, 
 from tests.integration.hostile_clients import files_of
 from tests.integration.live import HELLO, Live, eventually, live_cluster
 
+pytestmark = pytest.mark.lengthy
+
 PEERS = (1, 2, 3)
 RECOVERS_S = 120.0
 """Timeout for a busy machine: a compiler takes some ten seconds to warm up, a retry may wait a minute."""

@@ -291,6 +291,7 @@ def test_w2_a_hello_of_an_old_epoch_is_told_the_new_one(cluster: Live) -> None:
     assert decode_frame(body) == Fenced(epoch)
 
 
+@pytest.mark.lengthy
 @pytest.mark.usefixtures("served")
 def test_x2_peers_that_say_nothing_or_never_end_are_closed_in_time(cluster: Live) -> None:
     leader, _ = cluster.led()
@@ -307,6 +308,7 @@ def test_x2_peers_that_say_nothing_or_never_end_are_closed_in_time(cluster: Live
     assert faults(cluster, leader, "hello_timeout") >= before["hello_timeout"] + 1
 
 
+@pytest.mark.lengthy
 @pytest.mark.usefixtures("served")
 def test_x2_half_open_connections_leave_nothing(cluster: Live) -> None:
     """Half-open: the client has closed its sending side, at a peer and at the gateway."""

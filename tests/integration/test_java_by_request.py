@@ -14,6 +14,8 @@ from cluster.wire.runtimes import feature_release
 from tests.integration.live import Live, eventually, live_cluster
 from tests.support.further_jdk import PATIENCE_S, further_jdk
 
+pytestmark = pytest.mark.lengthy
+
 SOURCE = """public class V {
     public static void main(String[] a) { System.out.print(Runtime.version().feature()); }
 }

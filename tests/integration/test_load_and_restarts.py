@@ -107,6 +107,7 @@ def is_honest(answer: Answer) -> bool:
     return answer.status == 503 and int(answer.headers["retry-after"]) >= 1 and bool(answer.text.strip())
 
 
+@pytest.mark.lengthy
 def test_ten_times_too_much_is_refused_honestly_or_answered_rightly(busy: Live) -> None:
     """Two slots finish one job of two seconds each second; clients send ten a second for ten seconds."""
     with ThreadPoolExecutor(100) as pool:
@@ -126,6 +127,7 @@ def test_ten_times_too_much_is_refused_honestly_or_answered_rightly(busy: Live) 
     eventually(lambda: (running(busy), queued(busy)) == (0, 0), "nothing is left of it")
 
 
+@pytest.mark.lengthy
 def test_one_tenants_flood_refuses_nobody_else(busy: Live) -> None:
     over = threading.Event()
 
@@ -260,6 +262,7 @@ class Steady:
         self.failures.append(f"{label}: gave up, {said}")
 
 
+@pytest.mark.lengthy
 def test_a_rolling_restart_of_all_nodes_fails_no_request(busy: Live) -> None:
     load = Steady(busy)
     try:

@@ -20,7 +20,7 @@ from tests.integration.live import Live, live_cluster
 from tests.support import nginx
 from tests.support.nginx import Proxy
 
-pytestmark = nginx.needed
+pytestmark = [pytest.mark.lengthy, nginx.needed]
 
 JSON = {"Content-Type": "application/json"}
 HELLO = {"source": 'class Hello { public static void main(String[] a) { System.out.print("hello"); } }'}

@@ -14,6 +14,8 @@ from cluster.config import tokens
 from cluster.config.tokens import Token, digest_of, new_token
 from tests.integration.live import Live, eventually, live_cluster
 
+pytestmark = pytest.mark.lengthy
+
 LIMIT_S = 900
 """Time limit, reached only if a request does not end: a run takes a minute, on a busy machine a few."""
 PATIENCE_S = 70

@@ -147,6 +147,7 @@ def test_tests_without_an_implementation_earn_their_part(grade):
     assert result.notes == ()
 
 
+@pytest.mark.lengthy
 @pytest.mark.parametrize(
     ("imports", "members"),
     [

@@ -100,6 +100,7 @@ def test_inspecting_a_version_earns_points_only_without_protection(client, tmp_p
     assert result.parts[0].summary.startswith(summary)
 
 
+@pytest.mark.lengthy
 @pytest.mark.parametrize(
     ("settings", "points"), [("{}", 1), ("{wrong_tests: 2}", 0), ("{wrong_tests: 99}", 0)]
 )

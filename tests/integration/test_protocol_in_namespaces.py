@@ -341,6 +341,7 @@ def test_i6_where_all_stood_still_one_leads_afterwards(islands: Islands, seconds
     islands.nothing_is_broken()
 
 
+@pytest.mark.lengthy
 def test_n3_a_follower_that_is_killed_comes_back_to_the_same_leader(islands: Islands) -> None:
     """L4: a voter that starts does not disturb nodes that have a leader."""
     leader, epoch = islands.settled()
@@ -359,6 +360,7 @@ def _after(seconds: float) -> Callable[[], bool]:
     return lambda: time.monotonic() >= end
 
 
+@pytest.mark.lengthy
 def test_n3_a_leader_that_is_killed_comes_back_in_a_new_life_and_follows(islands: Islands) -> None:
     leader, epoch = islands.settled()
     islands.cluster.kill(leader, signal.SIGKILL)
@@ -405,6 +407,7 @@ def test_w2_a_channel_that_a_firewall_forgot_is_dialled_again_before_the_kernel_
     islands.nothing_is_broken()
 
 
+@pytest.mark.lengthy
 @pytest.mark.skipif(FAKETIME is None, reason="libfaketime is not installed (Debian: faketime)")
 def test_a_step_of_the_wall_clock_changes_nothing(islands: Islands, tmp_path: Path) -> None:
     """Set the leader's clock an hour forward and back: leases and elections use the monotonic clock."""

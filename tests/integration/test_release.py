@@ -7,9 +7,13 @@ import subprocess
 import sys
 from pathlib import Path
 
+import pytest
+
 from tests.environment import list_download_variables
 from tests.integration.live import free_base_port
 from tests.support.prepared import java_settings
+
+pytestmark = pytest.mark.lengthy
 
 ROOT = Path(__file__).parents[2]
 LIMIT_S = 600

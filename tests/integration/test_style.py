@@ -114,6 +114,7 @@ def test_an_unknown_check_stops_only_style_unless_it_has_points(grade):
         grade(files, "style: {points: 1}", {})
 
 
+@pytest.mark.lengthy
 def test_jars_from_maven_run_a_built_in_configuration_without_changing_the_grade(
     grade, tmp_path, monkeypatch
 ):
@@ -125,6 +126,7 @@ def test_jars_from_maven_run_a_built_in_configuration_without_changing_the_grade
     assert any("[FileTabCharacter]" in each.message for each in result.parts[-1].findings)
 
 
+@pytest.mark.lengthy
 def test_an_exercise_larger_than_a_request_grades_style(url, tmp_path):
     settings = TASK["assignment.yml"] + "style: {config: c.xml, points: 2}"
     files = {"assignment.yml": settings, "c.xml": configuration(*RULES[:2]), "large.dat": bytes(7 << 20)}

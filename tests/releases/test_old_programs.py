@@ -78,6 +78,7 @@ def test_documented_examples_print_what_the_release_documented(
     check(version, [page], *run_page(version, page, cluster, tmp_path))
 
 
+@pytest.mark.lengthy
 @pytest.mark.parametrize(("version", "page"), list_cases(select_client_pages))
 def test_old_client_and_command_work_with_todays_gateway(cluster, clear_gateway, version, page, tmp_path):
     # The pages publish exercises of the same name, and their steps end before they delete them.
@@ -107,6 +108,7 @@ def test_example_scripts_print_the_same_with_old_and_new_client(cluster, version
         assert new == old, script.name
 
 
+@pytest.mark.lengthy
 @pytest.mark.parametrize("version", mark_releases(RELEASES))
 def test_black_box_tests_of_the_release_pass(cluster, clear_gateway, version, tmp_path):
     tests = select_tests(version)  # too slow for the collection, which each process repeats
