@@ -39,7 +39,7 @@ COLUMNS = (
     "whole, ms",
     "compilers, ms",
     "their number",
-    "their busiest thread, ms",
+    "busiest thread of a compiler, ms",
     "the node's thread, ms",
     "all its threads, ms",
     "cores at most",

@@ -18,8 +18,6 @@ from cluster.tools.bench import SETTLE_S, Percentiles, machine, markdown
 from cluster.tools.bench.java import PAUSE_S
 from cluster.tools.bench.temporary import temporary_cluster
 
-TARGET = 2.0
-"""Highest ratio of a request's median time to that of a hello-world run."""
 TIMEOUT_S = 60.0
 WARM_UP_ROUNDS = 20
 RUN = "hello-world run"
@@ -126,8 +124,7 @@ def format_page(report: AssistReport) -> str:
     return markdown.page(
         "Diagnostics and completion",
         f"Times over HTTP for a file of {len(SOURCE.splitlines())} lines, "
-        f"with pauses of {1000 * PAUSE_S:.0f} ms. All sources are different. "
-        f"The target is a ratio of at most {TARGET:g}.",
+        f"with pauses of {1000 * PAUSE_S:.0f} ms. All sources are different.",
         "Command: `javacluster bench --part assist`",
         markdown.machine_line(report.machine, report.load),
         markdown.table(("request", "median, ms", "90th percentile, ms", "ratio of medians"), rows),

@@ -270,10 +270,10 @@ def format_page(report: Report) -> str:
         rows.append((name, count, f"{burst.per_s:.1f}", f"{cpu_ms:.0f}", f"{times:.1f}"))
     return markdown.page(
         "Reinforcement learning calls, measured",
-        f"A client sends {CONCURRENCY} calls of [SandboxFusion's API](../../use/drop-in/sandboxfusion.md) "
+        f"A client sends {CONCURRENCY} calls of SandboxFusion's API "
         "at once to a gateway with three workers. Each program sorts numbers. For comparison, "
         "`javac` and `java` run as in SandboxFusion, one on each CPU core at a time.",
-        "Command: `javacluster bench --part calls --output docs/internals/benchmarks`",
+        "Command: `javacluster bench --part calls`",
         markdown.machine_line(report.machine, report.load),
         markdown.table(("method", "calls", "calls per second", "CPU ms per call", "times faster"), rows),
         f"All responses were correct. {mixed.spread.count} other calls, {endless} of them with endless "

@@ -157,11 +157,11 @@ def format_page(report: Report) -> str:
         "Different programs wait in a `Scanner`, on a cluster of one gateway and three peers on one host. "
         f"Memory is the proportional set size of all its processes. Hello world is a new program, each of "
         f"{during.hello.count} times.",
-        "Command: `javacluster bench --part dialogues --output docs/internals/benchmarks`",
+        "Command: `javacluster bench --part dialogues`",
         markdown.machine_line(report.machine, report.load),
         markdown.table(header, rows, text_columns=0),
         f"A waiting program takes {(during.memory_mib - before.memory_mib) / during.waiting:.1f} MiB. Beside "
-        f"them, hello world takes {during.hello.p50_ms / before.hello.p50_ms:.2f} times as long. From a "
-        f"typed line to the next prompt takes {line.p50_ms:.1f} ms (90th percentile: {line.p90_ms:.1f} ms), "
-        f"{line.p50_ms / before.hello.p50_ms:.2f} times a hello world.",
+        f"the waiting programs, hello world takes {during.hello.p50_ms / before.hello.p50_ms:.2f} times as "
+        f"long. The time from a typed line to the next prompt is {line.p50_ms:.1f} ms "
+        f"(90th percentile: {line.p90_ms:.1f} ms).",
     )

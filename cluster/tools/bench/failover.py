@@ -281,9 +281,9 @@ def format_page(report: Report) -> str:
         "Failover time",
         "Milliseconds from the loss of a node until the new leader assigns a job, or until another worker\n"
         "gets the job.",
-        f"{report.machine}; one gateway and {report.peers} peers, each in a network namespace of its own.\n"
-        "No network delay.\n"
-        "Command: `javacluster bench --part failover --kills TIMES --output docs/internals/benchmarks`",
+        "Command: `javacluster bench --part failover --kills TIMES`",
+        f"Machine: {report.machine}; one gateway and {report.peers} peers, each in a network namespace of "
+        "its own. No network delay.",
         markdown.table(("loss", "times", "p50", "worst", "responses wrong or lost"), rows),
         report.left_out and f"Skipped: {report.left_out}.",
     )

@@ -210,12 +210,11 @@ def format_page(report: Report) -> str:
         f"that sleeps for {SLEEP_S:g} s, so that the host's cores are no limit. Its arguments differ, and "
         f"the workers cache its compilation. Each rate is that of {ROUNDS} programs for each slot, after a "
         "warm-up. *Linear* is the rate of one worker times the slots that may run programs.",
-        f"Command: `javacluster bench --part growth --workers {report.workers[-1].slots} "
-        "--output docs/internals/benchmarks`",
+        f"Command: `javacluster bench --part growth --workers {report.workers[-1].slots}`",
         markdown.machine_line(report.machine, report.load),
         markdown.table(header, rows),
         f"With `work.leader_slots`, {PEERS} peers run "
         f"{report.peers_with_leader_slots.per_s / peers.per_s:.2f} times as many programs.",
         "The table shows whether the leader keeps all slots busy. It omits the network between hosts, and "
-        "the leader's [highest rate](load.md#jobs-through-one-leader), which short programs can reach.",
+        "the leader's highest rate, which short programs can reach.",
     )

@@ -100,7 +100,7 @@ def format_page(report: Report) -> str:
         f"One client sends different small programs to a cluster. The jar has 5 MB in {ENTRIES:,} entries, "
         "and the workers have cached it. Each program runs in a new JVM, which indexes all entries when it "
         "first loads a class from the jar. JVMs warm up for this only during pauses.",
-        "Command: `javacluster bench --part jars --output docs/internals/benchmarks`",
+        "Command: `javacluster bench --part jars`",
         markdown.machine_line(report.machine, report.load),
         markdown.table(("pause", "program", "p50 ms", "ratio"), rows, text_columns=2),
     )

@@ -143,7 +143,7 @@ def format_page(report: Report) -> str:
     return markdown.page(
         "JDKs and libraries, measured",
         "The *engine* is a worker without a cluster. It runs different programs, one after another.",
-        "Command: `javacluster bench --part jdks --output docs/internals/benchmarks`",
+        "Command: `javacluster bench --part jdks`",
         markdown.machine_line(report.machine, report.load),
         markdown.table(header, rows, text_columns=2),
     )

@@ -13,9 +13,9 @@ from cluster.tools.bench.java import CLIENTS, PAUSE_S, Cell, JavaReport
 OURS = "cluster, HTTP"
 
 _METHOD = """Times from the source to the response. *Engine alone* is a worker without a cluster. All programs
-are different. [Other benchmarks](../results.md#which-benchmark-answers-what) use other methods.
+are different.
 
-Command: `javacluster bench --part java --output docs/internals/benchmarks`"""
+Command: `javacluster bench --part java`"""
 
 _ALONE = f"""Median and, in brackets, 99th percentile in ms. *Times faster* compares the cluster with
 `javac` and `java`. *With pauses*: the cluster's client waits {1000 * PAUSE_S:.0f} ms after each response."""

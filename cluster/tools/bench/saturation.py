@@ -122,8 +122,7 @@ def format_page(report: Report) -> str:
         f"{CLIENTS_PER_SLOT * report.slots} clients keep the {report.slots} slots of three workers busy for "
         f"{report.minutes:g} minutes, with default settings. They send correct programs in turn: hello "
         "world, tests by input and output, a CPU-bound program, and JUnit tests if JUnit is installed.",
-        f"Command: `javacluster bench --part saturation --minutes {report.minutes:g} "
-        "--output docs/internals/benchmarks`",
+        f"Command: `javacluster bench --part saturation --minutes {report.minutes:g}`",
         markdown.machine_line(report.machine, report.load),
         markdown.table(("result", "programs"), sorted(report.results.items())),
         f"Workers ejected: {len(report.ejected)}. Elections: {report.elections}. Status was read "

@@ -172,8 +172,7 @@ def format_page(report: Report) -> str:
         f"{WALL_LIMIT_S:g} s of wall time, to three workers with one slot each. One worker shares a core "
         f"with {busy_core.BUSY_PROCESSES} busy processes. The other nodes and the clients have the remaining "
         "cores, also after that worker has been stopped. No client retries.",
-        f"Command: `javacluster bench --part starvation --programs {report.starved.times.count} "
-        "--output docs/internals/benchmarks`",
+        f"Command: `javacluster bench --part starvation --programs {report.starved.times.count}`",
         markdown.machine_line(report.machine, report.load),
         markdown.table(("phase", "programs", "results other than `ok`", "p50, ms", "p99, ms"), rows),
         " ".join(findings),

@@ -246,14 +246,17 @@ def format_table(report: Report) -> str:
     rows.append(_format_rates(mistakes.TITLE, mixed.cluster.per_s, mixed.plain.per_s))
     rows.append(
         _format_times(
-            "the right programs among these, p95", mixed.cluster.right_p95_s, mixed.plain.right_p95_s, "time"
+            "the correct programs among these, 95th percentile",
+            mixed.cluster.right_p95_s,
+            mixed.plain.right_p95_s,
+            "time",
         )
     )
     computing = [row for row in report.cpu_times if not row.reads]
     ours = statistics.geometric_mean(row.cluster for row in computing)
     theirs = statistics.geometric_mean(row.plain for row in computing)
     rows.append(_format_times("CPU-bound programs", ours, theirs, "CPU time"))
-    return markdown.table(("submissions", "javacluster", "fastest plain commands", "ratio"), rows)
+    return markdown.table(("submissions", "javacluster", "without javacluster", "ratio"), rows)
 
 
 def _format_rates(title: str, ours: float, theirs: float) -> tuple[str, ...]:
@@ -281,7 +284,7 @@ def format_page(reports: Sequence[Report]) -> str:
         sections += [
             f"## JDK {report.java}",
             format_table(report),
-            markdown.table(("submissions", "fastest plain commands"), commands, text_columns=2),
+            markdown.table(("submissions", "without javacluster"), commands, text_columns=2),
             markdown.table(("CPU-bound program", "`cpu_s`", "`java`, s", "ratio"), rows),
         ]
     return markdown.page(
@@ -300,7 +303,7 @@ def format_page(reports: Sequence[Report]) -> str:
         "cluster's is `cpu_s`, which excludes the start of the JVM. That of plain `java` includes it, with "
         f"the flags of a contest judge: `{' '.join(JUDGE_FLAGS)}`. The first table has the geometric mean of "
         "the programs without input.",
-        "Command: `javacluster bench --output docs/internals/benchmarks`; `--jdk DIRECTORY` adds a JDK.",
+        "Command: `javacluster bench`; `--jdk DIRECTORY` adds a JDK.",
         markdown.machine_line(reports[0].machine, (reports[0].load[0], reports[-1].load[1])),
         *sections,
     )

@@ -1,1 +1,1 @@
-"""Runs a cluster under load and faults, and accounts for every request (docs/internals/drills)."""
+"""Runs a cluster under load and faults, and accounts for every request."""

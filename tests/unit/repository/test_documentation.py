@@ -13,7 +13,7 @@ import pytest
 
 from cluster.assessment.model.settings import read_settings
 from tests.documentation.blocks import blocks_of, missing
-from tests.documentation.figures import readme_with_figures
+from tests.documentation.figures import PAGES_WITH_FIGURES, insert_figures
 from tests.documentation.reference import DOCS, PAGES, STATIC
 from tests.support.repository import text_files
 
@@ -127,10 +127,10 @@ def test_the_examples_in_the_reference_of_assignment_yml_are_valid() -> None:
         assert read_settings(example.text.encode()) != read_settings(b"")
 
 
-def test_the_readme_has_the_table_of_the_benchmark() -> None:
-    assert (DOCS.parent / "README.md").read_text(encoding="utf-8") == readme_with_figures(DOCS), (
-        "run `python -m tests.documentation` and commit what it writes"
-    )
+@pytest.mark.parametrize("name", PAGES_WITH_FIGURES)
+def test_figures_are_those_of_the_benchmarks_reports(name: str) -> None:
+    page = (ROOT / name).read_text(encoding="utf-8")
+    assert page == insert_figures(page), "run `python -m tests.documentation` and commit what it writes"
 
 
 def test_the_reference_has_each_metric_that_an_alert_uses() -> None:

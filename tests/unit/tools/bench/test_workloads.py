@@ -31,7 +31,7 @@ def test_table_has_ratios_and_a_mean_without_the_programs_that_read_input():
     assert workloads.format_table(report()).splitlines()[2:] == [
         "| hello world | 45.0 a second | 1.80 a second | 25.0 times as many |",
         f"| {TITLE} | 6.00 a second | 1.50 a second | 4.0 times as many |",
-        "| the right programs among these, p95 | 0.50 s | 5.00 s | 0.10 of the time |",
+        "| the correct programs among these, 95th percentile | 0.50 s | 5.00 s | 0.10 of the time |",
         "| CPU-bound programs | 2.00 s | 4.00 s | 0.50 of the CPU time |",
     ]
 
