@@ -145,7 +145,14 @@ def test_every_setting_since_the_first_release_is_listed_as_newer() -> None:
         text=True,
         check=True,
     )
-    assert sorted(set(settings_of(NodeConfig)) - set(words.stdout.split())) == sorted(newer())
+    added = set(settings_of(NodeConfig)) - set(words.stdout.split())
+    listed = newer()
+    place = "`__javacluster_newer_settings` in roles/javacluster/vars/main.yml"
+    recipe = 'see "Add a setting" in docs/internals/architecture.md'
+    missing = sorted(added.difference(listed))
+    assert not missing, f"add {', '.join(missing)} to {place}: {recipe}"
+    needless = sorted({name for name in listed if name not in added or listed.count(name) > 1})
+    assert not needless, f"{place} must list only settings added since 0.1.0, each once: {needless}"
 
 
 def test_an_earlier_release_gets_no_section_that_it_lacks() -> None:
