@@ -60,6 +60,7 @@ MOVED_MODULES: Mapping[str, tuple[str, ...]] = {
         "cluster.assessment.tasks.result_cache",
         "cluster.client.retry",
     ),
+    "cluster.extensions": ("cluster.node.extensions",),
     "cluster.grading.classroom.case_files": ("cluster.projects.case_files",),
     "cluster.grading.grades": _GRADES,
     "cluster.grading.model": ("cluster.assessment.model.assignment",),
@@ -72,6 +73,11 @@ MOVED_MODULES: Mapping[str, tuple[str, ...]] = {
     "cluster.grading.submissions": _SUBMISSIONS,
     "cluster.java.judging.comparison": ("cluster.api.output_comparison",),
     "cluster.java.judging.wording": ("cluster.api.output_wording",),
+    "cluster.node_parts": (),
+    **_map_folder("node_parts", "node", "gateway_side host_pauses http_server java_side member_reload"),
+    **_map_folder("node_parts", "node", "pause_review run_adapters status_line supervised_runs"),
+    "cluster.node_process": ("cluster.node.process",),
+    "cluster.self_checks": ("cluster.node.self_checks",),
     **EXERCISE_MODULES,
 }
 """Each earlier module, with the modules that have its names now."""

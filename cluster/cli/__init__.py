@@ -310,7 +310,7 @@ def node(config: Path) -> None:
     from twisted.internet.error import ReactorNotRunning
     from twisted.python.failure import Failure
 
-    from cluster.node_process import start
+    from cluster.node.process import start
 
     if settings.gateway.mcp and settings.me.role is Role.GATEWAY and importlib.util.find_spec("mcp"):
         importlib.import_module("cluster.gateway.mcp.server")  # takes a second, for which no heartbeat waits

@@ -13,7 +13,7 @@ from tests.support.releases import RELEASES, has_changed_since
 
 
 def changed(tmp_path: Path, suffix: str, service: str = "") -> Path:
-    """Make a changed copy of the sources: `suffix` ends the version, `service` the module `node_process`."""
+    """Make a changed copy of the sources: `suffix` ends the version, `service` the module `node.process`."""
     source = tmp_path / "source"
     source.mkdir()
     for name in ("pyproject.toml", "setup.py", "constraints.txt", "README.md", "LICENSE"):
@@ -23,7 +23,7 @@ def changed(tmp_path: Path, suffix: str, service: str = "") -> Path:
         shutil.copytree(ROOT / name, source / name, ignore=ignored)
     version = source / "cluster" / "version.py"
     version.write_text(re.sub(r'__version__ = "(.*)"', rf'__version__ = "\1{suffix}"', version.read_text()))
-    with (source / "cluster" / "node_process.py").open("a") as file:
+    with (source / "cluster" / "node" / "process.py").open("a") as file:
         file.write(service)
     return source
 

@@ -245,7 +245,7 @@ TABLE = [
     Row("/dashboard", (), 200, ("text/html", "Content-Security-Policy"), "<!doctype html>"),
     Row("/dashboard", data("x"), 405, (PROBLEM,)),
     Row("/pages/page.html", (), 404, (PROBLEM,)),
-    Row("/pages/..%2f..%2fnode_process.py", (), 404, (PROBLEM,)),
+    Row("/pages/..%2f..%2fversion.py", (), 404, (PROBLEM,)),
     Row("/nothing", (), 404, (PROBLEM,)),
     Row("/livez", ("-X", "DELETE"), 405, (PROBLEM, "Allow: GET, HEAD")),
     Row("/livez", ("-X", "OPTIONS"), 204, ("Allow: GET, HEAD",)),

@@ -22,7 +22,6 @@ from cluster.core.events import Event, RequestArrived
 from cluster.core.health.model import ClusterHealth, NodeHealth
 from cluster.exercises.extension import Exercises
 from cluster.exercises.lti.http_client import FetchResponse
-from cluster.extensions import select_extensions
 from cluster.gateway.auth.operators import OperatorAuth
 from cluster.gateway.auth.tokens_and_rate_limits import Access
 from cluster.gateway.callbacks.delivery import Callbacks
@@ -44,6 +43,7 @@ from cluster.gateway.store.sqlite import MemoryEngine
 from cluster.gateway.store.store import JobStore
 from cluster.ids import Role, State, Status
 from cluster.limits import HIGHEST, Limits
+from cluster.node.extensions import select_extensions
 from cluster.wire.jobs import Compilation, JobResult, Piece, Refusal, Run, Verdict
 from cluster.wire.messages import DispatchKey, Progressed
 from tests.support.deferreds import success_result_of

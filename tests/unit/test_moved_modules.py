@@ -29,6 +29,19 @@ NAMES = {
     "cluster.grading.submissions": "Student Submission submissions_in",
     "cluster.java.judging.comparison": "difference find_tokens strip_bom",
     "cluster.java.judging.wording": "alike apart shown",
+    "cluster.extensions": "DisabledExercises select_extensions",
+    "cluster.node_parts": "run_adapters",
+    "cluster.node_parts.gateway_side": "GatewaySide",
+    "cluster.node_parts.host_pauses": "HostPauses",
+    "cluster.node_parts.http_server": "HttpServer",
+    "cluster.node_parts.java_side": "JavaSide",
+    "cluster.node_parts.member_reload": "merge_members",
+    "cluster.node_parts.pause_review": "review_pauses",
+    "cluster.node_parts.run_adapters": "JavaRunAdapter",
+    "cluster.node_parts.status_line": "describe_node",
+    "cluster.node_parts.supervised_runs": "SupervisedRuns",
+    "cluster.node_process": "Node start",
+    "cluster.self_checks": "JdkChanged SelfChecks",
 }
 
 

@@ -24,7 +24,8 @@ from cluster.java.jdk.cache_directories import CacheDirectories
 from cluster.java.sandbox.cgroups import Subtree
 from cluster.java.sandbox.sandbox import SandboxReport
 from cluster.java.style.pool import StylePool
-from cluster.java.toolchains.inspection import Inspection, Origins, inspect_toolchains, read_origins
+from cluster.java.toolchains.inspection import Inspection, inspect_toolchains
+from cluster.java.toolchains.origins import Origins, read_origins
 from cluster.java.toolchains.registry import Toolchains
 from cluster.java.toolchains.self_test import RetryRule
 from cluster.java.toolchains.toolchain import Toolchain, ToolchainContext

@@ -2,20 +2,13 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Iterator, Mapping, Sequence
-from pathlib import Path
-from typing import TYPE_CHECKING
+from collections.abc import Iterator, Sequence
 
 import attrs
 
-from cluster.java.jdk.artifact_cache import State, state
 from cluster.java.jdk.discover import read_version
-
-if TYPE_CHECKING:
-    from cluster.java.toolchains.toolchain import Toolchain
-
-Origins = Mapping[Path, State | None]
-"""Files of the host from which something was prepared, with their states; None for a missing one."""
+from cluster.java.toolchains.origins import Origins, read_origins
+from cluster.java.toolchains.toolchain import Toolchain
 
 
 @attrs.frozen
@@ -33,18 +26,6 @@ class Inspection:
     is_broken: bool = False
     awaits_repair: bool = False
     origins: Origins = attrs.Factory(dict)
-
-
-def read_origins(paths: Iterable[Path]) -> Origins:
-    """Return the current states of these files."""
-    return {path: _read_state(path) for path in paths}
-
-
-def _read_state(path: Path) -> State | None:
-    try:
-        return state(path)
-    except OSError:
-        return None
 
 
 def inspect_toolchains(toolchains: Sequence[Toolchain], configured: Origins) -> Inspection:

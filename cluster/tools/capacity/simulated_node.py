@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from cluster.gateway.core_bridge import JobResponse, SubmitOptions
-from cluster.node_process import Node
+from cluster.node.process import Node
 from cluster.tools.capacity.outcome import PROGRAM
 from cluster.wire.jobs import JobResult
 

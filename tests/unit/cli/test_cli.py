@@ -72,7 +72,6 @@ def test_every_command_of_a_module_is_offered() -> None:
 
 NODE = """
 import sys, types
-import cluster
 from cluster.cli import main
 from cluster.local.cluster import Layout, LocalCluster
 from cluster.errors import ConfigError, EnvironmentFault
@@ -88,8 +87,8 @@ import os
 import twisted.internet.interfaces
 assert "twisted.internet.endpoints" not in sys.modules
 os.environ.update(LISTEN_PID=str(os.getpid()), LISTEN_FDS="1", LISTEN_FDNAMES="http")
-cluster.node_process = sys.modules["cluster.node_process"] = types.ModuleType("cluster.node_process")
-cluster.node_process.start = start
+process = sys.modules["cluster.node.process"] = types.ModuleType("cluster.node.process")
+process.start = start
 main(["node", "--config", sys.argv[1]])
 """
 """The `node` command with a stand-in for the node itself; in a process of its own, as it runs the reactor."""

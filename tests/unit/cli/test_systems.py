@@ -51,7 +51,7 @@ def test_client_commands_import_no_node_modules() -> None:
     done = subprocess.run([sys.executable, "-c", statement], capture_output=True, text=True, check=True)
     loaded = {name.split(".")[1] for name in done.stdout.split() if name.startswith("cluster.")}
     assert "client" in loaded
-    assert loaded.isdisjoint({"config", "core", "java", "local", "net", "node_process", "telemetry", "tools"})
+    assert loaded.isdisjoint({"config", "core", "java", "local", "net", "node", "telemetry", "tools"})
 
 
 @pytest.mark.parametrize(

@@ -44,7 +44,7 @@ def test_the_command_line_leaves_the_choice_of_the_reactor_to_the_node() -> None
 
 @pytest.mark.exhaustive
 def test_a_node_imports_the_parts_of_its_role_alone() -> None:
-    loaded = _loaded("from cluster.net import reactor; reactor.install(); import cluster.node_process")
+    loaded = _loaded("from cluster.net import reactor; reactor.install(); import cluster.node.process")
     assert {"cluster.core.node", "cluster.gateway.routes.app"} < loaded
     assert loaded.isdisjoint(
         {"treq", "cluster.gateway.components", "cluster.gateway.routes.v1", "cluster.java"}
@@ -55,8 +55,8 @@ def test_a_node_imports_the_parts_of_its_role_alone() -> None:
 def test_a_gateway_without_exercises_loads_nothing_of_teaching() -> None:
     loaded = _loaded(
         "from cluster.net import reactor; reactor.install()\n"
-        "import cluster.node_process, cluster.gateway.components, cluster.gateway.site\n"
-        "from cluster import config, extensions\n"
+        "import cluster.node.process, cluster.gateway.components, cluster.gateway.site\n"
+        "from cluster import config; from cluster.node import extensions\n"
         "extensions.select_extensions(config.GatewaySettings(exercises=False), None)[0](None)"
     )
     assert loaded.isdisjoint({"cluster.exercises", "cluster.assessment", "cluster.api.exercises"})

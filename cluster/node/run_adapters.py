@@ -11,9 +11,9 @@ from twisted.logger import Logger
 from twisted.python.failure import Failure
 
 from cluster.core.events import Event, RunFinished, RunNotStarted
-from cluster.node_parts.host_pauses import HostPauses
-from cluster.node_parts.supervised_runs import SupervisedRuns
-from cluster.self_checks import SelfChecks
+from cluster.node.host_pauses import HostPauses
+from cluster.node.self_checks import SelfChecks
+from cluster.node.supervised_runs import SupervisedRuns
 from cluster.wire.jobs import Job, JobResult, Verdict
 from cluster.wire.messages import Feed
 

@@ -7,9 +7,9 @@ import pytest
 from twisted.internet.defer import Deferred
 from twisted.internet.task import Clock
 
-from cluster.node_parts.host_pauses import TICK_S, HostPauses, read_runnable_s
-from cluster.node_parts.supervised_runs import SupervisedRuns
-from cluster.self_checks import JdkChanged
+from cluster.node.host_pauses import TICK_S, HostPauses, read_runnable_s
+from cluster.node.self_checks import JdkChanged
+from cluster.node.supervised_runs import SupervisedRuns
 from cluster.wire.jobs import HostFault, Job, JobResult, Program, Run, Source, Verdict
 
 OK = JobResult(Verdict.OK)

@@ -5,7 +5,7 @@ from types import SimpleNamespace
 from twisted.internet.task import Clock
 from twisted.logger import Logger
 
-from cluster.node_parts.run_adapters import JavaRunAdapter
+from cluster.node.run_adapters import JavaRunAdapter
 from cluster.wire.jobs import Verdict
 from tests.support.work import job
 

@@ -77,11 +77,11 @@ from cluster.net.tls.identity import (
 from cluster.net.udp.addresses import Addresses, is_ip_address
 from cluster.net.udp.flood_guard import FloodGuard
 from cluster.net.udp.socket import DatagramPort
-from cluster.node_parts.http_server import SOCKET_NAME, HttpServer
-from cluster.node_parts.member_reload import explain_risk, list_other_changes, merge_members
-from cluster.node_parts.run_adapters import JavaRunAdapter, NoRunAdapter
-from cluster.node_parts.status_line import describe_node
-from cluster.self_checks import SelfChecks
+from cluster.node.http_server import SOCKET_NAME, HttpServer
+from cluster.node.member_reload import explain_risk, list_other_changes, merge_members
+from cluster.node.run_adapters import JavaRunAdapter, NoRunAdapter
+from cluster.node.self_checks import SelfChecks
+from cluster.node.status_line import describe_node
 from cluster.telemetry.logs import RECEIVED, SENT, LogObserver, NodeLogs
 from cluster.telemetry.metrics import Metrics, Reading
 from cluster.telemetry.notify import Notifier
@@ -97,8 +97,8 @@ from cluster.wire.messages import Datagram
 from cluster.wire.sealing import Opener, Sealer
 
 if TYPE_CHECKING:
-    from cluster.node_parts.gateway_side import GatewaySide
-    from cluster.node_parts.java_side import JavaSide
+    from cluster.node.gateway_side import GatewaySide
+    from cluster.node.java_side import JavaSide
 
 DRAIN_GRACE_S = 2.0
 """Extra time after the core's own drain timeout, before the node stops without waiting for the core."""
@@ -249,7 +249,7 @@ class Node:
     def _create_java_side(self) -> JavaSide | None:
         if self._config.me.role is Role.GATEWAY:
             return None
-        from cluster.node_parts.java_side import JavaSide  # a tenth of all imports, which gateways do without
+        from cluster.node.java_side import JavaSide  # a tenth of all imports, which gateways do without
 
         java = JavaSide(
             self._config,
@@ -362,7 +362,7 @@ class Node:
         if self._config.me.role is not Role.GATEWAY:
             return None
         # A third of all imports, which the other nodes do without.
-        from cluster.node_parts.gateway_side import GatewaySide
+        from cluster.node.gateway_side import GatewaySide
 
         return GatewaySide(
             self._config,

@@ -5,7 +5,7 @@ import pytest
 from cluster.core.health.faults import Fault
 from cluster.core.health.model import ClusterHealth, NodeHealth
 from cluster.ids import Role
-from cluster.node_parts.status_line import describe_node
+from cluster.node.status_line import describe_node
 from cluster.wire.health import Cause, Condition
 
 NODES = {

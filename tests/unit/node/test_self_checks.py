@@ -11,7 +11,7 @@ from cluster.core.events import DiskTimed, FaultChanged
 from cluster.java.toolchains.integrity import JdkIntegrity
 from cluster.java.toolchains.jdk_files import JdkFiles
 from cluster.net.disk.periodic_check import HUNG_S, INTERVAL_S, RETRY_S
-from cluster.self_checks import JdkChanged, SelfChecks
+from cluster.node.self_checks import JdkChanged, SelfChecks
 from cluster.wire.health import Cause
 from cluster.wire.jobs import HostFault, Job, JobResult, Options, Program, Source, Verdict
 from tests.support.jdk_files import create_home, replace_file

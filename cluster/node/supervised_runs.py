@@ -11,15 +11,15 @@ from twisted.internet.defer import Deferred
 from twisted.internet.interfaces import IReactorTime
 from twisted.logger import Logger
 
-from cluster.node_parts.host_pauses import HostPauses
-from cluster.node_parts.pause_review import (
+from cluster.node.host_pauses import HostPauses
+from cluster.node.pause_review import (
     DEADLINE_MARGIN_S,
     PauseDecision,
     RunTimes,
     build_pause_fault,
     review_pauses,
 )
-from cluster.self_checks import JdkChanged
+from cluster.node.self_checks import JdkChanged
 from cluster.wire.jobs import HostFault, Job, JobResult, Verdict, build_host_fault
 
 REMEMBERED_MAX = 1000

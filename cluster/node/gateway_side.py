@@ -12,7 +12,6 @@ from twisted.internet.defer import Deferred
 from cluster.api.job_store import JobStoreStatus
 from cluster.config import NodeConfig
 from cluster.core.events import FaultChanged, LayoutObserved, ProgramScan
-from cluster.extensions import select_extensions
 from cluster.gateway.auth.tokens_and_rate_limits import Access
 from cluster.gateway.capacity import SlotCount, count_cores
 from cluster.gateway.components import create_gateway_context
@@ -21,6 +20,7 @@ from cluster.gateway.core_bridge import CoreBridge
 from cluster.gateway.site import gateway_resource
 from cluster.net.clock import unix_seconds
 from cluster.net.disk.atomic_write import read_secret
+from cluster.node.extensions import select_extensions
 from cluster.telemetry.metrics import Reading
 from cluster.telemetry.readings import access_readings, callback_readings, job_readings, store_readings
 from cluster.wire.jobs import Program

@@ -6,7 +6,7 @@ from cluster.config import config_of
 from cluster.core.quorum import VoterSet
 from cluster.errors import ConfigError
 from cluster.local.cluster import Layout
-from cluster.node_parts.member_reload import explain_risk, list_other_changes, merge_members
+from cluster.node.member_reload import explain_risk, list_other_changes, merge_members
 from cluster.wire.voters import VoterList
 
 RUNNING = config_of(Layout().document(2))
