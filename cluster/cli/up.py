@@ -44,7 +44,7 @@ def _parse_settings(_ctx: click.Context, _option: click.Parameter, texts: tuple[
         try:
             settings[key] = read_yaml(value)
         except ConfigError:
-            raise click.BadParameter(f"`{value}` is not a YAML value") from None
+            raise click.BadParameter(f"{key}: `{value}` is not a YAML value") from None
     return settings
 
 

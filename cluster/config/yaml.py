@@ -23,6 +23,9 @@ ALIASED_CHARACTERS_MAX = 32_000_000
 _MERGE_TAG = "tag:yaml.org,2002:merge"
 _CITED_MAX = 60
 
+_NUMBER_BITS_MAX = 14_284
+"""A longer number stays a text, because Python refuses to print more than 4,300 digits, even in a message."""
+
 
 class _Loader(yaml.SafeLoader):
     """Loads plain values only, bounds aliases, and refuses text that can't be encoded again."""
@@ -71,7 +74,7 @@ class _Loader(yaml.SafeLoader):
     def construct_object(self, node: Any, deep: bool = False) -> Any:
         """Return a value. PyYAML passes on any error of Python for a bad number or date, without its line."""
         try:
-            return super().construct_object(node, deep)
+            value = super().construct_object(node, deep)
         except (ConfigError, yaml.YAMLError, RecursionError):
             raise
         except Exception as error:
@@ -79,6 +82,7 @@ class _Loader(yaml.SafeLoader):
                 f"not YAML: a value is malformed ({one_line(error)}) in {_cite(node.start_mark)}: "
                 "put it in quotes if it is a text"
             ) from error
+        return node.value if isinstance(value, int) and value.bit_length() > _NUMBER_BITS_MAX else value
 
 
 def read_yaml(text: str, *, verbatim: bool = False) -> Any:

@@ -157,7 +157,11 @@ class Layout(msgspec.Struct, frozen=True):
         return {**place, "role": Role.PEER.value, "tcp": udp + 2}
 
     def document(self, node: int) -> dict[str, Any]:
-        """Return the content of a node's `node.yml`."""
+        """Return the content of a node's `node.yml`, whose values are not checked yet.
+
+        Raises:
+            ConfigError: a setting's key leads into a value that is no section.
+        """
         document: dict[str, Any] = {
             "cluster": "local",
             "node": node,
@@ -172,14 +176,10 @@ class Layout(msgspec.Struct, frozen=True):
             document["java"]["serve_early"] = True
         if self.jdks:
             document["java"]["lazy_homes"] = list(self.jdks)
+        if self.memory_max and "limits.memory_bytes" not in self.settings:
+            document["limits_max"] = {"memory_bytes": self.memory_max}
         for key, value in self.settings.items():
-            *sections, name = key.split(".")
-            place = document
-            for section in sections:
-                place = place.setdefault(section, {})
-            place[name] = value
-        if self.memory_max and "memory_bytes" not in document.get("limits", {}):
-            document.setdefault("limits_max", {}).setdefault("memory_bytes", self.memory_max)
+            settings.assign(document, key, value)
         return document
 
     def digests(self, node: int) -> dict[str, str]:

@@ -8,6 +8,8 @@ from typing import Any
 
 import msgspec
 
+from cluster.errors import ConfigError
+
 READ_BY_GATEWAYS = (
     "cache",
     "gateway.allow_anonymous",
@@ -39,13 +41,44 @@ TOGETHER = frozenset({"gossip", "profile", "timing"})
 
 
 def merged(old: Mapping[str, Any], new: Mapping[str, Any]) -> dict[str, Any]:
-    """Return the old settings with the new ones in their place; None takes back a setting, or a section."""
+    """Return the old settings with the new ones in their place; None takes back a setting, or a section.
+
+    Raises:
+        ConfigError: a setting can't be stored as JSON.
+    """
     found = dict(_leaves(old))
     for key, value in new.items():
         for known in [known for known in found if known == key or known.startswith(f"{key}.")]:
             del found[known]
         found.update(_leaves({key: value}))
-    return {key: value for key, value in found.items() if value is not None}
+    kept = {key: value for key, value in found.items() if value is not None}
+    for key, value in kept.items():
+        _require_storable(key, value)
+    return kept
+
+
+def _require_storable(key: str, value: object) -> None:
+    """The schema does not ensure this, because it ignores unknown keys in `limits` with their values."""
+    try:
+        msgspec.json.encode({key: value})
+    except (TypeError, UnicodeEncodeError):
+        raise ConfigError(f"$.{key}: has a key that is not a text") from None
+
+
+def assign(document: dict[str, Any], key: str, value: object) -> None:
+    """Put a value at its dotted key, and add the sections that are missing.
+
+    Raises:
+        ConfigError: the key leads into a value that is no section.
+    """
+    *sections, name = key.split(".")
+    place = document
+    for depth, section in enumerate(sections, 1):
+        place = place.setdefault(section, {})
+        if not isinstance(place, dict):
+            outer = ".".join(sections[:depth])
+            raise ConfigError(f"$.{key}: can't be set, because `{outer}` has a value that is not a mapping")
+    place[name] = value
 
 
 def _leaves(settings: Mapping[str, Any]) -> Iterator[tuple[str, Any]]:
