@@ -10,7 +10,7 @@ from twisted.internet.task import Clock
 
 from cluster.config import NodeConfig
 from cluster.errors import ClusterError
-from cluster.gateway.auth.tokens_and_rate_limits import access_of
+from cluster.gateway.auth.access import access_of
 from cluster.gateway.callbacks.delivery import callbacks_of
 from cluster.gateway.store.postgres_config import create_shared_database
 from cluster.ids import NodeId, Role

@@ -13,7 +13,7 @@ from twisted.web.client import Agent, HTTPConnectionPool
 
 from cluster.config import NodeConfig
 from cluster.core.events import FaultChanged, LayoutObserved
-from cluster.gateway.auth.tokens_and_rate_limits import Access
+from cluster.gateway.auth.access import Access
 from cluster.gateway.callbacks.delivery import callbacks_of, describe_wait
 from cluster.gateway.core_bridge import CoreBridge
 from cluster.gateway.jobs.cleaner import Cleaner

@@ -17,7 +17,7 @@ from cluster.api.job_store import JobStoreStatus
 from cluster.core.effects import Level
 from cluster.gateway.auth.early_check import OUR_OWN, EarlyCheck
 from cluster.gateway.auth.origins import Origins
-from cluster.gateway.auth.tokens_and_rate_limits import Caller, Header
+from cluster.gateway.auth.tokens import Caller, Header
 from cluster.gateway.compat.routes import OPEN_TO_PAGES, compat_interfaces
 from cluster.gateway.context import NodeContext
 from cluster.gateway.core_bridge import JobResponse, SubmitOptions

@@ -12,7 +12,7 @@ from twisted.internet.defer import Deferred
 from cluster.api.job_store import JobStoreStatus
 from cluster.config import NodeConfig
 from cluster.core.events import FaultChanged, LayoutObserved, ProgramScan
-from cluster.gateway.auth.tokens_and_rate_limits import Access
+from cluster.gateway.auth.access import Access
 from cluster.gateway.capacity import SlotCount, count_cores
 from cluster.gateway.components import create_gateway_context
 from cluster.gateway.context import NodeContext

@@ -46,8 +46,8 @@ from cluster.core.node import NodeCore
 from cluster.core.record import Record
 from cluster.core.snapshots import NodeSettings, initial_metadata
 from cluster.errors import ClusterError, EnvironmentFault
+from cluster.gateway.auth.access import access_of
 from cluster.gateway.auth.operators import OperatorAuth
-from cluster.gateway.auth.tokens_and_rate_limits import access_of
 from cluster.gateway.capacity import SlotCount
 from cluster.gateway.cluster_view import ClusterView, view_of
 from cluster.gateway.context import NodeContext

@@ -19,7 +19,7 @@ _create_world = cache(LtiWorld)
 
 
 def _post(world: LtiWorld, body: bytes) -> int:
-    world.gateway.access._own.clear()  # the rate limit
+    world.gateway.access._own.retain(())  # the rate limit
     response, text = world.gateway.fetch(
         "POST", "/lti/launch", data=body, headers=FORM, allow_redirects=False
     )

@@ -13,8 +13,9 @@ import pytest
 from hypothesis import HealthCheck, given, settings
 from hypothesis import strategies as st
 
+from cluster.gateway.auth.access import Access
 from cluster.gateway.auth.early_check import EarlyCheck
-from cluster.gateway.auth.tokens_and_rate_limits import Access, Caller
+from cluster.gateway.auth.tokens import Caller
 from cluster.gateway.parsing import run_request as programs
 from cluster.java.compile import classfile
 from cluster.java.vm import protocol as frames

@@ -22,8 +22,8 @@ from cluster.core.events import Event, RequestArrived
 from cluster.core.health.model import ClusterHealth, NodeHealth
 from cluster.exercises.extension import Exercises
 from cluster.exercises.lti.http_client import FetchResponse
+from cluster.gateway.auth.access import Access
 from cluster.gateway.auth.operators import OperatorAuth
-from cluster.gateway.auth.tokens_and_rate_limits import Access
 from cluster.gateway.callbacks.delivery import Callbacks
 from cluster.gateway.callbacks.http_client import CallbackResponse
 from cluster.gateway.cluster_view import ClusterView, NodeView, ShownState

@@ -20,7 +20,7 @@ from cluster.exercises.lti.pages import render_refusal
 from cluster.exercises.lti.platforms import PlatformClient
 from cluster.exercises.lti.sender import GradeSender
 from cluster.gateway.auth.early_check import GuardedRoute
-from cluster.gateway.auth.tokens_and_rate_limits import Caller, bearer
+from cluster.gateway.auth.tokens import Caller, bearer
 from cluster.gateway.jobs.jobs import shielded, unavailable
 from cluster.gateway.problems import HttpProblem, Reply, line_reply, problem_of, problem_reply
 from cluster.gateway.routes.context import RouteContext

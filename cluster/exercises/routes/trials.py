@@ -18,7 +18,7 @@ from cluster.exercises.service.rules import explain_unavailable
 from cluster.exercises.service.runner import Runner
 from cluster.exercises.service.students import PROGRAMS, QUERIES, Students
 from cluster.gateway.auth.early_check import GuardedRoute
-from cluster.gateway.auth.tokens_and_rate_limits import Caller, bearer
+from cluster.gateway.auth.tokens import Caller, bearer
 from cluster.gateway.core_bridge import SubmitOptions
 from cluster.gateway.parsing.request_parser import ParsedRequest
 from cluster.gateway.parsing.run_request import decode_json, json_of

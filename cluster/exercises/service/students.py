@@ -22,8 +22,9 @@ from cluster.exercises.service.credentials import (
 )
 from cluster.exercises.service.sessions import REFUSED, Call, Operation, Session, StudentBatch, StudentRequest
 from cluster.exercises.store import exercises
+from cluster.gateway.auth.access import Access
 from cluster.gateway.auth.early_check import GuardedRoute
-from cluster.gateway.auth.tokens_and_rate_limits import Access, Caller, Header, bearer
+from cluster.gateway.auth.tokens import Caller, Header, bearer
 from cluster.gateway.jobs.jobs import shielded, unavailable
 from cluster.gateway.problems import HttpProblem, problem_reply
 from cluster.gateway.routes.context import RouteContext

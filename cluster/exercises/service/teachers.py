@@ -25,8 +25,9 @@ from cluster.exercises.store import courses, exercises, standings
 from cluster.exercises.store.courses import CourseRecord, Offering
 from cluster.exercises.store.deletions import Deletion
 from cluster.exercises.store.exercises import ExerciseRecord, Selection, StudentRecord, VersionRecord
+from cluster.gateway.auth.access import Access
 from cluster.gateway.auth.early_check import GuardedRoute
-from cluster.gateway.auth.tokens_and_rate_limits import Access, Caller, Header, bearer
+from cluster.gateway.auth.tokens import Caller, Header, bearer
 from cluster.gateway.jobs.jobs import shielded, unavailable
 from cluster.gateway.parsing.run_request import decode_json, json_of
 from cluster.gateway.problems import HttpProblem, problem_reply

@@ -13,7 +13,8 @@ from urllib.parse import unquote_to_bytes
 
 import attrs
 
-from cluster.gateway.auth.tokens_and_rate_limits import Access, Caller, Header, bearer
+from cluster.gateway.auth.access import Access
+from cluster.gateway.auth.tokens import Caller, Header, bearer
 from cluster.gateway.problems import HttpProblem, Reply, problem_reply
 
 IGNORED_BODY_BYTES = 1024

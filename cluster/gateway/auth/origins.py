@@ -20,7 +20,7 @@ from urllib.parse import unquote_to_bytes
 from twisted.logger import Logger
 
 from cluster.core.shared.private_text import PRIVATE
-from cluster.gateway.auth.tokens_and_rate_limits import Header
+from cluster.gateway.auth.tokens import Header
 from cluster.gateway.problems import HttpProblem
 
 ANY = "*"

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from cluster.gateway.auth.tokens_and_rate_limits import Header
+from cluster.gateway.auth.tokens import Header
 
 OTHER_HEADERS = ("X-API-KEY", "X-Auth-Token", "X-RapidAPI-Key")
 """Headers in which clients of Jobe, of Judge0 and of Judge0's public service send their token."""

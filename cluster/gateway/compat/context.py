@@ -6,7 +6,7 @@ import attrs
 
 from twisted.web.server import Request
 
-from cluster.gateway.auth.tokens_and_rate_limits import Caller
+from cluster.gateway.auth.tokens import Caller
 from cluster.gateway.cluster_view import ClusterView
 from cluster.gateway.compat.java_options import IgnoredOptions
 from cluster.gateway.compat.support_files import runnable

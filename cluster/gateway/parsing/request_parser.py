@@ -14,7 +14,8 @@ from twisted.web.server import Request
 
 from cluster.api.schemas import KEY_CHARACTERS_MAX, BatchedJob, JobAsked, RunRequest
 from cluster.config import GatewaySettings
-from cluster.gateway.auth.tokens_and_rate_limits import Access, Caller
+from cluster.gateway.auth.access import Access
+from cluster.gateway.auth.tokens import Caller
 from cluster.gateway.core_bridge import SubmitOptions
 from cluster.gateway.jobs.jobs import JobRequest
 from cluster.gateway.parsing.earlier_defaults import apply_earlier_defaults

@@ -31,7 +31,7 @@ from cluster.core.health.model import NO_VOTE_CAUSES
 from cluster.core.shared.quota import Quota
 from cluster.errors import ClusterError, Unavailable
 from cluster.gateway.auth.early_check import IGNORED_BODY_BYTES
-from cluster.gateway.auth.tokens_and_rate_limits import Caller, Header
+from cluster.gateway.auth.tokens import Caller, Header
 from cluster.gateway.context import NodeContext
 from cluster.gateway.logs import (
     FOLLOWERS_MAX,

@@ -24,8 +24,9 @@ from cluster.api.assist import (
 )
 from cluster.core.shared.quota import Quota
 from cluster.errors import Unavailable
+from cluster.gateway.auth.access import Access
 from cluster.gateway.auth.early_check import GuardedRoute
-from cluster.gateway.auth.tokens_and_rate_limits import Access, bearer
+from cluster.gateway.auth.tokens import bearer
 from cluster.gateway.core_bridge import SubmitOptions
 from cluster.gateway.hints.finder import add_remedies
 from cluster.gateway.parsing.assist_request import match_name, parse_query

@@ -28,7 +28,7 @@ from cluster.core.dialogue_events import (
     Waiting,
 )
 from cluster.errors import Unavailable
-from cluster.gateway.auth.tokens_and_rate_limits import Caller
+from cluster.gateway.auth.tokens import Caller
 from cluster.gateway.core_bridge import JobResponse
 from cluster.gateway.dialogue import Dialogue, check_interactive
 from cluster.gateway.parsing.connect_messages import (

@@ -15,8 +15,9 @@ from cluster.api.job_log import Correlation
 from cluster.api.job_store import JobStoreStatus
 from cluster.config import GatewaySettings
 from cluster.core.shared.sizes import result_bytes
+from cluster.gateway.auth.access import Access
 from cluster.gateway.auth.token_headers import authorization_of
-from cluster.gateway.auth.tokens_and_rate_limits import Access, Caller, Header
+from cluster.gateway.auth.tokens import Caller, Header
 from cluster.gateway.callbacks.delivery import Callbacks
 from cluster.gateway.cluster_view import NodeView
 from cluster.gateway.context import NodeContext

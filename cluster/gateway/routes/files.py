@@ -22,7 +22,7 @@ from cluster.api.schema_errors import quoted
 from cluster.api.schemas import STDIN_MAX, DeletedFiles, FileInfo, UploadUsage
 from cluster.config import GatewaySettings
 from cluster.core.shared.sizes import program_bytes
-from cluster.gateway.auth.tokens_and_rate_limits import Access
+from cluster.gateway.auth.access import Access
 from cluster.gateway.jobs.jobs import Jobs, shielded, unavailable
 from cluster.gateway.parsing.data_files import disk_usage
 from cluster.gateway.parsing.request_parser import ParsedRequest

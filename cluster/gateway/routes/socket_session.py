@@ -19,7 +19,7 @@ from cluster.core.dialogue_events import DialogueEvent, Output, Painted
 from cluster.core.shared.quota import Quota
 from cluster.core.shared.sizes import frame_bytes, result_bytes
 from cluster.errors import Unavailable
-from cluster.gateway.auth.tokens_and_rate_limits import Caller, Header
+from cluster.gateway.auth.tokens import Caller, Header
 from cluster.gateway.core_bridge import JobResponse, SubmitOptions
 from cluster.gateway.dialogue import Dialogue, InputRefused, check_interactive
 from cluster.gateway.problems import HttpProblem

@@ -12,7 +12,7 @@ import attrs
 from twisted.web.server import Request
 
 from cluster.api.interactive import CONNECT
-from cluster.gateway.auth.tokens_and_rate_limits import Caller, bearer
+from cluster.gateway.auth.tokens import Caller, bearer
 from cluster.gateway.jobs.sse import EVENTS
 from cluster.gateway.parsing.request_parser import ParsedRequest, RequestParser
 from cluster.gateway.problems import JSON, Reply, line_reply

@@ -38,7 +38,7 @@ from cluster.core.shared.quota import Quota
 from cluster.gateway.auth.early_check import IGNORED_BODY_BYTES
 from cluster.gateway.auth.origins import Origins, PageHeaders
 from cluster.gateway.auth.proxies import Proxies
-from cluster.gateway.auth.tokens_and_rate_limits import Caller, Header
+from cluster.gateway.auth.tokens import Caller, Header
 from cluster.gateway.problems import HttpProblem, Reply, problem_reply
 from cluster.gateway.server.connection_table import ConnectionTable
 from cluster.gateway.server.plain_http import HTTPS_REQUIRED, TLS_HANDSHAKE, allows_plain

@@ -8,7 +8,8 @@ from twisted.internet.interfaces import IAddress
 from twisted.web.server import Request
 
 from cluster.api.job_log import NO_CORRELATION, Correlation, clean_text
-from cluster.gateway.auth.tokens_and_rate_limits import Access, Caller, Header, bearer
+from cluster.gateway.auth.access import Access
+from cluster.gateway.auth.tokens import Caller, Header, bearer
 
 
 def from_address(address: IAddress | None) -> str:

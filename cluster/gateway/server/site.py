@@ -24,7 +24,7 @@ from cluster.config import GatewaySettings
 from cluster.core.shared.quota import Quota
 from cluster.gateway.auth.origins import Origins
 from cluster.gateway.auth.proxies import Proxies
-from cluster.gateway.auth.tokens_and_rate_limits import Header
+from cluster.gateway.auth.tokens import Header
 from cluster.gateway.problems import Reply
 from cluster.gateway.server.connection import OTHER, CheckEarly, CountResponse, HttpConnection, RefuseBody
 from cluster.gateway.server.connection_table import ConnectionTable

@@ -15,12 +15,11 @@ from twisted.internet.defer import Deferred, execute
 
 from cluster.config import CacheSettings, CompatSettings, GatewaySettings, WorkSettings
 from cluster.config.lti import LtiSettings
-from cluster.config.tokens import Token
+from cluster.config.tokens import Token, digest_of
 from cluster.core.effects import Respond
 from cluster.core.events import RequestArrived
 from cluster.core.jobs.gateway.requests import ClientRequests
 from cluster.gateway import problems
-from cluster.gateway.auth.tokens_and_rate_limits import digest_of
 from cluster.gateway.compat.judge0 import query_and_body, results
 from cluster.gateway.compat.routes import INTERFACES
 from cluster.gateway.parsing import json_body

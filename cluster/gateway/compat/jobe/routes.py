@@ -15,8 +15,8 @@ from twisted.web.server import Request
 
 from cluster.api.schemas import FILES_MAX
 from cluster.core.shared.quota import Quota
+from cluster.gateway.auth.access import Access
 from cluster.gateway.auth.early_check import GuardedRoute
-from cluster.gateway.auth.tokens_and_rate_limits import Access
 from cluster.gateway.compat.context import CompatContext
 from cluster.gateway.compat.jobe import translate as jobe
 from cluster.gateway.compat.jobe.translate import JobeError

@@ -18,7 +18,7 @@ from twisted.web.server import Request
 from cluster.api.schemas import URL_MAX
 from cluster.errors import Unavailable
 from cluster.gateway.auth.early_check import GuardedRoute
-from cluster.gateway.auth.tokens_and_rate_limits import Caller, Header
+from cluster.gateway.auth.tokens import Caller, Header
 from cluster.gateway.compat.context import CompatContext
 from cluster.gateway.compat.judge0 import about as judge0_info
 from cluster.gateway.compat.judge0 import attributes as judge0

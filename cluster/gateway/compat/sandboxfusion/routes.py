@@ -15,7 +15,7 @@ from twisted.internet.task import deferLater
 from twisted.web.server import Request
 
 from cluster.gateway.auth.early_check import GuardedRoute
-from cluster.gateway.auth.tokens_and_rate_limits import Header
+from cluster.gateway.auth.tokens import Header
 from cluster.gateway.backlog_window import PATIENCE_S, BacklogWindow, WindowSemaphore
 from cluster.gateway.capacity import JOBS_PER_SLOT
 from cluster.gateway.compat.context import CompatContext

@@ -14,7 +14,7 @@ from twisted.internet.task import Clock
 
 from cluster.config import CompatSettings, GatewaySettings
 from cluster.config.tokens import Token, digest_of
-from cluster.gateway.auth.tokens_and_rate_limits import Caller
+from cluster.gateway.auth.tokens import Caller
 from cluster.gateway.problems import Reply
 from cluster.gateway.routes.app import node_resource
 from cluster.gateway.server.site import BoundedSite, make_site

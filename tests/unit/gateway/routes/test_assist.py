@@ -8,8 +8,9 @@ import pytest
 
 from cluster.api.assist import BODY_BYTES_MAX, COMPLETIONS, DIAGNOSTICS
 from cluster.config import GatewaySettings
+from cluster.gateway.auth.access import Access
 from cluster.gateway.auth.early_check import OUR_OWN, EarlyCheck
-from cluster.gateway.auth.tokens_and_rate_limits import Access, Caller
+from cluster.gateway.auth.tokens import Caller
 from cluster.gateway.problems import HttpProblem
 from cluster.wire.jobs import JobResult, Refusal, RefusalReason, Verdict
 from cluster.wire.queries import CompletionCandidate, Cursor, QueryResult, RangeDiagnostic

@@ -13,7 +13,7 @@ from twisted.internet.address import IPv4Address
 from twisted.internet.task import Clock
 
 from cluster.config import GatewaySettings
-from cluster.gateway.auth.tokens_and_rate_limits import Caller, Header
+from cluster.gateway.auth.tokens import Caller, Header
 from cluster.gateway.logs import FOLLOW_BACKLOG_MAX
 from cluster.gateway.problems import HttpProblem, Reply, problem_reply
 from cluster.gateway.server.site import BoundedSite, make_site

@@ -11,7 +11,7 @@ from twisted.web.client import ResponseNeverReceived
 
 from cluster.core.effects import Respond
 from cluster.core.events import RequestAbandoned, RequestArrived
-from cluster.gateway.auth.tokens_and_rate_limits import Access
+from cluster.gateway.auth.access import Access
 from cluster.gateway.compat.sandboxfusion.routes import OUTAGE_S
 from cluster.limits import HIGHEST
 from cluster.wire.jobs import (

@@ -17,8 +17,8 @@ from cluster.config import GatewaySettings
 from cluster.config.tokens import Token, digest_of, new_token, parse, render
 from cluster.core.shared.quota import Quota
 from cluster.errors import ConfigError
-from cluster.gateway.auth import tokens_and_rate_limits
-from cluster.gateway.auth.tokens_and_rate_limits import Access, Caller, access_of
+from cluster.gateway.auth.access import Access, access_of
+from cluster.gateway.auth.tokens import Caller
 from cluster.gateway.cluster_view import NodeView
 from cluster.gateway.problems import HttpProblem
 from cluster.ids import Role, Status
@@ -343,7 +343,7 @@ def test_a_start_with_an_empty_tokens_file_hides_former_tenants_jobs(tmp_path: P
 
 
 def test_an_address_without_a_token_has_a_rate_if_that_is_set(monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr(tokens_and_rate_limits, "ADDRESSES_MAX", 3)
+    monkeypatch.setattr("cluster.gateway.auth.access.ADDRESSES_MAX", 3)
     clock = Clock()
     limited = Access(TOKENS, clock.seconds, anonymous=True, anonymous_rate=1)
 
@@ -363,6 +363,8 @@ def test_an_address_without_a_token_has_a_rate_if_that_is_set(monkeypatch: pytes
     assert [taken("@192.0.2.1") for _ in range(2)] == [True, False]
     assert [taken(f"@2001:db8::{host}") for host in (1, 2, 3)] == [True, True, False], "one subscriber"
     assert taken("@2001:db8:0:1::1"), "another one"
-    assert len(limited._addresses) == 3
+    assert len(limited._anonymous_programs._buckets) == 3
     free = Access((), clock.seconds, anonymous=True)
-    assert all(free.look(free.caller(None, "@192.0.2.1")) is None for _ in range(100))
+    for _ in range(100):
+        free.spend(free.caller(None, "@192.0.2.1"))
+    assert not free.counters
