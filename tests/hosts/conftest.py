@@ -13,7 +13,6 @@ import pytest
 from cluster.api.exercises import Enrolment, RulesAsked
 from cluster.client import Client
 from tests.hosts import promised_times
-from tests.hosts.changing_fleet import MACHINES, ChangingFleet
 from tests.hosts.fleet import HELLO, Fleet
 from tests.hosts.operations import MaintainedFleet
 from tests.hosts.replicated import Clients, query, wait_until_whole
@@ -54,17 +53,6 @@ def fleet_with_dead_worker() -> Iterator[MaintainedFleet]:
     fleet.healthy()
     assert len(set(fleet.read_file("cluster.key").values())) == 1
     assert len({releases(fleet, host) for host in fleet.all}) == 1
-
-
-@pytest.fixture(scope="module")
-def changing_fleet(fleet: Fleet, tmp_path_factory: pytest.TempPathFactory) -> ChangingFleet:
-    """A new cluster on three of the five machines for peers."""
-    if len(fleet.peers) != MACHINES or fleet.variable(fleet.peers[0], "vagrant_provider") != "lxc":
-        pytest.skip("needs `PEERS=5 vagrant up --provider=lxc --no-provision`")
-    cluster = ChangingFleet(tmp_path_factory.mktemp("inventory"))
-    cluster.edit_inventory(cluster.peers[:3])
-    cluster.playbook("site")
-    return cluster
 
 
 @pytest.fixture(scope="module")

@@ -12,6 +12,7 @@ from tests.hosts.traffic import GIVE_UP_S, Address, Traffic
 
 PSQL = "runuser -u postgres -- psql -h /run/javacluster-database -At javacluster"
 PATRONICTL = "patronictl -c /etc/javacluster-database/patroni.yml"
+SERVICES = "javacluster-database javacluster-etcd"
 # ssh stays open, for the test.
 ISOLATE = """nft -f - <<'END'
 table inet cut {
@@ -58,3 +59,7 @@ def isolated(fleet: Fleet, host: str, rules: str = ISOLATE) -> Iterator[None]:
         yield
     finally:
         fleet.run(host, "nft delete table inet cut")
+
+
+def find_host(fleet: Fleet, role: str) -> str:
+    return next(host for host, found in find_roles(fleet).items() if found == role)

@@ -2,9 +2,10 @@
 
 from __future__ import annotations
 
+import subprocess
 from concurrent.futures import ThreadPoolExecutor
 
-from tests.hosts.fleet import HELLO, SLOW, Answer, Fleet, eventually
+from tests.hosts.fleet import HELLO, ROOT, SLOW, Answer, Fleet, eventually
 
 SLOW_MS = 6000
 
@@ -30,6 +31,31 @@ def test_a_program_through_the_gateway_by_its_address(fleet: Fleet) -> None:
     assert (first.status, first.text) == (200, "Hello world! by address")
     assert first.headers["cached-response"] == "false"
     assert (again.text, again.headers["cached-response"]) == (first.text, "true")
+
+
+def test_curl_gets_a_response_after_systemctl_has_stopped_the_leader(fleet: Fleet) -> None:
+    """These are the README's commands. The comment makes a new program, which no cache has."""
+    url = f"http://{fleet.address(fleet.group('gateways')[0])}:8888/compileandrun"
+    curl = [
+        "curl",
+        "--noproxy",
+        "*",
+        "--fail-with-body",
+        url,
+        "-H",
+        "Content-Type: text/x-java-source",
+        "--data-binary",
+    ]
+    example = ROOT / "examples/Hello.java"
+    before = subprocess.check_output([*curl, f"@{example}"], text=True)
+    leader = fleet.leader()
+    fleet.run(leader, "systemctl stop javacluster")
+    after = subprocess.check_output([*curl, f"{example.read_text()}// without the leader"], text=True)
+    assert "Hello" in before
+    assert after == before
+    assert fleet.leader(leader) != leader
+    fleet.run(leader, "systemctl start javacluster")
+    fleet.healthy()
 
 
 def test_nine_programs_a_dead_follower_a_dead_leader_nine_more(fleet: Fleet) -> None:

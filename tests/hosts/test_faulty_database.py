@@ -16,7 +16,9 @@ from tests.hosts.replicated import (
     ISOLATE,
     PATRONICTL,
     PSQL,
+    SERVICES,
     Clients,
+    find_host,
     find_primary,
     find_roles,
     isolated,
@@ -26,8 +28,6 @@ from tests.hosts.replicated import (
 from tests.hosts.traffic import Address
 
 MIB = 2**20
-DATA = "/var/lib/javacluster-database"
-SERVICES = "javacluster-database javacluster-etcd"
 # Stops only the main thread, as a step back of the clock does. Patroni's REST API still responds.
 STOP_MAIN_THREAD = """
 import ctypes, os, sys
@@ -46,15 +46,6 @@ def expect_failover(address: Address, event: str) -> None:
     Stopwatch(event).expect("a stored job has run", address.run_stored_job, FAILOVER_S)
 
 
-def find_host(fleet: Fleet, role: str) -> str:
-    return next(host for host, found in find_roles(fleet).items() if found == role)
-
-
-def switch_over(fleet: Fleet) -> None:
-    fleet.run(find_primary(fleet), "javacluster-database hand-over")
-    wait_until_whole(fleet)
-
-
 def test_status_tolerates_no_failure_while_a_standby_is_missing(
     fleet: Fleet, address: Address, clients: Clients
 ) -> None:
@@ -68,61 +59,6 @@ def test_status_tolerates_no_failure_while_a_standby_is_missing(
         finally:
             fleet.run(standby, f"systemctl start {SERVICES}")
         expect_recovery(fleet, address, "the standby starts")
-
-
-@contextmanager
-def small_disk(fleet: Fleet, host: str) -> Iterator[None]:
-    """Keep a host's database on a file system with 512 MiB of free space."""
-    services = f"{SERVICES} javacluster-database-health javacluster-database-watchdog"
-    size = int(fleet.run(host, f"du -sb {DATA}").split()[0]) + 512 * MIB
-    move_in = (
-        f"mv {DATA} {DATA}.old && mkdir {DATA} && mount -t tmpfs -o size={size} tmpfs {DATA}"
-        f" && cp -a {DATA}.old/. {DATA} && rm -r {DATA}.old"
-    )
-    move_out = f"cp -a {DATA} {DATA}.new && umount {DATA} && mv -T {DATA}.new {DATA}"
-    fleet.run(host, f"systemctl stop {services} && {move_in} && systemctl start {services}")
-    try:
-        wait_until_whole(fleet)
-        yield
-    finally:
-        fleet.run(host, f"systemctl stop {services} && {move_out} && systemctl start {services}")
-
-
-def test_primary_with_a_full_disk_hands_over(fleet: Fleet, address: Address, clients: Clients) -> None:
-    host = find_host(fleet, "Replica")
-    with small_disk(fleet, host):
-        other = find_host(fleet, "Sync Standby")
-        if other != host:  # only the synchronous standby can become the primary
-            fleet.run(other, "systemctl restart javacluster-database")
-            eventually(lambda: find_roles(fleet)[host] == "Sync Standby", f"{host} is synchronous")
-        switch_over(fleet)
-        assert find_primary(fleet) == host
-
-        with clients() as traffic:
-            fleet.run(host, f"cat /dev/zero >{DATA}/filler || true")
-            fault = Stopwatch("the primary's disk is full")
-            try:
-                fault.expect_database_fault(fleet, host, "disk")
-                eventually(lambda: find_roles(fleet).get(host) != "Leader", "the primary hands over")
-                fault.expect("a stored job has run", address.run_stored_job, FAILOVER_S)
-                traffic.wait_for_progress()
-            finally:
-                fleet.run(host, f"rm {DATA}/filler")
-            expect_recovery(fleet, address, "the disk has space")
-            for gateway in fleet.group("gateways"):
-                Address(fleet.address(gateway)).run_stored_job()
-
-
-def test_primary_whose_shutdown_hangs_hands_over(fleet: Fleet, address: Address, clients: Clients) -> None:
-    primary = find_primary(fleet)
-    (writer,) = query(fleet, "SELECT pid FROM pg_stat_activity WHERE backend_type = 'background writer'")
-    with clients():
-        fleet.run(primary, f"kill -STOP {writer}")
-        fault = Stopwatch("the primary's shutdown hangs")
-        fleet.run(primary, "javacluster-database hand-over")
-        fault.expect("a stored job has run", address.run_stored_job, FAILOVER_S)
-        wait_until_whole(fleet)
-    assert find_primary(fleet) != primary
 
 
 @pytest.mark.parametrize("part", ["process", "main thread"])

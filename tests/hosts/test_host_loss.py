@@ -106,6 +106,7 @@ def test_power_loss_of_the_primary_during_an_exam_fails_no_request(fleet: Fleet)
 
 @pytest.mark.parametrize("peers", ["all hosts", "its standbys"])
 def test_isolated_primary_loses_nothing(fleet: Fleet, address: Address, clients: Clients, peers: str) -> None:
+    """With Debian 12's Patroni, a former primary that returns could take over again and lose commits."""
     primary = find_primary(fleet)
     standbys = ", ".join(fleet.address(host) for host in fleet.group("jobs_database") if host != primary)
     with clients() as traffic:

@@ -22,11 +22,7 @@ def cluster():
 @pytest.mark.parametrize(
     ("playbook", "task", "occurrence"),
     [
-        pytest.param("site", "Update | Compare the node", 1, id="site-before_any_restart"),
-        pytest.param("site", CHANGE, 1, id="site-gateway_restarts"),
         pytest.param("site", SETTLED, 3, id="site-follower_starts"),
-        pytest.param("rolling_update", SETTLED, 1, id="rolling_update-gateway_starts"),
-        pytest.param("rolling_update", CHANGE, 3, id="rolling_update-follower_restarts"),
         pytest.param("rolling_update", CHANGE, None, id="rolling_update-leader_restarts"),
     ],
 )

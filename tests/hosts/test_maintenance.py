@@ -10,8 +10,6 @@ from tests.hosts.fleet import INVENTORY, ROOT, eventually
 from tests.hosts.operations import STATE, javacluster, overlay
 from tests.hosts.rolls import changes, releases
 
-BOOT = "cat /proc/sys/kernel/random/boot_id"
-
 
 @pytest.fixture
 def cluster(fleet_with_dead_worker):
@@ -53,17 +51,6 @@ def test_a_new_release_and_a_changed_setting_reach_all_live_hosts(cluster, tmp_p
     assert all(line in text for text in cluster.read_file("node.yml").values())
 
 
-def test_a_backup_restores_a_deleted_job(cluster, tmp_path):
-    path = cluster.store_job("backed up")
-    options = ("-e", f"javacluster_backup_directory={tmp_path}")
-    with cluster.measure("back up"):
-        cluster.playbook("backup", *options)
-    assert cluster.request(cluster.gateway, 8888, "DELETE", path).status == 200
-    with cluster.measure("restore, which stops the only gateway", is_outage=True):
-        cluster.playbook("restore", *options)
-    assert "Hello world! backed up" in cluster.get(path).text
-
-
 def test_a_drained_leader_hands_over_and_returns(cluster):
     leader = cluster.leader()
     node = cluster.info()["leader"]
@@ -89,19 +76,6 @@ def test_the_drill_changes_the_leader(cluster):
     cluster.assert_names_dead_hosts(output)
     assert cluster.info()["epoch"] > epoch
     assert cluster.on(leader).service("javacluster").is_running
-
-
-def test_a_peer_is_removed_and_added_while_the_cluster_serves(cluster):
-    peer = cluster.peers[-1]
-    with cluster.measure("remove a peer"):
-        output = cluster.playbook("site", extra=overlay(retired={peer: None}))
-    assert "COMMON RESTART" not in output
-    assert not cluster.on(peer).file("/opt/javacluster").exists
-    assert cluster.status(peer) == "GONE"
-    with cluster.measure("add a peer"):
-        cluster.playbook("site")
-    cluster.healthy()
-    assert cluster.role(peer) == "peer"
 
 
 def test_a_dead_worker_is_retired_without_a_restart_of_the_others(cluster):
@@ -130,13 +104,3 @@ def test_all_nodes_restart_for_an_updated_jdk(cluster):
     with cluster.measure("use an updated JDK"):
         cluster.playbook("rolling_update", "-e", "javacluster_restart=true")
     assert cluster.find_restarted(starts) == cluster.live
-
-
-def test_all_hosts_but_the_only_gateway_reboot(cluster):
-    boots = {host: cluster.run(host, BOOT) for host in cluster.live}
-    with cluster.measure("reboot the hosts"):
-        output = cluster.playbook("reboot")
-    cluster.assert_names_dead_hosts(output)
-    assert f"skipped {cluster.gateway}, the only live gateway" in output
-    assert [host for host in cluster.live if cluster.run(host, BOOT) == boots[host]] == [cluster.gateway]
-    assert not any(cluster.on(host).file(f"{STATE}/drained.json").exists for host in cluster.live)

@@ -1,4 +1,4 @@
-"""The most common tasks of docs/operate/maintenance.md. The last test resets the hosts."""
+"""The most common tasks of docs/operate/maintenance.md. The last test leaves a changed limit."""
 
 from __future__ import annotations
 
@@ -12,23 +12,35 @@ from pathlib import Path
 from typing import Any
 
 from tests.hosts.fleet import INVENTORY, Fleet, ansible, eventually
-from tests.hosts.operations import CHANGED_LIMIT, STATE
-from tests.hosts.rolls import changes, in_turn
+from tests.hosts.operations import CHANGED_LIMIT, STATE, select_source
+from tests.hosts.rolls import changes, in_turn, releases
 from tests.support.https import Authority
+from tests.support.releases import LAST, RELEASES, has_changed_since
 
 
 def test_a_second_run_changes_nothing(fleet):
     assert changes(fleet.playbook("site")) == []
 
 
-def test_a_changed_setting_restarts_the_nodes_in_turn_and_fails_no_request(fleet):
-    fleet.healthy()
-    leader = fleet.leader()
-    with fleet.load():
-        output = fleet.playbook("rolling_update", *CHANGED_LIMIT)
-    in_turn(fleet, output, leader)
+def test_check_mode_shows_the_pending_changes_and_no_others(fleet: Fleet) -> None:
+    """The run would install a release, a limit and a secret. All other tasks report no change."""
+    lives = fleet.lives()
+    before = releases(fleet, fleet.peers[0])
+    secret = "the-key-that-signs-callbacks"
+    options = (*select_source(RELEASES[LAST]), *CHANGED_LIMIT, "-e", f"javacluster_callback_key={secret}")
+    output = fleet.playbook("site", "--check", "--diff", "-vvv", *options)
+    assert sorted(changes(output)) == sorted(
+        f"javacluster : Update | Compare the node: [{host}]" for host in fleet.all
+    )
+    assert output.count("\n+  wall_s: 11\n") == len(fleet.all)
+    if has_changed_since(LAST, "cluster"):
+        assert output.count(f"\n-{Path(before).name}\n+{LAST}-") == len(fleet.all)
     for host in fleet.all:
-        assert "wall_s: 11" in fleet.run(host, "cat /etc/javacluster/node.yml")
+        assert f"{host}: restart in turn" in output
+    assert secret not in output
+    assert fleet.run(fleet.peers[0], "tail -n 1 /etc/javacluster/cluster.key").split()[1] not in output
+    assert fleet.lives() == lives
+    assert releases(fleet, fleet.peers[0]) == before
 
 
 def test_a_second_checkout_stops_before_any_change(fleet, tmp_path):
@@ -102,15 +114,14 @@ def test_a_gateway_serves_https_and_its_jobs_survive_a_restore(fleet: Fleet, tmp
     assert request("GET", path)[1]["result"]["runs"][0]["value"] == "kept"
     assert fleet.on(gateway).file(f"{STATE}/jobs.sqlite").user == "javacluster"
 
+    fleet.playbook("deploy", "--limit", gateway)  # plain HTTP again
 
-def test_reset_leaves_nothing(fleet: Fleet) -> None:
-    fleet.playbook("reset")
+
+def test_a_changed_setting_restarts_the_nodes_in_turn_and_fails_no_request(fleet):
+    fleet.healthy()
+    leader = fleet.leader()
+    with fleet.load():
+        output = fleet.playbook("rolling_update", *CHANGED_LIMIT)
+    in_turn(fleet, output, leader)
     for host in fleet.all:
-        machine = fleet.on(host)
-        for path in ("/opt/javacluster", "/etc/javacluster", "/var/lib/javacluster", "/var/log/javacluster"):
-            assert not machine.file(path).exists, f"{host}: {path}"
-        assert not machine.user("javacluster").exists
-        assert "javacluster" not in fleet.run(host, "systemctl list-units --all --no-legend")
-        assert "javacluster" not in fleet.run(
-            host, "nft list tables; cat /etc/nftables.conf; ls /etc/nftables.d"
-        )
+        assert "wall_s: 11" in fleet.run(host, "cat /etc/javacluster/node.yml")

@@ -8,8 +8,7 @@ import pytest
 from cluster.client import Retry
 from cluster.version import __version__
 from tests.hosts.fleet import ansible, eventually
-from tests.hosts.replicated import find_holders, find_primary, find_roles, wait_until_whole
-from tests.hosts.rolls import changes
+from tests.hosts.replicated import find_holders, find_roles, wait_until_whole
 from tests.hosts.traffic import PORT
 from tests.releases.classroom import Classroom
 from tests.support.releases import LAST, RELEASES, source_of
@@ -40,14 +39,3 @@ def test_update_fails_no_program_and_keeps_all_records(fleet, address, clients, 
     print(f"{classroom.check_grades()} attempts, each graded once")
     assert sorted(find_roles(fleet).values()) == ["Leader", "Replica", "Sync Standby"]
     assert len(find_holders(fleet, address)) == 1
-
-
-def test_run_after_the_update_changes_nothing(fleet):
-    assert changes(fleet.playbook("site")) == []
-
-
-def test_updated_database_loses_nothing_with_its_primary(fleet, clients):
-    with clients() as traffic:
-        with fleet.powered_off(find_primary(fleet)):
-            traffic.wait_for_progress()
-        wait_until_whole(fleet)

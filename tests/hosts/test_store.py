@@ -87,12 +87,29 @@ def test_the_timer_keeps_and_copies_backups_and_a_failed_copy_does_not_count(
     eventually(lambda: fleet.info()["job_store"]["backup"] is None, "no backup is expected")
 
 
+def test_a_damaged_backup_stops_no_gateway(tmp_path):
+    cluster = MaintainedFleet()
+    path = cluster.store_job("in the backup")
+    directory = ("-e", f"javacluster_backup_directory={tmp_path}")
+    cluster.playbook("backup", *directory)
+    damaged = tmp_path / "damaged.sqlite"
+    backup = (tmp_path / f"{cluster.gateway}.sqlite").read_bytes()
+    assert b"in the backup" in backup
+    damaged.write_bytes(backup.replace(b"in the backup", b"in the bockup"))
+    starts = cluster.read_starts()
+    output = cluster.playbook("restore", "-e", f"javacluster_backup_file={damaged}", fails=True)
+    assert "no gateway was stopped" in " ".join(output.split())
+    assert cluster.find_restarted(starts) == []
+    cluster.playbook("restore", *directory)
+    assert "Hello world! in the backup" in cluster.get(path).text
+    assert "javacluster-restore" not in cluster.run(cluster.gateway, "ls /var/tmp /var/lib/javacluster")
+
+
 @pytest.fixture(name="database")
 def database_fixture(fleet: Fleet) -> Iterator[str]:
     """The connection string of an empty database on the gateway's host. Afterwards it uses SQLite again."""
     gateway = fleet.group("gateways")[0]
-    install = "DEBIAN_FRONTEND=noninteractive apt-get -q install -y --no-install-recommends postgresql"
-    fleet.run(gateway, f"{install} && systemctl start postgresql")
+    fleet.run(gateway, f"{INSTALL} postgresql && systemctl start postgresql")
     create = f"CREATE USER mover PASSWORD '{PASSWORD}'"
     fleet.run(gateway, f"{PSQL} -c \"{create}\" -c 'CREATE DATABASE moved OWNER mover'")
     yield f"host=127.0.0.1 dbname=moved user=mover password={PASSWORD}"
@@ -176,29 +193,22 @@ def test_interrupted_move_can_be_repeated_and_undone(fleet: Fleet, database: str
 
 
 def test_gateways_get_the_job_database_and_the_callback_key_from_the_vault(
-    fleet: Fleet, tmp_path: Path
+    fleet: Fleet, database: str, tmp_path: Path
 ) -> None:
     """A gateway with `callback_allow` starts only if it can use the key. No output shows a secret."""
     gateway, peer = fleet.group("gateways")[0], fleet.peers[0]
-    database_password, key = "password-of-the-database", "the-key-that-signs-callbacks"
-    secrets = {
-        "javacluster_jobs_database": f"host=127.0.0.1 dbname=jobs user=jobs password={database_password}",
-        "javacluster_callback_key": key,
-    }
+    key = "the-key-that-signs-callbacks"
+    secrets = {"javacluster_jobs_database": database, "javacluster_callback_key": key}
     vault, password = tmp_path / "vault.yml", tmp_path / "password"
     vault.write_text(json.dumps(secrets))
     password.write_text("of the vault")
     ansible("ansible-vault", "encrypt", f"--vault-password-file={password}", str(vault), inventories=())
-    psql = "runuser -u postgres -- psql --no-align --tuples-only"
-    fleet.run(gateway, f"{INSTALL} postgresql && systemctl start postgresql")
-    create = f"CREATE USER jobs PASSWORD '{database_password}'"
-    fleet.run(gateway, f"{psql} -c \"{create}\" -c 'CREATE DATABASE jobs OWNER jobs'")
 
     settings = {"gateway": {"allow_anonymous": True, "compat": {"callback_allow": ["grader.example.org"]}}}
     extra = json.dumps({"all": {"hosts": {gateway: {"javacluster_role_settings": settings}}}})
     options = (f"--vault-password-file={password}", "-e", f"@{vault}", "--diff", "-v")
     output = fleet.playbook("deploy", "--limit", f"{gateway},{peer}", *options, extra=extra)
-    assert database_password not in output
+    assert PASSWORD not in output
     assert key not in output
     for name, secret in zip(("jobs-database", "callback.key"), secrets.values(), strict=True):
         file = fleet.on(gateway).file(f"/etc/javacluster/{name}")
@@ -206,5 +216,5 @@ def test_gateways_get_the_job_database_and_the_callback_key_from_the_vault(
         assert file.content_string == secret
         assert not fleet.on(peer).file(f"/etc/javacluster/{name}").exists
     fleet.healthy()
-    tables = f"{psql} jobs -c \"SELECT tablename FROM pg_tables WHERE tableowner = 'jobs'\""
+    tables = f"{PSQL} moved -c \"SELECT tablename FROM pg_tables WHERE tableowner = 'mover'\""
     eventually(lambda: fleet.run(gateway, tables).strip(), "the gateway creates its tables")

@@ -19,6 +19,11 @@ def read_executable(fleet: Fleet, host: str) -> str:
     return fleet.run(host, "tr '\\0' ' ' </proc/$(systemctl show --value -p MainPID javacluster)/cmdline")
 
 
+def test_check_mode_works_on_bare_hosts(fleet: Fleet) -> None:
+    fleet.playbook("site", "--check", "--limit", "gateways[0]:peers[0]")
+    assert not fleet.on(fleet.peers[0]).file("/opt/javacluster").exists
+
+
 def test_a_rolling_update_from_the_last_release_loses_no_request_job_or_attempt(
     fleet: Fleet, tmp_path: Path
 ) -> None:

@@ -1,4 +1,4 @@
-"""Today's playbooks install the oldest releases, and update them under load."""
+"""Today's playbooks install the oldest release, and update it under load."""
 
 from __future__ import annotations
 
@@ -10,7 +10,7 @@ from pathlib import Path
 from tests.hosts.fleet import HELLO, Fleet, eventually
 from tests.hosts.operations import JAVA, STATE, select_source
 from tests.hosts.rolls import NEWER, in_turn, releases, runs_first_release
-from tests.support.releases import FIRST, SECOND
+from tests.support.releases import FIRST
 
 LONG_DAYS = 36_500
 """Certificates that expire within this many days are renewed: all of them."""
@@ -35,29 +35,6 @@ LTI = {"lti": {"url": "https://tool.test"}}
 WITH_LTI = ("-e", json.dumps({"javacluster_settings": {"java": JAVA, "gateway": LTI}}))
 
 
-def test_a_rolling_update_from_release_0_2_1_loses_no_request_and_no_stored_job(fleet: Fleet) -> None:
-    """The old release also has to open the job store that this one has left."""
-    fleet.healthy()
-    before, versions, gateway = releases(fleet, fleet.peers[0]), fleet.versions(), fleet.group("gateways")[0]
-    fleet.playbook("deploy", *select_source(SECOND), *APART)
-    assert releases(fleet, fleet.peers[0]) != before
-    eventually(lambda: fleet.versions() == {"0.2.1"}, "all run it")
-    fleet.healthy()
-    body = json.dumps({"source": HELLO.format("stored by 0.2.1")}).encode()
-    job = json.loads(fleet.request(gateway, 8888, "POST", "/v1/jobs", body, kind="application/json").text)[
-        "job"
-    ]
-
-    leader = fleet.leader()
-    with fleet.load():
-        said = fleet.playbook("rolling_update", *WITH_LTI)
-    in_turn(fleet, said, leader)
-    assert {releases(fleet, host) for host in fleet.all} == {before}
-    eventually(lambda: fleet.versions() == versions, "all run the new one")
-    assert '"kty":"RSA"' in fleet.request(gateway, 8888, "GET", "/lti/keys").text
-    assert "Hello world! stored by 0.2.1" in fleet.request(gateway, 8888, "GET", f"/v1/jobs/{job}").text
-
-
 def test_a_rolling_update_from_the_first_release_loses_no_request(fleet: Fleet, tmp_path: Path) -> None:
     """Gateways and followers restart one by one, the leader last, while clients wait (V1, V4).
 
@@ -79,15 +56,16 @@ def test_a_rolling_update_from_the_first_release_loses_no_request(fleet: Fleet, 
 
     leader, old = fleet.leader(), certificates(fleet)
     with fleet.load(first):
-        said = fleet.playbook("rolling_update", "-e", f"pki_renew_days={LONG_DAYS}", *told)
+        said = fleet.playbook("rolling_update", "-e", f"pki_renew_days={LONG_DAYS}", *told, *WITH_LTI)
     in_turn(fleet, said, leader)
     assert {releases(fleet, host) for host in fleet.all} == {before}
     eventually(lambda: fleet.versions() == versions, "all run the new one")
     assert "compiler_warmup_rounds: 1" in fleet.run(fleet.peers[0], "cat /etc/javacluster/node.yml")
     assert not old & certificates(fleet), "each has a new one (X1)"
+    assert '"kty":"RSA"' in fleet.request(fleet.group("gateways")[0], 8888, "GET", "/lti/keys").text
 
     assert fleet.submit(HELLO.format("without a token")).status == 401
     life, second = fleet.lives(), token(file, "teacher")
-    fleet.playbook("deploy", "--limit", fleet.group("gateways")[0], *told)
+    fleet.playbook("deploy", "--limit", fleet.group("gateways")[0], *told, *WITH_LTI)
     assert fleet.submit(HELLO.format("with another"), second).text == "Hello world! with another"
     assert fleet.lives() == life, "a further token needs no restart"
