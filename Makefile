@@ -88,24 +88,21 @@ coverage: system $(VENV)/.development bundle ## measure which lines `make test-a
 	  $(BIN)/coverage combine --quiet; $(BIN)/coverage report; exit $$status
 
 .PHONY: sim
-sim: sim-general sim-special sim-voters ## deterministic simulation of clusters with fault injection; SEEDS=2000
+sim: sim-general sim-special ## deterministic simulation of clusters with fault injection; SEEDS=2000
 
 .PHONY: sim-general
 sim-general: $(VENV)/.development
-	@$(BIN)/python -m tests.simulation sweep --compiled build/simulation --seeds $(or $(SEEDS),2000)
+	@$(BIN)/python -m tests.simulation sweep --seeds $(or $(SEEDS),2000)
+	@$(BIN)/python -m tests.simulation links
 
 .PHONY: sim-special
 sim-special: $(VENV)/.development
-	@$(BIN)/python -m tests.simulation gossip --compiled build/simulation
-	@$(BIN)/python -m tests.simulation links --compiled build/simulation
-	@$(BIN)/python -m tests.simulation slow --compiled build/simulation
-	@$(BIN)/python -m tests.simulation overload --compiled build/simulation
-	@$(BIN)/python -m tests.simulation long-jobs --compiled build/simulation
+	@$(BIN)/python -m tests.simulation gossip
+	@$(BIN)/python -m tests.simulation slow
+	@$(BIN)/python -m tests.simulation overload
+	@$(BIN)/python -m tests.simulation long-jobs
 	@$(BIN)/python -m tests.simulation transfers
-
-.PHONY: sim-voters
-sim-voters: $(VENV)/.development
-	@$(BIN)/python -m tests.simulation voters --compiled build/simulation --seeds $(or $(SEEDS),2000)
+	@$(BIN)/python -m tests.simulation voters --seeds $(or $(SEEDS),2000)
 
 .PHONY: namespaces
 namespaces: system $(VENV)/.development ## partition, pause and kill real nodes in network namespaces (root)

@@ -15,7 +15,6 @@ from pathlib import Path
 
 from tests.simulation import (
     canaries,
-    compiled,
     gossip_sweep,
     link_sweep,
     long_job_sweep,
@@ -31,12 +30,10 @@ from tests.simulation.probes import NEVER_REACHED
 from tests.simulation.schedule import Schedule, dump, load
 from tests.simulation.shrink import shrink
 from tests.simulation.simulation import SimulationReport, run
-from tests.simulation.sweep import PART, Summary, format_page, is_compiled, resume_sweep, run_seed
+from tests.simulation.sweep import PART, Summary, format_page, resume_sweep, run_seed
 
 COMMAND = "python -m tests.simulation"
 PROGRESS_INTERVAL = 1000
-COMPILE_MIN_SEEDS = 1500
-"""Number of seeds from which on machine code saves more time than its compilation takes."""
 HASH_SEEDS = ("0", "1", "4242")
 USAGE = 2
 INTERRUPTED = 130
@@ -109,18 +106,6 @@ def main() -> int:
     canaries_parser.add_argument("--table", type=Path, help="write the numbers of seeds here, as JSON")
     determinism_parser = parts.add_parser("determinism", help="run seeds twice, under different hash seeds")
     determinism_parser.add_argument("--seeds", type=number, default=50, help="how many, from 0 (50)")
-    compile_parser = parts.add_parser("compile", help="a copy of cores and simulator compiled: faster sweeps")
-    compile_parser.add_argument("directory", type=Path, help="for `sweep --compiled` and `gossip --compiled`")
-    for part in (
-        sweep_parser,
-        gossip_parser,
-        links_parser,
-        slow_parser,
-        overload_parser,
-        long_parser,
-        voters_parser,
-    ):
-        part.add_argument("--compiled", type=Path, help="compiled, which is kept here")
     traces_parser = parts.add_parser(
         "traces", help="print the trace of each seed (what `determinism` compares)"
     )
@@ -137,7 +122,7 @@ def main() -> int:
     except BrokenPipeError:  # as with `| head`; without the new stdout Python would complain again at exit
         os.dup2(os.open(os.devnull, os.O_WRONLY), sys.stdout.fileno())
         return BROKEN_PIPE
-    except (OSError, ValueError, compiled.TracesDiffer) as error:
+    except (OSError, ValueError) as error:
         print_line(f"{COMMAND}: {error}")
         return USAGE
 
@@ -164,9 +149,6 @@ def number(text: str) -> int:
 
 
 def _run_command(arguments: argparse.Namespace) -> int:
-    copy: Path | None = getattr(arguments, "compiled", None)
-    if copy and not is_compiled() and compile_for(arguments.seeds, copy):
-        return compiled.run(copy, sys.argv[1:])
     match arguments.part:
         case "sweep":
             return _sweep(arguments)
@@ -178,28 +160,10 @@ def _run_command(arguments: argparse.Namespace) -> int:
             return canaries.report(arguments.most, arguments.only, arguments.table)
         case "determinism":
             return _check_determinism(arguments.seeds)
-        case "compile":
-            return 0 if compile_for(COMPILE_MIN_SEEDS, arguments.directory) else 1
         case _:
             for seed in range(arguments.seeds):
                 print_line(f"{seed} {run_seed(seed).trace}")
             return 0
-
-
-def compile_for(seeds: int, directory: Path) -> bool:
-    """Return whether `directory` holds a copy compiled; make one if so many seeds repay the time.
-
-    Raises:
-        TracesDiffer: the copy does not do what the interpreter does.
-    """
-    if seeds < COMPILE_MIN_SEEDS and not compiled.is_current(directory):
-        return False
-    try:
-        compiled.make(directory)
-    except compiled.CannotCompile as error:
-        print_line(f"not compiled, so a seed takes twice as long: {error}")
-        return False
-    return True
 
 
 def _sweep(arguments: argparse.Namespace) -> int:

@@ -38,7 +38,7 @@ def mix(chance: Chance, schedule: Schedule, *, share: float = SHARE) -> Schedule
         ScheduledDialogue(
             at_ms=draw.between(50, schedule.chaos_ms - 50),
             gateway=draw.pick(schedule.gateway_ids),
-            kind=(STEADY, RANDOM, UNSTEADY)[draw.pick((0, 0, 1, 2))],  # compiled, `pick` takes only integers
+            kind=draw.pick((STEADY, STEADY, RANDOM, UNSTEADY)),
             lines=draw.between(1, 8),
             pause_ms=draw.pick((1, 100, 700)),
             think_ms=draw.pick((1, 20, 120)),

@@ -14,7 +14,6 @@ from typing import TypeVar
 
 import msgspec
 
-from cluster.core import node
 from tests.simulation.generate import generate
 from tests.simulation.probes import MUST_REACH, RARE
 from tests.simulation.simulation import SimulationReport, run
@@ -31,8 +30,7 @@ ENOUGH = 2000
 MANY = 20_000
 
 ROOT = Path(__file__).parent.parent.parent
-COMMIT = "commit.txt"
-"""File in a compiled copy that names its commit."""
+
 
 _CODE = (
     "cluster/*.py",
@@ -148,20 +146,12 @@ def hash_sources() -> str:
     return digest.hexdigest()[:16]
 
 
-def is_compiled() -> bool:
-    """Whether this is the compiled copy."""
-    return str(node.__file__).endswith(".so")
-
-
-def describe_build() -> str:
-    """Describe this code: its commit, where that is known, and whether the cores are machine code."""
+def read_commit() -> str:
+    """Return the commit of this code."""
     process = subprocess.run(
         ["git", "rev-parse", "--short", "HEAD"], cwd=ROOT, capture_output=True, text=True, check=False
     )
-    kept = ROOT / COMMIT
-    commit = kept.read_text(encoding="utf-8") if kept.exists() else process.stdout.strip()
-    kind = "compiled" if is_compiled() else "interpreted"
-    return f"{commit}, {kind}" if commit else kind
+    return process.stdout.strip() or "unknown"
 
 
 def resume_sweep(first: int, seeds: int, progress: Path, *, processes: int = 0) -> Iterator[Summary]:
@@ -223,7 +213,7 @@ def format_page(summary: Summary, title: str) -> str:
         "",
         "| what | figure |",
         "| --- | --- |",
-        f"| code | {describe_build()} |",
+        f"| code | {read_commit()} |",
         f"| seeds | {summary.seeds} |",
         f"| violations | {len(summary.failed)} |",
         f"| events of nodes | {summary.events} |",

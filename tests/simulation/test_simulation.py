@@ -4,7 +4,6 @@ from __future__ import annotations
 
 import errno
 import os
-import shutil
 import subprocess
 import sys
 from collections import Counter
@@ -26,8 +25,7 @@ from cluster.ids import Boot, NodeId, Status
 from cluster.net.disk.state_file import RECORD
 from cluster.wire.jobs import JobResult, Refusal, RefusalReason, Run, Verdict
 from tests.scheduling import mark_exhaustive
-from tests.simulation import __main__ as cli
-from tests.simulation import absence_sweep, compiled, gossip_sweep, takeover_sweep
+from tests.simulation import absence_sweep, gossip_sweep, takeover_sweep
 from tests.simulation.canaries import CANARIES, search_canary
 from tests.simulation.chance import Chance
 from tests.simulation.clock import SECOND, Clock
@@ -196,7 +194,7 @@ print(*filter(None, (getattr(sys.modules[name], "__file__", None) for name in na
 
 @pytest.mark.exhaustive
 def test_the_hash_of_the_sources_covers_every_file_that_a_run_loads() -> None:
-    """Otherwise an old compiled copy, and old parts of a sweep, would be used for code that has changed."""
+    """Otherwise old parts of a sweep would be used for code that has changed."""
     command = [sys.executable, "-c", LOADED]
     output = subprocess.run(command, cwd=ROOT, capture_output=True, text=True, check=True).stdout
     loaded = {Path(line) for line in output.splitlines()}
@@ -464,47 +462,3 @@ SHOWN_EARLY = (
 def test_a_mutation_is_noticed(name: str) -> None:
     """Only mutations that show early are tested here; `python -m tests.simulation canaries` tests all."""
     assert search_canary(name, 60).seeds, CANARIES[name].breaks
-
-
-@pytest.mark.exhaustive
-def test_a_compiled_copy_is_used_only_for_the_same_sources_and_equal_traces(
-    tmp_path: Path, monkeypatch: pytest.MonkeyPatch
-) -> None:
-    copy = tmp_path / "copy"
-    said = "1 ab\n"
-    monkeypatch.setattr(compiled, "has_compiler", lambda: True)
-    monkeypatch.setattr(compiled, "_compile", lambda _directory: None)
-    monkeypatch.setattr(compiled, "_traces", lambda directory: said if directory == copy else "1 ab\n")
-    assert not compiled.is_current(copy)
-    compiled.make(copy)
-    assert compiled.is_current(copy)
-    monkeypatch.setattr(compiled, "hash_sources", lambda: "of other sources")
-    assert not compiled.is_current(copy)
-    said = "1 cd\n"
-    with pytest.raises(compiled.TracesDiffer, match="DIFFERENT"):
-        compiled.make(copy)
-    assert not compiled.is_current(copy)
-
-
-def test_a_directory_that_holds_something_else_is_left_alone(
-    tmp_path: Path, monkeypatch: pytest.MonkeyPatch
-) -> None:
-    monkeypatch.setattr(compiled, "has_compiler", lambda: True)
-    (tmp_path / "thesis.txt").write_text("all of it")
-    with pytest.raises(FileExistsError):
-        compiled.make(tmp_path)
-    assert (tmp_path / "thesis.txt").read_text() == "all of it"
-
-
-def test_without_a_compiler_a_sweep_is_interpreted(
-    tmp_path: Path, monkeypatch: pytest.MonkeyPatch, capsys: pytest.CaptureFixture[str]
-) -> None:
-    monkeypatch.setattr(shutil, "which", lambda _name: None)
-    assert not cli.compile_for(cli.COMPILE_MIN_SEEDS, tmp_path / "copy")
-    assert "no C compiler" in capsys.readouterr().out
-    assert not (tmp_path / "copy").exists()
-
-
-def test_few_seeds_do_not_wait_for_a_compilation(tmp_path: Path) -> None:
-    assert not cli.compile_for(cli.COMPILE_MIN_SEEDS - 1, tmp_path / "copy")
-    assert not (tmp_path / "copy").exists()

@@ -376,7 +376,6 @@ def _explain_election(peers: Sequence[NodeHealth]) -> str:
 
 def describe_faults(nodes: Iterable[NodeHealth], causes: Collection[Cause] = frozenset(Cause)) -> str:
     """Return one line with the faults of these nodes; nodes with the same fault are named together."""
-    # By text, as a Struct is not hashable in the simulator's compiled copy: mypyc drops `frozen`.
     affected: dict[str, list[NodeId]] = {}
     for node in nodes:
         for fault in node.faults:
