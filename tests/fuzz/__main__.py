@@ -12,12 +12,15 @@ from __future__ import annotations
 
 import argparse
 import hashlib
+import os
 import re
 import shlex
 import shutil
 import subprocess
 import sys
 import tempfile
+from concurrent.futures import ThreadPoolExecutor
+from functools import partial
 from pathlib import Path
 
 import attrs
@@ -124,14 +127,15 @@ def fuzz(target: Target, seconds: int) -> Found:
 
 
 def run(targets: list[Target], seconds: int) -> int:
-    """Fuzz each target in turn; return 1 if any broke its promise."""
+    """Fuzz the targets, one on each CPU core; return 1 if any broke its promise."""
     found = []
-    for number, target in enumerate(targets, start=1):
-        say(f"[{number}/{len(targets)}] {target.name}: {target.promise}; {seconds} s")
-        one = fuzz(target, seconds)
-        found.append(one)
-        if one.report:
-            say(one.report[-4000:])
+    say(f"targets: {len(targets)}, with {seconds} s for each")
+    with ThreadPoolExecutor(len(os.sched_getaffinity(0))) as pool:
+        for target, one in zip(targets, pool.map(partial(fuzz, seconds=seconds), targets), strict=True):
+            found.append(one)
+            say(f"[{len(found)}/{len(targets)}] {target.name}: {target.promise}")
+            if one.report:
+                say(one.report[-4000:])
             for path in one.findings:
                 say(f"FOUND {path}: `python -m tests.fuzz check {target.name} {path}`")
     say(f"\n{HEAD}")
