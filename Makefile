@@ -115,7 +115,7 @@ fuzz: $(VENV)/.fuzz ## fuzz the parsers; SECONDS=30 for each
 	@$(BIN)/python -m tests.fuzz run --seconds $(or $(SECONDS),30)
 
 .PHONY: test-hosts
-test-hosts: test-machines $(if $(SCENARIO),,test-host-files test-containers) ## test Vagrant, Ansible and Compose on temporary hosts (root, Debian); SCENARIO=store, or ALL=1
+test-hosts: test-machines $(if $(SCENARIO),,test-host-files test-containers) ## test Vagrant, Ansible and Compose on temporary hosts (root, Debian); SCENARIO=peers, or ALL=1
 
 .PHONY: test-machines
 test-machines: host-packages $(VENV)/.hosts
@@ -138,8 +138,12 @@ test-containers: $(VENV)/.tests
 	@tests/containers/run
 
 .PHONY: test-release
-test-release: ## run all that continuous integration omits (root, Debian); PART=hostile, or RESUME=1
-	@.ci/release $(PART)
+test-release: ## run the parts of a release on an idle host (root, Debian); PART=fuzz runs one
+	@.ci/slow $(PART)
+
+.PHONY: list-slow
+list-slow: ## print the slow checks that some commits need; COMMITS=origin/main..HEAD
+	@python3 scripts/list_slow_checks.py '$(COMMITS)'
 
 .PHONY: test-libvirt
 test-libvirt: system $(VENV)/.ansible ## test `vagrant up` with libvirt under software emulation (root, Debian 12)

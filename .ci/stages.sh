@@ -2,7 +2,7 @@
 # Runs the stages of the current `job`, and records their times and results. Needs scripts/runs.sh.
 
 # The caller's variables must not change which tests run, or on which hosts.
-unset MAKEFLAGS MAKELEVEL PART MARKERS SCENARIO ALL RESUME PYTEST_OPTIONS PYTEST_ADDOPTS HOSTS_INVENTORY KEEP
+unset MAKEFLAGS MAKELEVEL PART MARKERS SCENARIO ALL PYTEST_OPTIONS PYTEST_ADDOPTS HOSTS_INVENTORY KEEP
 PATH=$PWD/build/helm/bin:$PATH
 
 stage_name=
@@ -65,6 +65,11 @@ describe_job() { # describe_job JOB: prints `passed`, `FAILED` or `not run`
   touch "${work:?}/stages"
   awk -F '\t' -v job="$1" '$1 == job { ran = 1; if ($5 != "ok") failed = 1 }
     END { print failed ? "FAILED" : ran ? "passed" : "not run" }' "$work/stages"
+}
+
+count_minutes() { # count_minutes JOB...: prints the wall time of their stages, rounded up
+  touch "${work:?}/stages"
+  awk -F '\t' -v jobs=" $* " 'index(jobs, " " $1 " ") { seconds += $3 } END { print int((seconds + 59) / 60) }' "$work/stages"
 }
 
 has_failed() { # has_failed JOB

@@ -68,6 +68,7 @@ def pytest_collection(session: pytest.Session) -> Generator[None, object, object
 
 @pytest.hookimpl(tryfirst=True)
 def pytest_collection_modifyitems(config: pytest.Config, items: list[pytest.Item]) -> None:
+    scheduling.mark_occasional_tests_lengthy(items)
     scheduling.mark_quick_tests(items)
     if config.getoption("--timeout") is None:
         scheduling.set_timeouts(items, config.getoption("--stretch", 1.0))

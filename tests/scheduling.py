@@ -33,7 +33,9 @@ TIMEOUT_S = 900
 INSTALLATION_TIMEOUT_S = 1800
 LENGTHY_TIMEOUT_S = 3600
 
-_SLOW_MODULE = re.compile(rb"^pytestmark = \[?\s*pytest\.mark\.(exhaustive|lengthy)\b", re.MULTILINE)
+_SLOW_MODULE = re.compile(
+    rb"^pytestmark = \[?\s*pytest\.mark\.(exhaustive|lengthy|occasional)\b", re.MULTILINE
+)
 
 DEFAULT_MARKERS = "not exhaustive and not lengthy"
 """The selection in `pyproject.toml`, for a command that names files or folders."""
@@ -68,6 +70,12 @@ def read_list(name: str) -> tuple[str, ...]:
     """Return the entries of a list of tests in this folder."""
     lines = (HERE / name).read_text(encoding="utf-8").splitlines()
     return tuple(line for line in lines if line and not line.startswith("#"))
+
+
+def mark_occasional_tests_lengthy(items: list[pytest.Item]) -> None:
+    for item in items:
+        if item.get_closest_marker("occasional"):
+            item.add_marker(pytest.mark.lengthy)
 
 
 def set_timeouts(items: list[pytest.Item], stretch: float) -> None:

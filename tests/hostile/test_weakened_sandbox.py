@@ -126,9 +126,9 @@ class Talkative(JavaDriver):
     ("cases", "driver_type", "rows"),
     [
         (SECCOMP, JavaDriver, {"H-P1c", "H-N3"}),
-        pytest.param(PROCESSES, Unbound, {"H-P2b"}, marks=pytest.mark.lengthy),
-        pytest.param(FILES, JavaDriver, {"H-F8a"}, marks=pytest.mark.lengthy),
-        pytest.param("", Talkative, {"H-O2a"}, marks=pytest.mark.lengthy),
+        pytest.param(PROCESSES, Unbound, {"H-P2b"}, marks=pytest.mark.occasional),
+        pytest.param(FILES, JavaDriver, {"H-F8a"}, marks=pytest.mark.occasional),
+        pytest.param("", Talkative, {"H-O2a"}, marks=pytest.mark.occasional),
     ],
     ids=["seccomp", "processes", "files", "output"],
 )
@@ -146,7 +146,7 @@ def _reach(driver: JavaDriver, port: int) -> Run:
     return driver.run(main_class(f'new Socket("127.0.0.1", {port}).close(); System.out.print("reached");'))
 
 
-@pytest.mark.lengthy
+@pytest.mark.occasional
 def test_a_network_of_the_hosts_is_seen(java: JavaDriver) -> None:
     """H-N2, with a port of the host that does answer."""
     with socket.create_server(("127.0.0.1", 0)) as server:
@@ -158,7 +158,7 @@ def test_a_network_of_the_hosts_is_seen(java: JavaDriver) -> None:
             assert _reach(driver, port).stdout == b"reached"
 
 
-@pytest.mark.lengthy
+@pytest.mark.occasional
 def test_connection_rows_reach_the_listener_without_filter_and_network_namespace() -> None:
     """H-N1c is left out: without the host's /proc/net, a JVM does not use IPv6 even then."""
     rows = [row for row in CONNECTION_ROWS if row.id != "H-N1c"]
@@ -189,7 +189,7 @@ def test_every_jvm_has_namespaces_of_its_own_the_compiler_too(java: JavaDriver) 
     assert _shared(java) == set()
 
 
-@pytest.mark.lengthy
+@pytest.mark.occasional
 def test_a_compiler_among_the_hosts_is_seen() -> None:
     """The wrapper finds the compiler by its class in the arguments, and weakens only its namespaces."""
     spared = (
@@ -227,7 +227,7 @@ def directory(request: pytest.FixtureRequest) -> Iterator[str]:
 
 
 @pytest.mark.parametrize("directory", ["/tmp", "/dev/shm"], indirect=True)
-@pytest.mark.lengthy
+@pytest.mark.occasional
 def test_what_a_program_leaves_on_the_host_is_seen(tmp_path: Path, directory: str) -> None:
     """H-F2; not at the directory's own place, where its files would count as the program's memory."""
     with weakened(f'--chdir) set -- "$@" --bind {directory} /tmp/of-the-host --chdir ;;') as driver:
@@ -240,7 +240,7 @@ def test_what_a_program_leaves_on_the_host_is_seen(tmp_path: Path, directory: st
         assert changes["programs"] == [f"is {left}"]
 
 
-@pytest.mark.lengthy
+@pytest.mark.occasional
 @pytest.mark.parametrize("directory", ["/dev/shm"], indirect=True)
 def test_a_lock_on_a_file_that_programs_may_write_is_heard(tmp_path: Path, directory: str) -> None:
     """H-F10."""
@@ -253,7 +253,7 @@ def test_a_lock_on_a_file_that_programs_may_write_is_heard(tmp_path: Path, direc
     assert {"rwfalse-1", "rwfalse0"} <= set(heard), heard
 
 
-@pytest.mark.lengthy
+@pytest.mark.occasional
 @pytest.mark.skipif(
     int(find("").version.partition(".")[0]) >= 25,
     reason="later JDKs look for the other JVM in /proc, which programs do not have",

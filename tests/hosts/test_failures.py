@@ -36,16 +36,8 @@ def test_a_program_through_the_gateway_by_its_address(fleet: Fleet) -> None:
 def test_curl_gets_a_response_after_systemctl_has_stopped_the_leader(fleet: Fleet) -> None:
     """These are the README's commands. The comment makes a new program, which no cache has."""
     url = f"http://{fleet.address(fleet.group('gateways')[0])}:8888/compileandrun"
-    curl = [
-        "curl",
-        "--noproxy",
-        "*",
-        "--fail-with-body",
-        url,
-        "-H",
-        "Content-Type: text/x-java-source",
-        "--data-binary",
-    ]
+    header = "Content-Type: text/x-java-source"
+    curl = ["curl", "--noproxy", "*", "--fail-with-body", url, "-H", header, "--data-binary"]
     example = ROOT / "examples/Hello.java"
     before = subprocess.check_output([*curl, f"@{example}"], text=True)
     leader = fleet.leader()

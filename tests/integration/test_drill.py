@@ -26,7 +26,7 @@ DATABASE_SEED = "16697"
 """The same with a database; the second fault restarts it."""
 
 STARVATION = pytest.param("starvation", marks=pytest.mark.lengthy)
-"""`make test-release` runs it alone: beside other tests all workers are starved, and so none is ejected."""
+"""A release runs it alone: beside other tests all workers are starved, and so none is ejected."""
 
 
 @pytest.fixture

@@ -14,7 +14,7 @@ from cluster.config import tokens
 from cluster.config.tokens import Token, digest_of, new_token
 from tests.integration.live import Live, eventually, live_cluster
 
-pytestmark = pytest.mark.lengthy
+pytestmark = pytest.mark.occasional
 
 LIMIT_S = 900
 """Time limit, reached only if a request does not end: a run takes a minute, on a busy machine a few."""
@@ -126,13 +126,11 @@ def test_schemathesis_finds_nothing(shared: Live, tmp_path: Path) -> None:
     _run(tmp_path, shared, SCOPES, thorough=False)
 
 
-@pytest.mark.lengthy
 def test_schemathesis_finds_nothing_with_a_token(guarded: tuple[Live, str], tmp_path: Path) -> None:
     """Check every phase, with the token sent and left out."""
     _run(tmp_path, guarded[0], SCOPES, guarded[1], thorough=True)
 
 
-@pytest.mark.lengthy
 def test_nor_does_it_in_the_drop_in_interfaces(guarded: tuple[Live, str], tmp_path: Path) -> None:
     _run(tmp_path, guarded[0], (DROP_INS,), guarded[1], thorough=True)
 

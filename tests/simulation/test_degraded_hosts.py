@@ -51,7 +51,7 @@ MUTATIONS = {
 }
 
 
-@pytest.mark.lengthy
+@pytest.mark.occasional
 @pytest.mark.parametrize("name", MUTATIONS)
 def test_a_mutation_of_retries_or_ejections_is_found(name, monkeypatch):
     invariant, seed, *patch = MUTATIONS[name]

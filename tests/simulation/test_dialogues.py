@@ -58,7 +58,7 @@ MUTATIONS = {
 }
 
 
-@pytest.mark.lengthy
+@pytest.mark.occasional
 @pytest.mark.parametrize("name", MUTATIONS)
 def test_a_mutation_of_dialogues_is_found(name, monkeypatch):
     monkeypatch.setattr(*MUTATIONS[name])

@@ -30,7 +30,7 @@ def test_i19_programs_that_starve_everywhere_take_no_capacity_from_others():
     assert overload_sweep.run_seed(WASTEFUL_PROGRAMS_AT_80_PERCENT) == ""
 
 
-@pytest.mark.lengthy
+@pytest.mark.occasional
 def test_i19_the_sweep_finds_retries_without_a_throttle(monkeypatch):
     monkeypatch.setattr(RetryPolicy, "_passes_throttle", lambda *_args: True)
     assert overload_sweep.run_seed(WASTEFUL_PROGRAMS_AT_80_PERCENT).startswith("I19")

@@ -165,7 +165,7 @@ def test_a_clock_shows_a_deadline_at_the_moment_that_it_names_and_not_before(ppm
         assert clock.seconds(moment - 1) < shown
 
 
-@pytest.mark.lengthy
+@pytest.mark.occasional
 def test_an_interrupted_sweep_resumes_from_its_progress_file(tmp_path: Path) -> None:
     """The last line may be torn, and more seeds asked for than before; results of other code are refused."""
     progress = tmp_path / "progress"
@@ -457,7 +457,7 @@ SHOWN_EARLY = (
 )
 
 
-@pytest.mark.lengthy
+@pytest.mark.occasional
 @pytest.mark.parametrize("name", SHOWN_EARLY)
 def test_a_mutation_is_noticed(name: str) -> None:
     """Only mutations that show early are tested here; `python -m tests.simulation canaries` tests all."""

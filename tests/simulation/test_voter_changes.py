@@ -12,7 +12,7 @@ def test_changes_of_voters_among_faults_violate_no_invariant(seed):
     assert voter_sweep.run_seed(seed) == ""
 
 
-@pytest.mark.lengthy
+@pytest.mark.occasional
 @pytest.mark.parametrize("name", mutations_voters.MUTATIONS)
 def test_a_weakened_rule_is_noticed(name):
     assert search_canary(name, 400).seeds

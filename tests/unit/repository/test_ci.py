@@ -1,4 +1,4 @@
-"""`.ci/run` and `.ci/release` continue after a failure, say what ran, and remove what a killed run left.
+"""`.ci/run` and `.ci/slow` continue after a failure, say what ran, and remove what a killed run left.
 
 The scripts run in a copy of their files, where `make` and the installers only record their arguments.
 """
@@ -13,7 +13,6 @@ import tomllib
 import psutil
 import pytest
 
-from scripts.release_inputs import RESULTS
 from tests.integration.live import eventually
 from tests.support.repository import ROOT
 
@@ -44,21 +43,20 @@ class Checkout:
             (root / folder).mkdir(parents=True)
         for name in (
             "scripts/runs.sh",
-            "scripts/list-files",
-            "scripts/release_inputs.py",
             "scripts/summarize_tests.py",
             "tests/hosts/run",
+            "tests/hosts/scenarios.txt",
         ):
             shutil.copy(ROOT / name, root / name)
-        (root / RESULTS).unlink(missing_ok=True)
-        (root / ".gitignore").write_text(f"*\n!/source\n!/*.input\n!/.ci\n!/{RESULTS}\n")
-        for name in ("source", "first.input", "second.input"):
-            (root / name).touch()
-        (root / ".ci/release-inputs.toml").write_text('"first hosts-*" = ["first.*"]\nsecond = ["second.*"]')
         (root / "report.xml").write_text(REPORT)
-        (root / ".ci/release-parts.txt").write_text("first make up\nsecond  make sim\n")
-        (root / "tests/hosts/scenarios.txt").write_text("install\nstore\n")
-        stubs = (".ci/check-gateway", ".ci/install", "scripts/prepare", "tests/hosts/remove-leftovers")
+        stubs = (
+            ".ci/check-gateway",
+            ".ci/install",
+            ".ci/test-lengthy",
+            "scripts/prepare",
+            "scripts/release",
+            "tests/hosts/remove-leftovers",
+        )
         for name, text in {**dict.fromkeys(stubs, RECORD), "bin/make": MAKE}.items():
             (root / name).write_text(text)
             (root / name).chmod(0o755)
@@ -108,7 +106,7 @@ def read_results(checkout):
     return dict(re.findall(r"(?m)^quick +(\S.*?) +\d+ +\d+  (\S.*)$", checkout.read("output")))
 
 
-def read_parts(checkout):
+def read_checks(checkout):
     table = checkout.read("output").partition("minutes  result")[2]
     return dict(re.findall(r"(?m)^(\S+) +\d+  (.*)$", table))
 
@@ -146,61 +144,25 @@ def test_named_job_installs_its_tools_and_reports_no_earlier_results(checkout):
     assert "test_a" not in checkout.read("output")
 
 
-@pytest.mark.parametrize("script", [".ci/run", ".ci/release", "tests/hosts/run"])
+@pytest.mark.parametrize("script", [".ci/run", ".ci/slow", "tests/hosts/run"])
 def test_unknown_name_is_refused_with_the_known_ones(checkout, script):
     assert checkout.start(f"{script} typo").wait() == 64
     assert " typo: name one of " in checkout.read("output")
 
 
-def test_release_continues_after_a_failure_and_resumes_with_the_failed_part(checkout):
-    assert checkout.start(".ci/release", fail="sim").wait() == 1
-    assert checkout.take_targets() == ["up", "sim", "test-machines"]
-    failed = "FAILED: make test-release PART=second"
-    assert read_parts(checkout) == {"first": "passed", "second": failed, "hosts-store": "passed"}
-    assert checkout.list_survivors() == []
-
-    (checkout.root / "second.input").write_text("corrected")
-    assert checkout.start(".ci/release", RESUME="1").wait() == 0
-    assert checkout.take_targets() == ["sim"]
-    assert set(read_parts(checkout).values()) == {"passed"}
-    *parts, total = re.findall(r"(?m)^\S+ +(\d+)", checkout.read("output").partition("minutes  result")[2])
-    assert int(total) == sum(map(int, parts))
-
-    (checkout.root / "source").write_text("no part declares this file")
-    assert checkout.start(".ci/release", RESUME="1").wait() == 0
-    assert checkout.take_targets() == ["up", "sim", "test-machines"]
+def test_release_runs_its_parts_in_order_and_continues_after_a_failure(checkout):
+    assert checkout.start(".ci/slow", fail="sim-general").wait() == 1
+    assert checkout.take_targets() == ["test-machines", "test-machines", "sim-general", "fuzz", "release"]
+    results = read_checks(checkout)
+    assert results.pop("simulation") == "FAILED"
+    assert list(results.values()) == ["passed"] * 6
 
 
-def test_another_clone_resumes_a_release_from_the_file_of_results(checkout):
-    assert checkout.start(".ci/release first hosts-store").wait() == 0
-    checkout.take_targets()
-    shutil.rmtree(checkout.root / "build")
-    assert checkout.start(".ci/release", RESUME="1").wait() == 0
-    assert checkout.take_targets() == ["sim"]
-    assert set(read_parts(checkout).values()) == {"passed"}
-
-
-def test_simultaneous_releases_keep_each_others_results(checkout):
-    runs = [checkout.start(f".ci/release {part}") for part in ("first", "second", "hosts-store")]
-    assert [run.wait() for run in runs] == [0, 0, 0]
-    rows = [line.split() for line in checkout.read(RESULTS).splitlines()]
-    assert {row[0]: row[2] for row in rows} == dict.fromkeys(("first", "second", "hosts-store"), "passed")
-
-
-def test_release_fails_if_an_input_changes_after_its_part_began(checkout):
-    (checkout.root / ".ci/release-parts.txt").write_text("first true\nsecond echo changed >first.input\n")
-    assert checkout.start(".ci/release").wait() == 1
-    outdated = "outdated: make test-release PART=first"
-    assert read_parts(checkout) == {"first": outdated, "second": "passed", "hosts-store": "passed"}
-
-
-def test_interrupted_release_counts_no_result_of_the_run_before(checkout):
-    assert checkout.start(".ci/release").wait() == 0
-    run = checkout.start(".ci/release", hang="sim")
+def test_interrupted_check_does_not_pass_and_leaves_nothing(checkout):
+    run = checkout.start(".ci/slow containers fuzz cgroup2", hang="fuzz")
     run.terminate()
     assert run.wait() == 128 + signal.SIGTERM
-    results = [result.partition(":")[0] for result in read_parts(checkout).values()]
-    assert results == ["passed", "interrupted", "not run"]
+    assert read_checks(checkout) == {"containers": "passed", "fuzz": "FAILED", "cgroup2": "not run"}
     assert checkout.list_survivors() == []
 
 
@@ -211,14 +173,6 @@ def test_each_module_of_the_host_tests_is_in_a_scenario():
     )
     listed = [f"test_{name}.py" for row in rows for name in row.split()]
     assert sorted(set(listed)) == sorted(path.name for path in ROOT.glob("tests/hosts/test_*.py"))
-
-
-@pytest.mark.parametrize(("first", "second", "status"), [(0, 0, 0), (3, 0, 3), (0, 4, 4)])
-def test_side_by_side_fails_if_either_command_does_and_prints_both_outputs(first, second, status):
-    commands = [f"echo one; exit {first}", f"echo two; (exit {second}); true"]
-    done = subprocess.run([ROOT / ".ci/side-by-side", *commands], capture_output=True, text=True, check=False)
-    assert done.returncode == status
-    assert done.stdout == f"one\n\n=== meanwhile: {commands[1]}\ntwo\n"
 
 
 def test_sigterm_stops_the_stage_and_the_cluster_and_prints_the_table(checkout):
