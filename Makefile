@@ -88,24 +88,21 @@ coverage: system $(VENV)/.development bundle ## measure which lines `make test-a
 	  $(BIN)/coverage combine --quiet; $(BIN)/coverage report; exit $$status
 
 .PHONY: sim
-sim: sim-general sim-special sim-voters ## deterministic simulation of clusters with fault injection; SEEDS=2000
+sim: sim-general sim-special ## deterministic simulation of clusters with fault injection; SEEDS=2000
 
 .PHONY: sim-general
 sim-general: $(VENV)/.development
-	@$(BIN)/python -m tests.simulation sweep --compiled build/simulation --seeds $(or $(SEEDS),2000)
+	@$(BIN)/python -m tests.simulation sweep --seeds $(or $(SEEDS),2000)
+	@$(BIN)/python -m tests.simulation links
 
 .PHONY: sim-special
 sim-special: $(VENV)/.development
-	@$(BIN)/python -m tests.simulation gossip --compiled build/simulation
-	@$(BIN)/python -m tests.simulation links --compiled build/simulation
-	@$(BIN)/python -m tests.simulation slow --compiled build/simulation
-	@$(BIN)/python -m tests.simulation overload --compiled build/simulation
-	@$(BIN)/python -m tests.simulation long-jobs --compiled build/simulation
+	@$(BIN)/python -m tests.simulation gossip
+	@$(BIN)/python -m tests.simulation slow
+	@$(BIN)/python -m tests.simulation overload
+	@$(BIN)/python -m tests.simulation long-jobs
 	@$(BIN)/python -m tests.simulation transfers
-
-.PHONY: sim-voters
-sim-voters: $(VENV)/.development
-	@$(BIN)/python -m tests.simulation voters --compiled build/simulation --seeds $(or $(SEEDS),2000)
+	@$(BIN)/python -m tests.simulation voters --seeds $(or $(SEEDS),2000)
 
 .PHONY: namespaces
 namespaces: system $(VENV)/.development ## partition, pause and kill real nodes in network namespaces (root)
@@ -118,7 +115,7 @@ fuzz: $(VENV)/.fuzz ## fuzz the parsers; SECONDS=30 for each
 	@$(BIN)/python -m tests.fuzz run --seconds $(or $(SECONDS),30)
 
 .PHONY: test-hosts
-test-hosts: test-machines $(if $(SCENARIO),,test-host-files test-containers) ## test Vagrant, Ansible and Compose on temporary hosts (root, Debian); SCENARIO=store, or ALL=1
+test-hosts: test-machines $(if $(SCENARIO),,test-host-files test-containers) ## test Vagrant, Ansible and Compose on temporary hosts (root, Debian); SCENARIO=peers, or ALL=1
 
 .PHONY: test-machines
 test-machines: host-packages $(VENV)/.hosts
@@ -141,8 +138,12 @@ test-containers: $(VENV)/.tests
 	@tests/containers/run
 
 .PHONY: test-release
-test-release: ## run all that continuous integration omits (root, Debian); PART=hostile, or RESUME=1
-	@.ci/release $(PART)
+test-release: ## run the parts of a release on an idle host (root, Debian); PART=fuzz runs one
+	@.ci/slow $(PART)
+
+.PHONY: list-slow
+list-slow: ## print the slow checks that some commits need; COMMITS=origin/main..HEAD
+	@python3 scripts/list_slow_checks.py '$(COMMITS)'
 
 .PHONY: test-libvirt
 test-libvirt: system $(VENV)/.ansible ## test `vagrant up` with libvirt under software emulation (root, Debian 12)
