@@ -47,157 +47,98 @@ validation:
 exclude_docs: |
   operate/grafana-dashboard.json
 
+# Messages of released versions name these pages, which only lead to the new places.
+not_in_nav: |
+  operate/replicated-database.md
+  operate/secrets.md
+  operate/several-gateways.md
+  operate/tls.md
+  operate/tokens.md
+
 nav:
   - Home: index.md
-  - Tutorial: tutorial.md
+  - Start:
+      - Install: install.md
+      - Tutorial: tutorial.md
+      - Concepts: concepts.md
+      - Troubleshooting: troubleshooting.md
+  - Teach:
+      - For teachers: teach/index.md
+      - Your first exercise: teach/first-exercise.md
+      - Run a term: teach/term.md
+      - Grade an export: teach/exports.md
+      - Use an existing project: teach/projects.md
+      - Write a statement: teach/statements.md
+      - Grade more than your tests: teach/more-points.md
+      - Protect the tests of an exam: teach/exams.md
+      - Run a contest: teach/contest.md
+      - Use an exercise in Moodle: teach/moodle.md
+      - Runnable code on a course page: teach/embed.md
   - Use:
-      - Run a program: use/run-programs.md
-      - Test a project: use/test-projects.md
+      - Run and test in a terminal: use/terminal.md
       - Write Java in the browser: use/playground.md
-      - Step through a program: use/step-through.md
       - Run a Swing program: use/windows.md
-      - Use another JDK: use/jdks.md
-      - Use jars and Maven dependencies: use/dependencies.md
-      - Use a cluster on another host: use/remote-cluster.md
+      - Use other JDKs and libraries: use/jdks-and-libraries.md
       - Run Java from Python: use/python.md
+      - Reward a model: use/rewards.md
       - Let an assistant run Java: use/assistants.md
-      - Reward a model for correct output: use/reward-function.md
-      - Reward a model for passing unit tests: use/unit-test-rewards.md
       - Drop-in interfaces:
           - Replace another server: use/drop-in/index.md
           - Jobe, for Moodle's CodeRunner: use/drop-in/jobe.md
           - Judge0: use/drop-in/judge0.md
           - Piston: use/drop-in/piston.md
           - SandboxFusion: use/drop-in/sandboxfusion.md
-  - Teach:
-      - For teachers: teach/index.md
-      - Start from a solution: teach/solution.md
-      - Grade a course: teach/course.md
-      - Publish an exercise: teach/exercises.md
-      - Run a term: teach/terms.md
-      - Write an assignment:
-          - Use an existing assignment: teach/assignments.md
-          - Write a statement: teach/statements.md
-          - Protect the tests of an exam: teach/protected-tests.md
-          - Grade students' tests: teach/students-tests.md
-          - Grade style: teach/style.md
-          - Forbid classes and methods: teach/code-rules.md
-          - Run a contest: teach/contest.md
-      - Run a class:
-          - Enrol a class: teach/class-lists.md
-          - Use an exercise in Moodle: teach/moodle.md
-          - Review a class's results: teach/teachers-page.md
-          - Correct a grade: teach/gradebook.md
-          - Runnable code on a course page: teach/embed.md
   - Operate:
       - For operators: operate/index.md
-      - Supported hosts: operate/hosts.md
-      - Network and disks: operate/network-and-disks.md
+      - Hosts: operate/hosts.md
       - Sizing: operate/sizing.md
-      - Install on hosts: operate/deployment.md
+      - Install with Ansible: operate/ansible.md
       - Virtual machines with Vagrant: operate/vagrant.md
       - Run in containers: operate/containers.md
       - Run on Kubernetes: operate/kubernetes.md
+      - Tokens, TLS and proxies: operate/access.md
       - Security: operate/security.md
-      - Tokens for clients: operate/tokens.md
-      - Turn on TLS: operate/tls.md
-      - Use a reverse proxy: operate/proxy.md
-      - Run several gateways: operate/several-gateways.md
-      - Replicate the database: operate/replicated-database.md
       - Connect a learning platform: operate/lti.md
+      - High availability: operate/high-availability.md
+      - Back up and restore: operate/backup.md
+      - Update: operate/update.md
+      - Maintenance: operate/maintenance.md
       - Incidents: operate/incidents.md
-      - Health: operate/health.md
       - Alerts: operate/alerts.md
-      - Maintain hosts: operate/maintenance.md
-      - Mixed releases: operate/mixed-releases.md
-      - Add and remove peers: operate/peers.md
-      - Reboot and recover hosts: operate/recovery.md
-      - Share or replace secrets: operate/secrets.md
-      - Back up and restore jobs: operate/backup.md
-      - Uninstall: operate/uninstalling.md
-  - Troubleshooting: troubleshooting.md
   - Reference:
+      - Command line: reference/command-line.md
+      - Running programs: reference/running.md
+      - Configuration: reference/configuration.md
+      - Environment variables: reference/environment.md
+      - Python client: reference/python.md
       - HTTP API:
-          - Overview: reference/http/index.md
           - Run a program: reference/http/run.md
-          - Tests by input and output: reference/http/tests.md
-          - JUnit tests: reference/http/unit-tests.md
-          - Libraries and jars: reference/http/libraries.md
-          - Interactive programs: reference/http/interactive.md
-          - Diagnostics and completion: reference/http/editors.md
+          - Tests: reference/http/tests.md
           - Asynchronous jobs: reference/http/jobs.md
+          - Files and libraries: reference/http/files.md
+          - Interactive programs: reference/http/interactive.md
           - Exercises: reference/http/exercises.md
-          - Uploaded files: reference/http/files.md
-          - Returned files: reference/http/returned-files.md
-          - Traces: reference/http/trace.md
-          - Dialogs and windows: reference/http/windows.md
-          - Callbacks (webhooks): reference/http/call-backs.md
-          - Calls from web pages: reference/http/web-pages.md
-          - Errors and limits: reference/http/errors.md
           - Every request and field: reference/http-api.md
-      - Drop-in interfaces:
-          - Common rules: reference/drop-in/index.md
-          - Jobe: reference/drop-in/jobe.md
-          - Judge0: reference/drop-in/judge0.md
-          - Piston: reference/drop-in/piston.md
-          - SandboxFusion: reference/drop-in/sandboxfusion.md
       - Grading:
           - assignment.yml: reference/assignment-yml.md
           - Assignments: reference/assignments.md
           - Tests by output: reference/output-tests.md
-          - Submissions and results: reference/submissions.md
+          - Protected tests: reference/protected-tests.md
           - Parts of the score: reference/score-parts.md
-          - Checkers and problem packages: reference/contests.md
           - Exercises and courses: reference/exercises.md
-          - Statements: reference/statements.md
-          - Class lists: reference/class-lists.md
-      - Python client: reference/python-client.md
-      - Public imports: reference/public-imports.md
-      - Tools for assistants: reference/mcp.md
-      - The playground: reference/playground.md
-      - The embedded playground: reference/embedding.md
-      - Command line: reference/command-line.md
-      - Rules of run and test: reference/run-and-test.md
-      - Projects: reference/projects.md
-      - JDKs: reference/jdks.md
-      - Dependencies: reference/dependencies.md
-      - Configuration: reference/configuration.md
-      - Environment variables: reference/environment.md
-      - Build files: reference/build-files.md
-      - Protected tests: reference/protected-tests.md
-      - Metrics: reference/metrics.md
-      - The method that starts: reference/entry-points.md
       - Hints: reference/hints.md
-      - Glossary: reference/glossary.md
-      - Differences from plain java: reference/differences.md
+      - Metrics: reference/metrics.md
       - Compared with others: reference/comparison.md
   - Internals:
       - Architecture: internals/architecture.md
       - The protocol: internals/protocol.md
       - Failure model: internals/failure-model.md
-      - Queues, fairness and overload: internals/work.md
-      - Compiling and running: internals/java-engine.md
-      - The harness: internals/harness.md
-      - Windows: internals/windows.md
-      - Grading: internals/grading.md
-      - The store: internals/store.md
-      - Exercises: internals/exercises.md
+      - Scheduling: internals/scheduling.md
+      - The Java engine: internals/engine.md
       - Sandbox: internals/sandbox.md
-      - Attacks: internals/attacks.md
-      - Playbooks and roles: internals/ansible.md
-      - Tests and benchmarks:
-          - How it is tested: internals/testing.md
-          - Recorded results: internals/results.md
-          - Drills: internals/drills/README.md
-          - Workloads: internals/benchmarks/workloads.md
-          - The Java engine: internals/benchmarks/java.md
-          - Interactive programs: internals/benchmarks/dialogues.md
-          - A worker's busiest thread: internals/benchmarks/threads.md
-          - Diagnostics and completion: internals/benchmarks/assist.md
-          - Failover: internals/benchmarks/failover.md
-          - Growth: internals/benchmarks/growth.md
-          - Throughput and overload: internals/benchmarks/load.md
-          - Further benchmarks: internals/benchmarks/further.md
+      - Testing: internals/testing.md
+      - Releasing: internals/releasing.md
+      - Benchmarks: internals/benchmarks.md
       - Decisions:
           - A core without I/O: internals/decisions/0001-pure-cores.md
           - Twisted uses the monotonic clock: internals/decisions/0002-monotonic-reactor.md

@@ -2,13 +2,22 @@
 
 import pytest
 
-MAIN_TEACHING_PAGES = frozenset(
-    {"docs/teach/assignments.md", "docs/teach/course.md", "docs/teach/exercises.md"}
+GUIDE_FOLDERS = ("docs/teach/", "docs/use/")
+MAIN_GUIDES = frozenset(
+    {
+        "docs/teach/projects.md",
+        "docs/use/python.md",
+        "docs/use/terminal.md",
+        # The same guides in the manuals of release 0.9.0 and earlier, which tests/releases follows.
+        "docs/teach/assignments.md",
+        "docs/use/run-programs.md",
+        "docs/use/test-projects.md",
+    }
 )
-"""Each further page for teachers takes half a minute, and its feature has tests of its own."""
+"""Each further guide takes up to a minute, and its feature has tests of its own."""
 
 
 def select_page_marks(page):
     """Return the marks of a test that runs the commands of the page with this path."""
-    is_further_teaching_page = page.startswith("docs/teach/") and page not in MAIN_TEACHING_PAGES
-    return [pytest.mark.lengthy] if is_further_teaching_page else []
+    is_further_guide = page.startswith(GUIDE_FOLDERS) and page not in MAIN_GUIDES
+    return [pytest.mark.lengthy] if is_further_guide else []

@@ -370,4 +370,4 @@ DROP_INS = [
     *told("/system_info", "CPU(s)"),
     *told("/statistics", '"last_30_days"'),
 ]  # fmt: skip
-"""The same for clients of other systems, each with the answers that they understand (docs/reference/drop-in/index.md)."""
+"""The same for clients of other systems, each with the answers that they understand (docs/use/drop-in/index.md)."""

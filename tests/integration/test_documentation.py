@@ -54,17 +54,6 @@ SETS = re.compile(r"^ *javacluster up --set '?gateway\.\S+$", re.MULTILINE)
 """Commands that change a setting of the gateway, which alone restarts. Such pages share a cluster."""
 PUBLISHES = "javacluster publish"
 """Pages with this command also use that cluster, where no other test has an exercise of the same name."""
-FURTHER_PAGES = frozenset(
-    {
-        "docs/teach/course.md",
-        "docs/use/dependencies.md",
-        "docs/use/jdks.md",
-        "docs/use/remote-cluster.md",
-        "docs/use/reward-function.md",
-        "docs/use/step-through.md",
-    }
-)
-"""Slow pages whose features have tests of their own."""
 
 
 def _pages(kind: str) -> Iterator[Path]:
@@ -89,7 +78,7 @@ def _name(page: Path) -> str:
 
 def _select_marks(name: str, kind: str) -> list[pytest.MarkDecorator]:
     """Keep the README, the HTTP reference and the main pages for running and grading in CI."""
-    is_main = name == "README.md" or (kind == "neither" and name not in FURTHER_PAGES)
+    is_main = name == "README.md" or kind == "neither"
     return select_page_marks(name) if is_main else [pytest.mark.lengthy]
 
 

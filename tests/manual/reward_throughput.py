@@ -17,7 +17,7 @@ from cluster.tools.bench import machine, markdown
 from cluster.tools.bench.submissions import IO_TESTS, make_sorting
 from tests.documentation.blocks import blocks_of
 
-PAGE = Path(__file__).parents[2] / "docs/use/reward-function.md"
+PAGE = Path(__file__).parents[2] / "docs/use/rewards.md"
 AT_ONCE = 4
 
 

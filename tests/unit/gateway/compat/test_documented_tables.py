@@ -1,4 +1,4 @@
-"""The tables of docs/reference/drop-in/ name exactly the code's calls, fields, outcomes and statuses."""
+"""The tables of docs/use/drop-in/ name exactly the code's calls, fields, outcomes and statuses."""
 
 from __future__ import annotations
 
@@ -25,7 +25,7 @@ from tests.support.fake_gateway import Gateway, a_view
 
 SOURCE = "public class A { public static void main(String[] a) { } }"
 METHODS = {"GET", "POST", "PUT", "DELETE"}
-PAGES = {page.stem: page.read_text(encoding="utf-8") for page in (DOCS / "reference/drop-in").glob("*.md")}
+PAGES = {page.stem: page.read_text(encoding="utf-8") for page in (DOCS / "use/drop-in").glob("*.md")}
 _NAMES = re.compile(r"`([^`]+)`")
 
 

@@ -1,4 +1,4 @@
-"""Options that clients of Jobe and Judge0 write as on a command line (docs/reference/drop-in/index.md)."""
+"""Options that clients of Jobe and Judge0 write as on a command line (docs/use/drop-in/index.md)."""
 
 from __future__ import annotations
 
