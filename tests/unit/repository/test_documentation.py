@@ -107,8 +107,9 @@ def test_messages_that_are_explained_are_those_of_the_product(page: str, least: 
 
 
 def test_every_page_is_in_the_sites_navigation() -> None:
+    """Pages that only keep an old address working are listed under `not_in_nav` instead."""
     listed = re.findall(
-        r"^ +- .*: (\S+\.md)$", (ROOT / "mkdocs.yml").read_text(encoding="utf-8"), re.MULTILINE
+        r"^ +(?:- .*: )?(\S+\.md)$", (ROOT / "mkdocs.yml").read_text(encoding="utf-8"), re.MULTILINE
     )
     assert sorted(listed) == sorted(page.relative_to(DOCS).as_posix() for page in DOCS.rglob("*.md"))
 
