@@ -85,14 +85,21 @@ class Limits(msgspec.Struct, frozen=True):
     """The resource limits of one run; the defaults are for a request that asks for none."""
 
     wall_s: float = 10.0
+    """Elapsed time, without the time in which the program waits for a CPU. See
+    docs/internals/engine.md#starvation."""
     cpu_s: float = 5.0
+    """CPU time."""
     memory_bytes: int = 256 * MIB
+    """Size of the heap, as with `java -Xmx`."""
     output_bytes: int = 2 * MIB
-    """For each of standard output, standard error and the value of `run()`."""
+    """Size of standard output. Standard error and the value of `run()` each have the same limit."""
     processes: int = 1024
-    """Threads and processes together."""
+    """Number of threads and processes together."""
     tmp_bytes: int = 64 * MIB
+    """Total size of the files in `/tmp`."""
     compile_s: float = 10.0
+    """Time for compiling. If a request asks for less, its job ends at that lower limit, but the compiler
+    continues until this limit. See docs/internals/engine.md#slow-compilations."""
 
 
 HIGHEST = Limits(

@@ -68,7 +68,7 @@ class Courses(TeacherCalls):
         return previewed.warnings or ()
 
     def copy(self, course: str, name: str, *, days: int, zone: str, dry_run: bool = False) -> CourseCopy:
-        """Create a course with another's exercises and shifted times; see `CourseCopyAsked`."""
+        """Create a course with another course's exercises and shifted times; see `CourseCopyAsked`."""
         asked = CourseCopyAsked(name, days, zone, dry_run or UNSET)
         return self._call("POST", f"{_locate(course)}/copies", CourseCopy, asked, needs=_FEATURE)
 

@@ -29,9 +29,10 @@ _CHUNK_BYTES = 64 * 1024
 
 
 class Dialogue:
-    """A running program. Iterate over it for its events; closing it cancels the program.
+    """A running program, as `Client.connect` returns it.
 
-    One thread may read while others send.
+    Iterating over this object yields the events `Compiled`, `Output`, `Waiting` and `Restarted`. Leaving its
+    `with` statement cancels the program. One thread may read while other threads send.
     """
 
     def __init__(self, connected: Any, protocol: DialogueProtocol, url: str, timeout_s: float) -> None:
@@ -76,7 +77,8 @@ class Dialogue:
         """Return the output of both streams until the program waits for input or ends.
 
         Raises:
-            Unavailable: as in iteration; also if the program was restarted and its input discarded.
+            Unavailable: the cluster could not finish the program, the connection was lost, or the program
+                was restarted without its earlier input.
         """
         output = bytearray()
         for event in self:

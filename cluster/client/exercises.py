@@ -118,7 +118,7 @@ class Exercises(TeacherCalls):
         course_id: str = "",
         dry_run: bool = False,
     ) -> Exercise:
-        """Store a new exercise, or a new version of the one with this name; see `Client.prepare_exercise`.
+        """Store a new exercise, or a new version of the named exercise; see `Client.prepare_exercise`.
 
         Args:
             course: the name of a course that gets the exercise; it is created if necessary. Other courses
@@ -159,13 +159,16 @@ class Exercises(TeacherCalls):
         return self._call("GET", _locate(exercise), Exercise)
 
     def task(self, exercise: str, course: str = "") -> Task:
-        """Return the title and the files that students edit: in a course, or else outside of any."""
+        """Return the title and the files that students edit, as a course or the exercise itself has them."""
         return self._call(
             "GET", f"{_locate(exercise)}/task{_select(course)}", Task, needs="the description of a task"
         )
 
     def change(self, exercise: str, rules: RulesAsked) -> Exercise:
-        """Change some rules; `RulesAsked(closed=True)` closes it. A `RulesChange` can be a dry run."""
+        """Change some rules. For example, `RulesAsked(closed=True)` closes the exercise.
+
+        For a dry run, pass a `RulesChange`.
+        """
         return self._call("PATCH", _locate(exercise), Exercise, rules, needs=_name_new_rules(rules))
 
     def change_course(self, exercise: str, course: str, rules: CourseRulesAsked) -> Exercise:
@@ -204,7 +207,7 @@ class Exercises(TeacherCalls):
         return self._call("PATCH", f"{_locate(exercise)}/students", ClassChange, Erasure(tuple(ids), dry_run))
 
     def draft(self, exercise: str, student: int, *, punctual: bool = False) -> ReviewedDraft:
-        """Return the code that a student's page has saved last; with `punctual`, last before the deadline."""
+        """Return a student's last saved draft; with `punctual`, the last draft before the deadline."""
         return self._call("GET", _locate_draft(exercise, student, punctual), ReviewedDraft)
 
     def accept_draft(
@@ -223,7 +226,7 @@ class Exercises(TeacherCalls):
         return self._call("GET", f"{_locate_student(exercise, student)}/attempts/{number:d}", Attempt)
 
     def start_regrade(self, exercise: str, course: str = "", *, everything: bool = False) -> Regrade:
-        """Run the attempts of older versions with the current one. Only `apply_regrade` changes grades.
+        """Grade the attempts of older versions with the current version. Only `apply_regrade` changes grades.
 
         With `everything`, the attempts that the current version has graded run again too.
         """

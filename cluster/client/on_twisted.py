@@ -76,7 +76,10 @@ IsCancelled = Callable[[], bool]
 
 
 class TwistedClient:
-    """A client of one gateway, or of several gateways of one cluster with failover between them.
+    """A client for programs that use Twisted. Its methods are like those of `Client`, but return Deferreds.
+
+    `jobs` fires with one `JobList` of all pages. `connect` fires with an object whose `receive` fires with
+    the next event, or with `None` at the program's end.
 
     Cancelling the Deferred of a method ends that call: it is not retried. A program that a gateway has
     accepted by then runs to its end, as its `Idempotency-Key` allows a client to ask for its result later;

@@ -43,16 +43,27 @@ T = TypeVar("T")
 
 
 class Client:
-    """A client of one gateway, or of several gateways of one cluster with failover between them.
+    """A blocking client of one gateway, or of several gateways of one cluster.
+
+    The client retries with exponential backoff after status 429 or 503, a proxy's 502, a truncated response
+    or a failed connection. It honours a path prefix in the URL, and the environment's proxy variables.
+
+    Retries carry the same `Idempotency-Key`, so a gateway runs the program once. Keys need the gateway's job
+    store. While the store is down, `run` sends no key, so a retry may run the program again. If you pass
+    your own `key`, `run` fails instead.
+
+    With several URLs, the client fails over between the gateways, and stays with a gateway that works. `job`,
+    `result` and `cancel` look for the job on all gateways. `jobs` and `delete_all` reach only one gateway's
+    jobs, unless the gateways share a database.
 
     Args:
-        urls: such as `http://127.0.0.1:8888`; several separated by commas.
-        token: sent as `Authorization: Bearer`; empty for none.
-        patience_s: the read timeout.
-        retry: the retry policy.
+        urls: the gateway's URL, such as `http://127.0.0.1:8888`, or several URLs separated by commas.
+        token: the token to send as `Authorization: Bearer`; empty for none.
+        patience_s: the read timeout. The connect timeout is 5 s.
+        retry: the number of tries and their backoff, such as `Retry(tries=20)`.
         ca_file: a PEM file with the CAs that may sign the gateways' certificates; by default
             $JAVACLUSTER_CA_FILE, or the system's CAs.
-        sleep: waits between two attempts.
+        sleep: the function that waits between two tries.
     """
 
     def __init__(
@@ -82,23 +93,38 @@ class Client:
     ) -> ProgramResult:
         """Run a program and wait for its result.
 
+        As with `java`, the program's `assert` statements are checked only with `assertions=True`.
+
         Args:
             source: the program's text; `files` may have further sources, or all of them.
             fresh: run the program even if its result is cached.
             key: the `Idempotency-Key` of this run, to retry it later; by default a new one.
-            parts: see `ProgramParts`; an unknown keyword is ignored with a warning.
+            parts: any field of `RunRequest` or `JavaAsked` as a keyword; see `ProgramParts`. An unknown
+                keyword is ignored with a warning.
 
         Raises:
             Unavailable: the cluster did not accept the program in any attempt, or could not finish it.
             JobError: the request itself is refused.
             RemoteProtocolError: the gateway failed, or the server is not a gateway.
+
+        Examples:
+            client.run(source, files={"Shape.java": shape, "dot.png": data})  # further sources and data
+            client.run(source, java=21, libraries=["junit5"], werror=True, properties={"ONLINE_JUDGE": "1"})
+            client.run(source, jars=["lib/algs4.jar"])  # uploads the jars that the gateway lacks
+            client.run(source, stdin=client.upload(data))  # an input of up to 64 MiB
+            client.run(source, tests=tests, checker=HelperAsked(source=checker), stop="first_failure")
+            client.run(source, tests=tests, interactor=HelperAsked(source=interactor))
+            client.run(source, unit_tests=UnitTestsAsked(files=tests), protected=True).unverified
+            client.run(source, display="windows").runs[0].windows  # each has title, width, height and png
+            client.run(source, return_files=True).runs[0].files  # each has name and data
+            expand_steps(client.run(source, trace=True).trace)  # yields a TraceState for each step
         """
         return self._send(self._calls.run(source, parts, key, fresh=fresh))
 
     def connect(self, source: str = "", *, fresh: bool = False, **parts: Unpack[ProgramParts]) -> Dialogue:
         """Start a program that gets its input while it runs; return once it is compiled.
 
-        Arguments and errors are those of `run`; `NotInteractive` means that only `run` is supported.
+        The arguments and errors are those of `run`. `NotInteractive` means that only `run` is supported.
         """
         dialogue: Dialogue = self._send(self._calls.connect(source, parts, fresh=fresh))
         return dialogue
@@ -110,22 +136,26 @@ class Client:
         key: str = "",
         **parts: Unpack[ProgramParts],
     ) -> JobDocument:
-        """Submit a program without waiting for it; ask for its result later with its `job`.
+        """Submit a program without waiting for it. Pass the returned `job` to `result` later.
 
-        Raises as `run` does.
+        The arguments and errors are those of `run`.
         """
         return self._send(self._calls.submit(source, parts, key))
 
     def submit_all(self, programs: Sequence[BatchedProgram]) -> Sequence[BatchAnswer]:
-        """Submit up to 1000 programs at once; the results are in the same order.
+        """Submit up to 1000 programs at once, each as a dictionary such as `{"source": s, "label": "ann"}`.
 
-        Each result has the `job`, or the `problem` for which the program was not accepted. Raises as `run`
-        does if the request as a whole was refused.
+        The answers have the order of the programs. Each answer has the `job`, or the `problem` for which the
+        program was not accepted. If the whole request is refused, the errors are those of `run`.
         """
         return self._send(self._calls.submit_all(programs))
 
     def jobs(self, **filters: Unpack[JobFilter]) -> Iterator[JobRow]:
-        """Yield the jobs of this client's tenant, the newest first; they are fetched as they are needed."""
+        """Yield the jobs of this client's tenant, the newest first. Pages are fetched as they are needed.
+
+        Args:
+            filters: `label`, `status`, `verdict`, `created_after` and `created_before`. Times need a zone.
+        """
         after: str | None = ""
         while after is not None:
             page = self._send(self._calls.jobs(filters, after))
@@ -155,7 +185,7 @@ class Client:
         return self._send(self._calls.cancel(job))
 
     def upload(self, data: bytes) -> Uploaded:
-        """Upload data for `stdin` or `expected`; above 8 MiB, it is sent in parts and serves only as `stdin`.
+        """Upload data for `stdin` or `expected`. Data above 8 MiB, up to 64 MiB, serves only as `stdin`.
 
         Raises:
             Rejected: the quota is full (status 413).
@@ -166,7 +196,7 @@ class Client:
         return uploaded
 
     def uploads(self) -> UploadUsage:
-        """The number and size of this client's uploads, and its quota."""
+        """Return the number and size of this client's uploads, and its quota."""
         return self._send(self._calls.uploads())
 
     def delete_upload(self, upload: str | Uploaded) -> None:
@@ -183,11 +213,11 @@ class Client:
         return self._send(self._calls.delete_uploads())
 
     def runtimes(self) -> Runtimes:
-        """The JDKs of the cluster, and its limits."""
+        """Return the JDKs of the cluster, and its limits."""
         return self._send(self._calls.runtimes())
 
     def cluster(self) -> ClusterView:
-        """The cluster's nodes and leader, as the gateway sees them."""
+        """Return the cluster's nodes and leader, as the gateway sees them."""
         return self._send(self._calls.cluster())
 
     def grade(
@@ -197,10 +227,12 @@ class Client:
         *,
         kept: Kept | None = None,
     ) -> Iterator[Grade]:
-        """Grade submissions; yield each result as soon as it is known.
+        """Grade submissions, and yield each grade as soon as it is known.
+
+        Each grade has `name`, `points` and `tests`.
 
         Args:
-            assignment: a folder with tests (docs/teach/course.md).
+            assignment: a folder with tests. See docs/teach/exports.md.
             submissions: files, folders, zip files, or the export of a learning platform.
             kept: results of earlier gradings, which are not computed again.
 

@@ -17,10 +17,11 @@ class CacheSettings(Section, frozen=True):
     """The gateway's result cache (protocol C1-C4)."""
 
     bytes_max: Annotated[int, Meta(ge=0, le=2**40)] = 64 * MIB
-    """Size of the cache; 0 switches it off."""
+    """Size of the cache. 0 turns the cache off."""
     nondeterministic: bool = False
-    """Whether programs that ask for chance or time are cached and share runs like all others, so that a die
-    shows the same number each time."""
+    """Whether to cache all programs, and to let equal requests share a run, even if a program uses random
+    numbers, clocks or threads. A program that rolls a die then shows the same number each time. See
+    docs/internals/protocol.md#deterministic-programs."""
 
 
 ANYBODY = "*"
@@ -31,20 +32,26 @@ class CompatSettings(Section, frozen=True):
     """The drop-in interfaces for clients of other systems."""
 
     interfaces: tuple[Literal["jobe", "piston", "judge0", "sandboxfusion"], ...] = ()
+    """The interfaces to serve: `jobe`, `judge0`, `piston`, `sandboxfusion`. See docs/use/drop-in/index.md."""
     cache: bool = False
-    """Whether results may come from the result cache; the other systems run a program each time."""
+    """Whether these interfaces use the result cache. The original systems run a program each time."""
     protected_tests: bool = False
-    """Whether the tests of every `junit` call of SandboxFusion are protected."""
+    """Whether the tests of every `junit` call of SandboxFusion are protected. See
+    docs/use/drop-in/sandboxfusion.md#protected-tests."""
     files_bytes: Bytes = 64 * MIB
-    """Bytes of uploaded files (Jobe) that are kept; beyond that the least recently used one is deleted."""
+    """Total size of the files that clients of Jobe have uploaded. Beyond this size, the gateway deletes the
+    least recently used file."""
     callback_allow: tuple[str, ...] = ()
     """Allowed targets of callbacks: host names, `*.domain`, addresses, networks, and `*` for every public
-    address; empty: none."""
+    address. Empty: no callbacks. See docs/reference/http/jobs.md#callbacks."""
     callback_key_file: str = ""
-    """File with the key that callbacks are signed with."""
+    """File with the key that signs callbacks. The key must have at least 16 bytes, and other users must not
+    be able to read the file."""
     callback_tries: Annotated[int, Meta(ge=1, le=10)] = 10
-    """Maximum tries of a callback; the backoff starts at 1 s and grows fourfold."""
+    """How often the gateway tries to deliver a callback. The first pause is 1 s, and each further pause is
+    four times as long."""
     callback_timeout_s: Annotated[float, Meta(gt=0, le=60)] = 5.0
+    """Timeout of one try of a callback."""
 
     def problems(self) -> list[str]:
         """List what no schema can check: wrong entries, and settings that need each other."""
@@ -80,75 +87,100 @@ class DatabaseHost(Section, frozen=True):
     """A host of the replicated database, and where it serves its health report."""
 
     name: Annotated[str, Meta(min_length=1, max_length=253)]
-    """Its name in Patroni."""
+    """The host's name in Patroni."""
     host: str
+    """The host's IP address or DNS name."""
     port: Port = 8009
+    """Port of the host's health report."""
 
 
 class GatewaySettings(Section, frozen=True):
     """The HTTP server of a gateway."""
 
     pending_max: Count = 5000
-    """Requests that may wait for a response at once; further ones get 503."""
+    """Number of requests that may wait for a response at once. Further requests get 503."""
     pending_bytes: Bytes = 256 * MIB
+    """Total size of the requests that wait for a response. One tenant may use at most half. See
+    docs/reference/http/run.md#fair-shares."""
     source_bytes: Bytes = MIB
+    """Size of the largest source."""
     request_bytes: Annotated[int, Meta(ge=1, le=24 * MIB)] = 16 * MIB
-    """Bytes of a JSON request, sources and standard input together; a program must fit `FRAME_MAX`."""
+    """Size of the largest JSON request, with its sources and standard input."""
     jobs_max: Count = 1_000_000
+    """Number of stored jobs of `/v1/jobs`. Beyond this number, the gateway deletes the oldest ended jobs of
+    the tenant that has the most jobs."""
     jobs_bytes: Bytes = 4096 * MIB
+    """Total size of the stored jobs. Beyond this size, the gateway deletes jobs as for `jobs_max`."""
     jobs_s: LongSeconds = 7 * 86400.0
-    """`jobs_max`, `jobs_bytes` and `jobs_s` bound the jobs on disk, which clients can ask for later. Beyond
-    them ended jobs are deleted: the oldest ones of the tenant that has most."""
+    """How long a job and its `Idempotency-Key` stay stored after the job has ended. The default is a week."""
     uploads_bytes: Bytes = 4096 * MIB
-    """Size of all uploaded files; one client may use half of what the others leave free."""
+    """Total size of the uploaded files. One client may use half of what the other clients leave free. See
+    docs/reference/http/files.md."""
     exercises_bytes: Bytes = 4096 * MIB
-    """Size of all exercises with their submissions; one client may use half of what the others leave free."""
+    """Total size of the exercises with their submissions, drafts, grades and courses. One client may use half
+    of what the other clients leave free. Students' work has a reserve of a further quarter. See
+    docs/operate/incidents.md#the-quota-for-exercises."""
     jobs_store_file: str = ""
-    """File with the address of a PostgreSQL database in which several gateways keep their jobs together:
-    `host=... dbname=... user=... password=...` or `postgresql://...`. Empty: each has its own on its disk."""
+    """File with the address of a PostgreSQL database that several gateways share: `host=... dbname=...
+    user=... password=...` or `postgresql://...`. Empty: each gateway stores its data on its own disk. See
+    docs/operate/high-availability.md."""
     store_wait_s: Annotated[float, Meta(ge=0, le=60)] = 15.0
-    """Seconds for which requests wait while that database is unreachable, as in a switchover; 0: they fail at
-    once."""
+    """How long requests wait while the shared database is unreachable or stalled. 0: requests fail at once if
+    it is unreachable, and after 30 s if it is stalled. Ansible sets 50 for its replicated database. See
+    docs/operate/high-availability.md#during-a-switchover."""
     database_hosts: Annotated[tuple[DatabaseHost, ...], Meta(max_length=15)] = ()
-    """The hosts of that database, if Ansible has installed it. Health then covers each of them."""
+    """The hosts of the replicated database, so that the cluster's health covers each host. Ansible sets this
+    list."""
     database_standbys: Annotated[int, Meta(ge=0, le=100)] | None = None
-    """The standbys that an operator's own database should have; with fewer, the cluster is degraded."""
+    """Number of standbys that your own database should have. With fewer standbys, the cluster is
+    `degraded`."""
     virtual_address: str = ""
-    """The IP address that keepalived gives to one gateway. Health reports if several have it."""
+    """The IP address that the gateways share, so that `status` can report if two gateways hold it. Ansible
+    sets this address."""
     connections_max: Count = 6000
+    """Number of open connections. Beyond this number, a new connection replaces an old connection. See
+    docs/reference/http/run.md#slow-and-idle-connections."""
     idle_timeout_s: Seconds = 75.0
+    """Time after which the gateway closes an idle connection."""
     tls_certificate_file: str = ""
-    """PEM file with the certificate for HTTPS, followed by intermediate certificates. Empty: no TLS."""
+    """PEM file with the certificate for HTTPS, followed by its intermediate certificates. Empty: no TLS. See
+    docs/operate/access.md#tls."""
     tls_key_file: str = ""
-    """PEM file with that certificate's private key."""
+    """PEM file with the private key of the certificate for HTTPS."""
     tokens_file: str = ""
-    """File with the tokens that clients need to send programs. Empty: none is needed, which is allowed only
-    on loopback or with `allow_anonymous`."""
+    """File with the tokens that clients need. Empty: clients need no token, which is allowed only on loopback
+    or with `allow_anonymous`. See docs/operate/access.md#tokens."""
     allow_anonymous: bool = False
-    """Whether to accept requests without a token, too, from every client that can reach the port."""
+    """Whether to accept requests without a token too, from every client that can reach the port."""
     local_only: bool = False
-    """Whether only this machine reaches the port, although the node listens beyond loopback, as in a
-    container: browsers' requests are checked as on loopback."""
+    """Whether to prevent DNS rebinding as on loopback, although the node listens on other addresses. Set this
+    for a container that publishes its port only on `127.0.0.1`. See docs/operate/containers.md."""
     anonymous_rate: Annotated[float, Meta(ge=0, le=1_000_000)] = 0.0
-    """Programs a second that one address may send without a token; 0: any number."""
+    """Programs a second that one address may send without a token. Further programs get 429. With IPv6, a /64
+    counts as one address. 0: no limit."""
     assist_rate: Annotated[float, Meta(ge=0, le=1_000_000)] = 50.0
-    """Requests a second for diagnostics and completions that one tenant, or one address without a token, may
-    send; 0 switches these endpoints off."""
+    """Requests a second for diagnostics and completions from one tenant, or from one address without a token.
+    0 turns these endpoints off."""
     cors_origins: tuple[str, ...] = ()
-    """Origins of the web pages that may call, such as `https://blog.example`; `*`: all pages. Empty: no page
-    but the gateway's own, and where a token is needed, any page may call Jobe's and Judge0's interfaces."""
+    """Origins of the web pages that may call the gateway, such as `[https://blog.example]`, or `['*']` for
+    all pages. Empty: only the gateway's own pages, except that any page may call Jobe's and Judge0's
+    interfaces if these need a token. See docs/teach/embed.md#which-sites-may-call-the-gateway."""
     trusted_proxies: tuple[str, ...] = ()
-    """Addresses and networks of proxies whose `X-Forwarded-For` or `Forwarded` gives a client's address."""
+    """Addresses and networks of the proxies whose header `X-Forwarded-For` or `Forwarded` gives a client's
+    address. See docs/operate/access.md#reverse-proxy."""
     tenant_metrics: bool = True
-    """Whether `/metrics`, which needs no token, names the tenants. False: it shows only their sums."""
+    """Whether `/metrics`, which needs no token, names the tenants. With `false`, the metrics show only the
+    sums over all tenants."""
     share_jvm: bool = True
-    """Whether the fast tests of a program share a JVM if it passes an allowlist. False: each test gets a
-    JVM of its own."""
+    """Whether the fast tests of one program may share a JVM. With `false`, each test gets its own JVM. See
+    docs/reference/http/tests.md#shared-jvm."""
 
     exercises: bool = True
-    """Whether the gateway serves exercises, courses and LTI. False: their stored data stays."""
+    """Whether the gateway serves exercises, courses and LTI. With `false`, the gateway does not load that
+    code, and its paths return 404. Stored exercises stay, also in backups."""
     mcp: bool = False
-    """Whether `/mcp` serves assistants, by the Model Context Protocol; needs `pip install 'mcp>=2.4,<3'`."""
+    """Whether `/mcp` serves AI assistants by the Model Context Protocol. This needs the Python package
+    `mcp>=2.4,<3`. See docs/use/assistants.md."""
     compat: CompatSettings = CompatSettings()
     lti: LtiSettings = LtiSettings()
 

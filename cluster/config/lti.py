@@ -33,17 +33,23 @@ class Platform(Section, frozen=True):
     """The registration of this cluster as a tool of one platform."""
 
     issuer: Identifier
+    """The platform's identifier, which it sends as `iss`."""
     client_id: Identifier
+    """The client id that the platform has given to this tool."""
     deployments: Annotated[tuple[Identifier, ...], Meta(min_length=1)]
+    """The ids of the tool's deployments that may launch exercises."""
     authorization_url: str
+    """The platform's URL for authentication requests."""
     token_url: str
+    """The platform's URL for access tokens."""
     keys_url: str
+    """The URL of the platform's public keys."""
     tenant: str = ""
-    """The owner of the exercises that it may launch; empty at a gateway without tokens."""
+    """The tenant whose exercises the platform may launch. Leave it empty at a gateway without tokens."""
     token_audience: str = ""
-    """The audience of requests for access tokens, if it is not `token_url`."""
+    """The audience of requests for access tokens. Empty: `token_url`."""
     origins: tuple[str, ...] = ()
-    """Origins of its gradebook and its pages, besides those of the issuer and the three URLs."""
+    """Origins of the platform's gradebook and pages, besides the origins of the issuer and the three URLs."""
 
     def owns(self, url: str) -> bool:
         """Whether a URL is at one of the platform's origins."""
@@ -55,8 +61,9 @@ class LtiSettings(Section, frozen=True):
     """LTI 1.3."""
 
     url: str = ""
-    """The address at which browsers reach the gateways; empty: LTI is off."""
+    """The address at which browsers reach the gateways. Empty: LTI is off. See docs/operate/lti.md."""
     platforms: tuple[Platform, ...] = ()
+    """The learning platforms that may launch exercises."""
 
     def find(self, issuer: str, client_id: str | None) -> Platform | None:
         """Return a registration; without a client id, the issuer must have only one."""

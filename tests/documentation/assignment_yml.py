@@ -27,7 +27,7 @@ student_files: [Bank.java, "src/shop/*"]
 
 Deadlines and the number of attempts are not in this file: they are
 [rules of an exercise](exercises.md#rules). A problem package takes only
-[some of the keys](contests.md#assignmentyml-in-a-package).
+[some of the keys](output-tests.md#assignmentyml-in-a-package).
 """
 
 TOPICS = {

@@ -8,6 +8,7 @@ from __future__ import annotations
 import inspect
 import json
 import re
+from collections import Counter
 from collections.abc import Iterable, Iterator, Mapping
 from pathlib import Path
 from typing import Any
@@ -24,17 +25,24 @@ from cluster.telemetry.metrics import Metrics
 from cluster.telemetry.readings import access_readings, database_readings, https_readings, store_readings
 from cluster.wire.layout_health import DatabaseHealth, DatabaseHostHealth
 from tests.documentation.assignment_yml import assignment_page
-from tests.documentation.markdown import GENERATED, read_attributes, to_cell
+from tests.documentation.configuration import configuration_page
+from tests.documentation.environment import environment_page
+from tests.documentation.hints import hints_page
+from tests.documentation.markdown import GENERATED, format_table, read_attributes, to_cell
+from tests.documentation.python_client import python_page
 
 DOCS = Path(__file__).parents[2] / "docs"
 PAGES = DOCS / "reference"
 
+SHARED_FRACTION = 0.25
+"""An option that more than this fraction of the commands have is described only once."""
+
 _HTTP = """This page lists all requests, answers and fields of the HTTP interface. It is made from
-`/openapi.json`. [HTTP interface](http/index.md) explains them with examples. The drop-in interfaces have
+`/openapi.json`. [HTTP interface](http/run.md) explains them with examples. The drop-in interfaces have
 [a page of their own](../use/drop-in/index.md).
 """
 
-_COMMANDS = """`javacluster COMMAND --help` prints the same.
+_COMMANDS = """`javacluster COMMAND --help`, or `-h`, prints a command's section of this page.
 
 | exit status | |
 | ---: | --- |
@@ -47,7 +55,7 @@ _COMMANDS = """`javacluster COMMAND --help` prints the same.
 | 75 | the cluster does not answer now: try again |
 | 78 | the configuration is wrong |
 
-`run` ends with the exit status of the program, `status` with 3 if no node runs.
+`run` ends with the exit status of the program. `status` ends with 3 if no node runs.
 """
 
 _METRICS = """`GET /metrics` returns these metrics in the format of Prometheus. Gateways have metrics of
@@ -170,38 +178,55 @@ def _anchor(name: str) -> str:
 
 def command_line_page() -> str:
     """Every command with its arguments and options, as `--help` tells them."""
+    contexts = list(_list_commands("javacluster", command_line))
+    uses = Counter(option for context in contexts for option in _list_options(context))
+    shared = [option for option, count in uses.items() if count > SHARED_FRACTION * len(contexts)]
     parts = [
         GENERATED,
         "# Command line\n",
         _COMMANDS,
+        "## Shared options\n",
+        "Many commands have these options. A command's section only names those that it has.\n",
+        _format_options(shared),
     ]
-    assert isinstance(command_line, click.Group)
-    parts.extend(_command("javacluster", command_line, 2))
+    for context in contexts:
+        parts.extend(_command(context, shared))
     return "\n".join(parts)
 
 
-def _command(
-    name: str, command: click.Command, level: int, parent: click.Context | None = None
-) -> Iterator[str]:
+def _list_commands(
+    name: str, command: click.Command, parent: click.Context | None = None
+) -> Iterator[click.Context]:
     context = click.Context(command, parent, info_name=name, **command.context_settings)
-    yield f"{'#' * level} `{name}` {{ #{name.replace(' ', '-')} }}\n"
-    yield f"```text\n{' '.join([name, *command.collect_usage_pieces(context)])}\n```\n"
-    yield f"{_paragraphs(command.help or '')}\n"
-    records = [
-        record
-        for parameter in command.get_params(context)
-        if (record := parameter.get_help_record(context)) is not None
-    ]
-    if records:
-        yield "| option | |\n| --- | --- |"
-        for option, text in records:
-            yield f"| `{to_cell(option)}` | {to_cell(text)} |"
-        yield ""
+    yield context
     if isinstance(command, click.Group):
         for sub in command.list_commands(context):
             found = command.get_command(context, sub)
             if found is not None and not found.hidden:
-                yield from _command(f"{name} {sub}", found, min(level + 1, 4), context)
+                yield from _list_commands(f"{name} {sub}", found, context)
+
+
+def _list_options(context: click.Context) -> list[tuple[str, str]]:
+    """Return the usage and the help of each option, except `--help`."""
+    records = (parameter.get_help_record(context) for parameter in context.command.params)
+    return [record for record in records if record is not None]
+
+
+def _format_options(options: list[tuple[str, str]]) -> str:
+    return format_table(("option", "meaning"), ((f"`{usage}`", text) for usage, text in options))
+
+
+def _command(context: click.Context, shared: list[tuple[str, str]]) -> Iterator[str]:
+    name = str(context.info_name)
+    level = min(len(name.split()) + 1, 4)
+    yield f"{'#' * level} `{name}` {{ #{name.replace(' ', '-')} }}\n"
+    yield f"```text\n{' '.join([name, *context.command.collect_usage_pieces(context)])}\n```\n"
+    yield f"{_paragraphs(context.command.help or '')}\n"
+    options = _list_options(context)
+    if own := [option for option in options if option not in shared]:
+        yield _format_options(own)
+    if flags := [f"`{usage.split()[0]}`" for usage, text in options if (usage, text) in shared]:
+        yield f"[Shared options](#shared-options): {', '.join(flags)}.\n"
 
 
 def _paragraphs(text: str) -> str:
@@ -258,5 +283,9 @@ STATIC = {
     "http-api.md": http_page,
     "command-line.md": command_line_page,
     "assignment-yml.md": assignment_page,
+    "configuration.md": configuration_page,
+    "environment.md": environment_page,
+    "hints.md": hints_page,
+    "python.md": python_page,
 }
 """The pages that need no cluster."""

@@ -6,15 +6,14 @@
 """
 
 import json
-import re
 import subprocess
 import sys
 from pathlib import Path
 
-from tests.support.releases import RELEASES, ROOT, source_of
+from tests.releases.public_modules import PUBLIC_MODULES
+from tests.support.releases import RELEASES, source_of
 
 HERE = Path(__file__).parent
-PAGE = ROOT / "docs/reference/public-imports.md"
 RETURNED_OBJECTS = ("cluster.client.courses",)
 POSITIONAL = "positional "
 
@@ -37,7 +36,7 @@ def list_names(tree, imports=()):
 
 
 def list_signatures(tree):
-    modules = sorted({*re.findall(r"`(cluster\.[\w.]+)`", PAGE.read_text("utf-8")), *RETURNED_OBJECTS})
+    modules = sorted({*PUBLIC_MODULES, *RETURNED_OBJECTS})
     return json.loads(_run_in_tree(tree, "signatures.py", modules))
 
 

@@ -2,16 +2,12 @@
 
 from __future__ import annotations
 
-import re
-from collections.abc import Iterator
 from pathlib import Path
-from typing import Any
 
-import msgspec
 import pytest
 import yaml
 
-from cluster.config import PROFILES, NodeConfig, ignored_limits, load, parse
+from cluster.config import PROFILES, ignored_limits, load, parse
 from cluster.errors import ConfigError
 from cluster.ids import Role
 from tests.support.node_config import node_document, parse_node, problems_of
@@ -92,31 +88,6 @@ def test_relative_paths_count_from_the_files_own_directory(tmp_path: Path) -> No
 def test_a_file_that_is_not_there_is_named(tmp_path: Path) -> None:
     with pytest.raises(ConfigError, match=r"none\.yml"):
         load(tmp_path / "none.yml")
-
-
-def test_every_setting_is_documented_with_its_default() -> None:
-    text = (Path(__file__).parents[3] / "docs/reference/configuration.md").read_text(encoding="utf-8")
-    rows = dict(re.findall(r"^\| `([a-z_.]+)` \| (\S+)", text, re.MULTILINE))
-    for key, default in _settings(NodeConfig):
-        if isinstance(default, bool):
-            assert rows.pop(key) == str(default).lower(), key
-        elif isinstance(default, int | float):
-            assert float(rows.pop(key)) == default, key
-        else:
-            assert rows.pop(key), key
-    assert not [key for key in rows if "." in key]
-
-
-def _settings(
-    section: type[msgspec.Struct], prefix: str = "", whole: object = None
-) -> Iterator[tuple[str, Any]]:
-    """Every key below a section with its default; the files of `tls` share one row."""
-    for field in msgspec.structs.fields(section):
-        nested = isinstance(field.type, type) and issubclass(field.type, msgspec.Struct)
-        if nested and field.name != "tls":
-            yield from _settings(field.type, f"{prefix}{field.name}.", field.default)
-        else:
-            yield f"{prefix}{field.name}", getattr(whole, field.name, field.default)
 
 
 @pytest.mark.parametrize(
