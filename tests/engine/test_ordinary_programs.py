@@ -484,7 +484,7 @@ def test_a_program_sees_itself_as_in_plain_java(java: JavaDriver, tmp_path: Path
     assert outcome.runs[0].stdout.decode() == plain.replace(str(tmp_path), "")
     told = java.run(main_class("System.out.print(ProcessHandle.current().info());"))
     assert told.stdout == b"[]", (
-        "docs/reference/differences.md: nothing is known of processes, its own included"
+        "docs/reference/running.md: nothing is known of processes, its own included"
     )
 
 

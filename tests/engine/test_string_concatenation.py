@@ -128,7 +128,7 @@ def test_a_joined_string_is_that_of_plain_java(java: JavaDriver, tmp_path: Path)
     """Values, order, identity, exceptions and their frames."""
     program = text()
     (tmp_path / "M.java").write_text(program)
-    inline = int(find("").version.partition(".")[0]) > 17  # docs/reference/differences.md
+    inline = int(find("").version.partition(".")[0]) > 17  # docs/reference/running.md
     subprocess.run(["javac", *["-XDstringConcat=inline"][:inline], "M.java"], cwd=tmp_path, check=True)
     plain = subprocess.run(
         ["java", "-Xmx512m", "-cp", ".", "M"], cwd=tmp_path, capture_output=True, check=False

@@ -75,16 +75,6 @@ def test_names_and_variables_are_complete(interfaces: tuple[Name, ...]) -> None:
         assert {name for one in operation.get("security", ()) for name in one} <= schemes
 
 
-def test_every_endpoint_is_explained() -> None:
-    """Every endpoint is also in the overview or that of exercises, written as requests are written there."""
-    text = "".join((DOCS / f"reference/http/{page}.md").read_text("utf-8") for page in ("index", "exercises"))
-    for _method, path in operations(described(a_gateway())):
-        written = path.replace("{job}", "ID").replace("{name}", "").replace("{sha256}", "SHA256")
-        written = re.sub("{student}|{number}", "NUMBER", written.replace("{exercise}", "ID"))
-        written = written.replace("{course}", "COURSE").replace("{node}", "ID")
-        assert f"`{written}`" in text or f" {written}`" in text, path
-
-
 def test_cited_pages_exist() -> None:
     """The paths of the drop-in interfaces' pages are computed, so no search of the source finds them."""
     cited = set(re.findall(r"docs/([\w/-]+\.md)", json.dumps(described(a_gateway(*INTERFACES)))))

@@ -233,7 +233,7 @@ def test_each_endpoint_right_and_wrong(
     status: int,
     kind: str | None,
 ) -> None:
-    """The table of status codes of docs/reference/http/errors.md."""
+    """The table of status codes of docs/reference/http/run.md."""
     response, text = gateway.fetch(method, path, data=body, headers=headers)
     assert response.code == status
     assert header(response, "Content-Type") == kind
