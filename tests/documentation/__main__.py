@@ -9,12 +9,14 @@ from __future__ import annotations
 import sys
 from urllib.request import urlopen
 
+from tests.documentation import alerts
 from tests.documentation.figures import PAGES_WITH_FIGURES, insert_figures
 from tests.documentation.reference import DOCS, PAGES, STATIC, expose_optional_metrics, metrics_page
 
 PAGES.mkdir(exist_ok=True)
 for name, page in STATIC.items():
     (PAGES / name).write_text(page())
+alerts.PAGE.write_text(alerts.render_alerts_page(), encoding="utf-8")
 for name in PAGES_WITH_FIGURES:
     file = DOCS.parent / name
     file.write_text(insert_figures(file.read_text(encoding="utf-8")), encoding="utf-8")

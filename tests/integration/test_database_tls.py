@@ -16,7 +16,7 @@ from tests.support.certificates import write_certificate
 
 pytestmark = postgres.needed
 
-PAGE = Path(__file__).parents[2] / "docs/operate/several-gateways.md"
+PAGE = Path(__file__).parents[2] / "docs/operate/high-availability.md"
 
 
 def test_the_documented_address_verifies_the_server_without_a_home_directory(tmp_path, monkeypatch):

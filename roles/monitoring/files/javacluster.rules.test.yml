@@ -1,5 +1,6 @@
 ---
-# promtool test rules javacluster.rules.test.yml
+# tests/hosts/check-files runs these tests. It removes the annotation `description` from the rules first,
+# because promtool would require a copy of each description here.
 rule_files: [javacluster.rules.yml]
 evaluation_interval: 10s
 tests:
@@ -299,7 +300,6 @@ tests:
           - exp_labels: {node: "4", severity: warning}
             exp_annotations:
               summary: The quota for exercises at gateway 4 is 80% full.
-              description: Delete old courses or exercises, or raise gateway.exercises_bytes.
               runbook: docs/operate/alerts.md#javaclusterquotafilling
       - eval_time: 15m
         alertname: JavaclusterQuotaFull
@@ -307,7 +307,6 @@ tests:
           - exp_labels: {node: "5", severity: critical}
             exp_annotations:
               summary: The quota for exercises at gateway 5 is full.
-              description: Delete old courses or exercises, or raise gateway.exercises_bytes.
               runbook: docs/operate/alerts.md#javaclusterquotafull
 
   - name: one gateway refuses the renewal of its HTTPS certificate

@@ -1,5 +1,6 @@
 ---
-# What an operator must look at. The annotation `runbook` names the procedure for each alert.
+# The annotation `description` gives an alert's meaning and remedy, and stands directly before `runbook`.
+# `python -m tests.documentation` writes docs/operate/alerts.md from the descriptions.
 groups:
   - name: javacluster
     rules:
@@ -9,6 +10,8 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: No peer leads; programs are refused.
+          description: >-
+            No peer leads, so no job runs. See docs/operate/incidents.md#no-job-runs.
           runbook: docs/operate/alerts.md#javaclusternoleader
 
       - alert: JavaclusterQuorumAtRisk
@@ -20,6 +23,10 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: The next peer that is lost takes the quorum with it.
+          description: >-
+            The loss of one more peer would stop the cluster. A peer is down, can't vote
+            (`javacluster_may_vote` is 0) or can't write (`javacluster_storage_ok` is 0). Repair that peer
+            before you restart or update another peer. See docs/operate/incidents.md#a-node-has-a-fault.
           runbook: docs/operate/alerts.md#javaclusterquorumatrisk
 
       - alert: JavaclusterNodeFailed
@@ -28,6 +35,8 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: Node {{ $labels.node }} ({{ $labels.role }}) does not answer.
+          description: >-
+            Prometheus does not reach a node. See docs/operate/incidents.md#a-node-is-down.
           runbook: docs/operate/alerts.md#javaclusternodefailed
 
       # Each gateway reports all nodes. A start may take minutes, and an update restarts each node.
@@ -37,6 +46,9 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "Node {{ $labels.member }} has a fault: {{ $labels.cause }}."
+          description: >-
+            A node runs, but has a fault, such as a damaged JDK. Look up the alert's label `cause` in
+            docs/operate/incidents.md#a-node-has-a-fault.
           runbook: docs/operate/alerts.md#javaclusternodedegraded
 
       - alert: JavaclusterNodeStartsSlowly
@@ -45,6 +57,9 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: Node {{ $labels.member }} runs, but has not finished its start.
+          description: >-
+            A node is still `preparing`. `javacluster status` shows the node's step, and its log has the
+            reason. Give the host more memory or CPU time.
           runbook: docs/operate/alerts.md#javaclusternodestartsslowly
 
       - alert: JavaclusterUnavailable
@@ -53,6 +68,8 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: Gateway {{ $labels.node }} has no leader or no usable slot; programs are refused.
+          description: >-
+            A gateway has no leader or no usable slot. See docs/operate/incidents.md#no-job-runs.
           runbook: docs/operate/alerts.md#javaclusterunavailable
 
       # A figure near its threshold comes and goes, which would restart `for` without the average.
@@ -62,6 +79,10 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "Node {{ $labels.node }} is near a limit: {{ $labels.subject }}."
+          description: >-
+            A node's `links`, `disk` or `pauses` have been near their limit for most of five minutes.
+            `javacluster status --wide` has the figures. Look for a backup or other load on that link, disk or
+            host. If most peers have this alert, see docs/operate/hosts.md#when-to-choose-profile-slow.
           runbook: docs/operate/alerts.md#javaclusternodeslow
 
       # A rolling update of three peers causes up to three elections.
@@ -70,6 +91,10 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: The leader has changed more than five times in 15 minutes.
+          description: >-
+            A peer's epoch has changed more than five times in 15 minutes, through new leaders or failed
+            elections. The peers' logs give each reason after `no longer leading` or `lost leader`. Unless you
+            restarted the peers, check their links and pauses. See docs/operate/hosts.md#read-the-figures.
           runbook: docs/operate/alerts.md#javaclusterfrequentelections
 
       - alert: JavaclusterQueueGrowing
@@ -80,6 +105,11 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: More programs come in than the workers finish.
+          description: >-
+            Jobs wait at the leader, or are refused. If `javacluster status` shows that all slots are busy,
+            add workers or slots. `javacluster_tenant_requests_total` shows who sends the jobs, and
+            `javacluster_long_jobs` whether long jobs hold the slots. If slots are free and the job log has a
+            high `transfer_s`, the network is the limit. See docs/operate/incidents.md#long-jobs-and-the-wait.
           runbook: docs/operate/alerts.md#javaclusterqueuegrowing
 
       - alert: JavaclusterStorageFailed
@@ -88,6 +118,9 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: Node {{ $labels.node }} can't write to its disk.
+          description: >-
+            A node can't write to its state directory. Look up the cause `disk` in
+            docs/operate/incidents.md#a-node-has-a-fault.
           runbook: docs/operate/alerts.md#javaclusterstoragefailed
 
       - alert: JavaclusterDiskFilling
@@ -99,6 +132,10 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: The disk of node {{ $labels.node }} has {{ $value | humanizePercentage }} left.
+          description: >-
+            The disk of a node's state directory has less than 10% free, or has less than half free and would
+            be full within 4 hours at the rate of the last 30 minutes. Free space, or enlarge the disk. On a
+            gateway, `gateway.jobs_bytes`, `uploads_bytes` and `exercises_bytes` limit the job store.
           runbook: docs/operate/alerts.md#javaclusterdiskfilling
 
       - alert: JavaclusterSandboxDegraded
@@ -107,6 +144,9 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: Node {{ $labels.node }} runs programs without the whole sandbox.
+          description: >-
+            Programs run with less isolation than they should. Stop the node until bubblewrap and libseccomp
+            work. `journalctl -u javacluster | grep sandbox` shows what fails.
           runbook: docs/operate/alerts.md#javaclustersandboxdegraded
 
       - alert: JavaclusterCertificateExpiring
@@ -115,6 +155,9 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: The certificate of node {{ $labels.node }} ends in {{ $value | humanizeDuration }}.
+          description: >-
+            A node's certificate or the authority's certificate expires within 30 days. `javacluster status`
+            names the certificate. See docs/operate/maintenance.md#renew-certificates.
           runbook: docs/operate/alerts.md#javaclustercertificateexpiring
 
       - alert: JavaclusterHttpsCertificateExpiring
@@ -123,6 +166,9 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: The HTTPS certificate of gateway {{ $labels.node }} expires within 10 days, or has expired.
+          description: >-
+            A gateway's HTTPS certificate expires within 10 days. See
+            docs/operate/access.md#renew-the-certificate.
           runbook: docs/operate/alerts.md#javaclusterhttpscertificateexpiring
 
       - alert: JavaclusterHttpsReloadFailed
@@ -131,6 +177,10 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: Gateway {{ $labels.node }} refused its new HTTPS certificate.
+          description: >-
+            A gateway could not load its new HTTPS certificate, and still uses the previous certificate. The
+            gateway's log says why. Correct the files, and reload the gateway before its next restart. See
+            docs/operate/access.md#renew-the-certificate.
           runbook: docs/operate/alerts.md#javaclusterhttpsreloadfailed
 
       - alert: JavaclusterQuotaFilling
@@ -140,7 +190,9 @@ groups:
         annotations:
           summary: >-
             The quota for exercises at gateway {{ $labels.node }} is {{ $value | humanizePercentage }} full.
-          description: Delete old courses or exercises, or raise gateway.exercises_bytes.
+          description: >-
+            The quota for exercises is at least 80% full. Delete old courses or exercises, or raise
+            `gateway.exercises_bytes`. See docs/operate/incidents.md#the-quota-for-exercises.
           runbook: docs/operate/alerts.md#javaclusterquotafilling
 
       - alert: JavaclusterQuotaFull
@@ -149,7 +201,10 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: The quota for exercises at gateway {{ $labels.node }} is full.
-          description: Delete old courses or exercises, or raise gateway.exercises_bytes.
+          description: >-
+            New exercises are refused, and students' work fills a reserve. `javacluster status` shows how much
+            of the reserve is used. Delete old courses or exercises, or raise `gateway.exercises_bytes`. See
+            docs/operate/incidents.md#the-quota-for-exercises.
           runbook: docs/operate/alerts.md#javaclusterquotafull
 
       # Also if the store fails only now and then, as on a nearly full disk; not for one short restart.
@@ -159,6 +214,8 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: Gateway {{ $labels.node }} can't store jobs.
+          description: >-
+            A gateway can't store jobs or attempts. See docs/operate/incidents.md#the-job-store-fails.
           runbook: docs/operate/alerts.md#javaclusterjobstorefailed
 
       # Without gateway.database_standbys, only a database's past tells how many standbys it should have.
@@ -174,6 +231,11 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: The job database lacks {{ $value }} of its standbys.
+          description: >-
+            The database has fewer standbys than it should have, and the alert lasts until they replicate
+            again. For your own database, the alert expects the largest number of standbys that Prometheus has
+            seen. If you removed a standby on purpose, set `gateway.database_standbys`. See
+            docs/operate/high-availability.md#watch-the-gateways-and-the-database.
           runbook: docs/operate/alerts.md#javaclusterstandbylost
 
       - alert: JavaclusterDatabaseDegraded
@@ -182,6 +244,9 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: The job database may not survive the failure of a host.
+          description: >-
+            `javacluster status` shows a fault of the whole database, such as a missing primary or a paused
+            failover. See docs/operate/incidents.md#a-host-of-the-database-has-a-fault.
           runbook: docs/operate/alerts.md#javaclusterdatabasedegraded
 
       - alert: JavaclusterDatabaseHostDegraded
@@ -190,6 +255,9 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "Database host {{ $labels.host }} has a fault: {{ $labels.cause }}."
+          description: >-
+            A database host has a fault. Repair this host before you restart another host. Look up the alert's
+            label `cause` in docs/operate/incidents.md#a-host-of-the-database-has-a-fault.
           runbook: docs/operate/alerts.md#javaclusterdatabasehostdegraded
 
       - alert: JavaclusterDatabaseDiskFilling
@@ -202,6 +270,10 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: The disk of database host {{ $labels.host }} has {{ $value | humanizePercentage }} left.
+          description: >-
+            The disk of `/var/lib/javacluster-database` on a database host has less than 10% free, or has less
+            than half free and would be full within 4 hours at the rate of the last 30 minutes. Free space, or
+            enlarge the disk. Never delete files in `pg_wal`.
           runbook: docs/operate/alerts.md#javaclusterdatabasediskfilling
 
       - alert: JavaclusterDatabaseRestartDue
@@ -210,6 +282,9 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: Database host {{ $labels.host }} needs a restart after an update.
+          description: >-
+            A database host still runs programs that a package update has replaced. Run `site.yml`, which
+            restarts one host at a time.
           runbook: docs/operate/alerts.md#javaclusterdatabaserestartdue
 
       - alert: JavaclusterStoreNotMoved
@@ -218,6 +293,9 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: Gateway {{ $labels.node }} uses PostgreSQL, and does not serve the data in its own file.
+          description: >-
+            A gateway uses PostgreSQL, and does not serve the data in its `jobs.sqlite`. Move the data, or
+            delete the file if nobody needs it. See docs/operate/backup.md#move-a-store-to-postgresql.
           runbook: docs/operate/alerts.md#javaclusterstorenotmoved
 
       - alert: JavaclusterBackupOld
@@ -226,6 +304,9 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: The scheduled backup of gateway {{ $labels.node }} is overdue.
+          description: >-
+            A scheduled backup or one of its copies has failed. See
+            docs/operate/incidents.md#a-backup-is-overdue.
           runbook: docs/operate/alerts.md#javaclusterbackupold
 
       - alert: JavaclusterBacklogHigh
@@ -234,6 +315,10 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "{{ $value }} stored jobs are pending."
+          description: >-
+            More than 1,000 stored jobs are pending. Gateways that share a database all report the same jobs,
+            so aggregate `javacluster_backlog_jobs` with `max` for them, and with `sum` otherwise. See
+            docs/operate/incidents.md#jobs-wait-or-are-not-stored.
           runbook: docs/operate/alerts.md#javaclusterbackloghigh
 
       - alert: JavaclusterBacklogOld
@@ -242,6 +327,9 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: A stored job has been pending for {{ $value | humanizeDuration }}.
+          description: >-
+            A stored job has been pending for more than 15 minutes. See
+            docs/operate/incidents.md#jobs-wait-or-are-not-stored.
           runbook: docs/operate/alerts.md#javaclusterbacklogold
 
       - alert: JavaclusterAttemptsWaiting
@@ -250,6 +338,10 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: A student has waited for a result for {{ $value | humanizeDuration }}.
+          description: >-
+            A submission to an exercise has had no result for more than 5 minutes. `javacluster status` shows
+            whether a leader or slots are missing. Nothing is lost, and the deadline applies to the time of
+            submission.
           runbook: docs/operate/alerts.md#javaclusterattemptswaiting
 
       - alert: JavaclusterGradesWaiting
@@ -258,4 +350,8 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: A grade has waited for its learning platform for {{ $value | humanizeDuration }}.
+          description: >-
+            A grade has waited for its learning platform for more than 15 minutes. The gateway's log and
+            `javacluster exercises students LINK` give the reason. Start the platform, or correct the
+            registration on either side. The gateway retries by itself. See docs/operate/lti.md#grades.
           runbook: docs/operate/alerts.md#javaclustergradeswaiting

@@ -2,18 +2,14 @@
 
 from __future__ import annotations
 
-import re
-from pathlib import Path
-
-import yaml
-
-ROOT = Path(__file__).resolve().parents[3]
-PAGE = "docs/operate/alerts.md"
+from tests.documentation.alerts import PAGE, read_alerts, render_alerts_page
 
 
 def test_each_alert_names_its_own_section_of_the_runbook():
-    groups = yaml.safe_load((ROOT / "roles/monitoring/files/javacluster.rules.yml").read_text())["groups"]
-    alerts = [rule for group in groups for rule in group["rules"] if "record" not in rule]
-    links = {rule["alert"]: rule["annotations"].get("runbook") for rule in alerts}
-    sections = re.findall(r"^## (\w+)$", (ROOT / PAGE).read_text(), re.MULTILINE)
-    assert links == {name: f"{PAGE}#{name.lower()}" for name in sections}
+    runbooks = {alert["alert"]: alert["annotations"]["runbook"] for alert in read_alerts()}
+    assert runbooks
+    assert runbooks == {name: f"docs/operate/alerts.md#{name.lower()}" for name in runbooks}
+
+
+def test_the_generated_page_is_current():
+    assert PAGE.read_text(encoding="utf-8") == render_alerts_page(), "run `python -m tests.documentation`"

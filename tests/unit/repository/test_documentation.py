@@ -21,7 +21,7 @@ pytestmark = pytest.mark.exhaustive
 
 ROOT = DOCS.parent
 TOP_PAGES = ("README.md", "CHANGELOG.md", "CONTRIBUTING.md", "SECURITY.md")
-PAGES_ALL = sorted([*DOCS.rglob("*.md"), *(ROOT / name for name in TOP_PAGES)])
+PAGES_ALL = sorted([*DOCS.rglob("*.md"), *ROOT.glob("changelogs/*.md"), *(ROOT / name for name in TOP_PAGES)])
 _LINK = re.compile(r"!?\[[^\]]*\]\(([^)\s]+)\)|<img[^>]* src=\"([^\"]+)\"")
 _CITED = re.compile(r"(?<![\w/])(docs/[\w/.-]*\w)(?:#([\w-]+))?")
 _CODE = re.compile(r"```.*?```|`[^`\n]*`|<!--.*?-->", re.DOTALL)
