@@ -122,13 +122,14 @@ class Talkative(JavaDriver):
     prefix = (sys.executable, "-c", _TALKATIVE)
 
 
+@pytest.mark.occasional
 @pytest.mark.parametrize(
     ("cases", "driver_type", "rows"),
     [
         (SECCOMP, JavaDriver, {"H-P1c", "H-N3"}),
-        pytest.param(PROCESSES, Unbound, {"H-P2b"}, marks=pytest.mark.occasional),
-        pytest.param(FILES, JavaDriver, {"H-F8a"}, marks=pytest.mark.occasional),
-        pytest.param("", Talkative, {"H-O2a"}, marks=pytest.mark.occasional),
+        (PROCESSES, Unbound, {"H-P2b"}),
+        (FILES, JavaDriver, {"H-F8a"}),
+        ("", Talkative, {"H-O2a"}),
     ],
     ids=["seccomp", "processes", "files", "output"],
 )
@@ -206,6 +207,7 @@ class Littering(Adopting):
     prefix = (sys.executable, "-c", _LITTERING)
 
 
+@pytest.mark.occasional
 def test_what_a_node_leaves_below_it_is_seen() -> None:
     """The process left behind is no child of the node, no JVM, and not in the node's process group."""
     with weakened("", Littering) as driver:

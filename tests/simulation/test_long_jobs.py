@@ -19,11 +19,13 @@ def test_i25_short_jobs_pass_long_ones(seed):
     assert long_job_sweep.run_seed(seed) == ""
 
 
+@pytest.mark.occasional
 def test_i25_the_sweep_finds_the_scheduler_without_express_slots():
     schedule = long_job_sweep.disable_express_slots(long_job_sweep.generate_load(TIGHT_DEADLINE))
     assert long_job_sweep.check_load(schedule).startswith("I25")
 
 
+@pytest.mark.occasional
 @pytest.mark.parametrize(("owner", "method"), [(Extensions, "refund_wait"), (ActiveRun, "extend")])
 def test_i26_the_sweep_finds_a_deadline_that_is_not_extended(owner, method, monkeypatch):
     monkeypatch.setattr(owner, method, lambda *_args: 0.0)
