@@ -26,7 +26,7 @@ RULES = {
 """Reasons for exclusion. Each pattern is searched in a test's path and in all code that the test uses."""
 
 _SCHEDULING = re.compile(
-    r"\n(@pytest\.mark\.(exhaustive|integration|lengthy|main_path)|pytestmark = (?!.*by_hand).*)$",
+    r"\n(@pytest\.mark\.(exhaustive|integration|lengthy|main_path|occasional)|pytestmark = (?!.*by_hand).*)$",
     re.MULTILINE,
 )
 """Lines that only decide which command runs a test. A test that has moved to another one is the same test."""

@@ -14,18 +14,15 @@ from tests.support.releases import LAST
 ROW = Explanation("run+maven", r"^run stdout: [-+] [23]$", "1 + 1 gave 3")
 
 
-@pytest.mark.exhaustive
-@pytest.mark.parametrize(
-    "step", [pytest.param(15, id="sample"), pytest.param(1, id="all", marks=pytest.mark.lengthy)]
-)
-def test_each_difference_from_the_last_release_is_explained(step):
-    cases = list_cases(LAST, TODAY)[::step]
+@pytest.mark.lengthy
+def test_each_difference_from_the_last_release_is_explained():
+    cases = list_cases(LAST, TODAY)
     recordings = [record_cases(version, cases) for version in (LAST, TODAY)]
     if report := report_differences(LAST, TODAY, cases, recordings):
         pytest.fail("\n".join(report), pytrace=False)
 
 
-@pytest.mark.exhaustive
+@pytest.mark.lengthy
 def test_cases_have_distinct_names_and_each_row_applies_to_one():
     names = [case.name for case in list_cases(LAST, TODAY)]
     assert len(set(names)) == len(names)

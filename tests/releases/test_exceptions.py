@@ -24,7 +24,7 @@ def test_unexplained_failures_and_unused_exceptions_are_reported(version, failur
     assert compare_failures(version, ["page.md"], failures, [ROW]) == differences
 
 
-@pytest.mark.exhaustive
+@pytest.mark.lengthy
 def test_each_exception_names_a_case_that_runs():
     for row in CORRECTIONS:
         for version in row.releases:

@@ -12,9 +12,8 @@ from tests.support import postgres
 from tests.support.doubling import RIGHT, WRONG, build_doubling, write_solution
 from tests.support.exercise_world import describe_publication
 from tests.support.lti_platform import GRADES, SCOPE, LearningPlatform
-from tests.support.releases import select_marks
 
-pytestmark = [pytest.mark.exhaustive, *select_marks("0.4.0")]
+pytestmark = [pytest.mark.lengthy]
 
 SECOND = 2
 """The node of the second gateway: there is one peer."""

@@ -6,15 +6,18 @@ import sys
 
 import pytest
 
-from tests.documentation.marks import select_page_marks
 from tests.integration.live import eventually, live_cluster
 from tests.releases.exceptions import compare_failures
 from tests.releases.old_pages import run_page, select_client_pages, select_pages
 from tests.releases.old_tests import run_tests
 from tests.releases.selection import select_tests
-from tests.support.releases import RELEASES, ROOT, mark_releases, select_marks, source_of
+from tests.support.releases import LAST, RELEASES, ROOT, source_of
 
-pytestmark = [pytest.mark.exhaustive]
+pytestmark = [pytest.mark.lengthy]
+
+MARKS = {version: [] if version == LAST else [pytest.mark.occasional] for version in RELEASES}
+"""A release runs only the programs of the one before it, so its time does not grow with their number."""
+VERSIONS = [pytest.param(version, marks=marks) for version, marks in MARKS.items()]
 
 CALLBACK_KEY = b"a key of sixteen bytes at least"
 """The key with which the releases' tests verify callbacks."""
@@ -58,9 +61,7 @@ def clear_gateway(cluster):
 
 def list_cases(select):
     return [
-        pytest.param(version, page, marks=select_marks(version) or select_page_marks(page))
-        for version in RELEASES
-        for page in select(version)
+        pytest.param(version, page, marks=MARKS[version]) for version in RELEASES for page in select(version)
     ]
 
 
@@ -78,7 +79,6 @@ def test_documented_examples_print_what_the_release_documented(
     check(version, [page], *run_page(version, page, cluster, tmp_path))
 
 
-@pytest.mark.lengthy
 @pytest.mark.parametrize(("version", "page"), list_cases(select_client_pages))
 def test_old_client_and_command_work_with_todays_gateway(cluster, clear_gateway, version, page, tmp_path):
     # The pages publish exercises of the same name, and their steps end before they delete them.
@@ -87,7 +87,7 @@ def test_old_client_and_command_work_with_todays_gateway(cluster, clear_gateway,
     check(version, [f"old client: {page}"], *run_page(version, page, cluster, tmp_path, old_client=True))
 
 
-@pytest.mark.parametrize("version", mark_releases(RELEASES))
+@pytest.mark.parametrize("version", VERSIONS)
 def test_example_scripts_print_the_same_with_old_and_new_client(cluster, version, tmp_path):
     source = source_of(RELEASES[version])
     scripts = sorted(source.glob("examples/*.py"))
@@ -108,8 +108,7 @@ def test_example_scripts_print_the_same_with_old_and_new_client(cluster, version
         assert new == old, script.name
 
 
-@pytest.mark.lengthy
-@pytest.mark.parametrize("version", mark_releases(RELEASES))
+@pytest.mark.parametrize("version", VERSIONS)
 def test_black_box_tests_of_the_release_pass(cluster, clear_gateway, version, tmp_path):
     tests = select_tests(version)  # too slow for the collection, which each process repeats
     if not tests:

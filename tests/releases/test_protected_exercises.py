@@ -27,7 +27,7 @@ except ConfigError:  # its queue then postpones the attempts
 """
 
 
-@pytest.mark.exhaustive
+@pytest.mark.lengthy
 @pytest.mark.parametrize(
     ("setting", "result"),
     [("", "protected"), ("writable_files: [data]", "left to others"), ("strict: true", "left to others")],

@@ -18,7 +18,7 @@ print(json.dumps([loaded.statement, [file.name for file in loaded.files]]))
 """
 
 
-@pytest.mark.exhaustive
+@pytest.mark.lengthy
 def test_a_gateway_of_0_4_0_skips_the_attachments():
     content = encode_version(build_version("![Plan](plan.png)"))
     tree = source_of(RELEASES["0.4.0"])

@@ -36,7 +36,7 @@ from tests.releases.stores.record import (
 from tests.support import postgres
 from tests.support.lti_platform import LearningPlatform
 from tests.support.prepared import java_settings
-from tests.support.releases import LAST, RELEASES, ROOT, is_at_least, mark_releases, source_of
+from tests.support.releases import LAST, RELEASES, ROOT, is_at_least, source_of
 
 DECODERS = {
     "0.4.0": "cluster.grading.published.version",
@@ -398,9 +398,9 @@ def check_rollback(restored):
     check_assistants_link(cluster, course, link["credential"])
 
 
-@pytest.mark.exhaustive
+@pytest.mark.lengthy
 @pytest.mark.parametrize("store", ["sqlite", pytest.param("postgres", marks=postgres.needed)])
-@pytest.mark.parametrize("version", mark_releases(DECODERS))
+@pytest.mark.parametrize("version", DECODERS)
 def test_a_store_keeps_its_records_and_its_pending_work_finishes(version, store, tmp_path):
     with restore(version, store, tmp_path) as restored:
         restored.check_responses()
@@ -418,7 +418,7 @@ def test_a_store_keeps_its_records_and_its_pending_work_finishes(version, store,
             check_inferred_fields(restored.cluster)
 
 
-@pytest.mark.exhaustive
+@pytest.mark.lengthy
 @postgres.needed
 def test_a_term_has_equal_exports_after_its_move_to_postgresql_and_continues(tmp_path):
     with restore(LAST, "sqlite", tmp_path, move=True) as restored:
@@ -428,8 +428,8 @@ def test_a_term_has_equal_exports_after_its_move_to_postgresql_and_continues(tmp
         check_archives_output_tests_and_traces(restored.cluster, tmp_path)
 
 
-@pytest.mark.exhaustive
-@pytest.mark.parametrize("version", mark_releases(WITH_ARCHIVES))
+@pytest.mark.lengthy
+@pytest.mark.parametrize("version", WITH_ARCHIVES)
 def test_a_node_that_a_release_drained_takes_no_job_until_the_drain_is_undone(version, tmp_path):
     with live_cluster(tmp_path / "c", peers=1, work__queue_timeout_s=2) as cluster:
         cluster.down()

@@ -34,14 +34,9 @@ def is_at_least(version: str, first: str) -> bool:
     return order.index(version) >= order.index(first)
 
 
-def select_marks(version: str) -> list[pytest.MarkDecorator]:
-    """Return the marks of a slow test that is repeated for each release: `lengthy` for all but the newest."""
-    return [] if version == LAST else [pytest.mark.lengthy]
-
-
 def mark_releases(versions: Iterable[str]) -> list[object]:
-    """Return a parameter with `select_marks` for each release."""
-    return [pytest.param(version, marks=select_marks(version)) for version in versions]
+    """Return a parameter for each release, which is `lengthy` for all but the last release."""
+    return [pytest.param(each, marks=[] if each == LAST else [pytest.mark.lengthy]) for each in versions]
 
 
 def source_of(commit: str = FIRST) -> Path:
