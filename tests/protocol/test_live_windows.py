@@ -24,6 +24,7 @@ from cluster.java.dialogues.dialogue_run import DialogueRun
 from cluster.java.dialogues.live_screen import FRAMES_BURST
 from cluster.java.dialogues.monitor import DialogueMonitor
 from cluster.java.dialogues.probes import Footprint
+from cluster.java.vm.one_shot import RunOptions
 from cluster.wire.dialogues import SlotUse
 from cluster.wire.features import DISPLAY, FEATURES
 from cluster.wire.jobs import Compilation, Job, JobResult, Options, Program, Run, Source, Verdict
@@ -121,7 +122,7 @@ class World:
     def start_worker(self):
         self.link = FakeLink()
         self.cpu_s = 0.0
-        self.one_shot = Mock(pid=0, screen=self.link)
+        self.one_shot = Mock(pid=0)
         self.one_shot.jvm.confined = False
         self.one_shot.jvm.cpu_s = lambda: self.cpu_s
         self.on_parked = Mock()
@@ -130,7 +131,7 @@ class World:
         self.run.reports.on_compiled(Compilation())
         self.exit = Deferred()
         self.ended = self.run.run(lambda: self.exit)
-        self.run.attach(self.one_shot)
+        self.options = self.run.attach(self.one_shot, RunOptions(screen=self.link))
 
     def send(self, *events):
         self.give(ScreenInputArrived(1, events))
@@ -225,7 +226,7 @@ def test_d8_a_slow_client_skips_to_the_latest_picture(world):
 
 
 def test_d8_a_lost_last_frame_is_replaced_by_one_full_frame_while_the_program_waits_for_input(world):
-    world.one_shot.on_read(0)
+    world.options.on_read(0)
     world.deliver()
     world.count_copies = lambda: 0
     world.paint(b"y")
@@ -277,7 +278,7 @@ def test_d9_events_beyond_a_limit_are_refused(world, is_reading, pause_s):
 
 
 def test_d9_standard_input_works_beside_windows(world):
-    world.one_shot.on_read(0)
+    world.options.on_read(0)
     world.deliver()
     assert world.list_shown(Waiting) == [Waiting(0)]
     world.send(press(1))
@@ -308,7 +309,7 @@ def test_d10_an_animation_needs_no_slot_and_its_memory_is_still_checked(world):
 
 def test_d10_a_suspended_program_continues_when_its_first_window_arrives():
     world = World()
-    world.one_shot.on_read(0)
+    world.options.on_read(0)
     world.cpu_s = 0.2
     world.advance(0.2)
     assert world.slot is SlotUse.WANTED

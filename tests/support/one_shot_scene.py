@@ -8,8 +8,9 @@ from twisted.internet.task import Clock
 
 from cluster.java.compile.entry_point import Entry
 from cluster.java.sandbox.sandbox import CHANNEL, CONTROL
-from cluster.java.vm.one_shot import JvmTask, OneShot
+from cluster.java.vm.one_shot import JvmTask, OneShot, RunOptions
 from cluster.java.vm.protocol import NONCE_BYTES
+from cluster.java.windows.link import ScreenLink
 from cluster.limits import Limits
 from cluster.wire.jobs import Input, Run
 from tests.support.fake_jvm import FakeJvm
@@ -20,7 +21,14 @@ READY = b"R\x00\x00\x00\x00"
 class Scene:
     """A clock, a fake JVM, and one run."""
 
-    def __init__(self, remaining_s: float = 60.0, *, reports_stack: bool = False, **limits: float) -> None:
+    def __init__(
+        self,
+        remaining_s: float = 60.0,
+        *,
+        reports_stack: bool = False,
+        screen: ScreenLink | None = None,
+        **limits: float,
+    ) -> None:
         self.clock = Clock()
         self.jvm = FakeJvm()
         self.one_shot = OneShot(self.clock, self.jvm)
@@ -29,7 +37,7 @@ class Scene:
         task = JvmTask(
             Entry("A", "run"), {"A": b"class"}, Input(("x",), b"in"), self.limits, reports_stack=reports_stack
         )
-        self.one_shot.run(task, remaining_s).addCallback(self.results.append)
+        self.one_shot.run(task, remaining_s, RunOptions(screen=screen)).addCallback(self.results.append)
 
     def ready(self) -> None:
         self.jvm.say(CHANNEL, READY)

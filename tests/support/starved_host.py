@@ -9,7 +9,7 @@ from twisted.internet.task import Clock
 
 from cluster.java.compile.entry_point import Entry
 from cluster.java.sandbox.sandbox import CHANNEL, CONTROL
-from cluster.java.vm.one_shot import JvmTask, OneShot
+from cluster.java.vm.one_shot import JvmTask, OneShot, RunOptions
 from cluster.java.vm.process import ProcessUsage
 from cluster.java.vm.protocol import NONCE_BYTES
 from cluster.java.vm.starvation import (
@@ -38,11 +38,11 @@ class Host:
         self.jvm = FakeJvm()
         self.jvm.schedule(MAIN_THREAD, 0.05, 0)
         self.one_shot = OneShot(self.clock, self.jvm)
-        self.one_shot.budget = WaitBudget.for_job(remaining_s)
+        self.budget = WaitBudget.for_job(remaining_s)
         self.runs = []
         self.thread_ids = itertools.count(TEST_THREAD)
         task = JvmTask(Entry("", "main"), {}, Input(), Limits(wall_s=2, cpu_s=cpu_s), listener=listener)
-        self.one_shot.run(task, remaining_s).addCallback(self.runs.append)
+        self.one_shot.run(task, remaining_s, RunOptions(budget=self.budget)).addCallback(self.runs.append)
         self.jvm.say(CHANNEL, READY)
 
     def compute(self, seconds, share, thread=MAIN_THREAD):

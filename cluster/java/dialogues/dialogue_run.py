@@ -13,6 +13,7 @@ from collections.abc import Callable, Generator
 from signal import SIGCONT, SIGSTOP
 from typing import Any
 
+import attrs
 import msgspec
 
 from twisted.internet.defer import Deferred, inlineCallbacks
@@ -25,7 +26,7 @@ from cluster.java.dialogues.probes import Footprint, is_reading, measure_footpri
 from cluster.java.dialogues.reports import DialogueReports
 from cluster.java.sandbox.sandbox import CONTROL, STDERR, STDIN, STDOUT
 from cluster.java.vm.live_output import OnProgress
-from cluster.java.vm.one_shot import WATCH_S, OneShot
+from cluster.java.vm.one_shot import WATCH_S, OneShot, RunOptions
 from cluster.java.vm.verdict import KillCause
 from cluster.limits import DIALOGUE_INPUT_MAX
 from cluster.wire.dialogues import DialogueState, FeedAction, SlotUse
@@ -115,17 +116,19 @@ class DialogueRun:
             run, verdict=ending.verdict, detail=ending.detail, message=ending.message
         )
 
-    def attach(self, one_shot: OneShot) -> None:
-        """Take the JVM for the next start of the program; each start has a new number, and no input."""
+    def attach(self, one_shot: OneShot, options: RunOptions) -> RunOptions:
+        """Take the JVM for the next start of the program; return its options with those of a dialogue."""
         self._close_screen()
-        previous = self._one_shot
+        is_restart = self._one_shot is not None
         self._one_shot = one_shot
-        one_shot.keeps_stdin_open = True
-        one_shot.on_read = self._on_read
-        if self._wants_live_windows and one_shot.screen is not None:
-            self.reports.screen = LiveScreen(self._clock, one_shot.screen, self._on_frame)
-        if previous is None:
-            return
+        if self._wants_live_windows and options.screen is not None:
+            self.reports.screen = LiveScreen(self._clock, options.screen, self._on_frame)
+        if is_restart:
+            self._reset()
+        return attrs.evolve(options, keeps_stdin_open=True, on_read=self._on_read)
+
+    def _reset(self) -> None:
+        """Give a further start a new number, and no input."""
         slot = SlotUse.HELD if self._state.slot is SlotUse.HELD else SlotUse.WANTED
         self._state = msgspec.structs.replace(_new_state(), slot=slot)
         self._reported_read = -1

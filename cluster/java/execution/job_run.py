@@ -27,7 +27,7 @@ from cluster.java.toolchains.toolchain import Toolchain
 from cluster.java.uploads.jar_cache import JarCache
 from cluster.java.vm.flags import CLASSES_BYTES, clamp_stack_bytes
 from cluster.java.vm.live_output import LiveOutput
-from cluster.java.vm.one_shot import JvmTask, OneShot
+from cluster.java.vm.one_shot import JvmTask, OneShot, RunOptions
 from cluster.java.vm.pool import RunnerPool
 from cluster.java.vm.pool_key import PoolKey
 from cluster.java.vm.protocol import CRASHED, CompilerOptions, CompilerResponse, jar_files
@@ -239,11 +239,11 @@ class JobRun:
                 return build_host_fault(HostFault.STARVED, timing.describe("the job"))
         return result
 
-    def raise_if_starved(self, *one_shots: OneShot) -> None:
-        """Raise JobStarved if a time limit of one of these ended JVMs expired by the host's fault."""
-        for one_shot in one_shots:
-            if one_shot.starvation and not self.cancelled:
-                raise JobStarved(one_shot.starvation)
+    def raise_if_starved(self, *starvations: str) -> None:
+        """Raise JobStarved with the first of these messages that is not empty; see `WallWatch.starvation`."""
+        for starvation in starvations:
+            if starvation and not self.cancelled:
+                raise JobStarved(starvation)
 
     def count_external_kill(self) -> None:
         """Note that a JVM was killed externally while its program ran."""
@@ -339,13 +339,8 @@ class JobRun:
             task = attrs.evolve(task, files=add_sources(task.files, own))
         return self._run(attrs.evolve(task, reports_stack=True), key, number=None, reruns=0)
 
-    def take(self, key: PoolKey, number: int | None = None, *, fresh: bool = False) -> OneShot:
-        """Return a JVM for one run, which `cancel` ends from then on.
-
-        Args:
-            key: of the JVM.
-            number: the run's number in the live output; None for a run without live output.
-            fresh: see `RunnerPool.take`.
+    def take(self, key: PoolKey, *, fresh: bool = False) -> OneShot:
+        """Return a JVM for one run, which `cancel` ends from then on; for `fresh` see `RunnerPool.take`.
 
         Raises:
             WorkerUnavailable: none can be started now.
@@ -357,19 +352,22 @@ class JobRun:
         except OSError as error:
             raise WorkerUnavailable from error
         self._stop = one_shot.cancel
-        one_shot.budget = self._budget
         self.meter.add(one_shot)
-        if self.toolkit is not None:
-            is_live = self.dialogue is not None and self.options.live_windows
-            one_shot.screen = ScreenLink(self.toolkit, is_live=is_live)
+        return one_shot
+
+    def connect(self, one_shot: OneShot, number: int | None = None) -> RunOptions:
+        """Give a JVM the job's dialogue and live output; return its options. For `number` see `run`."""
+        is_live = self.dialogue is not None and self.options.live_windows
+        screen = None if self.toolkit is None else ScreenLink(self.toolkit, is_live=is_live)
+        options = RunOptions(budget=self._budget, screen=screen)
         if self.dialogue is not None:
-            self.dialogue.attach(one_shot)
+            options = self.dialogue.attach(one_shot, options)
         if self.progress is not None and number is not None:
             streams = {stream: one_shot.written(stream) for stream in Stream}
             returned_bytes = self.program.judging.returned_bytes if self.program.judging else 0
             self.progress.set_output(number, streams, one_shot.interleaving.sizes, returned_bytes)
-            one_shot.on_output = self.progress.on_change
-        return one_shot
+            options = attrs.evolve(options, on_output=self.progress.on_change)
+        return options
 
     def run(self, task: JvmTask, key: PoolKey, number: int | None = None) -> Deferred[Run]:
         """Run a program once, and again in another JVM if the first died for a reason outside the program.
@@ -402,12 +400,12 @@ class JobRun:
         if remaining_s <= 0:
             return succeed(Run(Verdict.EXPIRED, message="the job's deadline passed"))
         try:
-            one_shot = self.take(key, number, fresh=fresh)
+            one_shot = self.take(key, fresh=fresh)
         except WorkerUnavailable:
             return fail()
 
         def on_run_end(run: Run) -> Run | Deferred[Run]:
-            self.raise_if_starved(one_shot)
+            self.raise_if_starved(one_shot.wall.starvation)
             not_started = run.verdict is Verdict.INTERNAL_ERROR and not one_shot.has_program
             was_killed = one_shot.killed_externally
             tries_left = tries - 1 if not_started else tries
@@ -429,7 +427,7 @@ class JobRun:
                 task, key, number, tries=tries_left, reruns=reruns_left, fresh=fresh or was_killed
             )
 
-        return one_shot.run(task, remaining_s).addCallback(on_run_end)
+        return one_shot.run(task, remaining_s, self.connect(one_shot, number)).addCallback(on_run_end)
 
 
 def _has_large_copies(program: Program) -> bool:

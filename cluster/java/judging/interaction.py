@@ -20,13 +20,13 @@ from typing import Any
 import attrs
 import msgspec
 
-from twisted.internet.defer import Deferred, inlineCallbacks, succeed
+from twisted.internet.defer import Deferred, inlineCallbacks
 from twisted.internet.interfaces import IReactorTime
 
 from cluster.java.execution.job_run import RERUNS, TRIES, JobRun, WorkerUnavailable
 from cluster.java.judging.helper_verdict import Judgement, failed
 from cluster.java.judging.helpers import HelperProgram
-from cluster.java.vm.one_shot import START_S, JvmTask, OneShot
+from cluster.java.vm.one_shot import START_S, JvmTask, OneShot, RunOptions
 from cluster.java.vm.pool_key import PoolKey
 from cluster.java.vm.starvation import Expiry, Timing, bound_extension, decide_expiry
 from cluster.java.vm.verdict import KillCause
@@ -59,6 +59,7 @@ class InteractiveRun:
         program_first: whether the program ended before the interactor.
         late: whether the interactor went on for too long after the program.
         slow: whether the interactor's turns took more than `turns_s`.
+        starvation: not empty if the interactor was late or slow by the host's fault.
     """
 
     program: OneShot
@@ -71,18 +72,25 @@ class InteractiveRun:
     program_first: bool = False
     late: bool = False
     slow: bool = False
+    starvation: str = ""
     _turn_began: float = 0.0
     _interactor_first: bool = False
     _waited_before_end_s: float = 0.0
 
-    def join(self) -> None:
-        """Pass on what each side writes, from its beginning."""
+    def join(self, from_interactor: _Relay, options: RunOptions) -> RunOptions:
+        """Pass on what each side writes, from its beginning; return the program's options with that."""
         self._begin_turn()
-        self.program.on_ready = self._begin_turn  # the program's time begins now, if its JVM had to start
-        self.program.on_wall_limit = self._check_turn
-        self.program.on_exit = self._program_exited
-        _pass_on(self.program, self.interactor, self._begin_turn)
-        _pass_on(self.interactor, self.program, self._end_turn)
+        from_program = _Relay(self.program, options.on_output)
+        from_program.connect(self.interactor, self._begin_turn)
+        from_interactor.connect(self.program, self._end_turn)
+        return attrs.evolve(
+            options,
+            keeps_stdin_open=True,
+            on_ready=self._begin_turn,  # the program's time begins now, if its JVM had to start
+            on_output=from_program.pass_on,
+            on_wall_limit=self._check_turn,
+            on_exit=self._program_exited,
+        )
 
     def _program_exited(self) -> None:
         """Record the order of the exits: a run is complete only later, if it returns files."""
@@ -93,8 +101,8 @@ class InteractiveRun:
 
     def _end_turn(self) -> None:
         if self.program.has_program and self.told is None and self.judged is None:
-            self.program.uncharged_s += self.clock.seconds() - self._turn_began
-            if self.program.uncharged_s > self.turns_s:
+            self.program.wall.time.exempt(self.clock.seconds() - self._turn_began)
+            if self.program.wall.time.uncharged_s > self.turns_s:
                 self.slow = True
                 self._stop_interactor(self.turns_s, 0.0)
         self._begin_turn()
@@ -111,7 +119,7 @@ class InteractiveRun:
         self.interactor.end_input()
         if run.verdict is not Verdict.OK:
             self.interactor.cancel()
-        self._waited_before_end_s = self.interactor.meter.waited_s
+        self._waited_before_end_s = self.interactor.wall.meter.waited_s
         return run
 
     def interactor_ended(self, run: Run) -> Run:
@@ -130,28 +138,33 @@ class InteractiveRun:
 
     def _stop_interactor(self, limit_s: float, waited_before_s: float) -> None:
         """End the interactor at a limit, and note whether it was starved in that time."""
-        timing = Timing(limit_s, min(self.interactor.meter.read() - waited_before_s, limit_s))
+        timing = Timing(limit_s, min(self.interactor.wall.meter.read() - waited_before_s, limit_s))
         if decide_expiry(limit_s, timing) is Expiry.STARVED:
-            self.interactor.starvation = timing.describe(f"the {ROLE}")
+            self.starvation = timing.describe(f"the {ROLE}")
         self.interactor.cancel()
 
 
-def _pass_on(source: OneShot, target: OneShot, passed: Callable[[], None]) -> None:
-    """Write to a JVM what another one has written and will write to its standard output; call `passed`."""
-    written = source.written(Stream.STDOUT)
-    changed = source.on_output
-    sent = 0
+class _Relay:
+    """Writes to a JVM what another one has written to its standard output, from `connect` on."""
 
-    def pass_on() -> None:
-        nonlocal sent
-        if len(written) > sent:
-            target.feed(bytes(written[sent:]))
-            sent = len(written)
-            passed()
-        changed()
+    def __init__(self, source: OneShot, on_output: Callable[[], None] = lambda: None) -> None:
+        self._written = source.written(Stream.STDOUT)
+        self._on_output = on_output
+        self._on_passed: Callable[[], None] = lambda: None
+        self._target: OneShot | None = None
+        self._sent = 0
 
-    source.on_output = pass_on
-    pass_on()
+    def connect(self, target: OneShot, on_passed: Callable[[], None]) -> None:
+        self._target = target
+        self._on_passed = on_passed
+        self.pass_on()
+
+    def pass_on(self) -> None:
+        if self._target is not None and len(self._written) > self._sent:
+            self._target.feed(bytes(self._written[self._sent :]))
+            self._sent = len(self._written)
+            self._on_passed()
+        self._on_output()
 
 
 @inlineCallbacks
@@ -184,7 +197,7 @@ def interact(
         if talk is None or not talk.program.has_program:
             tries -= 1
             continue
-        work.raise_if_starved(talk.program, talk.interactor)
+        work.raise_if_starved(talk.program.wall.starvation, talk.starvation, talk.interactor.wall.starvation)
         struck = talk.program.killed_externally or talk.interactor.killed_externally
         reruns -= struck
         if not struck or reruns < 0 or work.cancelled:
@@ -214,24 +227,23 @@ def _talk(
     wall_s = task.limits.wall_s + bound_extension(task.limits.wall_s) + turns_s + START_S + 2 * AFTER_S
     judging = attrs.evolve(judging, limits=msgspec.structs.replace(judging.limits, wall_s=wall_s))
     judge = interactor.work.take(interactor.key, fresh=fresh)
-    judge.keeps_stdin_open = True
-    judged = judge.run(judging, work.remaining_s)
-    yield _begun(judge, judged)
+    from_judge = _Relay(judge)
+    judged, begun = _start_interactor(work, judge, judging, from_judge)
+    yield begun
     if work.cancelled or not judge.has_program:
         judge.cancel()
         yield judged
         return None
     try:
-        program = work.take(key, number, fresh=fresh)
+        program = work.take(key, fresh=fresh)
     except WorkerUnavailable:
         judge.cancel()
         yield judged
         raise
-    program.keeps_stdin_open = True
     talk = InteractiveRun(program, judge, work.clock, turns_s, interactor.judge)
-    talk.join()
+    options = talk.join(from_judge, work.connect(program, number))
     judged.addCallback(talk.interactor_ended)
-    yield program.run(task, work.remaining_s).addCallback(talk.program_ended)
+    yield program.run(task, work.remaining_s, options).addCallback(talk.program_ended)
     timer = work.clock.callLater(AFTER_S, talk.too_late)
     yield judged
     if timer.active():
@@ -239,10 +251,10 @@ def _talk(
     return talk
 
 
-def _begun(one: OneShot, ended: Deferred[Run]) -> Deferred[None]:
-    """Return a Deferred that fires when a JVM has its program, or has ended without it."""
-    if one.has_program:
-        return succeed(None)
+def _start_interactor(
+    work: JobRun, judge: OneShot, task: JvmTask, relay: _Relay
+) -> tuple[Deferred[Run], Deferred[None]]:
+    """Return the run, and a Deferred that fires when the JVM has its program, or has ended without it."""
     begun: Deferred[None] = Deferred()
 
     def tell() -> None:
@@ -253,9 +265,11 @@ def _begun(one: OneShot, ended: Deferred[Run]) -> Deferred[None]:
         tell()
         return run
 
-    one.on_ready = tell
-    ended.addCallback(end)
-    return begun
+    options = RunOptions(budget=work.budget, keeps_stdin_open=True, on_ready=tell, on_output=relay.pass_on)
+    judged = judge.run(task, work.remaining_s, options).addCallback(end)
+    if judge.has_program:
+        tell()
+    return judged, begun
 
 
 def _unjudged(run: Run) -> tuple[Run, Judgement]:

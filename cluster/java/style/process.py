@@ -14,7 +14,7 @@ from twisted.internet.defer import Deferred
 from twisted.internet.interfaces import IDelayedCall, IReactorTime
 
 from cluster.java.execution.run_meter import RunMeter
-from cluster.java.vm.one_shot import WATCH_S, JvmTask, OneShot
+from cluster.java.vm.one_shot import WATCH_S, JvmTask, OneShot, RunOptions
 from cluster.java.vm.process import ProcessUsage
 from cluster.java.vm.shared_jvm import DIVISOR
 from cluster.java.vm.starvation import EXTENSION_MIN_S, WaitBudget
@@ -68,9 +68,6 @@ class StyleProcess:
         self._usage = ProcessUsage()
         self.compilation = compilation
         self.ended: Deferred[bool] = Deferred()
-        one_shot.keeps_stdin_open = True
-        one_shot.budget = WaitBudget()  # the JVM outlives the job that took it
-        one_shot.on_output = self._receive
 
     @property
     def is_reusable(self) -> bool:
@@ -115,7 +112,9 @@ class StyleProcess:
     def _start(self, payload: bytes) -> None:
         limits = msgspec.structs.replace(self._task.limits, wall_s=2 * LIFETIME_S)
         task = attrs.evolve(self._task, given=Input(self._task.given.args, payload), limits=limits)
-        self._one_shot.run(task, LIFETIME_S).addCallback(self._handle_end)
+        # The JVM outlives the job that took it, so it does not get that job's budget.
+        options = RunOptions(keeps_stdin_open=True, on_output=self._receive)
+        self._one_shot.run(task, LIFETIME_S, options).addCallback(self._handle_end)
 
     def _start_meter(self) -> None:
         if check := self._check:

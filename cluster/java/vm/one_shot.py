@@ -1,4 +1,14 @@
-"""A JVM that waits for one program, runs it, and ends."""
+"""A JVM that waits for one program, runs it, and ends.
+
+    STARTING -> IDLE               the launcher has reported that it is ready
+    IDLE <-> WARMING_UP            one step of `WarmUp`, unless a program waits
+    IDLE -> RUNNING                it has got its program (`run`), or has another owner (`detach`)
+    RUNNING -> TESTS_OVER          the listener wants no more unit tests; see `WallTime.end_tests`
+
+A kill and the end of the process may come in any state. The first `KillCause` decides the verdict. The result
+follows only after the end of the process, so no program outlives its slot. `WallWatch` enforces the limits on
+wall time, and the watchdog here those on CPU time and memory.
+"""
 
 from __future__ import annotations
 
@@ -17,7 +27,6 @@ from twisted.internet.interfaces import IDelayedCall, IReactorTime
 
 from cluster.errors import RemoteProtocolError
 from cluster.java.compile.entry_point import Entry
-from cluster.java.jdk.cds_archive import STEPS
 from cluster.java.sandbox.cgroups import CgroupUsage
 from cluster.java.sandbox.sandbox import CHANNEL, CONTROL, STDERR, STDIN, STDOUT
 from cluster.java.vm.file_collection import FileCollection
@@ -34,19 +43,17 @@ from cluster.java.vm.process import Ending, Jvm, ProcessUsage
 from cluster.java.vm.protocol import (
     NONCE_BYTES,
     REPORTS_HALT,
-    WARM_ORDER,
-    WARM_TESTS_ORDER,
     LauncherRecord,
     RecordKind,
     RecordReader,
     encode_task,
 )
-from cluster.java.vm.shutdown_meter import ShutdownMeter
-from cluster.java.vm.starvation import Expiry, Timing, WaitBudget, decide_expiry, measure_extension
+from cluster.java.vm.starvation import WaitBudget
 from cluster.java.vm.thread_dump import ThreadDump
-from cluster.java.vm.timer_failures import REPORT_PREFIX, TimerFailures
+from cluster.java.vm.timer_failures import REPORT_PREFIX
 from cluster.java.vm.verdict import KillCause, RunEvidence, get_memory_kind, judge, was_killed_externally
-from cluster.java.vm.wait_meter import WaitMeter
+from cluster.java.vm.wall_watch import WallWatch
+from cluster.java.vm.warmup import WarmUp
 from cluster.java.windows.activity import Activity
 from cluster.java.windows.link import ScreenLink
 from cluster.limits import MIB, Limits
@@ -74,8 +81,6 @@ DUMP_CPU_S = 0.1
 PICTURES_S = 5.0
 PICTURES_CPU_S = 2.0
 """The same for the pictures of its windows, whose encoder competes with the program's threads."""
-_DEADLINE_MARGIN_S = 3 * WATCH_S
-"""An extension ends this long before the job's deadline, so that the limit decides the run."""
 
 _TIME_CAUSES = frozenset({KillCause.CPU, KillCause.WALL, KillCause.EXPIRED})
 _IDLE_PAYLOAD_MAX = 64
@@ -88,16 +93,11 @@ _NEAR_LIMIT = 0.9
 
 
 class _State(enum.Enum):
-    """The progress of a JVM. A kill (`KillCause`) and the end of the process may come in any state."""
-
     STARTING = enum.auto()
     IDLE = enum.auto()
     WARMING_UP = enum.auto()
-    """The JVM performs one warm-up step, and then is idle again."""
     RUNNING = enum.auto()
-    """The JVM has its program, or was detached."""
     TESTS_OVER = enum.auto()
-    """The listener wants no more unit tests. The JVM lives on only until JUnit's timeouts are decided."""
 
 
 class TestListener(Protocol):
@@ -156,6 +156,32 @@ class JvmTask:
     services: Mapping[str, bytes] = attrs.Factory(dict)
 
 
+@attrs.frozen(kw_only=True)
+class RunOptions:
+    """How a run is connected with its job.
+
+    Attributes:
+        budget: that of the job; without one, no limit is extended.
+        screen: for a program that gets a screen.
+        keeps_stdin_open: whether standard input is a pipe that continues after the task's input:
+            `feed` and `end_input` write the rest. Otherwise it is a file.
+        on_ready: called when the JVM becomes idle after `run`, once it was offered the program.
+        on_output: called whenever the program has written something.
+        on_read: if set, called with the bytes read so far whenever the program waits for `System.in`.
+        on_wall_limit: called before the program is ended for its wall time; may call `WallTime.exempt`.
+        on_exit: called when the JVM has ended; its run follows later if it returns files.
+    """
+
+    budget: WaitBudget = attrs.Factory(WaitBudget)
+    screen: ScreenLink | None = None
+    keeps_stdin_open: bool = False
+    on_ready: Callable[[], None] = lambda: None
+    on_output: Callable[[], None] = lambda: None
+    on_read: Callable[[int], None] | None = None
+    on_wall_limit: Callable[[], None] = lambda: None
+    on_exit: Callable[[], None] = lambda: None
+
+
 def _widen_for_listing(limits: Limits) -> Limits:
     """Return the limits that hold until JUnit lists the first test."""
     cpu_s = max(limits.cpu_s, LISTING_S)
@@ -201,45 +227,34 @@ class OneShot:
     Args:
         clock: for deadlines.
         jvm: a process that was just started; its `on_data` is replaced.
-        opening: the order that prepares the JVM for unit tests, sent with the first warm-up step; or empty.
-        jar_warmup: the order of a further warm-up step, for programs with jars; empty for none.
+        warmup: its steps; by default those that every JVM has.
+        on_ready: called when the JVM has started, and after each warm-up step.
 
     Attributes:
-        on_ready: called when the JVM has started, and after each warm-up step.
-        warmup_steps_done: how many warm-up steps the JVM has performed.
-        on_exit: called when the JVM has ended; its run follows later if it returns files.
-        on_output: called whenever the program has written something.
-        keeps_stdin_open: whether standard input is a pipe that continues after the task's input:
-            `feed` and `end_input` write the rest. Otherwise it is a file.
-        on_read: if set, called with the bytes read so far whenever the program waits for `System.in`.
-        screen: set before `run` for a program that gets a screen.
         interleaving: the order of the program's output so far.
-        uncharged_s: seconds that do not count as the program's wall time.
-        on_wall_limit: called before the program is ended for its wall time; may raise `uncharged_s`.
         startup_output: output of the JVM before it had a program, such as why it did not start.
         killed_externally: the JVM was killed after it got its program: neither for a limit nor by this node,
             nor by itself, which the first process of a namespace can't do.
-        meter: of the JVM's CPU wait. Without unit tests, it has no reading before the first check.
-        budget: that of the job; without one, no limit is extended.
-        starvation: not empty if a time limit expired by the host's fault. The run then has no valid verdict.
     """
 
-    def __init__(self, clock: IReactorTime, jvm: Jvm, opening: bytes = b"", jar_warmup: bytes = b"") -> None:
+    def __init__(
+        self,
+        clock: IReactorTime,
+        jvm: Jvm,
+        warmup: WarmUp | None = None,
+        on_ready: Callable[[], None] = lambda: None,
+    ) -> None:
         self._clock = clock
         self._jvm = jvm
         self._state = _State.STARTING
         self._reader = RecordReader(_IDLE_PAYLOAD_MAX)
-
-        # The start and the warm-up.
-        self._opening = opening
-        self._is_opening_sent = False
-        self._jar_warmup = jar_warmup
-        self._warmup_steps = STEPS + len([order for order in (opening, jar_warmup) if order])
-        self.warmup_steps_done = 0
+        self._on_ready = on_ready
+        self.warmup = warmup or WarmUp()
         self.startup_output = ""
 
         # The program, its input and its output.
         self._task: JvmTask | None = None
+        self._options = RunOptions()
         self._done: Deferred[Run] = Deferred()
         self._detaching: Deferred[Jvm | None] | None = None
         self._streams = {
@@ -248,31 +263,24 @@ class OneShot:
         }
         self._demultiplexer = Demultiplexer(make_marker())
         self._files: FileCollection | None = None
-        self.keeps_stdin_open = False
-        self.screen: ScreenLink | None = None
         self.interleaving = Interleaving()
 
         # The limits, and the usage that counts against them.
         self._limits = Limits()
-        self._deadline = 0.0
-        self._began_at = clock.seconds()
-        self._paused_at: float | None = None
-        self._tests_ended_at = 0.0
         self._usage = ProcessUsage()
         self._usage_before = ProcessUsage()
         self._cgroup_cpu_before_s = 0.0
         self._gc_before_s = 0.0
-        self._wall_timer: IDelayedCall | None = None
         self._watchdog_timer: IDelayedCall | None = None
         self._kill_timers: list[IDelayedCall] = []
-        self.uncharged_s = 0.0
-
-        # The waits for a CPU.
-        self.meter = WaitMeter(clock, jvm)
-        self.budget = WaitBudget()
-        self.starvation = ""
-        self._shutdown_meter: ShutdownMeter | None = None
-        self._timeouts = TimerFailures(clock, jvm, self.meter)
+        self.wall = WallWatch(
+            clock,
+            jvm,
+            is_running=lambda: self.running,
+            on_due=lambda: self._options.on_wall_limit(),
+            on_exceeded=lambda: self._stop_at_time_limit(KillCause.WALL),
+            kill=self._kill,
+        )
 
         # The evidence for the verdict.
         self._cause: KillCause | None = None
@@ -285,11 +293,6 @@ class OneShot:
         self._ending: Ending | None = None
         self.killed_externally = False
 
-        self.on_ready: Callable[[], None] = lambda: None
-        self.on_output: Callable[[], None] = lambda: None
-        self.on_read: Callable[[int], None] | None = None
-        self.on_wall_limit: Callable[[], None] = lambda: None
-        self.on_exit: Callable[[], None] = lambda: None
         jvm.on_data = self._on_data
         jvm.ended.addCallback(self._on_end)
         self._start_timer = clock.callLater(START_S, self._on_start_timeout)
@@ -308,11 +311,6 @@ class OneShot:
     def idle(self) -> bool:
         """Whether a program would start at once: the JVM is ready, and performs no warm-up step."""
         return self._state is _State.IDLE
-
-    @property
-    def is_fully_warm(self) -> bool:
-        """Whether the JVM has performed all warm-up steps."""
-        return self.warmup_steps_done >= self._warmup_steps
 
     @property
     def has_program(self) -> bool:
@@ -344,10 +342,11 @@ class OneShot:
         """Whether the program does not wait for input, or has written output that is yet to be read."""
         return self._jvm.is_working() or self._jvm.count_unread(STDOUT) > 0
 
-    def run(self, task: JvmTask, remaining_s: float) -> Deferred[Run]:
+    def run(self, task: JvmTask, remaining_s: float, options: RunOptions | None = None) -> Deferred[Run]:
         """Run a program; never fails, and fires when all its processes are dead and reaped."""
         self._task = task
-        self._deadline = self._clock.seconds() + remaining_s - self.budget.delay_s
+        self._options = options or self._options
+        self.wall.set_deadline(self._options.budget, remaining_s)
         if not self._jvm.alive:
             self._clock.callLater(0, self._done.callback, self._build_start_failure())
         elif self.idle:
@@ -368,13 +367,7 @@ class OneShot:
         """Start the next warm-up step; `on_ready` is called after it."""
         if self.idle and self._task is None:
             self._state = _State.WARMING_UP
-            if self._opening and not self._is_opening_sent:
-                order = self._opening + WARM_TESTS_ORDER
-                self._is_opening_sent = True
-            else:
-                order = self._jar_warmup or WARM_ORDER
-                self._jar_warmup = b""
-            self._jvm.write(CONTROL, order)
+            self._jvm.write(CONTROL, self.warmup.begin_step())
 
     def written(self, stream: Stream) -> bytearray:
         """Return the buffer of the program's output; it grows up to the limit, and `on_output` is called."""
@@ -394,7 +387,7 @@ class OneShot:
 
     def time_out(self) -> None:
         """Like `cancel`, for the caller's time limit: a screen that is not live first sends its pictures."""
-        if self.screen is None or self.screen.is_live:
+        if self._screen is None or self._screen.is_live:
             self.cancel()
         else:
             self._stop_at_time_limit(KillCause.CANCELLED)
@@ -407,22 +400,12 @@ class OneShot:
         """End the limits on wall and CPU time of a program with a live screen; the job's deadline stays."""
         if self.running:
             self._limits = msgspec.structs.replace(self._limits, wall_s=math.inf, cpu_s=math.inf)
-            self._schedule_wall_check(math.inf)
+            self.wall.schedule(self.wall.time.lift_limit(self._clock.seconds()))
 
     def pause_wall_clock(self, *, paused: bool) -> None:
         """Stop or continue counting the program's wall time; the job's deadline stays."""
-        if not self.running or paused == (self._paused_at is not None):
-            return
-        now = self._clock.seconds()
-        if self._paused_at is not None:
-            self.uncharged_s += now - self._paused_at
-        if paused:
-            self._paused_at = now
-            self._shutdown_meter = None  # its next sample would count the whole pause as a wait
-            self._schedule_wall_check(math.inf)
-        else:
-            self._paused_at = None
-            self._schedule_wall_check(max(self._limits.wall_s - self._measure_wall(), 0))
+        if self.running:
+            self.wall.set_paused(paused=paused)
 
     def pause_watchdog(self, *, paused: bool) -> None:
         """Stop or continue the periodic checks; while they are stopped, the caller calls `check_limits`."""
@@ -471,17 +454,21 @@ class OneShot:
             self._jvm.kill()
 
     @property
+    def _screen(self) -> ScreenLink | None:
+        return self._options.screen
+
+    @property
     def _awaits_pictures(self) -> bool:
-        return self.screen is not None and self.screen.awaits_pictures
+        return self._screen is not None and self._screen.awaits_pictures
 
     def _on_screen_record(self, piece: bytes) -> None:
-        if self.screen is None or (self._cause is not None and not self._awaits_pictures):
+        if self._screen is None or (self._cause is not None and not self._awaits_pictures):
             return
         try:
-            self.screen.feed(piece)
+            self._screen.feed(piece)
         except RemoteProtocolError:
             self._kill(KillCause.CHANNEL)
-        if self.screen.exceeded_limit:
+        if self._screen.exceeded_limit:
             self._kill(KillCause.WINDOWS)
 
     def _append_output(self, segments: Iterable[tuple[Stream, bytes]]) -> None:
@@ -495,7 +482,7 @@ class OneShot:
                 exceeded = exceeded or stream.cause
             if self._task.listener is None:
                 self.interleaving.add(name, len(stream.data) - before)
-        self.on_output()
+        self._options.on_output()
         if exceeded is not None:
             self._kill(exceeded)
 
@@ -505,8 +492,8 @@ class OneShot:
             case RecordKind.READY | RecordKind.WARMED_UP:
                 self._on_idle(record)
             case RecordKind.READ:
-                if self.on_read is not None and self._cause is None:
-                    self.on_read(int.from_bytes(record.payload, "big"))
+                if self._options.on_read is not None and self._cause is None:
+                    self._options.on_read(int.from_bytes(record.payload, "big"))
             case RecordKind.TEST_STDOUT:
                 self._append_output([(Stream.STDOUT, record.payload)])
             case RecordKind.TEST_STDERR:
@@ -518,14 +505,14 @@ class OneShot:
                 self._on_screen_record(record.payload)
             case RecordKind.TEST_EVENT:
                 self._usage = attrs.evolve(self._usage, cpu_s=max(self._jvm.cpu_s(), self._usage.cpu_s))
-                self._timeouts.record_cpu(self._usage.cpu_s)
+                self.wall.timeouts.record_cpu(self._usage.cpu_s)
                 self._on_test_event(record.payload)
             case RecordKind.HALT:
                 self._has_halted = True
             case RecordKind.EXIT:
                 self._on_shutdown()
                 self._exit = record
-                if self.screen is not None:  # the JVM's exit would wait 0.3 s for the reader of commands
+                if self._screen is not None:  # the JVM's exit would wait 0.3 s for the reader of commands
                     self._jvm.close(CONTROL)
             case _:
                 self._on_shutdown()
@@ -537,19 +524,18 @@ class OneShot:
             return
         self._state = _State.IDLE
         if record.kind is RecordKind.WARMED_UP:
-            self.warmup_steps_done += 1
+            self.warmup.end_step()
         if self._task is None and self._detaching is None:  # slow, but no job waits for it
             self._gc_before_s = self._jvm.read_collector().cpu_s
         _cancel(self._start_timer)
         self._hand_over()
-        self.on_ready()
+        self._on_ready()
+        self._options.on_ready()
 
     def _on_shutdown(self) -> None:
         """Measure while the process exists. The reader yields only one outcome and one exit record."""
         self._update_usage()
-        if self._shutdown_meter is None:
-            waited_s = self.meter.read() if self.meter.window_s else 0.0
-            self._shutdown_meter = ShutdownMeter(self._clock, self._jvm, waited_s)
+        self.wall.begin_shutdown()
 
     def _on_outcome(self, record: LauncherRecord) -> None:
         self._outcome = record
@@ -567,8 +553,8 @@ class OneShot:
             return
         try:
             if event.startswith(REPORT_PREFIX):
-                self._timeouts.review(event, is_crowded=self.budget.is_crowded)
-                self._check_timeouts()
+                self.wall.timeouts.review(event, is_crowded=self._options.budget.is_crowded)
+                self.wall.check_timeouts()
                 return
             stdout = self._streams[Stream.STDOUT].pop_all()
             stderr = self._streams[Stream.STDERR].pop_all()
@@ -576,7 +562,6 @@ class OneShot:
         except RemoteProtocolError:
             self._kill(KillCause.CHANNEL)
             return
-        self.budget.spare_s -= self._measure_overtime()
         if should_continue:
             self._restart_limits(task.limits)
         else:
@@ -584,28 +569,16 @@ class OneShot:
 
     def _restart_limits(self, limits: Limits) -> None:
         """Let these limits count from now on, for the next unit test."""
-        self.meter.restart()
-        self._shutdown_meter = None
+        self.wall.restart(limits.wall_s)
         self._usage_before = self._usage
         self._cgroup_cpu_before_s = self._jvm.cgroup_cpu_s()
-        self._began_at = self._clock.seconds()
         self._limits = limits
-        self._schedule_wall_check(limits.wall_s)
 
     def _end_tests(self) -> None:
         self._state = _State.TESTS_OVER
-        self._tests_ended_at = self._clock.seconds()
         self._update_usage()
-        self._schedule_wall_check(math.inf)
-        self._check_timeouts()
-
-    def _check_timeouts(self) -> None:
-        """End a JVM whose test was starved, or that has no more tests and no undecided timeout."""
-        self._timeouts.check(self._measure_spare(), self.budget.delay_s)
-        if self._timeouts.starvation:
-            self._end_starved(self._timeouts.starvation)
-        elif self._state is _State.TESTS_OVER and not self._timeouts.undecided:
-            self._jvm.kill()
+        self.wall.schedule(self.wall.time.end_tests(self._clock.seconds()))
+        self.wall.check_timeouts()
 
     def _hand_over(self) -> None:
         """Give the idle JVM to the caller of `detach`, or start its task, if either waits."""
@@ -626,14 +599,14 @@ class OneShot:
         self._limits = task.limits if task.listener is None else _widen_for_listing(task.limits)
         self._usage = self._jvm.usage() or ProcessUsage()
         self._usage_before = self._usage
-        is_live = self.screen is not None and self.screen.is_live
+        is_live = self._screen is not None and self._screen.is_live
         # The kernel's limit can neither count anew for each unit test, nor be lifted.
         if task.listener is None and not is_live:
             self._jvm.limit_cpu_time(self._usage_before.cpu_s + task.limits.cpu_s)
         self._cgroup_cpu_before_s = self._jvm.cgroup_cpu_s()
         if task.listener is not None:  # a test's timer may expire before the first check
-            self._timeouts.record_cpu(self._usage.cpu_s)
-            self.meter.read()
+            self.wall.timeouts.record_cpu(self._usage.cpu_s)
+            self.wall.meter.read()
         self._expect_records(task, nonces)
         if task.return_files is not None:
             given = {file.name: file.data for file in task.files}
@@ -642,27 +615,27 @@ class OneShot:
                 given.update(task.services)
             self._files = FileCollection(self._clock, self._jvm, task.return_files, given)
         self._state = _State.RUNNING
-        self._began_at = self._clock.seconds()
+        began_at = self._clock.seconds()
         self._send_task(task, nonces)
         delay_s = _choose_check_delay(self._limits.cpu_s, self._measure_free_memory(task))
         due = self._clock.seconds() + delay_s
         self._watchdog_timer = self._clock.callLater(delay_s, self._start_watchdog, due)
-        self._schedule_wall_check(self._limits.wall_s)
+        self.wall.schedule(self.wall.time.start(self._clock.seconds(), self._limits.wall_s, began_at))
 
     def _expect_records(self, task: JvmTask, nonces: bytes) -> None:
         if task.listener is None:
             payload_max = max(task.limits.output_bytes, _MESSAGE_MAX)
-            self._reader.allow(nonces, payload_max, reads=self.on_read is not None)
+            self._reader.allow(nonces, payload_max, reads=self._options.on_read is not None)
         else:
             self._reader.allow(nonces, _EVENT_MAX, unit_tests=True)
         if task.recording is not None:
             task.recording.restart()
             self._reader.allow_steps()
-        if self.screen is not None:
+        if self._screen is not None:
             self._reader.allow_screen()
 
     def _send_task(self, task: JvmTask, nonces: bytes) -> None:
-        opening = b"" if self._is_opening_sent else task.opening
+        opening = b"" if self.warmup.has_sent_opening else task.opening
         order = encode_task(
             nonces=nonces,
             kind=task.entry.kind,
@@ -674,93 +647,27 @@ class OneShot:
             options=task.options,
             jars=task.jars,
             marker=self._demultiplexer.marker if task.listener is None else b"",
-            stdin=None if self.keeps_stdin_open else task.given.stdin,
-            reports_reads=self.on_read is not None,
-            has_screen=self.screen is not None,
+            stdin=None if self._options.keeps_stdin_open else task.given.stdin,
+            reports_reads=self._options.on_read is not None,
+            has_screen=self._screen is not None,
         )
         self._jvm.write(CONTROL, opening + order)
-        if self.screen is None:
+        if self._screen is None:
             self._jvm.close(CONTROL)
         else:
-            self.screen.connect(InputPipe(self._jvm, CONTROL))
+            self._screen.connect(InputPipe(self._jvm, CONTROL))
         self._jvm.write(STDIN, task.given.stdin)  # also beside the file: native code reads descriptor 0
-        if not self.keeps_stdin_open:
+        if not self._options.keeps_stdin_open:
             self._jvm.close(STDIN)
 
-    def _schedule_wall_check(self, wall_s: float) -> None:
-        """Check the wall time after `wall_s`, unless the job's deadline ends the run before."""
-        _cancel(self._wall_timer)
-        remaining_s = self._measure_remaining()
-        if wall_s <= remaining_s:
-            self._wall_timer = self._clock.callLater(wall_s, self._check_wall)
-        else:
-            delay_s = max(remaining_s, 0)
-            self._wall_timer = self._clock.callLater(delay_s, self._check_deadline, wall_s - delay_s)
-
-    def _check_deadline(self, wall_s: float) -> None:
-        """End the run, unless the deadline was postponed meanwhile."""
-        if self._measure_remaining() >= _WATCH_MIN_S:
-            self._schedule_wall_check(wall_s)
-        else:
-            self._kill(KillCause.EXPIRED)
-
-    def _measure_remaining(self) -> float:
-        return self._deadline + self.budget.delay_s - self._clock.seconds()
-
-    def _check_wall(self) -> None:
-        self.on_wall_limit()
-        left_s = self._limits.wall_s - self._measure_wall()
-        if self.uncharged_s and left_s > 0:
-            self._schedule_wall_check(max(left_s, _WATCH_MIN_S))
-        else:
-            self._expire_wall()
-
-    def _expire_wall(self) -> None:
-        """Extend the wall time limit by the CPU wait, or end the run."""
-        limit_s = self._limits.wall_s
-        timing = Timing(self._measure_wall(), self.meter.read())
-        spare_s = self._measure_spare()
-        delay_s = self.budget.delay_s
-        if self._shutdown_meter is not None:
-            # Samples take a hook that yields on a busy host for starved, so they may only extend the limit.
-            sampled = Timing(timing.elapsed_s, max(self._shutdown_meter.sample(), timing.waited_s))
-            if decide_expiry(limit_s, sampled, spare_s, delay_s) is Expiry.EXTENDED:
-                timing = sampled
-        match decide_expiry(limit_s, timing, spare_s, delay_s) if self.running else Expiry.EXCEEDED:
-            case Expiry.EXTENDED:
-                self._schedule_wall_check(measure_extension(limit_s, timing, spare_s, delay_s))
-            case Expiry.STARVED:
-                self._end_starved(timing.describe("the program"))
-            case Expiry.EXCEEDED:
-                self._stop_at_time_limit(KillCause.WALL)
-
-    def _end_starved(self, message: str) -> None:
-        self.starvation = message
-        self._kill(KillCause.WALL)
-
-    def _measure_overtime(self) -> float:
-        """Return the seconds of the current extension so far."""
-        if self._state is _State.TESTS_OVER:
-            return self._clock.seconds() - self._tests_ended_at
-        return max(self._measure_wall() - self._limits.wall_s, 0.0)
-
-    def _measure_spare(self) -> float:
-        """Return the seconds that are available for a further extension."""
-        remaining_s = self._measure_remaining() - _DEADLINE_MARGIN_S
-        return min(self.budget.spare_s - self._measure_overtime(), remaining_s)
-
-    def _measure_wall(self) -> float:
-        now = self._clock.seconds() if self._paused_at is None else self._paused_at
-        return max(now - self._began_at - self.uncharged_s, 0.0)
-
     def _start_watchdog(self, due: float) -> None:
-        self.meter.start(due, self._jvm.cpu_s() - self._usage_before.cpu_s)
+        self.wall.meter.start(due, self._jvm.cpu_s() - self._usage_before.cpu_s)
         self._run_watchdog()
 
     def _run_watchdog(self) -> None:
         if delay := self.check_limits():
             self._watchdog_timer = self._clock.callLater(delay, self._run_watchdog)
-            self._check_timeouts()
+            self.wall.check_timeouts()
 
     def check_limits(self) -> float:
         """Enforce the limits on CPU time and memory; return the seconds until the next check, 0 for none."""
@@ -774,11 +681,9 @@ class OneShot:
         elif free_bytes < 0:
             self._kill(KillCause.MEMORY)
         else:
-            self.meter.poll()
-            if self.screen is not None:
-                self.screen.activity.add_sample(self._measure_activity(), self._limits.wall_s)
-            if self._shutdown_meter is not None:
-                self._shutdown_meter.sample()
+            self.wall.poll()
+            if self._screen is not None:
+                self._screen.activity.add_sample(self._measure_activity(), self._limits.wall_s)
             return _choose_check_delay(cpu_left_s, free_bytes)
         return 0.0
 
@@ -796,10 +701,11 @@ class OneShot:
 
     def _measure_activity(self) -> Activity:
         output_bytes = sum(len(stream.data) for stream in self._streams.values())
-        return Activity(self._measure_wall() - self.meter.waited_s, self._measure_cpu(), output_bytes)
+        wall_s = self.wall.time.measure(self._clock.seconds())
+        return Activity(wall_s - self.wall.meter.waited_s, self._measure_cpu(), output_bytes)
 
     def _has_ended_still(self) -> bool:
-        screen = self.screen
+        screen = self._screen
         if screen is None or self._cause is not KillCause.WALL:
             return False
         is_quiet = screen.activity.is_quiet(self._measure_activity())
@@ -813,7 +719,7 @@ class OneShot:
         if self._cause is None and self._jvm.alive:
             self._update_usage()
             if cause in _TIME_CAUSES:
-                self.meter.read()
+                self.wall.meter.read()
             self._cause = cause
             self._was_gc_thrashing = cause in _TIME_CAUSES and self._is_gc_thrashing()
 
@@ -823,8 +729,8 @@ class OneShot:
             return
         task = self._task
         was_running = self.running and self._state is _State.RUNNING
-        if self.screen is not None and was_running:
-            self.screen.request_pictures()
+        if self._screen is not None and was_running:
+            self._screen.request_pictures()
         self._record_cause(cause)
         can_dump = was_running and not self._was_gc_thrashing
         if task is None or not task.reports_stack or not can_dump:
@@ -832,16 +738,15 @@ class OneShot:
             return
         for descriptor in (STDOUT, STDERR, CHANNEL):
             self._jvm.drain(descriptor)
-        if self._paused_at is None:
-            self._paused_at = self._clock.seconds()
+        self.wall.time.freeze(self._clock.seconds())
         self._dump = ThreadDump()
         self._awaits_dump = True
         self._jvm.send_signal(SIGQUIT)
         wait_s = DUMP_S
         if self._awaits_pictures:
             self._jvm.send_signal(SIGCONT)  # an interactive program may be stopped until it has a slot
-            remaining_s = self._measure_remaining() - _DEADLINE_MARGIN_S
-            wait_s = max(min(PICTURES_S, remaining_s), DUMP_S)
+            slack_s = self.wall.time.measure_slack(self._clock.seconds())
+            wait_s = max(min(PICTURES_S, slack_s), DUMP_S)
         self._kill_timers.append(self._clock.callLater(wait_s, self._jvm.kill))
         self._watch_dump(task)
 
@@ -874,9 +779,9 @@ class OneShot:
 
     def _finish(self, ending: Ending) -> None:
         self._ending = ending
-        self.on_exit()
+        self._options.on_exit()
         _cancel(self._start_timer)
-        _cancel(self._wall_timer)
+        self.wall.cancel_check()
         _cancel(self._watchdog_timer)
         for timer in self._kill_timers:
             _cancel(timer)
@@ -888,20 +793,14 @@ class OneShot:
             self._done.callback(self._build_start_failure())
             return
         run = self._build_run(self._task, ending)
-        self._settle_waits()
+        if self.has_program:
+            self.wall.settle(has_kill_cause=self._cause is not None)
         # This object is part of reference cycles: a large input would stay until a full garbage collection.
         self._task = attrs.evolve(self._task, given=Input(), files=())
         if self._files is None:
             self._done.callback(run)
         else:
             self._files.add_to(run).addCallback(self._done.callback)
-
-    def _settle_waits(self) -> None:
-        if self.has_program:
-            self.budget.spare_s -= self._measure_overtime()
-            self.budget.waited_s += self.meter.total_s
-        if self._cause is None and self._timeouts.undecided:
-            self.starvation = self._timeouts.undecided
 
     def _build_start_failure(self) -> Run:
         reason = self._jvm.setup_error or self.startup_output.strip()
@@ -944,9 +843,9 @@ class OneShot:
             over_cpu_limit=self._measure_cpu() > limits.cpu_s,
             out_of_memory=cgroup_usage.out_of_memory > 0,
             gc_thrashing=self._was_gc_thrashing,
-            is_screen_idle=self.screen is not None and self.screen.is_idle,
+            is_screen_idle=self._screen is not None and self._screen.is_idle,
             is_screen_still=self._has_ended_still(),
-            windows_limit="" if self.screen is None else self.screen.exceeded_limit,
+            windows_limit="" if self._screen is None else self._screen.exceeded_limit,
         )
 
     def _build_run(self, task: JvmTask, ending: Ending) -> Run:
@@ -963,13 +862,13 @@ class OneShot:
         return msgspec.structs.replace(
             judge(evidence, limits),
             stack=stack or msgspec.UNSET,
-            windows=msgspec.UNSET if self.screen is None else self.screen.pictures,
+            windows=msgspec.UNSET if self._screen is None else self._screen.pictures,
             stdout=bytes(stdout.data),
             stderr=bytes(stderr.data),
             interleaving=self.interleaving.freeze(),
             stdout_truncated=stdout.truncated,
             stderr_truncated=stderr.truncated,
-            wall_s=round(self._measure_wall(), 6) if self.has_program else 0.0,
+            wall_s=round(self.wall.time.measure(self._clock.seconds()), 6) if self.has_program else 0.0,
             cpu_s=round(self._measure_cpu(), 6),
             peak_memory_bytes=self._usage.peak,
         )

@@ -24,6 +24,7 @@ from cluster.java.vm.one_shot import OneShot
 from cluster.java.vm.pool_key import Demand, PoolKey
 from cluster.java.vm.process import Ending, Jvm
 from cluster.java.vm.protocol import encode_jar_warmup
+from cluster.java.vm.warmup import WarmUp
 from cluster.limits import Limits
 
 REFILL_DELAY_S = 0.002
@@ -176,7 +177,7 @@ class RunnerPool:
             raise
 
     def warm_up_tests(self, key: PoolKey, opening: bytes) -> None:
-        """Have waiting JVMs with this key warm up for unit tests from now on; see `OneShot`."""
+        """Have waiting JVMs with this key warm up for unit tests from now on; see `WarmUp`."""
         self._openings[key.java, key.tested_with] = opening
         if len(self._openings) > OPENINGS_MAX:
             del self._openings[next(iter(self._openings))]
@@ -189,7 +190,7 @@ class RunnerPool:
         """Remove and return the waiting JVM with this key that would start a program soonest, or None."""
         same_key = [one_shot for one_shot, waiting_key in self._waiting.items() if waiting_key == key]
         for found in sorted(
-            same_key, key=lambda one_shot: (one_shot.idle, one_shot.warmup_steps_done), reverse=True
+            same_key, key=lambda one_shot: (one_shot.idle, one_shot.warmup.steps_done), reverse=True
         ):
             del self._waiting[found]
             if found.alive:
@@ -237,9 +238,9 @@ class RunnerPool:
             return
         if change.end is not None:
             unneeded = [one_shot for one_shot, key in self._waiting.items() if key == change.end]
-            self._discard(min(unneeded, key=lambda one_shot: one_shot.warmup_steps_done))
+            self._discard(min(unneeded, key=lambda one_shot: one_shot.warmup.steps_done))
         try:
-            one_shot = self._start(change.start)
+            one_shot = self._start(change.start, on_ready=partial(self._on_ready, change.start))
         except OSError as error:
             self._log.error("can't start a JVM: {error}", error=error)
             if not self._waiting:
@@ -247,7 +248,6 @@ class RunnerPool:
             self._schedule_maintenance(_RETRY_S)
             return
         self._waiting[one_shot] = change.start
-        one_shot.on_ready = partial(self._on_ready, change.start)
 
     def _clear_trouble(self) -> None:
         """Clear the trouble after `_RETRY_S` without a refused start.
@@ -274,7 +274,7 @@ class RunnerPool:
 
     def _warm_up(self) -> None:
         """Start the next warm-up step of the JVM that has done most; so each is finished before the next."""
-        unfinished = [one_shot for one_shot in self._waiting if not one_shot.is_fully_warm]
+        unfinished = [one_shot for one_shot in self._waiting if not one_shot.warmup.is_complete]
         if not unfinished or self._active_jobs:  # `end` calls `_maintain` again
             return
         wait = self._job_ended_at + WARMUP_DELAY_S - self._clock.seconds()
@@ -288,9 +288,9 @@ class RunnerPool:
             )
             return
         self._idle_checks = 0
-        max(unfinished, key=lambda one_shot: one_shot.warmup_steps_done).warm_up()
+        max(unfinished, key=lambda one_shot: one_shot.warmup.steps_done).warm_up()
 
-    def _start(self, key: PoolKey) -> OneShot:
+    def _start(self, key: PoolKey, on_ready: Callable[[], None] = lambda: None) -> OneShot:
         sandbox = self.sandboxes[key.java]
         limits = Limits(
             cpu_s=SCREEN_CPU_S if key.has_screen else self._cpu_s,
@@ -314,7 +314,8 @@ class RunnerPool:
         jvm = Jvm(confined=sandbox.confined)
         opening = self._openings.get((key.java, key.tested_with), b"")
         jar_warmup, until = self._jar_warmups.get(key.java, (b"", 0.0))
-        one_shot = OneShot(self._clock, jvm, opening, jar_warmup if self._clock.seconds() < until else b"")
+        warmup = WarmUp(opening, jar_warmup if self._clock.seconds() < until else b"")
+        one_shot = OneShot(self._clock, jvm, warmup, on_ready)
         jvm.confinement = sandbox.spawn(
             jvm, (*flags, LAUNCHER), kernel_limits, for_program=True, tested_with=key.tested_with
         )
@@ -369,7 +370,7 @@ class RunnerPool:
 
     def snapshot(self) -> PoolSnapshot:
         """Return the figures for status and metrics."""
-        fully_warm = [one_shot for one_shot in self._waiting if one_shot.is_fully_warm]
+        fully_warm = [one_shot for one_shot in self._waiting if one_shot.warmup.is_complete]
         return PoolSnapshot(
             waiting=len(self._waiting),
             warm_starts=self._warm_starts,

@@ -10,7 +10,7 @@ from cluster.config.dialogues import DialogueSettings
 from cluster.java.dialogues.dialogue_run import DialogueRun
 from cluster.java.dialogues.monitor import DialogueMonitor
 from cluster.java.dialogues.probes import Footprint
-from cluster.java.vm.one_shot import WATCH_S
+from cluster.java.vm.one_shot import WATCH_S, RunOptions
 from cluster.wire.jobs import Program
 
 
@@ -21,8 +21,7 @@ def test_d6_a_slot_costs_a_waiting_program_wall_time_only_if_it_computes(cpu_per
     one_shot.jvm.cpu_s = lambda: clock.seconds() / WATCH_S * cpu_per_sample_s
     monitor = DialogueMonitor(clock, DialogueSettings(), Footprint(2**30, 1000))
     run = DialogueRun(clock, Mock(program=Program(())), Mock(), monitor, on_parked)
-    run.attach(one_shot)
-    one_shot.on_read(0)
+    run.attach(one_shot, RunOptions()).on_read(0)
     one_shot.pause_wall_clock.reset_mock()
     for _ in range(100):
         clock.advance(WATCH_S)

@@ -17,6 +17,7 @@ from cluster.java.vm.flags import data_limit, divide_memory, resident_limit
 from cluster.java.vm.one_shot import DYING_S, LISTING_S, START_S, WATCH_S, JvmTask, OneShot
 from cluster.java.vm.process import Collector, ProcessUsage
 from cluster.java.vm.protocol import NONCE_BYTES, REPORTS_HALT, WARM_ORDER, WARM_TESTS_ORDER
+from cluster.java.vm.warmup import WarmUp
 from cluster.limits import MIB, Limits
 from cluster.wire.jobs import Input, Run, Verdict
 from tests.support.fake_jvm import FakeJvm
@@ -108,13 +109,13 @@ def test_an_event_that_no_driver_sends_ends_the_jvm() -> None:
 
 def test_unit_tests_are_warmed_up_first() -> None:
     jvm = FakeJvm()
-    one_shot = OneShot(Clock(), jvm, b"open")
+    one_shot = OneShot(Clock(), jvm, WarmUp(b"open"))
     jvm.say(CHANNEL, READY)
     for _ in range(STEPS + 1):
-        assert not one_shot.is_fully_warm
+        assert not one_shot.warmup.is_complete
         one_shot.warm_up()
         jvm.say(CHANNEL, b"W\0\0\0\0")
-    assert one_shot.is_fully_warm
+    assert one_shot.warmup.is_complete
     assert jvm.written[CONTROL] == b"open" + WARM_TESTS_ORDER + STEPS * WARM_ORDER
     task = JvmTask(Entry("", "main"), {}, Input(), Limits(), opening=b"open", listener=Listener())
     one_shot.run(task, 60.0)
@@ -299,7 +300,7 @@ def test_a_program_that_comes_during_a_step_of_the_warm_up_waits_for_its_end() -
     jvm.say(CHANNEL, b"W" + bytes(4))
     assert before == (False, WARM_ORDER)
     assert waiting.has_program is True
-    assert waiting.warmup_steps_done == 1
+    assert waiting.warmup.steps_done == 1
 
 
 def test_a_jvm_that_died_while_it_waited_is_given_no_program() -> None:

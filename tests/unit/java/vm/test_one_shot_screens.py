@@ -25,8 +25,7 @@ class ScreenScene(Scene):
     """A running program with a screen, 2 s of wall time and 1 s of CPU time."""
 
     def __init__(self, remaining_s=60.0, *, is_live=False):
-        super().__init__(remaining_s, reports_stack=True)
-        self.one_shot.screen = ScreenLink({}, is_live=is_live)
+        super().__init__(remaining_s, reports_stack=True, screen=ScreenLink({}, is_live=is_live))
         self.ready()
 
     def send(self, *messages):

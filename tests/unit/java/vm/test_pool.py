@@ -136,8 +136,8 @@ def test_the_warmest_idle_jvm_is_taken_first() -> None:
     scene.idle = True
     scene.clock.advance(IDLE_CHECK_S)
     scene.say(0, b"W")  # its second warm-up step begins
-    assert scene.pool.take(USUAL).warmup_steps_done == 0
-    assert scene.pool.take(USUAL).warmup_steps_done == 1
+    assert scene.pool.take(USUAL).warmup.steps_done == 0
+    assert scene.pool.take(USUAL).warmup.steps_done == 1
     assert scene.pool.snapshot().warm_starts == 2
 
 

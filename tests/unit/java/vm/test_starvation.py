@@ -105,7 +105,7 @@ def test_an_endless_loop_has_its_time_limit_after_the_time_that_it_waited(share)
     host.compute(60, share)
     host.jvm.end()
     assert host.runs[0].verdict is Verdict.TIME_LIMIT
-    assert not host.one_shot.starvation
+    assert not host.one_shot.wall.starvation
     assert host.clock.seconds() * share == pytest.approx(2, abs=0.15)
 
 
@@ -137,7 +137,7 @@ def test_the_waits_of_successive_threads_add_up():
     host.compute(4, 0.2, TEST_THREAD)
     host.jvm.end_thread(TEST_THREAD)
     host.compute(60, 0.2)
-    assert not host.one_shot.starvation
+    assert not host.one_shot.wall.starvation
     assert host.clock.seconds() * 0.2 == pytest.approx(2, abs=0.15)
 
 
@@ -148,22 +148,22 @@ def test_a_program_that_sleeps_after_a_starved_thread_has_its_time_limit():
     host.clock.pump([STEP_S] * round(4 / STEP_S))
     host.jvm.end()
     assert host.runs[0].verdict is Verdict.TIME_LIMIT
-    assert not host.one_shot.starvation
+    assert not host.one_shot.wall.starvation
 
 
 def test_a_run_that_waits_beyond_the_extension_is_starved():
     host = Host()
     host.compute(60, 0.06)
-    assert "waited for a CPU for 10.0 s" in host.one_shot.starvation
+    assert "waited for a CPU for 10.0 s" in host.one_shot.wall.starvation
 
 
 def test_extensions_use_only_the_jobs_budget():
     host = Host(remaining_s=8)
     host.compute(60, 0.06)
     host.jvm.end()
-    assert host.one_shot.starvation
+    assert host.one_shot.wall.starvation
     assert host.clock.seconds() == pytest.approx(4, abs=0.05)
-    assert host.one_shot.budget.spare_s == pytest.approx(0, abs=0.05)
+    assert host.budget.spare_s == pytest.approx(0, abs=0.05)
 
 
 def begin_shutdown(after_s):
@@ -218,7 +218,7 @@ def test_a_shutdown_hook_that_is_always_runnable_can_not_starve_its_job():
     host.take_turns(60, share=0.001)
     host.jvm.end()
     assert host.runs[0].verdict is Verdict.TIME_LIMIT
-    assert not host.one_shot.starvation
+    assert not host.one_shot.wall.starvation
 
 
 def test_the_wait_of_one_unit_test_does_not_extend_the_next():

@@ -18,7 +18,7 @@ from cluster.java.sandbox.cgroups import CgroupUsage
 from cluster.java.sandbox.confinement import Confinement
 from cluster.java.sandbox.sandbox import CHANNEL, CONTROL
 from cluster.java.vm import accounting, process
-from cluster.java.vm.one_shot import JvmTask, OneShot
+from cluster.java.vm.one_shot import JvmTask, OneShot, RunOptions
 from cluster.java.vm.process import Collector, Jvm, ProcessUsage
 from cluster.java.vm.protocol import NONCE_BYTES
 from cluster.java.vm.starvation import ThreadTimes, WaitBudget
@@ -115,14 +115,14 @@ class Guest:
         cgroup = SimpleNamespace(cpu_s=lambda: self.run_s, usage=lambda: CgroupUsage(cpu_s=self.run_s))
         self.jvm.confinement = Confinement(cgroup=cgroup)
         self.one_shot = OneShot(self.clock, self.jvm)
-        self.one_shot.budget = WaitBudget.for_job(120)
+        self.budget = WaitBudget.for_job(120)
 
     def read_host_ticks(self):
         return HostTicks(round(self.busy_s * TICKS_PER_S), round(self.stolen_s * TICKS_PER_S))
 
     def start(self, listener=None, **limits):
         task = JvmTask(Entry("", "main"), {}, Input(), Limits(**limits), listener=listener)
-        self.one_shot.run(task, 120).addCallback(self.runs.append)
+        self.one_shot.run(task, 120, RunOptions(budget=self.budget)).addCallback(self.runs.append)
         self.jvm.say(CHANNEL, READY)
 
     def advance(self, seconds, stolen_share, *, computes=True):
@@ -171,7 +171,7 @@ def test_an_endless_loop_gets_exactly_its_limit(guest, stolen_share, detail, lim
     run = guest.finish()
     assert run.verdict is Verdict.TIME_LIMIT
     assert run.detail == detail
-    assert not guest.one_shot.starvation
+    assert not guest.one_shot.wall.starvation
     assert guest.busy_s == pytest.approx(1, abs=0.11)
 
 
@@ -187,7 +187,7 @@ def test_a_sleeping_program_is_credited_only_the_steal_while_it_computed(guest):
 def test_a_program_that_gets_almost_no_cpu_is_starved(guest):
     guest.start(wall_s=2, cpu_s=2)
     guest.advance(30, 0.9)
-    assert guest.one_shot.starvation
+    assert guest.one_shot.wall.starvation
 
 
 @pytest.mark.parametrize("stolen_share", [0, 0.5, 0.8])
@@ -216,5 +216,5 @@ def test_the_abandoned_thread_of_a_unit_test_gets_its_whole_timeout(guest):
     )
     guest.send(b"T", b"over")
     guest.advance(30, 0.8)
-    assert not guest.one_shot.starvation
+    assert not guest.one_shot.wall.starvation
     assert guest.busy_s == pytest.approx(1, abs=0.05)

@@ -41,7 +41,7 @@ class TimedRun(Host):
 
     @property
     def is_starved(self):
-        return bool(self.one_shot.starvation)
+        return bool(self.one_shot.wall.starvation)
 
 
 @pytest.mark.parametrize(
@@ -191,7 +191,7 @@ def test_a_failure_is_the_hosts_fault_if_the_abandoned_thread_ends_in_time():
     assert not run.jvm.kills
     run.jvm.end_thread(TEST_THREAD)
     run.idle(0.15)
-    assert "a unit test waited for a CPU" in run.one_shot.starvation
+    assert "a unit test waited for a CPU" in run.one_shot.wall.starvation
     assert run.jvm.kills
 
 
@@ -207,7 +207,7 @@ def test_a_failure_is_the_hosts_fault_if_a_pools_thread_finishes_its_task_in_tim
 @pytest.mark.parametrize(("share", "is_starved"), [(0.5, True), (0.8, True), (1, False)])
 def test_t6_beside_express_runs_a_short_wait_excuses_a_failure(message, seconds, share, is_starved):
     run = TimedRun(share)
-    run.one_shot.budget.is_crowded = True
+    run.budget.is_crowded = True
     run.compute(seconds, share)
     run.fail(message)
     assert run.is_starved is is_starved
@@ -216,7 +216,7 @@ def test_t6_beside_express_runs_a_short_wait_excuses_a_failure(message, seconds,
 @pytest.mark.parametrize(("delay_s", "is_starved"), [(0, True), (10, False)])
 def test_t5_an_abandoned_thread_gets_the_time_that_express_runs_took(delay_s, is_starved):
     run = TimedRun(share=0.25)
-    run.one_shot.budget.add_delay(delay_s)
+    run.budget.add_delay(delay_s)
     run.compute(4, 0.25, TEST_THREAD)
     run.fail("timed out after 4 seconds", accompanied=True)
     run.send(b"over")
@@ -227,7 +227,7 @@ def test_t5_an_abandoned_thread_gets_the_time_that_express_runs_took(delay_s, is
 
 def test_t6_a_deadlocked_test_fails_beside_express_runs():
     run = TimedRun(share=1)
-    run.one_shot.budget.is_crowded = True
+    run.budget.is_crowded = True
     run.compute(0.1, 0.5)
     run.idle(1.9)
     run.fail("timed out after 2 seconds")

@@ -1,0 +1,139 @@
+"""Drives a JVM's `WallTime` with a timer and with measurements of its waits for a CPU."""
+
+from __future__ import annotations
+
+from collections.abc import Callable
+
+from twisted.internet.interfaces import IDelayedCall, IReactorTime
+
+from cluster.java.vm.process import Jvm
+from cluster.java.vm.shutdown_meter import ShutdownMeter
+from cluster.java.vm.starvation import WaitBudget
+from cluster.java.vm.timer_failures import TimerFailures
+from cluster.java.vm.verdict import KillCause
+from cluster.java.vm.wait_meter import WaitMeter
+from cluster.java.vm.wall_time import Check, WaitSample, WallTime
+
+
+class WallWatch:
+    """Has a run ended at its wall time limit or its deadline, or once a unit test was starved.
+
+    Args:
+        is_running: whether the program runs, and is not being ended.
+        on_due: called before the limit is checked; may exempt time.
+        on_exceeded: ends a program that has used up its time.
+        kill: ends the JVM for any other cause.
+
+    Attributes:
+        meter: of the JVM's CPU wait. Without unit tests, it has no reading before the first check.
+        starvation: not empty if a time limit expired by the host's fault. The run then has no valid verdict.
+    """
+
+    def __init__(
+        self,
+        clock: IReactorTime,
+        jvm: Jvm,
+        *,
+        is_running: Callable[[], bool],
+        on_due: Callable[[], None],
+        on_exceeded: Callable[[], None],
+        kill: Callable[[KillCause], None],
+    ) -> None:
+        self._clock = clock
+        self._jvm = jvm
+        self._is_running = is_running
+        self._on_due = on_due
+        self._on_exceeded = on_exceeded
+        self._kill = kill
+        self._timer: IDelayedCall | None = None
+        self._shutdown_meter: ShutdownMeter | None = None
+        self.time = WallTime(WaitBudget(), clock.seconds(), 0.0)
+        self.meter = WaitMeter(clock, jvm)
+        self.timeouts = TimerFailures(clock, jvm, self.meter)
+        self.starvation = ""
+
+    def set_deadline(self, budget: WaitBudget, remaining_s: float) -> None:
+        """Open the account of a run, which may still have to wait for its JVM."""
+        self.time = WallTime(budget, self._clock.seconds(), remaining_s)
+
+    def schedule(self, check: Check) -> None:
+        """Replace the planned check."""
+        self.cancel_check()
+        if check.rest_s is None:
+            self._timer = self._clock.callLater(check.delay_s, self._check_limit)
+        else:
+            self._timer = self._clock.callLater(check.delay_s, self._check_deadline, check.rest_s)
+
+    def cancel_check(self) -> None:
+        """Cancel the planned check, if there is one."""
+        if self._timer is not None and self._timer.active():
+            self._timer.cancel()
+
+    def restart(self, limit_s: float) -> None:
+        """Let this limit count from now on, for the next unit test."""
+        self.meter.restart()
+        self._shutdown_meter = None
+        self.schedule(self.time.restart(self._clock.seconds(), limit_s))
+
+    def set_paused(self, *, paused: bool) -> None:
+        """Stop or continue counting."""
+        if paused and not self.time.is_paused:
+            self._shutdown_meter = None  # its next sample would count the whole pause as a wait
+            self.schedule(self.time.pause(self._clock.seconds()))
+        elif self.time.is_paused and not paused:
+            self.schedule(self.time.resume(self._clock.seconds()))
+
+    def begin_shutdown(self) -> None:
+        """Sample the wait from now on: the counters of short-lived threads don't show it."""
+        if self._shutdown_meter is None:
+            waited_s = self.meter.read() if self.meter.window_s else 0.0
+            self._shutdown_meter = ShutdownMeter(self._clock, self._jvm, waited_s)
+
+    def poll(self) -> None:
+        """Update the meters, at a check of the watchdog."""
+        self.meter.poll()
+        self._sample_shutdown()
+
+    def check_timeouts(self) -> None:
+        """End a JVM whose test was starved, or that has no more tests and no undecided timeout."""
+        self.timeouts.check(self.time.measure_spare(self._clock.seconds()), self.time.budget.delay_s)
+        if self.timeouts.starvation:
+            self._end_starved(self.timeouts.starvation)
+        elif self.time.are_tests_over and not self.timeouts.undecided:
+            self._jvm.kill()
+
+    def settle(self, *, has_kill_cause: bool) -> None:
+        """Give the job's budget the extension and the waits of a program that has ended."""
+        self.time.charge_overtime(self._clock.seconds())
+        self.time.budget.waited_s += self.meter.total_s
+        if not has_kill_cause and self.timeouts.undecided:
+            self.starvation = self.timeouts.undecided
+
+    def _check_deadline(self, rest_s: float) -> None:
+        if check := self.time.review_deadline(self._clock.seconds(), rest_s):
+            self.schedule(check)
+        else:
+            self._kill(KillCause.EXPIRED)
+
+    def _check_limit(self) -> None:
+        self._on_due()
+        now = self._clock.seconds()
+        if check := self.time.review_limit(now):
+            self.schedule(check)
+            return
+        outcome = self.time.review_expiry(now, WaitSample(self.meter.read(), self._sample_shutdown()))
+        if not self._is_running():
+            self._on_exceeded()
+        elif isinstance(outcome, Check):
+            self.schedule(outcome)
+        elif outcome.starvation:
+            self._end_starved(outcome.starvation)
+        else:
+            self._on_exceeded()
+
+    def _sample_shutdown(self) -> float:
+        return 0.0 if self._shutdown_meter is None else self._shutdown_meter.sample()
+
+    def _end_starved(self, message: str) -> None:
+        self.starvation = message
+        self._kill(KillCause.WALL)
