@@ -6,13 +6,11 @@ python examples/many.py http://127.0.0.1:8888
 from __future__ import annotations
 
 import sys
-from collections.abc import Generator
 from typing import Any
 
-from twisted.internet.defer import Deferred, gatherResults, inlineCallbacks
+from twisted.internet.defer import gatherResults
 from twisted.internet.task import react
 
-from cluster.client import ProgramResult
 from cluster.client.on_twisted import TwistedClient
 
 SQUARE = """
@@ -24,18 +22,14 @@ public class Square {
 """
 
 
-@inlineCallbacks
-def main(
-    reactor: Any,
-    gateway: str = "http://127.0.0.1:8888",
-) -> Generator[Deferred[Any], Any, None]:
+async def main(reactor: Any, gateway: str = "http://127.0.0.1:8888") -> None:
     """Run ten programs, and print their output in order."""
     client = TwistedClient(reactor, gateway)
     running = [client.run(SQUARE, args=[str(number)]) for number in range(10)]
-    results: list[ProgramResult] = yield gatherResults(running)
+    results = await gatherResults(running)
     for result in results:
         print(result.runs[0].stdout.strip())
-    yield client.close()
+    await client.close()
 
 
 if __name__ == "__main__":

@@ -2,12 +2,12 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Generator
+from collections.abc import Callable
 from functools import partial
 from pathlib import Path
 from typing import Any
 
-from twisted.internet.defer import CancelledError, Deferred, inlineCallbacks, succeed
+from twisted.internet.defer import CancelledError, Deferred, succeed
 from twisted.internet.defer import TimeoutError as DeferredTimeoutError
 from twisted.internet.task import deferLater
 from twisted.logger import Logger
@@ -134,7 +134,7 @@ class JavaRunner:
         After a transient host error, such as a lack of memory, the start is tried again until it succeeds or
         `stop` is called. Fails with EnvironmentFault, whose text says what to install or change.
         """
-        return self._generations.start()
+        return Deferred.fromCoroutine(self._generations.start())
 
     @property
     def java_version(self) -> str:
@@ -166,11 +166,11 @@ class JavaRunner:
     def _run_in(self, generation: Generation, job: Job, remaining_s: float) -> Deferred[JobResult | None]:
         toolchains = require_prepared(generation.toolchains)
         if release := toolchains.find_lazy(job.program):
-            return self._run_when_prepared(
-                f"Java {release}", toolchains.prepare_lazy(release), job, remaining_s
-            )
+            subject = f"Java {release}"
+            waiter = toolchains.prepare_lazy(release)
+            return Deferred.fromCoroutine(self._run_when_prepared(subject, waiter, job, remaining_s))
         if archives := toolchains.find_pending_archives(job.program):
-            return self._run_when_prepared("JUnit", archives.wait(), job, remaining_s)
+            return Deferred.fromCoroutine(self._run_when_prepared("JUnit", archives.wait(), job, remaining_s))
         if job.program.query is not None:
             return self._analyze(generation, job)
         try:
@@ -191,7 +191,7 @@ class JavaRunner:
         if job.program.options.trace is not None:
             perform = trace_runs.perform
         report_uploads = partial(self._on_progress, RunProgressed(job.id, has_uploads=True))
-        done: Deferred[Any] = with_uploads(work, self._uploads, perform, report_uploads)
+        done = Deferred.fromCoroutine(with_uploads(work, self._uploads, perform, report_uploads))
 
         def broken(failure: Failure) -> JobResult | None:
             if failure.check(WorkerUnavailable):
@@ -235,15 +235,14 @@ class JavaRunner:
         query = self._queries[job.id] = toolchain.analyzer.analyze(job.program)
         return query.addCallback(forget)
 
-    @inlineCallbacks
-    def _run_when_prepared(
+    async def _run_when_prepared(
         self, subject: str, waiter: Deferred[None], job: Job, remaining_s: float
-    ) -> Generator[Deferred[Any], Any, JobResult | None]:
+    ) -> JobResult | None:
         deadline = self._reactor.seconds() + remaining_s
         self._awaiting_jdk[job.id] = waiter
         try:
             # The program needs the other half. The gateway sends it again, with a new deadline.
-            yield waiter.addTimeout(max(0.0, remaining_s / 2), self._reactor)
+            await waiter.addTimeout(max(0.0, remaining_s / 2), self._reactor)
         except CancelledError:
             return JobResult(Verdict.CANCELLED, "cancelled")
         except DeferredTimeoutError:
@@ -251,8 +250,7 @@ class JavaRunner:
             return JobResult(Verdict.EXPIRED, message, preparing=True)
         finally:
             del self._awaiting_jdk[job.id]
-        outcome: JobResult | None = yield self.run(job, deadline - self._reactor.seconds())
-        return outcome
+        return await self.run(job, deadline - self._reactor.seconds())
 
     def cancel(self, job_id: str) -> None:
         """Cancel a running job; its Deferred fires with `cancelled` once all its processes are dead."""
@@ -330,7 +328,7 @@ class JavaRunner:
         for job_id in (*self._works, *self._awaiting_jdk):
             self.cancel(job_id)
         readers_stopped = self._readers.stop()
-        return self._generations.stop().addCallback(lambda _: readers_stopped)
+        return Deferred.fromCoroutine(self._generations.stop()).addCallback(lambda _: readers_stopped)
 
     def snapshot(self) -> JavaSnapshot:
         """Figures for status and metrics."""

@@ -15,7 +15,7 @@ import os
 import secrets
 import signal
 import sys
-from collections.abc import Callable, Generator, Iterator, Mapping
+from collections.abc import Callable, Iterator, Mapping
 from functools import partial
 from pathlib import Path
 from random import SystemRandom
@@ -24,7 +24,7 @@ from typing import TYPE_CHECKING, Any
 
 import attrs
 
-from twisted.internet.defer import Deferred, inlineCallbacks, maybeDeferred, succeed
+from twisted.internet.defer import Deferred, maybeDeferred, succeed
 from twisted.internet.interfaces import IStreamClientEndpoint
 from twisted.logger import Logger, globalLogPublisher
 from twisted.python.failure import Failure
@@ -161,7 +161,7 @@ class Node:
         except Exception:  # reported through the Deferred, whatever it is
             self._abort(Failure())
             return self._ended
-        self._reactor.addSystemEventTrigger("before", "shutdown", self.stop)
+        self._reactor.addSystemEventTrigger("before", "shutdown", lambda: Deferred.fromCoroutine(self.stop()))
         if self._java is not None:
             self._java.start(on_failure=self._on_java_failed)
         return self._ended
@@ -504,36 +504,34 @@ class Node:
 
     # --- stop ---------------------------------------------------------------------------------------
 
-    @inlineCallbacks
-    def stop(self) -> Generator[Deferred[Any], Any, None]:
+    async def stop(self) -> None:
         """Drain and stop (W10); the reactor waits for this before it ends."""
         if self._is_stopping:
             return
         self._is_stopping = True
         self._notifier.stopping()
         if self._gateway is not None and self._http is not None:
-            yield self._http.stop_listening()
-            yield self._http.site.table.leave()
+            await self._http.stop_listening()
+            await self._http.site.table.leave()
             self._gateway.stop_jobs()
-        yield self._drain()
+        await self._drain()
         if self._gateway is not None:
-            yield self._gateway.finish_responses()
+            await self._gateway.finish_responses()
         if self._http is not None:
-            yield self._http.site.table.flush()
-        yield self._close_all()
+            await self._http.site.table.flush()
+        await self._close_all()
         self._end(None)
 
-    @inlineCallbacks
-    def _drain(self) -> Generator[Deferred[Any], Any, None]:
+    async def _drain(self) -> None:
         """Wait until the core has stopped and a gateway's MCP calls have ended, at most for the timeout."""
         self._feed(StopRequested(self._should_drain))
         timeout_s = self._config.work.drain_s + DRAIN_GRACE_S
         timeout = self._reactor.callLater(timeout_s, self._on_core_stopped)
         calls_ended = succeed(None) if self._gateway is None else self._gateway.drain_mcp_calls(timeout_s)
-        yield self._core_stopped
+        await self._core_stopped
         if timeout.active():
             timeout.cancel()
-        yield calls_ended
+        await calls_ended
 
     def _on_core_stopped(self) -> None:
         if not self._core_stopped.called:
@@ -544,15 +542,14 @@ class Node:
         self._is_stopping = True
         if self._cleanups:  # the logs are opened first, and closed last
             self._log(f"stopped: {failure.getErrorMessage()}")
-        self._close_all().addBoth(lambda _closed: self._end(failure))
+        Deferred.fromCoroutine(self._close_all()).addBoth(lambda _closed: self._end(failure))
 
-    @inlineCallbacks
-    def _close_all(self) -> Generator[Deferred[Any], Any, None]:
+    async def _close_all(self) -> None:
         """Close everything that was opened, the newest first; a part that fails to close stops no other."""
         while self._cleanups:
             name, close = self._cleanups.pop()
             try:
-                yield maybeDeferred(close)
+                await maybeDeferred(close)
             except Exception:
                 self._logger.failure("closing {name} failed", name=name)
 

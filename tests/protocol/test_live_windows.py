@@ -130,7 +130,7 @@ class World:
         self.run = DialogueRun(self.clock, Job("a", 0, PROGRAM), self._tell, self.monitor, self.on_parked)
         self.run.reports.on_compiled(Compilation())
         self.exit = Deferred()
-        self.ended = self.run.run(lambda: self.exit)
+        self.ended = Deferred.fromCoroutine(self.run.run(lambda: self.exit))
         self.options = self.run.attach(self.one_shot, RunOptions(screen=self.link))
 
     def send(self, *events):

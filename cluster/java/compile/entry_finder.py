@@ -8,9 +8,9 @@ from __future__ import annotations
 from collections.abc import Generator, Iterable, Sequence
 from functools import partial
 from itertools import islice
-from typing import Any, TypeVar
+from typing import TypeVar
 
-from twisted.internet.defer import Deferred, inlineCallbacks
+from twisted.internet.defer import Deferred
 from twisted.internet.interfaces import IReactorTime
 from twisted.internet.task import Cooperator
 
@@ -42,10 +42,9 @@ class EntryFinder:
         self._readers = readers or ReaderPool(clock, GrowthBudget())
         self._cooperator = Cooperator(scheduler=partial(clock.callLater, 0.0))
 
-    @inlineCallbacks
-    def choose(
+    async def choose(
         self, answer: CompilerResponse, wanted: str, files: Sequence[str] = ("",), expected: str = ""
-    ) -> Generator[Deferred[Any], Any, Entry | NoEntry]:
+    ) -> Entry | NoEntry:
         """Choose like `entry_point.choose`; at once if the result is cached or the classes are few.
 
         Sets `answer.varies`, too.
@@ -55,23 +54,20 @@ class EntryFinder:
             return cached
         classes = tuple(answer.classes.values())
         work = partial(choosing, classes, wanted, files, tuple(answer.beside.values()), expected)
-        chosen: Entry | NoEntry = yield self.complete(answer, work)
+        chosen = await self.complete(answer, work)
         if len(answer.chosen) >= CACHED_MAX:
             answer.chosen.clear()
         answer.chosen[key] = chosen
         return chosen
 
-    @inlineCallbacks
-    def with_tests(
-        self, answer: CompilerResponse, sources: Iterable[str]
-    ) -> Generator[Deferred[Any], Any, TestClasses]:
+    async def with_tests(self, answer: CompilerResponse, sources: Iterable[str]) -> TestClasses:
         """Find the classes with unit tests like `tests_finder.finding`; none where a class can't be read.
 
         Sets `answer.varies`, too.
         """
         work = partial(finding, tuple(answer.classes.values()), tuple(sources), tuple(answer.beside.values()))
         try:
-            found: TestClasses = yield self.complete(answer, work)
+            found = await self.complete(answer, work)
         except MalformedClass:
             answer.varies = True
             return TestClasses()
@@ -91,10 +87,10 @@ class EntryFinder:
 
     def read(self, work: Work[T], classes: Iterable[bytes]) -> Deferred[T]:
         """Do `work`, which reads these classes, in parallel if possible."""
-        return self._readers.run(work, sum(map(len, classes)), lambda own: self.finish(own()))
+        size = sum(map(len, classes))
+        return self._readers.run(work, size, lambda own: Deferred.fromCoroutine(self.finish(own())))
 
-    @inlineCallbacks
-    def finish(self, work: Generator[None, None, T]) -> Generator[Deferred[Any], Any, T]:
+    async def finish(self, work: Generator[None, None, T]) -> T:
         """Finish `work` on the reactor, in this turn if the steps are few."""
         results: list[T] = []
 
@@ -105,7 +101,7 @@ class EntryFinder:
         for _ in islice(steps, AT_ONCE):
             pass
         if not results:
-            yield self._cooperator.coiterate(steps)
+            await self._cooperator.coiterate(steps)
         return results[0]
 
 

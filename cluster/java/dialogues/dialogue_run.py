@@ -9,14 +9,13 @@ From its first live window on, a program is parked for good, and the `CpuThrottl
 from __future__ import annotations
 
 import secrets
-from collections.abc import Callable, Generator
+from collections.abc import Callable
 from signal import SIGCONT, SIGSTOP
-from typing import Any
 
 import attrs
 import msgspec
 
-from twisted.internet.defer import Deferred, inlineCallbacks
+from twisted.internet.defer import Deferred
 from twisted.internet.interfaces import IDelayedCall, IReactorTime
 
 from cluster.core.shared.sizes import frame_bytes
@@ -92,15 +91,14 @@ class DialogueRun:
         self.footprint: Footprint | None = None
         self.active_at = clock.seconds()
 
-    @inlineCallbacks
-    def run(self, start: Callable[[], Deferred[Run]]) -> Generator[Deferred[Any], Any, Run]:
+    async def run(self, start: Callable[[], Deferred[Run]]) -> Run:
         """Run the program with `start`, and again whenever its gateway orders a restart (D4)."""
         self._monitor.add(self)
         try:
-            run: Run = yield start()
+            run = await start()
             while self._restart and self._ending is None:
                 self._restart = False
-                run = yield start()
+                run = await start()
         finally:
             self._monitor.remove(self)
             self._cancel_idle_timer()

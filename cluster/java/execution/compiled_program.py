@@ -2,14 +2,11 @@
 
 from __future__ import annotations
 
-from collections.abc import Generator, Mapping
+from collections.abc import Mapping
 from functools import partial
-from typing import Any
 
 import attrs
 import msgspec
-
-from twisted.internet.defer import Deferred, inlineCallbacks
 
 from cluster.java.compile.declaration_line import locate_hint
 from cluster.java.compile.entry_point import MAIN, Entry, NoEntry
@@ -38,7 +35,7 @@ from cluster.java.windows.sound import (
     redirect_time,
 )
 from cluster.java.windows.toolkit_jars import ToolkitJars
-from cluster.java.windows.usage import DisplayMode, Usage, find_usage
+from cluster.java.windows.usage import DisplayMode, find_usage
 from cluster.limits import MIB
 from cluster.wire.jobs import Compilation, DataFile, Input, JobResult, Verdict
 from cluster.wire.windows import Display
@@ -75,8 +72,7 @@ class CompiledProgram:
         )
 
 
-@inlineCallbacks
-def compile_program(work: JobRun) -> Generator[Deferred[Any], Any, JobResult | CompiledProgram]:
+async def compile_program(work: JobRun) -> JobResult | CompiledProgram:
     """Compile the program of a job; return the job's result instead if it can't be started.
 
     Fails with WorkerUnavailable as `JobRun.compile` does.
@@ -85,7 +81,7 @@ def compile_program(work: JobRun) -> Generator[Deferred[Any], Any, JobResult | C
     if refusal := refuse_lombok(program.sources, program.support):
         return refusal
     wrapped = wrap_program(program)
-    compiled = yield work.compile(
+    compiled = await work.compile(
         wrapped.sources if wrapped else program.sources, build_compiler_options(program)
     )
     if isinstance(compiled, JobResult):
@@ -101,9 +97,9 @@ def compile_program(work: JobRun) -> Generator[Deferred[Any], Any, JobResult | C
     wanted = program.main_class
     expected = program.options.expected_class
     if expected and not wanted and program.support is not None and not _is_compiled(expected, response):
-        is_provided = yield work.in_thread(provides, program.support, expected)
+        is_provided = await work.in_thread(provides, program.support, expected)
         wanted = expected if is_provided else ""
-    entry_point = yield work.entry_finder.choose(response, wanted, files, expected)
+    entry_point = await work.entry_finder.choose(response, wanted, files, expected)
     if isinstance(entry_point, NoEntry) and _may_be_in_jar(work, wanted, response):
         entry_point = Entry(wanted.replace("/", "."), MAIN)
     if isinstance(entry_point, NoEntry):
@@ -116,7 +112,7 @@ def compile_program(work: JobRun) -> Generator[Deferred[Any], Any, JobResult | C
     options = program.options
     has_chosen_assertions = options.assertions or options.assertions_off
     if not has_chosen_assertions and has_assertions(response.classes.values()):
-        hints += yield work.in_thread(describe_assertions, program.sources)
+        hints += await work.in_thread(describe_assertions, program.sources)
     compilation = msgspec.structs.replace(
         add_module_warnings(program, compilation),
         hints=hints,
@@ -124,47 +120,38 @@ def compile_program(work: JobRun) -> Generator[Deferred[Any], Any, JobResult | C
         entry=entry_point.kind,
         varies=may_vary(program, response) or not _is_compiled(entry_point.main_class, response),
     )
-    result: JobResult | CompiledProgram = yield _add_display(
-        work, CompiledProgram(compilation, {**response.classes, **response.beside})
-    )
-    return result
+    return await _add_display(work, CompiledProgram(compilation, {**response.classes, **response.beside}))
 
 
-@inlineCallbacks
-def _add_display(
-    work: JobRun, compiled: CompiledProgram
-) -> Generator[Deferred[Any], Any, JobResult | CompiledProgram]:
+async def _add_display(work: JobRun, compiled: CompiledProgram) -> JobResult | CompiledProgram:
     """Return the program as its `display` needs it. The cached classes stay as they are."""
     if work.options.display is Display.NONE or not _may_use_devices(work, compiled):
         return compiled
     compilation = compiled.compilation
     jars = ToolkitJars(work.program, work.jar_cache)
-    usage: Usage = yield work.in_thread(
+    usage = await work.in_thread(
         find_usage, work.options.display, compilation.main_class, compiled.classes, jars.read_class
     )
     compilation = msgspec.structs.replace(compilation, hints=(*compilation.hints, *usage.hints))
     program = CompiledProgram(compilation, compiled.classes, usage.mode)
     result: JobResult | CompiledProgram = program
     if usage.mode.has_console:
-        result = yield _add_console(work, program)
+        result = await _add_console(work, program)
     if usage.has_sound and isinstance(result, CompiledProgram):
-        result = yield _add_sound(work, result)
+        result = await _add_sound(work, result)
     return result
 
 
-@inlineCallbacks
-def _add_sound(
-    work: JobRun, compiled: CompiledProgram
-) -> Generator[Deferred[Any], Any, JobResult | CompiledProgram]:
-    devices = yield compile_harness_part(work, "sound", "the silent mixer")
+async def _add_sound(work: JobRun, compiled: CompiledProgram) -> JobResult | CompiledProgram:
+    devices = await compile_harness_part(work, "sound", "the silent mixer")
     if isinstance(devices, JobResult):
         return devices
     if not _may_be_test(work):
         return attrs.evolve(compiled, classes={**compiled.classes, **devices}, services=SERVICE_FILES)
     redirect = partial(redirect_time, compiled.classes)
-    classes = yield work.entry_finder.read(redirect, compiled.classes.values())
+    classes = await work.entry_finder.read(redirect, compiled.classes.values())
     create = partial(create_test_services, compiled.classes, work.limits.wall_s)
-    services = yield work.entry_finder.read(create, compiled.classes.values())
+    services = await work.entry_finder.read(create, compiled.classes.values())
     return attrs.evolve(compiled, classes={**classes, **devices}, services=services)
 
 
@@ -173,16 +160,13 @@ def _may_be_test(work: JobRun) -> bool:
     return work.options.display is Display.CONSOLE and work.dialogue is None and work.options.trace is None
 
 
-@inlineCallbacks
-def _add_console(
-    work: JobRun, compiled: CompiledProgram
-) -> Generator[Deferred[Any], Any, JobResult | CompiledProgram]:
+async def _add_console(work: JobRun, compiled: CompiledProgram) -> JobResult | CompiledProgram:
     compilation = compiled.compilation
-    dialogs = yield compile_harness_part(work, "dialogs", "the console for dialogs")
+    dialogs = await compile_harness_part(work, "dialogs", "the console for dialogs")
     if isinstance(dialogs, JobResult):
         return dialogs
     redirect = partial(redirect_dialogs, compiled.classes)
-    redirected = yield work.entry_finder.read(redirect, compiled.classes.values())
+    redirected = await work.entry_finder.read(redirect, compiled.classes.values())
     is_scanned = not list_jars(work.program) and compilation.main_class.replace(".", "/") in compiled.classes
     compilation = msgspec.structs.replace(compilation, varies=redirected.varies or not is_scanned)
     return CompiledProgram(compilation, {**redirected.classes, **dialogs}, compiled.display_mode)

@@ -2,30 +2,26 @@
 
 from __future__ import annotations
 
-from collections.abc import Generator, Mapping
+from collections.abc import Mapping
 from functools import cache
 from importlib import resources
-from typing import Any
-
-from twisted.internet.defer import Deferred, inlineCallbacks
 
 from cluster.java.execution.job_run import JobRun
-from cluster.java.vm.protocol import SUCCEEDED, CompilerResponse, describe_first_error
+from cluster.java.vm.protocol import SUCCEEDED, describe_first_error
 from cluster.wire.jobs import DEFAULT_OPTIONS, JobResult, Options, Source, Verdict
 
 COMPILE_S = 60.0
 """Seconds for compiling a part, once for each JDK."""
 
 
-@inlineCallbacks
-def compile_harness_part(
+async def compile_harness_part(
     work: JobRun, folder: str, description: str, options: Options = DEFAULT_OPTIONS
-) -> Generator[Deferred[Any], Any, JobResult | Mapping[str, bytes]]:
+) -> JobResult | Mapping[str, bytes]:
     """Return the classes of a folder of `harness`, or the job's result; fails as `JobRun.compile` does."""
-    compiled = yield work.compile(_read_sources(folder), options, COMPILE_S, shared=True)
+    compiled = await work.compile(_read_sources(folder), options, COMPILE_S, shared=True)
     if isinstance(compiled, JobResult):
         return compiled
-    response: CompilerResponse = compiled[1]
+    _, response = compiled
     if response.status != SUCCEEDED:
         reason = response.crash or describe_first_error(response)
         return JobResult(Verdict.INTERNAL_ERROR, f"{description} does not compile: {reason}")

@@ -2,10 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Generator, Sequence
-from typing import Any
-
-from twisted.internet.defer import Deferred, inlineCallbacks
+from collections.abc import Sequence
 
 from cluster.core.jobs.worker.deadline import mark_expired
 from cluster.java.compile.classfile import MalformedClass, parse
@@ -23,37 +20,33 @@ _INLINE_PARSE_MAX = 16 * 1024
 """Bytes of a class file that is parsed at once; a larger one is parsed in a thread."""
 
 
-@inlineCallbacks
-def perform(work: JobRun) -> Generator[Deferred[Any], Any, JobResult]:
+async def perform(work: JobRun) -> JobResult:
     """Compile the program of a job, run it with each input, and judge the runs.
 
     Fails with WorkerUnavailable as `JobRun` does.
     """
-    compiled = yield compile_program(work)
+    compiled = await compile_program(work)
     if isinstance(compiled, CompiledProgram) and compiled.display_mode.has_screen:
-        compiled = yield provide_screen(work, compiled)
+        compiled = await provide_screen(work, compiled)
     if isinstance(compiled, JobResult):
         return compiled
-    sources = yield _name_sources(work, compiled)
-    judge = yield judge_of(work, sources)
+    sources = await _name_sources(work, compiled)
+    judge = await judge_of(work, sources)
     if isinstance(judge, JobResult):
         return judge
     compilation = judge.mark(compiled.compilation)
     if work.progress is not None:
         work.progress.on_compiled(compilation)
-    shareable = yield prepare_sharing(work, compiled)
+    shareable = await prepare_sharing(work, compiled)
     tests = SharedRuns(work, compiled, judge, work.pool_key(work.limits, work.options), shareable)
-    running = _run_tests(work, judge, tests)
-    runs, input_count = yield running.addBoth(
-        lambda result: tests.close().addCallback(lambda _closed: result)
-    )
+    try:
+        runs, input_count = await _run_tests(work, judge, tests)
+    finally:
+        await tests.close()
     return _build_result(compilation, runs, input_count, cancelled=work.cancelled)
 
 
-@inlineCallbacks
-def _run_tests(
-    work: JobRun, judge: Judge, tests: SharedRuns
-) -> Generator[Deferred[Any], Any, tuple[list[Run], int]]:
+async def _run_tests(work: JobRun, judge: Judge, tests: SharedRuns) -> tuple[list[Run], int]:
     """Return the runs that were begun, and how many the job needs to be complete."""
     program = work.program
     progress = work.progress
@@ -65,14 +58,14 @@ def _run_tests(
         if tests.should_return(number):
             return runs, len(runs)
         case = cases[number] if number < len(cases) else TestCase()
-        loaded_input, loaded_case = yield work.load_test(number, given, case)
+        loaded_input, loaded_case = await work.load_test(number, given, case)
         if _is_over(work):  # the job may have ended while a thread read the test's parts
             break
-        run = yield tests.run(number, loaded_input, loaded_case)
+        run = await tests.run(number, loaded_input, loaded_case)
         if run is None:
             return runs, len(runs)
         if run.windows:
-            run = yield work.in_thread(reject_forged_pictures, run)
+            run = await work.in_thread(reject_forged_pictures, run)
         runs.append(run)
         if progress is not None:
             progress.set_output(
@@ -87,21 +80,15 @@ def _run_tests(
     return runs, len(program.inputs)
 
 
-@inlineCallbacks
-def _name_sources(
-    work: JobRun, compiled: CompiledProgram
-) -> Generator[Deferred[Any], Any, tuple[Source, ...]]:
+async def _name_sources(work: JobRun, compiled: CompiledProgram) -> tuple[Source, ...]:
     """Return the program's sources; one that came without a name gets the name that the compiler chose."""
     sources = work.program.sources
     unnamed = [source for source in sources if not source.name]
     if len(unnamed) != 1:
         return sources
     main = compiled.classes.get(compiled.compilation.main_class.replace(".", "/"), b"")
-    name = (
-        (yield work.in_thread(_read_source_name, main))
-        if len(main) > _INLINE_PARSE_MAX
-        else _read_source_name(main)
-    )
+    is_large = len(main) > _INLINE_PARSE_MAX
+    name = await work.in_thread(_read_source_name, main) if is_large else _read_source_name(main)
     support_sources = work.program.support.sources if work.program.support else ()
     is_in_other_file = any(source.name.rpartition("/")[2] == name for source in (*sources, *support_sources))
     if is_in_other_file:

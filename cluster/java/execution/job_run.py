@@ -5,13 +5,13 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Generator, Mapping, Sequence
+from collections.abc import Awaitable, Callable, Mapping, Sequence
 from typing import Any, TypeVar
 
 import attrs
 import msgspec
 
-from twisted.internet.defer import CancelledError, Deferred, fail, inlineCallbacks, succeed
+from twisted.internet.defer import CancelledError, Deferred, fail, succeed
 from twisted.internet.interfaces import IReactorTime
 from twisted.logger import Logger
 from twisted.python.failure import Failure
@@ -60,7 +60,7 @@ RERUNS = 1
 """How often a program is run again after its JVM was killed externally."""
 
 T = TypeVar("T")
-LoadTest = Callable[[int, Input, TestCase], Deferred[tuple[Input, TestCase]]]
+LoadTest = Callable[[int, Input, TestCase], Awaitable[tuple[Input, TestCase]]]
 
 
 class WorkerUnavailable(Exception):
@@ -253,24 +253,21 @@ class JobRun:
         """Repeat the JDK's self-test, because its JVMs don't start; it is not offered until it passes."""
         self._context.toolchains.doubt(self._toolchain, compiles=True)
 
-    @inlineCallbacks
-    def in_thread(self, work: Callable[..., T], *args: object) -> Generator[Deferred[Any], Any, T]:
+    async def in_thread(self, work: Callable[..., T], *args: object) -> T:
         """Call `work` in a thread; fails with WorkerUnavailable if threads or memory are exhausted."""
         try:
-            result: T = yield in_thread(self._reactor, work, *args)
+            return await in_thread(self._reactor, work, *args)
         except (RuntimeError, MemoryError) as error:
             raise WorkerUnavailable from error
-        return result
 
     @property
     def caps(self) -> Limits:
         """The highest limits that a program may have."""
         return self._context.caps
 
-    @inlineCallbacks
-    def compile(
+    async def compile(
         self, sources: Sequence[Source], options: Options, limit_s: float = 0.0, *, shared: bool = False
-    ) -> Generator[Deferred[Any], Any, JobResult | tuple[Compilation, CompilerResponse]]:
+    ) -> JobResult | tuple[Compilation, CompilerResponse]:
         """Compile sources; return the compiler's response, which may have errors, or else a result.
 
         Fails with WorkerUnavailable if this worker has no compiler now, and with JobStarved.
@@ -287,7 +284,7 @@ class JobRun:
         pending = self._toolchain.classes.compile(sources, options, limit_s, self.remaining_s, scope)
         self._stop = pending.cancel
         try:
-            response = yield pending
+            response = await pending
         except CancelledError:
             return JobResult(Verdict.CANCELLED, "cancelled")
         finally:
@@ -312,7 +309,7 @@ class JobRun:
             compilation = msgspec.structs.replace(compilation, uses=response.uses)
         errors = [diagnostic for diagnostic in response.diagnostics if diagnostic.severity == "error"]
         if errors:
-            hint = yield self.in_thread(self._find_hint, errors, sources, options)
+            hint = await self.in_thread(self._find_hint, errors, sources, options)
             compilation = msgspec.structs.replace(compilation, hints=(hint,) if hint else ())
         return compilation, response
 
@@ -369,7 +366,7 @@ class JobRun:
             options = attrs.evolve(options, on_output=self.progress.on_change)
         return options
 
-    def run(self, task: JvmTask, key: PoolKey, number: int | None = None) -> Deferred[Run]:
+    async def run(self, task: JvmTask, key: PoolKey, number: int | None = None) -> Run:
         """Run a program once, and again in another JVM if the first died for a reason outside the program.
 
         A kill from outside therefore loses no job. Running a program twice is safe, because it has no effect
@@ -381,8 +378,8 @@ class JobRun:
             number: the run's number in the live output; None for a run without live output.
         """
         if self.dialogue is not None:
-            return self.dialogue.run(lambda: self._run(task, key, number))
-        return self._run(task, key, number)
+            return await self.dialogue.run(lambda: self._run(task, key, number))
+        return await self._run(task, key, number)
 
     def _run(
         self,

@@ -2,14 +2,12 @@
 
 from __future__ import annotations
 
-from collections.abc import Generator
 from functools import partial
-from typing import Any
 
 import attrs
 from msgspec import UNSET
 
-from twisted.internet.defer import Deferred, inlineCallbacks, succeed
+from twisted.internet.defer import Deferred, succeed
 
 from cluster.java.compile.shareable import find_obstacle
 from cluster.java.compile.sharing_guards import add_guards
@@ -80,46 +78,44 @@ class SharedRuns:
         spent_s = self._work.clock.seconds() - self._first_ended_at
         return spent_s > long_s / 2 and spent_s / max(done - 1, 1) * tests_left > long_s
 
-    @inlineCallbacks
-    def run(self, number: int, given: Input, case: TestCase) -> Generator[Deferred[Any], Any, Run | None]:
+    async def run(self, number: int, given: Input, case: TestCase) -> Run | None:
         """Run and judge a test; None if it is left to the gateway. Fails as `Judge.run` does."""
-        shared: Run | None = yield self._run_shared(number, given)
+        shared = await self._run_shared(number, given)
         if self._first_ended_at is None:
             self._first_ended_at = self._work.clock.seconds()
         if shared is None and self._shareable is None and self.should_return(number):
             return None
         if shared is not None:
-            shared = yield self._judge.assess(shared, given, case)
+            shared = await self._judge.assess(shared, given, case)
         if shared is not None and (shared.verdict is Verdict.OK or self._is_confirmed(shared)):
             return shared
-        run: Run = yield self._judge.run(self._program, self._key, number, given, case)
+        run = await self._judge.run(self._program, self._key, number, given, case)
         if shared is not None:
             self._is_failure_confirmed = _list_observables(run) == _list_observables(shared)
             if not self._is_failure_confirmed:
                 self._shareable = None
-                yield self.close()
+                await self.close()
         return run
 
     def _is_confirmed(self, run: Run) -> bool:
         return run.verdict is Verdict.WRONG_ANSWER and self._is_failure_confirmed
 
-    @inlineCallbacks
-    def _run_shared(self, number: int, given: Input) -> Generator[Deferred[Any], Any, Run | None]:
+    async def _run_shared(self, number: int, given: Input) -> Run | None:
         work = self._work
         shareable = self._shareable
         if shareable is None or len(given.stdin) > STREAM_BYTES_MAX:
             return None
         if self._jvm is not None and self._jvm.cpu_s > work.caps.cpu_s:  # the kernel's limit comes soon
-            yield self.close()
+            await self.close()
         if self._jvm is None and len(work.program.inputs) - number >= SHARED_TESTS_MIN and not work.cancelled:
-            jvm = yield work.take(self._key).detach()
+            jvm = await work.take(self._key).detach()
             if jvm is not None:
                 task = shareable.program.task(work, self._key, Input(), ())
                 self._jvm = SharedJvm(work.clock, jvm, task, shareable.allowance)
         if self._jvm is None or work.cancelled:
             return None
         work.stop_with(self._jvm.kill)
-        run: Run | None = yield self._jvm.run(given, work.remaining_s)
+        run = await self._jvm.run(given, work.remaining_s)
         if run is not None:
             self._credit_s += JVM_CPU_S
             return run
@@ -140,10 +136,7 @@ def _list_observables(run: Run) -> tuple[object, ...]:
     return run.verdict, run.message, run.stdout, run.value, run.points
 
 
-@inlineCallbacks
-def prepare_sharing(
-    work: JobRun, compiled: CompiledProgram
-) -> Generator[Deferred[Any], Any, Shareable | None]:
+async def prepare_sharing(work: JobRun, compiled: CompiledProgram) -> Shareable | None:
     """Return the program for a shared JVM; None if the job's tests may not share one."""
     program = work.program
     if program.sharing not in {Sharing.ON, Sharing.WHILE_FAST} or not allows_sharing(program):
@@ -154,8 +147,8 @@ def prepare_sharing(
     if allowance is None:
         return None
     class_files = tuple(compiled.classes.values())
-    obstacle = yield work.entry_finder.read(partial(find_obstacle, class_files), class_files)
+    obstacle = await work.entry_finder.read(partial(find_obstacle, class_files), class_files)
     if obstacle:
         return None
-    classes = yield work.entry_finder.read(partial(add_guards, compiled.classes), class_files)
+    classes = await work.entry_finder.read(partial(add_guards, compiled.classes), class_files)
     return None if classes is None else Shareable(attrs.evolve(compiled, classes=classes), allowance)

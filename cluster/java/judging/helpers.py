@@ -2,13 +2,10 @@
 
 from __future__ import annotations
 
-from collections.abc import Generator, Mapping
-from typing import Any
+from collections.abc import Mapping
 
 import attrs
 import msgspec
-
-from twisted.internet.defer import Deferred, inlineCallbacks
 
 from cluster.java.execution.compiled_program import CompiledProgram, compile_program
 from cluster.java.execution.job_run import JobRun
@@ -77,10 +74,7 @@ def limits_of_helper(program: Limits) -> Limits:
     return Limits(**most)
 
 
-@inlineCallbacks
-def prepare(
-    work: JobRun, helper: Helper, role: str
-) -> Generator[Deferred[Any], Any, JobResult | HelperProgram]:
+async def prepare(work: JobRun, helper: Helper, role: str) -> JobResult | HelperProgram:
     """Compile a helper of a job; the result is the job's outcome if that fails.
 
     Fails with WorkerUnavailable as `JobRun.compile` does.
@@ -97,7 +91,7 @@ def prepare(
         return_files=FEEDBACK_FILES if helper.icpc else None,
     )
     own = work.create_helper(program)
-    compiled: JobResult | CompiledProgram = yield compile_program(own)
+    compiled = await compile_program(own)
     if isinstance(compiled, CompiledProgram):
         return HelperProgram(
             role, own, own.pool_key(own.limits, own.options), compiled, helper.icpc, helper.args

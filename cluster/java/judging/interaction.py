@@ -14,13 +14,12 @@ side to the interactor's next output or its end: in between it got no input, so 
 
 from __future__ import annotations
 
-from collections.abc import Callable, Generator, Mapping
-from typing import Any
+from collections.abc import Callable, Mapping
 
 import attrs
 import msgspec
 
-from twisted.internet.defer import Deferred, inlineCallbacks
+from twisted.internet.defer import Deferred
 from twisted.internet.interfaces import IReactorTime
 
 from cluster.java.execution.job_run import RERUNS, TRIES, JobRun, WorkerUnavailable
@@ -167,15 +166,14 @@ class _Relay:
         self._on_output()
 
 
-@inlineCallbacks
-def interact(
+async def interact(
     work: JobRun,
     task: JvmTask,
     key: PoolKey,
     number: int | None,
     interactor: HelperProgram,
     files: Mapping[str, bytes],
-) -> Generator[Deferred[Any], Any, tuple[Run, Judgement]]:
+) -> tuple[Run, Judgement]:
     """Run a program with its interactor; return its run, as it ended, and the judgement on it.
 
     Both run again if a JVM died for a reason outside the two programs. Fails with WorkerUnavailable if none
@@ -193,7 +191,7 @@ def interact(
             return _unjudged(Run(Verdict.CANCELLED, message="cancelled"))
         if work.remaining_s <= 0:
             return _unjudged(Run(Verdict.EXPIRED, message="the job's deadline passed"))
-        talk = yield _talk(work, task, key, number, interactor.task(files), interactor, fresh=reruns < RERUNS)
+        talk = await _talk(work, task, key, number, interactor.task(files), interactor, fresh=reruns < RERUNS)
         if talk is None or not talk.program.has_program:
             tries -= 1
             continue
@@ -207,8 +205,7 @@ def interact(
     raise WorkerUnavailable
 
 
-@inlineCallbacks
-def _talk(
+async def _talk(
     work: JobRun,
     task: JvmTask,
     key: PoolKey,
@@ -217,7 +214,7 @@ def _talk(
     interactor: HelperProgram,
     *,
     fresh: bool,
-) -> Generator[Deferred[Any], Any, InteractiveRun | None]:
+) -> InteractiveRun | None:
     """Run both to their ends; None if the interactor's JVM did not start.
 
     The program is started second, so that the start of the other JVM does not count as its time. Its limit on
@@ -229,23 +226,23 @@ def _talk(
     judge = interactor.work.take(interactor.key, fresh=fresh)
     from_judge = _Relay(judge)
     judged, begun = _start_interactor(work, judge, judging, from_judge)
-    yield begun
+    await begun
     if work.cancelled or not judge.has_program:
         judge.cancel()
-        yield judged
+        await judged
         return None
     try:
         program = work.take(key, fresh=fresh)
     except WorkerUnavailable:
         judge.cancel()
-        yield judged
+        await judged
         raise
     talk = InteractiveRun(program, judge, work.clock, turns_s, interactor.judge)
     options = talk.join(from_judge, work.connect(program, number))
     judged.addCallback(talk.interactor_ended)
-    yield program.run(task, work.remaining_s, options).addCallback(talk.program_ended)
+    await program.run(task, work.remaining_s, options).addCallback(talk.program_ended)
     timer = work.clock.callLater(AFTER_S, talk.too_late)
-    yield judged
+    await judged
     if timer.active():
         timer.cancel()
     return talk

@@ -2,14 +2,10 @@
 
 from __future__ import annotations
 
-from collections.abc import Generator
 from functools import partial
-from typing import Any
 
 import attrs
 import msgspec
-
-from twisted.internet.defer import Deferred, inlineCallbacks
 
 from cluster.api.output_comparison import difference
 from cluster.java.execution.compiled_program import CompiledProgram
@@ -57,42 +53,40 @@ class Judge:
         """Return whether no test after this run is to be run."""
         return self.rules.stop and run.verdict is not Verdict.OK
 
-    @inlineCallbacks
-    def run(
+    async def run(
         self, program: CompiledProgram, key: PoolKey, number: int, given: Input, case: TestCase
-    ) -> Generator[Deferred[Any], Any, Run]:
+    ) -> Run:
         """Run the program with one test and judge it. Fails with WorkerUnavailable as `JobRun.run` does."""
         task = program.task(self.work, key, given, self.work.program.files)
         task = attrs.evolve(task, files=add_sources(task.files, self.sources))
         if self.interactor is None:
-            run = yield self.work.run(attrs.evolve(task, reports_stack=True), key, number)
-            judgement = yield self._judged(run, given, case)
+            run = await self.work.run(attrs.evolve(task, reports_stack=True), key, number)
+            judgement = await self._judged(run, given, case)
         else:
             task = attrs.evolve(task, given=Input(given.args))
             files = {INPUT: given.stdin, ANSWER: case.expected or b""}
-            run, judgement = yield interact(self.work, task, key, number, self.interactor, files)
+            run, judgement = await interact(self.work, task, key, number, self.interactor, files)
         return self._cut(_counted(run, judgement, case))
 
-    def assess(self, run: Run, given: Input, case: TestCase) -> Deferred[Run]:
+    async def assess(self, run: Run, given: Input, case: TestCase) -> Run:
         """Judge a run that has ended, of a program without an interactor."""
-        return self._judged(run, given, case).addCallback(lambda found: self._cut(_counted(run, found, case)))
+        judgement = await self._judged(run, given, case)
+        return self._cut(_counted(run, judgement, case))
 
-    @inlineCallbacks
-    def _judged(self, run: Run, given: Input, case: TestCase) -> Generator[Deferred[Any], Any, Judgement]:
+    async def _judged(self, run: Run, given: Input, case: TestCase) -> Judgement:
         """Judge a run by its output, if it ended well."""
         if run.verdict is not Verdict.OK:
             return Judgement(run.verdict, run.message, 0.0)
         output = output_of(run)
         if self.checker is not None:
             files = {INPUT: given.stdin, OUTPUT: output, ANSWER: case.expected or b""}
-            checked = yield self.checker.work.run(self.checker.task(files), self.checker.key)
+            checked = await self.checker.work.run(self.checker.task(files), self.checker.key)
             return self.checker.judge(checked, output)
         if case.expected is None or case.expected == output:
             return Judgement(Verdict.OK, run.message, 1.0)
         compare = partial(_compare, self.rules, case.expected, output)
         is_large = len(case.expected) + len(output) > HERE_MAX
-        judgement: Judgement = (yield self.work.in_thread(compare)) if is_large else compare()
-        return judgement
+        return await self.work.in_thread(compare) if is_large else compare()
 
     def _cut(self, run: Run) -> Run:
         """Return the run with as much of its output as the client gets."""
@@ -149,8 +143,7 @@ def _counted(run: Run, judgement: Judgement, case: TestCase) -> Run:
     )
 
 
-@inlineCallbacks
-def judge_of(work: JobRun, sources: tuple[Source, ...]) -> Generator[Deferred[Any], Any, JobResult | Judge]:
+async def judge_of(work: JobRun, sources: tuple[Source, ...]) -> JobResult | Judge:
     """Compile the checker or the interactor of a job; the result is the job's outcome if that fails.
 
     For `sources` see `Judge`. Fails with WorkerUnavailable as `JobRun.compile` does.
@@ -159,7 +152,7 @@ def judge_of(work: JobRun, sources: tuple[Source, ...]) -> Generator[Deferred[An
     helpers: dict[str, HelperProgram] = {}
     for role, helper in (("checker", rules.checker), ("interactor", rules.interactor)):
         if helper is not None:
-            prepared = yield prepare(work, helper, role)
+            prepared = await prepare(work, helper, role)
             if isinstance(prepared, JobResult):
                 return prepared
             helpers[role] = prepared

@@ -2,13 +2,8 @@
 
 from __future__ import annotations
 
-from collections.abc import Generator
-from typing import Any
-
 import attrs
 import msgspec
-
-from twisted.internet.defer import Deferred, inlineCallbacks
 
 from cluster.api.style.driver import DRIVER, SERVER, read_source
 from cluster.java.execution import input_runs
@@ -26,35 +21,30 @@ START_S = 3.0
 """Running time for loading Checkstyle, which does not make a job long (T1). It takes about half as long."""
 
 
-@inlineCallbacks
-def perform(pool: StylePool, work: JobRun) -> Generator[Deferred[Any], Any, JobResult]:
+async def perform(pool: StylePool, work: JobRun) -> JobResult:
     """Return the outcome of a job for which `is_style_check` holds. Fails as `input_runs.perform` does."""
     java = work.pool_key(work.limits, work.options).java
-    request = yield work.in_thread(build_request, work.program, work.tenant, java, work.limits)
+    request = await work.in_thread(build_request, work.program, work.tenant, java, work.limits)
     outcome: JobResult | None = None
     if request is not None and request.key not in pool.excluded and not _is_over(work):
-        outcome = yield _check_warm(pool, work, request)
+        outcome = await _check_warm(pool, work, request)
     if outcome is not None:
         return outcome
     if work.cancelled:
         return JobResult(Verdict.CANCELLED, "cancelled")
-    cold: JobResult = yield input_runs.perform(work)
-    return cold
+    return await input_runs.perform(work)
 
 
-@inlineCallbacks
-def _check_warm(
-    pool: StylePool, work: JobRun, request: StyleRequest
-) -> Generator[Deferred[Any], Any, JobResult | None]:
+async def _check_warm(pool: StylePool, work: JobRun, request: StyleRequest) -> JobResult | None:
     process = pool.take(request.key)
     if process is not None:
         process.add_to_meter(work.meter)
     else:
-        process = yield _start(pool, work, request.key)
+        process = await _start(pool, work, request.key)
     if process is None:
         return None
     work.stop_with(process.kill)
-    run = yield process.check(request.payload, work.remaining_s, work.budget)
+    run = await process.check(request.payload, work.remaining_s, work.budget)
     work.stop_with(lambda: None)
     if run is None:
         return None
@@ -62,12 +52,11 @@ def _check_warm(
     return JobResult(Verdict.OK, compilation=process.compilation, runs=(run,))
 
 
-@inlineCallbacks
-def _start(pool: StylePool, work: JobRun, key: bytes) -> Generator[Deferred[Any], Any, StyleProcess | None]:
+async def _start(pool: StylePool, work: JobRun, key: bytes) -> StyleProcess | None:
     """Compile the server, and take a JVM for it."""
     sources = (*work.program.sources, Source(SERVER, read_source(SERVER)))
     server = msgspec.structs.replace(work.program, sources=sources, main_class=SERVER.removesuffix(".java"))
-    compiled = yield compile_program(work.create_helper(server))
+    compiled = await compile_program(work.create_helper(server))
     if isinstance(compiled, JobResult):
         if compiled.verdict is Verdict.COMPILE_ERROR:  # this version of Checkstyle has another API
             pool.excluded.append(key)

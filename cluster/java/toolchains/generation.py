@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Generator
+from collections.abc import Callable
 from functools import partial
 from pathlib import Path
 from typing import Any, TypeVar
@@ -10,7 +10,7 @@ from typing import Any, TypeVar
 import attrs
 import msgspec
 
-from twisted.internet.defer import Deferred, inlineCallbacks
+from twisted.internet.defer import Deferred
 from twisted.logger import Logger
 
 from cluster.config import JavaSettings, SandboxSettings
@@ -104,32 +104,34 @@ class Generation:
             return self.toolchains.all
         return () if self.own is None else (self.own,)
 
-    @inlineCallbacks
-    def prepare(
-        self, retry_rule: RetryRule, predecessor: Generation | None = None
-    ) -> Generator[Deferred[Any], Any, SandboxReport]:
+    async def prepare(self, retry_rule: RetryRule, predecessor: Generation | None = None) -> SandboxReport:
         """Prepare the libraries and the worker's own JDK. Fails with one of `START_FAULTS`."""
         shared = self._context
-        do_step = partial(do_in_thread, shared.reactor, self._report_step, lambda: self._is_stopping)
-        self._origins = yield in_thread(shared.reactor, self._read_configured_files)
-        kit, self._further_homes = yield do_step("finding the JDK", self._find_jdks, predecessor)
+        self._origins = await in_thread(shared.reactor, self._read_configured_files)
+        kit, self._further_homes = await self._do_step("finding the JDK", self._find_jdks, predecessor)
         configured = shared.java.libraries
-        directory = yield in_thread(shared.reactor, self._cache.open_for_libraries, configured)
-        self._libraries = yield do_step("checking the libraries", libraries.prepare, configured, directory)
+        directory = await in_thread(shared.reactor, self._cache.open_for_libraries, configured)
+        self._libraries = await self._do_step(
+            "checking the libraries", libraries.prepare, configured, directory
+        )
         for missing in self._libraries.missing:
             self._log.warn("{missing}", missing=missing)
         context = self._build_toolchain_context()
         own = self.own = Toolchain(context, kit, self._report_step)
-        yield own.open()
+        await own.open()
         self._raise_if_stopping()
-        report: SandboxReport = own.sandbox.report(kit.version, shared.no_cgroups)
+        report = own.sandbox.report(kit.version, shared.no_cgroups)
         pool = self.pool = RunnerPool(shared.reactor, shared.slots, own.default_key, shared.caps.cpu_s)
         pool.sandboxes[own.release] = own.sandbox
-        yield own.test(pool, retry_rule, set_up=self._watch_compiler)
+        await own.test(pool, retry_rule, set_up=self._watch_compiler)
         self._raise_if_stopping()
         self.toolchains = Toolchains(context, own, pool, self._report_offer)
         pool.on_trouble = partial(self._note, "pool")
         return report
+
+    def _do_step(self, name: str, work: Callable[..., T], *args: object) -> Deferred[T]:
+        reactor = self._context.reactor
+        return do_in_thread(reactor, self._report_step, lambda: self._is_stopping, name, work, *args)
 
     def _read_configured_files(self) -> Origins:
         """Read by the paths of the settings, so that a link with a new target shows too."""
@@ -184,36 +186,34 @@ class Generation:
     def _report_offer(self) -> None:
         self.on_offer()
 
-    @inlineCallbacks
-    def catch_up(self, predecessor: Generation) -> Generator[Deferred[Any], Any, None]:
+    async def catch_up(self, predecessor: Generation) -> None:
         """Prepare what a start leaves for later, so that no job waits after the switch. Never fails."""
         toolchains = require_prepared(self.toolchains)
         archives = require_prepared(self.own).junit_archives
         if archives is not None and archives.is_pending:
-            yield archives.wait()
-        yield toolchains.prepare()
+            await archives.wait()
+        await toolchains.prepare()
         for used in predecessor.list_toolchains():
             if toolchains.is_lazy(used.release):
-                yield toolchains.prepare_lazy(used.release)
+                await toolchains.prepare_lazy(used.release)
 
     def inspect(self) -> Deferred[Inspection]:
         """Compare it with the host's files, in a thread."""
         toolchains = [each for each in self.list_toolchains() if each.is_prepared]
         return in_thread(self._context.reactor, inspect_toolchains, toolchains, self._origins)
 
-    @inlineCallbacks
-    def stop(self) -> Generator[Deferred[Any], Any, None]:
-        """End its processes, and release its files; fires when no process is left."""
+    async def stop(self) -> None:
+        """End its processes, and release its files; returns when no process is left."""
         self._is_stopping = True
         toolchains = self.list_toolchains()
         if self.toolchains is not None:
-            yield self.toolchains.stop()
+            await self.toolchains.stop()
         elif self.own is not None:
-            yield self.own.stop()
+            await self.own.stop()
         if self.pool is not None:
-            yield self.pool.stop()
+            await self.pool.stop()
         if self.own is not None:
-            yield self.own.settled()
+            await self.own.settled()
         for toolchain in toolchains:
             toolchain.release_files()
         self._libraries.release()

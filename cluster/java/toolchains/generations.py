@@ -6,13 +6,12 @@ outdated generation serves until its successor has passed the self-test.
 
 from __future__ import annotations
 
-from collections.abc import Callable, Generator
+from collections.abc import Callable
 from functools import partial
-from typing import Any
 
 import attrs
 
-from twisted.internet.defer import Deferred, inlineCallbacks
+from twisted.internet.defer import Deferred
 from twisted.internet.task import deferLater
 from twisted.logger import Logger
 
@@ -70,46 +69,43 @@ class Generations:
         self.java_version = ""
         self.trouble = ""
 
-    @inlineCallbacks
-    def start(self) -> Generator[Deferred[Any], Any, SandboxReport]:
+    async def start(self) -> SandboxReport:
         """Prepare the first generation; see `JavaRunner.start`."""
         wait_s = AGAIN_S
         while True:
             try:
-                report: SandboxReport = yield self._try_to_start()
+                report = await self._try_to_start()
             except START_FAULTS as error:
                 self._report_step("")
-                yield self._retire(self.current)
+                await self._retire(self.current)
                 fault = start_fault(error)
                 if self._is_stopping or not isinstance(fault, HostExhausted):
                     raise fault from error
                 self._start_trouble = f"{fault}; trying again in {wait_s:g} s"
                 self._report_state()
                 self._pause = deferLater(self._reactor, wait_s)
-                yield self._pause
+                await self._pause
                 wait_s = increase_backoff(wait_s, max_s=AGAIN_MAX_S)
             else:
                 return report
 
-    @inlineCallbacks
-    def _try_to_start(self) -> Generator[Deferred[Any], Any, SandboxReport]:
+    async def _try_to_start(self) -> SandboxReport:
         if self._needs_cgroup:  # it can't be divided once it holds another process
-            yield self._divide_cgroup()
+            await self._divide_cgroup()
         first = self._create()
         first.on_step = self._report_step
         self.current = first
-        report: SandboxReport = yield first.prepare(self._retry_rule)
+        report = await first.prepare(self._retry_rule)
         if not report.namespaces:
             self._log.critical("{text}", text=report.text)
         self._start_trouble = ""
         self._serve(first)
-        self._reactor.callLater(0, require_prepared(first.toolchains).prepare)
+        self._reactor.callLater(0, require_prepared(first.toolchains).prepare_in_background)
         self.renewal.start()
         return report
 
-    @inlineCallbacks
-    def _divide_cgroup(self) -> Generator[Deferred[Any], Any, None]:
-        group, no_cgroups = yield in_thread(self._reactor, cgroups.enter)
+    async def _divide_cgroup(self) -> None:
+        group, no_cgroups = await in_thread(self._reactor, cgroups.enter)
         subtree = None if group is None else cgroups.Subtree(group, partial(in_thread, self._reactor))
         self._context = attrs.evolve(self._context, subtree=subtree, no_cgroups=no_cgroups)
         self._needs_cgroup = False
@@ -137,32 +133,31 @@ class Generations:
     def _inspect(self) -> Deferred[Inspection]:
         return self.current.inspect()
 
-    @inlineCallbacks
-    def _renew(self) -> Generator[Deferred[Any], Any, None]:
+    async def _renew(self) -> None:
         outdated = self.current
         successor = self._create()
         is_urgent = self.renewal.is_broken
         if is_urgent:  # a reported step makes the node unready
             successor.on_step = self._report_step
         try:
-            yield successor.prepare(RetryRule(), outdated)
+            await successor.prepare(RetryRule(), outdated)
             if not is_urgent:
-                yield successor.catch_up(outdated)
+                await successor.catch_up(outdated)
                 self._raise_if_stopping()
-                inspection = yield successor.inspect()
+                inspection = await successor.inspect()
                 if inspection.change:  # the update was not complete, so it may lack a library or an archive
-                    yield self._retire(successor)
+                    await self._retire(successor)
                     return
             self._raise_if_stopping()
         except BaseException:
             self._report_step("")
-            yield self._retire(successor)
+            await self._retire(successor)
             raise
         self._serve(successor)
         self._report_offer(successor)
         self._retire_if_unused(outdated)
         if is_urgent:
-            require_prepared(successor.toolchains).prepare()
+            require_prepared(successor.toolchains).prepare_in_background()
 
     def acquire(self) -> Generation:
         """Return the generation for a new job. It is not replaced for that job before `release`."""
@@ -176,11 +171,11 @@ class Generations:
 
     def _retire_if_unused(self, generation: Generation) -> None:
         if generation is not self.current and not generation.jobs:
-            self._reactor.callLater(0, self._retire, generation)  # one of its JVMs may be reporting its end
+            # One of its JVMs may be reporting its end.
+            self._reactor.callLater(0, lambda: Deferred.fromCoroutine(self._retire(generation)))
 
-    @inlineCallbacks
-    def _retire(self, generation: Generation) -> Generator[Deferred[Any], Any, None]:
-        yield generation.stop()
+    async def _retire(self, generation: Generation) -> None:
+        await generation.stop()
         if generation in self._live:
             self._live.remove(generation)
 
@@ -210,13 +205,12 @@ class Generations:
             self._reported_slots = slots
             self._on_capacity(slots)
 
-    @inlineCallbacks
-    def stop(self) -> Generator[Deferred[Any], Any, None]:
-        """Stop all generations; fires when no process is left."""
+    async def stop(self) -> None:
+        """Stop all generations; returns when no process is left."""
         self._report_step("")
         self._is_stopping = True
         self.renewal.stop()
         if self._pause is not None:
             self._pause.cancel()
         for generation in reversed(tuple(self._live)):
-            yield self._retire(generation)
+            await self._retire(generation)

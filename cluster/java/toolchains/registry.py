@@ -2,14 +2,13 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Collection, Generator
+from collections.abc import Callable, Collection
 from contextlib import suppress
 from pathlib import Path
-from typing import Any
 
 import attrs
 
-from twisted.internet.defer import CancelledError, Deferred, inlineCallbacks
+from twisted.internet.defer import CancelledError, Deferred
 from twisted.internet.task import deferLater
 from twisted.logger import Logger
 
@@ -129,7 +128,7 @@ class Toolchains:
         if not lazy.started:
             lazy.started = True
             self._log.info("preparing JDK {version} for its first program", version=lazy.version)
-            self._prepare_home(lazy.home).addBoth(self._finish_lazy, release)
+            Deferred.fromCoroutine(self._prepare_home(lazy.home)).addBoth(self._finish_lazy, release)
         return waiter
 
     def _finish_lazy(self, result: object, release: int) -> object:
@@ -146,30 +145,31 @@ class Toolchains:
             return self._offered.get(java)
         return self._offered.get(self._context.java.default, self._own)
 
-    @inlineCallbacks
-    def prepare(self) -> Generator[Deferred[Any], Any, None]:
-        """Prepare the further JDKs; never fails, and fires after the last."""
+    def prepare_in_background(self) -> None:
+        """Begin `prepare`, for which nobody waits."""
+        Deferred.fromCoroutine(self.prepare())
+
+    async def prepare(self) -> None:
+        """Prepare the further JDKs; never fails."""
         for home in self._context.java.homes:
-            yield self._prepare_home(home)
+            await self._prepare_home(home)
         own = self._context.cache.own
         if own is not None and not self._stopping:
             used = {f"{FURTHER}{toolchain.release}" for toolchain in self._all[1:]}
             used.update(f"{FURTHER}{release}" for release in self._lazy)
-            yield in_thread(self._context.reactor, _forget_unused, own, used)
+            await in_thread(self._context.reactor, _forget_unused, own, used)
 
-    @inlineCallbacks
-    def _prepare_home(self, home: str) -> Generator[Deferred[Any], Any, None]:
+    async def _prepare_home(self, home: str) -> None:
         retry_rule = RetryRule()
         wait = AGAIN_S
-        while not self._stopping and not (yield self._try_to_add(home, retry_rule)):
-            yield self._rest(wait)
+        while not self._stopping and not await self._try_to_add(home, retry_rule):
+            await self._rest(wait)
             wait = increase_backoff(wait, max_s=AGAIN_MAX_S)
 
-    @inlineCallbacks
-    def _try_to_add(self, home: str, retry_rule: RetryRule) -> Generator[Deferred[Any], Any, bool]:
+    async def _try_to_add(self, home: str, retry_rule: RetryRule) -> bool:
         """Prepare one further JDK; return whether another attempt is useless."""
         try:
-            yield self._add(home, retry_rule)
+            await self._add(home, retry_rule)
         except START_FAULTS as error:
             fault = start_fault(error)
             if self._stopping:
@@ -180,10 +180,9 @@ class Toolchains:
             self._log.error("the JDK in {home} is not used: {why}", home=home, why=fault)
         return True
 
-    @inlineCallbacks
-    def _add(self, home: str, retry_rule: RetryRule) -> Generator[Deferred[Any], Any, None]:
+    async def _add(self, home: str, retry_rule: RetryRule) -> None:
         shared = self._context
-        kit = yield in_thread(shared.reactor, jdk.find_further, home)
+        kit = await in_thread(shared.reactor, jdk.find_further, home)
         new = Toolchain(shared, kit, further=True)
         same = next((each for each in self._all if each.release == new.release), None)
         if same is not None:
@@ -197,16 +196,16 @@ class Toolchains:
             return
         self._all.append(new)
         try:
-            yield new.open()
+            await new.open()
             if self._stopping:  # a thread may outlast the stop
                 return
             self._pool.sandboxes[new.release] = new.sandbox
-            yield new.test(self._pool, retry_rule, stays=new.release == shared.java.default)
+            await new.test(self._pool, retry_rule, stays=new.release == shared.java.default)
         except BaseException:
             self._all.remove(new)
             self._pool.withdraw(new.release)
             self._pool.sandboxes.pop(new.release, None)
-            yield new.stop()
+            await new.stop()
             new.release_files()
             raise
         self._offer(new)
@@ -234,18 +233,18 @@ class Toolchains:
             self._withdraw(toolchain)
         if toolchain.release not in self._doubted:
             self._doubted.add(toolchain.release)
-            self._check(toolchain).addBoth(lambda _: self._doubted.discard(toolchain.release))
+            checked = Deferred.fromCoroutine(self._check(toolchain))
+            checked.addBoth(lambda _: self._doubted.discard(toolchain.release))
 
-    @inlineCallbacks
-    def _check(self, toolchain: Toolchain) -> Generator[Deferred[Any], Any, None]:
+    async def _check(self, toolchain: Toolchain) -> None:
         wait = AGAIN_S
         while not self._stopping:
             try:
-                yield toolchain.check(self._pool)
+                await toolchain.check(self._pool)
             except START_FAULTS as error:
                 if self._withdraw(toolchain):
                     self._log.error("JDK {version}: {why}", version=toolchain.version, why=start_fault(error))
-                yield self._rest(wait)
+                await self._rest(wait)
                 wait = increase_backoff(wait, max_s=AGAIN_MAX_S)
             else:
                 if toolchain.release not in self._offered:
@@ -261,22 +260,20 @@ class Toolchains:
         self._on_change()
         return True
 
-    @inlineCallbacks
-    def _rest(self, seconds: float) -> Generator[Deferred[Any], Any, None]:
+    async def _rest(self, seconds: float) -> None:
         pause: Deferred[None] = deferLater(self._context.reactor, seconds)
         self._pauses.add(pause)
         with suppress(CancelledError):  # by `stop`
-            yield pause
+            await pause
         self._pauses.discard(pause)
 
-    @inlineCallbacks
-    def stop(self) -> Generator[Deferred[Any], Any, None]:
-        """Stop their compilers, and the preparation of others; fires when no compiler is left."""
+    async def stop(self) -> None:
+        """Stop their compilers, and the preparation of others; returns when no compiler is left."""
         self._stopping = True
         for pause in tuple(self._pauses):
             pause.cancel()
         for toolchain in self.all:
-            yield toolchain.stop()
+            await toolchain.stop()
 
 
 def _list_releases(program: Program) -> list[int]:

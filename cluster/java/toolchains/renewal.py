@@ -2,10 +2,9 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Generator
-from typing import Any
+from collections.abc import Awaitable, Callable
 
-from twisted.internet.defer import Deferred, inlineCallbacks
+from twisted.internet.defer import Deferred
 from twisted.internet.interfaces import IDelayedCall, IReactorTime
 from twisted.logger import Logger
 
@@ -41,7 +40,7 @@ class Renewal:
         self,
         clock: IReactorTime,
         inspect: Callable[[], Deferred[Inspection]],
-        renew: Callable[[], Deferred[None]],
+        renew: Callable[[], Awaitable[None]],
         on_state: Callable[[], None],
     ) -> None:
         self._clock = clock
@@ -72,18 +71,17 @@ class Renewal:
 
     def _schedule(self) -> None:
         if not self._is_stopped:
-            self._timer = self._clock.callLater(CHECK_S, self._check)
+            self._timer = self._clock.callLater(CHECK_S, lambda: Deferred.fromCoroutine(self._check()))
 
-    @inlineCallbacks
-    def _check(self) -> Generator[Deferred[Any], Any, None]:
+    async def _check(self) -> None:
         try:
-            found = yield self._inspect()
+            found = await self._inspect()
         except START_FAULTS:  # the host has no thread or memory left, which says nothing about its files
             return
         else:
             self._record(found)
             if self._is_due():
-                yield self._try_to_renew()
+                await self._try_to_renew()
         finally:
             self._schedule()
 
@@ -100,12 +98,11 @@ class Renewal:
         is_needed = bool(self._last.change) and not self._last.awaits_repair
         return is_needed and not self._is_stopped and self._clock.seconds() >= self._due_at
 
-    @inlineCallbacks
-    def _try_to_renew(self) -> Generator[Deferred[Any], Any, None]:
+    async def _try_to_renew(self) -> None:
         change = self._last.change
         self._log.warn("{change}: preparing the JDK again", change=change)
         try:
-            yield self._renew()
+            await self._renew()
         except START_FAULTS as error:
             self.trouble = f"{change}, and the JDK can't be prepared again yet: {start_fault(error)}"
             self._due_at = self._clock.seconds() + self._retry_s

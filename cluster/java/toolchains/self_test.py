@@ -2,11 +2,10 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Generator
+from collections.abc import Awaitable, Callable
 from signal import SIGKILL
-from typing import Any
 
-from twisted.internet.defer import CancelledError, Deferred, inlineCallbacks
+from twisted.internet.defer import CancelledError
 
 from cluster.errors import EnvironmentFault, HostExhausted
 from cluster.java.compile.compiler import Compiler
@@ -67,18 +66,17 @@ class RetryRule:
         return fault_of(advice(said, namespaces))
 
 
-@inlineCallbacks
-def run_self_test(
+async def run_self_test(
     pool: RunnerPool,
     compiler: Compiler,
     key: PoolKey,
     limits: Limits,
-    prepare: Callable[[], Deferred[None]],
+    prepare: Callable[[], Awaitable[None]],
     retry_rule: RetryRule,
     *,
     namespaces: bool,
     concurrently: bool = False,
-) -> Generator[Deferred[Any], Any, None]:
+) -> None:
     """Compile and run a test program in the same way as a job.
 
     Fails with EnvironmentFault, or with HostExhausted if another attempt may succeed; `retry_rule` remembers
@@ -99,12 +97,12 @@ def run_self_test(
     compiler.on_hopeless = first.cancel
     if concurrently:
         try:
-            yield prepare()
+            await prepare()
         except BaseException:
             first.addErrback(lambda _cancelled: None)  # nobody waits for it when the compiler stops
             raise
     try:
-        answer = yield first
+        answer = await first
     except CancelledError:
         raise fault_of(advice(f"the compiler does not start: {compiler.complaint}", namespaces)) from None
     if not isinstance(answer, CompilerResponse):
@@ -114,12 +112,11 @@ def run_self_test(
             advice(f"the compiler does not work: {answer.text or answer.crash}", namespaces)
         )
     if not concurrently:
-        yield prepare()
-    yield run_probe(pool, key, limits, answer, retry_rule, namespaces=namespaces)
+        await prepare()
+    await run_probe(pool, key, limits, answer, retry_rule, namespaces=namespaces)
 
 
-@inlineCallbacks
-def run_probe(
+async def run_probe(
     pool: RunnerPool,
     key: PoolKey,
     limits: Limits,
@@ -127,13 +124,13 @@ def run_probe(
     retry_rule: RetryRule,
     *,
     namespaces: bool,
-) -> Generator[Deferred[Any], Any, None]:
+) -> None:
     """Run the compiled test program; fails like `run_self_test`."""
     try:
         one_shot = pool.take(key)
     except OSError as error:
         raise fault_of(f"no process can be started: {error}", error) from error
-    run = yield one_shot.run(JvmTask(Entry("Probe", "run"), answer.classes, Input(), limits), 60.0)
+    run = await one_shot.run(JvmTask(Entry("Probe", "run"), answer.classes, Input(), limits), 60.0)
     if run.value != b"alive":
         raise retry_rule.fault(run, one_shot.startup_output, namespaces=namespaces)
 

@@ -3,20 +3,17 @@
 from __future__ import annotations
 
 import secrets
-from collections.abc import Callable, Generator, Mapping
-from typing import Any
+from collections.abc import Awaitable, Callable, Mapping
 
 import attrs
 import msgspec
-
-from twisted.internet.defer import Deferred, inlineCallbacks
 
 from cluster.java.execution.harness_parts import compile_harness_part
 from cluster.java.execution.job_run import JobRun
 from cluster.java.trace.plan import TracedProgram, is_named, prepare_program
 from cluster.java.trace.recording import Recorded, Recording
 from cluster.java.vm.one_shot import JvmTask
-from cluster.wire.jobs import SEED_MAX, JobResult, TestVerdict, Verdict
+from cluster.wire.jobs import SEED_MAX, JobResult, Run, TestVerdict, UnitTest, Verdict
 from cluster.wire.traces import Trace, TraceCut, Tracing
 
 _RERUNS_MAX = 2
@@ -24,18 +21,17 @@ _RERUNS_MAX = 2
 _ENDED_EARLY = frozenset({TraceCut.STEPS, TraceCut.BYTES})
 _REPEATABLE = frozenset({Verdict.OK, Verdict.RUNTIME_ERROR, Verdict.TESTS_FAILED})
 
-Execute = Callable[[JvmTask], Deferred[JobResult]]
+Execute = Callable[[JvmTask], Awaitable[JobResult]]
 """Runs a task once. The outcome has one run, or the results of a unit test."""
 
 
-@inlineCallbacks
-def record(work: JobRun, task: JvmTask, execute: Execute) -> Generator[Deferred[Any], Any, JobResult]:
+async def record(work: JobRun, task: JvmTask, execute: Execute) -> JobResult:
     """Run a task with the steps that its options ask for; fails with WorkerUnavailable as `JobRun` does."""
     tracing = task.options.trace or Tracing()
-    tracer = yield compile_harness_part(work, "trace", "the tracer")
+    tracer = await compile_harness_part(work, "trace", "the tracer")
     if isinstance(tracer, JobResult):
         return tracer
-    program = yield work.in_thread(prepare_program, task.classes, _list_source_names(work), tracing.lines)
+    program = await work.in_thread(prepare_program, task.classes, _list_source_names(work), tracing.lines)
     for wanted in filter(None, (line.file for line in tracing.lines)):
         if not any(is_named(file, wanted) for file in program.files):
             message = f"`trace.lines` names '{wanted}', which is not among the program's sources"
@@ -44,11 +40,10 @@ def record(work: JobRun, task: JvmTask, execute: Execute) -> Generator[Deferred[
         options = msgspec.structs.replace(task.options, seed=secrets.randbelow(SEED_MAX))
         task = attrs.evolve(task, options=options)
     runs = _TracedRuns(work, task, execute, program, tracer)
-    outcome: JobResult
-    outcome, recorded = yield runs.run(tracing, 0)
+    outcome, recorded = await runs.run(tracing, 0)
     if tracing.keeps_last and _is_repeatable(outcome):
-        outcome, recorded = yield _record_last(runs, tracing, outcome, recorded)
-    trace = yield work.in_thread(msgspec.json.encode, _add_untraced(recorded.trace, program))
+        outcome, recorded = await _record_last(runs, tracing, outcome, recorded)
+    trace = await work.in_thread(msgspec.json.encode, _add_untraced(recorded.trace, program))
     return msgspec.structs.replace(outcome, trace=trace)
 
 
@@ -62,33 +57,29 @@ class _TracedRuns:
     program: TracedProgram
     tracer: Mapping[str, bytes]
 
-    @inlineCallbacks
-    def run(
-        self, tracing: Tracing, skipped: int
-    ) -> Generator[Deferred[Any], Any, tuple[JobResult, Recorded]]:
+    async def run(self, tracing: Tracing, skipped: int) -> tuple[JobResult, Recorded]:
         recording = Recording()
         plan = self.program.encode_plan(tracing, skipped, has_jars=bool(self.task.jars))
         classes = {**self.program.classes, **self.tracer}
         task = attrs.evolve(self.task, classes=classes, files=(*self.task.files, plan), recording=recording)
-        outcome = yield self.execute(task)
-        writers = (*outcome.runs, *outcome.unit_tests)
+        outcome = await self.execute(task)
+        writers: tuple[Run | UnitTest, ...] = (*outcome.runs, *outcome.unit_tests)
         stdout_bytes = len(writers[0].stdout) if writers else 0
         stderr_bytes = len(writers[0].stderr) if writers else 0
-        recorded = yield self.work.in_thread(recording.decode, tracing.steps, stdout_bytes, stderr_bytes)
+        recorded = await self.work.in_thread(recording.decode, tracing.steps, stdout_bytes, stderr_bytes)
         return outcome, attrs.evolve(recorded, trace=msgspec.structs.replace(recorded.trace, skipped=skipped))
 
 
-@inlineCallbacks
-def _record_last(
+async def _record_last(
     runs: _TracedRuns, tracing: Tracing, outcome: JobResult, recorded: Recorded
-) -> Generator[Deferred[Any], Any, tuple[JobResult, Recorded]]:
+) -> tuple[JobResult, Recorded]:
     """Run a program again and skip its first steps; recording all of them would take a millisecond each."""
     for _ in range(_RERUNS_MAX):
         trace = recorded.trace
         if _ENDED_EARLY.isdisjoint(trace.cut) or recorded.total <= trace.skipped + len(trace.steps):
             break
         count = len(trace.steps) // 2 if TraceCut.BYTES in trace.cut else len(trace.steps)
-        next_outcome, next_recorded = yield runs.run(tracing, recorded.total - max(count, 1))
+        next_outcome, next_recorded = await runs.run(tracing, recorded.total - max(count, 1))
         if next_outcome.verdict is not outcome.verdict or not next_recorded.trace.steps:
             break  # the program is not deterministic, or has no time left
         outcome = next_outcome

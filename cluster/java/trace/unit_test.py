@@ -2,14 +2,10 @@
 
 from __future__ import annotations
 
-from collections.abc import Generator
 from functools import partial
-from typing import Any
 
 import attrs
 import msgspec
-
-from twisted.internet.defer import Deferred, inlineCallbacks
 
 from cluster.java.compile.entry_point import Entry
 from cluster.java.execution.job_run import JobRun
@@ -24,8 +20,7 @@ from cluster.wire.jobs import Compilation, Input, JobResult, UnitTests, Verdict
 _NAMED_MAX = 10
 
 
-@inlineCallbacks
-def trace_unit_test(work: JobRun, tests: UnitTests, name: str) -> Generator[Deferred[Any], Any, JobResult]:
+async def trace_unit_test(work: JobRun, tests: UnitTests, name: str) -> JobResult:
     """Compile a program with its tests, and trace the one with this name, such as `BankTest.deposits()`."""
     if tests.protected or tests.variants:  # the gateway refuses these too
         return JobResult(
@@ -35,7 +30,7 @@ def trace_unit_test(work: JobRun, tests: UnitTests, name: str) -> Generator[Defe
     if test_class:
         tests = msgspec.structs.replace(tests, classes=(test_class,))
     work.program = msgspec.structs.replace(work.program, unit_tests=tests)
-    compiled = yield compiled_with_tests(work)
+    compiled = await compiled_with_tests(work)
     if isinstance(compiled, JobResult):
         return compiled
     compilation, placed = compiled
@@ -44,7 +39,7 @@ def trace_unit_test(work: JobRun, tests: UnitTests, name: str) -> Generator[Defe
     owners = {test.test_class for test in placed.declared if test.method.partition("(")[0] == method}
     if not test_class and len(owners) != 1:
         return _refuse(compilation, placed, name)
-    opening = yield prepare_opening(work)
+    opening = await prepare_opening(work)
     if isinstance(opening, JobResult):
         return msgspec.structs.replace(opening, compilation=compilation)
     placed = placed if test_class else attrs.evolve(placed, test_classes=tuple(owners))
@@ -60,7 +55,7 @@ def trace_unit_test(work: JobRun, tests: UnitTests, name: str) -> Generator[Defe
         list_jars(work.program),
         opening,
     )
-    outcome: JobResult = yield record(work, task, partial(_execute, work, compilation, placed))
+    outcome = await record(work, task, partial(_execute, work, compilation, placed))
     if outcome.verdict is Verdict.TESTS_FAILED and not outcome.unit_tests and not placed.error:
         return _refuse(compilation, placed, name)
     return msgspec.structs.replace(outcome, compilation=compilation)
@@ -91,15 +86,12 @@ class _OutputListener:
         self.stderr += stderr[: self.bytes_max - len(self.stderr)]
 
 
-@inlineCallbacks
-def _execute(
-    work: JobRun, compilation: Compilation, placed: Placed, task: JvmTask
-) -> Generator[Deferred[Any], Any, JobResult]:
+async def _execute(work: JobRun, compilation: Compilation, placed: Placed, task: JvmTask) -> JobResult:
     results = create_results(work, placed)
     listener = _OutputListener(results, work.limits.output_bytes)
     if arguments := results.arguments():
         given = Input((*task.given.args, *arguments))
-        run = yield work.run_tests(attrs.evolve(task, given=given, listener=listener))
+        run = await work.run_tests(attrs.evolve(task, given=given, listener=listener))
         listener.keep(run.stdout, run.stderr)
         results.ended(run)
     outcome = outcome_of(compilation, placed, results)

@@ -2,14 +2,11 @@
 
 from __future__ import annotations
 
-from collections.abc import Generator, Mapping, Sequence
+from collections.abc import Mapping, Sequence
 from functools import partial
-from typing import Any
 
 import attrs
 import msgspec
-
-from twisted.internet.defer import Deferred, inlineCallbacks
 
 from cluster.api.protection import is_covered, list_allowed
 from cluster.java.compile.cache import key_of
@@ -88,21 +85,20 @@ class Placed:
     of_tests: Mapping[str, bytes] = attrs.Factory(dict)
 
 
-@inlineCallbacks
-def compiled_with_tests(
+async def compiled_with_tests(
     work: JobRun,
-) -> Generator[Deferred[Any], Any, JobResult | tuple[Compilation, Placed]]:
+) -> JobResult | tuple[Compilation, Placed]:
     """Compile the program of a job with its unit tests; the result is an outcome if there is nothing to run.
 
     Fails with WorkerUnavailable as `JobRun.compile` does.
     """
     program = work.program
     tests = program.unit_tests or UnitTests()
-    chosen: Chosen = yield work.in_thread(choose, program, tests)  # it reads all sources
+    chosen = await work.in_thread(choose, program, tests)  # it reads all sources
     if refusal := refuse_lombok((*tests.sources, *chosen.sources), program.support):
         return refusal
     asked = msgspec.structs.asdict(program.options)
-    helpers = (yield work.in_thread(_list_helpers, tests)) if tests.strict else ()
+    helpers = await work.in_thread(_list_helpers, tests) if tests.strict else ()
     options = CompilerOptions(
         **asked,
         own=len(tests.sources),
@@ -114,7 +110,7 @@ def compiled_with_tests(
     trusted_key = key_of(tests.sources, options).hex() + work.cache_scope
     options = msgspec.structs.replace(options, trusted_key=trusted_key)
     sources = (*tests.sources, *chosen.sources)
-    compiled = yield work.compile(sources, options)
+    compiled = await work.compile(sources, options)
     if isinstance(compiled, JobResult):
         return compiled
     compilation, answer = compiled
@@ -125,13 +121,13 @@ def compiled_with_tests(
         compilation = msgspec.structs.replace(compilation, crashed=answer.status == CRASHED)
         compilation, why = add_jar_hint(program, compilation, answer.crash or describe_first_error(answer))
         return JobResult(Verdict.COMPILE_ERROR, why, compilation, left_out=left_out)
-    found = yield work.entry_finder.with_tests(answer, tuple(map(place, tests.sources)))
+    found = await work.entry_finder.with_tests(answer, tuple(map(place, tests.sources)))
     compilation = msgspec.structs.replace(compilation, varies=may_vary(program, answer))
     has_errors = answer.omitted or any(each.severity == "error" for each in answer.diagnostics)
     compilation, error = add_jar_hint(
         program, compilation, describe_first_error(answer) if has_errors else ""
     )
-    compilation = yield work.entry_finder.finish(warn_of_ignored(compilation, answer, found, sources))
+    compilation = await work.entry_finder.finish(warn_of_ignored(compilation, answer, found, sources))
     names = [name.replace("/", ".") for name in answer.classes]
     wanted = tuple(_resolved(name, names) for name in tests.classes) or found.names
     if unknown := [name for name, known in zip(tests.classes, wanted, strict=False) if not known]:
@@ -142,9 +138,9 @@ def compiled_with_tests(
     else:
         own = len(tests.sources)
         loss = ""
-        analysis = yield _analyze(work, answer, found, sources)
+        analysis = await _analyze(work, answer, found, sources)
         if tests.stubs_forbidden and analysis.needs_only_stubs:
-            stubbed = yield _stub_forbidden(work, sources, options, answer, analysis)
+            stubbed = await _stub_forbidden(work, sources, options, answer, analysis)
             if isinstance(stubbed, JobResult):
                 return stubbed
             loss = _find_loss(answer, stubbed[0], own)
@@ -171,10 +167,9 @@ def compiled_with_tests(
     return JobResult(Verdict.COMPILE_ERROR, why, compilation, left_out=left_out)
 
 
-@inlineCallbacks
-def _analyze(
+async def _analyze(
     work: JobRun, answer: CompilerResponse, found: TestClasses, sources: Sequence[Source]
-) -> Generator[Deferred[Any], Any, Analysis]:
+) -> Analysis:
     tests = work.program.unit_tests or UnitTests()
     names = [source.name for source in sources]
     start = partial(
@@ -188,17 +183,17 @@ def _analyze(
         protected=tests.protected,
         strict=tests.strict,
     )
-    analysis: Analysis = yield work.entry_finder.complete(answer, start)
+    analysis = await work.entry_finder.complete(answer, start)
     if not tests.protected or not list_jars(work.program):
         return analysis
     read = partial(read_with_superclasses, work.program.support or Support(), work.jar_cache)
     if analysis.foreign:
-        classes = yield work.in_thread(read, sorted(analysis.foreign))
-        analysis = yield work.entry_finder.complete(answer, partial(start, jar_classes=classes))
+        classes = await work.in_thread(read, sorted(analysis.foreign))
+        analysis = await work.entry_finder.complete(answer, partial(start, jar_classes=classes))
     if not tests.submitted:
         return analysis
-    unasked, missing = yield work.in_thread(_compare_with_task, answer, tests)
-    in_jars = (yield work.in_thread(read, unasked | missing)).keys()
+    unasked, missing = await work.in_thread(_compare_with_task, answer, tests)
+    in_jars = (await work.in_thread(read, unasked | missing)).keys()
     return add_clashes(analysis, answer, names, sorted(unasked & in_jars), sorted(missing & in_jars))
 
 
@@ -229,28 +224,27 @@ def _encode_constant(text: str) -> bytes:
     return len(data).to_bytes(2, "big") + data
 
 
-@inlineCallbacks
-def _stub_forbidden(
+async def _stub_forbidden(
     work: JobRun,
     sources: Sequence[Source],
     options: CompilerOptions,
     first: CompilerResponse,
     reported: Analysis,
-) -> Generator[Deferred[Any], Any, JobResult | tuple[CompilerResponse, Analysis]]:
+) -> JobResult | tuple[CompilerResponse, Analysis]:
     """Compile with stubs until no reason is left; if that fails, return the first result."""
     answer = first
     analysis = reported
     for extent in PASSES:
-        uses = yield work.in_thread(list_uses, analysis.findings, answer.origins, extent)
+        uses = await work.in_thread(list_uses, analysis.findings, answer.origins, extent)
         options = msgspec.structs.replace(options, forbidden=(*options.forbidden, uses))
-        compiled = yield work.compile(sources, options)
+        compiled = await work.compile(sources, options)
         if isinstance(compiled, JobResult):
             return compiled
         _, answer = compiled
         if answer.status != SUCCEEDED:
             break
-        found = yield work.entry_finder.with_tests(answer, tuple(map(place, sources[: options.own])))
-        analysis = yield _analyze(work, answer, found, sources)
+        found = await work.entry_finder.with_tests(answer, tuple(map(place, sources[: options.own])))
+        analysis = await _analyze(work, answer, found, sources)
         if all(reason.allowed for reason in analysis.reasons):
             return answer, add_stubbed(analysis, reported)
         if not analysis.needs_only_stubs:

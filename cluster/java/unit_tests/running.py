@@ -3,12 +3,8 @@
 from __future__ import annotations
 
 import re
-from collections.abc import Generator
-from typing import Any
 
 import msgspec
-
-from twisted.internet.defer import Deferred, inlineCallbacks
 
 from cluster.api.protection import NOT_ALLOWED
 from cluster.java.compile.entry_point import Entry
@@ -45,10 +41,9 @@ _NO_CODE = "does not compile: "
 _DRIVER = tuple(Source(name, text) for name, text in driver_sources().items())
 
 
-@inlineCallbacks
-def perform(work: JobRun) -> Generator[Deferred[Any], Any, JobResult]:
+async def perform(work: JobRun) -> JobResult:
     """Compile a program with its unit tests and run these; fails with WorkerUnavailable as `JobRun` does."""
-    compiled = yield compiled_with_tests(work)
+    compiled = await compiled_with_tests(work)
     if isinstance(compiled, JobResult):
         return compiled
     compilation, placed = compiled
@@ -57,12 +52,12 @@ def perform(work: JobRun) -> Generator[Deferred[Any], Any, JobResult]:
     tests = work.program.unit_tests
     if tests is not None and tests.protected and (refusal := describe_refusal(placed.unverified)):
         return _refuse(work, compilation, placed, refusal)
-    opening = yield prepare_opening(work)
+    opening = await prepare_opening(work)
     if isinstance(opening, JobResult):
         return msgspec.structs.replace(opening, compilation=compilation)
-    results = yield _results(work, placed, opening)
+    results = await _results(work, placed, opening)
     if results.stopped is None and has_suspect_class(results.unit_tests()):
-        fault: JobResult | None = yield check_engines(work, opening)
+        fault = await check_engines(work, opening)
         if fault is not None:
             return msgspec.structs.replace(fault, compilation=compilation)
     results.add_missing(placed.declared, TestVerdict.COMPILE_ERROR, placed.error and _NO_CODE + placed.error)
@@ -70,15 +65,14 @@ def perform(work: JobRun) -> Generator[Deferred[Any], Any, JobResult]:
     return outcome_of(compilation, placed, results)
 
 
-@inlineCallbacks
-def check_engines(work: JobRun, opening: bytes) -> Generator[Deferred[Any], Any, JobResult | None]:
+async def check_engines(work: JobRun, opening: bytes) -> JobResult | None:
     """Return the outcome of a job whose JUnit can't run any test; None if it can, or if that is unknown."""
-    control = yield work.in_thread(create_control, work.program)
+    control = await work.in_thread(create_control, work.program)
     helper = work.create_helper(control)
-    compiled = yield compiled_with_tests(helper)
+    compiled = await compiled_with_tests(helper)
     if isinstance(compiled, JobResult) or compiled[1].error:
         return None
-    tests = (yield _results(helper, compiled[1], opening)).unit_tests()
+    tests = (await _results(helper, compiled[1], opening)).unit_tests()
     return describe_fault(control, tests)
 
 
@@ -107,16 +101,14 @@ def create_results(work: JobRun, placed: Placed) -> Results:
     )
 
 
-@inlineCallbacks
-def prepare_opening(work: JobRun) -> Generator[Deferred[Any], Any, JobResult | bytes]:
+async def prepare_opening(work: JobRun) -> JobResult | bytes:
     """Return the order that prepares a JVM for unit tests, or an outcome if there can't be any."""
     libraries = work.options.libraries
     tests = work.program.unit_tests
     if tests is not None and tests.junit:
         jars = tuple(jar for jar in jar_files(work.program.support) if jar.name in tests.junit)
-        own: JobResult | bytes = yield _open_own_junit(work, jars)
-        return own
-    compiled = yield work.compile(_DRIVER, Options(libraries=libraries), DRIVER_S, shared=True)
+        return await _open_own_junit(work, jars)
+    compiled = await work.compile(_DRIVER, Options(libraries=libraries), DRIVER_S, shared=True)
     if isinstance(compiled, JobResult):
         return compiled
     _, answer = compiled
@@ -126,14 +118,11 @@ def prepare_opening(work: JobRun) -> Generator[Deferred[Any], Any, JobResult | b
     return encode_opening(libraries, answer.classes)
 
 
-@inlineCallbacks
-def _open_own_junit(
-    work: JobRun, jars: tuple[JarFile, ...]
-) -> Generator[Deferred[Any], Any, JobResult | bytes]:
+async def _open_own_junit(work: JobRun, jars: tuple[JarFile, ...]) -> JobResult | bytes:
     """Return the opening for a request's JUnit. Compiling the driver against it shows that it fits."""
     options = CompilerOptions(support=SupportWithJars((), (), jars))
     sources = [source for source in _DRIVER if source.name != "Sample.java"]  # only the warm-up needs it
-    compiled = yield work.compile(sources, options, DRIVER_S)
+    compiled = await work.compile(sources, options, DRIVER_S)
     if isinstance(compiled, JobResult):
         return compiled
     _, answer = compiled
@@ -143,8 +132,7 @@ def _open_own_junit(
     return encode_opening((*(jar.path for jar in jars), *work.options.libraries), answer.classes)
 
 
-@inlineCallbacks
-def _results(work: JobRun, placed: Placed, opening: bytes) -> Generator[Deferred[Any], Any, Results]:
+async def _results(work: JobRun, placed: Placed, opening: bytes) -> Results:
     limits = work.limits
     tests = work.program.unit_tests
     results = create_results(work, placed)
@@ -152,11 +140,11 @@ def _results(work: JobRun, placed: Placed, opening: bytes) -> Generator[Deferred
     mode = ("*",) if tests is not None and tests.limits_per_invocation else ()
     timed: list[str] = []
     if may_have_timers(placed.of_tests.values()):
-        methods = yield work.in_thread(find_timed_methods, placed.of_tests)
+        methods = await work.in_thread(find_timed_methods, placed.of_tests)
         timed = [f"%{method}" for method in methods]
     room = work.pool_key(limits, work.options).stack_room
     while arguments := results.arguments():
-        run = yield work.run_tests(
+        run = await work.run_tests(
             JvmTask(
                 Entry("", "main"),
                 placed.classes,

@@ -9,13 +9,10 @@ from __future__ import annotations
 
 import secrets
 import struct
-from collections.abc import Generator, Mapping, Sequence
+from collections.abc import Mapping, Sequence
 from functools import partial
-from typing import Any
 
 from msgspec.structs import replace
-
-from twisted.internet.defer import Deferred, inlineCallbacks
 
 from cluster.java.compile.entry_point import Entry
 from cluster.java.execution.job_run import JobRun
@@ -72,12 +69,11 @@ class _Undecided(Exception):
         self.variant = variant
 
 
-@inlineCallbacks
-def perform(work: JobRun) -> Generator[Deferred[Any], Any, JobResult]:
+async def perform(work: JobRun) -> JobResult:
     """Return the outcome with a result for each variant; fails with WorkerUnavailable as `JobRun` does."""
     tests = work.program.unit_tests or UnitTests()
     try:
-        outcome: JobResult = yield _run_variants(work, tests)
+        return await _run_variants(work, tests)
     except _Undecided as error:
         if work.cancelled:
             return JobResult(Verdict.CANCELLED, "cancelled")
@@ -86,11 +82,9 @@ def perform(work: JobRun) -> Generator[Deferred[Any], Any, JobResult]:
             results[error.variant] = VariantResult(VariantStatus.UNDECIDED)
         message = f"the variants can't share a JVM: {error}"
         return JobResult(Verdict.OK, message, _NOT_CACHED, variants=tuple(results))
-    return outcome
 
 
-@inlineCallbacks
-def _run_variants(work: JobRun, tests: UnitTests) -> Generator[Deferred[Any], Any, JobResult]:
+async def _run_variants(work: JobRun, tests: UnitTests) -> JobResult:
     allowance = Allowance.of(work.limits, work.options)
     if allowance is None:
         raise _Undecided("the time limits are too short")
@@ -98,7 +92,7 @@ def _run_variants(work: JobRun, tests: UnitTests) -> Generator[Deferred[Any], An
         raise _Undecided("jars or properties may configure JUnit")
     variants: list[Placed] = []
     for number, changes in enumerate(tests.variants):
-        variants.append((yield _compile(work, tests, number, changes)))
+        variants.append(await _compile(work, tests, number, changes))
         first = variants[0]
         last = variants[-1]
         if (last.test_classes, last.left_out) != (first.test_classes, first.left_out):
@@ -106,7 +100,7 @@ def _run_variants(work: JobRun, tests: UnitTests) -> Generator[Deferred[Any], An
     order = [*range(len(variants))] * tests.variant_repeats
     secrets.SystemRandom().shuffle(order)
     plan = _encode_plan(variants, order, assertions=work.options.assertions, stack=allowance.stack_bytes)
-    opening = yield prepare_opening(work)
+    opening = await prepare_opening(work)
     if isinstance(opening, JobResult):
         raise _Undecided(opening.message)
     if len(plan) > work.limits.tmp_bytes:
@@ -115,7 +109,7 @@ def _run_variants(work: JobRun, tests: UnitTests) -> Generator[Deferred[Any], An
     arguments = [f"@{_PLAN}", *(f"+{name}" for name in variants[0].test_classes)]
     if tests.limits_per_invocation:
         arguments.append("*")
-    run: Run = yield work.run_tests(
+    run = await work.run_tests(
         JvmTask(
             Entry("", "main"),
             {},
@@ -129,22 +123,19 @@ def _run_variants(work: JobRun, tests: UnitTests) -> Generator[Deferred[Any], An
         )
     )
     results = follower.summarize(run)
-    if follower.has_suspect_class and (fault := (yield check_engines(work, opening))):
+    if follower.has_suspect_class and (fault := await check_engines(work, opening)):
         raise _Undecided(fault.message)
     return JobResult(Verdict.OK, "", _NOT_CACHED, left_out=variants[0].left_out, variants=results)
 
 
-@inlineCallbacks
-def _compile(
-    work: JobRun, tests: UnitTests, number: int, changes: Sequence[Source]
-) -> Generator[Deferred[Any], Any, Placed]:
+async def _compile(work: JobRun, tests: UnitTests, number: int, changes: Sequence[Source]) -> Placed:
     """Return the classes of a variant, if they may share a JVM."""
     sources = {source.name: source for source in (*tests.sources, *changes)}
     own = replace(tests, sources=tuple(sources[name] for name in sorted(sources)), variants=())
-    compiled = yield compiled_with_tests(work.create_helper(replace(work.program, unit_tests=own)))
+    compiled = await compiled_with_tests(work.create_helper(replace(work.program, unit_tests=own)))
     if isinstance(compiled, JobResult):
         raise _Undecided(compiled.message, number)
-    placed: Placed = compiled[1]
+    _, placed = compiled
     if tests.protected and (refusal := describe_refusal(placed.unverified)):
         raise _Undecided(refusal, number)
     if placed.error or placed.omitted:
@@ -152,7 +143,7 @@ def _compile(
     if any(map(_configures_junit, placed.files)):
         raise _Undecided("a data file may configure JUnit")
     class_files = tuple(placed.classes.values())
-    if obstacle := (yield work.entry_finder.read(partial(find_obstacle, class_files), class_files)):
+    if obstacle := await work.entry_finder.read(partial(find_obstacle, class_files), class_files):
         raise _Undecided(f"{obstacle.decode(errors='replace')} is not on the allowlist", number)
     return placed
 

@@ -6,12 +6,9 @@ memory of this host. Data files are read at the beginning, as every run gets the
 
 from __future__ import annotations
 
-from collections.abc import Callable, Generator
-from typing import Any
+from collections.abc import Awaitable, Callable
 
 import msgspec
-
-from twisted.internet.defer import Deferred, inlineCallbacks
 
 from cluster.api.jars import InvalidJar
 from cluster.java.execution.job_run import JobRun
@@ -24,7 +21,7 @@ EXPECTED = "expected"
 FILES = "files"
 """Places of `Upload`."""
 
-Perform = Callable[[JobRun], Deferred[JobResult]]
+Perform = Callable[[JobRun], Awaitable[JobResult]]
 
 
 class Missing(Exception):
@@ -48,39 +45,34 @@ class Parts:
         for part in work.program.uploads:
             self._hashes.setdefault((part.place, part.number), []).append(part.sha256)
 
-    @inlineCallbacks
-    def read(self, sha256: str) -> Generator[Deferred[Any], Any, bytes]:
+    async def read(self, sha256: str) -> bytes:
         """Return the bytes with this hash; fails with Missing."""
         data = self._sent.get(sha256)
         if data is None:
-            data = yield self._work.in_thread(self._store.read, sha256, self._work.tenant)
+            data = await self._work.in_thread(self._store.read, sha256, self._work.tenant)
         if data is None:
             raise Missing(sha256)
         return data
 
-    @inlineCallbacks
-    def test(
-        self, number: int, given: Input, case: TestCase
-    ) -> Generator[Deferred[Any], Any, tuple[Input, TestCase]]:
+    async def test(self, number: int, given: Input, case: TestCase) -> tuple[Input, TestCase]:
         """Return a test with the parts that were left out of it; fails with Missing."""
         if hashes := self._hashes.get((STDIN, number)):
-            given = msgspec.structs.replace(given, stdin=(yield self._concatenate(hashes)))
+            given = msgspec.structs.replace(given, stdin=await self._concatenate(hashes))
         if hashes := self._hashes.get((EXPECTED, number)):
-            case = msgspec.structs.replace(case, expected=(yield self._concatenate(hashes)))
+            case = msgspec.structs.replace(case, expected=await self._concatenate(hashes))
         return given, case
 
-    def _concatenate(self, hashes: list[str]) -> Deferred[bytes]:
+    async def _concatenate(self, hashes: list[str]) -> bytes:
         if len(hashes) == 1:
-            return self.read(hashes[0])
-        return self._work.in_thread(lambda: b"".join(map(self.read_blocking, hashes)))
+            return await self.read(hashes[0])
+        return await self._work.in_thread(lambda: b"".join(map(self.read_blocking, hashes)))
 
-    @inlineCallbacks
-    def files(self) -> Generator[Deferred[Any], Any, tuple[DataFile, ...]]:
+    async def files(self) -> tuple[DataFile, ...]:
         """Return the program's data files with those that were left out; fails with Missing."""
         files = list(self._work.program.files)
         for part in self._work.program.uploads:
             if part.place == FILES and not part.jar:
-                files.append(DataFile(part.name, (yield self.read(part.sha256))))
+                files.append(DataFile(part.name, await self.read(part.sha256)))
         return tuple(files)
 
     def read_blocking(self, sha256: str) -> bytes:
@@ -91,10 +83,9 @@ class Parts:
         return data
 
 
-@inlineCallbacks
-def with_uploads(
+async def with_uploads(
     work: JobRun, store: UploadStore, perform: Perform, on_stored: Callable[[], None]
-) -> Generator[Deferred[Any], Any, JobResult]:
+) -> JobResult:
     """Perform a job if all its uploads are here; else nothing is run, and the outcome names those missing.
 
     `on_stored` is called once other jobs can use the uploads that came with this one.
@@ -102,45 +93,37 @@ def with_uploads(
     Fails as `perform` does, and with WorkerUnavailable if this host has no thread.
     """
     program = work.program
-    outcome: JobResult
     if not program.uploads:
-        outcome = yield _perform_linked(work, Parts(work, store, {}), perform)
-        return outcome
+        return await _perform_linked(work, Parts(work, store, {}), perform)
     sent: dict[str, bytes] = {}
     if program.contents:
-        sent = yield work.in_thread(_keep, store, program.contents, work.tenant)
+        sent = await work.in_thread(_keep, store, program.contents, work.tenant)
         on_stored()
     needed = {part.sha256 for part in program.uploads} - sent.keys()
-    missing = yield work.in_thread(store.hold, needed, work.tenant)
+    missing = await work.in_thread(store.hold, needed, work.tenant)
     if missing:
         return _lacking(missing)
     try:
         parts = Parts(work, store, sent)
         work.load_test = parts.test
-        files = yield parts.files()
+        files = await parts.files()
         if work.cancelled:
             return JobResult(Verdict.CANCELLED, "cancelled")
         work.program = msgspec.structs.replace(program, files=files)
-        outcome = yield _perform_linked(work, parts, perform)
+        return await _perform_linked(work, parts, perform)
     except Missing as error:  # it was damaged on disk
         return _lacking(error.args)
     finally:
         store.release(needed, work.tenant)
-    return outcome
 
 
-def _perform_linked(work: JobRun, parts: Parts, perform: Perform) -> Deferred[JobResult]:
-    return _perform_with_jars(work, parts, perform) if needs_linking(work.program) else perform(work)
-
-
-@inlineCallbacks
-def _perform_with_jars(
-    work: JobRun, parts: Parts, perform: Perform
-) -> Generator[Deferred[Any], Any, JobResult]:
+async def _perform_linked(work: JobRun, parts: Parts, perform: Perform) -> JobResult:
+    if not needs_linking(work.program):
+        return await perform(work)
     class_path = ClassPath(work.jar_cache, work.tenant)
     try:
         try:
-            work.program = yield work.in_thread(class_path.link, work.program, parts.read_blocking)
+            work.program = await work.in_thread(class_path.link, work.program, parts.read_blocking)
         except InvalidJar as error:
             return JobResult(Verdict.COMPILE_ERROR, str(error), Compilation(text=f"error: {error}\n"))
         except OSError as error:
@@ -148,10 +131,9 @@ def _perform_with_jars(
         if work.cancelled:
             return JobResult(Verdict.CANCELLED, "cancelled")
         work.options = msgspec.structs.replace(work.options, libraries=work.program.options.libraries)
-        outcome: JobResult = yield perform(work)
+        return await perform(work)
     finally:
         class_path.release()
-    return outcome
 
 
 def _keep(store: UploadStore, contents: tuple[bytes, ...], tenant: str) -> dict[str, bytes]:

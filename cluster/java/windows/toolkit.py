@@ -5,13 +5,11 @@ Only a passed self-test is remembered. The next job repeats any other, so no fau
 
 from __future__ import annotations
 
-from collections.abc import Generator, Mapping
-from typing import Any
+from collections.abc import Mapping
 
 import attrs
 import msgspec
 
-from twisted.internet.defer import Deferred, inlineCallbacks
 from twisted.logger import Logger
 
 from cluster.java.execution.compiled_program import CompiledProgram, compile_program
@@ -40,15 +38,12 @@ EXPORTS = (
 _log = Logger()
 
 
-@inlineCallbacks
-def provide_screen(
-    work: JobRun, compiled: CompiledProgram
-) -> Generator[Deferred[Any], Any, JobResult | CompiledProgram]:
+async def provide_screen(work: JobRun, compiled: CompiledProgram) -> JobResult | CompiledProgram:
     """Give the job's JVMs a screen, or the program a hint that says why not; fails as `JobRun` does.
 
     A program still runs without its screen, because it may never open a window.
     """
-    toolkit = work.toolchain.tested_toolkit or (yield _prepare_toolkit(work))
+    toolkit = work.toolchain.tested_toolkit or await _prepare_toolkit(work)
     if isinstance(toolkit, JobResult):
         return msgspec.structs.replace(toolkit, compilation=compiled.compilation)
     hints = compiled.compilation.hints
@@ -62,22 +57,19 @@ def provide_screen(
     return attrs.evolve(compiled, compilation=compilation)
 
 
-@inlineCallbacks
-def _prepare_toolkit(work: JobRun) -> Generator[Deferred[Any], Any, JobResult | Hint | Mapping[str, bytes]]:
+async def _prepare_toolkit(work: JobRun) -> JobResult | Hint | Mapping[str, bytes]:
     java = work.toolchain.release
-    toolkit: JobResult | Mapping[str, bytes] = yield compile_harness_part(
-        work, "windows", "the toolkit", CompilerOptions(exports=EXPORTS)
-    )
+    toolkit = await compile_harness_part(work, "windows", "the toolkit", CompilerOptions(exports=EXPORTS))
     if isinstance(toolkit, JobResult):
         has_errors = toolkit.verdict is Verdict.INTERNAL_ERROR
         return describe_unsupported(java, toolkit.message) if has_errors else toolkit
     helper = work.create_helper(create_probe(java))
     helper.toolkit = toolkit
-    probe = yield compile_program(helper)
+    probe = await compile_program(helper)
     if isinstance(probe, JobResult):
         return toolkit
     key = helper.pool_key(helper.limits, helper.options)
-    run = yield helper.run(probe.task(helper, key, Input(), ()), key)
+    run = await helper.run(probe.task(helper, key, Input(), ()), key)
     if not is_decisive(run):
         return toolkit
     if hint := review_probe(run, java):

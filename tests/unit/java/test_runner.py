@@ -12,7 +12,7 @@ from typing import Any
 
 import pytest
 
-from twisted.internet.defer import CancelledError
+from twisted.internet.defer import CancelledError, Deferred
 from twisted.internet.task import Clock
 
 from cluster.config import JavaSettings, SandboxSettings
@@ -259,7 +259,7 @@ def test_what_is_kept_of_where_a_program_starts_is_bounded() -> None:
     clock, told = Clock(), list[Entry | NoEntry]()
     chooser = entry_finder.EntryFinder(clock)
     for number in range(10 * entry_finder.CACHED_MAX):
-        chooser.choose(found, f"C{number}").addCallback(told.append)
+        Deferred.fromCoroutine(chooser.choose(found, f"C{number}")).addCallback(told.append)
         clock.advance(0)
     assert (len(told), len(found.chosen) <= entry_finder.CACHED_MAX) == (10 * entry_finder.CACHED_MAX, True)
     assert all(isinstance(each, NoEntry) for each in told)

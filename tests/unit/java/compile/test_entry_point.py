@@ -13,6 +13,7 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
+from twisted.internet.defer import Deferred
 from twisted.internet.task import Clock
 
 from cluster.java.compile.cache import key_of
@@ -199,7 +200,9 @@ def test_the_cached_choice_depends_on_the_expected_class(compiled):
     answer = CompilerResponse(1, SUCCEEDED, "", (), "", {parse(data).name: data for data in classes})
     clock, chosen = Clock(), []
     for expected in ("", "Tests", ""):
-        EntryFinder(clock).choose(answer, "", expected=expected).addCallback(chosen.append)
+        Deferred.fromCoroutine(EntryFinder(clock).choose(answer, "", expected=expected)).addCallback(
+            chosen.append
+        )
         clock.advance(0)
     assert [entry.main_class for entry in chosen] == ["Any", "Tests", "Any"]
     assert key_of((), Options(expected_class="Tests", properties=(("a", "b"),))) == key_of(())

@@ -4,7 +4,7 @@ from types import SimpleNamespace
 
 import pytest
 
-from twisted.internet.defer import succeed
+from twisted.internet.defer import Deferred, succeed
 
 from cluster.java.compile.entry_point import Entry
 from cluster.java.execution import input_runs
@@ -51,7 +51,9 @@ class Worker:
 
     def begin(self, tenant="ann"):
         work = JobRun(self._context, Job("0" * 32, 1, PROGRAM, tenant=tenant), DEADLINE_S, None)
-        checks.perform(self.pool, work).addBoth(work.attribute_starvation).addBoth(self.outcomes.append)
+        Deferred.fromCoroutine(checks.perform(self.pool, work)).addBoth(work.attribute_starvation).addBoth(
+            self.outcomes.append
+        )
         return work
 
     def check(self, tenant="ann"):

@@ -89,11 +89,11 @@ def worker(tmp_path, monkeypatch, logged_failures):
     monkeypatch.setattr("cluster.java.toolchains.toolchain.run_self_test", worker.begin_self_test)
     monkeypatch.setattr(Generation, "is_ready", True)
     monkeypatch.setattr(RunnerPool, "fill", lambda _pool: None)
-    worker.generations.start()
+    Deferred.fromCoroutine(worker.generations.start())
     worker.pass_self_test()
     assert len(logged_failures.take()) == 1, "that the sandbox is off"
     yield worker
-    worker.generations.stop()
+    Deferred.fromCoroutine(worker.generations.stop())
     assert worker.host.getDelayedCalls() == []
 
 
@@ -192,6 +192,6 @@ def test_another_default_release_of_the_host_waits_for_a_restart(worker):
 def test_a_stop_during_the_preparation_lets_no_generation_serve(worker):
     install(worker.home, "17.0.2")
     worker.wait()
-    worker.generations.stop()
+    Deferred.fromCoroutine(worker.generations.stop())
     worker.pass_self_test()
     assert worker.offers == []

@@ -85,7 +85,7 @@ class Worker:
         monkeypatch.setattr(
             "cluster.java.toolchains.registry.Toolchain", lambda _, *of, **how: Fake(self, *of, **how)
         )
-        self.java.prepare()
+        self.java.prepare_in_background()
 
 
 def test_each_jdk_is_offered_as_soon_as_it_works(monkeypatch: pytest.MonkeyPatch) -> None:
@@ -190,7 +190,7 @@ def test_a_worker_that_stops_prepares_no_other(monkeypatch: pytest.MonkeyPatch) 
     worker = Worker("21", "25")
     worker.ends = [HostExhausted("no memory")]
     worker.prepare(monkeypatch)
-    worker.java.stop()
+    Deferred.fromCoroutine(worker.java.stop())
     worker.clock.pump([AGAIN_S] * 3)
     assert (len(worker.made), worker.clock.getDelayedCalls()) == (2, [])
 

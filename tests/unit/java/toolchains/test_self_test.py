@@ -72,7 +72,7 @@ def test_files_are_prepared_during_the_warm_up_only_on_request(concurrently):
         return preparations[-1]
 
     options = {"namespaces": True, "concurrently": concurrently}
-    run_self_test(None, compiler, None, Limits(), prepare, RetryRule(), **options)
+    Deferred.fromCoroutine(run_self_test(None, compiler, None, Limits(), prepare, RetryRule(), **options))
     assert len(preparations) == int(concurrently)
     compilation.callback(CompilerResponse(1, SUCCEEDED, "", (), "", {"Probe": b""}))
     assert len(preparations) == 1

@@ -2,7 +2,7 @@
 
 from types import SimpleNamespace
 
-from twisted.internet.defer import succeed
+from twisted.internet.defer import Deferred, succeed
 
 from cluster.java.trace import trace_runs
 from cluster.wire.jobs import JobResult, Verdict
@@ -18,6 +18,6 @@ def test_the_self_test_is_repeated_after_a_failure_but_not_after_a_pass(monkeypa
     results = []
     for _ in range(3):
         job = SimpleNamespace(toolchain=toolchain, create_helper=probes.append)
-        trace_runs._check_jdk(job).addBoth(results.append)
+        Deferred.fromCoroutine(trace_runs._check_jdk(job)).addBoth(results.append)
     assert results == [failure, None, None]
     assert len(probes) == 2

@@ -6,7 +6,7 @@ from types import SimpleNamespace
 
 import pytest
 
-from twisted.internet.defer import succeed
+from twisted.internet.defer import Deferred, succeed
 from twisted.internet.task import Clock
 
 from cluster.java.compile.entry_finder import EntryFinder
@@ -57,7 +57,7 @@ def compile_(
         in_thread=lambda work, *args: succeed(work(*args)),
     )
     found = []
-    compiled_with_tests(work).addCallback(found.append)
+    Deferred.fromCoroutine(compiled_with_tests(work)).addCallback(found.append)
     ((sources, options),) = asked
     assert [source.name for source in sources] == ["ATest.java", "A.java"], "the tests' own go first"
     assert options == CompilerOptions(own=1, trusted_key=options.trusted_key)

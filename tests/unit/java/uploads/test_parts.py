@@ -24,5 +24,7 @@ def test_uploads_are_reported_once_when_they_are_stored_and_before_the_run_ends(
     for contents in ((b"data",), ()):
         program = Program((Source("", "class A {}"),), uploads=(upload,), contents=contents)
         work = SimpleNamespace(program=program, tenant="ann", cancelled=False, in_thread=execute)
-        assert_no_result(with_uploads(work, store, lambda _work: Deferred(), on_stored))
+        assert_no_result(
+            Deferred.fromCoroutine(with_uploads(work, store, lambda _work: Deferred(), on_stored))
+        )
     assert stored_at_report == [b"data"]

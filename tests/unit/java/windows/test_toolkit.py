@@ -2,9 +2,11 @@
 
 from __future__ import annotations
 
-from unittest.mock import Mock
+from unittest.mock import AsyncMock, Mock
 
 import pytest
+
+from twisted.internet.defer import Deferred
 
 from cluster.java.execution.compiled_program import CompiledProgram
 from cluster.java.windows import toolkit
@@ -22,21 +24,23 @@ class Worker:
 
     def __init__(self):
         self.toolchain = Mock(release=21, tested_toolkit=None)
-        self.compile = Mock(return_value=CLASSES)
-        self.probe = Mock(return_value=PASSED)
+        self.compile = AsyncMock(return_value=CLASSES)
+        self.probe = AsyncMock(return_value=PASSED)
         self.work = None
 
     def provide(self):
         self.work = Mock(toolchain=self.toolchain, toolkit=None)
         self.work.create_helper.return_value.run = self.probe
-        return toolkit.provide_screen(self.work, CompiledProgram(Compilation(), {})).result
+        return Deferred.fromCoroutine(
+            toolkit.provide_screen(self.work, CompiledProgram(Compilation(), {}))
+        ).result
 
 
 @pytest.fixture
 def worker(monkeypatch):
     worker = Worker()
     monkeypatch.setattr(toolkit, "compile_harness_part", worker.compile)
-    monkeypatch.setattr(toolkit, "compile_program", Mock())
+    monkeypatch.setattr(toolkit, "compile_program", AsyncMock(return_value=Mock()))
     return worker
 
 
