@@ -9,7 +9,8 @@ from collections.abc import Iterator
 from itertools import groupby
 
 from cluster.api.failure_message import restore_lines
-from cluster.assessment.scoring.grades import PASSED, SKIPPED, Grade, Test
+from cluster.assessment.model.verdict import PASSED, Verdict
+from cluster.assessment.scoring.grades import Grade, Test
 from cluster.assessment.scoring.missing_classes import MissingClasses
 from cluster.assessment.scoring.rubric import VISIBLE
 from cluster.formatting import number, shown
@@ -18,7 +19,7 @@ from cluster.projects.junit_report import Outcome, ReportCase, ReportSuite, enco
 _FRAME = re.compile(r"^\tat .*\(([^()]+\.java:\d+)\)$", re.MULTILINE)
 """A line of a stack trace, which has only places in the program and in the tests."""
 
-_FAILED = frozenset({"failed", "wrong_answer"})
+_FAILED = frozenset({Verdict.FAILED, Verdict.WRONG_ANSWER})
 """Verdicts that JUnit calls a failure; all others are errors."""
 
 COMPILER_MAX = 4000
@@ -66,7 +67,7 @@ def gradescope_json(grade: Grade) -> bytes:
                 "visibility": test.visibility,
             }
             for test in grade.tests
-            if test.verdict != SKIPPED
+            if test.verdict != Verdict.SKIPPED
         ] + [
             {
                 "name": part.name,
@@ -103,7 +104,7 @@ def junit_xml(grade: Grade) -> bytes:
 
 def _describe_case(test: Test, test_class: str) -> ReportCase:
     outcome = None
-    if test.verdict == SKIPPED:
+    if test.verdict == Verdict.SKIPPED:
         outcome = Outcome("skipped", test.message)
     elif test.verdict not in PASSED:
         message = test.message or test.verdict
@@ -181,7 +182,7 @@ def find_location(test: Test) -> Iterator[str]:
     The compiler names the line of its error. The trace then begins where a test calls what was left out.
     """
     found = _FRAME.search(test.trace)
-    if found and found[1] not in test.message and test.verdict != "compile_error":
+    if found and found[1] not in test.message and test.verdict != Verdict.COMPILE_ERROR:
         yield f"at {found[1]}"
 
 

@@ -8,9 +8,10 @@ import attrs
 import msgspec
 
 from cluster.assessment.model.assignment import Assignment
+from cluster.assessment.model.verdict import LIMIT_VERDICTS
 from cluster.assessment.scoring.dialogs import lacks_screen, suggest_dialogs
 from cluster.assessment.scoring.grades import RESOLVE_DEPENDENCY, Grade
-from cluster.assessment.scoring.zeros import LIMIT_VERDICTS, RAISE_LIMITS
+from cluster.assessment.scoring.zeros import RAISE_LIMITS
 from cluster.assessment.tasks.visible_part import read_solution
 
 _FAILURES_MAX = 10

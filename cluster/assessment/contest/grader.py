@@ -12,6 +12,7 @@ from cluster.assessment.contest.tasks import Tasks
 from cluster.assessment.files.contents import contents_of
 from cluster.assessment.model.settings import overrides_scoring
 from cluster.assessment.model.submission import Submission
+from cluster.assessment.model.verdict import Verdict
 from cluster.assessment.scoring.grades import Grade, scale_points, ungraded
 from cluster.assessment.scoring.responses import CaseResult, RunResult
 from cluster.assessment.scoring.rubric import Rubric
@@ -72,10 +73,11 @@ class ContestGrader:
         contents = contents_of(submission.files)
         program = self._tasks.prepare(contents, limit_s, main_class, is_timed=is_timed)
         notes = (*submission.notes, *contents.notes)
-        whole = RunResult("ok")
+        whole = RunResult(Verdict.OK)
         size = sum(len(text.encode()) for text in contents.sources.values())
         if (limit := self._problem.limits.code_bytes) and size > limit:
-            run = CaseResult("compile_error", message=f"the code has {size} bytes, and the limit is {limit}")
+            message = f"the code has {size} bytes, and the limit is {limit}"
+            run = CaseResult(Verdict.COMPILE_ERROR, message=message)
             return Outcome([run for _test in self._problem.tests], whole, (*notes, run.message))
         runs: dict[int, CaseResult] = {}
         batches = self._tasks.batches

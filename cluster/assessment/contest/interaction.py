@@ -21,7 +21,7 @@ from cluster.api.requests import encode_request
 from cluster.api.schemas import ProgramResult, RunRequest
 from cluster.assessment.contest.native import NativeValidator, Validation
 from cluster.assessment.model.problem import ProblemTest
-from cluster.assessment.scoring.grades import INCONCLUSIVE
+from cluster.assessment.model.verdict import INCONCLUSIVE, Verdict
 from cluster.assessment.scoring.responses import CaseResult, RunResult
 from cluster.errors import JobError, Unavailable
 
@@ -71,15 +71,15 @@ class Interaction:
             Unavailable: the cluster lost the program, so the tests must run again.
         """
         runs: list[CaseResult] = []
-        whole = RunResult("ok")
+        whole = RunResult(Verdict.OK)
         for test in (self.tests[index] for index in wanted):
             with closing(connect(encode_request(replace(self.request, args=test.args)))) as dialogue:
                 run, result = self._run(test, dialogue)
-            if result and result.verdict == "compile_error":
+            if result and result.verdict == Verdict.COMPILE_ERROR:
                 return replace(result, runs=())
             whole = replace(whole, compilation=result.compilation) if result else whole
             runs.append(run)
-            if self.stop and run.verdict != "ok":
+            if self.stop and run.verdict != Verdict.OK:
                 break
         return replace(whole, runs=tuple(runs))
 
@@ -90,16 +90,16 @@ class Interaction:
             try:
                 relay.run()
             except JobError as error:  # the interactor wrote more than the gateway accepts
-                return CaseResult("checker_error", message=f"the interactor's output: {error}"), None
+                return CaseResult(Verdict.CHECKER_ERROR, message=f"the interactor's output: {error}"), None
             if relay.is_deadlock:
-                return CaseResult("time_limit", message=_DEADLOCK), None
+                return CaseResult(Verdict.TIME_LIMIT, message=_DEADLOCK), None
             if dialogue.result is None:
-                return _describe(CaseResult(""), decide()), None
+                return _describe(CaseResult(Verdict.ABSENT), decide()), None
             result = msgspec.json.decode(msgspec.json.encode(dialogue.result), type=RunResult)
             if result.unfinished or result.verdict in INCONCLUSIVE:
                 raise Unavailable(result.unfinished or result.message)
             run = replace(next(iter(result.runs), CaseResult(result.verdict)), stdout="", stdout_base64="")
-            if run.verdict != "ok" and not relay.rejects_within(REACTION_S):
+            if run.verdict != Verdict.OK and not relay.rejects_within(REACTION_S):
                 return run, result
             return _describe(run, decide()), result
 

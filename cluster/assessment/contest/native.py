@@ -22,6 +22,7 @@ import attrs
 from cluster.assessment.contest.programs import language_of
 from cluster.assessment.model.files import File
 from cluster.assessment.model.problem import Limits, ProblemTest, Validator
+from cluster.assessment.model.verdict import Verdict
 from cluster.errors import ConfigError, EnvironmentFault
 from cluster.limits import MIB
 
@@ -57,7 +58,7 @@ class Validation:
         score: the number in score.txt.
     """
 
-    verdict: str
+    verdict: Verdict
     message: str = ""
     share: float = 1.0
     score: float | None = None
@@ -186,7 +187,7 @@ class NativeValidator:
                 return _interpret_icpc(done, feedback)
             return _interpret_testlib(done) if convention == "testlib" else _interpret_cms(done)
         except ValueError as error:
-            return Validation("checker_error", f"{self._validator.path} failed: {error}"[:MESSAGE_MAX])
+            return Validation(Verdict.CHECKER_ERROR, f"{self._validator.path} failed: {error}"[:MESSAGE_MAX])
 
     def _confine(self, command: Sequence[str], mounts: Sequence[str], cwd: str, limits: Limits) -> list[str]:
         bwrap = [self._bwrap, "--unshare-all", "--die-with-parent", "--new-session", "--cap-drop", "ALL"]
@@ -278,11 +279,11 @@ def _interpret_icpc(done: _Exit, feedback: Path) -> Validation:
     )
     message = " ".join((judge or team or done.stderr).split())[:MESSAGE_MAX]
     if done.status == 43:
-        return Validation("wrong_answer", message, 0.0)
+        return Validation(Verdict.WRONG_ANSWER, message, 0.0)
     if done.status != NativeValidator.ACCEPTED:
         raise _unexpected(done)
     return Validation(
-        "ok",
+        Verdict.OK,
         message,
         1.0 if multiplier is None else _parse_number("score_multiplier.txt", multiplier, 0, 1),
         None if score is None else _parse_number("score.txt", score),
@@ -293,14 +294,14 @@ def _interpret_testlib(done: _Exit) -> Validation:
     if done.status == _TESTLIB_POINTS:
         raise ValueError("testlib checkers that give points are not supported")
     if done.status in _TESTLIB_REJECTED and "Traceback (most recent call last)" not in done.stderr:
-        return Validation("wrong_answer", _first_line(done.stderr), 0.0)
+        return Validation(Verdict.WRONG_ANSWER, _first_line(done.stderr), 0.0)
     if done.status != 0:
         raise _unexpected(done)
-    return Validation("ok", _first_line(done.stderr))
+    return Validation(Verdict.OK, _first_line(done.stderr))
 
 
 def _interpret_cms(done: _Exit) -> Validation:
     if done.status != 0:
         raise _unexpected(done)
     share = _parse_number("its output", _first_line(done.stdout), 0, 1)
-    return Validation("ok" if share else "wrong_answer", _first_line(done.stderr), share)
+    return Validation(Verdict.OK if share else Verdict.WRONG_ANSWER, _first_line(done.stderr), share)

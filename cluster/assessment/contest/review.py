@@ -10,6 +10,7 @@ from msgspec.structs import replace
 
 from cluster.assessment.contest.native import NativeValidator, Validation
 from cluster.assessment.model.problem import ProblemTest
+from cluster.assessment.model.verdict import Verdict
 from cluster.assessment.scoring.responses import CaseResult, RunResult
 
 TIME_MARGIN = 1.2
@@ -39,26 +40,26 @@ class Review:
         runs = []
         for index, run in zip(wanted, result.runs, strict=False):
             runs.append(self._review(self.tests[index], run))
-            if self.stop and runs[-1].verdict != "ok":
+            if self.stop and runs[-1].verdict != Verdict.OK:
                 break
         return replace(result, runs=tuple(runs))
 
     def _review(self, test: ProblemTest, run: CaseResult) -> CaseResult:
         is_late = run.cpu_s > self.time_limit_s
-        if is_late and not self.is_final and run.verdict in {"ok", "wrong_answer"}:
+        if is_late and not self.is_final and run.verdict in {Verdict.OK, Verdict.WRONG_ANSWER}:
             return replace(run, detail=NEAR_LIMIT)
         if is_late:
             message = f"more than {self.time_limit_s:g} s of CPU time"
-            return replace(run, verdict="time_limit", message=message, points=0.0, score=None)
-        if run.verdict != "ok" or not self.validators:
+            return replace(run, verdict=Verdict.TIME_LIMIT, message=message, points=0.0, score=None)
+        if run.verdict != Verdict.OK or not self.validators:
             return run
         if run.stdout_truncated and len(self.tests) > 1:
             return replace(run, detail=TRUNCATED)
-        decision = Validation("checker_error", "the gateway returned only part of the output", 0.0)
+        decision = Validation(Verdict.CHECKER_ERROR, "the gateway returned only part of the output", 0.0)
         if not run.stdout_truncated:
             output = base64.b64decode(run.stdout_base64) if run.stdout_base64 else run.stdout.encode()
             for validator in self.validators:
-                if (decision := validator.validate(test, output)).verdict != "ok":
+                if (decision := validator.validate(test, output)).verdict != Verdict.OK:
                     break
         return replace(
             run,

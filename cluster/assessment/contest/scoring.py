@@ -7,17 +7,18 @@ from collections.abc import Callable, Iterator, Sequence
 from statistics import fmean
 
 from cluster.assessment.model.problem import Aggregation, Code, Group, Judgement, Member, Problem
+from cluster.assessment.model.verdict import Verdict
 from cluster.assessment.scoring.responses import CaseResult
 
 _CODES = {
-    "ok": Code.AC,
-    "wrong_answer": Code.WA,
-    "output_limit": Code.WA,
-    "time_limit": Code.TLE,
-    "runtime_error": Code.RTE,
-    "memory_limit": Code.RTE,
-    "signalled": Code.RTE,
-    "compile_error": Code.CE,
+    Verdict.OK: Code.AC,
+    Verdict.WRONG_ANSWER: Code.WA,
+    Verdict.OUTPUT_LIMIT: Code.WA,
+    Verdict.TIME_LIMIT: Code.TLE,
+    Verdict.RUNTIME_ERROR: Code.RTE,
+    Verdict.MEMORY_LIMIT: Code.RTE,
+    Verdict.SIGNALLED: Code.RTE,
+    Verdict.COMPILE_ERROR: Code.CE,
 }
 _AGGREGATIONS: dict[Aggregation, Callable[[list[float]], float]] = {
     "sum": sum,
@@ -33,7 +34,7 @@ class _JudgeError(Exception):
     """A test case that counts has no valid result."""
 
 
-def code_of(verdict: str) -> Code:
+def code_of(verdict: Verdict) -> Code:
     """Translate the verdict of a run."""
     return _CODES.get(verdict, Code.JE)
 
@@ -55,7 +56,7 @@ def judge(problem: Problem, runs: Sequence[CaseResult]) -> Judgement:
 def full_score(scoring: Group) -> float:
     """Return the score if all test cases are accepted with their default points."""
     count = max((member.index for member in members_of(scoring)), default=0) + 1
-    return _evaluate(scoring, [CaseResult("ok")] * count, {}, defaults=True)[1]
+    return _evaluate(scoring, [CaseResult(Verdict.OK)] * count, {}, defaults=True)[1]
 
 
 def members_of(group: Group) -> Iterator[Member]:
@@ -86,7 +87,7 @@ def _evaluate(
         score = group.points
     if code is not Code.AC and not group.partial:
         score = 0.0
-    if failed := [index for index in sorted(group.requires) if runs[index].verdict != "ok"]:
+    if failed := [index for index in sorted(group.requires) if runs[index].verdict != Verdict.OK]:
         code, score = _score_test(Member(failed[0]), runs[failed[0]])
     groups[group.name] = score
     return code, score

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import attrs
 
+from cluster.assessment.model.verdict import Verdict
 from cluster.formatting import number
 
 FINDINGS_MAX = 200
@@ -54,7 +55,7 @@ class Part:
     findings: tuple[Finding, ...] = ()
     trouble: str = ""
     forfeits: bool = False
-    job_verdict: str | None = None
+    job_verdict: Verdict | None = None
 
     @property
     def is_failure(self) -> bool:

@@ -10,6 +10,7 @@ import attrs
 from cluster.assessment.files.contents import contents_of, read_test_copies, read_test_folder
 from cluster.assessment.model.assignment import Environment, Role
 from cluster.assessment.model.submission import Contents, Submission
+from cluster.assessment.model.verdict import Verdict
 from cluster.assessment.parts.faulty.suite import read_suite
 from cluster.assessment.parts.registry import create_scorers
 from cluster.assessment.parts.rules import code_rules
@@ -79,7 +80,7 @@ class SubmissionGrader:
         if self._rules:
             runners = [task.with_runners for task in tasks if task.with_runners]
             scans = (yield runners) if runners else []
-            compiled = (each for each in scans if each.verdict != "compile_error")
+            compiled = (each for each in scans if each.verdict != Verdict.COMPILE_ERROR)
             parts.append((yield from self._rules.score(contents, [*results, *compiled])))
         notes = (*submission.notes, *contents.notes, *notes)
         grade = grade_submission(rubric, self._environment, submission, notes, results)

@@ -15,6 +15,7 @@ import attrs
 
 from cluster.assessment.files.contents import contents_of
 from cluster.assessment.model.submission import Student, Submission
+from cluster.assessment.model.verdict import Verdict
 from cluster.assessment.scoring.baseline import EMPTY, starter_of
 from cluster.assessment.scoring.responses import Compilation, RunResult
 from cluster.assessment.scoring.rubric import Rubric
@@ -53,7 +54,7 @@ def run_tasks(rubric: Rubric, requests: ModuleRequests, tasks: Sequence[Task]) -
     if not (has_passed and _compiles_silently(whole)):
         (alone,) = yield from requests.run(tasks[1:2])
     if has_passed and _compiles_silently(alone):
-        alone = RunResult("ok", compilation=Compilation(), uses=alone.uses)
+        alone = RunResult(Verdict.OK, compilation=Compilation(), uses=alone.uses)
     return [whole, alone, *cases]
 
 

@@ -14,6 +14,7 @@ from cluster.assessment.files.contents import is_valid_path
 from cluster.assessment.files.trees import is_archive, is_other_archive
 from cluster.assessment.model.files import File
 from cluster.assessment.model.submission import Student, Submission
+from cluster.assessment.model.verdict import Verdict
 from cluster.assessment.parts.submission_grader import SubmissionGrader
 from cluster.assessment.published.version import Version
 from cluster.assessment.scoring.protection import upgrade_policy
@@ -56,7 +57,7 @@ class _DirectQueue(JobQueue):
                     part = result.result if program.task.accepts_partial or program.has_timed_out else None
                     yield from self._handle_failure(program, Problem(result.detail, result=part))
                 elif isinstance(result, Problem):
-                    yield from self._handle_result(program, RunResult("refused", result.detail))
+                    yield from self._handle_result(program, RunResult(Verdict.REFUSED, result.detail))
                 elif result.unfinished:
                     program.record(result)
                     yield from self._handle_failure(program, Problem(result.unfinished))

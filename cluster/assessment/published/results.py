@@ -15,7 +15,8 @@ from cluster.api.exercises import (
 from cluster.api.failure_message import restore_lines
 from cluster.assessment.feedback import COMPILER_MAX, find_location, list_feedback, redact
 from cluster.assessment.model.part import Part
-from cluster.assessment.scoring.grades import INCONCLUSIVE, Grade, Test
+from cluster.assessment.model.verdict import INCONCLUSIVE, Verdict
+from cluster.assessment.scoring.grades import Grade, Test
 from cluster.assessment.scoring.missing_classes import MissingClasses
 
 _LIMIT = f"After {FREE_FAILURES} submissions without points, each further one uses an attempt"
@@ -23,7 +24,7 @@ NOT_GRADED = f"it could not be graded: submit it again, or ask your teacher. {_L
 HOST_FAILED = "the server was overloaded or faulty, so this submission uses no attempt: submit it again later"
 NOT_SCORED = f"its tests ran, but gave no points: ask your teacher. {_LIMIT}"
 
-_CLUSTER_FAULTS = INCONCLUSIVE - {"checker_error"}
+_CLUSTER_FAULTS = INCONCLUSIVE - {Verdict.CHECKER_ERROR}
 _MESSAGE_MAX = 2000
 
 

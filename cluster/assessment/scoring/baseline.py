@@ -12,6 +12,7 @@ from cluster.api.points import points_in
 from cluster.api.protection import NOT_ALLOWED, is_covered, list_allowed
 from cluster.assessment.model.assignment import Assignment, Environment, Role, SourceFile
 from cluster.assessment.model.submission import Contents, Student, Submission
+from cluster.assessment.model.verdict import Verdict
 from cluster.assessment.scoring.dialogs import has_missed_screen, suggest_dialogs
 from cluster.assessment.scoring.grades import Grade, split_messages
 from cluster.assessment.scoring.java_names import collect_words, get_top_level_name
@@ -280,7 +281,8 @@ def list_forbidden(policy: Policy, solution: RunResult) -> list[Reason]:
 
 def is_unreached(reasons: Iterable[Reason], solution: RunResult) -> bool:
     """Whether stubs have replaced the solution's forbidden uses, and no test has reached one."""
-    is_reached = any(test.verdict == "error" and NOT_ALLOWED in test.message for test in solution.unit_tests)
+    errors = (test.message for test in solution.unit_tests if test.verdict == Verdict.ERROR)
+    is_reached = any(NOT_ALLOWED in message for message in errors)
     return all(reason.stubbed for reason in reasons) and not is_reached
 
 
@@ -340,7 +342,7 @@ def _check_lombok(assignment: Assignment) -> None:
 
 def _check_solution_starts(assignment: Assignment, baseline: Baseline) -> None:
     for result in baseline.reference:
-        if result.verdict != "compile_error":
+        if result.verdict != Verdict.COMPILE_ERROR:
             continue
         codes = {hint.code for hint in result.hints}
         fault = find_start_fault(assignment, codes, baseline.solution)
@@ -354,7 +356,7 @@ def _check_solution_starts(assignment: Assignment, baseline: Baseline) -> None:
 def _check_solution_compiles(results: Sequence[RunResult]) -> None:
     for result in results:
         failures = [test for test in result.unit_tests if _fails_to_build(test)]
-        if not failures and result.verdict != "compile_error":
+        if not failures and result.verdict != Verdict.COMPILE_ERROR:
             continue
         if result.compilation and result.compilation.text:
             lines = result.compilation.text.splitlines()[:_COMPILER_LINES]
@@ -370,7 +372,7 @@ def _check_solution_compiles(results: Sequence[RunResult]) -> None:
 
 def _fails_to_build(test: UnitResult) -> bool:
     exception = f"{test.message} {test.trace[:_EXCEPTION_CHARACTERS]}"
-    return test.verdict == "compile_error" or _LINKAGE_ERROR.search(exception) is not None
+    return test.verdict == Verdict.COMPILE_ERROR or _LINKAGE_ERROR.search(exception) is not None
 
 
 def _check_solution_points(solution: Grade) -> Iterator[str]:

@@ -8,6 +8,7 @@ from msgspec.structs import replace
 
 from cluster.assessment.model.assignment import Case
 from cluster.assessment.model.settings import CompareSettings
+from cluster.assessment.model.verdict import Verdict
 from cluster.assessment.scoring.call_outcomes import Outcome, compare_endings
 from cluster.assessment.scoring.legacy_text import convert_text
 from cluster.assessment.scoring.output_files import compare_files
@@ -30,11 +31,11 @@ class CaseReview:
     def judge(self, case: Case, run: CaseResult) -> CaseResult:
         """Return a run with its final verdict."""
         run = self._judge_output(case, run)
-        if run.verdict not in {"ok", "wrong_answer"} or not case.output_files:
+        if run.verdict not in {Verdict.OK, Verdict.WRONG_ANSWER} or not case.output_files:
             return run
         if message := self.compare_files(case, run):
-            return replace(run, verdict="wrong_answer", message=message, points=0.0)
-        return run if run.verdict == "ok" else replace(run, message=f"standard output: {run.message}")
+            return replace(run, verdict=Verdict.WRONG_ANSWER, message=message, points=0.0)
+        return run if run.verdict == Verdict.OK else replace(run, message=f"standard output: {run.message}")
 
     def compare_files(self, case: Case, run: CaseResult) -> str:
         """Return the first difference from the expected files; empty if there is none."""
@@ -45,14 +46,14 @@ class CaseReview:
 
     def _judge_output(self, case: Case, run: CaseResult) -> CaseResult:
         """Accept an output that only the worker's stricter comparison rejects."""
-        if run.verdict != "wrong_answer" or not case.needs_review:
+        if run.verdict != Verdict.WRONG_ANSWER or not case.needs_review:
             return run
         if run.stdout_truncated and not case.contains:  # the missing rest may be wrong
             return run
         output = convert_text(run.output) if case.converts_output else run.output
         if message := self.find_difference(case, decode_output(output)):
             return replace(run, message=message)
-        return replace(run, verdict="ok", message="", points=run.points_max)
+        return replace(run, verdict=Verdict.OK, message="", points=run.points_max)
 
     def find_difference(self, case: Case, output: str) -> str:
         """Return the first difference from the expected output; empty if there is none."""

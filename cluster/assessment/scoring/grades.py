@@ -12,6 +12,7 @@ from msgspec import UnsetType
 from cluster.assessment.model.part import Part
 from cluster.assessment.model.problem import Judgement
 from cluster.assessment.model.submission import Submission
+from cluster.assessment.model.verdict import INCONCLUSIVE, PASSED, Verdict
 from cluster.assessment.scoring.responses import (
     Reason,
     summarize_reasons,
@@ -22,15 +23,6 @@ from cluster.assessment.scoring.rubric import (
     Rubric,
     collect_members,
 )
-
-PASSED = frozenset({"ok", "passed"})
-SKIPPED = "skipped"
-"""The verdict of a test that the assignment disables. It is worth nothing."""
-
-INCONCLUSIVE = frozenset(
-    {"", "checker_error", "internal_error", "worker_lost", "expired", "cancelled", "refused"}
-)
-"""Verdicts that are not the student's fault, and leave the points unknown."""
 
 DECIMALS = 2
 """Decimal places that learning platforms show."""
@@ -71,7 +63,7 @@ class Test:
 
     name: str
     key: str
-    verdict: str
+    verdict: Verdict
     share: float | None
     points_max: float
     group: str = ""
@@ -93,7 +85,7 @@ class Test:
     @property
     def is_failure(self) -> bool:
         """Whether it counts and did not pass."""
-        return not self.passed and self.verdict != SKIPPED
+        return not self.passed and self.verdict != Verdict.SKIPPED
 
     @property
     def points(self) -> float | None:
@@ -164,7 +156,7 @@ class Grade:
         return [part for part in self.parts if part.name != TESTS]
 
     @property
-    def inconclusive(self) -> set[str]:
+    def inconclusive(self) -> set[Verdict]:
         """The verdicts of the tests and of the parts' jobs that leave points unknown."""
         verdicts = [test.verdict for test in self.tests]
         unscored_jobs = [part.job_verdict for part in self.parts if part.points is None]

@@ -5,6 +5,7 @@ from __future__ import annotations
 import re
 
 from cluster.assessment.model.assignment import Role
+from cluster.assessment.model.verdict import Verdict
 from cluster.assessment.scoring.grades import Grade, Test, split_messages
 
 _UNKNOWN_CLASS = re.compile(
@@ -52,7 +53,7 @@ class MissingClasses:
 
     def explains(self, test: Test) -> bool:
         """Whether a test failed because one of them is missing."""
-        return test.verdict == "compile_error" and self._find_name(test.message) in self.names
+        return test.verdict == Verdict.COMPILE_ERROR and self._find_name(test.message) in self.names
 
     def _find_name(self, message: str) -> str:
         """Return the unknown class of a message, unless it is a member of a class of the submission."""

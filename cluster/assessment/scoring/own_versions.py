@@ -9,6 +9,7 @@ from __future__ import annotations
 from collections.abc import Mapping, Sequence
 
 from cluster.assessment.model.assignment import Assignment, Role
+from cluster.assessment.model.verdict import Verdict
 from cluster.assessment.scoring.grades import split_messages
 from cluster.assessment.scoring.responses import Reason, RunResult
 from cluster.source.declarations import read_declarations
@@ -40,8 +41,8 @@ def find_own_versions(
 
 
 def _has_uncompiled_test(result: RunResult) -> bool:
-    return result.verdict == "compile_error" or any(
-        test.verdict == "compile_error" for test in result.unit_tests
+    return result.verdict == Verdict.COMPILE_ERROR or any(
+        test.verdict == Verdict.COMPILE_ERROR for test in result.unit_tests
     )
 
 

@@ -8,6 +8,7 @@ from collections.abc import Iterable
 
 from cluster.assessment.model.assignment import Assignment, Case
 from cluster.assessment.model.settings import FILE
+from cluster.assessment.model.verdict import Verdict
 from cluster.assessment.scoring.case_review import decode_output
 from cluster.assessment.scoring.grades import Grade
 from cluster.assessment.scoring.responses import OUTPUT_MAX
@@ -46,7 +47,7 @@ def find_reworded_prompts(grade: Grade) -> list[str]:
     if grade.rubric is None:
         return []
     assignment = grade.rubric.assignment
-    outputs = {test.key: test.stdout for test in grade.tests if test.verdict == "wrong_answer"}
+    outputs = {test.key: test.stdout for test in grade.tests if test.verdict == Verdict.WRONG_ANSWER}
     for case in assignment.cases:
         if output := outputs.get(case.name):
             prompts, result = split_prompts(assignment, case)

@@ -19,6 +19,7 @@ from cluster.api.schemas import UnitTestsAsked
 from cluster.assessment.model.assignment import Assignment, DataFile, Role
 from cluster.assessment.model.paths import matches_pattern
 from cluster.assessment.model.storage import IGNORABLE
+from cluster.assessment.model.verdict import Verdict
 from cluster.assessment.scoring.helper_classes import check_strict, list_students_classes
 from cluster.assessment.scoring.java_names import collect_types, collect_words, strip_nested, strip_package
 from cluster.assessment.scoring.responses import Reason, RunResult, UnitResult
@@ -296,7 +297,7 @@ def _list_used_jar_classes(policy: Policy, assignment: Assignment, solution: Run
 def require_analysis(policy: Policy, result: RunResult) -> RunResult:
     """Refuse a result in which protected tests ran without an analysis of the submission."""
     if policy.is_protected and result.unverified is None and result.unit_tests:
-        return RunResult("refused", UNSUPPORTED)
+        return RunResult(Verdict.REFUSED, UNSUPPORTED)
     return result
 
 
@@ -306,13 +307,13 @@ def keep_failures(earlier: Iterable[RunResult], result: RunResult) -> RunResult:
     for unfinished in earlier:
         unlisted = {test.test_class for test in unfinished.unit_tests if test.discovery_timed_out}
         for test in unfinished.unit_tests:
-            has_run = test.verdict != "not_run" and strip_nested(test.test_class) not in unlisted
+            has_run = test.verdict != Verdict.NOT_RUN and strip_nested(test.test_class) not in unlisted
             if has_run and test.is_failure:
                 failures.setdefault((test.test_class, test.name), test)
     tests = tuple(failures.get((test.test_class, test.name), test) for test in result.unit_tests)
     if tests == result.unit_tests:
         return result
-    verdict = "tests_failed" if result.verdict == "ok" else result.verdict
+    verdict = Verdict.TESTS_FAILED if result.verdict == Verdict.OK else result.verdict
     return msgspec.structs.replace(result, verdict=verdict, unit_tests=tests)
 
 
@@ -345,10 +346,10 @@ def settle_clashes(
     namesakes = jdk_clashes.keys() & declared
     doubtful = _find_doubtful_classes(policy, declared, namesakes, hidden)
     if not policy.is_protected and {jdk_clashes[name].kind for name in doubtful} == {UnverifiedKind.HIDES}:
-        compiles_worse = select_tests(named, "compile_error") > select_tests(first, "compile_error")
-        if len(namesakes) == 1 and compiles_worse:
+        broken_at_first = select_tests(first, Verdict.COMPILE_ERROR)
+        if len(namesakes) == 1 and select_tests(named, Verdict.COMPILE_ERROR) > broken_at_first:
             return first  # the tests do not compile with the JDK's class, so they mean the student's
-        if select_tests(named, "passed") == select_tests(first, "passed"):
+        if select_tests(named, Verdict.PASSED) == select_tests(first, Verdict.PASSED):
             doubtful = set()  # both classes give the same grade
     return msgspec.structs.replace(
         named,
@@ -370,7 +371,7 @@ def _find_doubtful_classes(
     return unexpected | only_guessed.intersection(declared, hiding)
 
 
-def select_tests(result: RunResult, verdict: str) -> set[tuple[str, str]]:
+def select_tests(result: RunResult, verdict: Verdict) -> set[tuple[str, str]]:
     """Return the class and the method of each test with this verdict."""
     return {(test.test_class, test.method) for test in result.unit_tests if test.verdict == verdict}
 

@@ -8,6 +8,7 @@ from functools import reduce
 
 import msgspec
 
+from cluster.assessment.model.verdict import Verdict
 from cluster.formatting import abbreviate
 from cluster.wire.hints import JAVAFX, NEEDS_DISPLAY, Hint, quote_code
 from cluster.wire.jobs import IGNORED_TEST_CODE, MOVED_PACKAGE_CODE, OmittedFile, SourceLine
@@ -107,7 +108,7 @@ class CaseResult(msgspec.Struct, frozen=True, omit_defaults=True):
         main_class: the class that was started. Grading adds it to the solution's runs.
     """
 
-    verdict: str
+    verdict: Verdict
     detail: str = ""
     message: str = ""
     stdout: str = ""
@@ -165,7 +166,7 @@ class UnitResult(msgspec.Struct, frozen=True, omit_defaults=True):
 
     test_class: str = msgspec.field(name="class")
     name: str
-    verdict: str
+    verdict: Verdict
     display_name: str = ""
     tags: tuple[str, ...] = ()
     message: str = ""
@@ -180,7 +181,7 @@ class UnitResult(msgspec.Struct, frozen=True, omit_defaults=True):
     @property
     def is_failure(self) -> bool:
         """Whether it neither passed nor was skipped."""
-        return self.verdict not in {"passed", "skipped"}
+        return self.verdict not in {Verdict.PASSED, Verdict.SKIPPED}
 
     @property
     def method(self) -> str:
@@ -205,7 +206,7 @@ class UnitResult(msgspec.Struct, frozen=True, omit_defaults=True):
 
         A trace shows that the submission may be the cause, as by an exception or a loop.
         """
-        return not self.name and self.verdict == "time_limit" and not self.trace
+        return not self.name and self.verdict == Verdict.TIME_LIMIT and not self.trace
 
 
 class VariantResult(msgspec.Struct, frozen=True, omit_defaults=True):
@@ -231,7 +232,7 @@ class RunResult(msgspec.Struct, frozen=True, omit_defaults=True):
         host_fault: that of the `Problem` with which the job ended. Grading adds it.
     """
 
-    verdict: str
+    verdict: Verdict
     message: str = ""
     compilation: Compilation | None = None
     runs: tuple[CaseResult, ...] = ()
@@ -274,7 +275,7 @@ class RunResult(msgspec.Struct, frozen=True, omit_defaults=True):
             if test.discovery_timed_out:
                 return f"JUnit did not list the tests of {test.test_class}: {test.message}"
         has_run = self.unit_tests or any(run.detail != "compile" for run in self.runs)
-        if has_run or self.verdict in {"ok", "compile_error"}:
+        if has_run or self.verdict in {Verdict.OK, Verdict.COMPILE_ERROR}:
             return ""
         return self.message or self.verdict
 

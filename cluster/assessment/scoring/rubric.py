@@ -17,6 +17,7 @@ from cluster.assessment.model.scheme import Selection
 from cluster.assessment.model.settings import GroupSettings, Settings
 from cluster.assessment.model.settings_errors import SettingError
 from cluster.assessment.model.storage import IGNORABLE
+from cluster.assessment.model.verdict import Verdict
 from cluster.assessment.scoring.java_names import get_package, get_top_level_name, strip_nested, strip_package
 from cluster.assessment.scoring.protection import Policy
 from cluster.assessment.scoring.responses import RunResult, UnitResult
@@ -229,7 +230,7 @@ def build_items(assignment: Assignment, baseline: RunResult | None, *, is_soluti
     Raises:
         ConfigError: the points of a test cannot be read, or the solution has no result for a test.
     """
-    items = list(_build_unit_items(assignment, baseline or RunResult("ok"), is_solution=is_solution))
+    items = list(_build_unit_items(assignment, baseline or RunResult(Verdict.OK), is_solution=is_solution))
     items += map(_create_case_item, assignment.cases)
     items = [_apply_settings(item, assignment.settings) for item in items]
     if assignment.scheme and (groups := _build_groups(assignment, items)):
@@ -427,7 +428,7 @@ def _read_visibility(declared: DeclaredTest) -> str:
 def _is_disabled(declared: DeclaredTest, listed: UnitResult | None, *, is_solution: bool) -> bool:
     if declared.find("Disabled", "Ignore"):
         return True
-    if listed is None or listed.verdict != "skipped":
+    if listed is None or listed.verdict != Verdict.SKIPPED:
         return False
     # A condition that skips a test for unfinished code may enable it for a submission.
     return is_solution or not declared.find("EnabledIf", "DisabledIf", "ExtendWith")

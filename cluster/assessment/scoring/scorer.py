@@ -9,16 +9,11 @@ from msgspec.structs import replace
 
 from cluster.assessment.model.assignment import Environment
 from cluster.assessment.model.submission import Submission
+from cluster.assessment.model.verdict import INCONCLUSIVE, Verdict
 from cluster.assessment.scoring import verdicts, withholding
 from cluster.assessment.scoring.dialogs import describe_missing_screen, has_missed_screen
 from cluster.assessment.scoring.excerpts import hide_excerpts
-from cluster.assessment.scoring.grades import (
-    INCONCLUSIVE,
-    Grade,
-    scale_points,
-    split_messages,
-    sum_tests,
-)
+from cluster.assessment.scoring.grades import Grade, scale_points, split_messages, sum_tests
 from cluster.assessment.scoring.protection import sort_reasons
 from cluster.assessment.scoring.responses import (
     Compilation,
@@ -83,7 +78,7 @@ def _name_results(
 def _score_jobs(
     rubric: Rubric, submission: Submission, jobs: SubmissionResults, notes: Sequence[str]
 ) -> Grade:
-    units = jobs.unit_tests or RunResult("ok")
+    units = jobs.unit_tests or RunResult(Verdict.OK)
     public_units = jobs.visible_tests or units
     refusal = _explain_refusal(rubric, units, public_units)
     scored = verdicts.score_units(rubric, units, refusal)
@@ -131,7 +126,7 @@ def _list_quotable_jobs(jobs: SubmissionResults) -> Sequence[RunResult]:
 
 def _is_about_unused_class(rubric: Rubric, grade: Grade, hint: Hint) -> bool:
     """Whether JavaFX is missing in a class of the teacher's that no test reaches."""
-    if hint.code != JAVAFX or any(test.verdict == "compile_error" for test in grade.tests):
+    if hint.code != JAVAFX or any(test.verdict == Verdict.COMPILE_ERROR for test in grade.tests):
         return False
     return any(source.name == hint.file for source in rubric.assignment.sources)
 
@@ -149,7 +144,7 @@ def _list_hints(rubric: Rubric, grade: Grade, results: Sequence[RunResult]) -> I
 
 def _describe_stubs(grade: Grade, units: RunResult) -> list[str]:
     """Return notes on the student's forbidden uses, if a test may have reached the stub of one."""
-    if not any(test.verdict == "error" for test in grade.tests):
+    if not any(test.verdict == Verdict.ERROR for test in grade.tests):
         return []
     stubbed = [reason for reason in units.unverified or () if reason.stubbed and not reason.is_starter]
     return [f"{_STUBBED}: {line}" for line in _explain_reasons(stubbed)]

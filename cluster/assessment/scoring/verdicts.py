@@ -17,13 +17,9 @@ import attrs
 from msgspec.structs import replace
 
 from cluster.assessment.model.assignment import Assignment, Case
+from cluster.assessment.model.verdict import INCONCLUSIVE, PASSED, Verdict
 from cluster.assessment.scoring.case_inputs import describe_input
-from cluster.assessment.scoring.grades import (
-    INCONCLUSIVE,
-    PASSED,
-    SKIPPED,
-    Test,
-)
+from cluster.assessment.scoring.grades import Test
 from cluster.assessment.scoring.overloads import match_overloads
 from cluster.assessment.scoring.responses import CaseResult, RunResult, UnitResult
 from cluster.assessment.scoring.rubric import Item, Rubric, TestId, index_results
@@ -43,7 +39,7 @@ def score_units(rubric: Rubric, job: RunResult, refusal: Sequence[str]) -> Score
     """Score the unit tests. If `refusal` has reasons why protected tests did not run, they all fail."""
     items = {item.unit: item for item in rubric.items if item.unit}
     if refusal:
-        refused = UnitResult("", "", "not_run", message=refusal[0])
+        refused = UnitResult("", "", Verdict.NOT_RUN, message=refusal[0])
         return ScoredUnits([_score_unit(item, refused, job) for item in items.values()], unexpected=[])
     listed = index_results(job.unit_tests, items)
     listed = match_overloads(listed, items)
@@ -53,12 +49,12 @@ def score_units(rubric: Rubric, job: RunResult, refusal: Sequence[str]) -> Score
 
 def _score_unit(item: Item, result: UnitResult | None, job: RunResult) -> Test:
     if item.disabled:
-        return _create_test(item, SKIPPED, 0.0, result.message if result else "")
+        return _create_test(item, Verdict.SKIPPED, 0.0, result.message if result else "")
     result = result or _explain_absence(item, job)
     if result.verdict in PASSED and job.unverified is None:  # release 0.3.0 ignores a failure in @AfterAll
         result = _find_class_failure(result.test_class, job) or result
     # Only the assignment may disable a test. One that is skipped because of the submission fails.
-    verdict = "not_run" if result.verdict == SKIPPED else result.verdict
+    verdict = Verdict.NOT_RUN if result.verdict == Verdict.SKIPPED else result.verdict
     share = _choose_share(verdict)
     return attrs.evolve(
         _create_test(item, verdict, share, result.message),
@@ -70,7 +66,7 @@ def _score_unit(item: Item, result: UnitResult | None, job: RunResult) -> Test:
     )
 
 
-def _choose_share(verdict: str) -> float | None:
+def _choose_share(verdict: Verdict) -> float | None:
     if verdict in INCONCLUSIVE:
         return None
     return 1.0 if verdict in PASSED else 0.0
@@ -85,8 +81,9 @@ def _explain_absence(item: Item, job: RunResult) -> UnitResult:
     if job.verdict in INCONCLUSIVE or has_failed_to_start:
         return UnitResult(test_class, "", job.verdict, message=job.message)
     if job.has_compile_errors:
-        return UnitResult(test_class, "", "compile_error", message="it does not compile with the submission")
-    return UnitResult(test_class, "", "not_run", message="JUnit did not run it")
+        message = "it does not compile with the submission"
+        return UnitResult(test_class, "", Verdict.COMPILE_ERROR, message=message)
+    return UnitResult(test_class, "", Verdict.NOT_RUN, message="JUnit did not run it")
 
 
 def _find_class_failure(test_class: str, job: RunResult) -> UnitResult | None:
@@ -124,7 +121,7 @@ def score_cases(rubric: Rubric, jobs: Iterable[RunResult]) -> Iterator[Test]:
     stops_at_failure = assignment.settings.stop and not all(case.is_plain for case in assignment.cases)
     has_stopped = False
     for item, case, run in zip(items, assignment.cases, _list_runs(jobs), strict=True):
-        test = _score_case(item, CaseResult("not_run") if has_stopped else run)
+        test = _score_case(item, CaseResult(Verdict.NOT_RUN) if has_stopped else run)
         if stops_at_failure and not test.passed:
             has_stopped = True
         if _shows_input(assignment, case, test):
@@ -145,7 +142,7 @@ def _list_runs(jobs: Iterable[RunResult]) -> Iterator[CaseResult]:
     for job in jobs:
         is_explained = job.has_compile_errors
         for run in job.runs:
-            needs_reason = run.verdict == "compile_error" and not run.message and not is_explained
+            needs_reason = run.verdict == Verdict.COMPILE_ERROR and not run.message and not is_explained
             yield replace(run, message=job.message) if needs_reason else run
 
 
@@ -155,10 +152,10 @@ def _shows_input(assignment: Assignment, case: Case, test: Test) -> bool:
         return False
     if case.call:  # it also explains a compile error
         return True
-    has_run = test.verdict not in {"compile_error", "not_run", *INCONCLUSIVE}
+    has_run = test.verdict not in {Verdict.COMPILE_ERROR, Verdict.NOT_RUN, *INCONCLUSIVE}
     return has_run and not assignment.interactor
 
 
-def _create_test(item: Item, verdict: str, share: float | None, message: str) -> Test:
+def _create_test(item: Item, verdict: Verdict, share: float | None, message: str) -> Test:
     test = Test(item.name, item.key, verdict, share, item.points, item.group, message)
     return attrs.evolve(test, hidden=item.hidden, visibility=item.visibility)

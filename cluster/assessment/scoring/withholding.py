@@ -20,10 +20,8 @@ import attrs
 import msgspec
 
 from cluster.assessment.model.assignment import Assignment, Environment, Role
-from cluster.assessment.scoring.grades import (
-    RESOLVE_DEPENDENCY,
-    Grade,
-)
+from cluster.assessment.model.verdict import Verdict
+from cluster.assessment.scoring.grades import RESOLVE_DEPENDENCY, Grade
 from cluster.assessment.scoring.java_names import get_top_level_name
 from cluster.assessment.scoring.protection import describe_doubt
 from cluster.assessment.scoring.responses import (
@@ -110,7 +108,8 @@ def withhold(grade: Grade, trouble: str) -> Grade:
 
 def _may_depend_on_errors(grade: Grade) -> bool:
     """Whether compile errors may have cost points. A test that ran into none has its true result."""
-    return grade.points is None or any(test.verdict in {"compile_error", "not_run"} for test in grade.tests)
+    did_not_run = {Verdict.COMPILE_ERROR, Verdict.NOT_RUN}
+    return grade.points is None or any(test.verdict in did_not_run for test in grade.tests)
 
 
 def find_junit_gap(assignment: Assignment, environment: Environment, results: Sequence[RunResult]) -> str:
@@ -118,7 +117,7 @@ def find_junit_gap(assignment: Assignment, environment: Environment, results: Se
     supplied = find_reachable(assignment.select(Role.PROVIDED, Role.FALLBACK), find_test_words(assignment))
     files = {source.name for source in (*assignment.select(Role.TEST), *supplied)}
     # An unknown annotation is dropped, so its test may fail in any way.
-    failed = [result for result in results if result.verdict != "ok"]
+    failed = [result for result in results if result.verdict != Verdict.OK]
     hints = []
     for result in failed:
         hints += [hint for hint in result.hints if hint.code == JUNIT_LACKS and hint.file in files]

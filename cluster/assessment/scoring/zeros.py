@@ -12,6 +12,7 @@ from typing import NamedTuple, TypeVar
 from cluster.assessment.model.assignment import Assignment, Case, Role
 from cluster.assessment.model.paths import normalize_path
 from cluster.assessment.model.settings import is_file_name
+from cluster.assessment.model.verdict import LIMIT_VERDICTS, Verdict
 from cluster.assessment.scoring.arguments import (
     MAIN_PARAMETER,
     OPENING_FOR_WRITING,
@@ -34,7 +35,6 @@ from cluster.wire.hints import NO_ENTRY_POINT, SEVERAL_MAINS
 
 T = TypeVar("T")
 
-LIMIT_VERDICTS = frozenset({"time_limit", "memory_limit", "output_limit"})
 RAISE_LIMITS = "To give the tests more time, memory or output, raise `limits` in assignment.yml"
 USE_CALLS = "To test methods without `main`, list them under `calls` in assignment.yml"
 
@@ -135,7 +135,7 @@ def find_start_fault(
 
 def _describe_failure(grade: Grade, test: Test) -> str:
     text = test.message or test.verdict.replace("_", " ")
-    if test.verdict == "compile_error":
+    if test.verdict == Verdict.COMPILE_ERROR:
         errors = (line for line in grade.compiler.splitlines() if "error:" in line)
         text = MissingClasses(grade).describe() or next(errors, text).removeprefix("error: ")
     return shown(text.partition("\n")[0][:_FAILURE_MAX])
@@ -159,7 +159,7 @@ def _find_fault(grade: Grade, rubric: Rubric, test: Test, sources: Collection[st
 
 
 def _suggest_dialogs(assignment: Assignment, test: Test, sources: Collection[str]) -> str:
-    if _find_case(assignment, test) is None or test.verdict == "compile_error":
+    if _find_case(assignment, test) is None or test.verdict == Verdict.COMPILE_ERROR:
         return ""
     provided = (source.text for source in assignment.select(Role.PROVIDED))
     return suggest_dialogs(assignment.settings, [*sources, *provided])
@@ -173,7 +173,7 @@ def _starts_program(assignment: Assignment, test: Test) -> bool:
     """Whether a test ran the program's own `main`, and not a call or a driver."""
     case = _find_case(assignment, test)
     has_driver = any(has_entry_point(source.text) for source in assignment.select(Role.PROVIDED))
-    return case is not None and not case.call and not has_driver and test.verdict != "compile_error"
+    return case is not None and not case.call and not has_driver and test.verdict != Verdict.COMPILE_ERROR
 
 
 def _lacks_arguments(assignment: Assignment, sources: Collection[str]) -> bool:
@@ -197,7 +197,7 @@ def _lacks_arguments(assignment: Assignment, sources: Collection[str]) -> bool:
 def _needs_second_argument(assignment: Assignment, test: Test, sources: Collection[str]) -> bool:
     """Whether a program has crashed that reads more arguments than the path of the input."""
     case = _find_case(assignment, test)
-    if case is None or case.args != (case.input_path,) or test.verdict != "runtime_error":
+    if case is None or case.args != (case.input_path,) or test.verdict != Verdict.RUNTIME_ERROR:
         return False
     return _reads_second_argument(sources)
 
@@ -230,7 +230,7 @@ def _describe_arguments(sources: Collection[str]) -> str:
 def _suggest_files(assignment: Assignment, test: Test, sources: Collection[str]) -> Iterator[str]:
     """Yield the settings for a program that seems to use files in place of standard input and output."""
     case = _find_case(assignment, test)
-    if case is None or case.call or test.verdict not in {"wrong_answer", "runtime_error"}:
+    if case is None or case.call or test.verdict not in {Verdict.WRONG_ANSWER, Verdict.RUNTIME_ERROR}:
         return
     codes = [strip_code(text) for text in sources]
     names = _list_unknown_files(assignment, case, sources)
@@ -243,7 +243,7 @@ def _suggest_files(assignment: Assignment, test: Test, sources: Collection[str])
         input_file = _choose_input_file(others, test)
         keys.append(f"`input_file: {input_file}`")
         others.remove(input_file)
-    elif test.verdict == "runtime_error":
+    elif test.verdict == Verdict.RUNTIME_ERROR:
         return  # an output file alone explains no crash
     outputs = written or others
     if len(outputs) == 1 and not case.output_files and writes_files(sources):
@@ -330,7 +330,7 @@ def _suggest(grade: Grade, rubric: Rubric, test: Test, sources: Collection[str])
 def _suggest_comparison(assignment: Assignment, test: Test) -> Iterator[str]:
     """Yield a more lenient comparison that may accept a wrong answer."""
     case = _find_case(assignment, test)
-    if case and case.expected and not case.call and test.verdict == "wrong_answer":
+    if case and case.expected and not case.call and test.verdict == Verdict.WRONG_ANSWER:
         text = case.expected.decode(errors="replace").strip()
         if text.split() == test.stdout.split():
             yield "To ignore white space, write `compare: tokens` in assignment.yml"

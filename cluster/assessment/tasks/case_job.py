@@ -15,6 +15,7 @@ from msgspec.structs import replace
 from cluster.api.requests import Content, Uploads
 from cluster.api.schemas import RunRequest, TestInput
 from cluster.assessment.model.assignment import Assignment, Case, Role
+from cluster.assessment.model.verdict import Verdict
 from cluster.assessment.scoring.case_review import CaseReview
 from cluster.assessment.scoring.grades import split_messages
 from cluster.assessment.scoring.java_names import collect_literals, strip_nested, strip_package
@@ -213,7 +214,7 @@ class CaseJob:
             runs = dict(zip(wanted, result.runs, strict=True))
             break
         for number, message in failures.items():
-            runs[number] = CaseResult("compile_error", message=message)
+            runs[number] = CaseResult(Verdict.COMPILE_ERROR, message=message)
         return self._merge(results, tuple(runs[number] for number in numbers))
 
     def _find_unneeded(self, numbers: Iterable[int]) -> set[str]:
@@ -249,7 +250,7 @@ class CaseJob:
     def _merge(self, results: Sequence[RunResult], runs: tuple[CaseResult, ...]) -> RunResult:
         """Return the last result with the messages of all. Those on generated sources quote hidden calls."""
         if not results:
-            return RunResult("compile_error", runs[0].message, runs=runs)
+            return RunResult(Verdict.COMPILE_ERROR, runs[0].message, runs=runs)
         first = results[0]
         last = results[-1]
         quotable = self._program.quotable
@@ -280,7 +281,7 @@ class CaseJob:
 
 def _find_errors(result: RunResult) -> dict[str, str]:
     """Return the first compile error of each file."""
-    if result.verdict != "compile_error" or result.compilation is None:
+    if result.verdict != Verdict.COMPILE_ERROR or result.compilation is None:
         return {}
     errors: dict[str, str] = {}
     for file, message in split_messages(result.compilation.text):

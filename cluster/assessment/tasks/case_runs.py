@@ -8,7 +8,7 @@ from __future__ import annotations
 
 from msgspec.structs import replace
 
-from cluster.assessment.scoring.grades import INCONCLUSIVE, PASSED
+from cluster.assessment.model.verdict import INCONCLUSIVE, PASSED
 from cluster.assessment.scoring.responses import CaseResult, RunResult
 from cluster.assessment.tasks.rounds import Rounds, run_task
 from cluster.assessment.tasks.task import Task

@@ -8,15 +8,15 @@ from __future__ import annotations
 
 from collections.abc import Container, Iterable
 
-from cluster.assessment.scoring.grades import INCONCLUSIVE, PASSED
+from cluster.assessment.model.verdict import INCONCLUSIVE, PASSED, Verdict
 from cluster.assessment.scoring.responses import RunResult
 from cluster.assessment.tasks.rounds import Rounds, run_task
 from cluster.assessment.tasks.task import Task
 from cluster.source.declarations import find_identifiers
 
 _FOLDER_MAKERS = frozenset({"mkdir", "mkdirs", "createDirectory", "createDirectories"})
-_CRASH = "runtime_error"
-_FOLDER_FAILURES = frozenset({"wrong_answer", _CRASH})
+_CRASH = Verdict.RUNTIME_ERROR
+_FOLDER_FAILURES = frozenset({Verdict.WRONG_ANSWER, _CRASH})
 """The verdicts that an existing folder explains. A slow program gets no second chance."""
 
 
@@ -44,5 +44,5 @@ def _is_inconclusive(result: RunResult) -> bool:
     return result.verdict in INCONCLUSIVE or any(run.verdict in INCONCLUSIVE for run in result.runs)
 
 
-def _count(result: RunResult, verdicts: Container[str]) -> int:
+def _count(result: RunResult, verdicts: Container[Verdict]) -> int:
     return sum(1 for run in result.runs if run.verdict in verdicts)

@@ -20,6 +20,7 @@ import msgspec
 from cluster.api.requests import encode_fields
 from cluster.api.steps import Interact, Pause, Send, StepLoop, Work
 from cluster.api.uploads import upload_missing
+from cluster.assessment.model.verdict import Verdict
 from cluster.assessment.scoring.grades import Grade
 from cluster.assessment.scoring.protection import UNSUPPORTED, keep_failures
 from cluster.assessment.scoring.responses import Accepted, Job, Problem, RunResult
@@ -152,7 +153,7 @@ class _Program:
     def has_timed_out(self) -> bool:
         """Whether a protected test reached a time limit in an unfinished job, which explains its end."""
         for result in self.earlier:
-            if any(test.name and test.verdict == "time_limit" for test in result.unit_tests):
+            if any(test.name and test.verdict == Verdict.TIME_LIMIT for test in result.unit_tests):
                 return True
         return False
 
@@ -277,7 +278,7 @@ class JobQueue:
             except JobError as error:
                 if not program.task.is_optional:
                     raise
-                yield from self._handle_result(program, RunResult("refused", str(error)))
+                yield from self._handle_result(program, RunResult(Verdict.REFUSED, str(error)))
                 continue
             batch.append(program)
             bodies.append(body)
@@ -333,7 +334,7 @@ class JobQueue:
             self._uploaded -= program.task.uploads.keys()
             self._waiting.append(program)
         else:
-            yield from self._handle_result(program, RunResult("refused", problem.detail))
+            yield from self._handle_result(program, RunResult(Verdict.REFUSED, problem.detail))
 
     def _upload(self, task: Task) -> Steps:
         """Upload the contents that a request names by their hashes, if the gateway does not have them."""
@@ -388,14 +389,14 @@ class JobQueue:
     def _handle_failure(self, program: _Program, problem: Problem) -> Steps:
         """Retry a program that the cluster did not finish; after the last attempt, use its partial result."""
         program.tries += 1
-        partial_result = problem.result or RunResult("")
-        has_timed_out = any(test.verdict == "time_limit" for test in partial_result.unit_tests)
+        partial_result = problem.result or RunResult(Verdict.ABSENT)
+        has_timed_out = any(test.verdict == Verdict.TIME_LIMIT for test in partial_result.unit_tests)
         is_final = program.task.accepts_partial and has_timed_out
         if program.tries < ATTEMPTS_MAX and not is_final:
             self._waiting.append(program)
         else:
             expired = msgspec.structs.replace(
-                partial_result, verdict="expired", message=problem.detail, host_fault=problem.host_fault
+                partial_result, verdict=Verdict.EXPIRED, message=problem.detail, host_fault=problem.host_fault
             )
             yield from self._handle_result(program, expired)
 

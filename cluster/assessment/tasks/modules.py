@@ -17,7 +17,8 @@ import msgspec
 
 from cluster.assessment.model.assignment import Assignment, DataFile, Environment, Role, SourceFile
 from cluster.assessment.model.submission import Contents
-from cluster.assessment.scoring.grades import INCONCLUSIVE, split_messages
+from cluster.assessment.model.verdict import INCONCLUSIVE, Verdict
+from cluster.assessment.scoring.grades import split_messages
 from cluster.assessment.scoring.java_names import collect_words, strip_nested
 from cluster.assessment.scoring.protection import Policy
 from cluster.assessment.scoring.responses import Compilation, RunResult, merge_uses
@@ -204,7 +205,7 @@ def _choose_decisive_result(results: Sequence[RunResult]) -> RunResult:
         if result.verdict in INCONCLUSIVE:
             return result
     for result in results:
-        if result.verdict != "ok":
+        if result.verdict != Verdict.OK:
             return result
     return results[0]
 

@@ -15,7 +15,7 @@ from collections.abc import Mapping, Sequence
 
 from msgspec.structs import replace
 
-from cluster.assessment.scoring.grades import INCONCLUSIVE, PASSED
+from cluster.assessment.model.verdict import INCONCLUSIVE, PASSED, Verdict
 from cluster.assessment.scoring.responses import CaseResult, RunResult, truncate
 from cluster.assessment.tasks.result_cache import Kept
 from cluster.assessment.tasks.task import Task
@@ -45,7 +45,7 @@ def look_up_result(task: Task, kept: Kept, fresh: Mapping[int, CaseResult]) -> R
     shared = kept.get(task.uses_key) if task.request.uses else None
     if missing:
         return missing
-    return _fill_runs(task, shared or RunResult("ok"), runs)
+    return _fill_runs(task, shared or RunResult(Verdict.OK), runs)
 
 
 def store_result(task: Task, wanted: Sequence[int], result: RunResult, kept: Kept) -> RunResult:
@@ -57,7 +57,7 @@ def store_result(task: Task, wanted: Sequence[int], result: RunResult, kept: Kep
     if not result.runs and _is_conclusive(result):
         kept.put(task.key, result)
     if result.runs and result.uses:
-        kept.put(task.uses_key, RunResult("ok", uses=result.uses))
+        kept.put(task.uses_key, RunResult(Verdict.OK, uses=result.uses))
     for number, run in fresh.items():
         if run.verdict not in INCONCLUSIVE:
             kept.put(task.keys[number], RunResult(run.verdict, runs=(run,)))
@@ -95,10 +95,10 @@ def _fill_runs(task: Task, result: RunResult, runs: Mapping[int, CaseResult]) ->
     return replace(result, runs=tuple(runs.get(number, absent) for number in range(len(task.tests))))
 
 
-def _choose_absent_verdict(result: RunResult, *, has_runs: bool) -> str:
+def _choose_absent_verdict(result: RunResult, *, has_runs: bool) -> Verdict:
     """Return the verdict of a test that has no run."""
     if result.verdict in INCONCLUSIVE:  # the cluster failed, so the test must not count as failed
         return result.verdict
     if has_runs or result.verdict in PASSED:  # an earlier test stopped the job
-        return "not_run"
+        return Verdict.NOT_RUN
     return result.verdict  # the program never started, as after a compile error

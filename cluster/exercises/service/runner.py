@@ -17,6 +17,7 @@ from cluster.api import schemas
 from cluster.api.exercises import AttemptResult, SubmittedFiles
 from cluster.api.requests import encode_request
 from cluster.api.steps import StepLoop, Work
+from cluster.assessment.model.verdict import LOST, Verdict
 from cluster.assessment.published.grader import Run
 from cluster.assessment.published.results import HOST_FAILED, NOT_GRADED, describe_grade
 from cluster.assessment.scoring.grades import Grade
@@ -169,7 +170,7 @@ class Runner:
             if not isinstance(result, schemas.Problem):
                 return msgspec.json.decode(msgspec.json.encode(result), type=RunResult)
             problem = msgspec.json.decode(msgspec.json.encode(result), type=Problem)
-            return problem if problem.result else RunResult("expired", result.detail)
+            return problem if problem.result else RunResult(Verdict.EXPIRED, result.detail)
 
         size = weigh_response(response)
         return await self._offload(size, tenant, convert), size
@@ -189,7 +190,7 @@ def _describe_failure(message: str) -> StoredResults:
 def _describe(grade: Grade) -> Graded:
     public = describe_grade(grade, reveal=False)
     revealed = describe_grade(grade, reveal=True)
-    is_lost = not grade.inconclusive.isdisjoint({"", "expired", "worker_lost", "internal_error"})
+    is_lost = not grade.inconclusive.isdisjoint(LOST)
     results = StoredResults(public, None if revealed == public else revealed)
     # A tenant's version may have values of any type, and the store must not get them.
     results = msgspec.msgpack.decode(msgspec.msgpack.encode(results), type=StoredResults)

@@ -8,6 +8,7 @@ from fnmatch import fnmatchcase
 
 from cluster.assessment.contest.scoring import code_of
 from cluster.assessment.model.problem import Code, Judgement, JurySolution, Requirement
+from cluster.assessment.model.verdict import Verdict
 from cluster.assessment.scoring.grades import Test
 from cluster.errors import ConfigError
 
@@ -56,7 +57,7 @@ def _check(
     wanted: Requirement, judgement: Judgement, tests: Sequence[Test], points_max: float
 ) -> Iterator[str]:
     tests = [test for test in tests if not wanted.tests or matches_glob(test.name, wanted.tests)]
-    tests = [test for test in tests if test.verdict != "not_run"]
+    tests = [test for test in tests if test.verdict != Verdict.NOT_RUN]
     if wanted.overall and judgement.code not in wanted.overall:
         failed = next(
             (test for test in tests if code_of(test.verdict) is judgement.code and not test.passed), None

@@ -14,7 +14,8 @@ from importlib.resources import files
 from cluster.assessment.feedback import explain_failure, points_of
 from cluster.assessment.files.contents import contents_of
 from cluster.assessment.model.assignment import Role
-from cluster.assessment.scoring.grades import SKIPPED, Grade, Test
+from cluster.assessment.model.verdict import Verdict
+from cluster.assessment.scoring.grades import Grade, Test
 from cluster.assessment.scoring.missing_classes import MissingClasses
 from cluster.assessment.scoring.rubric import Rubric
 from cluster.assessment.scoring.source_roles import find_test_words
@@ -181,7 +182,7 @@ def _pass_rates(grades: Sequence[Grade]) -> Iterator[str]:
             for at in group.members:
                 shares.setdefault(at, []).append(number(group.points) + together)
         for at, test in enumerate(grade.tests):
-            if test.verdict != SKIPPED and test.share is not None:
+            if test.verdict != Verdict.SKIPPED and test.share is not None:
                 tests.setdefault(test.key, (test, " + ".join(shares.get(at, [number(test.points_max)]))))
                 counted[test.key] += 1
                 passed[test.key] += test.passed

@@ -9,6 +9,7 @@ import attrs
 
 from cluster.assessment.model.assignment import Assignment, Case
 from cluster.assessment.model.settings import FILE
+from cluster.assessment.model.verdict import Verdict
 from cluster.assessment.scoring.case_review import decode_output
 from cluster.assessment.scoring.dialogs import suggest_dialogs
 from cluster.assessment.scoring.outputs import shorten
@@ -107,6 +108,6 @@ def _is_same_without_input(assignment: Assignment, solution: Solution, cases: Se
     without_input = clear_expected(attrs.evolve(with_input, stdin=b""))
     (control,) = yield from solution.run(assignment, [without_input])
     check_finished([control])
-    if control.result.verdict != "ok":
+    if control.result.verdict != Verdict.OK:
         return False
     return _strip_outputs(control.complete_case()) == _strip_outputs(with_input)

@@ -20,8 +20,8 @@ from cluster.assessment.model.settings import (
     is_file_name,
     is_output_path,
 )
+from cluster.assessment.model.verdict import INCONCLUSIVE, Verdict
 from cluster.assessment.scoring.arguments import count_arguments, describe_own_arguments
-from cluster.assessment.scoring.grades import INCONCLUSIVE
 from cluster.assessment.scoring.output_files import compare_content
 from cluster.assessment.tasks.rounds import Rounds
 from cluster.formatting import abbreviate
@@ -167,7 +167,7 @@ def _get_given_output(case: Case) -> bytes | None:
 
 def _passes_with(assignment: Assignment, run: SolutionRun, content: bytes | None) -> bool:
     """Whether a run would pass if this output of it were compared. None stands for a missing file."""
-    if run.result.verdict != "ok":
+    if run.result.verdict != Verdict.OK:
         return False
     given = _get_given_output(run.case)
     if given is None or assignment.checker:
@@ -241,7 +241,7 @@ def _measure_input(case: Case) -> int:
 def _is_connected(wiring: _Wiring, run: SolutionRun, without_input: SolutionRun) -> bool:
     """Whether a run shows that the solution has got its input, and has used the path for its output."""
     written = list_written([run])
-    if run.result.verdict != "ok":
+    if run.result.verdict != Verdict.OK:
         return False
     if wiring.passes_output and ARGUMENT_FILE not in written:
         return False
@@ -263,7 +263,7 @@ def find_uncompared_results(assignment: Assignment, solution: Solution, case: Ca
         return []
     data = tuple(attrs.evolve(file, content=b"") if file in inputs else file for file in assignment.data)
     (control,) = yield from solution.observe(attrs.evolve(assignment, data=data), [case])
-    is_same_output = control.result.verdict == "ok" and control.output == run.output
+    is_same_output = control.result.verdict == Verdict.OK and control.output == run.output
     are_same_files = control.result.written == run.result.written
     return written if is_same_output and not are_same_files else []
 

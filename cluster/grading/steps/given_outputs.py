@@ -8,6 +8,7 @@ import attrs
 
 from cluster.assessment.model.assignment import Assignment, Case
 from cluster.assessment.model.settings import FILE
+from cluster.assessment.model.verdict import Verdict
 from cluster.assessment.scoring.legacy_text import (
     convert_expected,
     convert_text,
@@ -92,7 +93,8 @@ def describe_doubtful_outputs(assignment: Assignment, solution: Solution) -> Rou
     check_finished(runs)
     paths = []
     for run in runs:
-        if run.result.verdict == "ok" and not run.is_cut and not run.passes(assignment.settings.comparison):
+        is_complete = run.result.verdict == Verdict.OK and not run.is_cut
+        if is_complete and not run.passes(assignment.settings.comparison):
             paths += _list_rare(files, run.case)
     if not paths:
         return ""

@@ -11,6 +11,7 @@ import msgspec
 from cluster.assessment.model.assignment import Assignment, Case, Environment, Role
 from cluster.assessment.model.settings import FILE
 from cluster.assessment.model.submission import Contents, Student, Submission
+from cluster.assessment.model.verdict import Verdict
 from cluster.assessment.scoring.case_review import CaseReview
 from cluster.assessment.scoring.grades import Grade
 from cluster.assessment.scoring.responses import CaseResult, RunResult
@@ -23,7 +24,7 @@ from cluster.source.declarations import list_classes
 
 _MAIN_CLASS = "IdleProgram"
 _SOURCE = f"public class {_MAIN_CLASS} {{ public static void main(String[] args) {{ }} }}"
-_FAILED = CaseResult("wrong_answer")
+_FAILED = CaseResult(Verdict.WRONG_ANSWER)
 
 
 def check_idle_program(rubric: Rubric, environment: Environment) -> Rounds[Rubric]:
@@ -95,9 +96,9 @@ def _run(
 def _score(rubric: Rubric, runs: dict[str, CaseResult]) -> Grade:
     results = []
     if rubric.assignment.tests:  # the baseline has already tried them with an empty submission
-        results.append(RunResult("compile_error"))
+        results.append(RunResult(Verdict.COMPILE_ERROR))
     all_runs = tuple(runs.get(case.name, _FAILED) for case in rubric.assignment.cases)
-    results.append(RunResult("ok", runs=all_runs))
+    results.append(RunResult(Verdict.OK, runs=all_runs))
     return score(rubric, Submission(Student(""), ()), results, ())
 
 

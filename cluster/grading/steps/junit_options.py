@@ -13,6 +13,7 @@ from cluster.api.schemas import Runtimes
 from cluster.assessment.model.assignment import Assignment, Environment, Role, SourceFile, UnitOptions
 from cluster.assessment.model.settings import Settings
 from cluster.assessment.model.submission import Contents
+from cluster.assessment.model.verdict import Verdict
 from cluster.assessment.tasks.job_queue import JobQueue, Step
 from cluster.assessment.tasks.requests import Requests
 from cluster.assessment.tasks.result_cache import Kept
@@ -102,6 +103,6 @@ def _probe(environment: Environment, unit: UnitOptions, cache: Kept) -> Generato
         (result,) = yield from JobQueue("probe", cache).run(requests.run(tasks))
     except (ConfigError, JobError) as error:
         return str(error)
-    if result.verdict == "ok":
+    if result.verdict == Verdict.OK:
         return ""
     return result.message or result.verdict

@@ -20,6 +20,7 @@ from cluster.assessment.files.contents import is_valid_path
 from cluster.assessment.model.assignment import LEFT_OUT, Assignment, DataFile, Role
 from cluster.assessment.model.paths import find_clashing, normalize_path
 from cluster.assessment.model.settings import FILE
+from cluster.assessment.model.verdict import Verdict
 from cluster.assessment.tasks.rounds import Rounds
 from cluster.errors import ConfigError
 from cluster.formatting import abbreviate
@@ -69,10 +70,10 @@ def check_files_found(
     Raises:
         ConfigError: it misses a file that it needs, so its outputs say nothing about right programs.
     """
-    if not solution.may_use_files or any(run.result.verdict == "compile_error" for run in runs):
+    if not solution.may_use_files or any(run.result.verdict == Verdict.COMPILE_ERROR for run in runs):
         return []
     copies = _list_copies(assignment, solution, _list_names(runs) | solution.literals)
-    if all(run.result.verdict == "ok" for run in runs):
+    if all(run.result.verdict == Verdict.OK for run in runs):
         copies = [copy for copy in copies if not _is_left_out_by_name(assignment, copy.source)]
     warnings: list[str] = []
     while len(warnings) < _WARNINGS_MAX:
@@ -122,7 +123,7 @@ def _review_miss(
     problem = (
         f"{miss.run.label}: the solution does not find {miss.wanted.target}, but the assignment has {source}"
     )
-    has_succeeded = miss.run.result.verdict == "ok"
+    has_succeeded = miss.run.result.verdict == Verdict.OK
     is_read = yield from _is_read_in_place(assignment, solution, runs, source)
     if is_read:  # moving it would break another test
         message = f"{problem}: correct the path, unless the test is about a missing file"

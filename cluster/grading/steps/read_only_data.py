@@ -9,6 +9,7 @@ from typing import Any
 import attrs
 
 from cluster.assessment.model.assignment import Assignment
+from cluster.assessment.model.verdict import Verdict
 from cluster.assessment.scoring.protection import Policy, select_tests
 from cluster.assessment.scoring.responses import RunResult
 from cluster.assessment.tasks.job_queue import Step
@@ -43,11 +44,11 @@ def check_read_only_data(
         if not named:
             return []
         return [f"Tests fail if they change {abbreviate(named)}, because {_READ_ONLY}: {remedy}"]
-    failed = select_tests(reference, "failed") | select_tests(reference, "error")
+    failed = select_tests(reference, Verdict.FAILED) | select_tests(reference, Verdict.ERROR)
     if not failed:
         return []
     writable = yield from run_solution(attrs.evolve(policy, writable=("*",)))
-    gained = sorted(select_tests(writable, "passed") - select_tests(reference, "passed"))
+    gained = sorted(select_tests(writable, Verdict.PASSED) - select_tests(reference, Verdict.PASSED))
     if not gained:
         return []
     tests = abbreviate([f"{test_class.rpartition('.')[2]}.{method}" for test_class, method in gained])

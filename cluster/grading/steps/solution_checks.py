@@ -11,12 +11,13 @@ from cluster.api.returned_files import describe_omission
 from cluster.assessment.model.assignment import Assignment
 from cluster.assessment.model.settings import FILE
 from cluster.assessment.model.settings_errors import SettingError
+from cluster.assessment.model.verdict import LIMIT_VERDICTS, Verdict
 from cluster.assessment.scoring.call_outcomes import Outcome
 from cluster.assessment.scoring.case_review import CaseReview, decode_output
 from cluster.assessment.scoring.dialogs import describe_missing_screen, lacks_screen, suggest_dialogs
 from cluster.assessment.scoring.grades import split_messages
 from cluster.assessment.scoring.responses import RunResult
-from cluster.assessment.scoring.zeros import LIMIT_VERDICTS, RAISE_LIMITS
+from cluster.assessment.scoring.zeros import RAISE_LIMITS
 from cluster.assessment.tasks.rounds import Rounds
 from cluster.errors import ConfigError, DetailedConfigError
 from cluster.formatting import abbreviate
@@ -48,7 +49,7 @@ def check_screen(assignment: Assignment, solution: Solution, runs: Sequence[Solu
 def check_success(assignment: Assignment, solution: Solution, runs: Sequence[SolutionRun]) -> Rounds[None]:
     """Refuse a solution that fails in a test, or whose output is incomplete."""
     check_finished(runs)
-    failed = [run for run in runs if run.result.verdict != "ok" or run.is_cut]
+    failed = [run for run in runs if run.result.verdict != Verdict.OK or run.is_cut]
     if not failed:
         return
     lines = [f"{run.label}: {_describe_failure(run)}" for run in failed[:_FAILURES_MAX]]
@@ -62,7 +63,7 @@ def check_success(assignment: Assignment, solution: Solution, runs: Sequence[Sol
 
 
 def _describe_failure(run: SolutionRun) -> str:
-    if run.result.verdict == "ok" and run.result.files_omitted:
+    if run.result.verdict == Verdict.OK and run.result.files_omitted:
         return describe_omission(run.result.files_omitted[0])
     return run.result.message or run.job.message or "its output is too long"
 
@@ -80,16 +81,16 @@ def _suggest_remedies(
 ) -> Rounds[list[str]]:
     remedies = []
     verdicts = {run.result.verdict for run in failed if not run.case.call}
-    lacks_entry_point = "compile_error" in verdicts and not _list_compiler_errors(failed[0].job)
+    lacks_entry_point = Verdict.COMPILE_ERROR in verdicts and not _list_compiler_errors(failed[0].job)
     if lacks_entry_point:
         remedies.append(
             f'Name the class to start in {FILE}, as `main_class: Kiln` or `main_class: {{"part1*": Part1}}`'
         )
-    if verdicts - {"compile_error"}:  # a handler may have hidden the HeadlessException
+    if verdicts - {Verdict.COMPILE_ERROR}:  # a handler may have hidden the HeadlessException
         remedies.append(suggest_dialogs(assignment.settings, solution.texts))
     if any(run.result.verdict in LIMIT_VERDICTS for run in failed):
         remedies.append(RAISE_LIMITS)
-    if "runtime_error" in verdicts:
+    if Verdict.RUNTIME_ERROR in verdicts:
         remedy = yield from find_remedy(assignment, solution)
         remedies.append(
             remedy or "It must end with the exit status 0, and gets the assignment's other files as data"

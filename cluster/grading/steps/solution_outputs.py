@@ -13,6 +13,7 @@ import attrs
 from cluster.assessment.model.assignment import Assignment, Case, Environment
 from cluster.assessment.model.paths import normalize_path
 from cluster.assessment.model.settings_errors import SettingError
+from cluster.assessment.model.verdict import Verdict
 from cluster.assessment.scoring.call_outcomes import Outcome
 from cluster.assessment.scoring.case_review import decode_output
 from cluster.assessment.scoring.outputs import OUTPUT_MAX, find_prompts
@@ -178,13 +179,13 @@ def _retry_as_void(
     """Run the calls that do not compile as values again, as statements."""
     cases = []
     for run in runs:
-        if run.case.call and run.result.verdict == "compile_error":
+        if run.case.call and run.result.verdict == Verdict.COMPILE_ERROR:
             statement = attrs.evolve(run.case.call, is_void=True)
             cases.append(attrs.evolve(run.case, call=statement))
     if not cases:
         return list(runs)
     retried = yield from solution.run(assignment, cases)
-    compiled = {run.case.name: run for run in retried if run.result.verdict != "compile_error"}
+    compiled = {run.case.name: run for run in retried if run.result.verdict != Verdict.COMPILE_ERROR}
     return [compiled.get(run.case.name, run) for run in runs]
 
 

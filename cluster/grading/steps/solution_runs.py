@@ -20,8 +20,8 @@ from cluster.assessment.model.assignment import (
     Role,
 )
 from cluster.assessment.model.settings import FILE, CompareSettings
+from cluster.assessment.model.verdict import INCONCLUSIVE, Verdict
 from cluster.assessment.scoring.case_review import CaseReview, decode_output
-from cluster.assessment.scoring.grades import INCONCLUSIVE
 from cluster.assessment.scoring.output_files import compare_content, compare_files
 from cluster.assessment.scoring.outputs import shorten
 from cluster.assessment.scoring.responses import CaseResult, RunResult, WrittenFile
@@ -60,7 +60,7 @@ class SolutionUnfinished(Unavailable):
 class RunOutcome:
     """All that a test can observe of a run."""
 
-    verdict: str
+    verdict: Verdict
     output: bytes
     written: Mapping[str, bytes]
 
@@ -98,7 +98,7 @@ class SolutionRun:
 
     def passes(self, compare: CompareSettings) -> bool:
         """Whether the run has succeeded, with each output that its test already expects."""
-        if self.result.verdict != "ok":
+        if self.result.verdict != Verdict.OK:
             return False
         given_files = [file for file in self.case.output_files if file.expected is not None]
         if compare_files(given_files, self.result.written, self.result.files_omitted, compare):
@@ -209,7 +209,7 @@ class Solution:
 
     def _list_suspects(self, assignment: Assignment, runs: Sequence[SolutionRun]) -> list[_Suspect]:
         """Return the data files that may be outputs; first those that a test or a string names."""
-        cases = [run.case for run in runs if run.result.verdict == "ok"]
+        cases = [run.case for run in runs if run.result.verdict == Verdict.OK]
         if not cases:
             return []
         input_words = [list_input_words([case]) for case in cases]
@@ -266,7 +266,7 @@ def check_finished(runs: Sequence[SolutionRun]) -> None:
         SolutionUnfinished: the cluster did not finish a run.
     """
     for run in runs:
-        if run.result.verdict == "refused":
+        if run.result.verdict == Verdict.REFUSED:
             raise ConfigError(f"the gateway refuses the assignment: {run.job.message}")
         if run.result.verdict in INCONCLUSIVE:
             problem = f"the solution has no result: {run.job.message or run.result.message}"

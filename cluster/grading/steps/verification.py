@@ -12,9 +12,9 @@ from cluster.api.steps import Work
 from cluster.assessment.files.contents import contents_of
 from cluster.assessment.model.assignment import Assignment, Environment, Role
 from cluster.assessment.model.submission import Contents, Submission
+from cluster.assessment.model.verdict import INCONCLUSIVE, Verdict
 from cluster.assessment.scoring import baseline
 from cluster.assessment.scoring.data_size import describe_data_size
-from cluster.assessment.scoring.grades import INCONCLUSIVE
 from cluster.assessment.scoring.helper_classes import describe_helpers
 from cluster.assessment.scoring.protection import (
     UNSUPPORTED,
@@ -153,7 +153,7 @@ class Verifier:
     def _add_namesakes(self, policy: Policy) -> Generator[Step, Any, Policy]:
         """Add the students' classes that the JDK has too: a test passes without them, and not with a stub."""
         empty = _get_unit_result(self._results[_EMPTY])
-        passed_without = select_tests(empty, "passed")
+        passed_without = select_tests(empty, Verdict.PASSED)
         if not passed_without or empty.unverified is None:
             return policy
         stubs = {}
@@ -164,7 +164,7 @@ class Verifier:
         namesakes = set()
         for class_name in stubs:
             with_stub = _get_unit_result(results[class_name])
-            lost_tests = passed_without - select_tests(with_stub, "passed")
+            lost_tests = passed_without - select_tests(with_stub, Verdict.PASSED)
             if lost_tests and with_stub.verdict not in INCONCLUSIVE:
                 namesakes.add(class_name)
         return attrs.evolve(policy, namesakes=policy.namesakes | namesakes)
@@ -174,7 +174,7 @@ class Verifier:
         for result in self._results[name]:
             if result.message == UNSUPPORTED:
                 raise ConfigError(UNSUPPORTED)
-            if result.verdict == "refused":
+            if result.verdict == Verdict.REFUSED:
                 raise ConfigError(
                     f"the gateway refuses the assignment: {result.message}",
                     *describe_data_size(self._assignment, result.message),

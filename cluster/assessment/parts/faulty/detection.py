@@ -15,11 +15,11 @@ from collections.abc import Collection, Iterable, Mapping, Sequence
 
 import attrs
 
+from cluster.assessment.model.verdict import INCONCLUSIVE, LIMIT_VERDICTS, Verdict
 from cluster.assessment.parts.faulty.repeats import Repeats, plan_individual, plan_unanimous
 from cluster.assessment.parts.faulty.runs import CORRECT, Versions, index_tests, list_errors
 from cluster.assessment.parts.faulty.shared_runs import Group, run_shared
 from cluster.assessment.parts.faulty.suite import Suite, TestName
-from cluster.assessment.scoring.grades import INCONCLUSIVE
 from cluster.assessment.scoring.responses import RunResult, UnitResult
 from cluster.assessment.tasks.rounds import Rounds
 
@@ -32,14 +32,14 @@ _RUNS_AT_ONCE = 16
 _EXPIRED_S = 60.0
 """Time that is charged for a job that expired."""
 
-EXPENSIVE = frozenset({"time_limit", "memory_limit", "output_limit", "crashed"})
+EXPENSIVE = LIMIT_VERDICTS | {Verdict.CRASHED}
 """Verdicts that take long or cost a new JVM."""
 
-_FAILURES = EXPENSIVE | {"failed", "error"}
+_FAILURES = EXPENSIVE | {Verdict.FAILED, Verdict.ERROR}
 """Verdicts that catch a version. An assumption that does not hold, or a compile error, catches none."""
 
 
-_UNJUDGED = frozenset({"passed", "skipped", "aborted", "compile_error"})
+_UNJUDGED = frozenset({Verdict.PASSED, Verdict.SKIPPED, Verdict.ABORTED, Verdict.COMPILE_ERROR})
 
 
 def is_wrong(test: UnitResult | None) -> bool:
@@ -65,7 +65,8 @@ def require_result(result: RunResult) -> None:
     Raises:
         Unfinished: it did not.
     """
-    is_slow = result.verdict == "expired" and any(each.verdict == "time_limit" for each in result.unit_tests)
+    has_timed_out = any(each.verdict == Verdict.TIME_LIMIT for each in result.unit_tests)
+    is_slow = result.verdict == Verdict.EXPIRED and has_timed_out
     if result.verdict in INCONCLUSIVE and not is_slow:
         raise Unfinished(result)
 
@@ -143,7 +144,7 @@ class Detection:
         if not group.results:
             return group.is_unstable
         tests = self._index(group.results[CORRECT], self._suite)
-        return not self._counted <= {name for name, test in tests.items() if test.verdict == "passed"}
+        return not self._counted <= {name for name, test in tests.items() if test.verdict == Verdict.PASSED}
 
     def _confirm_together(self, names: Sequence[str], plan: Repeats) -> Rounds[None]:
         repeats = {CORRECT: plan.correct, **dict.fromkeys(names, plan.faulty - 1)}
@@ -195,14 +196,15 @@ class Detection:
     def _record(self, name: str, suite: Suite, result: RunResult) -> None:
         require_result(result)
         spent_s = sum(test.wall_s for test in result.unit_tests)
-        self._time_s += max(spent_s, _EXPIRED_S if result.verdict == "expired" else 0.0)
+        self._time_s += max(spent_s, _EXPIRED_S if result.verdict == Verdict.EXPIRED else 0.0)
         tests = self._index(result, suite)
-        self.passing.setdefault(name, set()).update(test for test in tests if tests[test].verdict == "passed")
+        passed = [test for test in tests if tests[test].verdict == Verdict.PASSED]
+        self.passing.setdefault(name, set()).update(passed)
         verdicts = {test: each.verdict for test, each in tests.items() if test in self._counted}
         run = _Run(
-            _select(verdicts, {"passed"}),
+            _select(verdicts, {Verdict.PASSED}),
             _select(verdicts, _FAILURES),
-            _select(verdicts, {"time_limit", "memory_limit", "not_run"}),
+            _select(verdicts, {Verdict.TIME_LIMIT, Verdict.MEMORY_LIMIT, Verdict.NOT_RUN}),
         )
         self._runs.setdefault(name, []).append(run)
         if name == CORRECT:
@@ -210,7 +212,7 @@ class Detection:
             self.rejecting.update(test for test in tests if is_wrong(tests[test]))
 
 
-def _select(verdicts: Mapping[TestName, str], wanted: Iterable[str]) -> frozenset[TestName]:
+def _select(verdicts: Mapping[TestName, Verdict], wanted: Iterable[Verdict]) -> frozenset[TestName]:
     return frozenset(test for test, verdict in verdicts.items() if verdict in wanted)
 
 

@@ -19,6 +19,7 @@ from cluster.assessment.model.part import FINDINGS_MAX, Finding, Part
 from cluster.assessment.model.paths import matches_pattern
 from cluster.assessment.model.settings import FaultySettings
 from cluster.assessment.model.submission import Contents, Submission
+from cluster.assessment.model.verdict import Verdict
 from cluster.assessment.parts.faulty.allowed_api import find_refused
 from cluster.assessment.parts.faulty.detection import (
     EXPENSIVE,
@@ -55,15 +56,15 @@ _ERRORS_MAX = 50
 """Compile errors of a suite that is run. The compiler lists no more than 100, and all must be compared."""
 
 _WRONG = {
-    "failed": "fails with the solution",
-    "error": "throws an exception with the solution",
-    "time_limit": "exceeds the time limit with the solution",
-    "memory_limit": "exceeds the memory limit with the solution",
-    "output_limit": "exceeds the output limit with the solution",
-    "crashed": "ends the program with the solution",
-    "compile_error": "does not compile with the solution",
-    "aborted": "has an assumption that does not hold with the solution",
-    "skipped": "is disabled",
+    Verdict.FAILED: "fails with the solution",
+    Verdict.ERROR: "throws an exception with the solution",
+    Verdict.TIME_LIMIT: "exceeds the time limit with the solution",
+    Verdict.MEMORY_LIMIT: "exceeds the memory limit with the solution",
+    Verdict.OUTPUT_LIMIT: "exceeds the output limit with the solution",
+    Verdict.CRASHED: "ends the program with the solution",
+    Verdict.COMPILE_ERROR: "does not compile with the solution",
+    Verdict.ABORTED: "has an assumption that does not hold with the solution",
+    Verdict.SKIPPED: "is disabled",
 }
 _UNNAMED = "Some tests do not count: they are disabled, too slow or do not compile, or an assumption fails"
 _INVOCATION = re.compile(r"\[(\d{1,4})\] ")
@@ -170,7 +171,7 @@ class TestsScorer:
             if suite.classes:
                 result = yield from self._run_solution(suite, report)
         tests = index_tests(result, suite)
-        passed = {name: test for name, test in tests.items() if test.verdict == "passed"}
+        passed = {name: test for name, test in tests.items() if test.verdict == Verdict.PASSED}
         # In an exercise, each detail tells the next attempt some bits of the solution's results.
         is_terse = self._wrong_max is not None and self._assignment.shown is not None
         others = (name for name in suite.places if name not in passed)
@@ -184,7 +185,7 @@ class TestsScorer:
         self._report_wrong(suite, remarks, wrong, report)
         if not (counted := passed.keys() - slow):
             raise _Refusal("no test passes with the solution")
-        verdicts = EXPENSIVE | {"not_run"} if result.verdict == "expired" else EXPENSIVE
+        verdicts = EXPENSIVE | {Verdict.NOT_RUN} if result.verdict == Verdict.EXPIRED else EXPENSIVE
         costly = {name for name, test in tests.items() if test.verdict in verdicts}
         # With a limit, each version meets all tests. The others could notice which are omitted, and learn
         # the solution's results from that.
@@ -228,7 +229,7 @@ class TestsScorer:
             if error.file in suite.sources:
                 cause = "".join(f": {each[0]}" for each in [_PLAIN_ERROR.match(error.message)] if each)
                 line = min(error.line, suite.sources[error.file].count("\n") + 1)
-                report.findings.append(Finding(error.file, line, f"{_WRONG['compile_error']}{cause}"))
+                report.findings.append(Finding(error.file, line, f"{_WRONG[Verdict.COMPILE_ERROR]}{cause}"))
         if any(error.file not in suite.sources for error in errors):
             raise _Refusal("the solution does not compile beside your classes: rename your helper classes")
         if len(errors) > _ERRORS_MAX:

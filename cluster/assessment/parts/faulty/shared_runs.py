@@ -11,6 +11,7 @@ from collections.abc import Sequence
 
 import attrs
 
+from cluster.assessment.model.verdict import Verdict
 from cluster.assessment.parts.faulty.repeats import plan_shuffled
 from cluster.assessment.parts.faulty.runs import CORRECT, Versions
 from cluster.assessment.parts.faulty.suite import Suite
@@ -58,7 +59,7 @@ def _run_group(versions: Versions, suite: Suite, faulty: Sequence[str]) -> Round
         if statuses == {VariantStatus.STABLE}:
             return Group(
                 {
-                    name: RunResult("ok", unit_tests=each.tests, left_out=result.left_out)
+                    name: RunResult(Verdict.OK, unit_tests=each.tests, left_out=result.left_out)
                     for name, each in variants.items()
                 }
             )

@@ -24,13 +24,13 @@ from cluster.assessment.model.assignment import (
 from cluster.assessment.model.paths import matches_pattern
 from cluster.assessment.model.settings import FILE, FaultySettings
 from cluster.assessment.model.submission import Contents, Student, Submission
+from cluster.assessment.model.verdict import INCONCLUSIVE, Verdict
 from cluster.assessment.parts.faulty.allowed_api import is_refused_member
 from cluster.assessment.parts.faulty.folder import FOLDER, is_test
 from cluster.assessment.parts.faulty.runs import CORRECT, Versions, apply_changes, list_errors
 from cluster.assessment.parts.faulty.scorer import NAME, TestsScorer
 from cluster.assessment.parts.faulty.suite import create_suite, read_suite
 from cluster.assessment.parts.rules.legacy.scanner_job import ScannerJobs
-from cluster.assessment.scoring.grades import INCONCLUSIVE
 from cluster.assessment.scoring.helper_classes import list_unneeded_helpers
 from cluster.assessment.scoring.responses import RunResult
 from cluster.assessment.scoring.rubric import Rubric
@@ -147,12 +147,12 @@ def _compile(versions: Versions, names: list[str]) -> Rounds[dict[str, str]]:
 
 
 def _find_error(result: RunResult) -> str:
-    if result.verdict == "refused":
+    if result.verdict == Verdict.REFUSED:
         raise ConfigError(f"the gateway refuses the faulty versions: {result.message}")
     if result.verdict in INCONCLUSIVE:
         raise Unavailable(f"a faulty version has no result: {result.message}: repeat the command")
     errors = (f"{each.file}:{each.line}: {each.message}" for each in list_errors(result))
-    return next(errors, "" if result.verdict == "ok" else result.message or result.verdict)
+    return next(errors, "" if result.verdict == Verdict.OK else result.message or result.verdict)
 
 
 def _check_allowed(assignment: Assignment, environment: Environment) -> Rounds[list[str]]:

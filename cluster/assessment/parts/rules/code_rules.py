@@ -19,10 +19,10 @@ from cluster.assessment.model.part import FINDINGS_MAX, Finding, Part
 from cluster.assessment.model.settings import FILE, RuleSettings
 from cluster.assessment.model.settings_errors import SettingError
 from cluster.assessment.model.submission import Contents
+from cluster.assessment.model.verdict import INCONCLUSIVE, Verdict
 from cluster.assessment.parts.rules.equivalents import find_equivalents
 from cluster.assessment.parts.rules.legacy.scanner_job import ScannerJobs
 from cluster.assessment.scoring.baseline import EMPTY, starter_of
-from cluster.assessment.scoring.grades import INCONCLUSIVE
 from cluster.assessment.scoring.responses import RunResult, merge_uses
 from cluster.assessment.scoring.rubric import Rubric
 from cluster.assessment.tasks.modules import ModuleRequests
@@ -40,7 +40,7 @@ _PROBLEMS = {
     ApiRemarkKind.CONSTANT: "is a constant: the compiler copies its value, so its use cannot be found",
 }
 _HIDDEN = "a forbidden use in code that compiles only with the hidden tests"
-_TOO_MANY = RunResult("checker_error", "it has too many forbidden uses to list")
+_TOO_MANY = RunResult(Verdict.CHECKER_ERROR, "it has too many forbidden uses to list")
 
 _Scan = UseReport | RunResult
 """The uses of a program, or the result of the job that failed to find them."""
@@ -151,7 +151,7 @@ class RuleScorer:
 
     def _read(self, contents: Contents, results: Sequence[RunResult]) -> Rounds[_Scan]:
         """Return the uses that the results report. A program that was not compiled ran nothing."""
-        missing = [each for each in results if each.uses is None and each.verdict != "compile_error"]
+        missing = [each for each in results if each.uses is None and each.verdict != Verdict.COMPILE_ERROR]
         if failure := next((each for each in missing if each.verdict in INCONCLUSIVE), None):
             return failure
         report = merge_uses([each.uses for each in results if each.uses is not None])

@@ -16,6 +16,7 @@ from cluster.assessment.model.assignment import Assignment, Environment
 from cluster.assessment.model.part import FINDINGS_MAX, Finding, Part
 from cluster.assessment.model.style import Style, StyleRun
 from cluster.assessment.model.submission import Contents, Submission
+from cluster.assessment.model.verdict import Verdict
 from cluster.assessment.parts.style.sources import OwnSource, SourcePlacer
 from cluster.assessment.scoring.responses import RunResult
 from cluster.assessment.scoring.rubric import Rubric
@@ -139,7 +140,8 @@ class StyleScorer:
         ]
         files = [[*selected.values()] for _run, selected in selections]
         part = self._assess([*zip(map(_read_report, results), files, strict=True)])
-        return attrs.evolve(part, job_verdict=next((e.verdict for e in results if e.verdict != "ok"), None))
+        failures = (each.verdict for each in results if each.verdict != Verdict.OK)
+        return attrs.evolve(part, job_verdict=next(failures, None))
 
     def _assess(self, reports: Sequence[tuple[_Report, Sequence[OwnSource]]]) -> Part:
         if error := next((report.error for report, _files in reports if report.error), ""):
@@ -222,8 +224,8 @@ class _Jobs:
 
 def _keep_report(_wanted: Sequence[int], result: RunResult) -> RunResult:
     """Keep the whole output of a finished job. A failed one keeps its run, and is therefore not cached."""
-    if result.verdict == "ok" and result.runs:
-        return RunResult("ok", report=result.runs[0].stdout.rstrip("\n").rpartition("\n")[2])
+    if result.verdict == Verdict.OK and result.runs:
+        return RunResult(Verdict.OK, report=result.runs[0].stdout.rstrip("\n").rpartition("\n")[2])
     return result
 
 

@@ -10,8 +10,8 @@ import msgspec
 
 from cluster.api.schemas import LimitsAsked, RunRequest, UnitTestsAsked
 from cluster.assessment.model.submission import Contents
+from cluster.assessment.model.verdict import INCONCLUSIVE, Verdict
 from cluster.assessment.parts.rules.legacy.code_uses import END, read_uses
-from cluster.assessment.scoring.grades import INCONCLUSIVE
 from cluster.assessment.scoring.responses import RunResult
 from cluster.assessment.tasks.rounds import Rounds
 from cluster.assessment.tasks.task import Task, hash_json, select_sources
@@ -46,7 +46,7 @@ class ScannerJobs:
         uses: list[ApiUse] = []
         remarks: dict[str, ApiRemark] = {}
         for task, result in zip(tasks, results, strict=True):
-            if result.verdict == "ok":
+            if result.verdict == Verdict.OK:
                 lines = result.report.split("\n")
                 for use in read_uses(lines, select_sources(task.request.files)):
                     member = "" if use.member == "<init>" else use.member
@@ -54,7 +54,7 @@ class ScannerJobs:
                 for kind, *fields in (line.split("\t") for line in lines):
                     if kind in tuple(ApiRemarkKind):  # the most general supertype is the last
                         remarks[fields[0]] = ApiRemark(fields[0], ApiRemarkKind(kind), *fields[1:])
-            elif result.verdict != "compile_error" or task.tests:  # otherwise no unit test ran either
+            elif result.verdict != Verdict.COMPILE_ERROR or task.tests:  # otherwise no unit test ran either
                 return result
         return UseReport(tuple(uses), remarks=tuple(remarks.values()))
 
@@ -103,12 +103,12 @@ def _keep_output(_wanted: Sequence[int], result: RunResult) -> RunResult:
     test = next(iter(result.unit_tests), None)
     if test is None:
         return msgspec.structs.replace(result, compilation=None)
-    if test.verdict == "passed" and test.stdout.rpartition("\n")[2] == END:
-        return RunResult("ok", report=test.stdout)
-    message = "it has too many forbidden uses to list" if test.verdict == "passed" else test.message
+    if test.verdict == Verdict.PASSED and test.stdout.rpartition("\n")[2] == END:
+        return RunResult(Verdict.OK, report=test.stdout)
+    message = "it has too many forbidden uses to list" if test.verdict == Verdict.PASSED else test.message
     # Neither verdict is cached.
     return RunResult(
-        test.verdict if test.verdict in INCONCLUSIVE else "checker_error", message or test.verdict
+        test.verdict if test.verdict in INCONCLUSIVE else Verdict.CHECKER_ERROR, message or test.verdict
     )
 
 
