@@ -16,6 +16,7 @@ from cluster.wire.jobs import Compilation, Diagnostic
 _CHARACTERS_MAX = 300
 """Characters read of a message, and on each side of javac's caret."""
 _CARET = "\0"
+_HTML_ENTITY = re.compile(r'^[^"\n]*&(?:lt|gt|amp|quot|#\d+);.*\n *\^', re.MULTILINE)
 
 _PACKAGES = {
     name: package
@@ -375,6 +376,20 @@ def explain_first_error(compilation: Compilation) -> Hint | None:
             text = rule.text.format_map(groups | _derive_words(groups))
             return Hint(rule.code, text, dict(groups), error.file, error.line)
     return None
+
+
+def explain_escaped_source(text: str) -> str:
+    """Return advice if javac's text shows Java in Markdown, a string or HTML, as models may send it.
+
+    Hints would mislead then, because the first error is often in the text around the program.
+    """
+    if "illegal character: '`'" in text:
+        return "Pass Java only, without the lines that have ``` and without text around them."
+    if "illegal character: '\\'" in text:
+        return "Pass line ends and quotation marks as in a Java file, without a backslash before them."
+    if _HTML_ENTITY.search(text):
+        return "Pass `<`, `>`, `&` and quotes as they are, not as `&lt;`, `&gt;`, `&amp;` and `&quot;`."
+    return ""
 
 
 def _find_line(error: Diagnostic, text: str) -> str:

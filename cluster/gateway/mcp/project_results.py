@@ -8,7 +8,7 @@ from typing import Annotated
 import msgspec
 from msgspec import Meta
 
-from cluster.gateway.mcp.results import truncate_middle
+from cluster.gateway.mcp.long_texts import truncate_middle
 
 REPORT_MAX = 12_000
 """Characters of a report."""

@@ -36,12 +36,10 @@ from cluster.api.schemas import (
     TraceAsked,
 )
 from cluster.errors import ClusterError, JobError, RemoteProtocolError, Unavailable
+from cluster.gateway.mcp.answers import Answer, Environment, JUnitAnswer
 from cluster.gateway.mcp.arguments import RunJava, RunJUnit, TestProject, plain, read
 from cluster.gateway.mcp.project_results import ProjectAnswer
 from cluster.gateway.mcp.results import (
-    Answer,
-    Environment,
-    JUnitAnswer,
     format_compile_result,
     format_environment,
     format_junit_result,

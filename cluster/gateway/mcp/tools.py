@@ -9,8 +9,8 @@ import attrs
 import msgspec
 
 from cluster.api.schemas import Asked
+from cluster.gateway.mcp.answers import Answer, JUnitAnswer
 from cluster.gateway.mcp.arguments import RunJava, RunJUnit
-from cluster.gateway.mcp.results import Answer, JUnitAnswer
 
 INSTRUCTIONS = (
     "Compiles and runs Java in a sandbox without network. Run what you wrote before you present it: "

@@ -20,11 +20,11 @@ from cluster.api.schemas import (
     UnitTestResult,
     UnverifiedReason,
 )
+from cluster.gateway.mcp.long_texts import truncate_middle
 from cluster.gateway.mcp.results import (
     format_environment,
     format_junit_result,
     format_run_result,
-    truncate_middle,
 )
 from cluster.gateway.mcp.tools import schema_of
 from cluster.limits import HIGHEST, Limits
@@ -55,8 +55,8 @@ def ran(verdict: Verdict, message: str = "", **run: Any) -> ProgramResult:
     )
 
 
-def not_compiled(message: str, text: str = "", line: int = 2) -> ProgramResult:
-    found = Diagnostic("Main.java", line, 1, "error", "c", message)
+def not_compiled(message: str, text: str = "", line: int = 2, code: str = "c") -> ProgramResult:
+    found = Diagnostic("Main.java", line, 1, "error", f"compiler.err.{code}", message)
     text = text or f"Main.java:{line}: error: {message}\n"
     compilation = CompilationResult((found,), text, 0.1, "", "")
     return ProgramResult(
@@ -79,7 +79,7 @@ def check(answer: msgspec.Struct) -> None:
         ),
         (
             ran(Verdict.RUNTIME_ERROR, "exit code 3", exit_code=3),
-            "with exit code 3, as `System.exit(3)` does",
+            "The program failed with exit code 3.",
         ),
         (
             ran(Verdict.RUNTIME_ERROR, "java.util.NoSuchElementException", exit_code=1),
@@ -128,7 +128,9 @@ def check(answer: msgspec.Struct) -> None:
             ),
             "not started: A.java, line 2: Add static.",
         ),
-        (not_compiled("package org.acme does not exist"), "`java_environment` lists the libraries"),
+        (not_compiled("in other words", code="doesnt.exist"), "`java_environment` lists the libraries"),
+        (not_compiled("in other words", code="preview.feature.disabled.plural"), "Pass `preview`: true"),
+        (not_compiled("in other words", code="is.preview"), "Pass `preview`: true"),
         (not_compiled("illegal character: '`'"), "without the lines that have ```"),
         (not_compiled("illegal character: '\\'"), "without a backslash before them"),
         (
@@ -139,7 +141,11 @@ def check(answer: msgspec.Struct) -> None:
         ),
         (
             not_compiled(f"several classes could be started{MAIN_CLASS_ADVICE}", line=0),
-            "or pass `main_class`.",
+            "not started: several classes could be started, or name it as the main class.",
+        ),
+        (
+            msgspec.structs.replace(not_compiled("several", line=0), hints=(Hint("several_mains", "Two."),)),
+            "not started: Two. To choose, pass `main_class`.",
         ),
     ],
 )
@@ -296,7 +302,7 @@ def test_ignored_tests_and_reasons_follow_the_number_of_passed_tests() -> None:
 
 
 def test_tests_that_need_a_library_say_where_libraries_are_listed() -> None:
-    failed = not_compiled("package org.mockito does not exist")
+    failed = not_compiled("package org.mockito does not exist", code="doesnt.exist")
     tests = (a_test("adds", TestVerdict.COMPILE_ERROR),)
     answer = format_junit_result(msgspec.structs.replace(failed, unit_tests=tests), {})
     assert answer.summary.startswith("0 of 1 tests passed. What does not compile was left out")
