@@ -15,6 +15,7 @@ from rich.progress import BarColumn, MofNCompleteColumn, Progress, TextColumn
 from cluster.assessment.feedback import points_of
 from cluster.assessment.model.assignment import Assignment, Role
 from cluster.assessment.model.submission import Submission
+from cluster.assessment.model.verdict import Verdict
 from cluster.assessment.scoring.grades import Grade
 from cluster.assessment.scoring.missing_classes import MissingClasses
 from cluster.assessment.scoring.rubric import Rubric
@@ -151,7 +152,7 @@ def _first_failure(grade: Grade) -> str:
     failed = next((test for test in grade.tests if test.is_failure), None)
     if failed is None:
         return next((line for line in grade.compiler.splitlines() if "error:" in line), "")
-    if not grade.passed and grade.compiler and failed.verdict == "compile_error":
+    if not grade.passed and grade.compiler and failed.verdict == Verdict.COMPILE_ERROR:
         return MissingClasses(grade).describe() or grade.compiler
     text = f"{failed.name}: {failed.message or failed.verdict.replace('_', ' ')}"
     return text if len(text) <= _FAILURE_MAX else f"{text[: _FAILURE_MAX - 1]}…"

@@ -203,19 +203,10 @@ def _assemble(
     return Contents(
         texts,
         data,
-        _merge_notes([*dict.fromkeys(notes)]),
+        tuple(dict.fromkeys(notes)),
         jars=jars,
         originals={expected_path(source.declarations, source.file.name): source.file for source in sources},
     )
-
-
-def _merge_notes(notes: Sequence[str]) -> tuple[str, ...]:
-    """Merge the notes about encodings into one."""
-    old = [note.removesuffix(LEGACY_ENCODING) for note in notes if note.endswith(LEGACY_ENCODING)]
-    if len(old) < 2:
-        return tuple(notes)
-    others = (note for note in notes if not note.endswith(LEGACY_ENCODING))
-    return (f"{abbreviate(old)} are not UTF-8, and were read as Windows-1252", *others)
 
 
 def _explain_no_source(files: Tree, notes: Iterable[str]) -> str:
@@ -293,13 +284,20 @@ def _read_texts(files: Tree, notes: list[str]) -> list[str]:
         raise Unreadable(_TOO_LARGE)
     distinct: dict[str, str] = {}
     texts = []
+    legacy = []
     size = 0
     for file in files:
-        text = source_text(file.name, file.read(SOURCE_MAX), notes)
+        text, is_legacy = decode_source(file.read(SOURCE_MAX))
+        if is_legacy and file.name not in legacy:
+            legacy.append(file.name)
         size += 0 if text in distinct else len(text)
         if size > TOTAL_MAX:
             raise Unreadable(_TOO_LARGE)
         texts.append(distinct.setdefault(text, text))
+    if len(legacy) > 1:
+        notes.insert(0, f"{abbreviate(legacy)} are not UTF-8, and were read as Windows-1252")
+    elif legacy:
+        notes.append(f"{legacy[0]}{LEGACY_ENCODING}")
     return texts
 
 

@@ -28,6 +28,12 @@ ANY_FILE = ""
 """The path of an `OutputFile` with which a run of the solution returns every file that it writes."""
 
 
+class SolutionWarning(str):
+    """A warning that the solution fails or lacks a setting, so it does not show that the tests are right."""
+
+    __slots__ = ()
+
+
 class Role(StrEnum):
     """The purpose of a file in an assignment."""
 

@@ -10,11 +10,11 @@ import attrs
 
 from cluster.api.points import points_in
 from cluster.api.protection import NOT_ALLOWED, is_covered, list_allowed
-from cluster.assessment.model.assignment import Assignment, Environment, Role, SourceFile
+from cluster.assessment.model.assignment import Assignment, Environment, Role, SolutionWarning, SourceFile
 from cluster.assessment.model.submission import Contents, Student, Submission
 from cluster.assessment.model.verdict import Verdict
 from cluster.assessment.scoring.dialogs import has_missed_screen, suggest_dialogs
-from cluster.assessment.scoring.grades import Grade, split_messages
+from cluster.assessment.scoring.grades import Grade, split_errors
 from cluster.assessment.scoring.java_names import collect_words, get_top_level_name
 from cluster.assessment.scoring.missing_packages import describe_missing_packages
 from cluster.assessment.scoring.overloads import check_overloads
@@ -232,7 +232,7 @@ def _find_unused_sources(assignment: Assignment) -> frozenset[str]:
 
 def _check_compilation(compilation: Compilation, unused: Collection[str]) -> Iterator[str]:
     yield from compilation.ignored_tests
-    broken = {file for file, message in split_messages(compilation.text) if ": error:" in message}
+    broken = {file for file, _message in split_errors(compilation.text)}
     if names := sorted(broken.intersection(unused)):
         yield f"no test uses {abbreviate(names)}, which the compiler rejects: see `leave_out`"
 
@@ -382,7 +382,7 @@ def _check_solution_points(solution: Grade) -> Iterator[str]:
     earned = "no"
     if solution.points is not None:
         earned = f"{number(solution.points)} of {number(solution.points_max)}"
-    yield f"The solution has {earned} points: {failed or solution.trouble}"
+    yield SolutionWarning(f"The solution has {earned} points: {failed or solution.trouble}")
 
 
 def _check_empty(rubric: Rubric, empty: Grade) -> Iterator[str]:

@@ -13,10 +13,7 @@ from cluster.assessment.model.part import Part
 from cluster.assessment.model.problem import Judgement
 from cluster.assessment.model.submission import Submission
 from cluster.assessment.model.verdict import INCONCLUSIVE, PASSED, Verdict
-from cluster.assessment.scoring.responses import (
-    Reason,
-    summarize_reasons,
-)
+from cluster.assessment.scoring.responses import ERROR_MARK, Reason, summarize_reasons
 from cluster.assessment.scoring.rubric import (
     VISIBLE,
     Group,
@@ -221,6 +218,11 @@ def split_messages(text: str) -> Iterator[tuple[str, str]]:
     """Yield each message of javac with the name of its file."""
     for message in filter(None, _MESSAGE_START.split(text)):
         yield message.partition(":")[0], message
+
+
+def split_errors(text: str) -> list[tuple[str, str]]:
+    """Return each error of javac with the name of its file."""
+    return [(file, message) for file, message in split_messages(text) if ERROR_MARK in message]
 
 
 def sum_tests(rubric: Rubric, shares: Sequence[float | None]) -> Points:

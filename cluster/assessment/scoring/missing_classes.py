@@ -7,6 +7,7 @@ import re
 from cluster.assessment.model.assignment import Role
 from cluster.assessment.model.verdict import Verdict
 from cluster.assessment.scoring.grades import Grade, Test, split_messages
+from cluster.assessment.scoring.responses import ERROR_MARK
 
 _UNKNOWN_CLASS = re.compile(
     r"cannot find symbol.*?symbol: +(?:class|variable(?= \S*[a-z])) (?P<name>[A-Z][\w$]*)"
@@ -32,7 +33,7 @@ class MissingClasses:
         self._types = {name for source in supplied for name in source.types}
         messages = [(file, text) for file, text in split_messages(grade.compiler) if ".java:" in text]
         # A class in a file with a syntax error is unknown to javac, but it is not missing.
-        is_broken = any(file not in files and ": error:" in text for file, text in messages)
+        is_broken = any(file not in files and ERROR_MARK in text for file, text in messages)
         names = []
         others = []
         for _file, text in messages:

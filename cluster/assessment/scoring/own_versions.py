@@ -10,7 +10,7 @@ from collections.abc import Mapping, Sequence
 
 from cluster.assessment.model.assignment import Assignment, Role
 from cluster.assessment.model.verdict import Verdict
-from cluster.assessment.scoring.grades import split_messages
+from cluster.assessment.scoring.grades import split_errors
 from cluster.assessment.scoring.responses import Reason, RunResult
 from cluster.source.declarations import read_declarations
 from cluster.source.java_text import fingerprint
@@ -52,8 +52,4 @@ def compiles_better(results: Sequence[RunResult], others: Sequence[RunResult]) -
 
 
 def _count_errors(results: Sequence[RunResult]) -> int:
-    errors = []
-    for result in results:
-        if result.compilation:
-            errors += [text for _file, text in split_messages(result.compilation.text) if ": error:" in text]
-    return len(errors)
+    return sum(len(split_errors(result.compilation.text)) for result in results if result.compilation)

@@ -297,7 +297,7 @@ def _list_used_jar_classes(policy: Policy, assignment: Assignment, solution: Run
 def require_analysis(policy: Policy, result: RunResult) -> RunResult:
     """Refuse a result in which protected tests ran without an analysis of the submission."""
     if policy.is_protected and result.unverified is None and result.unit_tests:
-        return RunResult(Verdict.REFUSED, UNSUPPORTED)
+        return RunResult(Verdict.REFUSED, UNSUPPORTED, lacks_protection=True)
     return result
 
 

@@ -17,6 +17,9 @@ from cluster.wire.uses import UseReport
 OUTPUT_MAX = 4000
 """Characters of a program's output that are kept."""
 
+ERROR_MARK = ": error:"
+"""Follows the place in each error of javac. Cached results have its text, but not all its diagnostics."""
+
 _MISSING_PACKAGE = "compiler.err.doesnt.exist"
 _KEPT_CODES = frozenset({MOVED_PACKAGE_CODE, IGNORED_TEST_CODE, _MISSING_PACKAGE})
 
@@ -230,6 +233,7 @@ class RunResult(msgspec.Struct, frozen=True, omit_defaults=True):
         uses: for code rules. None if they were not reported, as by a node of release 0.4.0.
         public_uses: those of the run without secret files, if `uses` come from another. Grading adds them.
         host_fault: that of the `Problem` with which the job ended. Grading adds it.
+        lacks_protection: grading refused it, because an old worker ran protected tests without protection.
     """
 
     verdict: Verdict
@@ -250,11 +254,12 @@ class RunResult(msgspec.Struct, frozen=True, omit_defaults=True):
     variants: tuple[VariantResult, ...] = ()
     public_uses: UseReport | None = None
     host_fault: str = ""
+    lacks_protection: bool = False
 
     @property
     def has_compile_errors(self) -> bool:
         """Whether javac reported an error. The unit tests that do not reach it may still have run."""
-        return self.compilation is not None and ": error:" in self.compilation.text
+        return self.compilation is not None and ERROR_MARK in self.compilation.text
 
     @property
     def student_hint(self) -> str:

@@ -15,12 +15,7 @@ from cluster.assessment.scoring.dialogs import describe_missing_screen, has_miss
 from cluster.assessment.scoring.excerpts import hide_excerpts
 from cluster.assessment.scoring.grades import Grade, scale_points, split_messages, sum_tests
 from cluster.assessment.scoring.protection import sort_reasons
-from cluster.assessment.scoring.responses import (
-    Compilation,
-    Reason,
-    RunResult,
-    SubmissionResults,
-)
+from cluster.assessment.scoring.responses import ERROR_MARK, Compilation, Reason, RunResult, SubmissionResults
 from cluster.assessment.scoring.rubric import Rubric
 from cluster.wire.hints import JAVAFX, Hint
 
@@ -110,7 +105,7 @@ def _score_jobs(
     remarks += notes
     remarks += _describe_stubs(grade, public_units)
     remarks += _describe_compilations(public)
-    if ": error:" in grade.compiler and grade.points and rubric.assignment.scheme and rubric.groups:
+    if ERROR_MARK in grade.compiler and grade.points and rubric.assignment.scheme and rubric.groups:
         remarks.append(_PARTIAL_BUILD)
     return attrs.evolve(grade, notes=tuple(remarks))
 

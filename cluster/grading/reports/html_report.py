@@ -15,7 +15,7 @@ from cluster.assessment.feedback import explain_failure, points_of
 from cluster.assessment.files.contents import contents_of
 from cluster.assessment.model.assignment import Role
 from cluster.assessment.model.verdict import Verdict
-from cluster.assessment.scoring.grades import Grade, Test
+from cluster.assessment.scoring.grades import Grade, Test, split_errors
 from cluster.assessment.scoring.missing_classes import MissingClasses
 from cluster.assessment.scoring.rubric import Rubric
 from cluster.assessment.scoring.source_roles import find_test_words
@@ -136,7 +136,7 @@ def _describe_conditions(rubric: Rubric | None) -> Iterator[str]:
 
 
 def _describe_compilation(grade: Grade) -> str:
-    if ": error:" not in grade.compiler:
+    if not split_errors(grade.compiler):
         return ""
     return MissingClasses(grade).describe() or "compile errors"
 

@@ -10,7 +10,7 @@ from collections.abc import Iterator, Sequence
 import attrs
 
 from cluster.api.returned_files import UNLISTED
-from cluster.assessment.model.assignment import Assignment, Case
+from cluster.assessment.model.assignment import Assignment, Case, SolutionWarning
 from cluster.assessment.model.settings import (
     ARGUMENT,
     ARGUMENT_FILE,
@@ -191,7 +191,7 @@ def find_remedy(assignment: Assignment, solution: Solution) -> Rounds[str]:
             continue
         runs = yield from _observe_all(assignment, solution, _connect(assignment, cases, wiring))
         if _has_unfinished(runs):
-            return f"The solution may need other settings: {_UNFINISHED}"
+            return SolutionWarning(f"The solution may need other settings: {_UNFINISHED}")
         names = list_written(runs)
         if not _can_compare(names):
             continue
@@ -203,7 +203,7 @@ def find_remedy(assignment: Assignment, solution: Solution) -> Rounds[str]:
         if not change:  # the settings are right, and the cause is another
             return ""
         if not fit.failed:
-            return f"The solution works if you {change} in {FILE}"
+            return SolutionWarning(f"The solution works if you {change} in {FILE}")
         obstacle = obstacle or _suggest_arguments(solution, [run.case for run in runs])
         obstacle = obstacle or f"No `input_file` or `output_file` fits all tests: {fit.describe_failures()}"
     return obstacle or _suggest_arguments(solution, cases)

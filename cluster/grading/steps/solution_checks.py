@@ -15,7 +15,7 @@ from cluster.assessment.model.verdict import LIMIT_VERDICTS, Verdict
 from cluster.assessment.scoring.call_outcomes import Outcome
 from cluster.assessment.scoring.case_review import CaseReview, decode_output
 from cluster.assessment.scoring.dialogs import describe_missing_screen, lacks_screen, suggest_dialogs
-from cluster.assessment.scoring.grades import split_messages
+from cluster.assessment.scoring.grades import split_errors
 from cluster.assessment.scoring.responses import RunResult
 from cluster.assessment.scoring.zeros import RAISE_LIMITS
 from cluster.assessment.tasks.rounds import Rounds
@@ -72,8 +72,7 @@ def _list_compiler_errors(job: RunResult) -> list[str]:
     """Return the lines of the compiler's errors, without its warnings."""
     if not job.compilation:
         return []
-    errors = [message for _file, message in split_messages(job.compilation.text) if ": error:" in message]
-    return "".join(errors).splitlines()
+    return "".join(message for _file, message in split_errors(job.compilation.text)).splitlines()
 
 
 def _suggest_remedies(

@@ -172,7 +172,7 @@ class Verifier:
     def _check_accepted(self, name: str) -> None:
         """Refuse the assignment if the cluster has refused a job of this program."""
         for result in self._results[name]:
-            if result.message == UNSUPPORTED:
+            if result.lacks_protection:
                 raise ConfigError(UNSUPPORTED)
             if result.verdict == Verdict.REFUSED:
                 raise ConfigError(
