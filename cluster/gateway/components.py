@@ -114,15 +114,15 @@ def create_gateway_context(
     opened.append(("jobs", jobs.stop))
     opened.append(("call-backs", callbacks.stop))
     return GatewayContext(
-        requests,
-        access,
-        PeerClient(HTTPClient(agent), reactor),
-        config.gateway,
-        config.limits,
-        config.limits_max,
-        utc,
-        callbacks,
-        jobs,
+        requests=requests,
+        access=access,
+        peers=PeerClient(HTTPClient(agent), reactor),
+        settings=config.gateway,
+        limits=config.limits,
+        limits_max=config.limits_max,
+        utc=utc,
+        callbacks=callbacks,
+        jobs=jobs,
         store_status=lambda: watcher.annotate(store.status()),
         report_fault=lambda cause, detail: feed(FaultChanged(cause, detail)),
     )

@@ -55,19 +55,19 @@ def describe_grade(grade: Grade, *, reveal: bool) -> AttemptResult:
         if not missing.explains(redact(test))
     ]
     return AttemptResult(
-        grade.points,
-        grade.points_max,
-        missing.describe(),
-        missing.other_messages[:COMPILER_MAX],
-        grade.notes,
-        tuple(tests),
-        tuple(
+        points=grade.points,
+        points_max=grade.points_max,
+        message=missing.describe(),
+        compiler=missing.other_messages[:COMPILER_MAX],
+        notes=grade.notes,
+        tests=tuple(tests),
+        groups=tuple(
             GradedGroup(group.name, (share or 0) * group.points, group.points)
             for group, share in grade.groups
             if group.points
         ),
-        "\n".join(list_feedback(grade)) + "\n",
-        tuple(map(_describe_part, grade.further_parts)),
+        feedback="\n".join(list_feedback(grade)) + "\n",
+        parts=tuple(map(_describe_part, grade.further_parts)),
     )
 
 
@@ -82,13 +82,13 @@ def _describe_part(part: Part) -> GradedPart:
 def _describe_test(test: Test, *, is_hidden: bool, is_grouped: bool) -> GradedTest:
     message = restore_lines(test.message, test.trace)[:_MESSAGE_MAX]
     return GradedTest(
-        test.name,
-        test.group,
-        test.verdict,
-        test.passed,
-        None if is_grouped else test.points,
-        None if is_grouped else test.points_max,
-        is_hidden,
-        "" if test.passed else "\n".join(filter(None, (message, test.given))),
-        next(find_location(test), "").removeprefix("at "),
+        name=test.name,
+        group=test.group,
+        verdict=test.verdict,
+        passed=test.passed,
+        points=None if is_grouped else test.points,
+        points_max=None if is_grouped else test.points_max,
+        hidden=is_hidden,
+        message="" if test.passed else "\n".join(filter(None, (message, test.given))),
+        location=next(find_location(test), "").removeprefix("at "),
     )

@@ -160,17 +160,17 @@ class Jobs:
         self._large = DeferredLock()
         self._writer = writer
         self._dispatcher = Dispatcher(
-            self.requests,
-            store,
-            self._writer,
-            clock,
-            utc,
-            slots,
-            wait_s,
-            self._prepare,
-            self._finish,
-            offloader,
-            self.leader,
+            requests=self.requests,
+            store=store,
+            writer=self._writer,
+            clock=clock,
+            utc=utc,
+            slots=slots,
+            wait_s=wait_s,
+            job_of=self._prepare,
+            finish=self._finish,
+            offloader=offloader,
+            leader=self.leader,
         )
         self.on_end: list[Callable[[StoredJob], None]] = []
         """Called with each stored job that has ended, also if it was accepted before a restart."""
@@ -303,13 +303,13 @@ class Jobs:
             text = f"{self._me}\n{digest}\n{key}"
             job_id = hashlib.sha256(text.encode()).hexdigest()[:ID_DIGITS]
         return NewJob(
-            job_id,
-            options.tenant,
-            options.share,
-            key,
-            digest,
-            self.now(),
-            JobSpec(
+            id=job_id,
+            tenant=options.tenant,
+            share=options.share,
+            key=key,
+            digest=digest,
+            created=self.now(),
+            spec=JobSpec(
                 program,
                 options.read_cache,
                 options.write_cache,
@@ -317,11 +317,11 @@ class Jobs:
                 self.requests.slots(),
                 options.correlation,
             ),
-            request.note,
-            request.label,
-            request.callback,
-            request.callback_method,
-            cache(lambda: digest_of(request.as_earlier(program))),
+            note=request.note,
+            label=request.label,
+            callback=request.callback,
+            callback_method=request.callback_method,
+            earlier_digest=cache(lambda: digest_of(request.as_earlier(program))),
         )
 
     def ahead_max(self) -> float:

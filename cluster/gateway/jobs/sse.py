@@ -40,7 +40,7 @@ from cluster.core.jobs.gateway.output_assembler import (
     OutputChunk,
     OutputReset,
 )
-from cluster.gateway.server.body_stream import unit_test_result
+from cluster.gateway.api_results import unit_test_result
 from cluster.wire.jobs import JobResult, LiveResults, Stream
 from cluster.wire.messages import Progressed
 

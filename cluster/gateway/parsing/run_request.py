@@ -119,16 +119,16 @@ def program_of(request: RunRequest, default: Limits, maximum: Limits, source_byt
     )
     jars, inline_jars = parse_jars(request.jars)
     program = Program(
-        found.sources,
-        request.main_class,
-        tests.inputs,
-        limits,
-        found.files,
-        options,
-        tests.unit_tests,
-        tests.judging,
-        (*uploads, *jars),
-        inline_jars,
+        sources=found.sources,
+        main_class=request.main_class,
+        inputs=tests.inputs,
+        limits=limits,
+        files=found.files,
+        options=options,
+        unit_tests=tests.unit_tests,
+        judging=tests.judging,
+        uploads=(*uploads, *jars),
+        contents=inline_jars,
         return_files=parse_return_files(request, len(tests.inputs)),
         sharing=Sharing.AUTO if request.share_jvm else Sharing.OFF,
     )

@@ -27,6 +27,7 @@ from msgspec import UNSET, UnsetType
 from cluster.api.schemas import CompilationResult, Problem, ProgramResult, RunResult
 from cluster.api.times import round_time
 from cluster.core.shared.sizes import result_bytes
+from cluster.gateway.api_results import describe_file, run_result, unit_test_result
 from cluster.gateway.core_bridge import JobResponse
 from cluster.gateway.hints.finder import IN_HINT, IN_LIBRARY_HINT, View, find_hints, format_first
 from cluster.gateway.problems import (
@@ -38,15 +39,7 @@ from cluster.gateway.problems import (
     encode_line,
     format_retry_after,
 )
-from cluster.gateway.server.body_stream import (
-    LARGE,
-    chunks_of,
-    describe_file,
-    run_result,
-    text_of,
-    unit_test_result,
-    with_runs,
-)
+from cluster.gateway.server.body_stream import LARGE, chunks_of, text_of, with_runs
 from cluster.gateway.suite_results import list_reasons, points_of, tests_text
 from cluster.wire.jobs import MAIN_CLASS_ADVICE, JobResult, Refusal, RefusalReason, Run, Verdict
 from cluster.wire.traces import Trace
