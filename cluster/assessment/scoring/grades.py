@@ -14,12 +14,7 @@ from cluster.assessment.model.problem import Judgement
 from cluster.assessment.model.submission import Submission
 from cluster.assessment.model.verdict import INCONCLUSIVE, PASSED, Verdict
 from cluster.assessment.scoring.responses import ERROR_MARK, Reason, summarize_reasons
-from cluster.assessment.scoring.rubric import (
-    VISIBLE,
-    Group,
-    Rubric,
-    collect_members,
-)
+from cluster.assessment.scoring.rubric import VISIBLE, Group, Rubric, collect_members
 
 DECIMALS = 2
 """Decimal places that learning platforms show."""

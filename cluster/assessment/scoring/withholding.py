@@ -24,10 +24,7 @@ from cluster.assessment.model.verdict import Verdict
 from cluster.assessment.scoring.grades import RESOLVE_DEPENDENCY, Grade
 from cluster.assessment.scoring.java_names import get_top_level_name
 from cluster.assessment.scoring.protection import describe_doubt
-from cluster.assessment.scoring.responses import (
-    RunResult,
-    SubmissionResults,
-)
+from cluster.assessment.scoring.responses import RunResult, SubmissionResults
 from cluster.assessment.scoring.rubric import Rubric, TestId
 from cluster.assessment.scoring.source_roles import find_reachable, find_test_words
 from cluster.formatting import abbreviate

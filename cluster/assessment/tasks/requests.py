@@ -15,20 +15,8 @@ import msgspec
 from msgspec import UNSET
 from msgspec.structs import replace
 
-from cluster.api.requests import (
-    Content,
-    Uploads,
-    add_upload,
-    encode_data,
-    encode_files,
-    list_given,
-)
-from cluster.api.schemas import (
-    FILE_NAME_CHARACTERS_MAX,
-    LimitsInfo,
-    RunRequest,
-    UnitTestsAsked,
-)
+from cluster.api.requests import Content, Uploads, add_upload, encode_data, encode_files, list_given
+from cluster.api.schemas import FILE_NAME_CHARACTERS_MAX, LimitsInfo, RunRequest, UnitTestsAsked
 from cluster.assessment.model.assignment import Assignment, Environment, Role, SourceFile
 from cluster.assessment.model.paths import find_clashing
 from cluster.assessment.model.submission import Contents
@@ -43,12 +31,7 @@ from cluster.assessment.tasks.options import add_unit_options, build_options, ch
 from cluster.assessment.tasks.rounds import Rounds, gather
 from cluster.assessment.tasks.runners import find_runners
 from cluster.assessment.tasks.starter_code import StarterCode
-from cluster.assessment.tasks.task import (
-    SubmissionTasks,
-    Task,
-    TaskKind,
-    omit_files,
-)
+from cluster.assessment.tasks.task import SubmissionTasks, Task, TaskKind, omit_files
 from cluster.assessment.tasks.unit_runs import UnitRunner, hash_unit_tests
 from cluster.assessment.tasks.visible_part import VisiblePart
 from cluster.errors import JobError

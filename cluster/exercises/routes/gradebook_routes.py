@@ -18,11 +18,7 @@ from cluster.assessment.gradebook.grade_tables import tabulate_gradebook
 from cluster.assessment.gradebook.grades import is_late
 from cluster.exercises.routes.teacher_routes import EXERCISE
 from cluster.exercises.service.adjustments import adjust_student
-from cluster.exercises.service.documents import (
-    describe_attempt,
-    describe_student,
-    parse_number,
-)
+from cluster.exercises.service.documents import describe_attempt, describe_student, parse_number
 from cluster.exercises.service.enrolment import find_changed_ids, list_people
 from cluster.exercises.service.outcome_table import tabulate_outcomes
 from cluster.exercises.service.preview import Grades, open_change

@@ -13,24 +13,13 @@ import msgspec
 
 from twisted.web.server import Request
 
-from cluster.api.exercises import (
-    ATTEMPTS,
-    STUDENT,
-    Attempt,
-    GradeChange,
-    StudentView,
-    SubmittedFiles,
-)
+from cluster.api.exercises import ATTEMPTS, STUDENT, Attempt, GradeChange, StudentView, SubmittedFiles
 from cluster.assessment.gradebook.grades import is_late
 from cluster.core.shared.quota import Quota
 from cluster.exercises.service import rules
 from cluster.exercises.service.catalog import Catalog
 from cluster.exercises.service.credentials import PRACTICE, Credential
-from cluster.exercises.service.documents import (
-    describe_attempt,
-    parse_number,
-    parse_submission,
-)
+from cluster.exercises.service.documents import describe_attempt, parse_number, parse_submission
 from cluster.exercises.service.practice_quota import PracticeQuota
 from cluster.exercises.service.queue import POLL_S, AttemptQueue
 from cluster.exercises.service.runner import Runner

@@ -10,13 +10,7 @@ from typing import Literal, NamedTuple
 import msgspec
 from msgspec import UNSET
 
-from cluster.api.exercises import (
-    Attempt,
-    Exercise,
-    ExerciseCourse,
-    Student,
-    SubmittedFiles,
-)
+from cluster.api.exercises import Attempt, Exercise, ExerciseCourse, Student, SubmittedFiles
 from cluster.api.gradebook import Course, CourseExercise
 from cluster.api.schema_errors import quoted
 from cluster.assessment.published.grader import is_submittable

@@ -27,14 +27,7 @@ from mcp_types import (
 
 from cluster.api.display_choice import choose_display, set_display
 from cluster.api.requests import encode_base64
-from cluster.api.schemas import (
-    SHA256,
-    DataAsked,
-    ProgramResult,
-    RunRequest,
-    Runtimes,
-    TraceAsked,
-)
+from cluster.api.schemas import SHA256, DataAsked, ProgramResult, RunRequest, Runtimes, TraceAsked
 from cluster.errors import ClusterError, JobError, RemoteProtocolError, Unavailable
 from cluster.gateway.mcp.answers import Answer, Environment, JUnitAnswer
 from cluster.gateway.mcp.arguments import RunJava, RunJUnit, TestProject, plain, read

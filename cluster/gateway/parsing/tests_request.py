@@ -26,14 +26,7 @@ from cluster.gateway.parsing.program_files import data_of, from_base64, program_
 from cluster.gateway.parsing.protection_request import parse_protection
 from cluster.gateway.problems import invalid
 from cluster.limits import MIB, Limits
-from cluster.wire.jobs import (
-    Helper,
-    Input,
-    Judging,
-    TestCase,
-    UnitTests,
-    Upload,
-)
+from cluster.wire.jobs import Helper, Input, Judging, TestCase, UnitTests, Upload
 
 OUTPUTS_MAX = 24 * MIB
 """Bytes that all runs of a job may return together: every outcome must fit a frame (`limits.FRAME_MAX`)."""

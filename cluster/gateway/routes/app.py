@@ -33,14 +33,7 @@ from cluster.errors import ClusterError, Unavailable
 from cluster.gateway.auth.early_check import IGNORED_BODY_BYTES
 from cluster.gateway.auth.tokens import Caller, Header
 from cluster.gateway.context import NodeContext
-from cluster.gateway.logs import (
-    FOLLOWERS_MAX,
-    LINES_DEFAULT,
-    LINES_MAX,
-    LogStream,
-    PublicLogs,
-    beginning,
-)
+from cluster.gateway.logs import FOLLOWERS_MAX, LINES_DEFAULT, LINES_MAX, LogStream, PublicLogs, beginning
 from cluster.gateway.parsing.ignored_input import IGNORED_HEADER, ignored_headers, report_unknown
 from cluster.gateway.problems import JSON, TEXT, HttpProblem, Reply, problem_of, problem_reply
 from cluster.gateway.routes import cluster_info, drain

@@ -30,15 +30,7 @@ from cluster.core.shared.sizes import result_bytes
 from cluster.gateway.api_results import describe_file, run_result, unit_test_result
 from cluster.gateway.core_bridge import JobResponse
 from cluster.gateway.hints.finder import IN_HINT, IN_LIBRARY_HINT, View, find_hints, format_first
-from cluster.gateway.problems import (
-    JSON,
-    PROBLEM,
-    TEXT,
-    BodyChunks,
-    Reply,
-    encode_line,
-    format_retry_after,
-)
+from cluster.gateway.problems import JSON, PROBLEM, TEXT, BodyChunks, Reply, encode_line, format_retry_after
 from cluster.gateway.server.body_stream import LARGE, chunks_of, text_of, with_runs
 from cluster.gateway.suite_results import list_reasons, points_of, tests_text
 from cluster.wire.jobs import MAIN_CLASS_ADVICE, JobResult, Refusal, RefusalReason, Run, Verdict

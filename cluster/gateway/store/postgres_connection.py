@@ -21,25 +21,13 @@ from contextlib import contextmanager, suppress
 import attrs
 import psycopg
 from psycopg.conninfo import conninfo_to_dict, make_conninfo
-from psycopg.errors import (
-    LockNotAvailable,
-    PipelineAborted,
-    QueryCanceled,
-    ReadOnlySqlTransaction,
-)
+from psycopg.errors import LockNotAvailable, PipelineAborted, QueryCanceled, ReadOnlySqlTransaction
 
 from cluster.errors import ConfigError, StorageError
 from cluster.gateway.store.clock_offset import ClockOffset
 from cluster.gateway.store.engine import ConnectionLost
 from cluster.gateway.store.postgres_session import PostgresSession
-from cluster.gateway.store.statements import (
-    Parameters,
-    Query,
-    Row,
-    Rows,
-    convert_rows,
-    is_write,
-)
+from cluster.gateway.store.statements import Parameters, Query, Row, Rows, convert_rows, is_write
 
 BACKOFF_S = 1.0
 """Seconds after a failed attempt to connect in which no other one is made."""

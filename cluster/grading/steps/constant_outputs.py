@@ -16,11 +16,7 @@ from cluster.assessment.scoring.outputs import shorten
 from cluster.assessment.tasks.rounds import Rounds
 from cluster.errors import ConfigError
 from cluster.formatting import abbreviate
-from cluster.grading.steps.file_settings import (
-    OBSERVED_MAX,
-    find_remedy,
-    find_uncompared_results,
-)
+from cluster.grading.steps.file_settings import OBSERVED_MAX, find_remedy, find_uncompared_results
 from cluster.grading.steps.solution_runs import Solution, check_finished, clear_expected
 
 _ADVICE = f"print the results, or name their files under `output_file` in {FILE}"

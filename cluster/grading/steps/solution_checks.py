@@ -21,9 +21,7 @@ from cluster.assessment.scoring.zeros import RAISE_LIMITS
 from cluster.assessment.tasks.rounds import Rounds
 from cluster.errors import ConfigError, DetailedConfigError
 from cluster.formatting import abbreviate
-from cluster.grading.steps.file_settings import (
-    find_remedy,
-)
+from cluster.grading.steps.file_settings import find_remedy
 from cluster.grading.steps.main_classes import describe_timed_drivers
 from cluster.grading.steps.solution_runs import Solution, SolutionRun, check_finished, clear_expected
 from cluster.source.declarations import find_declared_types

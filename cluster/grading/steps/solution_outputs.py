@@ -22,9 +22,7 @@ from cluster.errors import ConfigError, DetailedConfigError
 from cluster.formatting import abbreviate
 from cluster.grading.steps import main_classes, solution_checks
 from cluster.grading.steps.constant_outputs import check_input_matters
-from cluster.grading.steps.file_settings import (
-    describe_missed_files,
-)
+from cluster.grading.steps.file_settings import describe_missed_files
 from cluster.grading.steps.given_outputs import decode_outputs, describe_doubtful_outputs
 from cluster.grading.steps.leftover_outputs import withhold_leftovers
 from cluster.grading.steps.misplaced_files import check_files_found
