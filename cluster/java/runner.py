@@ -7,11 +7,10 @@ from functools import partial
 from pathlib import Path
 from typing import Any
 
-from twisted.internet.defer import CancelledError, Deferred, succeed
+from twisted.internet.defer import CancelledError, Deferred
 from twisted.internet.defer import TimeoutError as DeferredTimeoutError
 from twisted.internet.task import deferLater
 from twisted.logger import Logger
-from twisted.python.failure import Failure
 
 from cluster.config import JavaSettings, SandboxSettings
 from cluster.config.dialogues import DialogueSettings
@@ -24,7 +23,7 @@ from cluster.java.dialogues.dialogue_run import DialogueRun
 from cluster.java.dialogues.monitor import DialogueMonitor
 from cluster.java.dialogues.probes import measure_host
 from cluster.java.execution import input_runs
-from cluster.java.execution.job_run import JobContext, JobRun, WorkerUnavailable
+from cluster.java.execution.job_run import JobContext, JobRun, JobStarved, WorkerUnavailable
 from cluster.java.execution.slot_monitor import SlotMonitor
 from cluster.java.host.memory_plan import MemoryPlan
 from cluster.java.host.startup_steps import Receive
@@ -153,36 +152,45 @@ class JavaRunner:
             job: no other job with its id may run at the same time.
             remaining_s: seconds until the job's deadline; then it ends as `expired`.
         """
+        return Deferred.fromCoroutine(self._run(job, remaining_s))
+
+    async def _run(self, job: Job, remaining_s: float) -> JobResult | None:
         if self._generations.renewal.is_broken:
-            return succeed(None)
+            return None
         generation = self._generations.acquire()
+        outcome = await self._run_in(generation, job, remaining_s)
+        self._generations.release(generation)
+        return outcome
 
-        def release(outcome: JobResult | None) -> JobResult | None:
-            self._generations.release(generation)
-            return outcome
-
-        return self._run_in(generation, job, remaining_s).addCallback(release)
-
-    def _run_in(self, generation: Generation, job: Job, remaining_s: float) -> Deferred[JobResult | None]:
+    async def _run_in(self, generation: Generation, job: Job, remaining_s: float) -> JobResult | None:
         toolchains = require_prepared(generation.toolchains)
         if release := toolchains.find_lazy(job.program):
-            subject = f"Java {release}"
             waiter = toolchains.prepare_lazy(release)
-            return Deferred.fromCoroutine(self._run_when_prepared(subject, waiter, job, remaining_s))
+            return await self._run_when_prepared(f"Java {release}", waiter, job, remaining_s)
         if archives := toolchains.find_pending_archives(job.program):
-            return Deferred.fromCoroutine(self._run_when_prepared("JUnit", archives.wait(), job, remaining_s))
+            return await self._run_when_prepared("JUnit", archives.wait(), job, remaining_s)
         if job.program.query is not None:
-            return self._analyze(generation, job)
+            return await self._analyze(generation, job)
         try:
             work = self._begin(generation, job, remaining_s)
         except WorkerUnavailable:
-            return succeed(None)
+            return None
         if job.program.options.seed is not None and not work.can_seed:
-            return self._refuse_seed(work)
+            return await self._refuse_seed(work)
         self._works[job.id] = work
         self._slot_monitor.add(job.id, work)
         pool = require_prepared(generation.pool)
         pool.begin()
+        outcome = await self._perform(generation, job, work)
+        pool.end()
+        if work.progress is not None:
+            work.progress.end()
+        if self._works.get(job.id) is work:
+            del self._works[job.id]
+            self._slot_monitor.remove(job.id)
+        return outcome
+
+    async def _perform(self, generation: Generation, job: Job, work: JobRun) -> JobResult | None:
         perform: Perform = input_runs.perform
         if (tests := job.program.unit_tests) is not None:
             perform = variant_runs.perform if tests.variants else running.perform
@@ -191,49 +199,35 @@ class JavaRunner:
         if job.program.options.trace is not None:
             perform = trace_runs.perform
         report_uploads = partial(self._on_progress, RunProgressed(job.id, has_uploads=True))
-        done = Deferred.fromCoroutine(with_uploads(work, self._uploads, perform, report_uploads))
+        try:
+            return work.attribute_starvation(await with_uploads(work, self._uploads, perform, report_uploads))
+        except JobStarved as error:
+            return build_host_fault(HostFault.STARVED, str(error))
+        except WorkerUnavailable:
+            return None
+        except Exception:
+            self._log.failure("internal error while a job ran")
+            message = "internal error of the worker: its log shows why (`javacluster logs ID`)"
+            return JobResult(Verdict.INTERNAL_ERROR, message)
 
-        def broken(failure: Failure) -> JobResult | None:
-            if failure.check(WorkerUnavailable):
-                return None
-            self._log.failure("internal error while a job ran", failure)
-            return JobResult(
-                Verdict.INTERNAL_ERROR,
-                "internal error of the worker: its log shows why (`javacluster logs ID`)",
-            )
-
-        def settled(outcome: JobResult | None) -> JobResult | None:
-            pool.end()
-            if work.progress is not None:
-                work.progress.end()
-            if self._works.get(job.id) is work:
-                del self._works[job.id]
-                self._slot_monitor.remove(job.id)
-            return outcome
-
-        return done.addBoth(work.attribute_starvation).addErrback(broken).addCallback(settled)
-
-    def _refuse_seed(self, work: JobRun) -> Deferred[JobResult | None]:
+    async def _refuse_seed(self, work: JobRun) -> JobResult:
         if not work.toolchain.sandbox.launch.dropped:
             message = "a seed needs a worker with a sandbox, and a JDK with `jlink`: leave out `seed`"
-            return succeed(JobResult(Verdict.INTERNAL_ERROR, message, request_fault=True))
+            return JobResult(Verdict.INTERNAL_ERROR, message, request_fault=True)
         if trouble := self._generations.renewal.trouble:
-            return succeed(build_host_fault(HostFault.DAMAGED, trouble))
+            return build_host_fault(HostFault.DAMAGED, trouble)
+        await deferLater(self._reactor, SEED_WAIT_S)
         message = "a seed needs the JDK's prepared files, which are being made again: retry"
-        result = JobResult(Verdict.EXPIRED, message, preparing=True)
-        return deferLater(self._reactor, SEED_WAIT_S, lambda: result)
+        return JobResult(Verdict.EXPIRED, message, preparing=True)
 
-    def _analyze(self, generation: Generation, job: Job) -> Deferred[JobResult | None]:
+    async def _analyze(self, generation: Generation, job: Job) -> JobResult | None:
         toolchain = require_prepared(generation.toolchains).choose(job.program.options.java)
         if toolchain is None:
-            return succeed(None)
-
-        def forget(outcome: JobResult) -> JobResult | None:
-            del self._queries[job.id]
-            return outcome
-
+            return None
         query = self._queries[job.id] = toolchain.analyzer.analyze(job.program)
-        return query.addCallback(forget)
+        outcome = await query
+        del self._queries[job.id]
+        return outcome
 
     async def _run_when_prepared(
         self, subject: str, waiter: Deferred[None], job: Job, remaining_s: float
@@ -250,7 +244,7 @@ class JavaRunner:
             return JobResult(Verdict.EXPIRED, message, preparing=True)
         finally:
             del self._awaiting_jdk[job.id]
-        return await self.run(job, deadline - self._reactor.seconds())
+        return await self._run(job, deadline - self._reactor.seconds())
 
     def cancel(self, job_id: str) -> None:
         """Cancel a running job; its Deferred fires with `cancelled` once all its processes are dead."""

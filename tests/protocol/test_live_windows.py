@@ -122,7 +122,7 @@ class World:
     def start_worker(self):
         self.link = FakeLink()
         self.cpu_s = 0.0
-        self.one_shot = Mock(pid=0)
+        self.one_shot = Mock(jvm=Mock(pid=0))
         self.one_shot.jvm.confined = False
         self.one_shot.jvm.cpu_s = lambda: self.cpu_s
         self.on_parked = Mock()

@@ -57,7 +57,7 @@ class Judged(Performing):
         """Let a JVM that starts become ready."""
         for one in (*self.java._generations.current.pool._live.values(),):
             if not one.ready:
-                self.scene.say(self.scene.started.index(one._jvm), b"R")
+                self.scene.say(self.scene.started.index(one.jvm), b"R")
 
     def write(self, which: int, text: bytes, descriptor: int = STDOUT) -> None:
         self.scene.started[which].childDataReceived(descriptor, text)

@@ -73,17 +73,14 @@ class EntryFinder:
             return TestClasses()
         return found
 
-    def complete(self, answer: CompilerResponse, work: Work[T]) -> Deferred[T]:
+    async def complete(self, answer: CompilerResponse, work: Work[T]) -> T:
         """Set `answer.varies`, and do `work` on its classes."""
         classes = (*answer.classes.values(), *answer.beside.values())
         if answer.varies is not None:
-            return self.read(work, classes)
-
-        def record(results: tuple[bool, T]) -> T:
-            answer.varies, result = results
-            return result
-
-        return self.read(partial(_detect_and_do, classes, work), classes).addCallback(record)
+            return await self.read(work, classes)
+        detect: Work[tuple[bool, T]] = partial(_detect_and_do, classes, work)
+        answer.varies, result = await self.read(detect, classes)
+        return result
 
     def read(self, work: Work[T], classes: Iterable[bytes]) -> Deferred[T]:
         """Do `work`, which reads these classes, in parallel if possible."""

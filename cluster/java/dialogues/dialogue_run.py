@@ -9,13 +9,12 @@ From its first live window on, a program is parked for good, and the `CpuThrottl
 from __future__ import annotations
 
 import secrets
-from collections.abc import Callable
+from collections.abc import Awaitable, Callable
 from signal import SIGCONT, SIGSTOP
 
 import attrs
 import msgspec
 
-from twisted.internet.defer import Deferred
 from twisted.internet.interfaces import IDelayedCall, IReactorTime
 
 from cluster.core.shared.sizes import frame_bytes
@@ -91,7 +90,7 @@ class DialogueRun:
         self.footprint: Footprint | None = None
         self.active_at = clock.seconds()
 
-    async def run(self, start: Callable[[], Deferred[Run]]) -> Run:
+    async def run(self, start: Callable[[], Awaitable[Run]]) -> Run:
         """Run the program with `start`, and again whenever its gateway orders a restart (D4)."""
         self._monitor.add(self)
         try:
@@ -259,7 +258,7 @@ class DialogueRun:
         if one_shot is None:
             return
         if not self._reported_read < consumed <= fed:  # forged: a flood of reports would occupy the node
-            one_shot.abort(KillCause.CHANNEL)
+            one_shot.kill(KillCause.CHANNEL)
             return
         self._reported_read = consumed
         if consumed == fed and not self._state.ended and not self._state.waiting:
@@ -337,7 +336,7 @@ class DialogueRun:
         before = self.footprint
         self.footprint = None
         if one_shot.running:
-            self.footprint = measure_footprint(one_shot.pid, confined=one_shot.jvm.confined)
+            self.footprint = measure_footprint(one_shot.jvm.pid, confined=one_shot.jvm.confined)
             if self.footprint != before:
                 self._monitor.enforce()
 

@@ -53,13 +53,13 @@ async def _run_tests(work: JobRun, judge: Judge, tests: SharedRuns) -> tuple[lis
     cases = program.judging.cases if program.judging is not None else ()
     runs: list[Run] = []
     for number, given in enumerate(program.inputs):
-        if _is_over(work):
+        if work.is_over():
             break
         if tests.should_return(number):
             return runs, len(runs)
         case = cases[number] if number < len(cases) else TestCase()
         loaded_input, loaded_case = await work.load_test(number, given, case)
-        if _is_over(work):  # the job may have ended while a thread read the test's parts
+        if work.is_over():  # the job may have ended while a thread read the test's parts
             break
         run = await tests.run(number, loaded_input, loaded_case)
         if run is None:
@@ -101,10 +101,6 @@ def _read_source_name(class_file: bytes) -> str:
         return parse(class_file).source
     except MalformedClass:  # the main class is in a jar
         return ""
-
-
-def _is_over(work: JobRun) -> bool:
-    return work.cancelled or work.remaining_s <= 0
 
 
 def _build_result(

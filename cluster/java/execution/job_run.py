@@ -11,10 +11,9 @@ from typing import Any, TypeVar
 import attrs
 import msgspec
 
-from twisted.internet.defer import CancelledError, Deferred, fail, succeed
+from twisted.internet.defer import CancelledError, succeed
 from twisted.internet.interfaces import IReactorTime
 from twisted.logger import Logger
-from twisted.python.failure import Failure
 
 from cluster.java.compile.compiler import BUSY, UNAVAILABLE
 from cluster.java.compile.entry_finder import EntryFinder
@@ -99,7 +98,8 @@ class JobRun:
 
     Attributes:
         limits, options: those of the program, none above its cap.
-        program: the job's program.
+        program, toolchain: the job's program, and its JDK.
+        budget: the CPU waits of its JVMs.
         meter: measures its JVMs, with those of its helpers.
         cancelled: whether `cancel` was called.
         dialogue: set for an interactive job; `progress` is its `reports`.
@@ -115,14 +115,15 @@ class JobRun:
     def __init__(
         self, context: JobContext, job: Job, remaining_s: float, progress: LiveOutput | None
     ) -> None:
-        caps = context.caps
+        caps = self.caps = context.caps
+        self.entry_finder = context.entry_finder
         self._context = context
         self._job = job
         self._helpers: list[JobRun] = []
-        self._reactor = context.reactor
-        self._deadline: float = self._reactor.seconds() + remaining_s
+        self.clock: IReactorTime = context.reactor
+        self._deadline: float = self.clock.seconds() + remaining_s
         self._granted_s = remaining_s
-        self._budget = WaitBudget.for_job(remaining_s)
+        self.budget = WaitBudget.for_job(remaining_s)
         self.program: Program = job.program
         self.progress = progress
         self.limits = bounded(job.program.limits, caps)
@@ -135,7 +136,7 @@ class JobRun:
         toolchain = context.toolchains.choose(requested.java)
         if toolchain is None:
             raise WorkerUnavailable
-        self._toolchain: Toolchain = toolchain
+        self.toolchain: Toolchain = toolchain
         self.meter = RunMeter()
         self.cancelled = False
         self.dialogue: DialogueRun | None = None
@@ -146,19 +147,11 @@ class JobRun:
     @property
     def remaining_s(self) -> float:
         """Seconds until the deadline; negative once it has passed."""
-        left_s: float = self._deadline + self._budget.delay_s - self._reactor.seconds()
-        return left_s
+        return self._deadline + self.budget.delay_s - self.clock.seconds()
 
-    @property
-    def clock(self) -> IReactorTime:
-        """The reactor's timers."""
-        clock: IReactorTime = self._reactor
-        return clock
-
-    @property
-    def budget(self) -> WaitBudget:
-        """The CPU waits of the job's JVMs."""
-        return self._budget
+    def is_over(self) -> bool:
+        """Return whether the job was cancelled, or its deadline has passed."""
+        return self.cancelled or self.remaining_s <= 0
 
     @property
     def tenant(self) -> str:
@@ -171,30 +164,20 @@ class JobRun:
         return self.tenant or f"job {self._job.id}"
 
     @property
-    def toolchain(self) -> Toolchain:
-        """The job's JDK."""
-        return self._toolchain
-
-    @property
     def jar_cache(self) -> JarCache:
         """The requests' jars that this worker has prepared for the job's JDK."""
-        return self._toolchain.sandbox.jar_cache
+        return self.toolchain.sandbox.jar_cache
 
     @property
     def can_seed(self) -> bool:
         """Whether the job's JDK has the patches for `Options.seed`."""
-        return self._toolchain.sandbox.launch.has_image
-
-    @property
-    def entry_finder(self) -> EntryFinder:
-        """Finds the class to start among those that were compiled."""
-        return self._context.entry_finder
+        return self.toolchain.sandbox.launch.has_image
 
     def pool_key(self, limits: Limits, options: Options) -> PoolKey:
         """Return the pool key for a program with these limits and options."""
         if extra := measure_extra_tmp_bytes(self.program.sources):
             limits = msgspec.structs.replace(limits, tmp_bytes=limits.tmp_bytes + extra)
-        key = PoolKey.of(self._toolchain.release, limits, options, self._context.caps)
+        key = PoolKey.of(self.toolchain.release, limits, options, self.caps)
         if self.toolkit is not None:
             key = attrs.evolve(key, has_screen=True)
         is_large = has_large_input(self.program) or _has_large_copies(self.program)
@@ -222,19 +205,16 @@ class JobRun:
         job = msgspec.structs.replace(self._job, program=program)
         helper = JobRun(self._context, job, self.remaining_s, None)
         helper.cancelled = self.cancelled
-        helper._budget = self._budget
+        helper.budget = self.budget
         helper._deadline = self._deadline
         helper.meter = self.meter
         self._helpers.append(helper)
         return helper
 
-    def attribute_starvation(self, result: JobResult | Failure) -> JobResult:
-        """Return the job's result, or the host's fault if a time limit or the deadline expired by it."""
-        if isinstance(result, Failure):
-            result.trap(JobStarved)
-            return build_host_fault(HostFault.STARVED, result.getErrorMessage())
+    def attribute_starvation(self, result: JobResult) -> JobResult:
+        """Return the job's result, or the host's fault if the deadline has passed by it."""
         if result.verdict is Verdict.EXPIRED:
-            timing = Timing(self._granted_s + self._budget.delay_s, self._budget.waited_s)
+            timing = Timing(self._granted_s + self.budget.delay_s, self.budget.waited_s)
             if decide_expiry(self._granted_s, timing) is Expiry.STARVED:
                 return build_host_fault(HostFault.STARVED, timing.describe("the job"))
         return result
@@ -251,19 +231,14 @@ class JobRun:
 
     def recheck_jdk(self) -> None:
         """Repeat the JDK's self-test, because its JVMs don't start; it is not offered until it passes."""
-        self._context.toolchains.doubt(self._toolchain, compiles=True)
+        self._context.toolchains.doubt(self.toolchain, compiles=True)
 
     async def in_thread(self, work: Callable[..., T], *args: object) -> T:
         """Call `work` in a thread; fails with WorkerUnavailable if threads or memory are exhausted."""
         try:
-            return await in_thread(self._reactor, work, *args)
+            return await in_thread(self._context.reactor, work, *args)
         except (RuntimeError, MemoryError) as error:
             raise WorkerUnavailable from error
-
-    @property
-    def caps(self) -> Limits:
-        """The highest limits that a program may have."""
-        return self._context.caps
 
     async def compile(
         self, sources: Sequence[Source], options: Options, limit_s: float = 0.0, *, shared: bool = False
@@ -279,9 +254,9 @@ class JobRun:
             shared: the sources are the worker's own, so all tenants may use the cached classes.
         """
         scope = "" if shared else self.cache_scope
-        began_at = self._reactor.seconds()
+        began_at = self.clock.seconds()
         limit_s = limit_s or self.limits.compile_s
-        pending = self._toolchain.classes.compile(sources, options, limit_s, self.remaining_s, scope)
+        pending = self.toolchain.classes.compile(sources, options, limit_s, self.remaining_s, scope)
         self._stop = pending.cancel
         try:
             response = await pending
@@ -289,9 +264,9 @@ class JobRun:
             return JobResult(Verdict.CANCELLED, "cancelled")
         finally:
             self._stop = lambda: None
-        compilation = Compilation(seconds=self._reactor.seconds() - began_at, java=self._toolchain.version)
+        compilation = Compilation(seconds=self.clock.seconds() - began_at, java=self.toolchain.version)
         if response == UNAVAILABLE:
-            self._context.toolchains.doubt(self._toolchain, compiles=False)
+            self._context.toolchains.doubt(self.toolchain, compiles=False)
             raise WorkerUnavailable
         if response == BUSY:
             raise WorkerUnavailable
@@ -319,9 +294,9 @@ class JobRun:
         test_count = max(options.own, 0) if isinstance(options, CompilerOptions) else 0
         if hint := find_source_hint(errors, sources[test_count:]):
             return hint
-        return self._toolchain.find_hint(errors, sources, options.libraries) if options.libraries else None
+        return self.toolchain.find_hint(errors, sources, options.libraries) if options.libraries else None
 
-    def run_tests(self, task: JvmTask) -> Deferred[Run]:
+    async def run_tests(self, task: JvmTask) -> Run:
         """Run unit tests in one JVM, whose end decides nothing here: the task's listener has the results."""
         key = self.pool_key(task.limits, task.options)
         tests = self.program.unit_tests
@@ -334,7 +309,7 @@ class JobRun:
             test_names = {source.name for source in tests.sources}
             own = (source for source in self.program.sources if source.name not in test_names)
             task = attrs.evolve(task, files=add_sources(task.files, own))
-        return self._run(attrs.evolve(task, reports_stack=True), key, number=None, reruns=0)
+        return await self._run(attrs.evolve(task, reports_stack=True), key, number=None, reruns=0)
 
     def take(self, key: PoolKey, *, fresh: bool = False) -> OneShot:
         """Return a JVM for one run, which `cancel` ends from then on; for `fresh` see `RunnerPool.take`.
@@ -356,7 +331,7 @@ class JobRun:
         """Give a JVM the job's dialogue and live output; return its options. For `number` see `run`."""
         is_live = self.dialogue is not None and self.options.live_windows
         screen = None if self.toolkit is None else ScreenLink(self.toolkit, is_live=is_live)
-        options = RunOptions(budget=self._budget, screen=screen)
+        options = RunOptions(budget=self.budget, screen=screen)
         if self.dialogue is not None:
             options = self.dialogue.attach(one_shot, options)
         if self.progress is not None and number is not None:
@@ -381,50 +356,38 @@ class JobRun:
             return await self.dialogue.run(lambda: self._run(task, key, number))
         return await self._run(task, key, number)
 
-    def _run(
-        self,
-        task: JvmTask,
-        key: PoolKey,
-        number: int | None,
-        *,
-        tries: int = TRIES,
-        reruns: int = RERUNS,
-        fresh: bool = False,
-    ) -> Deferred[Run]:
-        remaining_s = self.remaining_s
-        if self.cancelled:
-            return succeed(Run(Verdict.CANCELLED, message="cancelled"))
-        if remaining_s <= 0:
-            return succeed(Run(Verdict.EXPIRED, message="the job's deadline passed"))
-        try:
+    async def _run(self, task: JvmTask, key: PoolKey, number: int | None, reruns: int = RERUNS) -> Run:
+        tries = TRIES
+        fresh = False
+        while not self.is_over():
+            remaining_s = self.remaining_s
             one_shot = self.take(key, fresh=fresh)
-        except WorkerUnavailable:
-            return fail()
-
-        def on_run_end(run: Run) -> Run | Deferred[Run]:
+            run = await one_shot.run(task, remaining_s, self.connect(one_shot, number))
             self.raise_if_starved(one_shot.wall.starvation)
             not_started = run.verdict is Verdict.INTERNAL_ERROR and not one_shot.has_program
-            was_killed = one_shot.killed_externally
-            tries_left = tries - 1 if not_started else tries
-            reruns_left = reruns - 1 if was_killed else reruns
-            if not_started and tries_left == 0:  # responding now would free the slot and attract the next job
+            tries = tries - 1 if not_started else tries
+            if tries == 0:  # responding now would free the slot and attract the next job
                 self._log.error("no JVM started for a program: {why}", why=run.message)
                 self.recheck_jdk()
                 raise WorkerUnavailable
-            may_retry = (not_started or was_killed) and reruns_left >= 0
-            if self.cancelled or not may_retry:
+            may_rerun = one_shot.killed_externally and reruns > 0
+            if self.cancelled or not (not_started or may_rerun):
                 return run
-            if was_killed:
+            if may_rerun:
+                reruns -= 1
+                fresh = True
                 self.count_external_kill()
             self._log.warn(
                 "the JVM did not start, or was killed from outside: {why}; running the program again",
                 why=run.message,
             )
-            return self._run(
-                task, key, number, tries=tries_left, reruns=reruns_left, fresh=fresh or was_killed
-            )
+        return self.build_skipped_run()
 
-        return one_shot.run(task, remaining_s, self.connect(one_shot, number)).addCallback(on_run_end)
+    def build_skipped_run(self) -> Run:
+        """Return the run of a program that is not started, as the job `is_over`."""
+        if self.cancelled:
+            return Run(Verdict.CANCELLED, message="cancelled")
+        return Run(Verdict.EXPIRED, message="the job's deadline passed")
 
 
 def _has_large_copies(program: Program) -> bool:

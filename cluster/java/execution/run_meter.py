@@ -22,7 +22,7 @@ class RunMeter:
 
     def add(self, one_shot: OneShot) -> None:
         """Measure a JVM from now on."""
-        self._cpu_s = {other: cpu_s for other, cpu_s in self._cpu_s.items() if other.alive}
+        self._cpu_s = {other: cpu_s for other, cpu_s in self._cpu_s.items() if other.jvm.alive}
         self._cpu_s[one_shot] = one_shot.jvm.cpu_s()
         self.running_s += JVM_S
 
@@ -54,7 +54,7 @@ class RunMeter:
         One that starts may still have the host's root, and all files in the host's `/tmp` would count.
         """
         started = [one_shot for one_shot in self._list_alive() if one_shot.has_program]
-        return [measure_footprint(one_shot.pid, confined=one_shot.jvm.confined) for one_shot in started]
+        return [measure_footprint(one_shot.jvm.pid, confined=one_shot.jvm.confined) for one_shot in started]
 
     def _list_alive(self) -> list[OneShot]:
-        return [one_shot for one_shot in self._cpu_s if one_shot.alive]
+        return [one_shot for one_shot in self._cpu_s if one_shot.jvm.alive]

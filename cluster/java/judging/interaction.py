@@ -93,7 +93,7 @@ class InteractiveRun:
 
     def _program_exited(self) -> None:
         """Record the order of the exits: a run is complete only later, if it returns files."""
-        self._interactor_first = not self.interactor.alive
+        self._interactor_first = not self.interactor.jvm.alive
 
     def _begin_turn(self) -> None:
         self._turn_began = self.clock.seconds()
@@ -187,10 +187,9 @@ async def interact(
     tries = TRIES
     reruns = RERUNS
     while tries:
-        if work.cancelled:
-            return _unjudged(Run(Verdict.CANCELLED, message="cancelled"))
-        if work.remaining_s <= 0:
-            return _unjudged(Run(Verdict.EXPIRED, message="the job's deadline passed"))
+        if work.is_over():
+            run = work.build_skipped_run()
+            return run, Judgement(run.verdict, run.message)
         talk = await _talk(work, task, key, number, interactor.task(files), interactor, fresh=reruns < RERUNS)
         if talk is None or not talk.program.has_program:
             tries -= 1
@@ -258,19 +257,13 @@ def _start_interactor(
         if not begun.called:
             begun.callback(None)
 
-    def end(run: Run) -> Run:
-        tell()
-        return run
-
-    options = RunOptions(budget=work.budget, keeps_stdin_open=True, on_ready=tell, on_output=relay.pass_on)
-    judged = judge.run(task, work.remaining_s, options).addCallback(end)
-    if judge.has_program:
+    options = RunOptions(
+        budget=work.budget, keeps_stdin_open=True, on_ready=tell, on_output=relay.pass_on, on_exit=tell
+    )
+    judged = judge.run(task, work.remaining_s, options)
+    if judge.has_program or not judge.jvm.alive:
         tell()
     return judged, begun
-
-
-def _unjudged(run: Run) -> tuple[Run, Judgement]:
-    return run, Judgement(run.verdict, run.message)
 
 
 def _concluded(talk: InteractiveRun) -> tuple[Run, Judgement]:

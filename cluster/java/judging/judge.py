@@ -61,11 +61,10 @@ class Judge:
         task = attrs.evolve(task, files=add_sources(task.files, self.sources))
         if self.interactor is None:
             run = await self.work.run(attrs.evolve(task, reports_stack=True), key, number)
-            judgement = await self._judged(run, given, case)
-        else:
-            task = attrs.evolve(task, given=Input(given.args))
-            files = {INPUT: given.stdin, ANSWER: case.expected or b""}
-            run, judgement = await interact(self.work, task, key, number, self.interactor, files)
+            return await self.assess(run, given, case)
+        task = attrs.evolve(task, given=Input(given.args))
+        files = {INPUT: given.stdin, ANSWER: case.expected or b""}
+        run, judgement = await interact(self.work, task, key, number, self.interactor, files)
         return self._cut(_counted(run, judgement, case))
 
     async def assess(self, run: Run, given: Input, case: TestCase) -> Run:

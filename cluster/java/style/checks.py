@@ -25,11 +25,10 @@ async def perform(pool: StylePool, work: JobRun) -> JobResult:
     """Return the outcome of a job for which `is_style_check` holds. Fails as `input_runs.perform` does."""
     java = work.pool_key(work.limits, work.options).java
     request = await work.in_thread(build_request, work.program, work.tenant, java, work.limits)
-    outcome: JobResult | None = None
-    if request is not None and request.key not in pool.excluded and not _is_over(work):
+    if request is not None and request.key not in pool.excluded and not work.is_over():
         outcome = await _check_warm(pool, work, request)
-    if outcome is not None:
-        return outcome
+        if outcome is not None:
+            return outcome
     if work.cancelled:
         return JobResult(Verdict.CANCELLED, "cancelled")
     return await input_runs.perform(work)
@@ -61,7 +60,7 @@ async def _start(pool: StylePool, work: JobRun, key: bytes) -> StyleProcess | No
         if compiled.verdict is Verdict.COMPILE_ERROR:  # this version of Checkstyle has another API
             pool.excluded.append(key)
         return None
-    if _is_over(work):
+    if work.is_over():
         return None
     # C2 costs more CPU time than it saves within the life of the JVM.
     pool_key = attrs.evolve(work.pool_key(work.limits, work.options), uses_c2=False)
@@ -89,7 +88,3 @@ def _retain_jars(work: JobRun, process: StyleProcess) -> None:
             cache.release(jar)
 
     process.ended.addCallback(release)
-
-
-def _is_over(work: JobRun) -> bool:
-    return work.cancelled or work.remaining_s <= 0

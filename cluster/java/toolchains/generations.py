@@ -22,7 +22,6 @@ from cluster.java.host.startup_steps import Receive, in_thread
 from cluster.java.sandbox import cgroups
 from cluster.java.sandbox.sandbox import SandboxReport
 from cluster.java.toolchains.generation import Generation, GenerationContext, require_prepared
-from cluster.java.toolchains.inspection import Inspection
 from cluster.java.toolchains.registry import AGAIN_MAX_S, AGAIN_S
 from cluster.java.toolchains.renewal import Renewal
 from cluster.java.toolchains.self_test import RetryRule
@@ -65,7 +64,7 @@ class Generations:
         self._is_serving = False
         self._is_stopping = False
         self.current = Generation(context)
-        self.renewal = Renewal(self._reactor, self._inspect, self._renew, self._report_state)
+        self.renewal = Renewal(self._reactor, lambda: self.current.inspect(), self._renew, self._report_state)
         self.java_version = ""
         self.trouble = ""
 
@@ -74,7 +73,7 @@ class Generations:
         wait_s = AGAIN_S
         while True:
             try:
-                report = await self._try_to_start()
+                return await self._try_to_start()
             except START_FAULTS as error:
                 self._report_step("")
                 await self._retire(self.current)
@@ -86,8 +85,6 @@ class Generations:
                 self._pause = deferLater(self._reactor, wait_s)
                 await self._pause
                 wait_s = increase_backoff(wait_s, max_s=AGAIN_MAX_S)
-            else:
-                return report
 
     async def _try_to_start(self) -> SandboxReport:
         if self._needs_cgroup:  # it can't be divided once it holds another process
@@ -129,9 +126,6 @@ class Generations:
         require_prepared(generation.pool).fill()
         self._report_step("")
         self._report_state()
-
-    def _inspect(self) -> Deferred[Inspection]:
-        return self.current.inspect()
 
     async def _renew(self) -> None:
         outdated = self.current

@@ -85,9 +85,7 @@ class Placed:
     of_tests: Mapping[str, bytes] = attrs.Factory(dict)
 
 
-async def compiled_with_tests(
-    work: JobRun,
-) -> JobResult | tuple[Compilation, Placed]:
+async def compiled_with_tests(work: JobRun) -> JobResult | tuple[Compilation, Placed]:
     """Compile the program of a job with its unit tests; the result is an outcome if there is nothing to run.
 
     Fails with WorkerUnavailable as `JobRun.compile` does.

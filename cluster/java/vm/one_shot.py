@@ -3,7 +3,6 @@
     STARTING -> IDLE               the launcher has reported that it is ready
     IDLE <-> WARMING_UP            one step of `WarmUp`, unless a program waits
     IDLE -> RUNNING                it has got its program (`run`), or has another owner (`detach`)
-    RUNNING -> TESTS_OVER          the listener wants no more unit tests; see `WallTime.end_tests`
 
 A kill and the end of the process may come in any state. The first `KillCause` decides the verdict. The result
 follows only after the end of the process, so no program outlives its slot. `WallWatch` enforces the limits on
@@ -97,7 +96,6 @@ class _State(enum.Enum):
     IDLE = enum.auto()
     WARMING_UP = enum.auto()
     RUNNING = enum.auto()
-    TESTS_OVER = enum.auto()
 
 
 class TestListener(Protocol):
@@ -245,7 +243,7 @@ class OneShot:
         on_ready: Callable[[], None] = lambda: None,
     ) -> None:
         self._clock = clock
-        self._jvm = jvm
+        self.jvm = jvm
         self._state = _State.STARTING
         self._reader = RecordReader(_IDLE_PAYLOAD_MAX)
         self._on_ready = on_ready
@@ -279,7 +277,7 @@ class OneShot:
             is_running=lambda: self.running,
             on_due=lambda: self._options.on_wall_limit(),
             on_exceeded=lambda: self._stop_at_time_limit(KillCause.WALL),
-            kill=self._kill,
+            kill=self.kill,
         )
 
         # The evidence for the verdict.
@@ -298,11 +296,6 @@ class OneShot:
         self._start_timer = clock.callLater(START_S, self._on_start_timeout)
 
     @property
-    def alive(self) -> bool:
-        """Whether the process is still there."""
-        return self._jvm.alive
-
-    @property
     def ready(self) -> bool:
         """Whether the JVM has finished its start."""
         return self._state is not _State.STARTING
@@ -315,39 +308,29 @@ class OneShot:
     @property
     def has_program(self) -> bool:
         """Whether the JVM was given its program: from then on the program may have run."""
-        return self._state in {_State.RUNNING, _State.TESTS_OVER}
+        return self._state is _State.RUNNING
 
     @property
     def running(self) -> bool:
         """Whether the JVM has its program, and neither has ended nor is being ended."""
-        return self.has_program and self._jvm.alive and self._cause is None
-
-    @property
-    def jvm(self) -> Jvm:
-        """The process."""
-        return self._jvm
+        return self.has_program and self.jvm.alive and self._cause is None
 
     @property
     def lost(self) -> bool:
         """Whether the JVM ended by itself before it was given its program."""
-        return not self._jvm.alive and not self.has_program and self._cause in {None, KillCause.BROKEN}
-
-    @property
-    def pid(self) -> int:
-        """The JVM's process id on this host; 0 until it is known."""
-        return self._jvm.pid
+        return not self.jvm.alive and not self.has_program and self._cause in {None, KillCause.BROKEN}
 
     @property
     def working(self) -> bool:
         """Whether the program does not wait for input, or has written output that is yet to be read."""
-        return self._jvm.is_working() or self._jvm.count_unread(STDOUT) > 0
+        return self.jvm.is_working() or self.jvm.count_unread(STDOUT) > 0
 
     def run(self, task: JvmTask, remaining_s: float, options: RunOptions | None = None) -> Deferred[Run]:
         """Run a program; never fails, and fires when all its processes are dead and reaped."""
         self._task = task
         self._options = options or self._options
         self.wall.set_deadline(self._options.budget, remaining_s)
-        if not self._jvm.alive:
+        if not self.jvm.alive:
             self._clock.callLater(0, self._done.callback, self._build_start_failure())
         elif self.idle:
             self._hand_over()
@@ -355,7 +338,7 @@ class OneShot:
 
     def detach(self) -> Deferred[Jvm | None]:
         """Instead of `run`, give up the JVM as soon as it is idle; the result is None if it ends before."""
-        if not self._jvm.alive:
+        if not self.jvm.alive:
             return succeed(None)
         detached: Deferred[Jvm | None] = Deferred()
         self._detaching = detached
@@ -367,7 +350,7 @@ class OneShot:
         """Start the next warm-up step; `on_ready` is called after it."""
         if self.idle and self._task is None:
             self._state = _State.WARMING_UP
-            self._jvm.write(CONTROL, self.warmup.begin_step())
+            self.jvm.write(CONTROL, self.warmup.begin_step())
 
     def written(self, stream: Stream) -> bytearray:
         """Return the buffer of the program's output; it grows up to the limit, and `on_output` is called."""
@@ -375,26 +358,27 @@ class OneShot:
 
     def feed(self, data: bytes) -> None:
         """Send more standard input to a program with `keeps_stdin_open`."""
-        self._jvm.write(STDIN, data)
+        self.jvm.write(STDIN, data)
 
     def end_input(self) -> None:
         """End the standard input of a program with `keeps_stdin_open`."""
-        self._jvm.close(STDIN)
+        self.jvm.close(STDIN)
 
     def cancel(self) -> None:
         """Kill the JVM, whether it has a program or not."""
-        self._kill(KillCause.CANCELLED)
+        self.kill(KillCause.CANCELLED)
 
     def time_out(self) -> None:
         """Like `cancel`, for the caller's time limit: a screen that is not live first sends its pictures."""
-        if self._screen is None or self._screen.is_live:
+        if self._options.screen is None or self._options.screen.is_live:
             self.cancel()
         else:
             self._stop_at_time_limit(KillCause.CANCELLED)
 
-    def abort(self, cause: KillCause) -> None:
-        """Kill the JVM for this cause."""
-        self._kill(cause)
+    def kill(self, cause: KillCause) -> None:
+        """Kill the JVM. The cause counts only if it is the first."""
+        self._record_cause(cause)
+        self.jvm.kill()
 
     def lift_time_limits(self) -> None:
         """End the limits on wall and CPU time of a program with a live screen; the job's deadline stays."""
@@ -418,7 +402,7 @@ class OneShot:
 
     def _on_start_timeout(self) -> None:
         self.startup_output += f" it did not answer for {START_S:g} s while it started"
-        self._kill(KillCause.BROKEN)
+        self.kill(KillCause.BROKEN)
 
     def _on_data(self, descriptor: int, data: bytes) -> None:
         if self._dump is not None:
@@ -427,19 +411,19 @@ class OneShot:
             for record in self._reader.feed(data):
                 self._on_record(record)
             if self._reader.broken:
-                self._kill(KillCause.CHANNEL if self.has_program else KillCause.BROKEN)
+                self.kill(KillCause.CHANNEL if self.has_program else KillCause.BROKEN)
         elif self._task is None or not self.has_program:
             output = self.startup_output + data.decode("utf-8", "replace")
             self.startup_output = output[:_STARTUP_OUTPUT_MAX]
         elif descriptor == STDOUT:
             segments = self._demultiplexer.feed(data)
-            if self._demultiplexer.pending and not self._jvm.count_unread(STDOUT):
+            if self._demultiplexer.pending and not self.jvm.count_unread(STDOUT):
                 segments += self._demultiplexer.flush()
             self._append_output(segments)
             if self._demultiplexer.forged:
-                self._kill(KillCause.CHANNEL)
+                self.kill(KillCause.CHANNEL)
         elif descriptor == STDERR:
-            self._jvm.drain(STDOUT)  # once the launcher uses this pipe, it sends no more frames in that one
+            self.jvm.drain(STDOUT)  # once the launcher uses this pipe, it sends no more frames in that one
             self._append_output([(Stream.STDERR, data)])
 
     def _on_data_after_limit(self, dump: ThreadDump, descriptor: int, data: bytes) -> None:
@@ -451,25 +435,21 @@ class OneShot:
                 if record.kind is RecordKind.SCREEN:
                     self._on_screen_record(record.payload)
         if not self._awaits_dump and not self._awaits_pictures:
-            self._jvm.kill()
-
-    @property
-    def _screen(self) -> ScreenLink | None:
-        return self._options.screen
+            self.jvm.kill()
 
     @property
     def _awaits_pictures(self) -> bool:
-        return self._screen is not None and self._screen.awaits_pictures
+        return self._options.screen is not None and self._options.screen.awaits_pictures
 
     def _on_screen_record(self, piece: bytes) -> None:
-        if self._screen is None or (self._cause is not None and not self._awaits_pictures):
+        if self._options.screen is None or (self._cause is not None and not self._awaits_pictures):
             return
         try:
-            self._screen.feed(piece)
+            self._options.screen.feed(piece)
         except RemoteProtocolError:
-            self._kill(KillCause.CHANNEL)
-        if self._screen.exceeded_limit:
-            self._kill(KillCause.WINDOWS)
+            self.kill(KillCause.CHANNEL)
+        if self._options.screen.exceeded_limit:
+            self.kill(KillCause.WINDOWS)
 
     def _append_output(self, segments: Iterable[tuple[Stream, bytes]]) -> None:
         if self._task is None:
@@ -484,7 +464,7 @@ class OneShot:
                 self.interleaving.add(name, len(stream.data) - before)
         self._options.on_output()
         if exceeded is not None:
-            self._kill(exceeded)
+            self.kill(exceeded)
 
     def _on_record(self, record: LauncherRecord) -> None:
         """Handle a record; the reader lets through only the kinds that this JVM's task expects."""
@@ -504,7 +484,7 @@ class OneShot:
             case RecordKind.SCREEN:
                 self._on_screen_record(record.payload)
             case RecordKind.TEST_EVENT:
-                self._usage = attrs.evolve(self._usage, cpu_s=max(self._jvm.cpu_s(), self._usage.cpu_s))
+                self._usage = attrs.evolve(self._usage, cpu_s=max(self.jvm.cpu_s(), self._usage.cpu_s))
                 self.wall.timeouts.record_cpu(self._usage.cpu_s)
                 self._on_test_event(record.payload)
             case RecordKind.HALT:
@@ -512,8 +492,9 @@ class OneShot:
             case RecordKind.EXIT:
                 self._on_shutdown()
                 self._exit = record
-                if self._screen is not None:  # the JVM's exit would wait 0.3 s for the reader of commands
-                    self._jvm.close(CONTROL)
+                # The JVM's exit would wait 0.3 s for the reader of commands.
+                if self._options.screen is not None:
+                    self.jvm.close(CONTROL)
             case _:
                 self._on_shutdown()
                 self._on_outcome(record)
@@ -526,7 +507,7 @@ class OneShot:
         if record.kind is RecordKind.WARMED_UP:
             self.warmup.end_step()
         if self._task is None and self._detaching is None:  # slow, but no job waits for it
-            self._gc_before_s = self._jvm.read_collector().cpu_s
+            self._gc_before_s = self.jvm.read_collector().cpu_s
         _cancel(self._start_timer)
         self._hand_over()
         self._on_ready()
@@ -540,15 +521,15 @@ class OneShot:
     def _on_outcome(self, record: LauncherRecord) -> None:
         self._outcome = record
         if record.kind is RecordKind.VALUE_TOO_LONG:
-            self._kill(KillCause.VALUE)
+            self.kill(KillCause.VALUE)
         elif get_memory_kind(record):
             # The program's other threads could run for ever, but its stack trace may still arrive.
-            self._kill_timers.append(self._clock.callLater(DYING_S, self._kill, KillCause.MEMORY))
+            self._kill_timers.append(self._clock.callLater(DYING_S, self.kill, KillCause.MEMORY))
 
     def _on_test_event(self, event: bytes) -> None:
         """Pass an event of unit tests to their listener."""
         task = self._task
-        is_over = self._cause is not None or self._state is _State.TESTS_OVER
+        is_over = self._cause is not None or self.wall.time.are_tests_over
         if task is None or task.listener is None or is_over:
             return
         try:
@@ -560,7 +541,7 @@ class OneShot:
             stderr = self._streams[Stream.STDERR].pop_all()
             should_continue = task.listener.on_event(event, stdout, self._usage.cpu_s, stderr)
         except RemoteProtocolError:
-            self._kill(KillCause.CHANNEL)
+            self.kill(KillCause.CHANNEL)
             return
         if should_continue:
             self._restart_limits(task.limits)
@@ -571,11 +552,10 @@ class OneShot:
         """Let these limits count from now on, for the next unit test."""
         self.wall.restart(limits.wall_s)
         self._usage_before = self._usage
-        self._cgroup_cpu_before_s = self._jvm.cgroup_cpu_s()
+        self._cgroup_cpu_before_s = self.jvm.cgroup_cpu_s()
         self._limits = limits
 
     def _end_tests(self) -> None:
-        self._state = _State.TESTS_OVER
         self._update_usage()
         self.wall.schedule(self.wall.time.end_tests(self._clock.seconds()))
         self.wall.check_timeouts()
@@ -584,36 +564,36 @@ class OneShot:
         """Give the idle JVM to the caller of `detach`, or start its task, if either waits."""
         is_wanted = self._detaching is not None or self._task is not None
         # If the JVM has died while it waited, `_on_end` follows, and the program can use another.
-        if not is_wanted or self._cause is not None or self._jvm.has_exited():
+        if not is_wanted or self._cause is not None or self.jvm.has_exited():
             return
         if self._detaching is not None:
             detached = self._detaching
             self._detaching = None
             self._state = _State.RUNNING
-            detached.callback(self._jvm)
+            detached.callback(self.jvm)
         elif self._task is not None:
             self._start_task(self._task)
 
     def _start_task(self, task: JvmTask) -> None:
         nonces = secrets.token_bytes(2 * NONCE_BYTES)
         self._limits = task.limits if task.listener is None else _widen_for_listing(task.limits)
-        self._usage = self._jvm.usage() or ProcessUsage()
+        self._usage = self.jvm.usage() or ProcessUsage()
         self._usage_before = self._usage
-        is_live = self._screen is not None and self._screen.is_live
+        is_live = self._options.screen is not None and self._options.screen.is_live
         # The kernel's limit can neither count anew for each unit test, nor be lifted.
         if task.listener is None and not is_live:
-            self._jvm.limit_cpu_time(self._usage_before.cpu_s + task.limits.cpu_s)
-        self._cgroup_cpu_before_s = self._jvm.cgroup_cpu_s()
+            self.jvm.limit_cpu_time(self._usage_before.cpu_s + task.limits.cpu_s)
+        self._cgroup_cpu_before_s = self.jvm.cgroup_cpu_s()
         if task.listener is not None:  # a test's timer may expire before the first check
             self.wall.timeouts.record_cpu(self._usage.cpu_s)
             self.wall.meter.read()
         self._expect_records(task, nonces)
         if task.return_files is not None:
             given = {file.name: file.data for file in task.files}
-            if not self._jvm.confined:  # then its classes are in its working directory
+            if not self.jvm.confined:  # then its classes are in its working directory
                 given |= {f"{name}.class": data for name, data in task.classes.items()}
                 given.update(task.services)
-            self._files = FileCollection(self._clock, self._jvm, task.return_files, given)
+            self._files = FileCollection(self._clock, self.jvm, task.return_files, given)
         self._state = _State.RUNNING
         began_at = self._clock.seconds()
         self._send_task(task, nonces)
@@ -631,7 +611,7 @@ class OneShot:
         if task.recording is not None:
             task.recording.restart()
             self._reader.allow_steps()
-        if self._screen is not None:
+        if self._options.screen is not None:
             self._reader.allow_screen()
 
     def _send_task(self, task: JvmTask, nonces: bytes) -> None:
@@ -649,19 +629,19 @@ class OneShot:
             marker=self._demultiplexer.marker if task.listener is None else b"",
             stdin=None if self._options.keeps_stdin_open else task.given.stdin,
             reports_reads=self._options.on_read is not None,
-            has_screen=self._screen is not None,
+            has_screen=self._options.screen is not None,
         )
-        self._jvm.write(CONTROL, opening + order)
-        if self._screen is None:
-            self._jvm.close(CONTROL)
+        self.jvm.write(CONTROL, opening + order)
+        if self._options.screen is None:
+            self.jvm.close(CONTROL)
         else:
-            self._screen.connect(InputPipe(self._jvm, CONTROL))
-        self._jvm.write(STDIN, task.given.stdin)  # also beside the file: native code reads descriptor 0
+            self._options.screen.connect(InputPipe(self.jvm, CONTROL))
+        self.jvm.write(STDIN, task.given.stdin)  # also beside the file: native code reads descriptor 0
         if not self._options.keeps_stdin_open:
-            self._jvm.close(STDIN)
+            self.jvm.close(STDIN)
 
     def _start_watchdog(self, due: float) -> None:
-        self.wall.meter.start(due, self._jvm.cpu_s() - self._usage_before.cpu_s)
+        self.wall.meter.start(due, self.jvm.cpu_s() - self._usage_before.cpu_s)
         self._run_watchdog()
 
     def _run_watchdog(self) -> None:
@@ -671,7 +651,7 @@ class OneShot:
 
     def check_limits(self) -> float:
         """Enforce the limits on CPU time and memory; return the seconds until the next check, 0 for none."""
-        if self._task is None or not self._jvm.alive or self._cause is not None:
+        if self._task is None or not self.jvm.alive or self._cause is not None:
             return 0.0
         self._update_usage()
         cpu_left_s = self._limits.cpu_s - self._measure_cpu()
@@ -679,20 +659,20 @@ class OneShot:
         if cpu_left_s <= 0:
             self._stop_at_time_limit(KillCause.CPU)
         elif free_bytes < 0:
-            self._kill(KillCause.MEMORY)
+            self.kill(KillCause.MEMORY)
         else:
             self.wall.poll()
-            if self._screen is not None:
-                self._screen.activity.add_sample(self._measure_activity(), self._limits.wall_s)
+            if self._options.screen is not None:
+                self._options.screen.activity.add_sample(self._measure_activity(), self._limits.wall_s)
             return _choose_check_delay(cpu_left_s, free_bytes)
         return 0.0
 
     def _measure_free_memory(self, task: JvmTask) -> int:
         """Return how many bytes of memory are left until the watchdog ends the run."""
-        return resident_limit(self._limits, task.stack_room) - self._usage.resident - self._jvm.file_bytes()
+        return resident_limit(self._limits, task.stack_room) - self._usage.resident - self.jvm.file_bytes()
 
     def _update_usage(self) -> None:
-        if now := self._jvm.usage():
+        if now := self.jvm.usage():
             peak = max(self._usage.peak, now.peak)
             self._usage = attrs.evolve(now, peak=peak, cpu_s=max(now.cpu_s, self._usage.cpu_s))
 
@@ -705,18 +685,14 @@ class OneShot:
         return Activity(wall_s - self.wall.meter.waited_s, self._measure_cpu(), output_bytes)
 
     def _has_ended_still(self) -> bool:
-        screen = self._screen
+        screen = self._options.screen
         if screen is None or self._cause is not KillCause.WALL:
             return False
         is_quiet = screen.activity.is_quiet(self._measure_activity())
         return is_quiet and screen.is_still and bool(screen.pictures)
 
-    def _kill(self, cause: KillCause) -> None:
-        self._record_cause(cause)
-        self._jvm.kill()
-
     def _record_cause(self, cause: KillCause) -> None:
-        if self._cause is None and self._jvm.alive:
+        if self._cause is None and self.jvm.alive:
             self._update_usage()
             if cause in _TIME_CAUSES:
                 self.wall.meter.read()
@@ -728,35 +704,35 @@ class OneShot:
         if self._dump is not None:
             return
         task = self._task
-        was_running = self.running and self._state is _State.RUNNING
-        if self._screen is not None and was_running:
-            self._screen.request_pictures()
+        was_running = self.running and not self.wall.time.are_tests_over
+        if self._options.screen is not None and was_running:
+            self._options.screen.request_pictures()
         self._record_cause(cause)
         can_dump = was_running and not self._was_gc_thrashing
         if task is None or not task.reports_stack or not can_dump:
-            self._jvm.kill()
+            self.jvm.kill()
             return
         for descriptor in (STDOUT, STDERR, CHANNEL):
-            self._jvm.drain(descriptor)
+            self.jvm.drain(descriptor)
         self.wall.time.freeze(self._clock.seconds())
         self._dump = ThreadDump()
         self._awaits_dump = True
-        self._jvm.send_signal(SIGQUIT)
+        self.jvm.send_signal(SIGQUIT)
         wait_s = DUMP_S
         if self._awaits_pictures:
-            self._jvm.send_signal(SIGCONT)  # an interactive program may be stopped until it has a slot
+            self.jvm.send_signal(SIGCONT)  # an interactive program may be stopped until it has a slot
             slack_s = self.wall.time.measure_slack(self._clock.seconds())
             wait_s = max(min(PICTURES_S, slack_s), DUMP_S)
-        self._kill_timers.append(self._clock.callLater(wait_s, self._jvm.kill))
+        self._kill_timers.append(self._clock.callLater(wait_s, self.jvm.kill))
         self._watch_dump(task)
 
     def _watch_dump(self, task: JvmTask) -> None:
         """Keep a JVM from using much more than its limits while its dump is awaited."""
-        now = self._jvm.usage() or self._usage
+        now = self.jvm.usage() or self._usage
         allowed_s = PICTURES_CPU_S if self._awaits_pictures else DUMP_CPU_S
         is_over_cpu = now.cpu_s - self._usage.cpu_s > allowed_s
         if is_over_cpu or now.resident - self._usage.resident > self._measure_free_memory(task):
-            self._jvm.kill()
+            self.jvm.kill()
         else:
             self._kill_timers.append(self._clock.callLater(_WATCH_MIN_S, self._watch_dump, task))
 
@@ -768,7 +744,7 @@ class OneShot:
         """
         if self._task is None or self._usage.resident < divide_memory(self._task.limits.memory_bytes).heap:
             return False
-        collector = self._jvm.read_collector()
+        collector = self.jvm.read_collector()
         is_busy = collector.working or self._cause is KillCause.CPU
         return is_busy and collector.cpu_s - self._gc_before_s > self._measure_cpu() / 2
 
@@ -780,10 +756,8 @@ class OneShot:
     def _finish(self, ending: Ending) -> None:
         self._ending = ending
         self._options.on_exit()
-        _cancel(self._start_timer)
         self.wall.cancel_check()
-        _cancel(self._watchdog_timer)
-        for timer in self._kill_timers:
+        for timer in (self._start_timer, self._watchdog_timer, *self._kill_timers):
             _cancel(timer)
         if self._detaching is not None:
             self._detaching.callback(None)
@@ -803,7 +777,7 @@ class OneShot:
             self._files.add_to(run).addCallback(self._done.callback)
 
     def _build_start_failure(self) -> Run:
-        reason = self._jvm.setup_error or self.startup_output.strip()
+        reason = self.jvm.setup_error or self.startup_output.strip()
         signal_number = None
         if not reason and self._ending is not None and self._cause is None:
             if self._ending.killed:
@@ -843,17 +817,17 @@ class OneShot:
             over_cpu_limit=self._measure_cpu() > limits.cpu_s,
             out_of_memory=cgroup_usage.out_of_memory > 0,
             gc_thrashing=self._was_gc_thrashing,
-            is_screen_idle=self._screen is not None and self._screen.is_idle,
+            is_screen_idle=self._options.screen is not None and self._options.screen.is_idle,
             is_screen_still=self._has_ended_still(),
-            windows_limit="" if self._screen is None else self._screen.exceeded_limit,
+            windows_limit="" if self._options.screen is None else self._options.screen.exceeded_limit,
         )
 
     def _build_run(self, task: JvmTask, ending: Ending) -> Run:
         limits = self._limits if self.has_program else task.limits
-        cgroup_usage = self._jvm.cgroup_usage or CgroupUsage()
+        cgroup_usage = self.jvm.cgroup_usage or CgroupUsage()
         self._apply_cgroup_usage(cgroup_usage)
         evidence = self._collect_evidence(task, limits, ending, cgroup_usage)
-        is_killed_after_tests = self._state is _State.TESTS_OVER
+        is_killed_after_tests = self.wall.time.are_tests_over
         self.killed_externally = was_killed_externally(evidence) and not is_killed_after_tests
         stdout = self._streams[Stream.STDOUT]
         stderr = self._streams[Stream.STDERR]
@@ -862,7 +836,7 @@ class OneShot:
         return msgspec.structs.replace(
             judge(evidence, limits),
             stack=stack or msgspec.UNSET,
-            windows=msgspec.UNSET if self._screen is None else self._screen.pictures,
+            windows=msgspec.UNSET if self._options.screen is None else self._options.screen.pictures,
             stdout=bytes(stdout.data),
             stderr=bytes(stderr.data),
             interleaving=self.interleaving.freeze(),

@@ -193,7 +193,7 @@ class RunnerPool:
             same_key, key=lambda one_shot: (one_shot.idle, one_shot.warmup.steps_done), reverse=True
         ):
             del self._waiting[found]
-            if found.alive:
+            if found.jvm.alive:
                 return found
         return None
 

@@ -36,14 +36,6 @@ class Check:
 
 
 @attrs.frozen
-class WaitSample:
-    """The CPU wait since the limit began to count: by the kernel's counters, and by `ShutdownMeter`."""
-
-    measured_s: float
-    sampled_s: float = 0.0
-
-
-@attrs.frozen
 class Overrun:
     """The end of a run at its limit. `starvation` is the job's message if that is the host's fault."""
 
@@ -134,14 +126,14 @@ class WallTime:
             return self._plan_check(now, max(left_s, CHECK_MIN_S))
         return None
 
-    def review_expiry(self, now: float, wait: WaitSample) -> Check | Overrun:
-        """Extend an expired limit by the CPU wait, or end the run."""
+    def review_expiry(self, now: float, waited_s: float, sampled_s: float = 0.0) -> Check | Overrun:
+        """Extend an expired limit by the wait that `WaitMeter` or `ShutdownMeter` found, or end the run."""
         elapsed_s = self.measure(now)
         spare_s = self.measure_spare(now)
         delay_s = self.budget.delay_s
-        measured = Timing(elapsed_s, wait.measured_s)
+        measured = Timing(elapsed_s, waited_s)
         # Samples take a hook that yields on a busy host for starved, so they may only extend the limit.
-        sampled = Timing(elapsed_s, max(wait.sampled_s, wait.measured_s))
+        sampled = Timing(elapsed_s, max(sampled_s, waited_s))
         for timing in (sampled, measured):
             if decide_expiry(self._limit_s, timing, spare_s, delay_s) is Expiry.EXTENDED:
                 return self._plan_check(now, measure_extension(self._limit_s, timing, spare_s, delay_s))

@@ -12,7 +12,7 @@ from cluster.java.vm.starvation import WaitBudget
 from cluster.java.vm.timer_failures import TimerFailures
 from cluster.java.vm.verdict import KillCause
 from cluster.java.vm.wait_meter import WaitMeter
-from cluster.java.vm.wall_time import Check, WaitSample, WallTime
+from cluster.java.vm.wall_time import Check, WallTime
 
 
 class WallWatch:
@@ -121,7 +121,7 @@ class WallWatch:
         if check := self.time.review_limit(now):
             self.schedule(check)
             return
-        outcome = self.time.review_expiry(now, WaitSample(self.meter.read(), self._sample_shutdown()))
+        outcome = self.time.review_expiry(now, self.meter.read(), self._sample_shutdown())
         if not self._is_running():
             self._on_exceeded()
         elif isinstance(outcome, Check):

@@ -16,7 +16,7 @@ from cluster.wire.jobs import Program
 
 @pytest.mark.parametrize(("cpu_per_sample_s", "is_charged"), [(0.002, False), (0.1, True)])
 def test_d6_a_slot_costs_a_waiting_program_wall_time_only_if_it_computes(cpu_per_sample_s, is_charged):
-    clock, on_parked, one_shot = Clock(), Mock(), Mock(pid=0)
+    clock, on_parked, one_shot = Clock(), Mock(), Mock(jvm=Mock(pid=0))
     one_shot.jvm.confined = False
     one_shot.jvm.cpu_s = lambda: clock.seconds() / WATCH_S * cpu_per_sample_s
     monitor = DialogueMonitor(clock, DialogueSettings(), Footprint(2**30, 1000))

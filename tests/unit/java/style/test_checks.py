@@ -51,9 +51,8 @@ class Worker:
 
     def begin(self, tenant="ann"):
         work = JobRun(self._context, Job("0" * 32, 1, PROGRAM, tenant=tenant), DEADLINE_S, None)
-        Deferred.fromCoroutine(checks.perform(self.pool, work)).addBoth(work.attribute_starvation).addBoth(
-            self.outcomes.append
-        )
+        performed = Deferred.fromCoroutine(checks.perform(self.pool, work))
+        performed.addCallback(work.attribute_starvation).addBoth(self.outcomes.append)
         return work
 
     def check(self, tenant="ann"):

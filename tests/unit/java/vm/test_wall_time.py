@@ -8,7 +8,7 @@ from hypothesis import strategies as st
 from pytest import approx
 
 from cluster.java.vm.starvation import WaitBudget, bound_extension
-from cluster.java.vm.wall_time import CHECK_MIN_S, DEADLINE_MARGIN_S, Check, Overrun, WaitSample, WallTime
+from cluster.java.vm.wall_time import CHECK_MIN_S, DEADLINE_MARGIN_S, Check, Overrun, WallTime
 
 LIMIT_S = 2.0
 
@@ -74,28 +74,30 @@ def test_exempt_time_moves_the_limit(exempt_s, check):
 
 
 @pytest.mark.parametrize(
-    ("wait", "spare_s", "outcome"),
+    ("waited_s", "sampled_s", "spare_s", "outcome"),
     [
-        (WaitSample(0.0), 15, Overrun()),
-        (WaitSample(0.01), 15, Overrun()),
-        (WaitSample(0.5), 15, Check(0.5)),
-        (WaitSample(1.5), 0.25, Check(0.25)),
-        (WaitSample(0.5), 0, Overrun()),
-        (WaitSample(0.5, sampled_s=1.5), 15, Check(1.5)),
-        (WaitSample(0.5, sampled_s=1.5), 0, Overrun()),
+        (0.0, 0, 15, Overrun()),
+        (0.01, 0, 15, Overrun()),
+        (0.5, 0, 15, Check(0.5)),
+        (1.5, 0, 0.25, Check(0.25)),
+        (0.5, 0, 0, Overrun()),
+        (0.5, 1.5, 15, Check(1.5)),
+        (0.5, 1.5, 0, Overrun()),
     ],
 )
-def test_an_expired_limit_is_extended_by_the_wait_as_far_as_the_budget_allows(wait, spare_s, outcome):
-    assert start(spare_s=spare_s).review_expiry(LIMIT_S, wait) == outcome
+def test_an_expired_limit_is_extended_by_the_wait_as_far_as_the_budget_allows(
+    waited_s, sampled_s, spare_s, outcome
+):
+    assert start(spare_s=spare_s).review_expiry(LIMIT_S, waited_s, sampled_s) == outcome
 
 
 def test_a_program_that_mostly_waited_is_starved_once_the_budget_is_used_up():
-    outcome = start(spare_s=0).review_expiry(LIMIT_S, WaitSample(1.5, sampled_s=1.9))
+    outcome = start(spare_s=0).review_expiry(LIMIT_S, 1.5, sampled_s=1.9)
     assert "the program waited for a CPU for 1.5 s of 2.0 s" in outcome.starvation
 
 
 def test_an_extension_ends_before_the_deadline():
-    check = start(remaining_s=3.0).review_expiry(LIMIT_S, WaitSample(1.5))
+    check = start(remaining_s=3.0).review_expiry(LIMIT_S, 1.5)
     assert (check.delay_s, check.rest_s) == (approx(1.0 - DEADLINE_MARGIN_S), None)
 
 
@@ -127,7 +129,7 @@ def test_any_waits_end_a_run_within_its_budget_and_deadline(wait_shares, remaini
         share = wait_shares.pop() if len(wait_shares) > 1 else wait_shares[0]
         now += outcome.delay_s
         waited_s += share * outcome.delay_s
-        outcome = time.review_expiry(now, WaitSample(waited_s))
+        outcome = time.review_expiry(now, waited_s)
     assert now <= min(LIMIT_S + spare_s, LIMIT_S + bound_extension(LIMIT_S), remaining_s) + 1e-9
     assert now - waited_s <= LIMIT_S + 1e-9
     assert not outcome.starvation or waited_s > now / 2
