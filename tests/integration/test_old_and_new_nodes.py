@@ -28,6 +28,9 @@ OLD = 3
 ROUNDS = 8
 """Maximum number of leaders that are stopped until a node of each release has led."""
 
+WITHOUT_STOP = "0.7.0"
+"""The only release that has windows, but can't stop a program with a result."""
+
 CHECKED = """public class Checked {{ public static void main(String[] a) {{
     assert a.length > 0 : "checked {}"; System.out.print("not checked");
 }} }}"""
@@ -61,7 +64,13 @@ def start_old(cluster: Live, release: str) -> None:
     assert done.returncode == 0, done.stdout + done.stderr
 
 
-@pytest.fixture(scope="module", params=mark_releases(MIXED))
+@pytest.fixture(
+    scope="module",
+    params=[
+        *mark_releases(MIXED),
+        pytest.param(WITHOUT_STOP, marks=[pytest.mark.lengthy, pytest.mark.occasional]),
+    ],
+)
 def release(request):
     return request.param
 
@@ -193,7 +202,7 @@ def test_nodes_of_two_releases_lead_in_turn_and_answer(cluster: Live, release: s
         leader, _ = cluster.led()
         eventually(lambda: all(row["slots"] for node, row in cluster.rows().items() if node), "all are warm")
         check_display(cluster, is_supported=leader != OLD or parse_version(release) > (0, 6, 0))
-        if release == "0.7.0" and (leader == OLD) not in led:
+        if release == WITHOUT_STOP and (leader == OLD) not in led:
             for _follower in range(2):
                 check_stop(cluster, is_old_leader=leader == OLD)
         for program in range(4):  # each follower has its turn

@@ -19,13 +19,23 @@ from cluster.client import Client
 from tests.integration.live import Live, eventually, live_cluster
 from tests.releases.differential.courses import RIGHT, build_course
 from tests.releases.differential.release import Release
-from tests.releases.stores import archive, inferred_fields, output_files, output_tests, term, traces, windows
+from tests.releases.stores import (
+    archive,
+    inferred_fields,
+    output_files,
+    output_tests,
+    punctual_drafts,
+    term,
+    traces,
+    windows,
+)
 from tests.releases.stores.calls import ask, call, find_exercises, publish_folder, submit, wait_for_results
 from tests.releases.stores.fields import list_fields
 from tests.releases.stores.record import (
     EXERCISES,
     FIRST_WITH_ARCHIVES,
     FIRST_WITH_INFERRED_FIELDS,
+    FIRST_WITH_PUNCTUAL_DRAFTS,
     FIRST_WITH_WINDOWS,
     HERE,
     PLATFORM,
@@ -44,6 +54,7 @@ DECODERS = {
     "0.6.0": "cluster.assessment.published.version",
     "0.7.0": "cluster.assessment.published.version",
     "0.8.0": "cluster.assessment.published.version",
+    "0.9.0": "cluster.assessment.published.version",
 }
 """The releases with a recorded store, and their modules with `decode_version`."""
 WITH_ARCHIVES = [version for version in DECODERS if is_at_least(version, FIRST_WITH_ARCHIVES)]
@@ -83,6 +94,8 @@ def test_each_field_of_a_stored_exercise_has_the_value_that_its_release_read(ver
         assert rubrics["output_folders"].assignment.output_folders == ("reports",)
         assert rubrics["converts_output"].assignment.cases[0].converts_output
         assert rubrics["idle_program_earns_all"].idle_program_earns_all
+    if is_at_least(version, FIRST_WITH_PUNCTUAL_DRAFTS):
+        names.add(punctual_drafts.EXERCISE)
     assert {name for name, _number in stored} == names
     done = subprocess.run(
         [sys.executable, "-P", HERE / "fields.py", DECODERS[version]],
@@ -356,6 +369,19 @@ def check_inferred_fields(cluster):
             assert [attempt["points"] for attempt in attempts] == [points] * 2, name
 
 
+def check_punctual_draft(cluster):
+    """Both drafts are whole, and the accepted punctual one earns all points, without the late penalty."""
+    students = f"/v1/exercises/{find_exercises(cluster)[punctual_drafts.EXERCISE]}/students"
+    (student,) = ask(cluster, "GET", students)["students"]
+    path = f"{students}/{student['number']}/draft"
+    assert ask(cluster, "GET", path).items() >= punctual_drafts.LATE.items()
+    punctual = ask(cluster, "GET", f"{path}/punctual")
+    assert punctual.items() >= punctual_drafts.PUNCTUAL.items()
+    ask(cluster, "POST", f"{path}/punctual", body={"revision": punctual["revision"]})
+    wait_for_results(cluster)
+    assert ask(cluster, "GET", students)["students"][0]["points"] == 3
+
+
 def check_pending_windows(cluster):
     """Each pending request shows what the release stored for the same request."""
     jobs = traces.wait_for_traces(cluster)
@@ -416,6 +442,8 @@ def test_a_store_keeps_its_records_and_its_pending_work_finishes(version, store,
             check_pending_windows(restored.cluster)
         if is_at_least(version, FIRST_WITH_INFERRED_FIELDS):
             check_inferred_fields(restored.cluster)
+        if is_at_least(version, FIRST_WITH_PUNCTUAL_DRAFTS):
+            check_punctual_draft(restored.cluster)
 
 
 @pytest.mark.lengthy
@@ -426,6 +454,7 @@ def test_a_term_has_equal_exports_after_its_move_to_postgresql_and_continues(tmp
         check_deliveries(restored)
         check_term(restored)
         check_archives_output_tests_and_traces(restored.cluster, tmp_path)
+        check_punctual_draft(restored.cluster)
 
 
 @pytest.mark.lengthy

@@ -19,6 +19,7 @@ RELEASES = {
     "0.6.0": "f1e8c4dd",
     "0.7.0": "3acf55de",
     "0.8.0": "782ae8ce",
+    "0.9.0": "45cb68ab",
 }
 """The commit of each release, oldest first. A new line adds a release to all compatibility tests."""
 FIRST = RELEASES["0.1.0"]

@@ -32,11 +32,11 @@ def perform_once(store, work):
     queue = WorkQueue(store, time.monotonic, completions.extend)
     requests = [StoreRequest(work, time.monotonic(), 120, print)]
     while not completions:
-        if __name__ == "__main__":  # releases up to 0.8.0
-            queue.run(requests)
-        else:
+        if hasattr(queue, "add"):
             queue.add(requests)
             queue.run()
+        else:  # releases up to 0.8.0
+            queue.run(requests)
         requests = []
     ((_request, result),) = completions
     if hasattr(result, "raiseException"):
@@ -52,7 +52,7 @@ def increment_counter(store):
 
 
 class Actor:
-    """A gateway of this release, or of 0.8.0."""
+    """A gateway of this release, or of an earlier one."""
 
     def __init__(self, node, queue, exercises):
         self._node = node

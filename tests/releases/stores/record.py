@@ -20,6 +20,7 @@ from tests.releases.stores.calls import call, publish_folder, submit, wait_for_r
 from tests.releases.stores.inferred_fields import fill_inferred_fields, submit_inferred_fields
 from tests.releases.stores.output_files import fill_output_files, submit_output_files
 from tests.releases.stores.output_tests import fill_output_tests, submit_output_tests
+from tests.releases.stores.punctual_drafts import fill_punctual_draft
 from tests.releases.stores.term import fill_term
 from tests.releases.stores.traces import submit_traces, wait_for_traces
 from tests.releases.stores.voters import record_voters
@@ -52,6 +53,7 @@ FIRST_WITH_ARCHIVES = "0.6.0"
 FIRST_WITH_WINDOWS = "0.7.0"
 """The first release with windows, `output_file`, assistants' links and changed voters."""
 FIRST_WITH_INFERRED_FIELDS = "0.8.0"
+FIRST_WITH_PUNCTUAL_DRAFTS = "0.9.0"
 
 
 class UnavailablePlatform(LearningPlatform):
@@ -79,9 +81,15 @@ def publish(release, work, name):
     return exercise, students[1]["students"], course.students
 
 
-def fill(release, platform, work, *, has_courses, has_archives, has_windows, has_inferred_fields):
+def fill(version, release, platform, work):
     """Fill the store, and stop the peer. Return the students' credentials."""
     cluster = release.cluster
+    has_courses = version != WITHOUT_COURSES
+    has_archives = is_at_least(version, FIRST_WITH_ARCHIVES)
+    has_windows = is_at_least(version, FIRST_WITH_WINDOWS)
+    has_inferred_fields = is_at_least(version, FIRST_WITH_INFERRED_FIELDS)
+    has_punctual_drafts = is_at_least(version, FIRST_WITH_PUNCTUAL_DRAFTS)
+    draft_credentials = [fill_punctual_draft(release, work)] if has_punctual_drafts else []
     term, course_credentials = fill_term(release, platform, work) if has_courses else (None, [])
     archive_credentials = fill_archive(release, work) if has_archives else []
     output_credentials = fill_output_tests(release, work) if has_archives else {}
@@ -128,6 +136,7 @@ def fill(release, platform, work, *, has_courses, has_archives, has_windows, has
         term.manage("POST", "running", "/regrade")
     credentials += file_credentials.values()
     credentials += inferred_credentials.values()
+    credentials += draft_credentials
     return [*credentials, *course_credentials, *archive_credentials, *output_credentials.values()]
 
 
@@ -207,18 +216,7 @@ def record(version, store):
             server = stack.enter_context(postgres.running())
             settings |= configure_store(server, work)
         release = stack.enter_context(start_release(version, work / "c", settings))
-        has_courses = version != WITHOUT_COURSES
-        has_archives = is_at_least(version, FIRST_WITH_ARCHIVES)
-        has_windows = is_at_least(version, FIRST_WITH_WINDOWS)
-        credentials = fill(
-            release,
-            platform,
-            work,
-            has_courses=has_courses,
-            has_archives=has_archives,
-            has_windows=has_windows,
-            has_inferred_fields=is_at_least(version, FIRST_WITH_INFERRED_FIELDS),
-        )
+        credentials = fill(version, release, platform, work)
         pending = {
             (each["path"], each["credential"])
             for each in read_responses(release.cluster, credentials, has_courses=False)
@@ -229,8 +227,8 @@ def record(version, store):
         dumped = time.time()  # noqa: TID251 - the clock of the gateway
         release.operate("up")
         wait_for_results(release.cluster)
-        responses = read_responses(release.cluster, credentials, has_courses=has_courses)
-        if has_archives:
+        responses = read_responses(release.cluster, credentials, has_courses=version != WITHOUT_COURSES)
+        if is_at_least(version, FIRST_WITH_ARCHIVES):
             responses += read_finished_traces(release.cluster)
             record_drain_mark(release, version)
     for each in responses:

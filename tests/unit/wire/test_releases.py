@@ -26,6 +26,8 @@ RECENT_KINDS = (RunEnded, RunClassified, Prolonged)
 NEW_KINDS = {
     "0.1.0": (Feed, Offers, *RECENT_KINDS),
     "0.2.1": (Feed, *RECENT_KINDS),
+    "0.8.0": (RunClassified, Prolonged),
+    "0.9.0": (),
 }
 """Messages that came after a release; each is sent only to a node that told the feature (V3)."""
 
