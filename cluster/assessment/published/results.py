@@ -15,7 +15,8 @@ from cluster.api.exercises import (
 from cluster.api.failure_message import restore_lines
 from cluster.assessment.feedback import COMPILER_MAX, find_location, list_feedback, redact
 from cluster.assessment.model.part import Part
-from cluster.assessment.scoring.grades import INCONCLUSIVE, Grade, Test
+from cluster.assessment.model.verdict import INCONCLUSIVE, Verdict
+from cluster.assessment.scoring.grades import Grade, Test
 from cluster.assessment.scoring.missing_classes import MissingClasses
 
 _LIMIT = f"After {FREE_FAILURES} submissions without points, each further one uses an attempt"
@@ -23,7 +24,7 @@ NOT_GRADED = f"it could not be graded: submit it again, or ask your teacher. {_L
 HOST_FAILED = "the server was overloaded or faulty, so this submission uses no attempt: submit it again later"
 NOT_SCORED = f"its tests ran, but gave no points: ask your teacher. {_LIMIT}"
 
-_CLUSTER_FAULTS = INCONCLUSIVE - {"checker_error"}
+_CLUSTER_FAULTS = INCONCLUSIVE - {Verdict.CHECKER_ERROR}
 _MESSAGE_MAX = 2000
 
 
@@ -54,19 +55,19 @@ def describe_grade(grade: Grade, *, reveal: bool) -> AttemptResult:
         if not missing.explains(redact(test))
     ]
     return AttemptResult(
-        grade.points,
-        grade.points_max,
-        missing.describe(),
-        missing.other_messages[:COMPILER_MAX],
-        grade.notes,
-        tuple(tests),
-        tuple(
+        points=grade.points,
+        points_max=grade.points_max,
+        message=missing.describe(),
+        compiler=missing.other_messages[:COMPILER_MAX],
+        notes=grade.notes,
+        tests=tuple(tests),
+        groups=tuple(
             GradedGroup(group.name, (share or 0) * group.points, group.points)
             for group, share in grade.groups
             if group.points
         ),
-        "\n".join(list_feedback(grade)) + "\n",
-        tuple(map(_describe_part, grade.further_parts)),
+        feedback="\n".join(list_feedback(grade)) + "\n",
+        parts=tuple(map(_describe_part, grade.further_parts)),
     )
 
 
@@ -81,13 +82,13 @@ def _describe_part(part: Part) -> GradedPart:
 def _describe_test(test: Test, *, is_hidden: bool, is_grouped: bool) -> GradedTest:
     message = restore_lines(test.message, test.trace)[:_MESSAGE_MAX]
     return GradedTest(
-        test.name,
-        test.group,
-        test.verdict,
-        test.passed,
-        None if is_grouped else test.points,
-        None if is_grouped else test.points_max,
-        is_hidden,
-        "" if test.passed else "\n".join(filter(None, (message, test.given))),
-        next(find_location(test), "").removeprefix("at "),
+        name=test.name,
+        group=test.group,
+        verdict=test.verdict,
+        passed=test.passed,
+        points=None if is_grouped else test.points,
+        points_max=None if is_grouped else test.points_max,
+        hidden=is_hidden,
+        message="" if test.passed else "\n".join(filter(None, (message, test.given))),
+        location=next(find_location(test), "").removeprefix("at "),
     )

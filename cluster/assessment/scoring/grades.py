@@ -12,25 +12,9 @@ from msgspec import UnsetType
 from cluster.assessment.model.part import Part
 from cluster.assessment.model.problem import Judgement
 from cluster.assessment.model.submission import Submission
-from cluster.assessment.scoring.responses import (
-    Reason,
-    summarize_reasons,
-)
-from cluster.assessment.scoring.rubric import (
-    VISIBLE,
-    Group,
-    Rubric,
-    collect_members,
-)
-
-PASSED = frozenset({"ok", "passed"})
-SKIPPED = "skipped"
-"""The verdict of a test that the assignment disables. It is worth nothing."""
-
-INCONCLUSIVE = frozenset(
-    {"", "checker_error", "internal_error", "worker_lost", "expired", "cancelled", "refused"}
-)
-"""Verdicts that are not the student's fault, and leave the points unknown."""
+from cluster.assessment.model.verdict import INCONCLUSIVE, PASSED, Verdict
+from cluster.assessment.scoring.responses import ERROR_MARK, Reason, summarize_reasons
+from cluster.assessment.scoring.rubric import VISIBLE, Group, Rubric, collect_members
 
 DECIMALS = 2
 """Decimal places that learning platforms show."""
@@ -71,7 +55,7 @@ class Test:
 
     name: str
     key: str
-    verdict: str
+    verdict: Verdict
     share: float | None
     points_max: float
     group: str = ""
@@ -93,7 +77,7 @@ class Test:
     @property
     def is_failure(self) -> bool:
         """Whether it counts and did not pass."""
-        return not self.passed and self.verdict != SKIPPED
+        return not self.passed and self.verdict != Verdict.SKIPPED
 
     @property
     def points(self) -> float | None:
@@ -164,7 +148,7 @@ class Grade:
         return [part for part in self.parts if part.name != TESTS]
 
     @property
-    def inconclusive(self) -> set[str]:
+    def inconclusive(self) -> set[Verdict]:
         """The verdicts of the tests and of the parts' jobs that leave points unknown."""
         verdicts = [test.verdict for test in self.tests]
         unscored_jobs = [part.job_verdict for part in self.parts if part.points is None]
@@ -229,6 +213,11 @@ def split_messages(text: str) -> Iterator[tuple[str, str]]:
     """Yield each message of javac with the name of its file."""
     for message in filter(None, _MESSAGE_START.split(text)):
         yield message.partition(":")[0], message
+
+
+def split_errors(text: str) -> list[tuple[str, str]]:
+    """Return each error of javac with the name of its file."""
+    return [(file, message) for file, message in split_messages(text) if ERROR_MARK in message]
 
 
 def sum_tests(rubric: Rubric, shares: Sequence[float | None]) -> Points:

@@ -5,7 +5,9 @@ from __future__ import annotations
 import re
 
 from cluster.assessment.model.assignment import Role
+from cluster.assessment.model.verdict import Verdict
 from cluster.assessment.scoring.grades import Grade, Test, split_messages
+from cluster.assessment.scoring.responses import ERROR_MARK
 
 _UNKNOWN_CLASS = re.compile(
     r"cannot find symbol.*?symbol: +(?:class|variable(?= \S*[a-z])) (?P<name>[A-Z][\w$]*)"
@@ -31,7 +33,7 @@ class MissingClasses:
         self._types = {name for source in supplied for name in source.types}
         messages = [(file, text) for file, text in split_messages(grade.compiler) if ".java:" in text]
         # A class in a file with a syntax error is unknown to javac, but it is not missing.
-        is_broken = any(file not in files and ": error:" in text for file, text in messages)
+        is_broken = any(file not in files and ERROR_MARK in text for file, text in messages)
         names = []
         others = []
         for _file, text in messages:
@@ -52,7 +54,7 @@ class MissingClasses:
 
     def explains(self, test: Test) -> bool:
         """Whether a test failed because one of them is missing."""
-        return test.verdict == "compile_error" and self._find_name(test.message) in self.names
+        return test.verdict == Verdict.COMPILE_ERROR and self._find_name(test.message) in self.names
 
     def _find_name(self, message: str) -> str:
         """Return the unknown class of a message, unless it is a member of a class of the submission."""

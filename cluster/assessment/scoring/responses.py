@@ -8,6 +8,7 @@ from functools import reduce
 
 import msgspec
 
+from cluster.assessment.model.verdict import Verdict
 from cluster.formatting import abbreviate
 from cluster.wire.hints import JAVAFX, NEEDS_DISPLAY, Hint, quote_code
 from cluster.wire.jobs import IGNORED_TEST_CODE, MOVED_PACKAGE_CODE, OmittedFile, SourceLine
@@ -15,6 +16,9 @@ from cluster.wire.uses import UseReport
 
 OUTPUT_MAX = 4000
 """Characters of a program's output that are kept."""
+
+ERROR_MARK = ": error:"
+"""Follows the place in each error of javac. Cached results have its text, but not all its diagnostics."""
 
 _MISSING_PACKAGE = "compiler.err.doesnt.exist"
 _KEPT_CODES = frozenset({MOVED_PACKAGE_CODE, IGNORED_TEST_CODE, _MISSING_PACKAGE})
@@ -107,7 +111,7 @@ class CaseResult(msgspec.Struct, frozen=True, omit_defaults=True):
         main_class: the class that was started. Grading adds it to the solution's runs.
     """
 
-    verdict: str
+    verdict: Verdict
     detail: str = ""
     message: str = ""
     stdout: str = ""
@@ -165,7 +169,7 @@ class UnitResult(msgspec.Struct, frozen=True, omit_defaults=True):
 
     test_class: str = msgspec.field(name="class")
     name: str
-    verdict: str
+    verdict: Verdict
     display_name: str = ""
     tags: tuple[str, ...] = ()
     message: str = ""
@@ -180,7 +184,7 @@ class UnitResult(msgspec.Struct, frozen=True, omit_defaults=True):
     @property
     def is_failure(self) -> bool:
         """Whether it neither passed nor was skipped."""
-        return self.verdict not in {"passed", "skipped"}
+        return self.verdict not in {Verdict.PASSED, Verdict.SKIPPED}
 
     @property
     def method(self) -> str:
@@ -205,7 +209,7 @@ class UnitResult(msgspec.Struct, frozen=True, omit_defaults=True):
 
         A trace shows that the submission may be the cause, as by an exception or a loop.
         """
-        return not self.name and self.verdict == "time_limit" and not self.trace
+        return not self.name and self.verdict == Verdict.TIME_LIMIT and not self.trace
 
 
 class VariantResult(msgspec.Struct, frozen=True, omit_defaults=True):
@@ -229,9 +233,10 @@ class RunResult(msgspec.Struct, frozen=True, omit_defaults=True):
         uses: for code rules. None if they were not reported, as by a node of release 0.4.0.
         public_uses: those of the run without secret files, if `uses` come from another. Grading adds them.
         host_fault: that of the `Problem` with which the job ended. Grading adds it.
+        lacks_protection: grading refused it, because an old worker ran protected tests without protection.
     """
 
-    verdict: str
+    verdict: Verdict
     message: str = ""
     compilation: Compilation | None = None
     runs: tuple[CaseResult, ...] = ()
@@ -249,11 +254,12 @@ class RunResult(msgspec.Struct, frozen=True, omit_defaults=True):
     variants: tuple[VariantResult, ...] = ()
     public_uses: UseReport | None = None
     host_fault: str = ""
+    lacks_protection: bool = False
 
     @property
     def has_compile_errors(self) -> bool:
         """Whether javac reported an error. The unit tests that do not reach it may still have run."""
-        return self.compilation is not None and ": error:" in self.compilation.text
+        return self.compilation is not None and ERROR_MARK in self.compilation.text
 
     @property
     def student_hint(self) -> str:
@@ -274,7 +280,7 @@ class RunResult(msgspec.Struct, frozen=True, omit_defaults=True):
             if test.discovery_timed_out:
                 return f"JUnit did not list the tests of {test.test_class}: {test.message}"
         has_run = self.unit_tests or any(run.detail != "compile" for run in self.runs)
-        if has_run or self.verdict in {"ok", "compile_error"}:
+        if has_run or self.verdict in {Verdict.OK, Verdict.COMPILE_ERROR}:
             return ""
         return self.message or self.verdict
 

@@ -9,17 +9,14 @@ import attrs
 
 from cluster.assessment.model.assignment import Assignment, Case
 from cluster.assessment.model.settings import FILE
+from cluster.assessment.model.verdict import Verdict
 from cluster.assessment.scoring.case_review import decode_output
 from cluster.assessment.scoring.dialogs import suggest_dialogs
 from cluster.assessment.scoring.outputs import shorten
 from cluster.assessment.tasks.rounds import Rounds
 from cluster.errors import ConfigError
 from cluster.formatting import abbreviate
-from cluster.grading.steps.file_settings import (
-    OBSERVED_MAX,
-    find_remedy,
-    find_uncompared_results,
-)
+from cluster.grading.steps.file_settings import OBSERVED_MAX, find_remedy, find_uncompared_results
 from cluster.grading.steps.solution_runs import Solution, check_finished, clear_expected
 
 _ADVICE = f"print the results, or name their files under `output_file` in {FILE}"
@@ -107,6 +104,6 @@ def _is_same_without_input(assignment: Assignment, solution: Solution, cases: Se
     without_input = clear_expected(attrs.evolve(with_input, stdin=b""))
     (control,) = yield from solution.run(assignment, [without_input])
     check_finished([control])
-    if control.result.verdict != "ok":
+    if control.result.verdict != Verdict.OK:
         return False
     return _strip_outputs(control.complete_case()) == _strip_outputs(with_input)

@@ -10,7 +10,7 @@ from collections.abc import Iterator, Sequence
 import attrs
 
 from cluster.api.returned_files import UNLISTED
-from cluster.assessment.model.assignment import Assignment, Case
+from cluster.assessment.model.assignment import Assignment, Case, SolutionWarning
 from cluster.assessment.model.settings import (
     ARGUMENT,
     ARGUMENT_FILE,
@@ -20,8 +20,8 @@ from cluster.assessment.model.settings import (
     is_file_name,
     is_output_path,
 )
+from cluster.assessment.model.verdict import INCONCLUSIVE, Verdict
 from cluster.assessment.scoring.arguments import count_arguments, describe_own_arguments
-from cluster.assessment.scoring.grades import INCONCLUSIVE
 from cluster.assessment.scoring.output_files import compare_content
 from cluster.assessment.tasks.rounds import Rounds
 from cluster.formatting import abbreviate
@@ -167,7 +167,7 @@ def _get_given_output(case: Case) -> bytes | None:
 
 def _passes_with(assignment: Assignment, run: SolutionRun, content: bytes | None) -> bool:
     """Whether a run would pass if this output of it were compared. None stands for a missing file."""
-    if run.result.verdict != "ok":
+    if run.result.verdict != Verdict.OK:
         return False
     given = _get_given_output(run.case)
     if given is None or assignment.checker:
@@ -191,7 +191,7 @@ def find_remedy(assignment: Assignment, solution: Solution) -> Rounds[str]:
             continue
         runs = yield from _observe_all(assignment, solution, _connect(assignment, cases, wiring))
         if _has_unfinished(runs):
-            return f"The solution may need other settings: {_UNFINISHED}"
+            return SolutionWarning(f"The solution may need other settings: {_UNFINISHED}")
         names = list_written(runs)
         if not _can_compare(names):
             continue
@@ -203,7 +203,7 @@ def find_remedy(assignment: Assignment, solution: Solution) -> Rounds[str]:
         if not change:  # the settings are right, and the cause is another
             return ""
         if not fit.failed:
-            return f"The solution works if you {change} in {FILE}"
+            return SolutionWarning(f"The solution works if you {change} in {FILE}")
         obstacle = obstacle or _suggest_arguments(solution, [run.case for run in runs])
         obstacle = obstacle or f"No `input_file` or `output_file` fits all tests: {fit.describe_failures()}"
     return obstacle or _suggest_arguments(solution, cases)
@@ -241,7 +241,7 @@ def _measure_input(case: Case) -> int:
 def _is_connected(wiring: _Wiring, run: SolutionRun, without_input: SolutionRun) -> bool:
     """Whether a run shows that the solution has got its input, and has used the path for its output."""
     written = list_written([run])
-    if run.result.verdict != "ok":
+    if run.result.verdict != Verdict.OK:
         return False
     if wiring.passes_output and ARGUMENT_FILE not in written:
         return False
@@ -263,7 +263,7 @@ def find_uncompared_results(assignment: Assignment, solution: Solution, case: Ca
         return []
     data = tuple(attrs.evolve(file, content=b"") if file in inputs else file for file in assignment.data)
     (control,) = yield from solution.observe(attrs.evolve(assignment, data=data), [case])
-    is_same_output = control.result.verdict == "ok" and control.output == run.output
+    is_same_output = control.result.verdict == Verdict.OK and control.output == run.output
     are_same_files = control.result.written == run.result.written
     return written if is_same_output and not are_same_files else []
 

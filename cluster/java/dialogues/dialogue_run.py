@@ -9,13 +9,12 @@ From its first live window on, a program is parked for good, and the `CpuThrottl
 from __future__ import annotations
 
 import secrets
-from collections.abc import Callable, Generator
+from collections.abc import Awaitable, Callable
 from signal import SIGCONT, SIGSTOP
-from typing import Any
 
+import attrs
 import msgspec
 
-from twisted.internet.defer import Deferred, inlineCallbacks
 from twisted.internet.interfaces import IDelayedCall, IReactorTime
 
 from cluster.core.shared.sizes import frame_bytes
@@ -25,7 +24,7 @@ from cluster.java.dialogues.probes import Footprint, is_reading, measure_footpri
 from cluster.java.dialogues.reports import DialogueReports
 from cluster.java.sandbox.sandbox import CONTROL, STDERR, STDIN, STDOUT
 from cluster.java.vm.live_output import OnProgress
-from cluster.java.vm.one_shot import WATCH_S, OneShot
+from cluster.java.vm.one_shot import WATCH_S, OneShot, RunOptions
 from cluster.java.vm.verdict import KillCause
 from cluster.limits import DIALOGUE_INPUT_MAX
 from cluster.wire.dialogues import DialogueState, FeedAction, SlotUse
@@ -91,15 +90,14 @@ class DialogueRun:
         self.footprint: Footprint | None = None
         self.active_at = clock.seconds()
 
-    @inlineCallbacks
-    def run(self, start: Callable[[], Deferred[Run]]) -> Generator[Deferred[Any], Any, Run]:
+    async def run(self, start: Callable[[], Awaitable[Run]]) -> Run:
         """Run the program with `start`, and again whenever its gateway orders a restart (D4)."""
         self._monitor.add(self)
         try:
-            run: Run = yield start()
+            run = await start()
             while self._restart and self._ending is None:
                 self._restart = False
-                run = yield start()
+                run = await start()
         finally:
             self._monitor.remove(self)
             self._cancel_idle_timer()
@@ -115,17 +113,19 @@ class DialogueRun:
             run, verdict=ending.verdict, detail=ending.detail, message=ending.message
         )
 
-    def attach(self, one_shot: OneShot) -> None:
-        """Take the JVM for the next start of the program; each start has a new number, and no input."""
+    def attach(self, one_shot: OneShot, options: RunOptions) -> RunOptions:
+        """Take the JVM for the next start of the program; return its options with those of a dialogue."""
         self._close_screen()
-        previous = self._one_shot
+        is_restart = self._one_shot is not None
         self._one_shot = one_shot
-        one_shot.keeps_stdin_open = True
-        one_shot.on_read = self._on_read
-        if self._wants_live_windows and one_shot.screen is not None:
-            self.reports.screen = LiveScreen(self._clock, one_shot.screen, self._on_frame)
-        if previous is None:
-            return
+        if self._wants_live_windows and options.screen is not None:
+            self.reports.screen = LiveScreen(self._clock, options.screen, self._on_frame)
+        if is_restart:
+            self._reset()
+        return attrs.evolve(options, keeps_stdin_open=True, on_read=self._on_read)
+
+    def _reset(self) -> None:
+        """Give a further start a new number, and no input."""
         slot = SlotUse.HELD if self._state.slot is SlotUse.HELD else SlotUse.WANTED
         self._state = msgspec.structs.replace(_new_state(), slot=slot)
         self._reported_read = -1
@@ -258,7 +258,7 @@ class DialogueRun:
         if one_shot is None:
             return
         if not self._reported_read < consumed <= fed:  # forged: a flood of reports would occupy the node
-            one_shot.abort(KillCause.CHANNEL)
+            one_shot.kill(KillCause.CHANNEL)
             return
         self._reported_read = consumed
         if consumed == fed and not self._state.ended and not self._state.waiting:
@@ -336,7 +336,7 @@ class DialogueRun:
         before = self.footprint
         self.footprint = None
         if one_shot.running:
-            self.footprint = measure_footprint(one_shot.pid, confined=one_shot.jvm.confined)
+            self.footprint = measure_footprint(one_shot.jvm.pid, confined=one_shot.jvm.confined)
             if self.footprint != before:
                 self._monitor.enforce()
 
