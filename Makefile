@@ -55,7 +55,7 @@ ansible: $(VENV)/.ansible ## install Ansible into .venv, for Vagrant and for rea
 
 .PHONY: bench
 bench: system $(VENV)/.runtime ## compare a cluster with the fastest plain commands on seven workloads (nine minutes)
-	@$(BIN)/javacluster bench --output docs/internals/benchmarks
+	@$(BIN)/javacluster bench --output tests/documentation/measurements
 
 .PHONY: soak
 soak: system $(VENV)/.runtime ## soak test: check one node for resource leaks during 10,000 jobs

@@ -103,6 +103,7 @@ nav:
       - Back up and restore: operate/backup.md
       - Update: operate/update.md
       - Maintenance: operate/maintenance.md
+      - Test with a drill: operate/drills.md
       - Incidents: operate/incidents.md
       - Alerts: operate/alerts.md
   - Reference:
@@ -155,7 +156,7 @@ nav:
           - Faster concatenation and lambdas: internals/decisions/0013-linkage-without-method-handles.md
           - Gossip in both directions: internals/decisions/0014-gossip-both-ways.md
           - Several gateways share jobs in PostgreSQL: internals/decisions/0015-jobs-of-several-gateways.md
-          - Dialogues are replayed: internals/decisions/0016-dialogues-are-replayed.md
+          - Interactive programs are replayed, and wait without a slot: internals/decisions/0016-dialogues-are-replayed.md
           - Tests share a JVM: internals/decisions/0017-tests-share-a-jvm.md
           - Link JUnit's lambdas ahead of time: internals/decisions/0018-link-junit-ahead-of-time.md
           - Attempts have their own queue: internals/decisions/0019-attempts-have-their-own-queue.md
@@ -163,5 +164,5 @@ nav:
           - Faulty versions share a JVM: internals/decisions/0021-faulty-versions-share-a-jvm.md
           - Patroni replicates the store: internals/decisions/0022-patroni-replicates-the-store.md
           - One Ansible module updates a node: internals/decisions/0023-one-module-updates-a-node.md
-          - Short jobs pass long ones in express slots: internals/decisions/0024-express-slots.md
+          - Short jobs overtake long jobs in express slots: internals/decisions/0024-express-slots.md
           - Roll javac back after each request: internals/decisions/0025-javac-is-rolled-back.md

@@ -1,6 +1,6 @@
 ---
 # Internal: other playbooks import this one.
-# keepalived on the gateways, if javacluster_virtual_address is set (docs/operate/several-gateways.md). Needs
+# keepalived on the gateways, if javacluster_virtual_address is set (docs/operate/high-availability.md). Needs
 # preflight.yml.
 - name: Give the gateways one address
   hosts: gateways:&reachable

@@ -1,5 +1,5 @@
 ---
-# Replicated PostgreSQL on the hosts of the group `jobs_database` (docs/operate/replicated-database.md). The
+# Replicated PostgreSQL on the hosts of the group `jobs_database` (docs/operate/high-availability.md). The
 # gateways get its password, and deploy.yml switches them to it. Without the group, no play has a host; '!all'
 # avoids Ansible's warning about an unknown group.
 - name: Find the reachable hosts

@@ -1,5 +1,6 @@
 ---
-# Drains, reboots and verifies one host after the other, while the cluster serves (docs/operate/recovery.md).
+# Drains, reboots and verifies one host after the other, while the cluster serves
+# (docs/operate/maintenance.md#reboot).
 - name: Check the inventory and the hosts
   ansible.builtin.import_playbook: preflight.yml
 

@@ -1,6 +1,7 @@
 ---
 # Restarts a cluster that has lost the majority of its peers or of its database's hosts, and keeps its store
-# (docs/operate/recovery.md). The new key fences the lost peers: no node of this cluster hears them again.
+# (docs/operate/maintenance.md#a-lost-majority). The new key fences the lost peers:
+# no node of this cluster hears them again.
 - name: Check the inventory and the hosts
   ansible.builtin.import_playbook: preflight.yml
 

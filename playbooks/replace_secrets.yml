@@ -1,6 +1,6 @@
 ---
 # A new authority and a new cluster key, because the old ones are lost or have leaked. All nodes restart
-# together, and keep their data (docs/operate/secrets.md).
+# together, and keep their data (docs/operate/ansible.md#secrets-on-the-controller).
 - name: Find the hosts that respond
   ansible.builtin.import_playbook: reach.yml
 

@@ -1,6 +1,6 @@
 ---
 # The whole cluster, from bare hosts. A second run changes nothing. A serving cluster keeps serving, unless a
-# change needs a common restart. docs/internals/ansible.md describes each step.
+# change needs a common restart. playbooks/README.md describes each step.
 - name: Check the inventory, and read what the hosts have
   ansible.builtin.import_playbook: preflight.yml
 

@@ -35,7 +35,7 @@ def list_https_warnings(expires_at: float, now: float) -> tuple[str, ...]:
     if expires_at - now > HTTPS_WARNING_S:
         return ()
     end = _describe_end(expires_at, now)
-    return (f"the HTTPS certificate {end}: renew it (docs/operate/tls.md#renew-the-certificate)",)
+    return (f"the HTTPS certificate {end}: renew it (docs/operate/access.md#renew-the-certificate)",)
 
 
 def _describe_end(at: float, now: float) -> str:

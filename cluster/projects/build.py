@@ -1,7 +1,7 @@
 """The queries on a module's build: its layout, dependencies, test settings and Checkstyle.
 
 Each evaluates the build file with `maven/pom.py` or `gradle/script.py`. The forms that these understand are
-listed in docs/reference/build-files.md, and the list is closed: any other gets a warning and a setting.
+listed in docs/reference/assignments.md, and the list is closed: any other gets a warning and a setting.
 """
 
 from __future__ import annotations

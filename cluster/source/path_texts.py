@@ -1,4 +1,11 @@
-"""Finds the texts of a program that may be paths. If in doubt, a text counts."""
+"""Finds the texts of a program that may be paths. If in doubt, a text counts.
+
+A string literal is no path to read if it is only printed, is only compared (unless the program opens the
+value with which it is compared), names a file that is only overwritten, as by `PrintWriter` or as the target
+of `Files.copy`, or can't reach any call that opens a file. Appending and `exists()` count as reading. A
+literal is followed through variables and parameters, but not through arrays, collections, returned values or
+libraries.
+"""
 
 from __future__ import annotations
 

@@ -1,4 +1,7 @@
-"""The trace of a run: what a job asks to record, and the recorded steps (docs/reference/http/trace.md)."""
+"""The trace of a run: what a job asks to record, and the recorded steps.
+
+See docs/reference/http/interactive.md#traces.
+"""
 
 from __future__ import annotations
 

@@ -1,5 +1,5 @@
 ---
-# Five hosts, of which any one may be lost (docs/operate/several-gateways.md). Copy this directory, put in
+# Five hosts, of which any one may be lost (docs/operate/high-availability.md). Copy this directory, put in
 # your machines, and give `-i inventory/NAME` with every command. Addresses must be literal.
 cluster:
   children:

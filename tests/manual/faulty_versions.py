@@ -4,6 +4,8 @@ Each student has tests of their own, and each of ten faulty versions differs in 
 compiles each version once and each student's tests once, and runs JUnit's console launcher once for each
 pair, on all cores, with flags for a fast start and without reports. It has no sandbox, and repeats nothing.
 Both sides must find the same catches. `--students 40 --sample 4` takes about a minute on two cores.
+
+`wrong_tests` costs most of the advantage, because each catch is confirmed in its own JVM.
 """
 
 import argparse

@@ -5,6 +5,8 @@ and a project with Maven's folders. The jars are its dependencies. The project i
 
 Our side is the client, the nodes, their compilers and their JVMs. The plain commands compile everything once,
 and run it in one JVM. Both sides alternate, so that a change of the host's speed affects them alike.
+
+Nothing is compiled incrementally. Ten groups with their own JVMs cost more than `javac` and the launcher.
 """
 
 from __future__ import annotations

@@ -11,6 +11,8 @@ runs contest solutions with and without a shared JVM, and compares the results t
 directory for each problem, with `data/**/*.in`, an `.ans` file beside each, and `submissions/**/*.java`. With
 the process ids of the nodes, their CPU time and that of their JVMs is measured. On a busy machine, raise
 `work.deadline_s`.
+
+`cost` fails above a ratio of 1.3. A busy host raises the ratio.
 """
 
 from __future__ import annotations

@@ -1,4 +1,7 @@
-"""`python -m tests.manual.submit_latency URL`: Submit with ten JUnit tests, beside the same `/v1/run`."""
+"""`python -m tests.manual.submit_latency URL`: Submit with ten JUnit tests, beside the same `/v1/run`.
+
+Hidden tests, which this exercise lacks, can need a second job.
+"""
 
 import statistics
 import sys

@@ -1,6 +1,13 @@
 """Decides which student of an exercise an entry of a class list is. The command and the gateway share it.
 
 A student is an ID. A name never identifies one: it only shows that an ID may have changed its owner.
+
+Without a terminal, `links` refuses changed identities. Two cases then get only a warning:
+- A known name has a new ID, no other row has taken the old ID, and `--id` does not select another column. The
+  student gets a new link.
+- A known ID has a new name that shares a word with the old name, as when `Ann Lee` becomes `Ann Park`. The
+  new name is accepted if no other row has the old name, and the ID column was chosen by a platform's
+  structure or a usual heading.
 """
 
 from __future__ import annotations

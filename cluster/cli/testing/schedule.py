@@ -1,4 +1,10 @@
-"""Divides the selected tests of a module into requests, and decides which results count."""
+"""Divides the selected tests of a module into requests, and decides which results count.
+
+The groups share one JVM for each 200 classes or 5,000 tests. A group gets its own if it has a suite, if the
+deadline interrupts it, if a condition such as `@EnabledIf` has skipped one of its tests, or if the sources
+exceed `gateway.source_bytes`. If an extension fails after the last class, all groups run and are printed
+again.
+"""
 
 from __future__ import annotations
 

@@ -1,4 +1,18 @@
 // An open exercise: the statement and the results beside a playground, and Submit.
+//
+// The page protects the student's work in these ways:
+// - The page shows whether the draft is saved. If the gateway can't save the draft, or has not confirmed it
+//   after 10 s, the page shows the cause and retries.
+// - If leaving the page would lose changes or interrupt a submission, the browser asks first, except on an
+//   iPhone or iPad.
+// - If another tab or computer has saved a draft, the page loads that draft and says so. If the page has
+//   unsaved changes too, it asks which code to keep, and saves nothing until the student answers.
+// - If the student has submitted other code from elsewhere, the page offers to load that attempt, and
+//   mentions the attempt again before the next submission.
+// - If you publish a changed starter file, the page takes the new file if the student has not edited the old
+//   file. Otherwise the page offers the new file.
+// - Before the student submits the same code as in the last attempt, or as in an attempt that the page has
+//   shown, the page says so.
 
 import { confirm, menu } from "./dialogs.js";
 import { downloadProject } from "./disk.js";

@@ -1,4 +1,21 @@
 // One student on the teacher's page: the grade with its history, and each attempt's feedback beside its code.
+//
+// The teacher's page behaves as follows:
+// - A click on a heading sorts the class's table. For keyboard users, the page's first link skips to the
+//   table, and the arrow keys move within the table.
+// - With a learning platform, the table's last column says whether the grade has arrived, or else shows the
+//   platform's message.
+// - Class makes changes to the class. A newly enrolled student's link is shown only once, but `courses links`
+//   prints it again.
+// - Rules shows any warnings and changed grades before it saves. If a course is selected, or you used a
+//   course's link, the change applies only to that course.
+// - Extension never shortens a deadline.
+// - Points and comment accepts a decimal point or a decimal comma. If someone else has saved in the meantime,
+//   the page shows that person's values before it replaces them.
+// - Regrade continues if you close the page.
+// - Export includes all students, whatever the search and the filter. With semicolons as separators, numbers
+//   have decimal commas.
+// - Next follows the table's order and filter.
 
 import { CodeViewer } from "./code-viewer.js";
 import { editExtension, editPoints } from "./corrections.js";

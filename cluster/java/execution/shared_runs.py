@@ -1,4 +1,27 @@
-"""Chooses for each test of a program between a shared JVM and one of its own."""
+"""Chooses for each test of a program between a shared JVM and one of its own.
+
+No tests share a JVM if:
+- the request has fewer than three tests, a time limit below 1 s, an interactor, libraries, jars,
+  `return_files` or a `seed`;
+- all tests of the request have the same input and arguments;
+- the program has a finalizer, a method reference such as `File::new` or `Object::hashCode`, or a subclass of
+  a JDK class outside the allowlist for shared JVMs;
+- the worker has no sandbox, or can't patch its JDK.
+A single test gets a JVM of its own if:
+- the test throws an exception, catches an `Error`, exits with a code other than 0, or is the job's first
+  wrong answer;
+- the test uses more than a fraction of a limit, or has more than 4 MiB of input or output;
+- the test reaches code that uses files, reflection, `System.setProperty`, `Set.of` or `Map.of` with several
+  elements, or another API outside the allowlist;
+- the test reads a clock, except for one call of `System.currentTimeMillis`;
+- the test starts a thread, except for one `new Thread(null, task, name, stackSize)` with at least 4 MiB of
+  stack;
+- the test uses an identity hash code.
+Enums, arrays, `Class` objects and objects without their own `hashCode` have identity hash codes. A test uses
+such a code when the object is a key of a hash table (also inside `DateTimeFormatter`), is passed to
+`Objects.hash`, or is printed like `[I@251a69d7`. A hash table also uses identity hash codes to order many
+colliding keys that are not `Comparable`.
+"""
 
 from __future__ import annotations
 

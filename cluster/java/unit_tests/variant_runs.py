@@ -3,6 +3,11 @@
 Each variant is compiled and analyzed as a job of its own would be, and runs equally often, in a random order.
 The JVM decides only runs that end far below their limits. Otherwise the job names the variant whose run did
 not, and has no verdicts: the client then sends ordinary jobs.
+
+A variant is `undecided` if it has a compile error, ends the JVM, overflows its stack, or takes too long for a
+shared JVM. It is also `undecided` if the code refers to clocks, random numbers, threads, files, `Set.of`,
+timeouts, mocks or JUnit's extensions. All variants are `not_run` if the request has jars or settings for
+JUnit, or if a run takes more than 0.5 s of CPU time on average.
 """
 
 from __future__ import annotations

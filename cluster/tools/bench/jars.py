@@ -1,4 +1,7 @@
-"""Measures what a 5 MB jar adds to the latency of a small program, from the second request on."""
+"""Measures what a 5 MB jar adds to the latency of a small program, from the second request on.
+
+A JVM indexes the whole jar when it first loads a class from it. JVMs warm up for this only during pauses.
+"""
 
 from __future__ import annotations
 

@@ -2,6 +2,11 @@
 argument_specs:
   main:
     short_description: A virtual IP address for the gateways, with keepalived
+    description:
+      - >-
+        The entry points follow. They omit public variables, and `_name` stands for `__address_name`.
+      - >-
+        `reset` removes keepalived's unit and rules.
     options:
       address_ip:
         type: str

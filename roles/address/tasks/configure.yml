@@ -19,7 +19,7 @@
     that: __address_routes is skipped or __address_routes.stdout | from_json | length > 0
     fail_msg: >-
       {{ address_ip }} is not in a subnet of {{ __address_interface }}. Choose a free address in the
-      gateways' subnet, or use a load balancer (docs/operate/several-gateways.md)
+      gateways' subnet, or use a load balancer (docs/operate/high-availability.md)
     quiet: true
 
 # VRRP has no authentication. The second byte of its header is the router id.

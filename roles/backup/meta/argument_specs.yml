@@ -2,6 +2,15 @@
 argument_specs:
   main:
     short_description: Scheduled backups of a gateway's job store
+    description:
+      - >-
+        The entry points follow. They omit public variables, and `_name` stands for `__backup_name`.
+      - >-
+        `main` installs or removes the timer. Needs `_unreachable` and `_retired` hosts.
+      - >-
+        `list_remaining` names the backups on a retired host. Needs `_gateways`.
+      - >-
+        `reset` removes the timer and the receiver's account.
     options:
       backup_schedule:
         type: str

@@ -2,6 +2,18 @@
 argument_specs:
   main:
     short_description: The service's user, its directories, the clock
+    description:
+      - >-
+        The entry points follow. They omit public variables, and `_name` stands for `__base_name`.
+      - >-
+        `list_packages` lists the installed packages, so that roles can skip apt. Sets `_packages_there`,
+        `_packages_automatic`.
+      - >-
+        `install_packages` installs missing packages, and protects all from `autoremove`. Before the first of
+        a run, it updates apt's lists, and completes an interrupted installation. Needs `_requested`,
+        `_subject`. Sets `_installed`.
+      - >-
+        `install_clock` installs a time daemon. Needs `list_packages`.
     options:
       base_packages:
         type: list

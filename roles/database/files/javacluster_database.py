@@ -36,7 +36,7 @@ REQUEST_S = 3.0
 CHANGE_S = 60.0
 """Seconds for a change of etcd's members, and for a switchover."""
 POLL_S = 1.0
-MANUAL = "docs/operate/replicated-database.md"
+MANUAL = "docs/operate/high-availability.md#the-replicated-database"
 
 T = TypeVar("T")
 

@@ -2,6 +2,50 @@
 argument_specs:
   main:
     short_description: Replicated PostgreSQL with Patroni and etcd
+    description:
+      - >-
+        The entry points follow. They omit public variables, and `_name` stands for `__database_name`.
+      - >-
+        `main` installs and starts etcd, Patroni and PostgreSQL. Needs facts. Sets `_secrets`, the groups
+        `database_outdated_…`.
+      - >-
+        `configure_client` gives a gateway the password. Needs `_secrets` of a database host.
+      - >-
+        `hand_over` makes another host the primary. Sets `_handed_over`.
+      - >-
+        `wait_until_replicating` waits for the host and a synchronous standby.
+      - >-
+        `restart` runs `hand_over`, a restart, `wait_until_replicating`. Sets `_hold_reason`, the group
+        `database_held`.
+      - >-
+        `assess_loss` finds out whether the majority is lost. Sets `_state`, `_is_lost`.
+      - >-
+        `confirm_loss`, `discard_etcd` ask the operator; delete etcd, so that `main` creates a new one. Needs
+        `assess_loss`.
+      - >-
+        `plan_upgrade` chooses the first stage, and installs the new PostgreSQL. Needs facts. Sets `_upgrade`.
+      - >-
+        `upgrade` runs the stages. Needs `plan_upgrade`.
+      - >-
+        `retire`, `reset` remove the host's copy; `retire` first checks the others. Needs
+        `database_reachable_hosts` for `retire`.
+      - >-
+        `secrets.json` has the database's version. It selects PostgreSQL's programs and etcd's API on all
+        hosts, whatever their distributions. The locale is C, so a new glibc changes no index. etcd 3.4 and
+        3.5 can share a cluster.
+      - >-
+        `upgrade` follows Patroni's procedure for major versions. filter_plugins/upgrade_plan.py chooses the
+        first of its three stages from the hosts' files.
+      - >-
+        The stage convert stops and disables the standbys, and then the primary. It runs `pg_upgrade` into a
+        copy, and writes `upgrade.json` on each host, for which other playbooks stop. After an interruption,
+        the old database starts, and the stage begins again with a new backup.
+      - >-
+        The stage switch moves the old data aside, changes the version, and discards etcd. After an
+        interruption, it is completed if any host has moved its data.
+      - >-
+        The stage start runs the role, which makes a new etcd, the primary, and new copies on the standbys.
+        Commits wait for the first of them. After an interruption, it is repeated.
     options:
       database_hosts:
         type: list

@@ -6,7 +6,7 @@
   ansible.builtin.fail:
     msg: >-
       {{ __database_hosts_with_data | join(' and ') }} each have a copy of the database. Nothing was changed.
-      Keep only the newest: see docs/operate/replicated-database.md#two-hosts-are-lost
+      Keep only the newest: see docs/operate/high-availability.md#two-hosts-are-lost
   run_once: true
   when: __database_hosts_with_data | length > 1
 

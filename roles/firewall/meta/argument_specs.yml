@@ -2,6 +2,14 @@
 argument_specs:
   main:
     short_description: Closes javacluster's ports to strangers
+    description:
+      - >-
+        The entry points follow. They omit public variables, and `_name` stands for `__firewall_name`.
+      - >-
+        `protect_service`, `reset_service` add or remove another service's table. Needs `firewall_service`;
+        `firewall_service_rules` to add.
+      - >-
+        `reset` removes the node's table.
     options:
       firewall_members:
         type: list

@@ -9,7 +9,7 @@ javacluster_name: javacluster
 javacluster_settings: {}
 # The same for the nodes of one role, merged over them.
 javacluster_role_settings: {}
-# On the controller: the tokens that a gateway asks for (docs/operate/tokens.md). Empty: it asks for none, and
+# On the controller: the tokens that a gateway asks for (docs/operate/access.md). Empty: it asks for none, and
 # its node.yml must say so (gateway.allow_anonymous).
 javacluster_tokens_file: ""
 # Lets a gateway that has tokens continue without any. Otherwise such a run stops before any change.
@@ -18,16 +18,16 @@ javacluster_remove_tokens: false
 # none here, they send no program.
 javacluster_token: ""
 # Secrets from the vault, which only gateways get. Each is written to a file that node.yml names. Empty: none.
-# The libpq connection string of the job database (docs/operate/several-gateways.md).
+# The libpq connection string of the job database (docs/operate/high-availability.md).
 javacluster_jobs_database: ""
-# The key that signs callbacks (docs/reference/http/call-backs.md), 16 characters or more.
+# The key that signs callbacks (docs/reference/http/jobs.md#callbacks), 16 characters or more.
 javacluster_callback_key: ""
-# An IP address that keepalived moves to a gateway that is ready (docs/operate/several-gateways.md), and its
+# An IP address that keepalived moves to a gateway that is ready (docs/operate/high-availability.md), and its
 # host name, if clients use one. Empty: none.
 javacluster_virtual_address: ""
 javacluster_virtual_name: ""
 # On the controller: PEM files with a gateway's HTTPS certificate chain and its key, which ansible-vault may
-# have encrypted (docs/operate/tls.md). Empty: no TLS.
+# have encrypted (docs/operate/access.md#tls). Empty: no TLS.
 javacluster_tls_certificate_file: ""
 javacluster_tls_key_file: ""
 # On the controller: the absolute path of the directory that backup.yml writes and restore.yml reads.

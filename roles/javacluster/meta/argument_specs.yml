@@ -2,6 +2,62 @@
 argument_specs:
   main:
     short_description: The release, its configuration and its unit
+    description:
+      - >-
+        The entry points follow. They omit public variables, and `_name` stands for `__javacluster_name`.
+      - >-
+        `preflight` checks the variables.
+      - >-
+        `survey` reads the host. Sets `javacluster_found`, which most others need.
+      - >-
+        `protect_gateway` refuses to drop a gateway's tokens or store. Needs `_moves_store` in a move.
+      - >-
+        `start_build` starts the build. Needs facts.
+      - >-
+        `install` builds the release, and puts it beside the running one. Needs facts. Sets `_wanted`, the
+        release's name.
+      - >-
+        `prepare` runs `install`; renders, validates and compares the node's files. Needs `__pki_node_files`,
+        `__pki_outdated`, `__pki_has_expired`, `_is_planned`. Sets `_text`; `_planned`, from which `nodes.yml`
+        makes `_peers` and `_plan`.
+      - >-
+        `update` writes the files, and starts, restarts or reloads the node. Needs `prepare`; in a planned run
+        also `_peers` and `_plan`.
+      - >-
+        `restart` runs `protect_quorum`, `update`, `wait_until_ready`. Needs the same as `update`.
+      - >-
+        `change_peers` and `move_peer` change the voters, or one peer's address. Needs the same as `update`.
+      - >-
+        `stop`, `reset` stop or remove the node. Needs `_keeps_store` for `reset`.
+      - >-
+        `protect_quorum` waits until the other peers are a majority.
+      - >-
+        `wait_until_ready` waits until the node serves. Needs optional `_awaited` ids and `_timeout_s`. Sets
+        `_settled`.
+      - >-
+        `verify` waits for all nodes, and runs a program.
+      - >-
+        `show_address` prints the address.
+      - >-
+        `read_cluster` reads `/cluster-info`. Sets `_view`.
+      - >-
+        `require_live_nodes` refuses a run that omits a live node.
+      - >-
+        `group_by_duty` asks who leads. Sets `_turn`, the groups `turn_…`.
+      - >-
+        `wait_for_successor` waits for another leader, and runs a program. Needs `javacluster_former`. Sets
+        `_succession`, `_run`.
+      - >-
+        `take_out_of_service`, `return_to_service` drain and stop before a reboot; undo the drain. Needs
+        `_turn`.
+      - >-
+        `backup` fetches the store.
+      - >-
+        `verify_backup`, `restore` rehearse a restore; replace the store.
+      - >-
+        `choose_store` finds the store that moves. Needs `_absent` gateways. Sets `_moved_host`.
+      - >-
+        `load_store` loads it into the database. Needs `_moved_host`, `install`.
     options:
       javacluster_id:
         type: int
@@ -47,7 +103,7 @@ argument_specs:
         default: {}
       javacluster_tokens_file:
         type: str
-        description: A gateway's token file (docs/operate/tokens.md) on the controller. Empty means none.
+        description: A gateway's token file (docs/operate/access.md#tokens) on the controller. Empty means none.
         default: ""
       javacluster_remove_tokens:
         type: bool

@@ -18,7 +18,7 @@
       - __javacluster_document.gateway.jobs_store_file | default('') != ''
     fail_msg: >-
       a virtual address needs two or more gateways with the same javacluster_http, and a shared store: the
-      group jobs_database, or javacluster_jobs_database (docs/operate/several-gateways.md)
+      group jobs_database, or javacluster_jobs_database (docs/operate/high-availability.md)
     quiet: true
   vars:
     __javacluster_gateway_ports: >-

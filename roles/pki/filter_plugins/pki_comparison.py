@@ -19,7 +19,7 @@ FILES = ("authority.key", "authority.pem", "cluster.key")
 _REMEDY = (
     "Nothing was changed. Get the current files from the controller that last changed the cluster. "
     "If they are lost, playbooks/replace_secrets.yml makes new ones and keeps all data "
-    "(docs/operate/secrets.md)."
+    "(docs/operate/ansible.md#secrets-on-the-controller)."
 )
 
 

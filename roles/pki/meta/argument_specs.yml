@@ -2,6 +2,22 @@
 argument_specs:
   main:
     short_description: An authority on the controller, keys and certificates on the nodes
+    description:
+      - >-
+        The entry points follow. They omit public variables, and `_name` stands for `__pki_name`.
+      - >-
+        `main` makes or renews the authority, and signs the node's certificate. Sets `_node_files`,
+        `_has_expired`.
+      - >-
+        `compare` compares the controller's secrets with the hosts'. Needs `javacluster_found`. Sets
+        `_outdated`.
+      - >-
+        `change_key`, `rotate` change the cluster's key; `rotate` also reloads it. Needs `javacluster_found`,
+        `pki_rotation`.
+      - >-
+        `replace` makes a new authority and key. Needs `javacluster_found`.
+      - >-
+        `send_request` sends an operator's signed request. Needs `_call`. Sets `_challenge`, `_response`.
     options:
       pki_cluster:
         type: str

@@ -20,7 +20,7 @@ from tests.support.repository import text_files
 pytestmark = pytest.mark.exhaustive
 
 ROOT = DOCS.parent
-TOP_PAGES = ("README.md", "CHANGELOG.md", "CONTRIBUTING.md", "SECURITY.md")
+TOP_PAGES = ("README.md", "CHANGELOG.md", "CONTRIBUTING.md", "SECURITY.md", "playbooks/README.md")
 PAGES_ALL = sorted([*DOCS.rglob("*.md"), *ROOT.glob("changelogs/*.md"), *(ROOT / name for name in TOP_PAGES)])
 _LINK = re.compile(r"!?\[[^\]]*\]\(([^)\s]+)\)|<img[^>]* src=\"([^\"]+)\"")
 _CITED = re.compile(r"(?<![\w/])(docs/[\w/.-]*\w)(?:#([\w-]+))?")
@@ -47,6 +47,10 @@ def _anchors(page: Path) -> set[str]:
     return found
 
 
+def _exists(path: str, anchor: str) -> bool:
+    return (ROOT / path).exists() and (not anchor or anchor in _anchors(ROOT / path))
+
+
 @pytest.mark.parametrize("page", PAGES_ALL, ids=_id)
 def test_no_link_is_dead(page: Path) -> None:
     text = _CODE.sub("", page.read_text(encoding="utf-8"))
@@ -70,12 +74,16 @@ def test_pages_cited_by_path_exist() -> None:
         for path, anchor in _CITED.findall(text)
     ]
     assert {"cluster", "roles", "charts", "Makefile"} <= {file.partition("/")[0] for file, _, _ in cited}
-    dead = [
-        (file, path, anchor)
-        for file, path, anchor in cited
-        if not (ROOT / path).exists() or (anchor and anchor not in _anchors(ROOT / path))
-    ]
+    dead = [(file, path, anchor) for file, path, anchor in cited if not _exists(path, anchor)]
     assert dead == []
+
+
+def test_addresses_that_released_messages_name_still_exist() -> None:
+    """Installed releases keep printing these addresses, whatever today's source cites."""
+    addresses = _CITED.findall((ROOT / "tests/documentation/released_addresses.txt").read_text("utf-8"))
+    assert addresses
+    dead = [(path, anchor) for path, anchor in addresses if not _exists(path, anchor)]
+    assert dead == [], "leave a stub with this path and heading, and list it under not_in_nav in mkdocs.yml"
 
 
 def _messages(page: str) -> Iterator[str]:

@@ -6,7 +6,10 @@ import javax.lang.model.element.TypeElement;
 import javax.lang.model.type.DeclaredType;
 import javax.lang.model.type.TypeMirror;
 
-/** How often beginners' programs use the JDK's classes and members; docs/reference/http/editors.md has the sources. */
+/**
+ * How often beginners' programs use the JDK's classes and members.
+ * docs/reference/http/interactive.md#diagnostics-and-completion has the sources.
+ */
 final class Usage {
     /** A supertype's counts weigh this much less, so that they mainly order the members without counts of their own. */
     private static final int SUPERTYPE_DIVISOR = 8;

@@ -10,6 +10,27 @@ import java.util.concurrent.TimeUnit;
  *
  * <p>In a test, it jumps to the next deadline whenever all threads wait. Sound then takes no real time, and its events
  * still come in their order.
+ *
+ * <p>In a test, waiting in {@code write}, {@code drain} or {@code sleep}, and polling a device are skipped. {@code
+ * nanoTime} and {@code currentTimeMillis} include the skipped time.
+ *
+ * <p>If the program reads the time from {@code java.time}, {@code Date} or {@code Calendar}, or has virtual threads, no
+ * wait is skipped in the first half of the time limit. Waits are skipped in the second half, and these three clocks do
+ * not include the skipped time.
+ *
+ * <p>Waiting for a listener or for another thread takes 50 ms. In the first half of the time limit, each {@code sleep}
+ * during such a wait also takes up to 50 ms.
+ *
+ * <p>Other timeouts, as in a {@code Timer} or in a jar's {@code sleep}, take real time. While a thread waits for such a
+ * timeout or for a {@code synchronized} block, no wait is skipped in the first half of the time limit. In the second
+ * half, a skipped {@code sleep} can end before a shorter timeout.
+ *
+ * <p>No wait is skipped while a thread computes, or polls a variable in an empty loop.
+ *
+ * <p>A program that leaves a sequencer open ends after the tune, unless the sequencer has recorded.
+ *
+ * <p>After 20 minutes of sound, no more waits are skipped. If {@code main} has ended by then, a thread that keeps the
+ * program alive gets an {@code IllegalStateException} from its wait.
  */
 final class Clock {
     /** Guards the clock and all devices. Programs wait on a line's own monitor. */

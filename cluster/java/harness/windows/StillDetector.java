@@ -2,7 +2,14 @@ package javacluster.windows;
 
 import java.util.concurrent.TimeUnit;
 
-/** Tells from samples whether the pictures of a program that is never idle have stopped changing. */
+/**
+ * Tells from samples whether the pictures of a program that is never idle have stopped changing.
+ *
+ * <p>The worker can't tell a timer that only repaints from a timer that will draw something new later. A still program
+ * therefore runs until its time limit, and its shutdown hooks do not run. To detect a still program, the worker
+ * compares pictures about three times a second, for at least a second. A program is not still if its event thread
+ * hangs, or if its threads stay blocked at {@code synchronized}.
+ */
 final class StillDetector {
     private static final long STILL_MIN_NANOS = TimeUnit.SECONDS.toNanos(1);
     /** Fewer samples in a row may be due to a busy host, or to a lock that is held briefly. */

@@ -3,5 +3,5 @@
 vault_pki_passphrase: change-me
 # A token of the tenant that verify.yml and drill.yml are: javacluster keys token verify --file ...
 vault_javacluster_token: ""
-# Optional: the key that signs callbacks (docs/reference/http/call-backs.md): openssl rand -hex 32
+# Optional: the key that signs callbacks (docs/reference/http/jobs.md#callbacks): openssl rand -hex 32
 vault_javacluster_callback_key: ""

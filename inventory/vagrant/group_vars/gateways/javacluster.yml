@@ -1,6 +1,6 @@
 ---
 javacluster_role: gateway
-# All clients in the network of these hosts may send programs without a token (docs/operate/tokens.md).
+# All clients in the network of these hosts may send programs without a token (docs/operate/access.md#tokens).
 javacluster_role_settings:
   gateway: {allow_anonymous: true}
 javacluster_udp: 8000
