@@ -156,7 +156,7 @@ nav:
           - Faster concatenation and lambdas: internals/decisions/0013-linkage-without-method-handles.md
           - Gossip in both directions: internals/decisions/0014-gossip-both-ways.md
           - Several gateways share jobs in PostgreSQL: internals/decisions/0015-jobs-of-several-gateways.md
-          - Interactive programs are replayed, and wait without a slot: internals/decisions/0016-dialogues-are-replayed.md
+          - Interactive programs are replayed: internals/decisions/0016-dialogues-are-replayed.md
           - Tests share a JVM: internals/decisions/0017-tests-share-a-jvm.md
           - Link JUnit's lambdas ahead of time: internals/decisions/0018-link-junit-ahead-of-time.md
           - Attempts have their own queue: internals/decisions/0019-attempts-have-their-own-queue.md

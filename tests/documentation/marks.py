@@ -8,10 +8,6 @@ MAIN_GUIDES = frozenset(
         "docs/teach/projects.md",
         "docs/use/python.md",
         "docs/use/terminal.md",
-        # The same guides in the manuals of release 0.9.0 and earlier, which tests/releases follows.
-        "docs/teach/assignments.md",
-        "docs/use/run-programs.md",
-        "docs/use/test-projects.md",
     }
 )
 """Each further guide takes up to a minute, and its feature has tests of its own."""

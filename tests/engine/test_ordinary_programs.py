@@ -483,9 +483,7 @@ def test_a_program_sees_itself_as_in_plain_java(java: JavaDriver, tmp_path: Path
     outcome = java.outcome(Program((Source("M.java", main_class(_ITSELF)),)))
     assert outcome.runs[0].stdout.decode() == plain.replace(str(tmp_path), "")
     told = java.run(main_class("System.out.print(ProcessHandle.current().info());"))
-    assert told.stdout == b"[]", (
-        "docs/reference/running.md: nothing is known of processes, its own included"
-    )
+    assert told.stdout == b"[]", "docs/reference/running.md: nothing is known of processes, its own included"
 
 
 def test_no_two_jvms_draw_the_same_lots(java: JavaDriver) -> None:

@@ -1,6 +1,6 @@
 """Clients of other systems against a real cluster: Judge0's own, a Piston client, CodeRunner's requests.
 
-What each interface keeps and changes: docs/reference/drop-in/. The exercise is the same for all: read words
+What each interface keeps and changes: docs/use/drop-in/. The exercise is the same for all: read words
 from a support file and standard input, print them in order.
 """
 

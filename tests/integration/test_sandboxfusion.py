@@ -1,4 +1,4 @@
-"""SandboxFusion's own client against a real cluster, and many calls at once (docs/reference/drop-in)."""
+"""SandboxFusion's own client against a real cluster, and many calls at once (docs/use/drop-in)."""
 
 from __future__ import annotations
 

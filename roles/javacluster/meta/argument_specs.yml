@@ -103,7 +103,7 @@ argument_specs:
         default: {}
       javacluster_tokens_file:
         type: str
-        description: A gateway's token file (docs/operate/access.md#tokens) on the controller. Empty means none.
+        description: A gateway's token file (docs/operate/access.md) on the controller. Empty means none.
         default: ""
       javacluster_remove_tokens:
         type: bool

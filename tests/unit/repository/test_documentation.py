@@ -73,7 +73,7 @@ def test_pages_cited_by_path_exist() -> None:
         for file, text in text_files()
         for path, anchor in _CITED.findall(text)
     ]
-    assert {"cluster", "roles", "charts", "Makefile"} <= {file.partition("/")[0] for file, _, _ in cited}
+    assert {"cluster", "roles", "charts", "Vagrantfile"} <= {file.partition("/")[0] for file, _, _ in cited}
     dead = [(file, path, anchor) for file, path, anchor in cited if not _exists(path, anchor)]
     assert dead == []
 
