@@ -99,9 +99,16 @@ def contents_of(
     found = [file for file in files if _is_source(file.name)]
     if len(found) > FILES_MAX:
         raise Unreadable(f"there are {len(found)} sources: at most {FILES_MAX} are allowed")
-    read = _read_sources(found, notes) or [*_read_online_text(files, notes)]
+    not_utf8: list[str] = []
+    read = _read_sources(found, not_utf8) or [*_read_online_text(files, not_utf8)]
+    if read and len(names := [*dict.fromkeys(not_utf8)]) > 1:
+        notes.insert(0, f"{abbreviate(names)} are not UTF-8, and were read as Windows-1252")
+    else:
+        notes += [f"{name}{LEGACY_ENCODING}" for name in not_utf8]
     if not read:
         return Contents({}, {}, tuple(notes), _explain_no_source(files, notes))
+    if not found:
+        notes.append("the source was typed into the platform's text field")
     if not modules:
         return _assemble(_select_versions(read, tested, notes), files, supplied or {}, notes)
     selected = _select_in_modules(read, modules, tested, notes)
@@ -278,31 +285,26 @@ def _is_data(name: str, endings: Sequence[str]) -> bool:
     )
 
 
-def _read_texts(files: Tree, notes: list[str]) -> list[str]:
+def _read_texts(files: Tree, not_utf8: list[str]) -> list[str]:
     """Decode sources, and refuse too large ones before any is parsed. Identical copies count once."""
     if sum(file.size for file in files if file.size <= SOURCE_MAX) > COPIES_MAX:
         raise Unreadable(_TOO_LARGE)
     distinct: dict[str, str] = {}
     texts = []
-    legacy = []
     size = 0
     for file in files:
         text, is_legacy = decode_source(file.read(SOURCE_MAX))
-        if is_legacy and file.name not in legacy:
-            legacy.append(file.name)
+        if is_legacy:
+            not_utf8.append(file.name)
         size += 0 if text in distinct else len(text)
         if size > TOTAL_MAX:
             raise Unreadable(_TOO_LARGE)
         texts.append(distinct.setdefault(text, text))
-    if len(legacy) > 1:
-        notes.insert(0, f"{abbreviate(legacy)} are not UTF-8, and were read as Windows-1252")
-    elif legacy:
-        notes.append(f"{legacy[0]}{LEGACY_ENCODING}")
     return texts
 
 
-def _read_sources(files: Tree, notes: list[str]) -> list[_Source]:
-    texts = _read_texts(files, notes)
+def _read_sources(files: Tree, not_utf8: list[str]) -> list[_Source]:
+    texts = _read_texts(files, not_utf8)
     declared = {text: read_declarations(text) for text in set(texts)}
     folders = ("".join(file.name.rpartition("/")[:2]) for file in files)
     return [
@@ -311,13 +313,11 @@ def _read_sources(files: Tree, notes: list[str]) -> list[_Source]:
     ]
 
 
-def _read_online_text(files: Tree, notes: list[str]) -> Iterable[_Source]:
+def _read_online_text(files: Tree, not_utf8: list[str]) -> Iterable[_Source]:
     """Yield a source that was typed into the text field of a platform, instead of being uploaded."""
     typed = [file for file in files if file.name.rpartition("/")[2] in NAMES][:FILES_MAX]
-    for file, text in zip(typed, map(text_in, _read_texts(typed, notes)), strict=True):
-        declarations = read_declarations(text)
-        if declarations.types:
-            notes.append("the source was typed into the platform's text field")
+    for file, text in zip(typed, map(text_in, _read_texts(typed, not_utf8)), strict=True):
+        if (declarations := read_declarations(text)).types:
             yield _Source(file, text, declarations, "")
 
 

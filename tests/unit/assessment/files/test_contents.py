@@ -96,6 +96,24 @@ def test_an_old_encoding_of_many_sources_is_reported_once(tmp_path: Path) -> Non
     assert found.notes == ("A.java, B.java, C.java, ... are not UTF-8, and were read as Windows-1252",)
 
 
+@pytest.mark.parametrize(
+    ("text", "notes"),
+    [
+        ("für", [f"{name}/text.html is not UTF-8, and was read as Windows-1252" for name in "ab"]),
+        (
+            "class A { } // für",
+            [
+                "a/text.html, b/text.html are not UTF-8, and were read as Windows-1252",
+                "the source was typed into the platform's text field",
+            ],
+        ),
+    ],
+)
+def test_encoding_notes_of_online_texts_are_merged_only_if_they_have_a_class(text, notes, tmp_path) -> None:
+    found = read_zip({f"{name}/text.html": text.encode("cp1252") for name in "ab"}, tmp_path)
+    assert list(found.notes[:2]) == notes
+
+
 def test_copies_and_earlier_versions_do_not_count(tmp_path: Path) -> None:
     old, new = tmp_path / "s/v1/Bank.java", tmp_path / "s/v2/Bank.java"
     files = {"s/v1/Bank.java": BANK, "s/v1/Old.java": "class Old { }", "s/v2/Bank.java": BANK + "// new"}
