@@ -4,6 +4,8 @@ from __future__ import annotations
 
 import re
 
+NO_CODE = "does not compile: "
+"""Precedes the first compile error in the message of a test or a job, which workers send as one text."""
 _AFTER_TEXT = re.compile(r"\n(?:\tat |Caused by: )")
 
 

@@ -14,7 +14,7 @@ from cluster.cli.options import directory_option
 from cluster.cli.up import find_command, port_options
 from cluster.config import NodeConfig, config_of, load, resolve_paths
 from cluster.errors import EnvironmentFault
-from cluster.java.host.library_advice import JUNIT_URL, NO_JUNIT, build_junit_command
+from cluster.java.host.library_advice import JUNIT_URL, build_junit_command
 from cluster.java.host.packages import build_install_script, wrap_as_root
 from cluster.local.cluster import Layout, LocalCluster
 from cluster.local.diagnosis import Finding, Status, diagnose
@@ -53,7 +53,7 @@ def doctor(
         click.echo(f"{finding.status.value:8} {finding.subject:10} {finding.text}")
     if script := _build_repair_script(findings):
         click.echo(f"\nTo install what is missing:\n  {wrap_as_root(script)}")
-    if any(finding.text == NO_JUNIT for finding in findings):
+    if any(finding.needs_junit for finding in findings):
         click.echo(f"\n{junit}")
     if any(finding.status is Status.FAILED for finding in findings):
         ctx.exit(dict(EXIT_STATUS)[EnvironmentFault])

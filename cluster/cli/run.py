@@ -20,7 +20,7 @@ from msgspec.structs import replace
 
 from cluster import client
 from cluster.api.entry_point import name_entry_point
-from cluster.api.failure_message import restore_lines
+from cluster.api.failure_message import NO_CODE, restore_lines
 from cluster.api.protection import list_refusals
 from cluster.api.requests import encode_base64, merge
 from cluster.api.schemas import (
@@ -506,7 +506,7 @@ def _show(result: ProgramResult, sources: list[Path]) -> None:
     if result.verdict is Verdict.OK or (result.verdict is Verdict.RUNTIME_ERROR and explained):
         return  # the program's own output or exit status explains it
     if result.verdict is not Verdict.COMPILE_ERROR or not (compilation and compilation.text):
-        message = read_message(result).partition("; does not compile: ")[0]  # the compiler's text has it
+        message = read_message(result).partition(f"; {NO_CODE}")[0]  # the compiler's text has it
         click.echo(f"{result.verdict}: {message}".removesuffix(": "), err=True)
     if run is not None and run.stack:
         click.echo(run.stack, err=True, nl=False)

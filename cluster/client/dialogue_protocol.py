@@ -27,6 +27,7 @@ from cluster.client.errors import (
     status_error,
 )
 from cluster.errors import ClusterError, JobError, RemoteProtocolError, Unavailable
+from cluster.wire.features import INTERACTIVE
 
 DialogueEvent = api.Compiled | api.Output | api.Waiting | api.Restarted
 
@@ -169,7 +170,7 @@ class DialogueProtocol:
         if isinstance(message, api.Error):
             problem = message.problem
             # Callers respond to NotInteractive with an ordinary run, which would repeat a started program.
-            if not self.started and problem.verdict == "no_worker" and "interactive" in problem.detail:
+            if not self.started and problem.verdict == "no_worker" and INTERACTIVE in problem.detail:
                 raise NotInteractive(problem.detail)
             raise status_error(problem.status, problem.detail, message.retry_after_s or 1.0, problem.result)
         self.started = True

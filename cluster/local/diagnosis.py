@@ -65,6 +65,7 @@ class Finding:
     Attributes:
         packages: the distribution's packages that repair it.
         script: root's commands that repair it, after the packages are installed.
+        needs_junit: a download of JUnit repairs it.
     """
 
     subject: str
@@ -72,6 +73,7 @@ class Finding:
     text: str
     packages: tuple[str, ...] = ()
     script: str = ""
+    needs_junit: bool = False
 
 
 def diagnose(nodes: Sequence[NodeConfig], config_files: Iterable[Path]) -> list[Finding]:
@@ -165,7 +167,7 @@ def check_libraries(java: JavaSettings) -> Iterator[Finding]:
         if jars and name not in names:
             yield Finding("libraries", Status.WARNING, f"a jar of java.libraries.{name} can't be read")
     if needs_junit_download(java.libraries):
-        yield Finding("libraries", Status.WARNING, NO_JUNIT)
+        yield Finding("libraries", Status.WARNING, NO_JUNIT, needs_junit=True)
     elif packages := libraries.list_missing_packages(java.libraries):
         yield Finding("libraries", Status.WARNING, f"not installed: {', '.join(packages)}", tuple(packages))
 

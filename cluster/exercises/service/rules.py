@@ -14,8 +14,6 @@ from cluster.api.times import format_time
 from cluster.assessment.gradebook.change_warnings import find_reveal_time
 from cluster.gateway.problems import invalid
 
-NO_ATTEMPTS = "you have no attempts left"
-
 
 def list_overrides(asked: RulesAsked) -> dict[str, Any]:
     """Return the rules that are set, by their names."""
@@ -106,15 +104,17 @@ def explain_unavailable(rules: Rules, now: float) -> str:
     return ""
 
 
-def explain_refusal(rules: Rules, attempts: Sequence[AttemptSummary], now: float) -> str:
-    """Return why a student cannot submit now; empty if they can."""
+def explain_refusal(
+    rules: Rules, attempts: Sequence[AttemptSummary], now: float, used_up: str = "you have no attempts left"
+) -> str:
+    """Return why a student cannot submit now, which is `used_up` for lack of attempts; empty if they can."""
     if reason := explain_unavailable(rules, now):
         return reason
     if rules.end and rules.end.timestamp() < now:
         event = "the deadline was" if rules.end == rules.deadline else "the period for late work ended"
         return f"{event} at {format_time(rules.end)}"
     if count_left(rules, attempts) == 0 or len(attempts) >= ATTEMPTS_MAX:
-        return NO_ATTEMPTS
+        return used_up
     return ""
 
 
@@ -123,8 +123,7 @@ def list_warnings(
 ) -> tuple[str, ...]:
     """Return what a teacher may have overlooked in the rules of a student."""
     warnings = []
-    if rules != class_rules and (refusal := explain_refusal(rules, attempts, now)):
-        reason = "no attempts are left" if refusal == NO_ATTEMPTS else refusal
+    if rules != class_rules and (reason := explain_refusal(rules, attempts, now, "no attempts are left")):
         warnings.append(f"this student can't submit now: {reason}")
     if rules.deadline and rules.deadline != class_rules.deadline:
         if class_rules.deadline and rules.deadline < class_rules.deadline:

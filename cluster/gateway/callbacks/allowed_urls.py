@@ -5,6 +5,7 @@ The URL comes from a client; unchecked, it would let strangers reach whatever th
 
 from __future__ import annotations
 
+import enum
 import ipaddress
 from collections.abc import Iterable
 from urllib.parse import urlsplit
@@ -13,11 +14,17 @@ from cluster.api.schemas import URL_MAX
 from cluster.config.gateway import ANYBODY, is_network
 
 LISTS = "`gateway.compat.callback_allow` lists the permitted hosts"
-NOT_ALLOWED = f"setting callback is not allowed: {LISTS}"
-"""Judge0's own words where callbacks are off, and what its operator can do."""
-NOT_LISTED = f"is not a host that callbacks may go to: {LISTS}"
 
 Address = ipaddress.IPv4Address | ipaddress.IPv6Address
+
+
+class UrlRefusal(enum.StrEnum):
+    """Why no callback may go to a URL. `DISABLED` begins with Judge0's own words."""
+
+    DISABLED = f"setting callback is not allowed: {LISTS}"
+    NOT_LISTED = f"is not a host that callbacks may go to: {LISTS}"
+    INVALID = "is not a valid URL"
+    CREDENTIALS = "must not hold a user name or password"
 
 
 class Policy:
@@ -30,22 +37,22 @@ class Policy:
         self._networks = [ipaddress.ip_network(entry, strict=False) for entry in entries if is_network(entry)]
         self._names = [entry.lower() for entry in entries if not is_network(entry)]
 
-    def refusal(self, url: str) -> str:
-        """Return why no callback may go to this URL; empty when one may."""
+    def refusal(self, url: str) -> UrlRefusal | None:
+        """Return why no callback may go to this URL; None when one may."""
         if not self._public and not self._networks and not self._names:
-            return NOT_ALLOWED
+            return UrlRefusal.DISABLED
         try:
             parts = urlsplit(url)
             host = parts.hostname or ""
             _port = parts.port
         except ValueError:
-            return "is not a valid URL"
+            return UrlRefusal.INVALID
         plain = url.isascii() and url.isprintable() and " " not in url and "\\" not in url
         if len(url) > URL_MAX or not plain or parts.scheme not in {"http", "https"} or not host:
-            return "is not a valid URL"
+            return UrlRefusal.INVALID
         if parts.username is not None or parts.password is not None:
-            return "must not hold a user name or password"
-        return "" if self._lists(host) else NOT_LISTED
+            return UrlRefusal.CREDENTIALS
+        return None if self._lists(host) else UrlRefusal.NOT_LISTED
 
     def admits(self, address: str) -> bool:
         """Whether a connection may go to that address: a public one, or one that the list holds."""

@@ -21,7 +21,7 @@ from cluster.backoff import increase_backoff
 from cluster.config import CompatSettings
 from cluster.core.shared.private_text import PRIVATE
 from cluster.errors import ConfigError, EnvironmentFault
-from cluster.gateway.callbacks.allowed_urls import LISTS, NOT_ALLOWED, NOT_LISTED, Policy
+from cluster.gateway.callbacks.allowed_urls import LISTS, Policy, UrlRefusal
 from cluster.gateway.callbacks.backoff import choose_delay, compute_longest_delay
 from cluster.gateway.callbacks.http_client import CallbackResponse, Send, make_sender
 from cluster.gateway.callbacks.signatures import Signer
@@ -90,10 +90,11 @@ class Callbacks:
         """
         why = self._policy.refusal(url)
         host = ascii(re.split("[/?#]", url.partition("://")[2])[0].rpartition("@")[2][:80])
-        if why in {NOT_ALLOWED, NOT_LISTED} and host not in self._refused and len(self._refused) < LOGGED_MAX:
+        is_unlisted = why in {UrlRefusal.DISABLED, UrlRefusal.NOT_LISTED}
+        if is_unlisted and host not in self._refused and len(self._refused) < LOGGED_MAX:
             self._refused.add(host)
             self._log.warn("a callback is refused: {lists}" + PRIVATE + "{host}", host=host, lists=LISTS)
-        return why
+        return why.value if why else ""
 
     @property
     def results(self) -> Mapping[str, int]:

@@ -6,6 +6,7 @@ import re
 
 import msgspec
 
+from cluster.api.failure_message import NO_CODE
 from cluster.api.protection import NOT_ALLOWED
 from cluster.java.compile.entry_point import Entry
 from cluster.java.execution.job_run import JobRun
@@ -37,7 +38,6 @@ _LATER_CHECK = re.compile(
     rb"|junit/extensions/"
 )
 """Matches a class file that may run code after the last test of a class. So may a class in a jar."""
-_NO_CODE = "does not compile: "
 _DRIVER = tuple(Source(name, text) for name, text in driver_sources().items())
 
 
@@ -60,7 +60,7 @@ async def perform(work: JobRun) -> JobResult:
         fault = await check_engines(work, opening)
         if fault is not None:
             return msgspec.structs.replace(fault, compilation=compilation)
-    results.add_missing(placed.declared, TestVerdict.COMPILE_ERROR, placed.error and _NO_CODE + placed.error)
+    results.add_missing(placed.declared, TestVerdict.COMPILE_ERROR, placed.error and NO_CODE + placed.error)
     results.add_missing(placed.declared, TestVerdict.ERROR, placed.loss and NOT_ALLOWED + placed.loss)
     return outcome_of(compilation, placed, results)
 
@@ -169,7 +169,7 @@ def outcome_of(compilation: Compilation, placed: Placed, results: Results) -> Jo
     if results.overflowed:
         faults.append(f"only {len(tests)} tests fit into one result: split the tests over several requests")
     if placed.error:
-        faults.append(_NO_CODE + placed.error)
+        faults.append(NO_CODE + placed.error)
     message = "; ".join(filter(None, faults))
     # Not `compile_error`: clients take that to mean that no test ran, and the cache keeps it (C2).
     verdict = Verdict.TESTS_FAILED if message else Verdict.OK

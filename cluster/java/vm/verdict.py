@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import enum
 import signal
+from functools import partial
 
 import attrs
 import msgspec
@@ -30,6 +31,10 @@ class KillCause(enum.StrEnum):
     CANCELLED = "cancelled"
     EXPIRED = "expired"
     BROKEN = "broken"
+
+
+class FailedExit(Run, frozen=True):
+    """A run whose program chose a nonzero exit code. Other nodes receive a plain `Run`."""
 
 
 @attrs.frozen
@@ -140,7 +145,7 @@ def _judge_exit(exit_code: int | None, evidence: RunEvidence, limits: Limits) ->
         is_abrupt = outcome is None and not evidence.exiting
         if is_abrupt and evidence.near_data_limit:
             return Run(Verdict.MEMORY_LIMIT, "native", _describe_memory_limit(limits), exit_code=exit_code)
-        return Run(Verdict.RUNTIME_ERROR, message=_describe_exit(exit_code), exit_code=exit_code)
+        return FailedExit(Verdict.RUNTIME_ERROR, message=f"exit code {exit_code}", exit_code=exit_code)
     value = outcome.payload if outcome is not None and kind == RecordKind.VALUE else None
     has_returned = kind in {RecordKind.VALUE, RecordKind.DONE}
     exited_early = not has_returned and not evidence.is_screen_idle
@@ -155,16 +160,8 @@ def _get_exception_message(record: LauncherRecord | None) -> str:
 
 def find_own_exit_code(run: Run) -> int | None:
     """Return the exit code that a program chose; None if an exception, a signal or a limit ended it."""
-    is_own = run.verdict is Verdict.OK or (
-        run.verdict is Verdict.RUNTIME_ERROR
-        and run.exit_code is not None
-        and run.message == _describe_exit(run.exit_code)
-    )
-    return run.exit_code if is_own else None
-
-
-def _describe_exit(code: int) -> str:
-    return f"exit code {code}"
+    has_failed = run.verdict is Verdict.RUNTIME_ERROR and isinstance(run, FailedExit)
+    return run.exit_code if has_failed or run.verdict is Verdict.OK else None
 
 
 def was_killed_externally(evidence: RunEvidence) -> bool:
@@ -203,42 +200,33 @@ def _decode_exit(evidence: RunEvidence) -> tuple[int | None, int | None]:
 
 
 def _judge_kill(cause: KillCause, limits: Limits, windows_limit: str = "") -> Run:
+    killed = partial(Run, signal=signal.SIGKILL)
     match cause:
         case KillCause.WALL:
-            return Run(
-                Verdict.TIME_LIMIT, "wall", f"ran longer than {limits.wall_s:g} s", signal=signal.SIGKILL
-            )
+            return killed(Verdict.TIME_LIMIT, "wall", f"ran longer than {limits.wall_s:g} s")
         case KillCause.CPU:
-            message = f"used more than {limits.cpu_s:g} s of processor time"
-            return Run(Verdict.TIME_LIMIT, "cpu", message, signal=signal.SIGKILL)
+            return killed(Verdict.TIME_LIMIT, "cpu", f"used more than {limits.cpu_s:g} s of processor time")
         case KillCause.MEMORY:
-            return Run(Verdict.MEMORY_LIMIT, "native", _describe_memory_limit(limits), signal=signal.SIGKILL)
+            return killed(Verdict.MEMORY_LIMIT, "native", _describe_memory_limit(limits))
         case KillCause.STDOUT | KillCause.STDERR | KillCause.VALUE:
-            subject = {KillCause.STDOUT: "standard output", KillCause.STDERR: "standard error"}.get(
-                cause, "the value"
-            )
-            return Run(
-                Verdict.OUTPUT_LIMIT,
-                cause.value,
-                _describe_output_limit(subject, limits),
-                signal=signal.SIGKILL,
-            )
+            streams = {KillCause.STDOUT: "standard output", KillCause.STDERR: "standard error"}
+            message = _describe_output_limit(streams.get(cause, "the value"), limits)
+            return killed(Verdict.OUTPUT_LIMIT, cause.value, message)
         case KillCause.WINDOWS:
-            return Run(Verdict.OUTPUT_LIMIT, cause.value, windows_limit, signal=signal.SIGKILL)
+            return killed(Verdict.OUTPUT_LIMIT, cause.value, windows_limit)
         case KillCause.CHANNEL:
-            return Run(Verdict.RUNTIME_ERROR, message=FORGED_RECORD, signal=signal.SIGKILL)
+            return killed(Verdict.RUNTIME_ERROR, message=FORGED_RECORD)
         case KillCause.CANCELLED:
-            return Run(Verdict.CANCELLED, message="cancelled", signal=signal.SIGKILL)
+            return killed(Verdict.CANCELLED, message="cancelled")
         case KillCause.EXPIRED:
-            return Run(Verdict.EXPIRED, message="the job's deadline passed", signal=signal.SIGKILL)
+            return killed(Verdict.EXPIRED, message="the job's deadline passed")
         case KillCause.BROKEN:
             return Run(Verdict.INTERNAL_ERROR, message="the JVM could not be started")
 
 
 def _judge_signal(signal_number: int, evidence: RunEvidence, limits: Limits) -> Run:
     if signal_number == signal.SIGXCPU or (signal_number == signal.SIGKILL and evidence.near_cpu_limit):
-        message = f"used more than {limits.cpu_s:g} s of processor time"
-        return Run(Verdict.TIME_LIMIT, "cpu", message, signal=signal_number)
+        return msgspec.structs.replace(_judge_kill(KillCause.CPU, limits), signal=signal_number)
     if evidence.near_data_limit:
         return Run(Verdict.MEMORY_LIMIT, "native", _describe_memory_limit(limits), signal=signal_number)
     try:

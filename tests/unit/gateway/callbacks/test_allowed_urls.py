@@ -7,7 +7,7 @@ import socket
 import pytest
 
 from cluster.config.gateway import ANYBODY
-from cluster.gateway.callbacks.allowed_urls import NOT_ALLOWED, NOT_LISTED, Policy
+from cluster.gateway.callbacks.allowed_urls import Policy, UrlRefusal
 from tests.support.callbacks import ALLOWED
 
 
@@ -24,7 +24,7 @@ from tests.support.callbacks import ALLOWED
     ],
 )
 def test_a_host_on_the_list_may_be_called(url: str) -> None:
-    assert Policy(ALLOWED).refusal(url) == ""
+    assert Policy(ALLOWED).refusal(url) is None
 
 
 @pytest.mark.parametrize(
@@ -56,15 +56,15 @@ def test_everybody_else_is_refused(url: str, words: str) -> None:
 
 def test_everybody_public_may_be_allowed() -> None:
     policy = Policy((ANYBODY,))
-    assert policy.refusal("http://grader.example.org/") == ""
+    assert policy.refusal("http://grader.example.org/") is None
     with socket.create_server(("127.0.0.1", 0)) as inside:
         host, port = inside.getsockname()
-        assert policy.refusal(f"http://{host}:{port}/") == NOT_LISTED
+        assert policy.refusal(f"http://{host}:{port}/") is UrlRefusal.NOT_LISTED
         assert not policy.admits(host), "nor may a name lead there"
 
 
 def test_with_an_empty_list_nobody_is_called() -> None:
-    assert Policy(()).refusal("http://grader.example.org/") == NOT_ALLOWED
+    assert Policy(()).refusal("http://grader.example.org/") is UrlRefusal.DISABLED
 
 
 @pytest.mark.parametrize(

@@ -7,16 +7,15 @@ from typing import Any
 import pytest
 
 from cluster.java.judging.helper_verdict import judgement_of
-from cluster.wire.jobs import (
-    Run,
-    Verdict,
-)
+from cluster.java.vm.verdict import FailedExit
+from cluster.wire.jobs import Run, Verdict
 
 
 def _ran(code: int = 0, stdout: bytes = b"", stderr: bytes = b"", **run: Any) -> Run:
     verdict = Verdict.RUNTIME_ERROR if code else Verdict.OK
     message = f"exit code {code}" if code else ""
-    return Run(
+    kind = FailedExit if code and "message" not in run else Run
+    return kind(
         **{"verdict": verdict, "message": message, "exit_code": code, **run}, stdout=stdout, stderr=stderr
     )
 

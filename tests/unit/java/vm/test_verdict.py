@@ -2,12 +2,13 @@
 
 from __future__ import annotations
 
+import msgspec
 import pytest
 
 from cluster.java.vm.protocol import LauncherRecord
-from cluster.java.vm.verdict import KillCause, RunEvidence, judge, was_killed_externally
+from cluster.java.vm.verdict import KillCause, RunEvidence, find_own_exit_code, judge, was_killed_externally
 from cluster.limits import Limits
-from cluster.wire.jobs import Verdict
+from cluster.wire.jobs import Run, Verdict
 
 OOM = LauncherRecord("X", b"hjava.lang.OutOfMemoryError: Java heap space")
 THROWN = LauncherRecord("X", b"\x00java.lang.IllegalStateException: no")
@@ -116,3 +117,14 @@ def test_a_kill_is_external_only_if_no_limit_or_exit_explains_it(
     evidence: RunEvidence, expected: bool
 ) -> None:
     assert was_killed_externally(evidence) is expected
+
+
+def test_an_exception_that_reads_like_an_exit_is_no_exit_and_both_encode_alike() -> None:
+    exited = judge(RunEvidence(None, 1, None, exiting=True), Limits())
+    thrown = judge(
+        RunEvidence(None, 1, None, LauncherRecord("X", b"\x00exit code 1"), exiting=True), Limits()
+    )
+    assert find_own_exit_code(msgspec.structs.replace(exited, stdout=b"text")) == 1
+    assert find_own_exit_code(thrown) is None
+    assert find_own_exit_code(msgspec.structs.replace(exited, verdict=Verdict.TIME_LIMIT)) is None
+    assert msgspec.msgpack.decode(msgspec.msgpack.encode(exited), type=Run) == thrown
