@@ -31,7 +31,8 @@ class ChangingFleet(MaintainedFleet):
 
     @property
     def live(self) -> list[str]:
-        return [host for host in (self.gateway, *self.members) if host not in self.dead]
+        hosts = (self.gateway, *self.members, *self.group("workers"))
+        return [host for host in hosts if host not in self.dead]
 
     @property
     def spare(self) -> list[str]:
@@ -45,7 +46,6 @@ class ChangingFleet(MaintainedFleet):
         machines = yaml.safe_load(Path(INVENTORY, "machines.yml").read_text())
         machines["groups"]["peers"] = f"inventory_hostname in {[*members, *retired]}"
         machines["groups"]["retired"] = f"inventory_hostname in {list(retired)}"
-        machines["groups"]["workers"] = "false"
         address = machines["compose"]["ansible_host"]
         machines["compose"]["ansible_host"] = f"{self.moved}.get(inventory_hostname, {address})"
         Path(self.inventory_path, "machines.yml").write_text(json.dumps(machines))

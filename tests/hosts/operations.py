@@ -16,6 +16,8 @@ from http.client import HTTPSConnection
 from pathlib import Path
 from typing import Any
 
+import yaml
+
 from tests.hosts.fleet import (
     ANSWER_S,
     CLIENTS,
@@ -116,7 +118,8 @@ class MaintainedFleet(Fleet):
 
     def change_limit(self) -> str:
         """Change a setting of all nodes in the inventory; return its new line in node.yml."""
-        seconds = self.variables.get("javacluster_settings", {}).get("limits", {}).get("wall_s", 20) + 1
+        installed = yaml.safe_load(self.read_file("node.yml")[self.gateway])
+        seconds = installed.get("limits", {}).get("wall_s", 20) + 1
         self.variables["javacluster_settings"] = {"java": JAVA, "limits": {"wall_s": seconds}}
         return f"wall_s: {seconds}"
 
