@@ -16,6 +16,9 @@ from pathlib import Path
 
 ROOT = Path(__file__).resolve().parents[1]
 TABLE_HEAD = "| a change of | needs the checks |\n| --- | --- |\n"
+FIRST_MODULE = 6
+"""The column of tests/hosts/scenarios.txt in which the modules begin."""
+CI_SCENARIO = "install"
 USAGE = 64
 
 
@@ -41,6 +44,16 @@ def parse_rules(guide: str) -> list[Rule]:
     return [Rule(_find_code(patterns), _find_code(checks)) for patterns, checks in rows]
 
 
+def parse_scenarios(table: str) -> list[Rule]:
+    """Return a rule for each slow host scenario: a change of one of its test modules needs the scenario."""
+    rows = [line.split() for line in table.splitlines() if line[:1].isalpha()]
+    return [
+        Rule(tuple(f"tests/hosts/test_{module}.py" for module in row[FIRST_MODULE:]), (f"hosts-{row[0]}",))
+        for row in rows
+        if row[0] != CI_SCENARIO
+    ]
+
+
 def _find_code(cell: str) -> tuple[str, ...]:
     return tuple(re.findall(r"`([^`]+)`", cell))
 
@@ -62,7 +75,9 @@ def select_checks(rules: Iterable[Rule], paths: Sequence[str]) -> dict[str, str]
 
 def list_changed_paths(commits: str) -> list[str]:
     """Return the changed files. A moved file counts with both its paths."""
-    paths = _list_paths("diff", "--name-only", "--no-renames", "-z", "--end-of-options", commits, "--")
+    # With two dots, git would also count what the first commit has gained since the branches parted.
+    since_fork = re.sub(r"\.{2,3}", "...", commits)
+    paths = _list_paths("diff", "--name-only", "--no-renames", "-z", "--end-of-options", since_fork, "--")
     if ".." not in commits:
         paths += _list_paths("ls-files", "--others", "--exclude-standard", "-z")
     return paths
@@ -82,6 +97,7 @@ def main(arguments: Sequence[str]) -> int:
     except subprocess.CalledProcessError:  # git has printed the cause
         return USAGE
     rules = parse_rules((ROOT / "CONTRIBUTING.md").read_text(encoding="utf-8"))
+    rules += parse_scenarios((ROOT / "tests/hosts/scenarios.txt").read_text(encoding="utf-8"))
     causes = select_checks(rules, paths)
     if not causes:
         print(f"changed files: {len(paths)}; none needs a slow check")

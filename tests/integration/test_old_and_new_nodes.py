@@ -68,7 +68,7 @@ def start_old(cluster: Live, release: str) -> None:
     scope="module",
     params=[
         *mark_releases(MIXED),
-        pytest.param(WITHOUT_STOP, marks=[pytest.mark.lengthy, pytest.mark.occasional]),
+        pytest.param(WITHOUT_STOP, marks=pytest.mark.lengthy),
     ],
 )
 def release(request):

@@ -23,7 +23,6 @@ RELEASES = {
 }
 """The commit of each release, oldest first. A new line adds a release to all compatibility tests."""
 FIRST = RELEASES["0.1.0"]
-SECOND = RELEASES["0.2.1"]
 LAST = list(RELEASES)[-1]
 MIXED = ("0.1.0", *list(RELEASES)[-2:])
 """The releases whose nodes are tested among today's. The oldest lacks every later feature."""

@@ -6,7 +6,7 @@ import subprocess
 import pytest
 
 from scripts import list_slow_checks
-from scripts.list_slow_checks import Rule, matches, parse_rules, select_checks
+from scripts.list_slow_checks import Rule, matches, parse_rules, parse_scenarios, select_checks
 from tests.support.repository import ROOT
 
 RULES = parse_rules((ROOT / "CONTRIBUTING.md").read_text())
@@ -42,7 +42,7 @@ def test_a_check_is_selected_once_with_its_first_cause():
     assert select_checks(rules, ["c", "a/1", "a/2"]) == {"x": "a/1", "y": "a/1", "z": "c"}
 
 
-def test_moved_and_new_files_count_as_changes(tmp_path, monkeypatch):
+def test_moved_and_new_files_count_as_changes_and_those_of_other_commits_do_not(tmp_path, monkeypatch):
     script = """
         git init && git config user.name test && git config user.email test@localhost
         echo text >old && git add old && git commit -m first
@@ -51,5 +51,11 @@ def test_moved_and_new_files_count_as_changes(tmp_path, monkeypatch):
     subprocess.run(["sh", "-ec", script], cwd=tmp_path, check=True, capture_output=True)
     monkeypatch.setattr(list_slow_checks, "ROOT", tmp_path)
     assert list_slow_checks.list_changed_paths("HEAD~..HEAD") == ["moved", "old"]
+    assert list_slow_checks.list_changed_paths("HEAD..HEAD~") == []
     assert list_slow_checks.list_changed_paths("HEAD") == ["new"]
     assert list_slow_checks.main(["typo..HEAD"]) == list_slow_checks.USAGE
+
+
+def test_a_changed_module_of_the_host_tests_needs_its_scenarios_except_that_of_ci():
+    rules = parse_scenarios((ROOT / "tests/hosts/scenarios.txt").read_text())
+    assert list(select_checks(rules, ["tests/hosts/test_machines.py"])) == ["hosts-lifecycle"]
