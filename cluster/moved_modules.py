@@ -10,6 +10,7 @@ from importlib.machinery import ModuleSpec
 from types import ModuleType
 from typing import Any
 
+_AUTH = ("cluster.gateway.auth.access", "cluster.gateway.auth.tokens")
 _GRADES = tuple(f"cluster.assessment.scoring.{name}" for name in ("grades", "scorer", "withholding"))
 _SUBMISSIONS = ("cluster.assessment.model.submission", "cluster.grading.students.submissions")
 
@@ -61,6 +62,7 @@ MOVED_MODULES: Mapping[str, tuple[str, ...]] = {
         "cluster.client.retry",
     ),
     "cluster.extensions": ("cluster.node.extensions",),
+    "cluster.gateway.auth.tokens_and_rate_limits": _AUTH,
     "cluster.grading.classroom.case_files": ("cluster.projects.case_files",),
     "cluster.grading.grades": _GRADES,
     "cluster.grading.model": ("cluster.assessment.model.assignment",),

@@ -18,7 +18,8 @@ NAMES = {
     "cluster.client.answers": "ClusterView NodeView Refused Rejected",
     "cluster.client.blocking": "GLANCE_S Reply follow_program log_lines look run run_program",
     "cluster.client.grading": "LONG_RETRY InMemory Kept Pause Work grading_steps",
-    "cluster.grading.grades": "Grade Test INCONCLUSIVE",
+    "cluster.gateway.auth.tokens_and_rate_limits": "ADDRESSES_MAX Access Caller access_of bearer",
+    "cluster.grading.grades": "Grade Test INCONCLUSIVE PASSED SKIPPED",
     "cluster.grading.model": "Assignment Role",
     "cluster.grading.model.assignment": "Assignment Role",
     "cluster.grading.model.submission": "Student Submission",
@@ -64,6 +65,7 @@ def test_the_gateways_earlier_modules_of_exercises_have_their_successors_names()
         for successor in map(importlib.import_module, successors):
             name = next(name for name in reversed(vars(successor)) if not name.startswith("_"))
             assert getattr(module, name) is getattr(successor, name)
+    assert importlib.import_module("cluster.gateway.exercises.rules").NO_ATTEMPTS
 
 
 @pytest.mark.parametrize("name", RENAMED_NAMES)

@@ -22,6 +22,7 @@ DECIMALS = 2
 TESTS = "Tests"
 """The name of the part that the teacher's tests give."""
 
+SKIPPED = Verdict.SKIPPED  # for programs that import it from `cluster.grading.grades`
 
 RESOLVE_DEPENDENCY = (
     "let Maven resolve it, put its jar into the folder `lib` and list only the others under `dependencies` "

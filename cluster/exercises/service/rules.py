@@ -14,6 +14,8 @@ from cluster.api.times import format_time
 from cluster.assessment.gradebook.change_warnings import find_reveal_time
 from cluster.gateway.problems import invalid
 
+NO_ATTEMPTS = "you have no attempts left"
+
 
 def list_overrides(asked: RulesAsked) -> dict[str, Any]:
     """Return the rules that are set, by their names."""
@@ -105,7 +107,7 @@ def explain_unavailable(rules: Rules, now: float) -> str:
 
 
 def explain_refusal(
-    rules: Rules, attempts: Sequence[AttemptSummary], now: float, used_up: str = "you have no attempts left"
+    rules: Rules, attempts: Sequence[AttemptSummary], now: float, used_up: str = NO_ATTEMPTS
 ) -> str:
     """Return why a student cannot submit now, which is `used_up` for lack of attempts; empty if they can."""
     if reason := explain_unavailable(rules, now):
