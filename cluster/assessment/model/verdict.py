@@ -41,6 +41,9 @@ class Verdict(enum.StrEnum):
         unknown._name_ = unknown._value_ = value
         return unknown
 
+    def __reduce_ex__(self, _protocol: object) -> tuple[type[Verdict], tuple[str]]:
+        return Verdict, (self.value,)  # Python 3.11 may pickle by name, and an unknown verdict is no member
+
 
 PASSED = frozenset({Verdict.OK, Verdict.PASSED})
 LIMIT_VERDICTS = frozenset({Verdict.TIME_LIMIT, Verdict.MEMORY_LIMIT, Verdict.OUTPUT_LIMIT})

@@ -1,7 +1,9 @@
 """Verdicts are enums that keep their spelling, also those of another release."""
 
 import ast
+import copy
 import json
+import pickle
 from pathlib import Path
 
 import msgspec
@@ -37,6 +39,16 @@ def test_an_unknown_verdict_is_a_failure_and_adds_no_member():
     members = list(Verdict)
     assert Verdict("from_a_later_release") not in PASSED | INCONCLUSIVE
     assert list(Verdict) == members
+
+
+@pytest.mark.parametrize(
+    "duplicate", [copy.copy, copy.deepcopy, lambda each: pickle.loads(pickle.dumps(each))]
+)
+@pytest.mark.parametrize("word", ["ok", "", "from_a_later_release", "OK"])
+def test_a_verdict_can_be_copied_and_pickled(duplicate, word):
+    copied = duplicate(Verdict(word))
+    assert (type(copied), copied) == (Verdict, word)
+    assert duplicate(Verdict.OK) is Verdict.OK
 
 
 def test_a_verdict_that_is_no_text_is_refused():
