@@ -23,13 +23,8 @@ def result_bytes(result: JobResult) -> int:
     """Approximate size of a result in memory and on the wire."""
     total = OVERHEAD + len(result.message) + len(result.trace or b"")
     for run in result.runs:
-        total += (
-            len(run.stdout)
-            + len(run.stderr)
-            + len(run.value or b"")
-            + _text_bytes(run.message)
-            + len(run.detail)
-        )
+        total += len(run.stdout) + len(run.stderr) + len(run.value or b"")
+        total += _text_bytes(run.message) + len(run.detail)
         total += _SEGMENT_BYTES * len(run.interleaving) + _files_bytes((), run.files)
         total += sum(_text_bytes(file.name) for file in run.files_omitted) + _text_bytes(run.stack or "")
         total += sum(map(_text_bytes, run.files_removed or ()))
@@ -47,11 +42,8 @@ def result_bytes(result: JobResult) -> int:
         total += sum(OVERHEAD + _text_bytes(item.message) for item in query.diagnostics)
         total += sum(_text_bytes(item.name + item.detail + item.imported) for item in query.completions)
     for reason in result.unverified or ():
-        total += (
-            _text_bytes(reason.file)
-            + _text_bytes(reason.api)
-            + sum(_text_bytes(other.file) for other in reason.others)
-        )
+        total += _text_bytes(reason.file) + _text_bytes(reason.api)
+        total += sum(_text_bytes(other.file) for other in reason.others)
     total += sum(map(_unit_test_bytes, result.unit_tests))
     for variant in result.variants:
         total += sum(OVERHEAD + _text_bytes(test.test_class + test.name) for test in variant.tests)
