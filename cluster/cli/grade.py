@@ -18,7 +18,7 @@ from cluster import client
 from cluster.api.gradebook import Score
 from cluster.assessment.contest.judging import submission_of
 from cluster.assessment.feedback import points_of
-from cluster.assessment.model.assignment import Assignment, Role, SolutionWarning
+from cluster.assessment.model.assignment import Assignment, Role
 from cluster.assessment.model.problem import Problem
 from cluster.assessment.model.submission import Student, Submission
 from cluster.assessment.scoring.grades import Grade
@@ -196,7 +196,7 @@ def grade(
             else:
                 output.print_points(rubric)
         remarks = ClassRemarks(grades)
-        is_verified = model.solution and not any(isinstance(each, SolutionWarning) for each in warnings)
+        is_verified = model.solution and not (rubric and rubric.assignment.is_solution_suspect)
         if not is_verified and not class_failure:
             warnings += remarks.find_unpassed()
         warnings += remarks.find_changed_tests()

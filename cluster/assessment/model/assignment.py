@@ -28,12 +28,6 @@ ANY_FILE = ""
 """The path of an `OutputFile` with which a run of the solution returns every file that it writes."""
 
 
-class SolutionWarning(str):
-    """A warning that the solution fails or lacks a setting, so it does not show that the tests are right."""
-
-    __slots__ = ()
-
-
 class Role(StrEnum):
     """The purpose of a file in an assignment."""
 
@@ -249,6 +243,7 @@ class Assignment:
         correct: the version with which those tests must pass. Verification builds it from the solution.
         style: Checkstyle's jars and configurations, once they are prepared for a cluster.
         output_folders: the empty folders with which input/output tests start.
+        is_solution_suspect: the solution fails or lacks a setting, so it does not prove the tests right.
     """
 
     title: str
@@ -275,6 +270,7 @@ class Assignment:
     correct: ProvidedFiles | None = None
     style: Style | None = None
     output_folders: tuple[str, ...] = ()
+    is_solution_suspect: bool = False
 
     def select(self, *roles: Role) -> list[SourceFile]:
         """Return the sources that have one of these roles."""

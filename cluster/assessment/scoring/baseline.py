@@ -10,7 +10,7 @@ import attrs
 
 from cluster.api.points import points_in
 from cluster.api.protection import NOT_ALLOWED, is_covered, list_allowed
-from cluster.assessment.model.assignment import Assignment, Environment, Role, SolutionWarning, SourceFile
+from cluster.assessment.model.assignment import Assignment, Environment, Role, SourceFile
 from cluster.assessment.model.submission import Contents, Student, Submission
 from cluster.assessment.model.verdict import Verdict
 from cluster.assessment.scoring.dialogs import has_missed_screen, suggest_dialogs
@@ -195,7 +195,9 @@ def build_rubric(assignment: Assignment, baseline: Baseline, policy: Policy) -> 
         warnings += _check_compilation(units.compilation, unused)
     if has_solution:
         solution = _score(rubric, baseline.reference)
-        warnings += _check_solution_points(solution)
+        if solution.points != solution.points_max:
+            warnings.append(_describe_solution_points(solution))
+            rubric = attrs.evolve(rubric, assignment=attrs.evolve(assignment, is_solution_suspect=True))
         if earns_nothing(solution):
             diagnosis = diagnose(solution, baseline.solution)
             rubric = attrs.evolve(rubric, solution_failure=diagnosis.describe())
@@ -375,14 +377,12 @@ def _fails_to_build(test: UnitResult) -> bool:
     return test.verdict == Verdict.COMPILE_ERROR or _LINKAGE_ERROR.search(exception) is not None
 
 
-def _check_solution_points(solution: Grade) -> Iterator[str]:
-    if solution.points == solution.points_max:
-        return
+def _describe_solution_points(solution: Grade) -> str:
     failed = ", ".join(test.name for test in solution.tests if test.is_failure)
     earned = "no"
     if solution.points is not None:
         earned = f"{number(solution.points)} of {number(solution.points_max)}"
-    yield SolutionWarning(f"The solution has {earned} points: {failed or solution.trouble}")
+    return f"The solution has {earned} points: {failed or solution.trouble}"
 
 
 def _check_empty(rubric: Rubric, empty: Grade) -> Iterator[str]:

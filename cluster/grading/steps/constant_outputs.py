@@ -42,7 +42,7 @@ def check_input_matters(assignment: Assignment, solution: Solution) -> Rounds[No
         finding = yield from _explain_constant(assignment, solution, cases, derived)
         if finding is None:
             continue
-        remedy = yield from find_remedy(assignment, solution)
+        remedy, _ = yield from find_remedy(assignment, solution)
         remedy = remedy or suggest_dialogs(assignment.settings, solution.texts)
         if remedy:
             raise ConfigError(f"{finding.problem}. {remedy}")

@@ -10,7 +10,7 @@ from collections.abc import Iterator, Sequence
 import attrs
 
 from cluster.api.returned_files import UNLISTED
-from cluster.assessment.model.assignment import Assignment, Case, SolutionWarning
+from cluster.assessment.model.assignment import Assignment, Case
 from cluster.assessment.model.settings import (
     ARGUMENT,
     ARGUMENT_FILE,
@@ -74,20 +74,22 @@ def list_written(runs: Sequence[SolutionRun]) -> list[str]:
     return sorted(names - {UNLISTED})
 
 
-def describe_missed_files(assignment: Assignment, solution: Solution) -> Rounds[str]:
-    """Return a warning if the tests miss files that the solution reads or writes."""
+def review_files(assignment: Assignment, solution: Solution) -> Rounds[Assignment]:
+    """Add a warning if the tests miss files that the solution reads or writes."""
     cases = select_programs(assignment.cases)
     if not cases or not solution.may_use_files or assignment.checker or assignment.interactor:
-        return ""
+        return assignment
     runs = yield from solution.observe(assignment, cases[:OBSERVED_MAX])
     if _may_miss_input(assignment, runs):
-        return (yield from find_remedy(assignment, solution))
+        remedy, needs_setting = yield from find_remedy(assignment, solution)
+        return attrs.evolve(assignment, is_solution_suspect=needs_setting).with_warnings(remedy)
     if not _list_uncompared(assignment, runs):
-        return ""
+        return assignment
     runs += yield from _observe_all(assignment, solution, cases[OBSERVED_MAX:])
     names = _list_uncompared(assignment, runs)
     advice = _advise_comparing(assignment, runs, names)
-    return f"the solution writes {abbreviate(names)}, which no test compares: {advice}"
+    warning = f"the solution writes {abbreviate(names)}, which no test compares: {advice}"
+    return assignment.with_warnings(warning)
 
 
 def _observe_all(
@@ -177,11 +179,11 @@ def _passes_with(assignment: Assignment, run: SolutionRun, content: bytes | None
     return content is not None and not compare_content(given, content, assignment.settings.comparison)
 
 
-def find_remedy(assignment: Assignment, solution: Solution) -> Rounds[str]:
-    """Return other settings with which the solution works in all tests; empty if none is known."""
+def find_remedy(assignment: Assignment, solution: Solution) -> Rounds[tuple[str, bool]]:
+    """Return advice for a failing solution, if any is known, and whether other settings may make it work."""
     cases = select_programs(assignment.cases)
     if not cases or assignment.interactor:
-        return ""
+        return "", False
     examples = _choose_examples(cases)
     wirings = _list_wirings(assignment, solution) if solution.may_use_files else ()
     obstacle = ""
@@ -191,7 +193,7 @@ def find_remedy(assignment: Assignment, solution: Solution) -> Rounds[str]:
             continue
         runs = yield from _observe_all(assignment, solution, _connect(assignment, cases, wiring))
         if _has_unfinished(runs):
-            return SolutionWarning(f"The solution may need other settings: {_UNFINISHED}")
+            return f"The solution may need other settings: {_UNFINISHED}", True
         names = list_written(runs)
         if not _can_compare(names):
             continue
@@ -201,12 +203,12 @@ def find_remedy(assignment: Assignment, solution: Solution) -> Rounds[str]:
             entries[entries.index(ARGUMENT_FILE)] = ARGUMENT
         change = _describe_change(assignment, wiring.input_file, entries)
         if not change:  # the settings are right, and the cause is another
-            return ""
+            return "", False
         if not fit.failed:
-            return SolutionWarning(f"The solution works if you {change} in {FILE}")
+            return f"The solution works if you {change} in {FILE}", True
         obstacle = obstacle or _suggest_arguments(solution, [run.case for run in runs])
         obstacle = obstacle or f"No `input_file` or `output_file` fits all tests: {fit.describe_failures()}"
-    return obstacle or _suggest_arguments(solution, cases)
+    return obstacle or _suggest_arguments(solution, cases), False
 
 
 def _suggest_arguments(solution: Solution, cases: Sequence[Case]) -> str:

@@ -8,7 +8,7 @@ from typing import Any
 
 import attrs
 
-from cluster.assessment.model.assignment import Assignment, SolutionWarning
+from cluster.assessment.model.assignment import Assignment
 from cluster.assessment.model.verdict import Verdict
 from cluster.assessment.scoring.protection import Policy, select_tests
 from cluster.assessment.scoring.responses import RunResult
@@ -52,7 +52,7 @@ def check_read_only_data(
     if not gained:
         return []
     tests = abbreviate([f"{test_class.rpartition('.')[2]}.{method}" for test_class, method in gained])
-    return [SolutionWarning(f"The solution fails {tests} because {_READ_ONLY}: {remedy}")]
+    return [f"The solution fails {tests} because {_READ_ONLY}: {remedy}"]
 
 
 def _select_named(paths: Sequence[str], sources: Sequence[str]) -> list[str]:

@@ -88,7 +88,7 @@ def _suggest_remedies(
     if any(run.result.verdict in LIMIT_VERDICTS for run in failed):
         remedies.append(RAISE_LIMITS)
     if Verdict.RUNTIME_ERROR in verdicts:
-        remedy = yield from find_remedy(assignment, solution)
+        remedy, _ = yield from find_remedy(assignment, solution)
         remedies.append(
             remedy or "It must end with the exit status 0, and gets the assignment's other files as data"
         )
@@ -106,7 +106,7 @@ def check_written(assignment: Assignment, solution: Solution, runs: Sequence[Sol
     if not unwritten:
         return
     problem = f"the solution writes {abbreviate(unwritten)} in no test"
-    remedy = yield from find_remedy(assignment, solution)
+    remedy, _ = yield from find_remedy(assignment, solution)
     if remedy:
         raise SettingError("output_file", f"{problem}. {remedy}")
     raise SettingError("output_file", f"{problem}: correct the name")

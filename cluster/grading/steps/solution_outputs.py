@@ -22,7 +22,7 @@ from cluster.errors import ConfigError, DetailedConfigError
 from cluster.formatting import abbreviate
 from cluster.grading.steps import main_classes, solution_checks
 from cluster.grading.steps.constant_outputs import check_input_matters
-from cluster.grading.steps.file_settings import describe_missed_files
+from cluster.grading.steps.file_settings import review_files
 from cluster.grading.steps.given_outputs import decode_outputs, describe_doubtful_outputs
 from cluster.grading.steps.leftover_outputs import withhold_leftovers
 from cluster.grading.steps.misplaced_files import check_files_found
@@ -72,9 +72,9 @@ def complete_cases(assignment: Assignment, environment: Environment) -> Rounds[A
     if any(case.awaits_solution for case in assignment.cases):
         assignment = yield from _take_outputs(assignment, solution)
     assignment = _locate_prompts(assignment)
-    missed_files = yield from describe_missed_files(assignment, solution)
+    assignment = yield from review_files(assignment, solution)
     doubtful_outputs = yield from describe_doubtful_outputs(assignment, solution)
-    return assignment.with_warnings(missed_files, doubtful_outputs)
+    return assignment.with_warnings(doubtful_outputs)
 
 
 def _prepare_files(assignment: Assignment, solution: Solution | None) -> Rounds[Assignment]:

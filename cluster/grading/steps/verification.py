@@ -103,9 +103,7 @@ class Verifier:
         baseline.check_environment(self._assignment, self._environment, runs)
         yield from self._check_libraries(runs, submissions)
         rubric: Rubric = yield Work(lambda: baseline.build_rubric(self._assignment, runs, policy))
-        warnings = list(rubric.warnings)
-        warnings += yield from self._review_unit_tests(policy)
-        rubric = attrs.evolve(rubric, warnings=tuple(warnings))
+        rubric = yield from self._review_unit_tests(rubric, policy)
         return (yield from self._review_starter(rubric, policy))
 
     @property
@@ -216,18 +214,20 @@ class Verifier:
         warnings = baseline.check_libraries(assignment, missing, survey, self._environment, runs.solution)
         self._assignment = assignment.with_warnings(*warnings)
 
-    def _review_unit_tests(self, policy: Policy) -> Generator[Step, Any, list[str]]:
-        """Return the warnings about the unit tests' data files and helper classes."""
+    def _review_unit_tests(self, rubric: Rubric, policy: Policy) -> Generator[Step, Any, Rubric]:
+        """Add the warnings about the unit tests' data files and helper classes."""
         assignment = self._assignment
         if not assignment.tests:
-            return []
+            return rubric
         solution = self._solution_sources
         reference = _get_unit_result(self._reference_results)
         warnings = yield from check_read_only_data(
             assignment, policy, solution, reference, self._run_solution
         )
+        if warnings and assignment.solution:
+            rubric = attrs.evolve(rubric, assignment=attrs.evolve(assignment, is_solution_suspect=True))
         warnings += yield Work(lambda: list(describe_helpers(assignment, solution)))
-        return warnings
+        return attrs.evolve(rubric, warnings=(*rubric.warnings, *warnings))
 
     def _review_starter(self, rubric: Rubric, policy: Policy) -> Generator[Step, Any, Rubric]:
         """Record in the rubric whether the unchanged starter code earns every point."""

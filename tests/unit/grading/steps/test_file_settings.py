@@ -6,10 +6,10 @@ import pytest
 
 from cluster.assessment.model.settings import read_settings
 from cluster.grading.steps.file_settings import (
-    describe_missed_files,
     find_remedy,
     find_uncompared_results,
     list_written,
+    review_files,
 )
 from tests.support.fake_solution import finish, prepare
 
@@ -47,7 +47,21 @@ def test_the_result_of_an_earlier_run_does_not_hide_a_written_file(tmp_path, lef
 
 
 def test_a_remedy_has_the_files_of_all_tests(tmp_path):
-    assert "`output_file: [june.txt, may.txt]`" in finish(find_remedy(*prepare(tmp_path, copy_named, FILES)))
+    remedy, needs_setting = finish(find_remedy(*prepare(tmp_path, copy_named, FILES)))
+    assert "`output_file: [june.txt, may.txt]`" in remedy
+    assert needs_setting
+
+
+@pytest.mark.parametrize(
+    ("program", "files", "is_suspect"),
+    [
+        (copy_argument, TWELVE_PAIRS, True),
+        (copy_argument, TWELVE_PAIRS | {"12.out": "0"}, False),
+        (save_as("plan.txt"), {"1.in": "20"}, False),
+    ],
+)
+def test_a_solution_is_suspect_if_it_works_only_with_other_settings(tmp_path, program, files, is_suspect):
+    assert finish(review_files(*prepare(tmp_path, program, files))).is_solution_suspect == is_suspect
 
 
 @pytest.mark.parametrize(("program", "uncompared"), [(copy_named, ["may.txt"]), (copy_and_print, [])])
@@ -61,8 +75,8 @@ def test_one_test_shows_whether_the_result_is_only_in_a_file(tmp_path, program, 
     [(copy_argument, "`output_file: argument`"), (save_as("plan.txt"), "`output_file: plan.txt`")],
 )
 def test_a_setting_is_offered_only_if_the_last_test_passes_too(tmp_path, program, setting):
-    assert setting in finish(describe_missed_files(*prepare(tmp_path, program, TWELVE_PAIRS)))
-    warning = finish(describe_missed_files(*prepare(tmp_path, program, TWELVE_PAIRS | {"12.out": "0"})))
+    assert setting in finish(review_files(*prepare(tmp_path, program, TWELVE_PAIRS))).warnings[-1]
+    [warning] = finish(review_files(*prepare(tmp_path, program, TWELVE_PAIRS | {"12.out": "0"}))).warnings
     assert setting not in warning
     assert "the solution fails 12." in warning
 
@@ -70,13 +84,13 @@ def test_a_setting_is_offered_only_if_the_last_test_passes_too(tmp_path, program
 def test_a_program_with_further_arguments_is_offered_tests_with_args(tmp_path):
     join = "class Join { void main(String[] paths) { new FileWriter(paths[2]); } }"
     files = {"copy.in": "first", "join.in": "b", "solution/Join.java": join}
-    remedy = finish(find_remedy(*prepare(tmp_path, copy_argument, files, "main_class: {join: Join}")))
+    remedy, _ = finish(find_remedy(*prepare(tmp_path, copy_argument, files, "main_class: {join: Join}")))
     assert remedy.startswith("A program reads `args[2]`: give each test its arguments")
 
 
 @pytest.mark.parametrize("name", ["plan", "my plan.txt", "no", "12", "stdout", "a, [b] #c", "Größe", ".plan"])
 def test_the_offered_setting_names_any_written_file(tmp_path, name):
-    warning = finish(describe_missed_files(*prepare(tmp_path, save_as(name), {"1.in": "20"})))
+    [warning] = finish(review_files(*prepare(tmp_path, save_as(name), {"1.in": "20"}))).warnings
     settings = re.findall("`(output_file: .*?)`", warning)
     assert [read_settings(setting.encode()).output_paths for setting in settings] == [(name,), (name,)]
 
@@ -88,5 +102,5 @@ def test_an_unfinished_run_is_not_blamed_on_its_test(tmp_path, program):
             raise TimeoutError
         return program(case, files)
 
-    warning = finish(describe_missed_files(*prepare(tmp_path, starve_last, TWELVE_PAIRS)))
+    [warning] = finish(review_files(*prepare(tmp_path, starve_last, TWELVE_PAIRS))).warnings
     assert warning.endswith("repeat the command")
