@@ -203,6 +203,8 @@ def check_config(ctx: click.Context, file: Path) -> None:
 
     Exits with 78 if there is a problem. Warnings do not count, such as those about missing files.
     """
+    from ipaddress import ip_address
+
     from cluster.config import load
 
     try:
@@ -210,6 +212,14 @@ def check_config(ctx: click.Context, file: Path) -> None:
     except ConfigError as error:
         for problem in error.problems:
             click.echo(f"{file}: {problem}" if str(file) not in problem else problem, err=True)
+        ctx.exit(dict(EXIT_STATUS)[ConfigError])
+    try:
+        ip_address(config.listen or config.me.host)
+    except ValueError:
+        name = config.listen or config.me.host
+        click.echo(
+            f"{file}: this node can't listen on the name `{name}`: set $.listen to its IP address", err=True
+        )
         ctx.exit(dict(EXIT_STATUS)[ConfigError])
     _warn_of_ignored(file, config.gateway.tokens_file)
     for warning in config.warnings():

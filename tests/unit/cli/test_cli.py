@@ -28,9 +28,21 @@ def test_check_config_prints_a_line_for_each_problem(tmp_path: Path) -> None:
     assert invoke("check-config", str(tmp_path / "none.yml")).exit_code == 78
 
 
+def test_check_config_refuses_a_name_to_listen_on(tmp_path):
+    file = tmp_path / "node.yml"
+    document = node_document()
+    file.write_text(yaml.safe_dump(document))
+    ran = invoke("check-config", str(file))
+    assert ran.exit_code == 78
+    assert "can't listen on the name `h`" in ran.stderr
+    file.write_text(yaml.safe_dump(document | {"listen": "::"}))
+    assert invoke("check-config", str(file)).exit_code == 0
+
+
 def test_check_config_accepts_repeated_keys_with_a_warning(tmp_path):
     file = tmp_path / "node.yml"
-    file.write_text("cluster: old\n" + yaml.safe_dump(node_document(gateway={"tokens_file": "tokens.yml"})))
+    document = node_document(listen="::", gateway={"tokens_file": "tokens.yml"})
+    file.write_text("cluster: old\n" + yaml.safe_dump(document))
     (tmp_path / "tokens.yml").write_text("tokens: [lost]\ntokens: []\n")
     ran = invoke("check-config", str(file))
     assert ran.exit_code == 0
