@@ -40,7 +40,7 @@ def wait_until_copied(fleet: Fleet, host: str) -> None:
 
 
 def expect_advice(fleet: Fleet) -> None:
-    advice = re.compile(r"no majority of its hosts works: .*recover_majority\.yml")
+    advice = re.compile(r"no majority of its hosts works: .*Two hosts are lost")
     eventually(lambda: advice.search(read_status(fleet)), "status names the playbook", GIVE_UP_S)
 
 

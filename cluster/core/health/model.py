@@ -40,7 +40,11 @@ DAMAGE_CAUSES = frozenset({Cause.JDK, Cause.DISK})
 NAMED_MAX = 5
 """Maximum number of faults, and of nodes with one fault, that a description lists. It counts the rest."""
 
-_START_OR_RECOVER = "start the others, or if they are lost, run playbooks/recover_majority.yml"
+_START_OR_RECOVER = (
+    "start the others, or admit their UDP ports in the firewalls; "
+    "only if their hosts are lost, see 'A lost majority' in the manual"
+)
+"""A node that a firewall cuts off can't tell a healthy or a new cluster from a lost one."""
 
 _CAUSES_BY_NAME = {cause.value: cause for cause in Cause}
 

@@ -78,9 +78,9 @@ def test_a_database_that_cannot_fail_over_tolerates_nothing(changes, fault):
 def test_recovery_is_advised_only_without_a_majority():
     reports = build_reports()
     reports["db-1"] = "it is down"
-    assert "recover_majority.yml" not in assess_hosts(reports).faults[-1]
+    assert "Two hosts are lost" not in assess_hosts(reports).faults[-1]
     reports["db-2"] = "it is down"
-    assert "recover_majority.yml" in assess_hosts(reports).faults[-1]
+    assert "Two hosts are lost" in assess_hosts(reports).faults[-1]
 
 
 def test_five_hosts_tolerate_only_as_many_failures_as_they_have_synchronous_standbys():
