@@ -12,10 +12,13 @@ launcher is put on the boot class path instead, and each start takes some 7 ms m
 from __future__ import annotations
 
 import re
+import shutil
 import subprocess
 from collections.abc import Iterable
 from contextlib import suppress
 from pathlib import Path, PurePath
+
+from twisted.logger import Logger
 
 from cluster.java.compile.bytecode import CannotInsert
 from cluster.java.host.startup_steps import next_part
@@ -45,6 +48,7 @@ from cluster.java.jdk.harness import classes_of, jar_of
 from cluster.java.jdk.hash_patches import CALLERS, patch_callers
 from cluster.java.jdk.seed_patches import GENERATORS, patch_generators
 from cluster.java.jdk.shutdown_patch import SHUTDOWN_CLASS, patch_shutdown
+from cluster.limits import MIB
 
 LAUNCHER = frozenset(
     {"Constants", "Launcher", "Libraries", "Link", "Streams", "SystemProperties", "UnitTests", "Warmup"}
@@ -61,6 +65,8 @@ _FORM = 6
 """Raised when an image of the same parts is made in another way, so that no kept image is of the old form."""
 
 _TOOLS_QUICK = tuple(f"-J{flag}" for flag in QUICK)
+
+_log = Logger()
 
 
 def modules_of(jdk: Jdk) -> Path:
@@ -83,8 +89,22 @@ def prepare(jdk: Jdk, directory: Path) -> Artifact | None:
         if not is_intact(path) and not _make(jdk, path):
             return None
         return hold(path, made_of)
-    except (OSError, subprocess.SubprocessError):
+    except (OSError, subprocess.SubprocessError) as error:
+        _log.warn(
+            "programs start more slowly, and can't have a seed, until a start makes the JDK's image: {why}",
+            why=_explain(error, jdk, directory),
+        )
         return None
+
+
+def _explain(error: Exception, jdk: Jdk, directory: Path) -> str:
+    """Return why there is no image. A JVM that has filled the disk shows only its exit status."""
+    with suppress(OSError):
+        needed = modules_of(jdk).stat().st_size
+        free = shutil.disk_usage(directory).free
+        if free < needed:
+            return f"it needs {needed // MIB} MiB in {directory}, and {free // MIB} MiB are free"
+    return str(error)
 
 
 def _make(jdk: Jdk, image: Path) -> bool:

@@ -7,8 +7,11 @@ from __future__ import annotations
 
 import subprocess
 from pathlib import Path
+from types import SimpleNamespace
 
 import pytest
+
+from twisted.logger import LogLevel, capturedLogs, formatEvent
 
 from cluster.java.jdk.artifact_cache import Artifact
 from cluster.java.jdk.compilation import IMAGE, LAMBDAS, LINKED
@@ -44,6 +47,19 @@ def test_there_is_none_where_none_can_be_made(kit: Jdk, tmp_path: Path) -> None:
     assert prepare(kit, tmp_path) is None
     modules_of(kit).unlink()
     assert prepare(kit, tmp_path) is None
+
+
+def test_image_that_lacks_space_is_a_warning(kit, tmp_path, monkeypatch):
+    def fail(_jdk, _path):
+        raise subprocess.CalledProcessError(1, "java")
+
+    monkeypatch.setattr("cluster.java.jdk.modules_image._make", fail)
+    monkeypatch.setattr("shutil.disk_usage", lambda _path: SimpleNamespace(free=0))
+    with capturedLogs() as events:
+        assert prepare(kit, tmp_path) is None
+    (event,) = events
+    assert event["log_level"] is LogLevel.warn
+    assert f"in {tmp_path}, and 0 MiB are free" in formatEvent(event)
 
 
 def test_what_a_killed_node_left_unfinished_is_cleared_away(kit: Jdk, tmp_path: Path) -> None:
