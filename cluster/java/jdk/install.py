@@ -67,7 +67,7 @@ def install(url: str, sha256: str, directory: Path, release: int = 0, name: str 
     if not re.fullmatch(r"[0-9a-fA-F]{64}", sha256):
         raise InstallError("the archive's SHA-256 must be given as 64 hexadecimal digits")
     try:
-        directory.mkdir(parents=True, exist_ok=True)
+        _make_directories(directory)
         with tempfile.TemporaryDirectory(prefix=".download-", dir=directory) as staging:
             archive = Path(staging, "archive")
             unpacked = Path(staging, "unpacked")
@@ -81,6 +81,14 @@ def install(url: str, sha256: str, directory: Path, release: int = 0, name: str 
             return target
     except OSError as error:
         raise InstallError(f"cannot install into {directory}: {error}") from error
+
+
+def _make_directories(directory: Path) -> None:
+    """Make the missing ones so that the nodes' user can enter them, whatever the umask."""
+    for each in (*reversed(directory.parents), directory):
+        if not each.exists():
+            each.mkdir(exist_ok=True)
+            each.chmod(0o755)
 
 
 def _fetch(url: str, bytes_max: int) -> Iterator[bytes]:
