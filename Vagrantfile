@@ -183,6 +183,10 @@ def define(config, name, number, memory_mib)
       lxc.container_name = "#{LXC_PREFIX}-#{name}"
       lxc.ssh_ip_addr = "#{network}.#{number}"
       lxc.tmpfs_mount_size = "256M"
+      # Containers share the controller's kernel, and their systemd would change its settings. `mixed` lets them write
+      # only those of their own network. The empty value discards the mounts of earlier boxes.
+      lxc.customize "mount.auto", ""
+      lxc.customize "mount.auto", "proc:mixed sys:mixed cgroup:rw"
       lxc.customize "net.0.ipv4.address", "#{network}.#{number}/24"
       lxc.customize "net.0.ipv4.gateway", "#{network}.1"
       lxc.customize "net.0.hwaddr", format("00:16:3e:00:03:%02x", number)

@@ -21,7 +21,7 @@ import yaml
 
 from boxes.download import DEBIAN_IMAGES, locate_debian_image
 
-pytestmark = pytest.mark.exhaustive
+pytestmark = [pytest.mark.exhaustive, pytest.mark.lengthy]
 
 ROOT = Path(__file__).resolve().parents[3]
 KEY = "ssh-ed25519 AAAA a key: of #the test"
