@@ -93,6 +93,7 @@ nav:
       - Hosts: operate/hosts.md
       - Sizing: operate/sizing.md
       - Install with Ansible: operate/ansible.md
+      - Hardened hosts: operate/hardened-hosts.md
       - Virtual machines with Vagrant: operate/vagrant.md
       - Run in containers: operate/containers.md
       - Run on Kubernetes: operate/kubernetes.md

@@ -28,7 +28,7 @@
         quiet: true
 
 - name: Remove the database from retired hosts
-  hosts: "{{ 'jobs_database:&reachable:&retired' if 'jobs_database' in groups else '!all' }}"
+  hosts: "{{ 'jobs_database:&departing' if 'jobs_database' in groups and 'departing' in groups else '!all' }}"
   tags: [database]
   gather_facts: false
   become: true
@@ -44,7 +44,7 @@
         database_reachable_hosts: "{{ javacluster_database_hosts | intersect(groups['reachable']) }}"
 
 - name: Install the database
-  hosts: "{{ 'jobs_database:&reachable:!retired' if 'jobs_database' in groups else '!all' }}"
+  hosts: "{{ 'jobs_database:&remaining' if 'jobs_database' in groups else '!all' }}"
   gather_facts: false
   become: true
   any_errors_fatal: true
@@ -67,7 +67,7 @@
         tasks_from: restart
 
 - name: Give the gateways the database's password
-  hosts: "{{ 'gateways:&reachable:!retired' if groups.jobs_database | default([]) else '!all' }}"
+  hosts: "{{ 'gateways:&remaining' if groups.jobs_database | default([]) else '!all' }}"
   gather_facts: false
   become: true
   any_errors_fatal: true

@@ -5,7 +5,7 @@
   ansible.builtin.import_playbook: serving.yml
 
 - name: Ask who leads
-  hosts: cluster:&reachable:!retired
+  hosts: cluster:&remaining
   gather_facts: false
   any_errors_fatal: true
   tasks:

@@ -4,7 +4,7 @@
   ansible.builtin.import_playbook: reach.yml
 
 - name: Watch the cluster
-  hosts: monitoring:&reachable
+  hosts: "{{ 'monitoring:&reachable' if 'monitoring' in groups else '!all' }}"
   become: true
   roles:
     - role: monitoring

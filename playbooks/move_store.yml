@@ -10,7 +10,7 @@
   ansible.builtin.import_playbook: stores.yml
 
 - name: Choose the store
-  hosts: gateways:&reachable:!retired
+  hosts: gateways:&remaining
   gather_facts: false
   become: true
   any_errors_fatal: true

@@ -12,7 +12,7 @@
 # settings, no node restarts. The later plays follow its plans, which the filters in
 # roles/javacluster/filter_plugins decide; under --check they have no hosts.
 - name: Prepare the nodes, and plan their restarts
-  hosts: cluster:&reachable:!retired
+  hosts: cluster:&remaining
   gather_facts: false
   become: true
   any_errors_fatal: true
@@ -44,6 +44,10 @@
       is_rolling: "{{ javacluster_rolling | bool or nodes_only_in_turn | default(false) }}"
       is_recovery: "{{ nodes_is_recovery | default(false) }}"
       allows_outage: "{{ javacluster_allow_outage | bool }}"
+    # An inventory may set it for the workers alone.
+    nodes_worker_batch: >-
+      {{ ansible_play_hosts | map('extract', hostvars) | selectattr('javacluster_role', 'equalto', 'worker')
+         | map(attribute='javacluster_worker_batch', default=1) | map('int') | sort | first | default(1) }}
     nodes_refusal: "{{ __javacluster_peers.refusal or __javacluster_plan.refusal }}"
   tasks:
     - name: Ask which packages there are
@@ -77,7 +81,8 @@
       ansible.builtin.set_fact:
         __javacluster_plan: >-
           {{ __javacluster_peers.nodes
-             | javacluster_plan_restarts(leaving=nodes_leaving | items2dict('host', 'role'), **nodes_run) }}
+             | javacluster_plan_restarts(leaving=nodes_leaving | items2dict('host', 'role'),
+                                         worker_batch=nodes_worker_batch, **nodes_run) }}
       run_once: true
 
     - name: Refuse an unsafe plan # noqa run-once[task]
@@ -169,7 +174,8 @@
   hosts: "{{ groups['plan_in_turn'] | default('!all') }}"
   gather_facts: false
   become: true
-  serial: 1
+  serial: >-
+    {{ hostvars[groups['plan_in_turn'][0]].__javacluster_plan.batches if 'plan_in_turn' in groups else 1 }}
   any_errors_fatal: true
   tags: [pki, javacluster]
   tasks:

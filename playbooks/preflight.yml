@@ -6,7 +6,7 @@
     reach_installs: true
 
 - name: Check the inventory
-  hosts: cluster:&reachable:!retired
+  hosts: cluster:&remaining
   gather_facts: false
   any_errors_fatal: true
   tags: [always]
@@ -21,7 +21,7 @@
         tasks_from: preflight
 
 - name: Read what the hosts have
-  hosts: cluster:retired:&reachable
+  hosts: "{{ ['cluster', 'departing'] | select('in', groups) | list + ['&reachable'] }}"
   gather_subset: [min, virtual]
   any_errors_fatal: true
   tags: [always]
@@ -32,7 +32,7 @@
         tasks_from: survey
 
 - name: Compare the controller with the hosts
-  hosts: cluster:&reachable:!retired
+  hosts: cluster:&remaining
   gather_facts: false
   become: true
   any_errors_fatal: true
@@ -52,3 +52,8 @@
       ansible.builtin.import_role:
         name: javacluster
         tasks_from: protect_gateway
+
+    - name: Check the hosts' addresses
+      ansible.builtin.import_role:
+        name: javacluster
+        tasks_from: check_host

@@ -4,7 +4,7 @@
   ansible.builtin.import_playbook: reach.yml
 
 - name: Prepare the hosts
-  hosts: cluster:&reachable:!retired
+  hosts: cluster:&remaining
   gather_subset: [min, virtual]
   become: true
   any_errors_fatal: true
@@ -12,10 +12,11 @@
   vars: &variables
     # The first role installs what the others need too, because each run of apt takes seconds. Each role still
     # asks for its own packages. The role java installs its own, because it first has to choose the JDK.
-    base_packages_ahead: [nftables, python3-cryptography, python3-venv]
+    base_packages_ahead: >-
+      {{ (['nftables'] if firewall_enabled | bool else []) + ['python3-cryptography', 'python3-venv'] }}
     java_cluster_hosts: >-
-      {{ query('ansible.builtin.inventory_hostnames', 'cluster:!gateways:!retired')
-         | reject('in', groups['unreachable'] | default([])) }}
+      {{ query('ansible.builtin.inventory_hostnames', 'cluster:!gateways')
+         | reject('in', groups['unreachable'] | default([]) + groups['retired'] | default([])) }}
     # A former member is admitted until the nodes run without it, as their plan may still be refused.
     # retire.yml then closes the firewalls.
     # A new host admits the same ones as an installed host.
@@ -35,6 +36,10 @@
     firewall_leaving: >-
       {{ (provision_listed + provision_retired)
          | difference(provision_dead + javacluster_members | map(attribute='host')) }}
+  pre_tasks:
+    - name: Resolve the firewall's names before any change
+      ansible.builtin.import_role: {name: firewall, tasks_from: resolve}
+      tags: [firewall]
   roles:
     - role: base
       tags: [base]
@@ -53,7 +58,7 @@
 
 # A retired node serves, and may lead, until the new members have joined.
 - name: Admit new members on the retired hosts
-  hosts: cluster:&retired:&reachable
+  hosts: "{{ 'cluster:&departing' if 'departing' in groups else '!all' }}"
   gather_facts: false
   become: true
   any_errors_fatal: true

@@ -1,14 +1,16 @@
 ---
 # Internal: other playbooks import this one.
 # Finds the dead hosts, once in a run: later plays take the group `reachable`, and report.yml names the group
-# `unreachable`. A dead host costs ssh's timeout of 10 s at most.
+# `unreachable`. An inventory need not have the group `retired`, and Ansible warns of a pattern with an
+# unknown group, so `reachable` consists of `remaining` and the retired `departing`.
+# A dead host costs ssh's timeout of 10 s at most.
 # Vagrant names its running machines in `reach_awaited`, and the new ones among them in `reach_required`.
 - name: Find the hosts that respond
   # A filter and a test here make Ansible's main process load these kinds of plugins. Otherwise the process of
   # each task would load them again, which doubles the controller's CPU time.
   hosts: >-
     {{ '!all' if 'reachable' in groups
-       else ['cluster', 'retired', 'monitoring'] + ['jobs_database'] | select('in', groups) | list }}
+       else ['cluster'] + ['retired', 'monitoring', 'jobs_database'] | select('in', groups) | list }}
   gather_facts: false
   tags: [always]
   vars:
@@ -29,11 +31,24 @@
       {% endfor %}
       See docs/troubleshooting.md#ssh-and-apt
   tasks:
+    # Ansible logs in at the host's name then, but does not show that among the variables of other hosts.
+    - name: Complete the hosts that have no ansible_host # noqa run-once[task]
+      ansible.builtin.set_fact:
+        ansible_host: "{{ item }}"
+      loop: >-
+        {{ groups['all'] | map('extract', hostvars) | rejectattr('ansible_host', 'defined')
+           | map(attribute='inventory_hostname') }}
+      delegate_to: "{{ item }}"
+      delegate_facts: true
+      run_once: true
+
     - name: Connect to the host, and look for a node
       ansible.builtin.raw: ls /etc/systemd/system/javacluster.service
       register: reach_attempt
       ignore_unreachable: true
       become: false
+      vars:
+        ansible_become: false
       changed_when: false
       failed_when: false
       check_mode: false
@@ -44,14 +59,19 @@
       register: reach_wait
       ignore_errors: true
       become: false
+      vars:
+        ansible_become: false
       when: reach_attempt is unreachable and reach_wait_s > 0 and 'retired' not in group_names
 
     - name: Sort the host into its group
       ansible.builtin.group_by:
         key: >-
-          {{ 'reachable'
-             if reach_attempt is reachable or (reach_wait is not skipped and reach_wait is success)
-             else 'unreachable' }}
+          {{ 'unreachable' if not reach_responds
+             else 'departing' if 'retired' in group_names else 'remaining' }}
+        parents: "{{ 'reachable' if reach_responds else 'all' }}"
+      vars:
+        reach_responds: >-
+          {{ reach_attempt is reachable or (reach_wait is not skipped and reach_wait is success) }}
       changed_when: false
 
     - name: Stop if no host responds # noqa run-once[task]
@@ -67,3 +87,29 @@
       run_once: true
       any_errors_fatal: true
       when: reach_missing | length > 0
+
+    # `raw` starts no Python, and without a terminal it meets sudo as a pipelined module does.
+    - name: Try sudo without a terminal
+      ansible.builtin.raw: "true"
+      become: true
+      vars:
+        ansible_ssh_use_tty: false
+      register: reach_sudo
+      ignore_errors: true # the first task that needs sudo reports a missing password
+      ignore_unreachable: true
+      changed_when: false
+      failed_when: false
+      check_mode: false
+      when: "'reachable' in group_names and reach_needs_sudo | default(true)"
+
+    - name: Give sudo a terminal, as `Defaults requiretty` demands
+      ansible.builtin.set_fact:
+        ansible_ssh_pipelining: false
+      when: reach_sudo.rc | default(0) != 0
+
+    - name: Replace names by addresses
+      ansible.builtin.import_role: {name: javacluster, tasks_from: resolve_addresses}
+      vars:
+        __javacluster_hosts: >-
+          {{ groups['cluster'] | union(groups['jobs_database'] | default([])) }}
+        __javacluster_retired: "{{ groups['retired'] | default([]) }}"

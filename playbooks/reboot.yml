@@ -5,7 +5,7 @@
   ansible.builtin.import_playbook: preflight.yml
 
 - name: Ask who leads
-  hosts: cluster:&reachable:!retired
+  hosts: cluster:&remaining
   gather_facts: false
   any_errors_fatal: true
   tasks:
@@ -77,7 +77,7 @@
       when: inventory_hostname in javacluster_database_hosts
 
 - name: Reboot the database's own hosts
-  hosts: "{{ 'jobs_database:&reachable:!cluster:!retired' if 'jobs_database' in groups else '!all' }}"
+  hosts: "{{ 'jobs_database:&remaining:!cluster' if 'jobs_database' in groups else '!all' }}"
   gather_facts: false
   become: true
   serial: 1

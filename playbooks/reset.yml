@@ -5,7 +5,7 @@
   ansible.builtin.import_playbook: reach.yml
 
 - name: Protect the database of gateways that stay
-  hosts: "{{ 'jobs_database:&reachable:!retired' if 'jobs_database' in groups else '!all' }}"
+  hosts: "{{ 'jobs_database:&remaining' if 'jobs_database' in groups else '!all' }}"
   gather_facts: false
   any_errors_fatal: true
   tasks:

@@ -5,7 +5,7 @@
   ansible.builtin.import_playbook: stores.yml
 
 - name: Check the choice of gateways, and verify all backups
-  hosts: gateways:&reachable:!retired
+  hosts: gateways:&remaining
   gather_facts: false
   become: true
   any_errors_fatal: true

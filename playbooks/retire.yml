@@ -5,7 +5,7 @@
   ansible.builtin.import_playbook: reach.yml
 
 - name: Take away what is to leave
-  hosts: retired:&reachable
+  hosts: "{{ 'retired:&reachable' if 'retired' in groups else '!all' }}"
   gather_facts: false
   become: true
   serial: 1 # the quorum may allow for one peer, but not for two

@@ -13,5 +13,16 @@
 - name: See that the cluster serves
   ansible.builtin.import_playbook: serving.yml
 
+- name: Look for the firewall rules of earlier releases
+  hosts: cluster:&remaining
+  gather_facts: false
+  tasks:
+    - name: Warn that site.yml must move them
+      ansible.builtin.debug:
+        msg: >-
+          WARNING: /etc/nftables.conf still includes javacluster's rules, which can cost the host its own
+          firewall. Run site.yml to move them (docs/operate/hardened-hosts.md#firewall)
+      when: javacluster_found.has_included_tables
+
 - name: Name what was skipped
   ansible.builtin.import_playbook: report.yml

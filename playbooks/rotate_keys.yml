@@ -6,7 +6,7 @@
   ansible.builtin.import_playbook: preflight.yml
 
 - name: Rotate the cluster's key
-  hosts: cluster:&reachable:!retired
+  hosts: cluster:&remaining
   gather_facts: false
   become: true
   any_errors_fatal: true

@@ -4,7 +4,7 @@
   ansible.builtin.import_playbook: reach.yml
 
 - name: Schedule the backups
-  hosts: gateways:&reachable:!retired
+  hosts: gateways:&remaining
   gather_facts: false
   become: true
   tags: [backup]

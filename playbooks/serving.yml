@@ -6,7 +6,7 @@
   ansible.builtin.import_playbook: reach.yml
 
 - name: See that the cluster serves
-  hosts: cluster:&reachable:!retired
+  hosts: cluster:&remaining
   gather_facts: false
   any_errors_fatal: true
   vars:

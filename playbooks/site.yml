@@ -5,7 +5,7 @@
   ansible.builtin.import_playbook: preflight.yml
 
 - name: Start the controller's build
-  hosts: cluster:&reachable:!retired
+  hosts: cluster:&remaining
   gather_facts: false
   tags: [javacluster]
   tasks:
@@ -35,7 +35,7 @@
   ansible.builtin.import_playbook: report.yml
 
 - name: The cluster serves
-  hosts: gateways:&reachable:!retired
+  hosts: gateways:&remaining
   gather_facts: false
   tasks:
     - name: Show the address and the next commands

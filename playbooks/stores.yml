@@ -5,7 +5,7 @@
   ansible.builtin.import_playbook: reach.yml
 
 - name: Find the job stores
-  hosts: gateways:&reachable:!retired
+  hosts: gateways:&remaining
   gather_facts: false
   any_errors_fatal: true
   tasks:

@@ -21,7 +21,7 @@
       run_once: true
 
 - name: Plan the upgrade, and install the new PostgreSQL
-  hosts: jobs_database:&reachable:!retired
+  hosts: jobs_database:&remaining
   gather_subset: [min, virtual]
   become: true
   any_errors_fatal: true

@@ -2,9 +2,11 @@
 # Checks the cluster. A dead worker is a warning; a dead peer or gateway is an error.
 - name: See that the cluster serves
   ansible.builtin.import_playbook: serving.yml
+  vars:
+    reach_needs_sudo: "{{ 'jobs_database' in group_names }}"
 
 - name: See that the database replicates
-  hosts: "{{ 'jobs_database:&reachable:!retired' if 'jobs_database' in groups else '!all' }}"
+  hosts: "{{ 'jobs_database:&remaining' if 'jobs_database' in groups else '!all' }}"
   gather_facts: false
   become: true
   tasks:
@@ -17,10 +19,10 @@
   ansible.builtin.import_playbook: report.yml
 
 - name: Fail for dead peers and gateways
-  hosts: "{{ 'cluster:&unreachable:!retired' if 'unreachable' in groups else '!all' }}"
+  hosts: "{{ 'cluster:&unreachable' if 'unreachable' in groups else '!all' }}"
   gather_facts: false
   tasks:
     - name: Name the host
       ansible.builtin.fail:
         msg: the cluster serves, but without the {{ javacluster_role }} {{ inventory_hostname }}
-      when: javacluster_role != 'worker'
+      when: javacluster_role != 'worker' and 'retired' not in group_names

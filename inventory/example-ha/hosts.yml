@@ -1,6 +1,6 @@
 ---
 # Five hosts, of which any one may be lost (docs/operate/high-availability.md). Copy this directory, put in
-# your machines, and give `-i inventory/NAME` with every command. Addresses must be literal.
+# your machines, and give `-i inventory/NAME` with every command. Without ansible_host, names are resolved.
 cluster:
   children:
     gateways:  # in one subnet, with the virtual address of group_vars/gateways/javacluster.yml

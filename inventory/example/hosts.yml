@@ -1,6 +1,6 @@
 ---
 # The one page to fill in for real hosts. Copy this directory, put in your machines, and set `inventory` in
-# ansible.cfg, or give `-i inventory/NAME` with every command. Addresses must be literal: nodes bind to them.
+# ansible.cfg, or give `-i inventory/NAME` with every command. Without ansible_host, names are resolved.
 cluster:
   children:
     gateways:

@@ -91,7 +91,7 @@ def test_a_worker_in_the_workers_network_is_in_no_peers_rules(fleet: Fleet, peer
     """The worker can therefore join with `--limit`."""
     if str(ROOT / "inventory/vagrant") != INVENTORY:
         pytest.skip("only Vagrant's inventory is known to name the workers' network")
-    rules = fleet.run(peer, "cat /etc/nftables.d/javacluster.nft")
+    rules = fleet.run(peer, "cat /etc/javacluster-firewall/javacluster.nft")
     assert ".20/30" in rules
     assert [host for host in fleet.group("workers") if fleet.address(host) in rules] == []
 

@@ -1,5 +1,5 @@
 ---
-__address_packages: [curl, iproute2, keepalived, nftables]
+__address_packages: [curl, iproute2, keepalived]
 __address_directory: /etc/javacluster-address
 __address_unit: /etc/systemd/system/javacluster-address.service
 __address_url_host: "{{ javacluster_address | regex_replace('^(.*:.*)$', '[\\1]') }}"

@@ -15,6 +15,11 @@
         group: "{{ __backup_user }}"
         mode: "0640"
 
+    - name: Connect | Let everybody read the public key
+      ansible.builtin.file:
+        path: "{{ __backup_config }}/id_ed25519.pub"
+        mode: "0644"
+
     - name: Connect | Read the public key
       ansible.builtin.slurp:
         src: "{{ __backup_config }}/id_ed25519.pub"

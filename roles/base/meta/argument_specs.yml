@@ -14,6 +14,8 @@ argument_specs:
         `_subject`. Sets `_installed`.
       - >-
         `install_clock` installs a time daemon. Needs `list_packages`.
+      - >-
+        `restrict_needrestart` excludes javacluster's services from automatic restarts.
     options:
       base_packages:
         type: list

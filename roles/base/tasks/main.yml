@@ -6,6 +6,9 @@
       {{ __base_distribution }} is none of {{ __base_known | join(', ') }}
     quiet: true
 
+- name: Keep apt from restarting the node
+  ansible.builtin.import_tasks: restrict_needrestart.yml
+
 - name: Ask which packages there are
   ansible.builtin.import_tasks: list_packages.yml
 

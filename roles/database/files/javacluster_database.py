@@ -10,6 +10,7 @@ import argparse
 import base64
 import http.client
 import json
+import os
 import ssl
 import subprocess
 import sys
@@ -372,6 +373,7 @@ def check_without(database: Database, name: str) -> None:
 
 
 def main() -> None:
+    os.umask(0o022)
     parser = argparse.ArgumentParser(description=__doc__)
     steps = parser.add_subparsers(dest="step", required=True)
     steps.add_parser("inspect", help="print this host's state as JSON")

@@ -134,6 +134,7 @@ class HostFiles:
 def main() -> None:
     """Run the module."""
     module = AnsibleModule(ARGUMENTS, supports_check_mode=True)
+    os.umask(0o022)
     files = HostFiles()
     step = "inspect" if module.check_mode else module.params["step"]
     before = files.inspect()

@@ -1,4 +1,7 @@
 ---
+- name: Install | Keep apt from restarting the database
+  ansible.builtin.import_role: {name: base, tasks_from: restrict_needrestart}
+
 # The clocks decide when Patroni's keys expire, and whether an attempt is late.
 - name: Install | Keep the clock
   ansible.builtin.include_role:

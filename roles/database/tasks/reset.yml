@@ -21,6 +21,7 @@
     - "{{ __database_directory }}"
     - "{{ __database_command }}"
     - "{{ __database_library }}"
+    - /etc/needrestart/conf.d/javacluster.conf
     - /etc/postgresql-common/createcluster.d/javacluster.conf
     - /etc/systemd/system/javacluster-database.service
     - /etc/systemd/system/javacluster-database-health.service

@@ -1,12 +1,15 @@
 ---
-# Who talks to whom: the members of the cluster as node.yml lists them, with literal addresses.
+# False removes javacluster's tables, for hosts whose administrator protects its ports.
+firewall_enabled: true
+# Who talks to whom: the members of the cluster as node.yml lists them.
 firewall_members: "{{ javacluster_members }}"
 # Networks whose hosts count as members, so that a new worker there needs no run on the other hosts.
 firewall_worker_networks: []
 # Addresses of former members that are still admitted; the playbook sets it.
 firewall_leaving: []
 # This node's own ports: udp and tcp are for members only, http for members and whoever is listed here, as
-# addresses or networks. An empty list leaves http open; a gateway's is for its clients.
+# addresses, networks, or names that each run resolves. An empty list leaves http open; a gateway's is for its
+# clients.
 firewall_udp: "{{ javacluster_udp }}"
 firewall_tcp: "{{ javacluster_tcp }}"
 firewall_http: "{{ javacluster_http }}"

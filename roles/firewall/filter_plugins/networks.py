@@ -1,10 +1,27 @@
-"""Ansible filter for the addresses that the firewall admits."""
+"""Ansible filters for the addresses that the firewall admits."""
 
 from __future__ import annotations
 
-from collections.abc import Callable, Sequence
+import re
+from collections.abc import Callable, Mapping, Sequence
 from ipaddress import ip_address, ip_network
 from typing import Any
+
+LITERAL = re.compile(r"[0-9./ -]+|.*:.*")
+"""An address, a network or a range. nftables checks these itself, and takes anything else for a name."""
+
+
+def select_names(entries: Sequence[str]) -> list[str]:
+    """Return the entries that are names of hosts."""
+    return sorted({entry for entry in entries if not LITERAL.fullmatch(entry)})
+
+
+def replace_names(entries: Sequence[str], addresses: Mapping[str, Sequence[str]]) -> list[str]:
+    """Return the entries with each name replaced by its addresses, if it has any."""
+    replaced: list[str] = []
+    for entry in entries:
+        replaced += [entry] if LITERAL.fullmatch(entry) else addresses.get(entry, [])
+    return replaced
 
 
 def reject_covered(addresses: Sequence[str], networks: Sequence[str]) -> list[str]:
@@ -22,4 +39,8 @@ class FilterModule:
 
     def filters(self) -> dict[str, Callable[..., Any]]:
         """Return the filters by name."""
-        return {"firewall_reject_covered": reject_covered}
+        return {
+            "firewall_select_names": select_names,
+            "firewall_replace_names": replace_names,
+            "firewall_reject_covered": reject_covered,
+        }

@@ -10,10 +10,18 @@ argument_specs:
         `firewall_service_rules` to add.
       - >-
         `reset` removes the node's table.
+      - >-
+        `resolve` resolves the names in the lists, and changes nothing. Sets `_addresses`.
+      - >-
+        `probe` names blocked TCP ports of other hosts. Needs `_hosts` and `_ports`.
     options:
+      firewall_enabled:
+        type: bool
+        description: False removes javacluster's tables, for hosts whose administrator protects its ports.
+        default: true
       firewall_members:
         type: list
-        description: The members of the cluster, with literal addresses; they alone reach udp and tcp.
+        description: The members of the cluster; they alone reach udp and tcp.
         elements: dict
         default: '{{ javacluster_members }}'
       firewall_worker_networks:
@@ -40,7 +48,7 @@ argument_specs:
         default: '{{ javacluster_http }}'
       firewall_http_allowed:
         type: list
-        description: Addresses and networks that reach http beside the members. Empty leaves it open.
+        description: Addresses, networks and names that reach http beside the members. Empty leaves it open.
         elements: str
         default: []
       firewall_other_tcp:

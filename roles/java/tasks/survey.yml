@@ -14,6 +14,8 @@
   loop: "{{ java_cluster_hosts | reject('equalto', inventory_hostname) }}"
   register: __java_listed
   become: false
+  vars:
+    ansible_become: false
   changed_when: false
   failed_when: false # no package matches
   check_mode: false

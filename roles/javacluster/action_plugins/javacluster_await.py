@@ -15,13 +15,35 @@ from ansible.utils.display import Display
 
 REPORT_S = 20.0
 """Seconds between two lines of progress."""
+NAMED_MAX = 5
+"""Maximum number of hosts whose closed ports a message names."""
+FIREWALL_ADVICE = (
+    "If those nodes run, a firewall blocks these ports, or this host's own UDP port {}. See "
+    "docs/operate/hardened-hosts.md#ports. A new node outside firewall_worker_networks needs a run without "
+    "--limit."
+)
 
 
-def describe_stall(timeout_s: float, result: dict[str, Any]) -> str:
+def describe_closed_ports(closed: list[dict[str, Any]], own_address: str, task_vars: Any) -> list[str]:
+    """Return a line with both hosts for each node that does not respond, unless its host is dead."""
+    groups = task_vars["groups"]
+    names = {int(task_vars["hostvars"][name]["javacluster_id"]): name for name in groups.get("cluster", ())}
+    own = f"{task_vars['inventory_hostname']} ({own_address})"
+    lines = []
+    for other in closed:
+        name = names.get(other["id"], f"node {other['id']}")
+        if name not in groups.get("unreachable", ()):
+            ports = " and ".join(other["ports"])
+            lines.append(f"{own} gets no response from {ports} of {name} ({other['host']})")
+    return lines[:NAMED_MAX]
+
+
+def describe_stall(timeout_s: float, result: dict[str, Any], closed: list[str], own_udp: object) -> str:
     """Return the message for a wait that has failed."""
     step = f" at the step `{result['step']}`" if result["step"] else ""
+    ports = "".join(f"{line}\n" for line in [*closed, FIREWALL_ADVICE.format(own_udp)]) if closed else ""
     return (
-        f"No progress for {timeout_s:g} s{step}: {result['obstacle']}\n"
+        f"No progress for {timeout_s:g} s{step}: {result['obstacle']}\n{ports}"
         "For the cause, see `javacluster status`, `journalctl -u javacluster` and docs/operate/incidents.md. "
         "After the repair, site.yml completes an installation or an update."
     )
@@ -39,6 +61,7 @@ class ActionModule(ActionBase):
         timeout_s = float(self._task.args["timeout_s"])
         deadline = time.monotonic() + timeout_s  # noqa: TID251
         seen: set[str] = set()
+        own_address = self._task.args["member"]["host"]
         shown = ""
         while True:
             left_s = deadline - time.monotonic()  # noqa: TID251
@@ -46,13 +69,15 @@ class ActionModule(ActionBase):
             result: dict[str, Any] = self._execute_module(module_args=arguments, task_vars=task_vars)
             if "obstacle" not in result:
                 return result
+            closed = describe_closed_ports(result["closed"], own_address, task_vars)
             now = time.monotonic()  # noqa: TID251
             if not seen.issuperset(result["steps"]):
                 seen.update(result["steps"])
                 deadline = now + timeout_s
             elif now >= deadline:
-                return {"failed": True, "msg": describe_stall(timeout_s, result)}
-            progress = result["step"] or result["obstacle"]
+                own_udp = task_vars["hostvars"][host].get("javacluster_udp")
+                return {"failed": True, "msg": describe_stall(timeout_s, result, closed, own_udp)}
+            progress = "\n      ".join([result["step"] or result["obstacle"], *closed])
             if progress != shown:
                 Display().display(f"    {host}: {progress}")
                 shown = progress

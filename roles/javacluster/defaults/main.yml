@@ -77,5 +77,7 @@ javacluster_connect_s: 0
 javacluster_rolling: false
 # Restarts unchanged nodes too, for example after an update of the JDK.
 javacluster_restart: false
+# How many workers restart together. Peers and gateways always restart one at a time.
+javacluster_worker_batch: 1
 # Stops a peer even if the quorum needs it.
 javacluster_allow_outage: false

@@ -2,8 +2,9 @@
 
 Standard input: `{"document": ..., "installed": ..., "newer": ["java.x", ...]}`. The output has the `document`
 without the newer settings that the release does not know, their names as `left_out`, the release's `problems`
-with it, `has_other_timings`, and whether it `changes_voters` online. Every other unknown key stays, so that
-it is a problem. Only in `limits` do nodes accept unknown keys: these are `ignored`.
+with it, `has_other_timings`, whether it `changes_voters` online, and whether it `prepares_jdk` files in
+advance. Every other unknown key stays, so that it is a problem. Only in `limits` do nodes accept unknown
+keys: these are `ignored`.
 """
 
 from __future__ import annotations
@@ -69,6 +70,7 @@ result = {
     "left_out": leave_out(given["document"], given["newer"]),
     "problems": [],
     "changes_voters": files("cluster").joinpath("client/voters.py").is_file(),
+    "prepares_jdk": files("cluster").joinpath("cli/prepare_jdk.py").is_file(),
 }
 try:
     wanted = parse(yaml.safe_dump(given["document"]))

@@ -40,6 +40,7 @@ class Node:
         other_votes: ids of the other peers that can vote now.
         had_database: whether its installed node.yml names a job database.
         has_database: whether its new one does.
+        offers: the JDKs and libraries with which it takes jobs now; empty if it has no slot, or does not say.
     """
 
     host: str
@@ -61,6 +62,7 @@ class Node:
     other_votes: Sequence[int] = ()
     had_database: bool = False
     has_database: bool = False
+    offers: Sequence[str] = ()
 
     @property
     def is_serving(self) -> bool:
@@ -82,7 +84,8 @@ class Plan:
         summary: the plan, as lines for the operator.
         stop: stop before anything else.
         together: change at once.
-        in_turn: restart one after the other.
+        in_turn: restart one batch after the other.
+        batches: the number of hosts in each batch of `in_turn`.
         held: stay unchanged, because the quorum needs them.
         unknown: gateways that can't be ready before the peers have restarted, and so are not awaited.
         restart: restart, although a reload would read their changed files.
@@ -95,6 +98,7 @@ class Plan:
     stop: list[str] = field(default_factory=list)
     together: list[str] = field(default_factory=list)
     in_turn: list[str] = field(default_factory=list)
+    batches: list[int] = field(default_factory=list)
     held: list[str] = field(default_factory=list)
     unknown: list[str] = field(default_factory=list)
     restart: list[str] = field(default_factory=list)
@@ -113,6 +117,7 @@ class Run:
         is_rolling: whether a common restart is forbidden.
         allows_outage: whether the operator accepts the loss of the quorum.
         is_recovery: whether playbooks/recover_majority.yml has stopped all nodes and fenced the lost ones.
+        worker_batch: how many workers may restart together.
     """
 
     members: Sequence[Member]
@@ -121,6 +126,7 @@ class Run:
     is_rolling: bool = False
     allows_outage: bool = False
     is_recovery: bool = False
+    worker_batch: int = 1
 
 
 def hash_voters(members: Sequence[Member], cluster: str) -> str:
@@ -256,6 +262,29 @@ def _find_unknown_gateways(nodes: Sequence[Node], in_turn: Sequence[Node], run: 
     return _hosts(node for node in gateways if any(each.get(node.id) != wanted[node.id] for each in known))
 
 
+def _may_restart_together(batch: Sequence[Node], nodes: Sequence[Node]) -> bool:
+    """Whether they are workers, and other nodes have all their JDKs and libraries meanwhile.
+
+    The leader does not count, because it may keep all its slots in reserve (W3).
+    """
+    others = [node for node in nodes if node not in batch and node.duty == "member"]
+    remaining = {offer for node in others for offer in node.offers}
+    return all(node.role == "worker" and node.offers and remaining.issuperset(node.offers) for node in batch)
+
+
+def _form_batches(in_turn: Sequence[Node], nodes: Sequence[Node], size: int) -> list[list[Node]]:
+    """Put each node into the first batch that may take it."""
+    batches: list[list[Node]] = []
+    for node in in_turn:
+        for batch in batches:
+            if len(batch) < size and _may_restart_together([*batch, node], nodes):
+                batch.append(node)
+                break
+        else:
+            batches.append([node])
+    return batches
+
+
 def _describe(verb: str, nodes: Iterable[Node]) -> list[str]:
     return [f"{node.host}: {verb.format(node.action)} ({', '.join(node.changes)})" for node in nodes]
 
@@ -305,12 +334,16 @@ def make_plan(nodes: Sequence[Node], run: Run) -> Plan:
         key=lambda node: (ROLE_ORDER.index(node.role), node.duty == "leader", node.duty != "impaired"),
     )
     plan.together = _hosts(together)
-    plan.in_turn = _hosts(in_turn)
+    batches = _form_batches(in_turn, nodes, run.worker_batch)
+    plan.in_turn = _hosts(node for batch in batches for node in batch)
+    plan.batches = [len(batch) for batch in batches]
     plan.held = _hosts(held)
     plan.unknown = _find_unknown_gateways(nodes, [*in_turn, *held], run)
     plan.summary += [f"{host}: stop first (retired)" for host in plan.stop if host in run.leaving]
     plan.summary += _describe("{} at once", together)
-    plan.summary += _describe("restart in turn", in_turn)
+    for batch in batches:
+        together_with = f", in a batch of {len(batch)}" if len(batch) > 1 else ""
+        plan.summary += _describe(f"restart in turn{together_with}", batch)
     plan.summary += _describe(f"HELD, as the quorum needs it; {ALLOW_OUTAGE} restarts it", held)
     if any(node.role == "peer" and not node.required_votes for node in in_turn):
         plan.summary.append("With fewer than three peers, there is no leader while one restarts.")

@@ -11,13 +11,14 @@ from typing import Any
 
 from ansible.module_utils import javacluster_probes as probes
 from ansible.module_utils.basic import AnsibleModule
+from ansible.module_utils.javacluster_ports import find_closed
 
 DOCUMENTATION = """
 module: javacluster_await
 short_description: Wait for a state of the node
 description: >-
   If the state is not reached in time, returns the last C(obstacle), the C(steps) of their starts that nodes
-  have reported meanwhile, and this node's last C(step).
+  have reported meanwhile, this node's last C(step), and the C(closed) ports of the other members.
 author: javacluster
 options:
   state:
@@ -104,6 +105,17 @@ def read_steps(member: probes.Member) -> dict[int, str]:
     return {node: step for node, step in steps.items() if step}
 
 
+def read_closed_ports(params: dict[str, Any]) -> list[dict[str, Any]]:
+    """Return the ports of other members that do not respond; nothing if this node itself does not."""
+    try:
+        rows = probes.read_cluster(params["member"])["nodes"]
+    except probes.ProbeError:
+        return []
+    alive = {row["id"] for row in rows if row["status"] == "ALIVE"}
+    closed: list[dict[str, Any]] = find_closed(params["member"], params["members"], alive)
+    return closed
+
+
 def main() -> None:
     """Run the module."""
     module = AnsibleModule(ARGUMENTS, supports_check_mode=True)
@@ -120,7 +132,10 @@ def main() -> None:
             seen.update(f"{node}: {step}" for node, step in steps.items())
             if time.monotonic() > deadline:  # noqa: TID251
                 own_step = steps.get(int(member["id"]), "")
-                module.exit_json(changed=False, obstacle=str(error), steps=sorted(seen), step=own_step)
+                closed = read_closed_ports(module.params)
+                module.exit_json(
+                    changed=False, obstacle=str(error), steps=sorted(seen), step=own_step, closed=closed
+                )
         time.sleep(module.params["poll_s"])
 
 

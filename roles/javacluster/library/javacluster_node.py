@@ -8,7 +8,9 @@ one.
 from __future__ import annotations
 
 import grp
+import os
 import pwd
+import re
 import shlex
 import shutil
 import stat
@@ -313,9 +315,24 @@ def read_view(member: probes.Member) -> dict[str, Any]:
     return {"leader": info["leader"], "voters": info.get("voters"), "alive": alive}
 
 
+def read_offers(member: probes.Member) -> list[str]:
+    """Return the JDKs and libraries with which the node takes jobs now. Old releases name none."""
+    try:
+        rows = probes.read_cluster(member)["nodes"]
+    except probes.ProbeError:
+        return []
+    offers = []
+    for row in rows:
+        if row["id"] == int(member["id"]) and row["slots"] and not row.get("draining"):
+            offers += [f"Java {re.split(r'[.+-]', version)[0]}" for version in row.get("jdks", ())]
+            offers += row.get("libraries", ())
+    return offers
+
+
 def main() -> None:
     """Run the module."""
     module = AnsibleModule(ARGUMENTS, supports_check_mode=True)
+    os.umask(0o022)
     update = NodeUpdate(module)
     result: dict[str, Any] = {"action": update.action.name.lower(), "changes": update.changes}
     if module.check_mode:
@@ -325,6 +342,7 @@ def main() -> None:
         else:
             result["duty"] = "none" if update.action is Action.START else "member"
         result["view"] = {} if result["duty"] == "none" else read_view(module.params["member"])
+        result["offers"] = read_offers(module.params["member"]) if result["view"] else []
     elif update.action is not Action.NONE:
         update.apply()
     module.exit_json(changed=update.action is not Action.NONE, diff=update.diffs, **result)

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import os
 import time
 from collections.abc import Iterable
 from pathlib import Path
@@ -65,6 +66,7 @@ def reload(module: AnsibleModule) -> None:
 def main() -> None:
     """Run the module."""
     module = AnsibleModule(ARGUMENTS)
+    os.umask(0o022)
     config = Path(module.params["config"])
     installed = config.read_text(encoding="utf-8")
     try:

@@ -3,7 +3,10 @@
 from __future__ import annotations
 
 import hashlib
+import os
+import socket
 import ssl
+import stat
 from pathlib import Path
 from typing import Any
 
@@ -20,10 +23,14 @@ options:
   directory: {description: The directory of the configuration., type: path, required: true}
   state_directory: {description: The directory of the durable record., type: path, required: true}
   prefix: {description: The directory of the releases., type: path, required: true}
+  address: {description: An address to look for on the host., type: str, default: ""}
 """
 
 VOTERS_MODULE = "cluster/client/voters.py"
 """Releases with this file change voters and reload members. A stopped node could not be asked."""
+HOST_RULES = Path("/etc/nftables.conf")
+INCLUDED_TABLE = b'include "/etc/nftables.d/javacluster'
+"""Releases up to 0.9.0 put this into the host's rules, where a fault in their tables affects all others."""
 
 
 def read_text(path: Path) -> str:
@@ -58,12 +65,29 @@ def find_pythons(prefix: Path) -> dict[str, str]:
     return {link.parents[1].name: link.resolve().name for link in links if link.exists()}
 
 
+def is_readable(path: str) -> bool:
+    """Whether every user can read the file, or all of the directory."""
+    mode = os.lstat(path).st_mode
+    needed = stat.S_IROTH | (stat.S_IXOTH if mode & stat.S_IXUSR else 0)
+    if mode & needed != needed:
+        return False
+    return not stat.S_ISDIR(mode) or all(is_readable(entry.path) for entry in list(os.scandir(path)))
+
+
+def has_address(address: str) -> bool:
+    """Whether a program on this host can listen on the address."""
+    try:
+        with socket.socket(socket.AF_INET6 if ":" in address else socket.AF_INET, socket.SOCK_DGRAM) as probe:
+            probe.bind((address, 0))
+    except OSError:
+        return False
+    return True
+
+
 def main() -> None:
     """Run the module."""
-    names = ("directory", "state_directory", "prefix")
-    module = AnsibleModule(
-        {name: {"type": "path", "required": True} for name in names}, supports_check_mode=True
-    )
+    paths = {name: {"type": "path", "required": True} for name in ("directory", "state_directory", "prefix")}
+    module = AnsibleModule({**paths, "address": {"type": "str", "default": ""}}, supports_check_mode=True)
     directory = Path(module.params["directory"])
     prefix = Path(module.params["prefix"])
     current = prefix / "current"
@@ -77,8 +101,11 @@ def main() -> None:
         "release": current.readlink().name if current.is_symlink() else "",
         "releases": sorted(pythons),
         "pythons": pythons,
+        "unreadable": sorted(name for name in pythons if not is_readable(f"{prefix}/releases/{name}")),
         "changes_voters": any(current.glob(f"lib/python*/site-packages/{VOTERS_MODULE}")),
         "running": is_running(),
+        "has_address": has_address(module.params["address"]),
+        "has_included_tables": HOST_RULES.is_file() and INCLUDED_TABLE in HOST_RULES.read_bytes(),
     }
     # Not among `ansible_facts`, which a fact cache would keep for later runs.
     module.exit_json(changed=False, found=found)

@@ -58,6 +58,10 @@ argument_specs:
         `choose_store` finds the store that moves. Needs `_absent` gateways. Sets `_moved_host`.
       - >-
         `load_store` loads it into the database. Needs `_moved_host`, `install`.
+      - >-
+        `resolve_addresses` replaces the hosts' names by addresses. Needs `_hosts` and `_retired`.
+      - >-
+        `check_host` refuses an address that a new host lacks. Needs `survey`.
     options:
       javacluster_id:
         type: int
@@ -71,7 +75,7 @@ argument_specs:
       javacluster_address:
         type: str
         required: true
-        description: The literal address that this node binds to.
+        description: The address that this node binds to. The playbooks replace a name by its address.
       javacluster_udp:
         type: int
         required: true
@@ -236,6 +240,10 @@ argument_specs:
         type: bool
         description: Restarts unchanged nodes too.
         default: false
+      javacluster_worker_batch:
+        type: int
+        description: How many workers restart together. Peers and gateways always restart one at a time.
+        default: 1
       javacluster_allow_outage:
         type: bool
         description: Stops a peer even if the quorum needs it.

@@ -17,6 +17,8 @@
     path: /var/tmp
     prefix: javacluster-backup-
   become: false
+  vars:
+    ansible_become: false
   register: __javacluster_staging
   when: not ansible_check_mode
 
@@ -61,6 +63,9 @@
         mode: "0700"
       delegate_to: localhost
       become: false
+      vars:
+        ansible_become: false
+        ansible_connection: local
 
     - name: Backup | Fetch the backup
       ansible.builtin.fetch:
@@ -68,6 +73,8 @@
         dest: "{{ __javacluster_backup }}.partial/jobs.sqlite"
         flat: true
       become: false
+      vars:
+        ansible_become: false
 
     - name: Backup | Ask whether the previous file is of the same store
       ansible.builtin.command:
@@ -79,6 +86,9 @@
           - "{{ __javacluster_backup }}.partial/jobs.sqlite"
       delegate_to: localhost
       become: false
+      vars:
+        ansible_become: false
+        ansible_connection: local
       register: __javacluster_same_store
       changed_when: false
       failed_when: __javacluster_same_store.rc not in [0, 3]
@@ -96,6 +106,9 @@
               - "{{ __javacluster_backup }}"
           delegate_to: localhost
           become: false
+          vars:
+            ansible_become: false
+            ansible_connection: local
           register: __javacluster_other_store
           changed_when: true
           when: not ansible_check_mode
@@ -115,6 +128,9 @@
           - "{{ __javacluster_backup }}"
       delegate_to: localhost
       become: false
+      vars:
+        ansible_become: false
+        ansible_connection: local
       changed_when: true
   always:
     - name: Backup | Remove the temporary directory

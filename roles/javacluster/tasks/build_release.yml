@@ -10,6 +10,7 @@
   run_once: true
   become: false
   vars:
+    ansible_become: false
     ansible_connection: local
   register: __javacluster_built
   changed_when: "'built' in __javacluster_built.stdout"

@@ -36,6 +36,7 @@
       fence_epoch: "{{ javacluster_found.record.fence_epoch | default(0) }}"
       voter_list: "{{ javacluster_found.record.voter_list | default([]) }}"
       view: "{{ __javacluster_pending.view }}"
+      offers: "{{ __javacluster_pending.offers }}"
       is_current: "{{ javacluster_found.changes_voters }}"
       stays_current: "{{ __javacluster_changes_voters }}"
       has_other_voters: "{{ __javacluster_has_other_voters }}"

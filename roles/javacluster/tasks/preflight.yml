@@ -8,10 +8,24 @@
     fail_msg: ids must differ, at least one member must be a peer, and this host must be among them
     quiet: true
 
+- name: Preflight | Check that the node has an address to listen on
+  ansible.builtin.assert:
+    that: __javacluster_listen | javacluster_is_literal
+    fail_msg: >-
+      a node can't listen on the name {{ __javacluster_listen }}. Use the host's IP address as
+      javacluster_address, and as its `host` in javacluster_members
+    quiet: true
+
 - name: Preflight | Check that the placeholder was replaced
   ansible.builtin.assert:
     that: pki_passphrase | default('') != 'change-me'
     fail_msg: put a passphrase of your own into the inventory's vault.yml, and encrypt it with ansible-vault
+    quiet: true
+
+- name: Preflight | Check the size of a batch
+  ansible.builtin.assert:
+    that: javacluster_worker_batch | string is match('[1-9][0-9]*$')
+    fail_msg: javacluster_worker_batch must be a number of workers, 1 or more
     quiet: true
 
 - name: Preflight | Check the callback key

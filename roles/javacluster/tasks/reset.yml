@@ -26,6 +26,7 @@
     - "{{ javacluster_log_directory }}"
     - "{{ javacluster_prefix }}"
     - /run/javacluster.pending
+    - /etc/needrestart/conf.d/javacluster.conf
   diff: false # it would list each file of a folder
 
 - name: Reset | Have systemd forget the unit

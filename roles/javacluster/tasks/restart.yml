@@ -1,5 +1,5 @@
 ---
-# The safe restart of one node of a serving cluster, for a play with `serial: 1`.
+# The safe restart of one node of a serving cluster, for a play whose batches have one peer at most.
 - name: Protect the quorum
   ansible.builtin.import_tasks: protect_quorum.yml
 

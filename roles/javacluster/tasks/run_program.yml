@@ -10,6 +10,7 @@
       public class Verify { public String run() { return "verified {{ inventory_hostname }}"; } }
     return_content: true
     timeout: 60
+    use_proxy: false
   register: __javacluster_run
   until: __javacluster_run is succeeded
   retries: 3

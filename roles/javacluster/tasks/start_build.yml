@@ -13,6 +13,7 @@
   become: false
   changed_when: false
   vars:
+    ansible_become: false
     ansible_connection: local
     # The role base names a distribution that is not supported.
     __javacluster_builds_ahead: >-

@@ -1,24 +1,37 @@
 ---
-# Under --check, the source on the controller stands in for a release that is not on the host.
+# The service's user runs it, so that no node restarts into a release that it can't read.
 - name: Validate | Fit node.yml to the release
   ansible.builtin.command:
-    argv:
-      - "{{ __javacluster_path ~ '/bin/python' if __javacluster_has_release else ansible_playbook_python }}"
-      - -c
-      - "{{ lookup('ansible.builtin.file', 'fitted_settings.py') }}"
-    chdir: "{{ '/' if __javacluster_has_release else javacluster_source }}"
-    stdin: >-
-      {{ {'document': __javacluster_document, 'installed': __javacluster_installed,
-          'newer': __javacluster_newer_settings} | to_json }}
-  delegate_to: "{{ inventory_hostname if __javacluster_has_release else 'localhost' }}"
-  become: false
-  register: __javacluster_validation
+    argv: >-
+      {{ __javacluster_as_user
+         + [__javacluster_path ~ '/bin/python', '-c', lookup('ansible.builtin.file', 'fitted_settings.py')] }}
+    chdir: /
+    stdin: "{{ __javacluster_validation_input }}"
+  register: __javacluster_host_validation
   changed_when: false
   check_mode: false
+  when: __javacluster_has_release
+
+- name: Validate | Fit node.yml to the controller's source, which stands in for the release under --check
+  ansible.builtin.command:
+    argv: ["{{ ansible_playbook_python }}", -c, "{{ lookup('ansible.builtin.file', 'fitted_settings.py') }}"]
+    chdir: "{{ javacluster_source }}"
+    stdin: "{{ __javacluster_validation_input }}"
+  delegate_to: localhost
+  become: false
+  vars:
+    ansible_become: false
+    ansible_connection: local
+  register: __javacluster_source_validation
+  changed_when: false
+  check_mode: false
+  when: not __javacluster_has_release
 
 - name: Use the result
   vars:
-    __javacluster_fitted: "{{ __javacluster_validation.stdout | from_json }}"
+    __javacluster_fitted: >-
+      {{ (__javacluster_host_validation if __javacluster_has_release else __javacluster_source_validation)
+         .stdout | from_json }}
   block:
     - name: Validate | Refuse invalid settings
       ansible.builtin.fail:
@@ -50,3 +63,9 @@
         __javacluster_reloads_members: >-
           {{ __javacluster_is_planned | default(false) and javacluster_found.changes_voters
              and __javacluster_installed | javacluster_is_reloadable(__javacluster_fitted.document) }}
+
+    - name: Validate | Prepare the release's JDK files while the old node serves
+      ansible.builtin.include_tasks: prepare_jdk.yml
+      when:
+        - __javacluster_fitted.prepares_jdk and javacluster_role != 'gateway' and not ansible_check_mode
+        - javacluster_found.running and __javacluster_wanted != javacluster_found.release

@@ -23,7 +23,13 @@ def render_sets(directory, **variables):
     """Return the elements of each set of addresses, by its name."""
     defaults = yaml.safe_load((ROLE / "defaults/main.yml").read_text())
     ports = {"firewall_udp": 8000, "firewall_tcp": 8002, "firewall_http": 8080}
-    host = defaults | ports | variables | {"template": str(ROLE / "templates/javacluster.nft.j2")}
+    host = (
+        {"__firewall_addresses": {}}
+        | defaults
+        | ports
+        | variables
+        | {"template": str(ROLE / "templates/javacluster.nft.j2")}
+    )
     filters = str(ROLE / "filter_plugins")
     process = run_playbook(directory, {"node": host}, RENDER, ANSIBLE_FILTER_PLUGINS=filters)
     assert process.returncode == 0, process.stdout
@@ -43,3 +49,20 @@ def test_leaving_members_and_workers_count_as_members_and_clients_do_not(tmp_pat
     assert sets["members6"] == {"::1", "2001:db8::1", "2001:db8::2"}
     assert sets["clients4"] == sets["members4"] | {"203.0.113.0/24"}
     assert sets["clients6"] == sets["members6"] | {"2001:db8:1::/48"}
+
+
+def test_names_are_stored_as_addresses(tmp_path):
+    sets = render_sets(
+        tmp_path,
+        firewall_members=[{"host": "own"}, {"host": "other"}],
+        firewall_leaving=["forgotten"],
+        firewall_http_allowed=["lms", "203.0.113.1-203.0.113.5"],
+        __firewall_addresses={
+            "own": ["127.0.1.1"],
+            "other": ["192.0.2.2"],
+            "lms": ["198.51.100.1", "2001:db8::1"],
+        },
+    )
+    assert sets["members4"] == {"127.0.0.0/8", "192.0.2.2"}
+    assert sets["clients4"] == sets["members4"] | {"198.51.100.1", "203.0.113.1-203.0.113.5"}
+    assert sets["clients6"] == {"::1", "2001:db8::1"}

@@ -26,10 +26,14 @@ def pack_release(site):
     return shutil.make_archive(str(site), "gztar", site)
 
 
-def test_release_without_its_python_is_installed_again(tmp_path, monkeypatch):
+def load_survey(monkeypatch):
     utilities = pytest.importorskip("ansible.module_utils")
     monkeypatch.setattr(utilities, "__path__", [*utilities.__path__, str(ROLE / "module_utils")])
-    find_pythons = runpy.run_path(str(ROLE / "library/javacluster_survey.py"))["find_pythons"]
+    return runpy.run_path(str(ROLE / "library/javacluster_survey.py"))
+
+
+def test_release_without_its_python_is_installed_again(tmp_path, monkeypatch):
+    find_pythons = load_survey(monkeypatch)["find_pythons"]
     commands = tmp_path / "releases/1/bin"
     commands.mkdir(parents=True)
     (commands / "javacluster").touch()
@@ -43,3 +47,16 @@ def test_release_without_its_python_is_installed_again(tmp_path, monkeypatch):
     subprocess.run(["sh", ROLE / "files/install-release", commands.parent, PYTHON.name, archive], check=True)
     assert find_pythons(tmp_path) == {"1": PYTHON.name}
     assert subprocess.check_output([commands / "javacluster"]) == b"runs\n"
+
+
+def test_release_is_readable_whatever_the_umasks_of_controller_and_host(tmp_path, monkeypatch):
+    is_readable = load_survey(monkeypatch)["is_readable"]
+    monkeypatch.setenv("PATH", str(PYTHON.parent), prepend=os.pathsep)
+    site = tmp_path / "site"
+    pack_release(site)
+    subprocess.run(["chmod", "-R", "go=", site], check=True)
+    assert not is_readable(str(site))
+    archive = shutil.make_archive(str(site), "gztar", site)
+    command = ["sh", ROLE / "files/install-release", tmp_path / "release", PYTHON.name, archive]
+    subprocess.run(command, check=True, umask=0o077, cwd=tmp_path)
+    assert is_readable(str(tmp_path / "release"))

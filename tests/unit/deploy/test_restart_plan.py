@@ -246,3 +246,31 @@ def test_a_new_gateway_and_one_that_keeps_its_store_get_no_warning():
 def test_the_firewall_lists_no_address_that_a_workers_network_covers():
     addresses = ["192.0.2.1", "192.0.2.130", "2001:db8::1"]
     assert NETWORKS["reject_covered"](addresses, ["192.0.2.128/25"]) == ["192.0.2.1", "2001:db8::1"]
+
+
+def list_batches(offers, size, **others):
+    """Return the batches of a cluster with a gateway, three peers, and workers with these offers."""
+    workers = [node(name, offers=each.split()) for name, each in offers.items()]
+    fixed = [node(name, offers=others.get(name, "").split()) for name in ("g0", "p1", "p2", "p3")]
+    result = plan(fixed + workers, " ".join(["g0 p1 p2 p3", *offers]), worker_batch=size)
+    hosts = iter(result["in_turn"])
+    return [" ".join(next(hosts) for _ in range(count)) for count in result["batches"]]
+
+
+@pytest.mark.parametrize(
+    ("offers", "size", "others", "expected"),
+    [
+        (["17"] * 4, 1, {}, ["w4", "w5", "w6", "w7"]),
+        (["17"] * 4, 2, {}, ["w4 w5", "w6 w7"]),
+        (["17"] * 4, 9, {}, ["w4 w5 w6", "w7"]),
+        (["17"] * 4, 9, {"p1": "17"}, ["w4 w5 w6", "w7"]),
+        (["17"] * 4, 9, {"p2": "17"}, ["w4 w5 w6 w7"]),
+        (["17", "17", "25", "25"], 2, {}, ["w4 w6", "w5 w7"]),
+        (["17 gson", "17", "17", "17"], 2, {}, ["w4", "w5 w6", "w7"]),
+        (["", "", "17", "17"], 2, {"p2": "17"}, ["w4", "w5", "w6 w7"]),
+    ],
+    ids=["default", "two", "all", "leader", "follower", "two JDKs", "rare library", "unknown offers"],
+)
+def test_only_workers_share_a_batch_and_none_takes_the_last_of_an_offer(offers, size, others, expected):
+    named = dict(zip(("w4", "w5", "w6", "w7"), offers, strict=True))
+    assert list_batches(named, size, **others) == ["g0", *expected, "p2", "p3", "p1"]

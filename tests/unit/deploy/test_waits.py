@@ -2,6 +2,7 @@
 
 import json
 import re
+import socket
 import threading
 from contextlib import ExitStack, contextmanager
 from http.server import BaseHTTPRequestHandler, HTTPServer
@@ -20,7 +21,7 @@ PLAYBOOK = """
     javacluster_id: 1
     javacluster_role: peer
     javacluster_address: 127.0.0.1
-    javacluster_members: []
+    javacluster_members: "{{ members | default([]) }}"
     javacluster_ready_s: 1
     javacluster_poll_s: 0.25
   tasks:
@@ -69,3 +70,14 @@ def test_wait_outlasts_its_limit_only_while_the_node_reports_new_steps(tmp_path)
     assert "advancing: making an image (part " in output
     assert "No progress for 1 s at the step `copying the JDK`" in output
     assert "`journalctl -u javacluster`" in output
+
+
+def test_failed_wait_names_the_ports_of_a_silent_peer_with_both_hosts(tmp_path):
+    with serve_node(repeat("waiting")) as port, socket.socket() as bound:
+        bound.bind(("127.0.0.1", 0))  # it does not listen, so it accepts no connection
+        closed = bound.getsockname()[1]
+        peer = {"id": 2, "role": "peer", "host": "127.0.0.1", "udp": 8020, "tcp": closed, "http": port}
+        hosts = {"first": {"javacluster_http": port, "javacluster_udp": 8010, "members": [peer]}}
+        output = run_playbook(tmp_path, hosts, PLAYBOOK).stdout
+    assert f"first (127.0.0.1) gets no response from UDP 8020 and TCP {closed} of node 2 (127.0.0.1)" in output
+    assert "own UDP port 8010" in output
