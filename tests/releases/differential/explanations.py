@@ -6,4 +6,15 @@ product. Make `features` and `line` as narrow as the difference allows: a wide r
 
 from tests.releases.differential.comparison import Explanation
 
-EXPLANATIONS: tuple[Explanation, ...] = ()
+EXPLANATIONS: tuple[Explanation, ...] = (
+    Explanation(
+        "mcp+run_java+throws",
+        r"^response body: [-+] .*the end\. (It|The exception in standard error) was thrown at ",
+        "the summary names the exception that it locates",
+    ),
+    Explanation(
+        "mcp+run_java+exits",
+        r"^response body: [-+] .*The program (ended|failed) with exit code 3",
+        "the summary no longer recognises an exit by the run's message",
+    ),
+)
