@@ -79,5 +79,7 @@ def test_failed_wait_names_the_ports_of_a_silent_peer_with_both_hosts(tmp_path):
         peer = {"id": 2, "role": "peer", "host": "127.0.0.1", "udp": 8020, "tcp": closed, "http": port}
         hosts = {"first": {"javacluster_http": port, "javacluster_udp": 8010, "members": [peer]}}
         output = run_playbook(tmp_path, hosts, PLAYBOOK).stdout
-    assert f"first (127.0.0.1) gets no response from UDP 8020 and TCP {closed} of node 2 (127.0.0.1)" in output
+    assert (
+        f"first (127.0.0.1) gets no response from UDP 8020 and TCP {closed} of node 2 (127.0.0.1)" in output
+    )
     assert "own UDP port 8010" in output
