@@ -118,5 +118,7 @@ def test_reset_removes_the_database_and_the_address(fleet: Fleet, address: Addre
     assert find_holders(fleet, address) == []
     for host in fleet.all:
         assert "javacluster" not in fleet.run(host, "nft list ruleset; cat /etc/nftables.conf")
-        assert fleet.run(host, "find /etc /var/lib /run /usr/local -name '*javacluster*'") == ""
+        # The emptied files of 0.9.0 stay in nftables.d, because a restored nftables.conf may include them.
+        search = "find /etc /var/lib /run /usr/local -name '*javacluster*' -not -path '/etc/nftables.d/*'"
+        assert fleet.run(host, search) == ""
         assert not fleet.on(host).run("pgrep -x 'etcd|patroni|postgres|keepalived'").succeeded
