@@ -3,7 +3,7 @@
 - name: See that the cluster serves
   ansible.builtin.import_playbook: serving.yml
   vars:
-    reach_needs_sudo: "{{ 'jobs_database' in group_names }}"
+    reach_needs_sudo: "{{ 'jobs_database' in group_names or ansible_become | default(false) | bool }}"
 
 - name: See that the database replicates
   hosts: "{{ 'jobs_database:&remaining' if 'jobs_database' in groups else '!all' }}"

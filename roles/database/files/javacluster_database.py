@@ -294,7 +294,10 @@ def join(database: Database, *, may_create: bool) -> None:
     try:
         retry(lambda: remove_former_members(database), CHANGE_S)
     except NotReady as error:
-        remedy = "If the majority of the database's hosts is lost, run playbooks/recover_majority.yml."
+        remedy = (
+            "If the database's other hosts run, a firewall may block TCP 2379 and 2380 between them and this "
+            "host. If they are lost, see 'Two hosts are lost' in the manual."
+        )
         raise NotReady(f"{error}\n{remedy}") from error
     if not has_etcd_data():
         start_etcd(database, retry(lambda: add_member(database), CHANGE_S), "existing")

@@ -13,6 +13,7 @@ __database_needs_etcd_v2: "{{ __database_version == __database_versions.bookworm
 __database_server_package: postgresql-{{ __database_packaged_version | default(__database_version) }}
 __database_packages:
   - etcd-server
+  - nftables # listed here, so that apt never removes it as unused
   - patroni
   - "{{ __database_server_package }}"
   - python3-cryptography

@@ -7,8 +7,8 @@ from collections.abc import Callable, Mapping, Sequence
 from ipaddress import ip_address, ip_network
 from typing import Any
 
-LITERAL = re.compile(r"[0-9./ -]+|.*:.*")
-"""An address, a network or a range. nftables checks these itself, and takes anything else for a name."""
+LITERAL = re.compile(r"[0-9./, -]+|.*:.*")
+"""Addresses, networks or ranges. nftables checks these itself, and takes anything else for a name."""
 
 
 def select_names(entries: Sequence[str]) -> list[str]:
@@ -25,13 +25,21 @@ def replace_names(entries: Sequence[str], addresses: Mapping[str, Sequence[str]]
 
 
 def reject_covered(addresses: Sequence[str], networks: Sequence[str]) -> list[str]:
-    """Return the addresses that none of the networks contains.
+    """Return the addresses that none of the networks contains, and all entries that are no single address.
 
     Raises:
         ValueError: a network is invalid, or has host bits set.
     """
     parsed = [ip_network(network) for network in networks]
-    return [address for address in addresses if not any(ip_address(address) in each for each in parsed)]
+
+    def is_covered(entry: str) -> bool:
+        try:
+            address = ip_address(entry)
+        except ValueError:
+            return False
+        return any(address in network for network in parsed)
+
+    return [entry for entry in addresses if not is_covered(entry)]
 
 
 class FilterModule:

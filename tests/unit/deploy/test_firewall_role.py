@@ -66,3 +66,12 @@ def test_names_are_stored_as_addresses(tmp_path):
     assert sets["members4"] == {"127.0.0.0/8", "192.0.2.2"}
     assert sets["clients4"] == sets["members4"] | {"198.51.100.1", "203.0.113.1-203.0.113.5"}
     assert sets["clients6"] == {"::1", "2001:db8::1"}
+
+
+def test_a_network_as_a_member_and_a_list_in_one_entry_reach_nftables_unchanged(tmp_path):
+    sets = render_sets(
+        tmp_path,
+        firewall_members=[{"host": "192.0.2.0/28"}],
+        firewall_http_allowed=["203.0.113.1, 203.0.113.2"],
+    )
+    assert sets["clients4"] == {"127.0.0.0/8", "192.0.2.0/28", "203.0.113.1", "203.0.113.2"}
