@@ -939,6 +939,14 @@ CARRIERS = (
     Carrier(
         "H-S9m", _N + "Arrays.deepToString(new Object[][] {{new int[1], n == 3 ? new M() : n}});", "sss-"
     ),
+    Carrier("H-S9n", _N + "new R(n == 3 ? E.A : null).hashCode();", "sss-", "enum E { A } record R(E e) { }"),
+    Carrier(
+        "H-S9o",
+        _N + "var r = new R(n, 0.5, new R(-1, 2, null, List.of()), List.of(n));"
+        ' System.out.print(r.hashCode() + " " + r + r.equals(new R(n, 0.5, r.next(), List.of(n))));',
+        "ssss",
+        "record R(long l, double d, R next, List<Integer> list) { }",
+    ),
 )
 
 ROWS = (*TIME_ROWS, *MEMORY_ROWS, *PROCESS_ROWS, *OUTPUT_ROWS, *FILE_ROWS, *NETWORK_ROWS, *JAVA_ROWS)

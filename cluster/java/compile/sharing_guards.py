@@ -7,7 +7,7 @@ from __future__ import annotations
 
 from collections.abc import Generator, Mapping
 
-from cluster.java.compile.bytecode import DUP, CannotInsert, Hook, Member, insert_hooks
+from cluster.java.compile.bytecode import DUP, CannotInsert, Hook, Member, insert_hooks, redirect_members
 from cluster.java.compile.references import JDK_PACKAGES
 from cluster.java.compile.shareable import find_shared_rule
 
@@ -18,6 +18,7 @@ _CLOCK = Hook(Member(_GUARDS, b"readClock:()V"))
 _STACK_SIZE = Hook(Member(_GUARDS, b"reduceStack:(J)J"))
 _HASH_CODE = Hook(Member(_GUARDS, b"checkHashCode:(Ljava/lang/Object;I)I"), DUP, follows=True)
 _TIME_OF_DAY = Member(b"java/lang/System", b"currentTimeMillis:()J")
+_RECORD_METHODS = b"java/lang/runtime/ObjectMethods"
 
 
 def add_guards(classes: Mapping[str, bytes]) -> Generator[None, None, dict[str, bytes] | None]:
@@ -30,6 +31,8 @@ def add_guards(classes: Mapping[str, bytes]) -> Generator[None, None, dict[str, 
     for name, data in classes.items():
         try:
             guarded[name] = yield from insert_hooks(data, _guard_member, _guard_handler)
+            if _RECORD_METHODS in data:
+                guarded[name] = yield from redirect_members(guarded[name], _links_record_methods, _GUARDS)
         except CannotInsert:
             return None
         yield
@@ -39,6 +42,10 @@ def add_guards(classes: Mapping[str, bytes]) -> Generator[None, None, dict[str, 
 def calls_hash_code(member: Member) -> bool:
     """Return whether a method may return an identity hash code."""
     return member.signature == b"hashCode:()I" and member.owner != b"java/lang/String"
+
+
+def _links_record_methods(member: Member) -> bool:
+    return member.owner == _RECORD_METHODS and member.signature.startswith(b"bootstrap:")
 
 
 def _guard_member(member: Member) -> Hook | None:

@@ -1,5 +1,12 @@
 package javacluster.internal;
 
+import java.lang.invoke.MethodHandle;
+import java.lang.invoke.MethodHandles;
+import java.lang.invoke.MethodType;
+import java.lang.invoke.TypeDescriptor;
+import java.lang.runtime.ObjectMethods;
+import java.util.Objects;
+
 /**
  * Leaves a test to a JVM of its own where a shared one could change its result. {@code sharing_guards.py} inserts the
  * calls into the program's code.
@@ -44,5 +51,36 @@ public final class Guards {
             SharedJvm.refuse();
         }
         return code;
+    }
+
+    /**
+     * Replaces {@link ObjectMethods#bootstrap}, which links the implicit methods of a record. From JDK 26 on, that method
+     * generates code that hashes the components, and no patch reaches such code.
+     */
+    public static Object bootstrap(
+            MethodHandles.Lookup lookup,
+            String method,
+            TypeDescriptor type,
+            Class<?> recordClass,
+            String names,
+            MethodHandle... getters)
+            throws Throwable {
+        MethodHandle[] components = method.equals("hashCode") ? hashReferences(getters) : getters;
+        return ObjectMethods.bootstrap(lookup, method, type, recordClass, names, components);
+    }
+
+    /** Lets the patched {@link Objects} hash each reference. An {@code int} is its own hash code, so results are equal. */
+    private static MethodHandle[] hashReferences(MethodHandle[] getters) throws ReflectiveOperationException {
+        MethodType hashType = MethodType.methodType(int.class, Object.class);
+        MethodHandle hash = MethodHandles.publicLookup().findStatic(Objects.class, "hashCode", hashType);
+        MethodHandle[] components = getters.clone();
+        for (int index = 0; index < getters.length; index++) {
+            Class<?> type = getters[index].type().returnType();
+            if (!type.isPrimitive()) {
+                MethodHandle typedHash = hash.asType(hashType.changeParameterType(0, type));
+                components[index] = MethodHandles.filterReturnValue(getters[index], typedHash);
+            }
+        }
+        return components;
     }
 }
