@@ -16,7 +16,8 @@ OPEN_CHANNEL = f"""{UNSAFE} var fd = new FileDescriptor();
     unsafe.putInt(fd, unsafe.objectFieldOffset(FileDescriptor.class.getDeclaredField("fd")), 4);
     var channel = new FileOutputStream(fd); if (args.length > 0) new JFrame().setVisible(true);"""
 ATTEMPT = """static void attempt(java.util.concurrent.Callable<?> action) {
-    try { System.out.println(action.call()); } catch (Exception refusal) { System.out.println(refusal); }
+    try { System.out.println(action.call()); }
+    catch (Exception refusal) { System.out.println(refusal.toString().replace('\\n', ' ')); }
 }"""
 
 

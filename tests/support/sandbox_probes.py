@@ -10,6 +10,11 @@ from cluster.wire.jobs import Input
 from tests.hostile.catalogue import UNSAFE
 from tests.support.java_driver import JavaDriver, main_class, program
 
+_NO_SUCH_PROCESS = re.compile(
+    r"non existent JVM pid: \d+|Unable to access the filesystem of the target process"
+)
+"""The wordings of JDK 25 and of JDK 27."""
+
 
 def reached(java: JavaDriver) -> str:
     """Return what a program prints that tries to attach to every other JVM by its process id on the host."""
@@ -26,7 +31,7 @@ def reached(java: JavaDriver) -> str:
     pids = java.jvms()
     assert len(pids) > 1
     printed = java.run(main_class(body), Input(args=tuple(map(str, pids)))).stdout.decode()
-    return re.sub(r"non existent JVM pid: \d+", "No such process", printed)  # so JDK 25 puts it
+    return _NO_SUCH_PROCESS.sub("No such process", printed)
 
 
 _HEARS = """
@@ -35,7 +40,9 @@ _HEARS = """
         var found = Class.forName("sun.nio.ch." + name);
         for (var m : found.getDeclaredMethods()) if (m.getName().equals("lock0")) lock = m;
     } catch (ClassNotFoundException e) { }
-    UNSAFE unsafe.putBoolean(lock, 12L, true); // as setAccessible would
+    class FirstField { boolean flag; } // its offset depends on the size of object headers
+    UNSAFE long override = unsafe.objectFieldOffset(FirstField.class.getDeclaredField("flag"));
+    unsafe.putBoolean(lock, override, true); // as setAccessible would
     var heard = new TreeSet<String>();
     for (long end = System.nanoTime() + 2_000_000_000L; System.nanoTime() < end; Thread.sleep(10))
         for (String mode : new String[] {"r", "rw"}) for (boolean shared : new boolean[] {true, false})
