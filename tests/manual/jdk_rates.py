@@ -2,7 +2,7 @@
 
     python -m tests.manual.jdk_rates DIRECTORY ... [--rounds 6]
 
-Each JDK is the default of its own cluster. All clusters stay up, because a host's speed changes within minutes.
+Each JDK is the default of one cluster. All clusters stay up, as a host's speed changes within minutes.
 """
 
 import argparse
