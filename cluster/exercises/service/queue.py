@@ -14,6 +14,7 @@ import attrs
 import msgspec
 
 from twisted.internet.defer import Deferred
+from twisted.internet.task import deferLater
 from twisted.logger import Logger
 
 from cluster.api.job_log import Correlation
@@ -21,7 +22,7 @@ from cluster.backoff import compute_backoff
 from cluster.errors import ConfigError, StorageError, Unavailable
 from cluster.exercises.service.catalog import Catalog
 from cluster.exercises.service.recorder import EARLIER_RELEASE, Reason, record_students
-from cluster.exercises.service.runner import Graded, Runner
+from cluster.exercises.service.runner import Graded, Runner, WorkersBusy
 from cluster.exercises.service.students import Students
 from cluster.exercises.store import attempts, deletions, exercises, regrades
 from cluster.exercises.store.attempts import ClaimedAttempt, GradedAttempt
@@ -51,6 +52,10 @@ the first grading."""
 RETRY_S = 10.0
 RETRY_AFTER_MAX_S = 30.0
 """The longest wait after a refusal."""
+
+BUSY_PAUSE_S = 2.0
+"""How long an attempt keeps its place in the window after a refusal for overload. If it left at once, the
+whole backlog would be refused and postponed, and the leader's queue would run empty."""
 
 PER_SLOT = 2
 REGRADES_PER_SLOT = 1
@@ -103,6 +108,7 @@ class AttemptQueue:
     def __init__(self, context: RouteContext, catalog: Catalog, runner: Runner, students: Students) -> None:
         """Each claim also renews the key of `students`, which a restore can replace."""
         self._students = students
+        self._clock = context.node.clock
         self._jobs = context.jobs
         self._catalog = catalog
         self._runner = runner
@@ -116,7 +122,7 @@ class AttemptQueue:
             lambda: REGRADES_PER_SLOT * requests.slots(), per_tenant=requests.has_quantum
         )
         self._loop = ClaimLoop(
-            context.node.clock, self._claim, self._complete, lambda each: (each.id, each.is_regrade), POLL_S
+            self._clock, self._claim, self._complete, lambda each: (each.id, each.is_regrade), POLL_S
         )
 
     def start(self) -> None:
@@ -197,6 +203,10 @@ class AttemptQueue:
         try:
             graded = await self._jobs.leader.hold(Deferred.fromCoroutine(self._grade(attempt, options)))
         except LeaderLost:
+            await self._postpone(attempt, 0.0, attempt.tries)
+            return
+        except WorkersBusy:
+            await deferLater(self._clock, BUSY_PAUSE_S)
             await self._postpone(attempt, 0.0, attempt.tries)
             return
         except Unavailable as error:

@@ -40,6 +40,8 @@ from cluster.wire.jobs import Program, Refusal, RefusalReason, TimedOutTest
 PROGRAMS_MAX = 8
 """Programs of one submission that run at once. A package may need one for each of its tests."""
 
+_BUSY = frozenset({RefusalReason.OVERLOADED, RefusalReason.QUEUE_TIMEOUT})
+
 OnTimeout = Callable[[str], None]
 """Takes the location of a timeout while grading goes on. It is empty if the student may not see it."""
 
@@ -58,6 +60,10 @@ class Graded:
     is_final: bool
     is_free: bool
     has_host_fault: bool = False
+
+
+class WorkersBusy(Unavailable):
+    """The leader has refused a program, because too many others wait before it."""
 
 
 class _HostFailed(Exception):
@@ -177,7 +183,8 @@ class Runner:
         if isinstance(outcome, Refusal):
             if outcome.reason is RefusalReason.UNSUPPORTED:
                 return Problem(outcome.message), 0
-            raise Unavailable(outcome.message, max(outcome.retry_after_s, RETRY_FULL_S))
+            kind = WorkersBusy if outcome.reason in _BUSY else Unavailable
+            raise kind(outcome.message, max(outcome.retry_after_s, RETRY_FULL_S))
         if outcome.host_fault:
             raise _HostFailed
 

@@ -4,8 +4,9 @@ import attrs
 import pytest
 
 from cluster.api.exercises import FREE_FAILURES
+from cluster.core.events import RequestArrived
 from cluster.exercises.service import submissions
-from cluster.exercises.service.queue import HOLD_S, HOST_TRIES_MAX, POLL_S, RETRY_S, TRIES_MAX
+from cluster.exercises.service.queue import BUSY_PAUSE_S, HOLD_S, HOST_TRIES_MAX, POLL_S, RETRY_S, TRIES_MAX
 from cluster.gateway.backlog_window import PATIENCE_S
 from cluster.wire.jobs import (
     Compilation,
@@ -25,6 +26,17 @@ def wait(world, seconds):
     world.gateway.clock.pump([POLL_S] * int(seconds / POLL_S + 1))
 
 
+def submit_backlog(world):
+    students = [each["credential"] for each in world.enrol(*(f"student-{number}" for number in range(12)))]
+    for student in students:
+        world.submit(student)
+    return students
+
+
+def count_programs(world):
+    return sum(isinstance(event, RequestArrived) for event in world.gateway.events)
+
+
 def test_an_attempt_waits_while_the_cluster_refuses_programs():
     world = ExerciseWorld()
     world.submit(world.first)
@@ -34,6 +46,25 @@ def test_an_attempt_waits_while_the_cluster_refuses_programs():
     assert world.list_statuses(world.first) == ["pending"]
     world.respond()
     assert world.list_statuses(world.first) == ["graded"]
+
+
+@pytest.mark.parametrize("reason", [RefusalReason.OVERLOADED, RefusalReason.QUEUE_TIMEOUT])
+def test_a_backlog_pauses_briefly_when_the_workers_are_busy(reason):
+    world = ExerciseWorld()
+    students = submit_backlog(world)
+    width = count_programs(world)
+    world.respond(Refusal(reason, "busy", retry_after_s=30))
+    assert count_programs(world) == width < len(students)
+    world.gateway.clock.advance(BUSY_PAUSE_S)
+    world.respond()
+    assert [world.list_statuses(student) for student in students] == [["graded"]] * len(students)
+
+
+def test_an_attempt_without_a_suitable_worker_leaves_its_place_to_the_next():
+    world = ExerciseWorld()
+    students = submit_backlog(world)
+    world.respond(Refusal(RefusalReason.NO_WORKER, "no such JDK", retry_after_s=30))
+    assert count_programs(world) == len(students)
 
 
 def test_an_attempt_that_the_cluster_never_finishes_is_not_used():
