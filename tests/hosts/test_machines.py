@@ -77,6 +77,10 @@ def test_the_configuration_is_valid(fleet: Fleet, machine: str) -> None:
     fleet.run(machine, "/opt/javacluster/current/bin/javacluster check-config /etc/javacluster/node.yml")
 
 
+def test_the_release_has_the_public_client(fleet: Fleet, machine: str) -> None:
+    fleet.run(machine, "/opt/javacluster/current/bin/python -I -c 'from javacluster import Client'")
+
+
 def test_logs_are_in_the_journal_and_in_files(fleet: Fleet, machine: str) -> None:
     assert "started as" in fleet.run(machine, "journalctl -u javacluster --no-pager -o cat")
     assert "started as" in fleet.run(machine, "cat /var/log/javacluster/summary.log*")

@@ -75,7 +75,7 @@ javacluster_poll_s: 1
 javacluster_connect_s: 0
 # Refuses changes that need a common restart, as playbooks/rolling_update.yml does.
 javacluster_rolling: false
-# Restarts unchanged nodes too, for example after an update of the JDK.
+# Restarts unchanged nodes too, for example after an update of a system library.
 javacluster_restart: false
 # How many workers restart together. Peers and gateways always restart one at a time.
 javacluster_worker_batch: 1
