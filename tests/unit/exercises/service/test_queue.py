@@ -33,8 +33,8 @@ def submit_backlog(world):
     return students
 
 
-def count_programs(world):
-    return sum(isinstance(event, RequestArrived) for event in world.gateway.events)
+def count_served_students(world):
+    return len({event.student for event in world.gateway.events if isinstance(event, RequestArrived)})
 
 
 def test_an_attempt_waits_while_the_cluster_refuses_programs():
@@ -52,9 +52,9 @@ def test_an_attempt_waits_while_the_cluster_refuses_programs():
 def test_a_backlog_pauses_briefly_when_the_workers_are_busy(reason):
     world = ExerciseWorld()
     students = submit_backlog(world)
-    width = count_programs(world)
+    width = count_served_students(world)
     world.respond(Refusal(reason, "busy", retry_after_s=30))
-    assert count_programs(world) == width < len(students)
+    assert count_served_students(world) == width < len(students)
     world.gateway.clock.advance(BUSY_PAUSE_S)
     world.respond()
     assert [world.list_statuses(student) for student in students] == [["graded"]] * len(students)
@@ -64,7 +64,7 @@ def test_an_attempt_without_a_suitable_worker_leaves_its_place_to_the_next():
     world = ExerciseWorld()
     students = submit_backlog(world)
     world.respond(Refusal(RefusalReason.NO_WORKER, "no such JDK", retry_after_s=30))
-    assert count_programs(world) == len(students)
+    assert count_served_students(world) == len(students)
 
 
 def test_an_attempt_that_the_cluster_never_finishes_is_not_used():
