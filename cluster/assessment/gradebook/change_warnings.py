@@ -215,6 +215,6 @@ def _check_versions(change: ExerciseChange) -> Iterator[str]:
         option = f" --course {shlex.quote(course.name)}" if course and kept else ""
         yield (
             f"An older version has graded {outdated} attempt{'s' if outdated > 1 else ''}, whose points stay "
-            f"until you use Regrade on the teacher's page, "
-            f"or run `javacluster exercises regrade {shlex.quote(after.name)}{option}`"
+            f"until you run `javacluster exercises regrade {shlex.quote(after.name)}{option}`, "
+            "or use Regrade on the teacher's page"
         )

@@ -17,7 +17,9 @@ def test_correction_names_the_outdated_attempts_without_a_question(teacher):
     teacher.use_terminal()
     teacher.version = build_version(secret_output=b"corrected")
     ran = publish(teacher)
-    assert "has graded 1 attempt, whose points stay until you use Regrade" in ran.stderr
+    assert (
+        "has graded 1 attempt, whose points stay until you run `javacluster exercises regrade" in ran.stderr
+    )
     assert "or run `javacluster exercises regrade" in ran.stderr
     assert ran.stdout.splitlines()[-1] == teacher.link
 
