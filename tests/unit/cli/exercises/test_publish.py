@@ -17,10 +17,8 @@ def test_correction_names_the_outdated_attempts_without_a_question(teacher):
     teacher.use_terminal()
     teacher.version = build_version(secret_output=b"corrected")
     ran = publish(teacher)
-    assert (
-        "has graded 1 attempt, whose points stay until you run `javacluster exercises regrade" in ran.stderr
-    )
-    assert "or run `javacluster exercises regrade" in ran.stderr
+    assert "has graded 1 attempt, whose points stay until you run `javacluster" in ran.stderr
+    assert "or use Regrade on the teacher's page" in ran.stderr
     assert ran.stdout.splitlines()[-1] == teacher.link
 
 
