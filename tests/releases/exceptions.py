@@ -153,6 +153,12 @@ CORRECTIONS = (
         r"^assert \(0, '', '(sending [^\\]*\\n)+2 of 2 tests passed\\n'\) ==",
         UNANNOUNCED,
     ),
+    Correction(
+        ("0.9.0",),
+        "docs/teach/assignments.md",
+        r"^not printed: (FILE +ROLE|README\.md +ignored|pom\.xml +ignored|src/main/java/shop/\w+\.java) ",
+        "`grade --check` called README.md ignored, but it is the statement. That word widens the column.",
+    ),
 )
 
 
