@@ -149,6 +149,11 @@ def test_a_peer_moves_to_another_address(cluster):
     assert old_address not in cluster.run(cluster.gateway, "nft list table inet javacluster")
     assert old_address not in cluster.run(leader, "ss --no-header --tcp --numeric 'dport = :8012'")
     assert cluster.read_record(leader)["voter_list"][2] == stamp[2]
+    # A later test returns to 0.6.0, whose nodes dial only from their hosts' first addresses.
+    del cluster.moved[leader]
+    cluster.edit_inventory(cluster.members)
+    cluster.playbook("site")
+    cluster.assert_complete()
 
 
 def measure_common_restart(cluster, task):
