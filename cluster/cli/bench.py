@@ -272,7 +272,7 @@ def bench(
         publish("growth.md", growth.format_page(grown))
     if EXAM in parts:
         plan = Plan(students or STUDENTS, 60 * (minutes or EXAM_MINUTES))
-        plan = attrs.evolve(plan, cpu_s=cpu_s)
+        plan = attrs.evolve(plan, cpu_s=cpu_s)  # 0.9.0's tests replace `Plan`, and take no such argument
         rehearsed = results[EXAM] = rehearsal.measure(plan, gateway, assignment, base_port, _log)
         publish("exam.md", format_exam(rehearsed))
     if as_json:
