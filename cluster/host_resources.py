@@ -10,6 +10,9 @@ from pathlib import Path
 SYSTEM_SHARE = 0.1
 """The part of a host's memory that is left to the system."""
 
+SHARED_CPUS = "JAVACLUSTER_SHARED_CPUS"
+"""The variable that names a directory, which is the same for all workers that use the same CPUs."""
+
 _CGROUPS = Path("/sys/fs/cgroup")
 _MEMBERSHIPS = Path("/proc/self/cgroup")
 

@@ -114,6 +114,7 @@ def up(
         gateways or old.gateways,
         memory_max=memory_max,
         serve_early=True,
+        shares_cpus=True,
         changed_peers=old.changed_peers if keeps_nodes else (),
     )
     pin_default = not cluster.exists and "java.default" not in {**settings, **layout.settings}

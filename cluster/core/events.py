@@ -137,6 +137,13 @@ class YieldOffered(msgspec.Struct, frozen=True):
     job: str
 
 
+class RunDelayed(msgspec.Struct, frozen=True):
+    """A job has lost time to the runs of the host's other workers (T5)."""
+
+    job: str
+    seconds: float
+
+
 class RunsOversized(msgspec.Struct, frozen=True):
     """The runs hold more memory or threads than the ordinary slots may (T10). The largest job is first."""
 
@@ -328,6 +335,7 @@ Event = (
     | RunProgressed
     | QuantumEnded
     | YieldOffered
+    | RunDelayed
     | RunsOversized
     | CapacityChanged
     | RunnerOfferChanged

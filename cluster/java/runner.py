@@ -7,6 +7,8 @@ from functools import partial
 from pathlib import Path
 from typing import Any
 
+import msgspec
+
 from twisted.internet.defer import CancelledError, Deferred
 from twisted.internet.defer import TimeoutError as DeferredTimeoutError
 from twisted.internet.task import deferLater
@@ -15,7 +17,7 @@ from twisted.logger import Logger
 from cluster.config import JavaSettings, SandboxSettings
 from cluster.config.dialogues import DialogueSettings
 from cluster.core.events import RunProgressed
-from cluster.host_resources import measure_usable_memory
+from cluster.host_resources import count_cpus, measure_usable_memory
 from cluster.java.compile.entry_finder import EntryFinder
 from cluster.java.compile.pool_width import GrowthBudget
 from cluster.java.compile.reader_pool import ReaderPool
@@ -23,7 +25,9 @@ from cluster.java.dialogues.dialogue_run import DialogueRun
 from cluster.java.dialogues.monitor import DialogueMonitor
 from cluster.java.dialogues.probes import measure_host
 from cluster.java.execution import input_runs
+from cluster.java.execution.host_counts import HostCounts
 from cluster.java.execution.job_run import JobContext, JobRun, JobStarved, WorkerUnavailable
+from cluster.java.execution.shared_cpus import SharedCpus, needs_repeat
 from cluster.java.execution.slot_monitor import SlotEvent, SlotMonitor
 from cluster.java.feature_survey import FeatureSurvey
 from cluster.java.host.memory_plan import MemoryPlan
@@ -74,6 +78,7 @@ class JavaRunner:
         on_offer: called with what programs may ask for, when it changes after the start.
         dialogues: limits of interactive programs.
         quantum_s, on_slot_event: see `SlotMonitor`.
+        host_counts: see `SharedCpus`.
 
     Attributes:
         dialogues: the interactive programs.
@@ -99,6 +104,7 @@ class JavaRunner:
         dialogues: DialogueSettings | None = None,
         quantum_s: float = 0.0,
         on_slot_event: Callable[[SlotEvent], None] = lambda _event: None,
+        host_counts: HostCounts | None = None,
     ) -> None:
         self._reactor = reactor
         self._caps = caps
@@ -122,6 +128,7 @@ class JavaRunner:
         self._on_offer = on_offer
         self._survey = FeatureSurvey(reactor, self._generations, self._begin)
         self._slot_monitor = SlotMonitor(reactor, slots, usual_limits, quantum_s, on_slot_event)
+        self._shared_cpus = SharedCpus(reactor, count_cpus(), host_counts, on_slot_event)
         self._works: dict[str, JobRun] = {}
         self._queries: dict[str, Deferred[JobResult]] = {}
         self._awaiting_jdk: dict[str, Deferred[None]] = {}
@@ -191,12 +198,38 @@ class JavaRunner:
             return None
         if job.program.options.seed is not None and not work.can_seed:
             return await self._refuse_seed(job, work)
+        return await self._run_until_fair(generation, job, work)
+
+    async def _run_until_fair(self, generation: Generation, job: Job, work: JobRun) -> JobResult | None:
+        """Run a job, and again as long as the runs of this host's other workers starve it."""
+        lost_s = 0.0
+        while True:
+            began_at = self._reactor.seconds()
+            outcome = await self._run_in_slot(generation, job, work, lost_s)
+            lost_s = self._reactor.seconds() - began_at - work.budget.yielded_s
+            if outcome is None or not needs_repeat(work, outcome, lost_s):
+                return outcome
+            self._log.info("job {job} was starved beside other workers: running it again", job=job.id[:8])
+            # The client has seen the beginning of the first run, and the result brings the rest.
+            job = msgspec.structs.replace(job, progress=False)
+            repeats = work.repeats + 1
+            try:
+                work = self._begin(generation, job, work.remaining_s)
+            except WorkerUnavailable:
+                return None
+            work.repeats = repeats
+
+    async def _run_in_slot(
+        self, generation: Generation, job: Job, work: JobRun, lost_s: float
+    ) -> JobResult | None:
         self._works[job.id] = work
+        await self._shared_cpus.enter(work, lost_s)
         self._slot_monitor.add(job.id, work)
         pool = require_prepared(generation.pool)
         pool.begin()
         outcome = await self._perform(generation, job, work)
         pool.end()
+        self._shared_cpus.remove(work)
         if work.progress is not None:
             work.progress.end()
         if self._works.get(job.id) is work:
@@ -205,6 +238,8 @@ class JavaRunner:
         return outcome
 
     async def _perform(self, generation: Generation, job: Job, work: JobRun) -> JobResult | None:
+        if work.cancelled:  # while it waited for a CPU
+            return JobResult(Verdict.CANCELLED, "cancelled")
         perform: Perform = input_runs.perform
         if (tests := job.program.unit_tests) is not None:
             perform = variant_runs.perform if tests.variants else running.perform
@@ -302,14 +337,23 @@ class JavaRunner:
 
     def _on_parked(self, job_id: str, pool: RunnerPool, parked: bool) -> None:
         """Count a parked job as absent: its quantum is over, and the pool may warm up JVMs."""
+        work = self._works[job_id]
         if parked:
             pool.end()
             self._slot_monitor.remove(job_id)
+            self._shared_cpus.remove(work)
             return
         pool.begin()
-        work = self._works[job_id]
         if work.dialogue is not None and work.dialogue.has_jvm:
             self._slot_monitor.add(job_id, work)
+            self._shared_cpus.add(work)
+
+    async def _yield_slot(self, job_id: str, size: int) -> None:
+        """Let the leader's other jobs go first, and then the repeats of this host."""
+        if (work := self._works.get(job_id)) is not None:
+            self._shared_cpus.remove(work)
+            await self._slot_monitor.yield_slot(job_id, size)
+            await self._shared_cpus.enter(work)
 
     def _begin(self, generation: Generation, job: Job, remaining_s: float) -> JobRun:
         """Return the job's run; raise WorkerUnavailable if this worker does not have its JDK now."""
@@ -321,7 +365,7 @@ class JavaRunner:
             self._entry_finder,
             self._count_killed,
             self._on_progress,
-            self._slot_monitor.yield_slot,
+            self._yield_slot,
         )
         if job.interactive:
             dialogue = DialogueRun(

@@ -26,6 +26,7 @@ from cluster.errors import (
     StorageError,
     Unavailable,
 )
+from cluster.host_resources import SHARED_CPUS
 from cluster.ids import Role
 from cluster.java_releases import DEFAULT_JDK_MISSING
 from cluster.local import settings
@@ -101,6 +102,8 @@ class Layout(msgspec.Struct, frozen=True):
         serve_early: the default of `java.serve_early`, unless the settings ask for a certain warm-up.
             Benchmarks and drills need completely prepared nodes, so only `up` sets it.
         changed_peers: the peers' ids after `voters set`; `peers` then only numbers the further gateways.
+        shares_cpus: the workers know that they compete for CPUs. In benchmarks and drills, each stands for a
+            host of its own.
     """
 
     peers: int = PEERS
@@ -113,6 +116,7 @@ class Layout(msgspec.Struct, frozen=True):
     memory_max: int = 0
     serve_early: bool = False
     changed_peers: tuple[int, ...] = ()
+    shares_cpus: bool = False
 
     def host(self, node: int) -> str:
         """The address that a node listens at."""
@@ -348,6 +352,7 @@ class LocalCluster:
             jdks=layout.jdks,
             memory_max=layout.memory_max,
             serve_early=layout.serve_early,
+            shares_cpus=layout.shares_cpus,
         )
         if with_new_settings != layout:
             return False
@@ -519,8 +524,9 @@ class LocalCluster:
                 self._make_node(self.layout, node)
             # Each start begins a new output file, so that `up` can show the last line of a node that ended.
             self.output_file(node).unlink(missing_ok=True)
+        variables = {SHARED_CPUS: str(self.directory)} if self.layout.shares_cpus else {}
         if len(missing) > 1 and self.layout.network is None:
-            with forked([self.config_file(node) for node in missing]) as processes:
+            with forked([self.config_file(node) for node in missing], variables) as processes:
                 for node, process in zip(missing, processes, strict=True):
                     self._remember_start(node, process)
             return missing
@@ -528,7 +534,7 @@ class LocalCluster:
             command = command_of(self.config_file(node))
             if self.layout.network is not None:
                 command = [*self.layout.network.inside(node), *command]
-            process = spawn(command, self.node_directory(node), self.output_file(node))
+            process = spawn(command, self.node_directory(node), self.output_file(node), variables)
             try:
                 self._remember_start(node, process)
             except OSError as error:

@@ -10,7 +10,7 @@ from __future__ import annotations
 import os
 import subprocess
 import sys
-from collections.abc import Iterator, Sequence
+from collections.abc import Iterator, Mapping, Sequence
 from contextlib import contextmanager, suppress
 from pathlib import Path
 
@@ -36,8 +36,10 @@ def command_of(file: Path) -> list[str]:
 
 
 @contextmanager
-def forked(files: Sequence[Path]) -> Iterator[list[Process]]:
+def forked(files: Sequence[Path], variables: Mapping[str, str] | None = None) -> Iterator[list[Process]]:
     """Start a node for each `node.yml`; none does anything before the block ends, or if it fails.
+
+    The nodes get `variables` in addition to this process's environment.
 
     Raises:
         EnvironmentFault: a process could not be started, or the block could not write a file.
@@ -53,6 +55,7 @@ def forked(files: Sequence[Path]) -> Iterator[list[Process]]:
                 stdout=subprocess.PIPE,
                 stderr=errors,
                 cwd=files[0].parent,  # Python looks for modules there first
+                env={**os.environ, **(variables or {})},
                 start_new_session=True,
             ) as starter,
         ):

@@ -58,6 +58,7 @@ def _derive_layout(config: NodeConfig) -> Layout:
         gateways=len(gateways),
         jdks=config.java.lazy_homes,
         serve_early=True,
+        shares_cpus=True,
     )
     if layout.peer_ids() == config.voters:
         return layout

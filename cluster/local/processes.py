@@ -14,7 +14,7 @@ import signal
 import socket
 import subprocess
 import time
-from collections.abc import Callable, Iterable, Iterator
+from collections.abc import Callable, Iterable, Iterator, Mapping
 from pathlib import Path
 
 import msgspec
@@ -86,10 +86,12 @@ class Process(msgspec.Struct, frozen=True):
         return tuple(member for member in members if member)
 
 
-def spawn(arguments: list[str], directory: Path, output: Path) -> Process:
+def spawn(
+    arguments: list[str], directory: Path, output: Path, variables: Mapping[str, str] | None = None
+) -> Process:
     """Start a program in a session of its own, so that it outlives this process.
 
-    Its standard output and error go to the file `output`.
+    Its standard output and error go to the file `output`. `variables` are added to its environment.
 
     Raises:
         EnvironmentFault: the program could not be started.
@@ -102,6 +104,7 @@ def spawn(arguments: list[str], directory: Path, output: Path) -> Process:
                 stdin=subprocess.DEVNULL,
                 stdout=stream,
                 stderr=stream,
+                env={**os.environ, **(variables or {})},
                 start_new_session=True,
             )
     except OSError as error:

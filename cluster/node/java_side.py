@@ -13,6 +13,7 @@ from twisted.python.failure import Failure
 from cluster.config import NodeConfig
 from cluster.core.events import CapacityChanged, Event, HostFaultChanged, RunnerOfferChanged, RunnerPreparing
 from cluster.core.membership.node_metadata import PREPARING
+from cluster.java.execution.shared_cpus import open_host_counts
 from cluster.java.runner import JavaRunner
 from cluster.java.sandbox.sandbox import SandboxReport
 from cluster.net.fd_limits import count_slots, limit_dialogue_settings
@@ -62,6 +63,7 @@ class JavaSide:
             on_progress=feed_core,
             quantum_s=config.work.quantum_s,
             on_slot_event=feed_core,
+            host_counts=open_host_counts(),
             on_trouble=lambda fault: feed_core(HostFaultChanged(fault)),
             on_step=self._start_report.step,
             on_offer=self._on_offer,

@@ -155,6 +155,16 @@ def test_t5_a_deadline_grows_only_by_the_time_of_express_runs(streams, least_s, 
     assert least_s < scene.jobs["0"].took_s < most_s
 
 
+@pytest.mark.parametrize(("delay_s", "expired_s"), [(4, 13), (1000, 19)])
+def test_t5_a_deadline_grows_by_the_time_of_other_workers_up_to_twice(delay_s, expired_s):
+    scene = block(1000, deadline_s=10)
+    scene.perform(1, scene.workers[1].on_run_delayed("0", delay_s, scene.now))
+    scene.advance(25)
+    assert scene.jobs["0"].result.verdict is Verdict.EXPIRED
+    assert scene.jobs["0"].took_s == pytest.approx(expired_s, abs=1)
+    assert scene.workers[1].on_run_delayed("0", delay_s, scene.now) == ()
+
+
 @pytest.mark.parametrize(("patience_s", "refused_s"), [(0, 20), (25, 35)])
 def test_t5_a_long_job_is_refused_once_its_patience_is_over(patience_s, refused_s):
     scene = block(50)

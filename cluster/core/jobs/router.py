@@ -36,6 +36,7 @@ from cluster.core.events import (
     QuantumEnded,
     RequestAbandoned,
     RequestArrived,
+    RunDelayed,
     RunFinished,
     RunnerOfferChanged,
     RunNotStarted,
@@ -82,6 +83,7 @@ LocalEvent = (
     | RunProgressed
     | QuantumEnded
     | YieldOffered
+    | RunDelayed
     | RunsOversized
     | CapacityChanged
     | RunnerOfferChanged
@@ -376,6 +378,8 @@ class JobRouter:
                 steps = self.executor.on_quantum_ended(event.job, now)
             case YieldOffered() if self.executor is not None:
                 steps = self.executor.on_yield_offered(event.job, now)
+            case RunDelayed() if self.executor is not None:
+                steps = self.executor.on_run_delayed(event.job, event.seconds, now)
             case RunsOversized() if self.executor is not None:
                 steps = self.executor.on_runs_oversized(event.jobs, now)
             case CapacityChanged() if self.executor is not None:

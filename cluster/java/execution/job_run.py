@@ -110,6 +110,8 @@ class JobRun:
         budget: the CPU waits of its JVMs.
         meter: measures its JVMs, with those of its helpers.
         cancelled: whether `cancel` was called.
+        had_neighbours: it was crowded by the runs of this host's other workers; see `SharedCpus`.
+        repeats: how often such runs have starved the job before.
         dialogue: set for an interactive job; `progress` is its `reports`.
         toolkit: if set, these classes give each of its JVMs a screen.
         load_test: returns a test, by its number, with the uploaded parts that it names by hash.
@@ -147,6 +149,8 @@ class JobRun:
         self.toolchain: Toolchain = toolchain
         self.meter = RunMeter()
         self.cancelled = False
+        self.had_neighbours = False
+        self.repeats = 0
         self.dialogue: DialogueRun | None = None
         self.toolkit: Mapping[str, bytes] | None = None
         self.load_test: LoadTest = lambda _number, given, case: succeed((given, case))
@@ -161,6 +165,11 @@ class JobRun:
     def is_over(self) -> bool:
         """Return whether the job was cancelled, or its deadline has passed."""
         return self.cancelled or self.remaining_s <= 0
+
+    @property
+    def job_id(self) -> str:
+        """The id of the job."""
+        return self._job.id
 
     @property
     def tenant(self) -> str:

@@ -7,13 +7,13 @@ from collections.abc import Callable
 from twisted.internet.defer import Deferred
 from twisted.internet.interfaces import IDelayedCall, IReactorTime
 
-from cluster.core.events import QuantumEnded, RunsOversized, YieldOffered
+from cluster.core.events import QuantumEnded, RunDelayed, RunsOversized, YieldOffered
 from cluster.java.execution.job_run import JobRun
 from cluster.java.vm.flags import resident_limit
 from cluster.java.vm.one_shot import WATCH_S
 from cluster.limits import MIB, Limits
 
-SlotEvent = QuantumEnded | RunsOversized | YieldOffered
+SlotEvent = QuantumEnded | RunDelayed | RunsOversized | YieldOffered
 
 JVM_THREADS = 46
 """Threads of a slot beyond `limits.processes`."""

@@ -100,7 +100,7 @@ class WaitBudget:
         waited_s: the measured wait so far.
         delay_s: by how much express runs have postponed the job's deadline (T5).
         yielded_s: by how much its waits for a slot have postponed it (T12).
-        is_crowded: express runs have made more runs than slots while the job ran (T6).
+        is_crowded: express runs, or the runs of this host's other workers, have competed with the job (T6).
     """
 
     spare_s: float = 0.0

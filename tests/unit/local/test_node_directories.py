@@ -159,7 +159,9 @@ def test_the_directory_of_a_running_node_is_not_moved_without_a_layout(cluster):
 @pytest.mark.parametrize("nodes", [{"peers": 2}, {"peers": 3, "gateways": 2, "changed_peers": (1, 5)}])
 def test_a_missing_layout_is_restored_with_its_settings(tmp_path, nodes):
     settings = {"gateway.tokens_file": "tokens.yml", "state_directory": "data"}
-    layout = Layout(base_port=9000, http_port=9888, settings=settings, serve_early=True, **nodes)
+    layout = Layout(
+        base_port=9000, http_port=9888, settings=settings, serve_early=True, shares_cpus=True, **nodes
+    )
     cluster = LocalCluster(tmp_path / "c")
     cluster.make(layout)
     assert not restore_layout(cluster, 0)

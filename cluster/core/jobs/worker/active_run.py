@@ -58,7 +58,7 @@ class ActiveRun:
         started_at: when the runner last got the job.
         deadline: when its client stops waiting, and `stops_at` when it is stopped, both without extensions.
         extension_s, extension_max_s: by how much these times were postponed, and may be (T5).
-        lost_s: its time beside express runs since the last extension.
+        lost_s: its time beside express runs, or other workers' runs, since the last extension.
         yield_s: for how long it may still yield (T12).
         waits_since: while it has no slot after a yield, the time until which its wait has been credited.
         was_crowded: it has run while express runs made more runs than slots.

@@ -543,6 +543,14 @@ class Executor:
         run.is_express = False
         return (*self._release_output(run), *self._settle_slots(now))
 
+    def on_run_delayed(self, job: str, seconds: float, now: float) -> Effects:
+        """Count the time that the host's other workers have taken like that of express runs (T5)."""
+        run = self._runs.get(job)
+        if run is None:
+            return ()
+        run.lost_s += seconds
+        return self._settle_slots(now)
+
     def on_runs_oversized(self, jobs: tuple[str, ...], now: float) -> Effects:
         """End the quantum of the largest express run at once (T10)."""
         for job in jobs:
