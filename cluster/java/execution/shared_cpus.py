@@ -23,7 +23,7 @@ from cluster.wire.jobs import HostFault, JobResult
 
 WAIT_SHARE = 1 / 3
 """The share of its remaining time after which a run begins even without a free CPU."""
-LAST_REPEAT = 2
+LAST_REPEAT = 3
 """From this repeat on, a run that has got a free CPU is never crowded. Otherwise the runs that can't wait,
 such as interactive ones, could keep slow code from its verdict."""
 
@@ -52,6 +52,11 @@ def needs_repeat(work: JobRun, result: JobResult, elapsed_s: float) -> bool:
     if result.host_fault != HostFault.STARVED or not work.had_neighbours:
         return False
     return not work.cancelled and work.dialogue is None and 2 * work.remaining_s > elapsed_s
+
+
+def _mark_crowded(work: JobRun) -> None:
+    work.had_neighbours = True
+    work.budget.is_crowded = True
 
 
 class SharedCpus:
@@ -94,6 +99,8 @@ class SharedCpus:
         self._waiting_repeats.discard(work)
         if work.repeats >= LAST_REPEAT and self._has_room(work):
             self._last_repeats.add(work)
+        elif work.repeats:  # the counts miss passing load, such as the warm-up of a compiler
+            _mark_crowded(work)
         self.add(work)
 
     def add(self, work: JobRun) -> None:
@@ -136,8 +143,7 @@ class SharedCpus:
             return set()
         crowded = self._runs - self._last_repeats
         for work in crowded:
-            work.had_neighbours = True
-            work.budget.is_crowded = True
+            _mark_crowded(work)
         return crowded
 
     def _count_own(self, table: Count) -> int:

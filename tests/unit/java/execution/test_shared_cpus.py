@@ -132,7 +132,6 @@ def test_a_repeat_gets_the_next_free_cpu_and_keeps_it(host):
     assert host.running == [second, repeat]
     host.end(0, second)
     assert host.running == [repeat, later]
-    assert not repeat.budget.is_crowded
     host.start(1, dialogue=object())
     assert len(host.running) == 3
     host.end(1, repeat)
@@ -233,14 +232,23 @@ def test_the_wait_after_a_yield_takes_no_time_from_a_repeat(start_worker):
     assert len(worker.works) == 2
 
 
+def test_a_repeat_that_uncounted_load_has_starved_runs_again(start_worker):
+    worker = start_worker(CPUS)
+    worker.starve()
+    worker.free_cpus()
+    worker.starve()
+    worker.ends[-1].callback(OK)
+    assert (len(worker.works), worker.outcomes) == (3, [OK])
+
+
 def test_slow_code_gets_its_verdict_although_every_repeat_is_crowded_later(start_worker):
     worker = start_worker(CPUS)
-    for _ in range(2):
+    for _ in range(3):
         worker.starve()
         worker.free_cpus()
         worker.neighbour.publish(Count.RUNS, CPUS)
     worker.clock.advance(0.1)
-    assert [work.budget.is_crowded for work in worker.works] == [True, True, False]
+    assert [work.budget.is_crowded for work in worker.works] == [True, True, True, False]
 
 
 def test_a_cancelled_repeat_stops_waiting_and_holds_back_no_other_run(start_worker):
