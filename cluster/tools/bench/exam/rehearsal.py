@@ -9,6 +9,7 @@ import secrets
 import signal
 from collections.abc import Callable, Iterator
 from pathlib import Path
+from types import FrameType
 
 from cluster.api.exercises import Enrolment, RulesAsked
 from cluster.assessment.published.version import Version
@@ -39,7 +40,7 @@ def measure(plan: Plan, gateway: str | None, assignment: Path | None, base_port:
     with contextlib.ExitStack() as cleanup:
         for number in (signal.SIGTERM, signal.SIGHUP):
             if signal.getsignal(number) is signal.SIG_DFL:  # they would leave the exercise behind
-                signal.signal(number, signal.default_int_handler)
+                signal.signal(number, interrupt)
                 cleanup.callback(signal.signal, number, signal.SIG_DFL)
         if gateway:
             target = Target(gateway)
@@ -53,6 +54,15 @@ def measure(plan: Plan, gateway: str | None, assignment: Path | None, base_port:
         log("verifying the assignment")
         version, material = prepare(client, assignment, plan.cpu_s, log)
         return rehearse(target, client.exercises, version, material, plan, log)
+
+
+def interrupt(number: int, frame: FrameType | None) -> None:
+    """Raise KeyboardInterrupt for a signal, but not within a task, for which asyncio would log it."""
+    try:
+        loop = asyncio.get_running_loop()
+    except RuntimeError:
+        raise KeyboardInterrupt from None
+    loop.call_soon_threadsafe(signal.default_int_handler, number, frame)
 
 
 def require_open_files(students: int) -> None:
