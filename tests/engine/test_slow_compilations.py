@@ -18,7 +18,7 @@ NUMBERS = itertools.count(1)
 def build_endless_source():
     """Return a new source in which each level doubles the types to infer."""
     nested = "a"
-    for _ in range(8):
+    for _ in range(10):  # a fast host compiles eight levels in five seconds
         nested = f"pick(() -> {nested}, () -> {nested})"
     return (
         f"import java.util.function.*; class Slow{next(NUMBERS)} {{ "

@@ -69,7 +69,9 @@ def test_a_partial_failure_is_named_and_changes_no_response(tmp_path, faults):
     """The drill also judges times, which a busy host may miss. So its exit status is not checked."""
     if impossible := list_impossible(SELECTIONS[faults], namespaces.missing()):
         pytest.skip(next(iter(impossible.values())))
-    size = ("--peers", "3", "--gateways", "1", "--clients", "2", "--rate", "0.5", "--jobs", "0")
+    # The leader's second comparison of the workers must begin in time, if other load has spoilt the first.
+    rate = "2" if faults == "starvation" else "0.5"
+    size = ("--peers", "3", "--gateways", "1", "--clients", "2", "--rate", rate, "--jobs", "0")
     place = ("--base-port", str(free_base_port()), "--output", str(tmp_path))
     ran = javacluster("drill", "--faults", faults, "--minutes", "0.2", *size, *place, seconds=DRILL_S)
     assert (tmp_path / "summary.json").exists(), ran.err
