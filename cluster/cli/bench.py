@@ -271,8 +271,7 @@ def bench(
         grown = results[GROWTH] = growth.measure(workers, base_port, _log)
         publish("growth.md", growth.format_page(grown))
     if EXAM in parts:
-        plan = Plan(students or STUDENTS, 60 * (minutes or EXAM_MINUTES))
-        plan = attrs.evolve(plan, cpu_s=cpu_s)  # 0.9.0's tests replace `Plan`, and take no such argument
+        plan = Plan(students or STUDENTS, 60 * (minutes or EXAM_MINUTES), cpu_s=cpu_s)
         rehearsed = results[EXAM] = rehearsal.measure(plan, gateway, assignment, base_port, _log)
         publish("exam.md", format_exam(rehearsed))
     if as_json:

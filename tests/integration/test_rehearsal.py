@@ -39,7 +39,7 @@ def test_a_class_plays_all_scenes_with_an_own_assignment(command, tmp_path, monk
     monkeypatch.setattr(scenes, "DEADLINE_S", 0)
     monkeypatch.setattr(drafts, "IDLE_S", 0)
     monkeypatch.setattr(runs, "THINKING_S", (0, 0))
-    monkeypatch.setattr(bench, "Plan", lambda students, _work_s: scenes.Plan(students, 0.5))
+    monkeypatch.setattr(bench, "Plan", lambda students, _work_s, **rest: scenes.Plan(students, 0.5, **rest))
     ran = CliRunner().invoke(
         main, [*command, "--assignment", str(tmp_path), "--json"], catch_exceptions=False
     )

@@ -21,6 +21,7 @@ RULES = {
     "needs several gateways": r"gateways=[2-9]",
     "needs another server or JDK": r"tests\.support\.(postgres|nginx|squid)|test_jdks",
     "checks the release's own files": r"test_(documentation|release|old_and_new_nodes)\.py|_is_in_the_table",
+    "replaces private parts of the product": r"monkeypatch\.setattr",
     "takes minutes": r"by_hand|test_many_jobs|schemathesis|def test_fifty_",
 }
 """Reasons for exclusion. Each pattern is searched in a test's path and in all code that the test uses."""
