@@ -153,6 +153,9 @@ _UNQUOTED = re.compile(rb"'|\{\s*[\w']")
 _FILE_PATH = re.compile(r"\$(?:\.(checker|interactor|unit_tests))?\.files\[\.\.\.\]")
 """The JSON path of a file: the decoder does not say which one."""
 
+_DECODING_ERRORS = (msgspec.DecodeError, UnicodeDecodeError, RecursionError)
+"""The decoder stopped at the first error, so the rest of a body can have any fault."""
+
 
 class _Files(msgspec.Struct):
     """The parts of a request that have names chosen by the client."""
@@ -202,14 +205,14 @@ def _files(body: bytes, part: str) -> dict[str, msgspec.Raw]:
     try:
         found = msgspec.json.decode(body, type=_Files)
         return msgspec.json.decode(getattr(found, part), type=_Files).files if part else found.files
-    except (msgspec.DecodeError, UnicodeDecodeError, RecursionError):
+    except _DECODING_ERRORS:
         return {}
 
 
 def _is_content(value: msgspec.Raw) -> bool:
     try:
         msgspec.json.decode(value, type=str | DataAsked)
-    except msgspec.ValidationError:
+    except _DECODING_ERRORS:
         return False
     return True
 

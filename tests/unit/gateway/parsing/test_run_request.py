@@ -164,6 +164,7 @@ def test_json_with_a_byte_order_mark_is_read_by_it(encoding: str) -> None:
         ({"source": SOURCE, "limits": {"memory_bytes": 1}}, f"at least {MEMORY_MIN}"),
         ({"files": [SOURCE]}, '{"Main.java": '),
         ({"files": {"A.java": SOURCE, "B.java": 1}}, '$.files["B.java"]: must be the file'),
+        (b'{"files": {"A.java": 1, "A.java": "\xff"}}', '$.files["A.java"]: must be the file'),
         ({"files": {"A.java": SOURCE, "C:\\Users\\Zoë\\Main.java": SOURCE}}, 'write "Main.java"'),
         ({"files": {"/home/zoë/Main.java": SOURCE}}, 'write "Main.java"'),
         ({"files": {"my main.java": SOURCE}}, '"my main.java": a source is named after its class'),
