@@ -59,6 +59,8 @@ VARIABLES = {
         "KUBERNETES_SERVICE_HOST KUBERNETES_SERVICE_PORT container": "Kubernetes and container engines set "
         "these variables.",
         "JAVACLUSTER_RELEASE": "The Helm chart describes its release in this variable.",
+        "JAVACLUSTER_SHARED_CPUS": "`javacluster up` sets this variable for its nodes, which "
+        "[share the host's CPUs](../internals/scheduling.md#workers-on-one-host).",
         "JAVACLUSTER_CAPACITY_WINDOW": "`javacluster capacity` sets this variable for its nodes.",
         "_JAVACLUSTER_COMPLETE": "The shell sets this variable when it asks for completions.",
     },
