@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import os
 import signal
+from contextlib import suppress
 
 import psutil
 import pytest
@@ -46,8 +47,13 @@ def worker(tmp_path_factory, words_jar):
 
 
 def find_analyzers(worker):
-    processes = map(psutil.Process, worker.jvms())
-    return [each for each in processes if "javacluster.internal.Analyzer" in each.cmdline()]
+    analyzers = []
+    for pid in worker.jvms():
+        with suppress(psutil.NoSuchProcess):  # a JVM of the pool can end meanwhile
+            process = psutil.Process(pid)
+            if "javacluster.internal.Analyzer" in process.cmdline():
+                analyzers.append(process)
+    return analyzers
 
 
 def build(files, **options):
