@@ -34,7 +34,7 @@ RUN python3 -m venv /opt/javacluster \
 ARG NPM_CONFIG_REGISTRY=""
 COPY frontend frontend
 COPY cluster/gateway/pages cluster/gateway/pages
-COPY cluster/exercises/pages cluster/exercises/pages
+COPY cluster/teaching/exercise_server/pages cluster/teaching/exercise_server/pages
 RUN python3 -B -m frontend build --optional && rm -rf /root/.cache
 
 COPY LICENSE README.md setup.py ./

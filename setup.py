@@ -23,7 +23,7 @@ class BundlingBuild(build_py):
         super().run()
         # For `javacluster new examples`. The sources of the container image lack the folder.
         if not self.editable_mode and Path("examples").is_dir():
-            target = Path(self.build_lib, "cluster/assessment/templates/examples")
+            target = Path(self.build_lib, "cluster/teaching/scoring/templates/examples")
             shutil.rmtree(target, ignore_errors=True)
             shutil.copytree("examples", target, ignore=_NOT_EXAMPLES)
 

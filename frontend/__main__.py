@@ -14,7 +14,7 @@ from frontend.packages import HERE, LOCK, BuildError, cache_directory, fetch, in
 MODULES = HERE / "node_modules"
 SOURCES = (
     "cluster/gateway/pages",
-    "cluster/exercises/pages",
+    "cluster/teaching/exercise_server/pages",
     "frontend/libraries.js",
     "frontend/katex.js",
     "frontend/dagre.js",

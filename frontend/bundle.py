@@ -27,7 +27,7 @@ OUTPUT = HERE.parent / "cluster" / "gateway" / "pages" / "bundle"
 SCRIPT = "libraries.js"
 LICENCES = "licences.txt"
 ENTRIES = (HERE / SCRIPT, HERE / "katex.js", HERE / "dagre.js")
-PAGE_PACKAGES = ("gateway", "exercises")
+PAGE_PACKAGES = ("gateway", "teaching/exercise_server")
 TARGETS = "safari16.4,firefox115,chrome117"
 
 _KATEX_STYLES = (
@@ -52,7 +52,7 @@ def bundle_packages() -> list[Package]:
 def list_sources() -> dict[Path, str]:
     """List the pages' own files, each with its package."""
     return {
-        file: package
+        file: Path(package).name
         for package in PAGE_PACKAGES
         for file in sorted((HERE.parent / "cluster" / package / "pages").rglob("[!.]*"))
         if file.suffix in {".js", ".css", ".html"} and OUTPUT not in file.parents

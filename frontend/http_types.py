@@ -13,9 +13,9 @@ from typing import Any
 import msgspec
 
 from cluster.config import GatewaySettings
-from cluster.exercises.routes.openapi import describe_api
 from cluster.gateway.routes.openapi import TYPES, document
 from cluster.limits import HIGHEST
+from cluster.teaching.exercise_server.routes.openapi import describe_api
 from frontend.packages import HERE, BuildError
 
 OUTPUT = HERE / "http.d.ts"

@@ -103,7 +103,7 @@ class Done(_Message, frozen=True):
     result: bytes
 
 
-class Refusal(_Message, frozen=True):
+class InputFault(_Message, frozen=True):
     """The fault of the input, for the teacher."""
 
     detail: str
@@ -116,7 +116,7 @@ class Crash(_Message, frozen=True):
     place: str
 
 
-Outcome = Done | Refusal | Crash
+Outcome = Done | InputFault | Crash
 
 
 def encode_message(message: object) -> bytes:

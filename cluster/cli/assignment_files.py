@@ -9,12 +9,12 @@ from typing import Any
 
 import click
 
-from cluster.assessment.model.assignment import Assignment, Role
 from cluster.cli.announcements import Announcer
 from cluster.cli.class_path import print_maven_start
-from cluster.grading.zipped import unpack_assignment
 from cluster.projects.boundary import is_inside
 from cluster.projects.resolver import announce_maven
+from cluster.teaching.assignments.zipped import unpack_assignment
+from cluster.teaching.scoring.model.assignment import Assignment, Role
 
 
 def pass_source(command: Callable[..., None]) -> Callable[..., None]:

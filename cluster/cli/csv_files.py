@@ -8,7 +8,12 @@ from pathlib import Path
 import click
 
 from cluster.errors import EnvironmentFault
-from cluster.grading.reports.csv_output import Cell, Dialect, dialect_of_this_machine, encode_rows
+from cluster.teaching.class_grading.reports.csv_output import (
+    Cell,
+    Dialect,
+    dialect_of_this_machine,
+    encode_rows,
+)
 
 output_option = click.option(
     "--output",

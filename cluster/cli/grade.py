@@ -16,13 +16,6 @@ import msgspec
 
 from cluster import client
 from cluster.api.gradebook import Score
-from cluster.assessment.contest.judging import submission_of
-from cluster.assessment.feedback import points_of
-from cluster.assessment.model.assignment import Assignment, Role
-from cluster.assessment.model.problem import Problem
-from cluster.assessment.model.submission import Student, Submission
-from cluster.assessment.scoring.grades import Grade
-from cluster.assessment.tasks.result_cache import Store
 from cluster.cli import grade_output as output
 from cluster.cli import grade_package
 from cluster.cli.assignment_files import announce_assignment, pass_source
@@ -41,15 +34,22 @@ from cluster.cli.setting_lines import add_setting_lines
 from cluster.client.exercises import Link, parse_link
 from cluster.errors import ConfigError, EnvironmentFault, Unavailable
 from cluster.formatting import shown
-from cluster.grading.assignment import read_assignment
-from cluster.grading.class_failure import check_class, warn_of_idle_program
-from cluster.grading.packages.expectations import needs_all_tests
-from cluster.grading.publication import protect
-from cluster.grading.reports.results_folder import STATE, retire_import_files, write_results
-from cluster.grading.reports.spool import GradeSpool
-from cluster.grading.statement_files import label_statement_files
-from cluster.grading.students.matching import add_statuses
-from cluster.grading.students.submissions import find_submissions
+from cluster.teaching.assignments.folder import read_assignment
+from cluster.teaching.assignments.packages.expectations import needs_all_tests
+from cluster.teaching.assignments.statement_files import label_statement_files
+from cluster.teaching.authoring.publication import protect
+from cluster.teaching.class_grading.class_failure import check_class, warn_of_idle_program
+from cluster.teaching.class_grading.reports.results_folder import STATE, retire_import_files, write_results
+from cluster.teaching.class_grading.reports.spool import GradeSpool
+from cluster.teaching.class_grading.students.matching import add_statuses
+from cluster.teaching.class_grading.students.submissions import find_submissions
+from cluster.teaching.scoring.contest.judging import submission_of
+from cluster.teaching.scoring.feedback import points_of
+from cluster.teaching.scoring.model.assignment import Assignment, Role
+from cluster.teaching.scoring.model.problem import ContestProblem
+from cluster.teaching.scoring.model.submission import Student, Submission
+from cluster.teaching.scoring.points.grades import Grade
+from cluster.teaching.scoring.tasks.result_cache import Store
 
 EXIT_UNFINISHED = 75
 """The exit status if the cluster could not finish some of the programs; see `cluster.cli`."""
@@ -273,7 +273,7 @@ def _check(gateway: str, assignment: Assignment, folder: Path, *, again: bool) -
 
 
 def _check_package(
-    gateway: str, assignment: Assignment, problem: Problem, folder: Path, *, again: bool
+    gateway: str, assignment: Assignment, problem: ContestProblem, folder: Path, *, again: bool
 ) -> int:
     """Run the jury's Java solutions, print their verdicts, and return the exit status."""
     if not problem.solutions:

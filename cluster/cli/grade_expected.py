@@ -4,11 +4,11 @@ from __future__ import annotations
 
 import click
 
-from cluster.assessment.model.assignment import Assignment
-from cluster.assessment.scoring.case_inputs import describe_input
-from cluster.assessment.scoring.case_outputs import describe_expected
-from cluster.assessment.scoring.prompt_hints import describe_setting, split_prompts
 from cluster.formatting import shown
+from cluster.teaching.scoring.model.assignment import Assignment
+from cluster.teaching.scoring.points.case_inputs import describe_input
+from cluster.teaching.scoring.points.case_outputs import describe_expected
+from cluster.teaching.scoring.points.prompt_hints import describe_setting, split_prompts
 
 
 def print_outputs(assignment: Assignment) -> None:

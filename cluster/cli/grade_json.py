@@ -5,10 +5,10 @@ from __future__ import annotations
 from collections.abc import Iterable
 from pathlib import Path
 
-from cluster.assessment.model.assignment import Assignment
-from cluster.assessment.scoring.grades import Grade, Test
 from cluster.cli.json_output import print_json, wants_json
-from cluster.grading.statement_files import label_statement_files
+from cluster.teaching.assignments.statement_files import label_statement_files
+from cluster.teaching.scoring.model.assignment import Assignment
+from cluster.teaching.scoring.points.grades import Grade, Test
 
 
 def print_grades_as_json(assignment: Assignment, folder: Path, grades: Iterable[Grade]) -> None:

@@ -12,16 +12,16 @@ from rich.cells import cell_len, set_cell_size
 from rich.console import Console
 from rich.progress import BarColumn, MofNCompleteColumn, Progress, TextColumn
 
-from cluster.assessment.feedback import points_of
-from cluster.assessment.model.assignment import Assignment, Role
-from cluster.assessment.model.submission import Submission
-from cluster.assessment.model.verdict import Verdict
-from cluster.assessment.scoring.grades import Grade
-from cluster.assessment.scoring.missing_classes import MissingClasses
-from cluster.assessment.scoring.rubric import Rubric
-from cluster.assessment.scoring.weights import describe_points
 from cluster.cli.grade_remarks import ClassRemarks
 from cluster.formatting import abbreviate, number, pluralize, shown
+from cluster.teaching.scoring.feedback import points_of
+from cluster.teaching.scoring.model.assignment import Assignment, Role
+from cluster.teaching.scoring.model.submission import Submission
+from cluster.teaching.scoring.model.verdict import Verdict
+from cluster.teaching.scoring.points.grades import Grade
+from cluster.teaching.scoring.points.missing_classes import MissingClasses
+from cluster.teaching.scoring.points.rubric import Rubric
+from cluster.teaching.scoring.points.weights import describe_points
 
 _FILE_WIDTH = 1000
 """Characters of a line if standard output is not a terminal."""

@@ -6,15 +6,15 @@ from collections.abc import Mapping, Sequence
 
 import click
 
-from cluster.assessment.model.problem import Code, Problem
-from cluster.assessment.model.settings import Settings, overrides_scoring
-from cluster.assessment.scoring.grades import Grade
 from cluster.cli.grade_output import print_table
 from cluster.formatting import describe_limits, number, shown
-from cluster.grading.packages.expectations import find_differences
+from cluster.teaching.assignments.packages.expectations import find_differences
+from cluster.teaching.scoring.model.problem import Code, ContestProblem
+from cluster.teaching.scoring.model.settings import Settings, overrides_scoring
+from cluster.teaching.scoring.points.grades import Grade
 
 
-def print_rules(problem: Problem, settings: Settings) -> None:
+def print_rules(problem: ContestProblem, settings: Settings) -> None:
     """Print how outputs are judged and scored."""
     judges = ", ".join(each.path for each in problem.validators) or problem.standard or "assignment.yml"
     flags = sorted({" ".join(test.flags) for test in problem.tests} - {""})
@@ -29,7 +29,7 @@ def print_limits(limits: Mapping[str, float]) -> None:
     click.echo(f"Limits: {describe_limits(limits)}")
 
 
-def print_check(problem: Problem, grades: Sequence[Grade]) -> bool:
+def print_check(problem: ContestProblem, grades: Sequence[Grade]) -> bool:
     """Print the expected and the actual result of each jury solution; return whether all agree."""
     solutions = {solution.name: solution for solution in problem.solutions}
     rows = []

@@ -5,10 +5,10 @@ from __future__ import annotations
 from collections import Counter, defaultdict
 from collections.abc import Iterable, Iterator, Sequence
 
-from cluster.assessment.scoring.grades import Grade
-from cluster.assessment.scoring.locales import suggest_locale
-from cluster.assessment.scoring.prompt_hints import describe_setting, find_reworded_prompts
 from cluster.formatting import NAMED_MAX, abbreviate
+from cluster.teaching.scoring.points.grades import Grade
+from cluster.teaching.scoring.points.locales import suggest_locale
+from cluster.teaching.scoring.points.prompt_hints import describe_setting, find_reworded_prompts
 
 
 class ClassRemarks:

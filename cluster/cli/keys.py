@@ -152,8 +152,8 @@ def purge(name: str, config: Path, *, yes: bool) -> None:
     Run it on a gateway's host; the gateway may be running. Running jobs and pending callbacks are cancelled.
     The tenant's tokens stay valid until `keys revoke`.
     """
-    from cluster.exercises.store.purge import purge_exercises  # slow to import
     from cluster.gateway.store.tenant_purge import open_store, purge_tenant
+    from cluster.teaching.exercise_server.store.purge import purge_exercises  # slow to import
 
     store = open_store(load(config), monotonic_seconds, lambda text: click.echo(text, err=True), read_secret)
     with closing(store.engine):

@@ -9,11 +9,11 @@ from pathlib import Path
 
 import click
 
-from cluster.assessment.model.settings import FILE
-from cluster.assessment.templates import KINDS, read_examples, read_template
 from cluster.cli.schema import render_schema
 from cluster.errors import ConfigError, EnvironmentFault
 from cluster.formatting import abbreviate, shown
+from cluster.teaching.scoring.model.settings import FILE
+from cluster.teaching.scoring.templates import KINDS, read_examples, read_template
 
 _EXAMPLES = "examples"
 _SCHEMA = ".assignment.schema.json"

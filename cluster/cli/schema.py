@@ -4,10 +4,10 @@ from __future__ import annotations
 
 import click
 
-from cluster.assessment.model.settings import FILE, Settings
 from cluster.config import NodeConfig
 from cluster.config.json_schema import format_schema, generate_schema
 from cluster.config.section import Section
+from cluster.teaching.scoring.model.settings import FILE, Settings
 
 _CLASSES: dict[str, type[Section]] = {FILE: Settings, "node.yml": NodeConfig}
 

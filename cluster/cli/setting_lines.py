@@ -7,10 +7,10 @@ from functools import wraps
 from pathlib import Path
 from typing import Any
 
-from cluster.assessment.model.settings import find_settings_file
-from cluster.assessment.model.settings_errors import SettingError
 from cluster.config.yaml import lines_of
 from cluster.errors import ConfigError
+from cluster.teaching.scoring.model.settings import find_settings_file
+from cluster.teaching.scoring.model.settings_errors import SettingError
 from cluster.text_files import text_of
 
 

@@ -11,15 +11,15 @@ import click
 from cluster.cli.json_output import confirm, print_json
 from cluster.config import GatewaySettings, NodeConfig, tokens
 from cluster.errors import ConfigError
-from cluster.exercises.store import courses, exercises, holdings
-from cluster.exercises.store.quota import Space, describe_share
-from cluster.exercises.store.transfer import Transfer
 from cluster.formatting import abbreviate, pluralize, shown
 from cluster.gateway.store import uploads
 from cluster.gateway.store.engine import Engine, Execute
 from cluster.gateway.store.tenant_purge import open_store
 from cluster.net.clock import monotonic_seconds
 from cluster.net.disk.atomic_write import read_secret
+from cluster.teaching.exercise_server.store import courses, exercises, holdings
+from cluster.teaching.exercise_server.store.quota import Space, describe_share
+from cluster.teaching.exercise_server.store.transfer import Transfer
 
 
 def run_transfer(settings: NodeConfig, source: str, target: str | None, suffix: str, *, yes: bool) -> None:

@@ -58,7 +58,7 @@ from cluster.errors import ClusterError, ConfigError, Rejected
 from cluster.limits import MIB
 
 if TYPE_CHECKING:
-    from cluster.assessment.published.version import Version
+    from cluster.teaching.scoring.published.version import Version
 
 T = TypeVar("T")
 
@@ -125,7 +125,7 @@ class Exercises(TeacherCalls):
             course_id: in place of `course`, a course that has the exercise, such as a platform's.
             dry_run: only return the result, with its `warnings` and `changed_grades`.
         """
-        from cluster.assessment.published.version import encode_version  # other calls don't need it
+        from cluster.teaching.scoring.published.version import encode_version  # other calls don't need it
 
         content = encode_version(version)
         if len(content) > _PART_BYTES:
@@ -156,12 +156,12 @@ class Exercises(TeacherCalls):
 
     def check_size(self, version: Version) -> None:
         """Raise ConfigError if a version is too large for the gateway. Nothing is uploaded."""
-        from cluster.assessment.published.version import encode_version  # other calls don't need it
+        from cluster.teaching.scoring.published.version import encode_version  # other calls don't need it
 
         self._check_size(encode_version(version))
 
     def _check_size(self, content: bytes) -> None:
-        from cluster.assessment.published.size import check_size  # other calls don't need it
+        from cluster.teaching.scoring.published.size import check_size  # other calls don't need it
 
         check_size(len(content), self._send(self._calls.runtimes()).request.request_bytes)
 

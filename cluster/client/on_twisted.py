@@ -53,10 +53,10 @@ from cluster.errors import ClusterError, RemoteProtocolError
 from cluster.response_body import read_body
 
 if TYPE_CHECKING:
-    from cluster.assessment.model.submission import Submission
-    from cluster.assessment.scoring.grades import Grade
-    from cluster.assessment.tasks.result_cache import Kept
-    from cluster.grading.assignment import Assignment
+    from cluster.teaching.assignments.folder import Assignment
+    from cluster.teaching.scoring.model.submission import Submission
+    from cluster.teaching.scoring.points.grades import Grade
+    from cluster.teaching.scoring.tasks.result_cache import Kept
 
 T = TypeVar("T")
 
@@ -229,8 +229,8 @@ class TwistedClient:
         on_grade: Callable[[Grade], object] | None,
         is_cancelled: IsCancelled,
     ) -> list[Grade]:
-        from cluster.assessment.scoring.grades import Grade  # other calls don't need these modules
-        from cluster.grading.steps.course import grading_steps
+        from cluster.teaching.class_grading.grader import grading_steps
+        from cluster.teaching.scoring.points.grades import Grade  # other calls don't need these modules
 
         grades: list[Grade] = []
         for step in (loop := StepLoop(grading_steps(*given))):

@@ -30,14 +30,14 @@ from cluster.client.jar_uploads import steps_with_jars
 from cluster.client.retry import LONG_RETRY, Attempts, Gateways, Retry
 
 if TYPE_CHECKING:
-    from cluster.assessment.model.submission import Submission
-    from cluster.assessment.published.version import Version
-    from cluster.assessment.scoring.grades import Grade
-    from cluster.assessment.tasks.result_cache import Kept
     from cluster.client.courses import Courses
     from cluster.client.dialogue import Dialogue
     from cluster.client.exercises import Exercises
-    from cluster.grading.assignment import Assignment
+    from cluster.teaching.assignments.folder import Assignment
+    from cluster.teaching.scoring.model.submission import Submission
+    from cluster.teaching.scoring.points.grades import Grade
+    from cluster.teaching.scoring.published.version import Version
+    from cluster.teaching.scoring.tasks.result_cache import Kept
 
 T = TypeVar("T")
 
@@ -241,8 +241,8 @@ class Client:
             JobError: there are no submissions, or the gateway refuses all requests.
             Unavailable: no gateway responds for a long time.
         """
-        from cluster.assessment.scoring.grades import Grade  # other calls don't need these modules
-        from cluster.grading.steps.course import grading_steps
+        from cluster.teaching.class_grading.grader import grading_steps
+        from cluster.teaching.scoring.points.grades import Grade  # other calls don't need these modules
 
         for step in (loop := StepLoop(grading_steps(assignment, submissions, kept))):
             if isinstance(step, Grade):
@@ -286,7 +286,7 @@ class Client:
             ConfigError: as for `grade`; also if the solution loses points, or the starter code earns all.
                 An exercise whose files are too large for the gateway is refused before any upload.
         """
-        from cluster.grading.publication import prepare_version  # other calls don't need it
+        from cluster.teaching.authoring.publication import prepare_version  # other calls don't need it
 
         version, warnings = prepare_version(
             Path(assignment),
@@ -304,8 +304,8 @@ class Client:
 
         The solution's unit tests may run again, to verify that limit.
         """
-        from cluster.assessment.scoring.grades import Grade  # other calls don't need these modules
-        from cluster.grading.time_limit import advise_time_limit
+        from cluster.teaching.assignments.time_limit import advise_time_limit
+        from cluster.teaching.scoring.points.grades import Grade  # other calls don't need these modules
 
         for step in (loop := StepLoop(advise_time_limit(solution))):
             assert not isinstance(step, Grade)  # noqa: S101 (for the type checker: it grades nothing)

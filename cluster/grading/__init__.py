@@ -1,4 +1,1 @@
-"""Grading on the teacher's computer: reads assignments and exports, grades a class and writes reports.
-
-`cluster.assessment` grades each submission.
-"""
+"""The documented import path of `read_assignment`. The code is in `cluster.teaching`."""

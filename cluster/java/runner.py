@@ -19,8 +19,8 @@ from cluster.config.dialogues import DialogueSettings
 from cluster.core.events import RunProgressed
 from cluster.host_resources import count_cpus, measure_usable_memory
 from cluster.java.compile.entry_finder import EntryFinder
+from cluster.java.compile.inspector_pool import InspectorPool
 from cluster.java.compile.pool_width import GrowthBudget
-from cluster.java.compile.reader_pool import ReaderPool
 from cluster.java.dialogues.dialogue_run import DialogueRun
 from cluster.java.dialogues.monitor import DialogueMonitor
 from cluster.java.dialogues.probes import measure_host
@@ -114,8 +114,8 @@ class JavaRunner:
         if shortage := memory.describe_shortage():
             self._log.warn("{shortage}", shortage=shortage)
         growth = GrowthBudget(slots, memory.free_bytes)
-        self._readers = ReaderPool(reactor, growth)
-        self._entry_finder = EntryFinder(reactor, self._readers)
+        self._inspectors = InspectorPool(reactor, growth)
+        self._entry_finder = EntryFinder(reactor, self._inspectors)
         self._generations = Generations(
             GenerationContext(
                 reactor, java, sandbox, state_directory, slots, caps, usual_limits, growth=growth
@@ -389,8 +389,8 @@ class JavaRunner:
         for job_id in (*self._works, *self._awaiting_jdk):
             self.cancel(job_id)
         self._survey.stop()
-        readers_stopped = self._readers.stop()
-        return Deferred.fromCoroutine(self._generations.stop()).addCallback(lambda _: readers_stopped)
+        inspectors_stopped = self._inspectors.stop()
+        return Deferred.fromCoroutine(self._generations.stop()).addCallback(lambda _: inspectors_stopped)
 
     def snapshot(self) -> JavaSnapshot:
         """Figures for status and metrics."""

@@ -33,7 +33,7 @@ def select_extensions(settings: GatewaySettings, reactor: Any) -> list[Extension
     """Return the factories of a gateway's extensions."""
     if not settings.exercises:
         return [lambda _context: DisabledExercises()]
-    from cluster.exercises.extension import Exercises
-    from cluster.exercises.lti.http_client import create_fetch
+    from cluster.teaching.exercise_server.extension import Exercises
+    from cluster.teaching.exercise_server.lti.http_client import create_fetch
 
     return [partial(Exercises, fetch=create_fetch(reactor))]

@@ -51,7 +51,7 @@ def find_timeouts(sources: Sequence[str], default_s: float = 0.0) -> Timeouts:
     if not default_s and not any(map(_mentions_timeout, sources)):
         return Timeouts()
     outline = Outline(sources)
-    reader = _Reader(find_constants(sources))
+    reader = _Parser(find_constants(sources))
     tests = list(outline.list_tests())
     test_methods = [outline.find_methods(test.test_class, test.method, test.parameters) for test in tests]
     call_timeouts = _read_call_timeouts(sources, outline, reader)
@@ -84,7 +84,7 @@ def _mentions_timeout(text: str) -> bool:
 
 
 def _read_call_timeouts(
-    sources: Sequence[str], outline: Outline, reader: _Reader
+    sources: Sequence[str], outline: Outline, reader: _Parser
 ) -> dict[Member, list[float]]:
     """Return the seconds that the calls in each method or field allow."""
     timeouts = {}
@@ -119,7 +119,7 @@ def _sum_body_timeouts(call_timeouts: Mapping[Member, list[float]], methods: Seq
 
 
 @attrs.frozen
-class _Reader:
+class _Parser:
     """Evaluates timeouts in seconds. Any result may be `_UNKNOWN`."""
 
     constants: Mapping[str, set[str]]

@@ -7,8 +7,6 @@ from typing import Annotated
 
 import msgspec
 
-from cluster.moved_modules import forward_renamed_names
-
 Offset = Annotated[int, msgspec.Meta(ge=0)]
 
 
@@ -50,6 +48,3 @@ class DialogueState(msgspec.Struct, frozen=True, omit_defaults=True):
     waiting: bool = False
     slot: SlotUse = SlotUse.HELD
     can_stop: bool = False
-
-
-forward_renamed_names(__name__)

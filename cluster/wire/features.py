@@ -7,7 +7,6 @@ A node lists its features in HELLO, a leader its own in WELCOME. A job that uses
 
 from __future__ import annotations
 
-from cluster.moved_modules import forward_renamed_names
 from cluster.wire.jobs import Helper, Judging, Program
 from cluster.wire.runtimes import java_need, library_need
 from cluster.wire.windows import Display
@@ -201,6 +200,3 @@ def _list_helpers(judging: Judging | None) -> list[Helper]:
     if judging is None:
         return []
     return [helper for helper in (judging.checker, judging.interactor) if helper is not None]
-
-
-forward_renamed_names(__name__)

@@ -10,7 +10,6 @@ import struct
 
 from cluster.errors import LocalProtocolError, RemoteProtocolError
 from cluster.limits import FRAME_MAX, MIB
-from cluster.moved_modules import forward_renamed_names
 from cluster.wire.jobs import JARS_BYTES_MAX
 
 FRAME_WITH_JARS_MAX = FRAME_MAX + JARS_BYTES_MAX
@@ -103,6 +102,3 @@ class FrameDecoder:
             raise RemoteProtocolError("frame_too_long", f"{frame_length} bytes, at most {self._bound}")
         del self._buffer[:start]
         return frames
-
-
-forward_renamed_names(__name__)

@@ -11,7 +11,6 @@ from typing import Annotated
 import msgspec
 
 from cluster.limits import MIB, RUNS_MAX, Limits
-from cluster.moved_modules import forward_renamed_names
 from cluster.wire.hints import Hint
 from cluster.wire.queries import Query, QueryResult
 from cluster.wire.traces import Tracing
@@ -855,6 +854,3 @@ class Refusal(msgspec.Struct, frozen=True):
     message: str
     retry_after_s: float = 1.0
     option: str = ""
-
-
-forward_renamed_names(__name__)

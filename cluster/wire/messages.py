@@ -16,7 +16,6 @@ import msgspec
 
 from cluster.ids import MAX_BOOT, Role, State
 from cluster.limits import ATTEMPTS_MAX, LEASE_MAX, OFFERS_MAX, SHARE_MAX, SLOTS_MAX, TENANT_MAX, WAIT_MAX_S
-from cluster.moved_modules import forward_renamed_names
 from cluster.wire.certificates import Expiry
 from cluster.wire.dialogues import DialogueState, FeedAction, Offset
 from cluster.wire.jobs import (
@@ -743,6 +742,3 @@ Frame = (
     | FactsRequest
     | FactsReply
 )
-
-
-forward_renamed_names(__name__)

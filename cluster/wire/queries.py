@@ -6,7 +6,6 @@ from typing import Annotated, Literal
 
 import msgspec
 
-from cluster.moved_modules import forward_renamed_names
 from cluster.wire.hints import Hint
 
 Position = Annotated[int, msgspec.Meta(ge=0, lt=2**31)]
@@ -73,6 +72,3 @@ class QueryResult(msgspec.Struct, frozen=True, omit_defaults=True):
     truncated: bool = False
     crashed: bool = False
     hints: tuple[Hint, ...] = ()
-
-
-forward_renamed_names(__name__)

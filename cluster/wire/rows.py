@@ -14,7 +14,6 @@ from collections.abc import Iterable, Iterator, Sequence
 import msgspec
 
 from cluster.ids import MAX_BOOT
-from cluster.moved_modules import forward_renamed_names
 from cluster.wire.messages import Gossip, GossipEntry, Message
 
 NUMBERS_PER_ROW = 4
@@ -139,6 +138,3 @@ def split_rows(
             bytes_left = capacity
         bytes_left -= size
     yield (own, *rows[start:])
-
-
-forward_renamed_names(__name__)

@@ -10,7 +10,6 @@ import msgspec
 from msgspec import Meta
 
 from cluster.limits import JDKS_MAX, LIBRARIES_MAX, LIBRARY_NAME
-from cluster.moved_modules import forward_renamed_names
 
 LibraryName = Annotated[str, Meta(pattern=LIBRARY_NAME)]
 Version = Annotated[str, Meta(max_length=64)]
@@ -135,6 +134,3 @@ def parse_version(version: str) -> VersionNumbers:
 def sort_versions(versions: Iterable[str]) -> list[str]:
     """Sort versions by their numbers, the oldest first."""
     return sorted(versions, key=lambda version: (parse_version(version), version))
-
-
-forward_renamed_names(__name__)

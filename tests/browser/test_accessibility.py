@@ -9,7 +9,7 @@ import pytest
 from selenium.webdriver.common.keys import Keys
 
 from cluster.client import Client
-from cluster.exercises.lti.pages import render_choice
+from cluster.teaching.exercise_server.lti.pages import render_choice
 from tests.browser.accessibility import (
     ZOOMS,
     count_lines,

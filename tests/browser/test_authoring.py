@@ -11,10 +11,10 @@ from pathlib import Path
 import pytest
 from selenium.webdriver.common.keys import Keys
 
-from cluster.assessment.templates import read_template
 from cluster.client import Client
 from cluster.config import tokens
 from cluster.config.tokens import Token, digest_of, new_token
+from cluster.teaching.scoring.templates import read_template
 from frontend import bundle
 from tests.browser.accessibility import Listener, list_barriers
 from tests.browser.authors import AuthorPage

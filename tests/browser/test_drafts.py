@@ -12,9 +12,9 @@ import urllib3
 from selenium.webdriver.common.keys import Keys
 
 from cluster.api.exercises import Enrolment, RulesAsked
-from cluster.assessment.published.version import PublicFile
 from cluster.client import Client
 from cluster.client.exercises import Link, StudentClient
+from cluster.teaching.scoring.published.version import PublicFile
 from tests.browser.conftest import REBOUND
 from tests.browser.pages import ExercisePage, TeacherPage, View, resize
 from tests.support.exercise_world import build_version

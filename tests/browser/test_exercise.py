@@ -15,9 +15,9 @@ from selenium.webdriver.common.by import By
 from selenium.webdriver.common.keys import Keys
 
 from cluster.api.exercises import Enrolment, RulesAsked
-from cluster.assessment.published.version import PublicFile
 from cluster.client import Client
 from cluster.client.exercises import Link
+from cluster.teaching.scoring.published.version import PublicFile
 from tests.browser.conftest import REBOUND
 from tests.browser.pages import ExercisePage, View, resize
 from tests.browser.proxy import MANUAL

@@ -11,7 +11,7 @@ from http.server import SimpleHTTPRequestHandler, ThreadingHTTPServer
 import pytest
 from selenium.webdriver.common.keys import Keys
 
-from cluster.assessment.files.contents import source_text
+from cluster.teaching.scoring.files.contents import source_text
 from tests.browser.pages import Playground, clear_storage, fragment_of
 from tests.support.releases import LAST, RELEASES, source_of
 

@@ -168,6 +168,6 @@ def test_a_simulated_editor_pauses_like_the_page(page):
     ],
 )
 def test_a_simulated_student_has_the_timers_of_the_page(script, name, value):
-    scripts = {**read_pages("cluster.gateway"), **read_pages("cluster.exercises")}
+    scripts = {**read_pages("cluster.gateway"), **read_pages("cluster.teaching.exercise_server")}
     (number,) = re.findall(rf"\b{name}(?: =|:) ([\d_]+)", scripts[script].decode())
     assert int(number) == value

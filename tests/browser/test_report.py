@@ -3,11 +3,11 @@
 import attrs
 from selenium.webdriver.common.by import By
 
-from cluster.assessment.files.trees import entry_of
-from cluster.assessment.model.submission import Student, Submission
-from cluster.assessment.scoring.grades import Grade, Test
-from cluster.grading.reports.csv_output import Dialect
-from cluster.grading.reports.results_folder import write_results
+from cluster.teaching.class_grading.reports.csv_output import Dialect
+from cluster.teaching.class_grading.reports.results_folder import write_results
+from cluster.teaching.scoring.files.trees import entry_of
+from cluster.teaching.scoring.model.submission import Student, Submission
+from cluster.teaching.scoring.points.grades import Grade, Test
 
 MARKUP = "<img src=x>"
 

@@ -105,7 +105,7 @@ def test_the_image_has_the_libraries_of_the_web_page() -> None:
     listing = "ls /opt/javacluster/lib/*/site-packages/cluster/gateway/pages/bundle"
     files = podman("run", "--rm", *CONFINED, IMAGE, "sh", "-c", listing)
     libraries = {"dagre.js", "katex.css", "katex.js", "libraries.js", "licences.txt"}
-    assert set(files.split()) == {*libraries, "exercises", "gateway"}
+    assert set(files.split()) == {*libraries, "exercise_server", "gateway"}
 
 
 @pytest.mark.usefixtures("cluster")

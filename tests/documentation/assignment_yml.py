@@ -8,7 +8,7 @@ from collections.abc import Iterable, Iterator
 import msgspec
 from msgspec import inspect as types
 
-from cluster.assessment.model.settings import Settings
+from cluster.teaching.scoring.model.settings import Settings
 from tests.documentation.markdown import GENERATED, read_attributes, to_cell
 
 _INTRODUCTION = """`assignment.yml` lies at the top of an assignment's folder. The file and each key at its

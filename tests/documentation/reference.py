@@ -18,9 +18,9 @@ import click
 from cluster.api.job_store import BackupStatus, JobStoreStatus, ReplicationStatus
 from cluster.cli import main as command_line
 from cluster.config import GatewaySettings
-from cluster.exercises.routes.openapi import describe_api
 from cluster.gateway.routes.openapi import TYPES, document
 from cluster.limits import HIGHEST
+from cluster.teaching.exercise_server.routes.openapi import describe_api
 from cluster.telemetry.metrics import Metrics
 from cluster.telemetry.readings import access_readings, database_readings, https_readings, store_readings
 from cluster.wire.layout_health import DatabaseHealth, DatabaseHostHealth

@@ -9,7 +9,7 @@ import psutil
 import pytest
 
 from cluster.host_resources import measure_usable_memory
-from cluster.java.compile import reader_main
+from cluster.java.compile import inspector_main
 from cluster.java.jdk.harness import COMPILER
 from cluster.wire.jobs import Verdict
 from tests.support.java_driver import JavaDriver, main_class, program
@@ -48,7 +48,7 @@ def make_program_without_main():
     return program(f"class A {{ {make_padding()} }}")
 
 
-def test_reader_gives_the_results_of_the_node(worker):
+def test_inspector_gives_the_results_of_the_node(worker):
     def run_samples():
         steady = worker.outcome(program(main_class("", make_padding())))
         timed = worker.outcome(program(main_class("System.nanoTime();", make_padding())))
@@ -58,22 +58,22 @@ def test_reader_gives_the_results_of_the_node(worker):
         assert (steady.compilation.varies, timed.compilation.varies) == (False, True)
         return steady.verdict, refused.message, refused.compilation.hints, verdicts(tested), tested.unverified
 
-    def find_serving_reader():
-        readers = find_processes(worker, reader_main.__name__)
-        before = [reader.io_counters() for reader in readers]
+    def find_serving_inspector():
+        inspectors = find_processes(worker, inspector_main.__name__)
+        before = [inspector.io_counters() for inspector in inspectors]
         worker.outcome(make_program_without_main())
-        if not readers:
+        if not inspectors:
             return None
-        after = readers[0].io_counters()
+        after = inspectors[0].io_counters()
         has_responded = after.write_count == before[0].write_count + 1
-        return readers[0] if has_responded and after.write_chars - before[0].write_chars > 100 else None
+        return inspectors[0] if has_responded and after.write_chars - before[0].write_chars > 100 else None
 
     own = run_samples()
-    assert find_processes(worker, reader_main.__name__) == []
-    reader = eventually(find_serving_reader, "a reader returns a result", PATIENCE_S)
-    responses = reader.io_counters().write_count
+    assert find_processes(worker, inspector_main.__name__) == []
+    inspector = eventually(find_serving_inspector, "an inspector returns a result", PATIENCE_S)
+    responses = inspector.io_counters().write_count
     assert run_samples() == own
-    assert reader.io_counters().write_count > responses
+    assert inspector.io_counters().write_count > responses
 
 
 def has_request(compiler):

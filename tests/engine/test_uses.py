@@ -2,9 +2,9 @@
 
 import pytest
 
-from cluster.assessment.parts.rules.equivalents import EQUIVALENTS
 from cluster.java.jdk.find import find
 from cluster.limits import Limits
+from cluster.teaching.scoring.parts.rules.equivalents import EQUIVALENTS
 from cluster.wire.jobs import Options, Program, Source, UnitTests
 from cluster.wire.uses import ApiRemark, UseSearch
 from tests.support.libraries import needs_libraries

@@ -5,10 +5,10 @@ import subprocess
 import msgspec
 import pytest
 
-from cluster.grading.steps.checkstyle_jars import PACKAGE_FOLDER, find_installed
 from cluster.java.jdk.find import find
 from cluster.java.runner import UPLOADS
 from cluster.java.uploads.store import UploadStore
+from cluster.teaching.assignments.steps.checkstyle_jars import PACKAGE_FOLDER, find_installed
 from cluster.wire.jobs import ANONYMOUS, Sharing, Verdict
 from tests.support.checkstyle import STYLE_CAPS, configuration, module, needs_checkstyle, style_job
 from tests.support.java_driver import JavaDriver

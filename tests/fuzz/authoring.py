@@ -3,9 +3,9 @@
 from __future__ import annotations
 
 from cluster.api.authoring import SettingsChange
-from cluster.assessment.templates import KINDS, read_template
 from cluster.errors import ConfigError
-from cluster.grading.authoring.settings_text import change_settings
+from cluster.teaching.authoring.settings_text import change_settings
+from cluster.teaching.scoring.templates import KINDS, read_template
 from tests.fuzz.target import Target, require
 
 _CHANGES = {"title": "A: b", "calls": ["A.f(1, 2)"], "limits": {"wall_s": 1}, "hidden": None}

@@ -4,9 +4,9 @@ from __future__ import annotations
 
 from contextlib import suppress
 
-from cluster.grading.classroom.autograding import TESTS_FILE, read_classroom
-from cluster.grading.classroom.commands import Program, Unsupported, parse_command
-from cluster.grading.classroom.javascript_regex import InvalidPattern, translate_regex
+from cluster.teaching.assignments.classroom.autograding import TESTS_FILE, read_classroom
+from cluster.teaching.assignments.classroom.commands import Program, Unsupported, parse_command
+from cluster.teaching.assignments.classroom.javascript_regex import InvalidPattern, translate_regex
 from tests.fuzz.target import Target, require
 
 

@@ -12,19 +12,19 @@ import yaml
 
 from cluster.api.exercises import Enrolments
 from cluster.api.exercises import Student as Enrolled
-from cluster.assessment.gradebook.student_identity import fold_id
-from cluster.assessment.model.settings import read_settings
-from cluster.assessment.model.submission import Student, Submission
-from cluster.assessment.scoring.grades import Grade
 from cluster.config import parse, tokens
 from cluster.core.record import Record
 from cluster.errors import ConfigError, StorageError
-from cluster.grading.reports import canvas_import, moodle_import
-from cluster.grading.reports.gradebooks import Gradebook, fill_plain_list
-from cluster.grading.students.class_list import read_class_list
-from cluster.grading.students.enrolments import adopt_id_column, plan_enrolments
-from cluster.grading.students.matching import add_statuses
 from cluster.net.disk.state_file import RecordStore, StoredRecord
+from cluster.teaching.class_grading.reports import canvas_import, moodle_import
+from cluster.teaching.class_grading.reports.gradebooks import Gradebook, fill_plain_list
+from cluster.teaching.class_grading.students.class_list import read_class_list
+from cluster.teaching.class_grading.students.enrolments import adopt_id_column, plan_enrolments
+from cluster.teaching.class_grading.students.matching import add_statuses
+from cluster.teaching.scoring.gradebook.student_identity import fold_id
+from cluster.teaching.scoring.model.settings import read_settings
+from cluster.teaching.scoring.model.submission import Student, Submission
+from cluster.teaching.scoring.points.grades import Grade
 from cluster.wire.keyring import KEYS_MAX, Keyring
 from tests.fuzz.target import Target, require
 

@@ -8,9 +8,9 @@ from urllib.parse import urlencode
 
 import jwt
 
-from cluster.exercises.lti.http_client import FetchResponse
-from cluster.exercises.lti.platforms import parse_key_set
-from cluster.exercises.lti.scores import MESSAGE_MAX, describe_response
+from cluster.teaching.exercise_server.lti.http_client import FetchResponse
+from cluster.teaching.exercise_server.lti.platforms import parse_key_set
+from cluster.teaching.exercise_server.lti.scores import MESSAGE_MAX, describe_response
 from tests.fuzz.target import Target, require
 from tests.support.lti_platform import FORM, INSTRUCTOR, LearningPlatform, create_key
 from tests.support.lti_world import TOOL, LtiWorld

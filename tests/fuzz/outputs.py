@@ -2,11 +2,11 @@
 
 from __future__ import annotations
 
-from cluster.assessment.model.assignment import Call, Case
-from cluster.assessment.model.settings import CompareSettings
-from cluster.assessment.scoring.case_review import CaseReview, decode_output
-from cluster.assessment.scoring.outputs import find_prompts
-from cluster.assessment.tasks.call_sources import is_balanced, split_call
+from cluster.teaching.scoring.model.assignment import Call, Case
+from cluster.teaching.scoring.model.settings import CompareSettings
+from cluster.teaching.scoring.points.case_review import CaseReview, decode_output
+from cluster.teaching.scoring.points.outputs import find_prompts
+from cluster.teaching.scoring.tasks.call_sources import is_balanced, split_call
 from tests.fuzz.target import Target, require
 
 _PROMPTS = ("Number:", "Reading *:")

@@ -4,12 +4,12 @@ from __future__ import annotations
 
 from collections.abc import Callable
 
-from cluster.assessment.contest.scoring import judge, members_of
-from cluster.assessment.model.files import File
-from cluster.assessment.scoring.responses import CaseResult
 from cluster.errors import ConfigError
-from cluster.grading.packages.files import Files
-from cluster.grading.packages.reader import read_files
+from cluster.teaching.assignments.packages.files import Files
+from cluster.teaching.assignments.packages.formats import read_files
+from cluster.teaching.scoring.contest.scoring import judge, members_of
+from cluster.teaching.scoring.model.files import File
+from cluster.teaching.scoring.points.responses import CaseResult
 from tests.fuzz.target import Target, require
 
 SEPARATOR = b"\n===\n"

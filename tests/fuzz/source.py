@@ -2,9 +2,6 @@
 
 from __future__ import annotations
 
-from cluster.assessment.parts.faulty.allowed_api import find_refused
-from cluster.assessment.parts.faulty.suite import create_suite, list_bodies, remove_copies
-from cluster.assessment.parts.rules.legacy.code_uses import read_uses
 from cluster.gateway.hints.javac_errors import explain_first_error
 from cluster.gateway.parsing.lost_line_ends import hint_for
 from cluster.source.bare_statements import LINE_END, find_first_statement, wrap_statements
@@ -15,6 +12,9 @@ from cluster.source.java_text import find_imports, fingerprint
 from cluster.source.junit_source import find_tests
 from cluster.source.lexer import mask_code, normalize, strip_code, strip_comments
 from cluster.source.path_texts import find_path_texts
+from cluster.teaching.scoring.parts.faulty.allowed_api import find_refused
+from cluster.teaching.scoring.parts.faulty.suite import create_suite, list_bodies, remove_copies
+from cluster.teaching.scoring.parts.rules.legacy.code_uses import read_uses
 from cluster.wire.jobs import Compilation, Diagnostic
 from tests.fuzz.target import Target, require
 

@@ -4,8 +4,8 @@ from __future__ import annotations
 
 import re
 
-from cluster.assessment.statement.parser import remove_comments
-from cluster.assessment.statement.renderer import render_statement
+from cluster.teaching.scoring.statement.parser import remove_comments
+from cluster.teaching.scoring.statement.renderer import render_statement
 from tests.fuzz.target import Target, require
 
 _ACTIVE = re.compile(

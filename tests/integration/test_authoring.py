@@ -14,14 +14,14 @@ import urllib3
 from click.testing import CliRunner
 
 from cluster.api import authoring as api
-from cluster.assessment.published.version import decode_version, encode_version
-from cluster.assessment.templates import KINDS
 from cluster.cli import main
 from cluster.client import Client
 from cluster.client.exercises import Link, StudentClient
 from cluster.config import tokens
 from cluster.config.tokens import Token, digest_of, new_token
-from cluster.exercises.store.exercises import read_version
+from cluster.teaching.exercise_server.store.exercises import read_version
+from cluster.teaching.scoring.published.version import decode_version, encode_version
+from cluster.teaching.scoring.templates import KINDS
 from tests.integration.live import eventually, live_cluster
 from tests.releases.stores.record import configure_store
 from tests.support.names import make_unique_name

@@ -76,9 +76,9 @@ def grade(shared, tmp_path):
 def either_path(request, monkeypatch):
     """Run a test with the worker's report and no further job, and as with a gateway of release 0.4.0."""
     if request.param == "report":
-        monkeypatch.delattr("cluster.assessment.parts.rules.legacy.scanner_job.ScannerJobs.scan")
+        monkeypatch.delattr("cluster.teaching.scoring.parts.rules.legacy.scanner_job.ScannerJobs.scan")
     else:
-        monkeypatch.setattr("cluster.assessment.tasks.requests.choose_uses", lambda *_arguments: UNSET)
+        monkeypatch.setattr("cluster.teaching.scoring.tasks.requests.choose_uses", lambda *_arguments: UNSET)
 
 
 @pytest.mark.usefixtures("either_path")

@@ -6,10 +6,10 @@ import uuid
 import pytest
 
 from cluster.api.exercises import RulesAsked
-from cluster.assessment.feedback import feedback
 from cluster.client import Client
 from cluster.client.exercises import Link, StudentClient
 from cluster.errors import ConfigError
+from cluster.teaching.scoring.feedback import feedback
 from tests.support.grading_files import made
 
 LIMITS = "limits: {wall_s: 60, compile_s: 60}\n"

@@ -7,9 +7,9 @@ import msgspec
 import pytest
 from click.testing import CliRunner
 
-from cluster.assessment.scoring.responses import RunResult
 from cluster.cli import main
 from cluster.client import Client
+from cluster.teaching.scoring.points.responses import ProgramOutcome
 from tests.support.faulty_versions import ASSIGNMENT, BOUNDARY, NEGATIVE, SOLUTION, write_suite
 from tests.support.grading_files import made
 from tests.support.names import make_unique_name
@@ -90,7 +90,7 @@ def test_the_response_has_the_verdicts_of_each_variant_in_the_requests_order(url
     body = {"files": {"shop/PriceTest.java": write_suite(BOUNDARY)}, "unit_tests": tests}
     request = Request(f"{url}/v1/run", json.dumps(body).encode(), {"Content-Type": "application/json"})
     with urlopen(request) as response:
-        result = msgspec.json.decode(response.read(), type=RunResult)
+        result = msgspec.json.decode(response.read(), type=ProgramOutcome)
     verdicts = [[test.verdict for test in each.tests] for each in result.variants]
     assert verdicts == [["failed"], ["passed"]], result.message
 

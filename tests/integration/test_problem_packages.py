@@ -8,7 +8,7 @@ import pytest
 
 from cluster.client import Client
 from cluster.client.errors import Rejected
-from cluster.grading.assignment import read_assignment
+from cluster.teaching.assignments.folder import read_assignment
 from tests.support.problem_packages import cms, write
 
 CPU = "java.lang.management.ManagementFactory.getThreadMXBean().getCurrentThreadCpuTime()"

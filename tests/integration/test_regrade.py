@@ -21,10 +21,10 @@ from cluster.api.exercises import AttemptResult, AttemptSummary, Enrolment, Subm
 from cluster.client import Client
 from cluster.client.exercises import Link, StudentClient
 from cluster.config import GatewaySettings
-from cluster.exercises.store import attempts, exercises
 from cluster.gateway.store.postgres import PostgresEngine
 from cluster.gateway.store.postgres_connection import PostgresConnection
 from cluster.gateway.store.tenant_purge import NO_NODE
+from cluster.teaching.exercise_server.store import attempts, exercises
 from tests.integration.live import Live, eventually
 from tests.releases.stores.record import configure_store
 from tests.support.doubling import RIGHT, WRONG, build_doubling, write_solution

@@ -28,13 +28,13 @@ import yaml
 
 from cluster.api.authoring import Folder
 from cluster.api.exercises import Enrolment, RulesAsked
-from cluster.assessment.published.kept_files import keep_folder
 from cluster.client import Client
 from cluster.client.exercises import Link, StudentClient
 from cluster.config import tokens
 from cluster.config.tokens import Token, digest_of, new_token
-from cluster.exercises.service.credentials import Credential
 from cluster.gateway.callbacks.signatures import KEYS_MAX
+from cluster.teaching.exercise_server.service.credentials import Credential
+from cluster.teaching.scoring.published.kept_files import keep_folder
 from tests.integration.exercise_table import EXERCISES, STUDENTS_CREDENTIALS
 from tests.integration.live import Live, eventually, live_cluster
 from tests.integration.status_table import (

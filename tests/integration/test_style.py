@@ -6,10 +6,10 @@ import subprocess
 import pytest
 from click.testing import CliRunner
 
-from cluster.assessment.model.part import FINDINGS_MAX
 from cluster.cli import main
 from cluster.client import Client
 from cluster.errors import ConfigError
+from cluster.teaching.scoring.model.part import FINDINGS_MAX
 from tests.support.checkstyle import configuration, module, needs_checkstyle, plugin, pom
 from tests.support.grading_files import made
 from tests.support.maven import offline_maven

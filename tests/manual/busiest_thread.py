@@ -19,7 +19,7 @@ from pathlib import Path
 import attrs
 import psutil
 
-from cluster.java.compile import reader_main
+from cluster.java.compile import inspector_main
 from cluster.java.jdk.harness import ANALYZER, COMPILER
 from cluster.local.cluster import LocalCluster
 from cluster.tools.bench import machine
@@ -193,7 +193,7 @@ def read_threads(pids):
 def measure_period(port, nodes, worker, workload, seconds):
     """Return the figures of `COLUMNS`; None if a compiler started or ended, which would distort them."""
     jvms = find_processes(worker, workload.main_class)
-    lasting = [worker, *jvms, *find_processes(worker, reader_main.__name__)]
+    lasting = [worker, *jvms, *find_processes(worker, inspector_main.__name__)]
     before = read_threads(lasting)
     whole_before_s = cpu_seconds(nodes)
     count = send_load(port, workload, seconds)

@@ -18,7 +18,7 @@ import msgspec
 import psycopg
 
 from cluster.api.exercises import AttemptResult, SubmittedFiles
-from cluster.exercises.store.attempts import StoredResults, encode_files
+from cluster.teaching.exercise_server.store.attempts import StoredResults, encode_files
 from cluster.tools.bench.usage import cpu_seconds
 from tests.support import postgres
 from tests.support.database_proxy import proxied

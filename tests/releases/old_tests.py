@@ -21,7 +21,7 @@ PUBLIC = frozenset(
         "cluster.client",
         "cluster.client.on_twisted",
         "cluster.errors",
-        "cluster.grading.assignment",
+        "cluster.teaching.assignments.folder",
         "cluster.version",
     }
 )

@@ -13,8 +13,8 @@ from pathlib import Path
 
 import pytest
 
-from cluster.assessment.published.version import decode_version
 from cluster.client.exercises import Exercises
+from cluster.teaching.scoring.published.version import decode_version
 from tests.integration import live
 
 PLAN = json.loads(os.environ["OLD_TESTS"])

@@ -42,10 +42,9 @@ def list_routes():
     module = importlib.import_module(".".join(file.relative_to(TREE).with_suffix("").parts))
     limits, config = map(importlib.import_module, ("cluster.limits", "cluster.config"))
     settings = config.GatewaySettings()
-    arguments = [limits.Limits(), settings]
-    if (TREE / "cluster/exercises/extension.py").exists():
-        arguments.append([importlib.import_module("cluster.exercises.routes.openapi").describe_api(settings)])
-    document = json.loads(module.document(*arguments))
+    (file,) = TREE.glob("cluster/**/exercise*/routes/openapi.py")
+    exercises = importlib.import_module(".".join(file.relative_to(TREE).with_suffix("").parts))
+    document = json.loads(module.document(limits.Limits(), settings, [exercises.describe_api(settings)]))
     for path, item in document["paths"].items():
         for method in METHODS.intersection(item):
             route, operation = f"{method.upper()} {re.sub(r'{[^}]*}', '{}', path)}", item[method]

@@ -6,12 +6,12 @@ import sys
 import attrs
 import pytest
 
-from cluster.assessment.model.assignment import Environment
-from cluster.assessment.model.settings import JavaSettings
-from cluster.assessment.published.version import create_version, decode_version, encode_version
-from cluster.assessment.scoring.protection import create_policy
-from cluster.assessment.scoring.rubric import Rubric, build_items
-from cluster.grading.assignment import read_assignment
+from cluster.teaching.assignments.folder import read_assignment
+from cluster.teaching.scoring.model.assignment import Environment
+from cluster.teaching.scoring.model.settings import JavaSettings
+from cluster.teaching.scoring.points.protection import create_policy
+from cluster.teaching.scoring.points.rubric import Rubric, build_items
+from cluster.teaching.scoring.published.version import create_version, decode_version, encode_version
 from tests.support.grading_course import FULL, TESTS
 from tests.support.grading_files import made
 from tests.support.releases import RELEASES, source_of

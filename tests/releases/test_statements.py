@@ -6,7 +6,7 @@ import sys
 
 import pytest
 
-from cluster.assessment.published.version import encode_version
+from cluster.teaching.scoring.published.version import encode_version
 from tests.support.exercise_world import build_version
 from tests.support.releases import RELEASES, source_of
 

@@ -13,9 +13,9 @@ import jwt
 import pytest
 from click.testing import CliRunner
 
-from cluster.assessment.published.version import decode_version
 from cluster.cli import main
 from cluster.client import Client
+from cluster.teaching.scoring.published.version import decode_version
 from tests.integration.live import Live, eventually, live_cluster
 from tests.releases.differential.courses import RIGHT, build_course
 from tests.releases.differential.release import Release
@@ -49,12 +49,12 @@ from tests.support.prepared import java_settings
 from tests.support.releases import LAST, RELEASES, ROOT, is_at_least, source_of
 
 DECODERS = {
-    "0.4.0": "cluster.grading.published.version",
-    "0.5.0": "cluster.assessment.published.version",
-    "0.6.0": "cluster.assessment.published.version",
-    "0.7.0": "cluster.assessment.published.version",
-    "0.8.0": "cluster.assessment.published.version",
-    "0.9.0": "cluster.assessment.published.version",
+    "0.4.0": "cluster.teaching.assignments.published.version",
+    "0.5.0": "cluster.teaching.scoring.published.version",
+    "0.6.0": "cluster.teaching.scoring.published.version",
+    "0.7.0": "cluster.teaching.scoring.published.version",
+    "0.8.0": "cluster.teaching.scoring.published.version",
+    "0.9.0": "cluster.teaching.scoring.published.version",
 }
 """The releases with a recorded store, and their modules with `decode_version`."""
 WITH_ARCHIVES = [version for version in DECODERS if is_at_least(version, FIRST_WITH_ARCHIVES)]

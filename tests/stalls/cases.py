@@ -22,8 +22,8 @@ from urllib.parse import quote
 import attrs
 
 from cluster.api.authoring import Folder
-from cluster.assessment.published.kept_files import keep_folder
 from cluster.limits import MIB
+from cluster.teaching.scoring.published.kept_files import keep_folder
 from tests.support.exercise_world import build_version, describe_publication
 
 JOBE = "/jobe/index.php/restapi"

@@ -12,13 +12,13 @@ from click.testing import CliRunner
 from cluster.api.drafts import DRAFT
 from cluster.cli import main
 from cluster.config import load, tokens
-from cluster.exercises.service.quota_monitor import POLL_S
 from cluster.gateway.auth.access import access_of
 from cluster.gateway.store.postgres_config import connect_shared_engine
 from cluster.gateway.store.sqlite import FILE, SqliteEngine
 from cluster.gateway.store.store import JobStore
 from cluster.net.clock import monotonic_seconds
 from cluster.net.disk.atomic_write import read_secret
+from cluster.teaching.exercise_server.service.quota_monitor import POLL_S
 from tests.support.exercise_world import FILES, ExerciseWorld, describe_publication
 from tests.support.node_config import node_document
 from tests.support.postgres import needed

@@ -6,11 +6,11 @@ import msgspec
 import pytest
 
 from cluster.api.schemas import JavaAsked
-from cluster.assessment.model.style import Style, StyleRun
-from cluster.assessment.parts.style.scorer import _Jobs
 from cluster.gateway.parsing.run_request import program_of
-from cluster.grading.steps.checkstyle_jars import PACKAGE_FOLDER
 from cluster.limits import MIB, Limits
+from cluster.teaching.assignments.steps.checkstyle_jars import PACKAGE_FOLDER
+from cluster.teaching.scoring.model.style import Style, StyleRun
+from cluster.teaching.scoring.parts.style.scorer import _Jobs
 
 STYLE_CAPS = Limits(wall_s=120, cpu_s=60, compile_s=60)
 

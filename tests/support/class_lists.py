@@ -2,9 +2,9 @@
 
 from __future__ import annotations
 
-from cluster.assessment.model.submission import Student
-from cluster.grading.reports.csv_output import Dialect, encode_rows
-from cluster.grading.students.class_list import read_class_list
+from cluster.teaching.class_grading.reports.csv_output import Dialect, encode_rows
+from cluster.teaching.class_grading.students.class_list import read_class_list
+from cluster.teaching.scoring.model.submission import Student
 
 HEADER = "Identifier|Full name|Group|Grade|Maximum grade|Last modified (grade)|Feedback comments"
 

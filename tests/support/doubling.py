@@ -1,9 +1,9 @@
 """An exercise for real clusters with one test by input and output: print twice the number."""
 
-from cluster.assessment.model.assignment import Assignment, Case, Environment, Role, SourceFile
-from cluster.assessment.model.settings import JavaSettings, Settings
-from cluster.assessment.published.version import create_version
-from cluster.assessment.scoring.rubric import Rubric, build_items
+from cluster.teaching.scoring.model.assignment import Assignment, Case, Environment, Role, SourceFile
+from cluster.teaching.scoring.model.settings import JavaSettings, Settings
+from cluster.teaching.scoring.points.rubric import Rubric, build_items
+from cluster.teaching.scoring.published.version import create_version
 
 RIGHT, WRONG = 2, 3
 """Factors. A version with the wrong one has a wrong test."""

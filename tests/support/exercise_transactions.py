@@ -18,7 +18,7 @@ from cluster.api.exercises import (
     SubmittedFiles,
 )
 from cluster.api.gradebook import RegradeConfirmation
-from cluster.exercises.store import (
+from cluster.teaching.exercise_server.store import (
     attempts,
     courses,
     drafts,
@@ -29,8 +29,8 @@ from cluster.exercises.store import (
     rosters,
     standings,
 )
-from cluster.exercises.store.exercises import Admission, ExerciseRecord, Selection
-from cluster.exercises.store.purge import purge_exercises
+from cluster.teaching.exercise_server.store.exercises import Admission, ExerciseRecord, Selection
+from cluster.teaching.exercise_server.store.purge import purge_exercises
 
 PLATFORM = "https://lms.test"
 NOW = 100.0

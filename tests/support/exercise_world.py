@@ -8,14 +8,14 @@ import json
 import attrs
 import msgspec
 
-from cluster.assessment.model.assignment import Assignment, Case, Environment, Role, SourceFile
-from cluster.assessment.model.settings import JavaSettings, Settings
-from cluster.assessment.published.version import create_version, encode_version
-from cluster.assessment.scoring.rubric import Rubric, build_items
 from cluster.config import GatewaySettings
 from cluster.config.tokens import Token, digest_of
 from cluster.core.effects import Respond
 from cluster.core.events import RequestArrived
+from cluster.teaching.scoring.model.assignment import Assignment, Case, Environment, Role, SourceFile
+from cluster.teaching.scoring.model.settings import JavaSettings, Settings
+from cluster.teaching.scoring.points.rubric import Rubric, build_items
+from cluster.teaching.scoring.published.version import create_version, encode_version
 from cluster.wire.jobs import Compilation, JobResult, Run, Verdict
 from tests.support.fake_gateway import JOB, Gateway
 

@@ -20,8 +20,6 @@ from cluster.config import GatewaySettings, WorkSettings
 from cluster.core.effects import Level, ReportProlonged, Respond, StreamProgress
 from cluster.core.events import Event, RequestArrived
 from cluster.core.health.model import ClusterHealth, NodeHealth
-from cluster.exercises.extension import Exercises
-from cluster.exercises.lti.http_client import FetchResponse
 from cluster.gateway.auth.access import Access
 from cluster.gateway.auth.operators import OperatorAuth
 from cluster.gateway.callbacks.delivery import Callbacks
@@ -44,6 +42,8 @@ from cluster.gateway.store.store import JobStore
 from cluster.ids import Role, State, Status
 from cluster.limits import HIGHEST, Limits
 from cluster.node.extensions import select_extensions
+from cluster.teaching.exercise_server.extension import Exercises
+from cluster.teaching.exercise_server.lti.http_client import FetchResponse
 from cluster.wire.jobs import Compilation, JobResult, Piece, Refusal, Run, Verdict
 from cluster.wire.messages import DispatchKey, Progressed
 from tests.support.deferreds import success_result_of

@@ -2,11 +2,11 @@
 
 import pytest
 
-from cluster.assessment.model.assignment import ANY_FILE, Environment
-from cluster.assessment.model.settings import JavaSettings
-from cluster.assessment.scoring.responses import CaseResult, RunResult
-from cluster.grading.assignment import read_assignment
-from cluster.grading.steps.solution_runs import Solution, SolutionRun
+from cluster.teaching.assignments.folder import read_assignment
+from cluster.teaching.assignments.steps.solution_runs import Solution, SolutionRun
+from cluster.teaching.scoring.model.assignment import ANY_FILE, Environment
+from cluster.teaching.scoring.model.settings import JavaSettings
+from cluster.teaching.scoring.points.responses import CaseResult, ProgramOutcome
 from tests.support.grading_files import made
 
 SOURCE = "class Kiln { java.io.PrintWriter out; }"
@@ -35,13 +35,13 @@ class FakeSolution(Solution):
         try:
             printed = self._program(case, files) or b""
         except LookupError:
-            return SolutionRun(case, CaseResult("runtime_error"), RunResult("runtime_error"))
+            return SolutionRun(case, CaseResult("runtime_error"), ProgramOutcome("runtime_error"))
         except TimeoutError:
-            return SolutionRun(case, CaseResult("expired"), RunResult("expired"))
+            return SolutionRun(case, CaseResult("expired"), ProgramOutcome("expired"))
         wanted = {file.path for file in case.output_files}
         if ANY_FILE in wanted:  # a worker then returns only the changed files
             wanted = {path for path in files if files[path] != given.get(path)}
-        run = SolutionRun(case, CaseResult("ok", stdout=printed.decode()), RunResult("ok"))
+        run = SolutionRun(case, CaseResult("ok", stdout=printed.decode()), ProgramOutcome("ok"))
         return run.add_written({path: files[path] for path in wanted.intersection(files)})
 
 

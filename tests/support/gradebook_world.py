@@ -9,13 +9,13 @@ from datetime import UTC, datetime
 
 import pytest
 
-from cluster.assessment.model.assignment import Assignment, Case, Environment, Role, SourceFile
-from cluster.assessment.model.settings import JavaSettings, Settings
-from cluster.assessment.published.version import create_version
-from cluster.assessment.scoring.rubric import Rubric, build_items
 from cluster.config import GatewaySettings
 from cluster.core.effects import Respond
-from cluster.exercises.store import exercises
+from cluster.teaching.exercise_server.store import exercises
+from cluster.teaching.scoring.model.assignment import Assignment, Case, Environment, Role, SourceFile
+from cluster.teaching.scoring.model.settings import JavaSettings, Settings
+from cluster.teaching.scoring.points.rubric import Rubric, build_items
+from cluster.teaching.scoring.published.version import create_version
 from cluster.wire.jobs import Compilation, JobResult, Run, Verdict
 from tests.support import postgres
 from tests.support.exercise_world import describe_publication

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterator
 from pathlib import Path
 
-from cluster.assessment.scoring.grades import Grade
+from cluster.teaching.scoring.points.grades import Grade
 
 TEST = "import org.junit.jupiter.api.Test; public class BankTest { @Test void pays() { } }"
 

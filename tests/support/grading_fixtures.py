@@ -10,7 +10,7 @@ from click.testing import CliRunner
 
 from cluster.cli import main
 from cluster.client import Client
-from cluster.grading.assignment import read_assignment
+from cluster.teaching.assignments.folder import read_assignment
 from tests.support.grading_files import made
 from tests.support.grading_gateway import GradingGateway, serving
 from tests.support.problem_packages import write

@@ -7,8 +7,8 @@ import io
 from collections.abc import Sequence
 from pathlib import Path
 
-from cluster.assessment.model.submission import Student, Submission
-from cluster.assessment.scoring.grades import Grade, Test
+from cluster.teaching.scoring.model.submission import Student, Submission
+from cluster.teaching.scoring.points.grades import Grade, Test
 
 
 def grade(student: Student, points: float | None = 7.5, tests: Sequence[Test] = ()) -> Grade:

@@ -5,8 +5,8 @@ from __future__ import annotations
 from collections.abc import Mapping
 from pathlib import Path
 
-from cluster.assessment.files import contents, trees
-from cluster.assessment.files.contents import contents_of
+from cluster.teaching.scoring.files import contents, trees
+from cluster.teaching.scoring.files.contents import contents_of
 from tests.support.zips import zip_bytes
 
 BANK = "public class Bank { }"

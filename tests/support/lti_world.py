@@ -8,8 +8,8 @@ import msgspec
 from twisted.internet.defer import execute
 
 from cluster.config import GatewaySettings
-from cluster.exercises.lti import keys
-from cluster.exercises.store.lti import read_key
+from cluster.teaching.exercise_server.lti import keys
+from cluster.teaching.exercise_server.store.lti import read_key
 from tests.support.exercise_world import ExerciseWorld
 from tests.support.fake_gateway import header
 from tests.support.lti_platform import FORM, LearningPlatform

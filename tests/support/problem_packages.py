@@ -2,12 +2,12 @@
 
 from __future__ import annotations
 
-from cluster.assessment.contest.scoring import judge
-from cluster.assessment.contest.tasks import Tasks
-from cluster.assessment.model.assignment import Environment
-from cluster.assessment.model.settings import JavaSettings
-from cluster.assessment.scoring.responses import CaseResult
-from cluster.grading.assignment import read_assignment
+from cluster.teaching.assignments.folder import read_assignment
+from cluster.teaching.scoring.contest.scoring import judge
+from cluster.teaching.scoring.contest.tasks import Tasks
+from cluster.teaching.scoring.model.assignment import Environment
+from cluster.teaching.scoring.model.settings import JavaSettings
+from cluster.teaching.scoring.points.responses import CaseResult
 from tests.fuzz.packages import POLYGON
 
 MODERN = "problem_format_version: 2025-09\n"

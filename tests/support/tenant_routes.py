@@ -14,15 +14,19 @@ import pytest
 
 from cluster.api.authoring import Folder
 from cluster.api.exercises import AttemptSummary, Rules, SubmittedFiles
-from cluster.assessment.published.kept_files import keep_folder
-from cluster.assessment.published.version import encode_version
 from cluster.config import CompatSettings, GatewaySettings
 from cluster.config.tokens import Token, digest_of
 from cluster.core.events import RequestArrived
-from cluster.exercises.service.credentials import CourseCredential, Credential, TeacherCredential
-from cluster.exercises.service.sessions import TRIAL
-from cluster.exercises.store import attempts, courses, drafts, exercises
 from cluster.gateway.compat.routes import INTERFACES
+from cluster.teaching.exercise_server.service.credentials import (
+    CourseCredential,
+    Credential,
+    TeacherCredential,
+)
+from cluster.teaching.exercise_server.service.sessions import TRIAL
+from cluster.teaching.exercise_server.store import attempts, courses, drafts, exercises
+from cluster.teaching.scoring.published.kept_files import keep_folder
+from cluster.teaching.scoring.published.version import encode_version
 from cluster.wire.jobs import JobResult, Verdict
 from cluster.wire.queries import QueryResult
 from tests.support.exercise_world import PLAN_ID, build_version, describe_publication

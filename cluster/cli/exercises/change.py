@@ -10,7 +10,6 @@ from msgspec import UNSET
 
 from cluster.api.exercises import RulesChange, Student
 from cluster.api.gradebook import AdjustmentsAsked, CourseRule, CourseRulesAsked
-from cluster.assessment.gradebook.course_labels import label_courses
 from cluster.cli.exercises.preview import count_changed_grades, print_preview, require_previews
 from cluster.cli.exercises.rule_options import (
     NONE,
@@ -27,6 +26,7 @@ from cluster.cli.exercises.targets import Target, course_option, exercise_argume
 from cluster.cli.grade_output import print_warnings
 from cluster.cli.json_output import json_option, print_json
 from cluster.formatting import shown
+from cluster.teaching.scoring.gradebook.course_labels import label_courses
 
 _OWN_RULES = ("deadline", "attempts")
 """The rules that a student can have for themselves."""

@@ -10,8 +10,8 @@ import click
 from cluster.api.exercises import Student
 from cluster.cli.exercises.targets import Target
 from cluster.formatting import shown
-from cluster.grading.students.class_list import ClassList, read_class_list
-from cluster.grading.students.enrolments import adopt_id_column, list_current_ids
+from cluster.teaching.class_grading.students.class_list import ClassList, read_class_list
+from cluster.teaching.class_grading.students.enrolments import adopt_id_column, list_current_ids
 
 id_option = click.option(
     "--id",

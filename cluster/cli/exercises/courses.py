@@ -19,10 +19,6 @@ from cluster.api.gradebook import (
     CourseStudent,
     CourseTable,
 )
-from cluster.assessment.gradebook.change_warnings import explain_twins
-from cluster.assessment.gradebook.course_labels import SHORT_ID
-from cluster.assessment.gradebook.grade_tables import tabulate_term
-from cluster.assessment.gradebook.student_identity import fold_id
 from cluster.cli.csv_files import decimal_option, output_option, select_dialect, write_csv
 from cluster.cli.exercises.class_changes import COURSE_COMMANDS
 from cluster.cli.exercises.course_targets import CourseTarget, course_argument
@@ -46,7 +42,11 @@ from cluster.cli.suggestions import Group
 from cluster.client.teacher_calls import OutdatedGateway
 from cluster.errors import ConfigError
 from cluster.formatting import abbreviate, number, pluralize, shown
-from cluster.grading.reports.csv_output import Cell
+from cluster.teaching.class_grading.reports.csv_output import Cell
+from cluster.teaching.scoring.gradebook.change_warnings import explain_twins
+from cluster.teaching.scoring.gradebook.course_labels import SHORT_ID
+from cluster.teaching.scoring.gradebook.grade_tables import tabulate_term
+from cluster.teaching.scoring.gradebook.student_identity import fold_id
 
 _COURSE_RIGHTS = (
     "It can also erase, drop and enrol students, remove exercises with their attempts, and archive the "

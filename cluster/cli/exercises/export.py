@@ -8,14 +8,14 @@ from pathlib import Path
 
 import click
 
-from cluster.assessment.gradebook.course_labels import label_courses
-from cluster.assessment.gradebook.grade_tables import tabulate_students
 from cluster.cli.csv_files import decimal_option, select_dialect, write_csv
 from cluster.cli.exercises.stored_submissions import list_files
 from cluster.cli.exercises.targets import Target, course_option, exercise_argument
 from cluster.errors import EnvironmentFault
 from cluster.formatting import pluralize
-from cluster.grading.reports.results_folder import choose_name
+from cluster.teaching.class_grading.reports.results_folder import choose_name
+from cluster.teaching.scoring.gradebook.course_labels import label_courses
+from cluster.teaching.scoring.gradebook.grade_tables import tabulate_students
 
 _TABLE = "grades.csv"
 _STUDENTS = "students"

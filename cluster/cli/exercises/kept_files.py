@@ -7,10 +7,10 @@ from pathlib import Path
 import click
 
 from cluster.api.authoring import Folder
-from cluster.assessment.model.paths import normalize_path
-from cluster.assessment.model.settings import FILE, find_settings_file, read_settings
 from cluster.errors import ConfigError
-from cluster.grading.authoring.folder_files import read_folder
+from cluster.teaching.authoring.folder_files import read_folder
+from cluster.teaching.scoring.model.paths import normalize_path
+from cluster.teaching.scoring.model.settings import FILE, find_settings_file, read_settings
 
 
 def read_kept_files(assignment: Path, *, has_options: bool) -> Folder:

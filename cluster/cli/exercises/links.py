@@ -15,7 +15,6 @@ import click
 
 from cluster.api.exercises import Enrolment, Student
 from cluster.api.gradebook import CourseStudent
-from cluster.assessment.gradebook.student_identity import Change, Judge
 from cluster.cli.exercises.class_lists import id_option
 from cluster.cli.exercises.targets import Target, exercise_argument
 from cluster.cli.grade_output import print_warnings
@@ -24,9 +23,9 @@ from cluster.client.exercises import Exercises, Link
 from cluster.config.node import is_loopback
 from cluster.errors import ConfigError, EnvironmentFault, Rejected
 from cluster.formatting import abbreviate, shown
-from cluster.grading.reports.csv_output import Dialect, encode_rows
-from cluster.grading.students.class_list import ClassList, read_class_list
-from cluster.grading.students.enrolments import (
+from cluster.teaching.class_grading.reports.csv_output import Dialect, encode_rows
+from cluster.teaching.class_grading.students.class_list import ClassList, read_class_list
+from cluster.teaching.class_grading.students.enrolments import (
     Known,
     Plan,
     adopt_id_column,
@@ -34,6 +33,7 @@ from cluster.grading.students.enrolments import (
     is_renaming,
     plan_enrolments,
 )
+from cluster.teaching.scoring.gradebook.student_identity import Change, Judge
 
 _CHANGES_SHOWN = 20
 

@@ -8,12 +8,12 @@ from datetime import UTC, datetime
 import click
 
 from cluster.api.exercises import Exercise
-from cluster.assessment.gradebook.change_warnings import ExerciseChange, list_change_warnings
-from cluster.assessment.gradebook.course_labels import label_courses
 from cluster.cli.exercises.tables import format_points
 from cluster.cli.grade_output import print_warnings
 from cluster.errors import ConfigError
 from cluster.formatting import pluralize, shown
+from cluster.teaching.scoring.gradebook.change_warnings import ExerciseChange, list_change_warnings
+from cluster.teaching.scoring.gradebook.course_labels import label_courses
 
 _GRADES_SHOWN = 20
 """Changed grades that are listed after a change. A dry run lists all."""

@@ -16,13 +16,6 @@ from msgspec.structs import asdict
 
 from cluster.api.exercises import Exercise, ExerciseCourse, Rules, RulesAsked
 from cluster.api.gradebook import Task
-from cluster.assessment.gradebook.change_warnings import check_deadline
-from cluster.assessment.gradebook.course_labels import SHORT_ID, label_courses
-from cluster.assessment.gradebook.student_identity import fold_id
-from cluster.assessment.published.kept_files import keep_folder
-from cluster.assessment.published.version import Version, describe_task
-from cluster.assessment.scoring.grades import Grade
-from cluster.assessment.statement.attachments import detect_image_type
 from cluster.cli.assignment_files import announce_assignment, pass_source
 from cluster.cli.exercises.kept_files import read_kept_files
 from cluster.cli.exercises.preview import count_changed_grades, has_previews, print_preview
@@ -43,9 +36,16 @@ from cluster.client.exercises import Exercises
 from cluster.client.teacher_calls import OutdatedGateway
 from cluster.errors import ConfigError, Rejected
 from cluster.formatting import abbreviate, number, pluralize, shown
-from cluster.grading.assignment import read_stated_settings
-from cluster.grading.zipped import name_origin
 from cluster.projects.named_paths import refuse_outside_paths
+from cluster.teaching.assignments.folder import read_stated_settings
+from cluster.teaching.assignments.zipped import name_origin
+from cluster.teaching.scoring.gradebook.change_warnings import check_deadline
+from cluster.teaching.scoring.gradebook.course_labels import SHORT_ID, label_courses
+from cluster.teaching.scoring.gradebook.student_identity import fold_id
+from cluster.teaching.scoring.points.grades import Grade
+from cluster.teaching.scoring.published.kept_files import keep_folder
+from cluster.teaching.scoring.published.version import Version, describe_task
+from cluster.teaching.scoring.statement.attachments import detect_image_type
 
 
 @click.command()

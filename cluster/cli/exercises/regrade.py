@@ -11,14 +11,14 @@ import click
 
 from cluster.api.exercises import Exercise
 from cluster.api.gradebook import Regrade, RegradeConfirmation, RegradedStudent
-from cluster.assessment.gradebook.course_labels import label_courses
-from cluster.assessment.gradebook.grades import compare_grades
 from cluster.cli.exercises.tables import format_points, print_student_table
 from cluster.cli.exercises.targets import Target, course_option, exercise_argument
 from cluster.cli.grade_output import print_warnings
 from cluster.cli.json_output import confirm, json_option, print_json
 from cluster.errors import ConfigError, Unavailable
 from cluster.formatting import pluralize, shown
+from cluster.teaching.scoring.gradebook.course_labels import label_courses
+from cluster.teaching.scoring.gradebook.grades import compare_grades
 
 POLL_S = 1.0
 _REPORT_S = 10.0

@@ -10,11 +10,11 @@ import click
 
 from cluster.api.exercises import ATTEMPTS_MAX, Exercise, Rules, RulesAsked
 from cluster.api.times import format_time
-from cluster.assessment.gradebook.course_labels import label_courses
 from cluster.cli.exercises.time_parser import EXAMPLE, parse_time
 from cluster.cli.json_output import extend_fields
 from cluster.client.exercises import Link
 from cluster.formatting import number, shown
+from cluster.teaching.scoring.gradebook.course_labels import label_courses
 
 NONE = "none"
 

@@ -9,18 +9,18 @@ from msgspec.structs import replace
 
 from cluster.api.exercises import Attempt, AttemptSummary, Rules, Student
 from cluster.api.gradebook import Score
-from cluster.assessment.gradebook.course_labels import label_courses
-from cluster.assessment.gradebook.grades import compute_grade, scale_points
-from cluster.assessment.model import submission as model
-from cluster.assessment.model.files import File
-from cluster.assessment.model.submission import Submission
-from cluster.assessment.scoring.grades import Grade
 from cluster.cli.exercises.tables import format_points, print_student_table
 from cluster.cli.exercises.targets import Target
 from cluster.cli.grade_output import print_warnings
 from cluster.errors import JobError
 from cluster.formatting import number, pluralize
-from cluster.grading.students.enrolments import identify
+from cluster.teaching.class_grading.students.enrolments import identify
+from cluster.teaching.scoring.gradebook.course_labels import label_courses
+from cluster.teaching.scoring.gradebook.grades import compute_grade, scale_points
+from cluster.teaching.scoring.model import submission as model
+from cluster.teaching.scoring.model.files import File
+from cluster.teaching.scoring.model.submission import Submission
+from cluster.teaching.scoring.points.grades import Grade
 
 _MANUAL = "the teacher has set the points"
 

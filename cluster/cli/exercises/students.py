@@ -11,7 +11,6 @@ from msgspec.structs import replace
 from cluster.api.exercises import Student
 from cluster.api.gradebook import StudentDetails
 from cluster.api.times import format_time
-from cluster.assessment.gradebook.grade_tables import list_remarks, tabulate_students
 from cluster.cli.csv_files import decimal_option, output_option, select_dialect, write_csv
 from cluster.cli.exercises.rule_options import describe_rules
 from cluster.cli.exercises.tables import format_points, print_student_table
@@ -19,6 +18,7 @@ from cluster.cli.exercises.targets import StudentT, Target, course_option, exerc
 from cluster.cli.grade_output import print_table, print_warnings
 from cluster.cli.json_output import json_option, print_json
 from cluster.formatting import shown
+from cluster.teaching.scoring.gradebook.grade_tables import list_remarks, tabulate_students
 
 
 @click.command()

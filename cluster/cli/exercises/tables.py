@@ -6,10 +6,10 @@ from collections.abc import Sequence
 
 from cluster.api.exercises import GradeChange, Student, StudentGrade
 from cluster.api.gradebook import RegradedStudent, Score
-from cluster.assessment.gradebook.course_labels import label_courses
 from cluster.cli.exercises.targets import Target
 from cluster.cli.grade_output import print_table
 from cluster.formatting import number
+from cluster.teaching.scoring.gradebook.course_labels import label_courses
 
 
 def print_student_table(

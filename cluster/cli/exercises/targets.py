@@ -13,13 +13,13 @@ import click
 from cluster import client
 from cluster.api.exercises import PAGE, Exercise, ExerciseCourse, Student
 from cluster.api.gradebook import COURSE_PAGE, Course, CourseStudent
-from cluster.assessment.gradebook.course_labels import SHORT_ID, label_courses
-from cluster.assessment.gradebook.student_identity import fold_id, is_same_name
 from cluster.cli.grade_output import print_warnings
 from cluster.cli.options import choose_for_link, directory_option, gateway_option, local_cluster
 from cluster.client.exercises import Exercises, Link, parse_link
 from cluster.errors import ConfigError
 from cluster.formatting import abbreviate, shown
+from cluster.teaching.scoring.gradebook.course_labels import SHORT_ID, label_courses
+from cluster.teaching.scoring.gradebook.student_identity import fold_id, is_same_name
 
 CourseT = TypeVar("CourseT", Course, ExerciseCourse)
 StudentT = TypeVar("StudentT", Student, CourseStudent)

@@ -21,25 +21,25 @@ from cluster.api.schemas import (
     TestInput,
     UnitTestResult,
 )
-from cluster.assessment.model.assignment import Case
-from cluster.assessment.model.settings import FILE, CompareSettings, Settings, read_settings
-from cluster.assessment.scoring.java_names import collect_words
-from cluster.assessment.scoring.legacy_text import (
-    convert_expected,
-    convert_text,
-    expects_legacy_text,
-    is_legacy,
-)
-from cluster.assessment.scoring.output_files import can_share_job, compare_content, compare_files
 from cluster.cli.sources import read_files, read_source
 from cluster.errors import ConfigError, JobError
-from cluster.grading.cases import CaseReader
 from cluster.limits import MIB
 from cluster.projects.case_files import Pair, drop_written, is_expected_file, pairs_of
 from cluster.projects.data_files import NamedPaths, is_document
 from cluster.projects.layout import PLAIN
 from cluster.projects.model import Module, Project
 from cluster.source.java_text import find_literals
+from cluster.teaching.assignments.cases import CaseReader
+from cluster.teaching.scoring.model.assignment import Case
+from cluster.teaching.scoring.model.settings import FILE, CompareSettings, Settings, read_settings
+from cluster.teaching.scoring.points.java_names import collect_words
+from cluster.teaching.scoring.points.legacy_text import (
+    convert_expected,
+    convert_text,
+    expects_legacy_text,
+    is_legacy,
+)
+from cluster.teaching.scoring.points.output_files import can_share_job, compare_content, compare_files
 from cluster.wire.jobs import TestVerdict, Verdict
 
 GROUP = "io"

@@ -15,9 +15,6 @@ from cluster import client
 from cluster.api.compile_only import ADDED_BYTES
 from cluster.api.requests import drop_unsupported
 from cluster.api.schemas import SOURCE_ENDING, JavaAsked, LimitsAsked, RunRequest, Runtimes
-from cluster.assessment.model.settings import Settings
-from cluster.assessment.scoring.dialogs import lacks_screen, suggest_dialogs
-from cluster.assessment.tasks.options import choose_display
 from cluster.cli.announcements import Announcer, select_named
 from cluster.cli.class_path import build_class_path
 from cluster.cli.interrupt import awaited
@@ -46,7 +43,6 @@ from cluster.client.cli_requests import send_to
 from cluster.client.encoding import build_headers
 from cluster.errors import JobError
 from cluster.formatting import abbreviate
-from cluster.grading.steps.environment import check_dialogs
 from cluster.projects.build import read_build_settings
 from cluster.projects.case_files import Pair
 from cluster.projects.layout import PLAIN
@@ -56,6 +52,10 @@ from cluster.projects.settings import BuildSettings
 from cluster.source.declarations import read_declarations
 from cluster.source.name_patterns import describe_mismatch, is_named, matches, outermost
 from cluster.source.timeouts import find_timeouts
+from cluster.teaching.assignments.steps.environment import check_dialogs
+from cluster.teaching.scoring.model.settings import Settings
+from cluster.teaching.scoring.points.dialogs import lacks_screen, suggest_dialogs
+from cluster.teaching.scoring.tasks.options import choose_display
 
 
 @attrs.frozen

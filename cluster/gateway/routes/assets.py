@@ -60,7 +60,7 @@ def read_pages(package: str) -> Mapping[str, bytes]:
     The files of all folders are served side by side, so their names must differ.
     """
     folder = files(package).joinpath("pages")
-    bundles = files("cluster.gateway") / "pages" / "bundle" / package.removeprefix("cluster.")
+    bundles = files("cluster.gateway") / "pages" / "bundle" / package.rpartition(".")[2]
     folders = [one for one in (folder, *folder.iterdir(), bundles) if one.is_dir()]
     return {file.name: file.read_bytes() for one in folders for file in one.iterdir() if file.is_file()}
 

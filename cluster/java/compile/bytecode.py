@@ -12,7 +12,7 @@ from collections.abc import Callable, Generator, Iterable, Iterator
 
 import attrs
 
-from cluster.java.compile.classfile import MalformedClass, Pool, Reader, beginning
+from cluster.java.compile.classfile import ByteCursor, MalformedClass, Pool, beginning
 from cluster.java.compile.references import TEXT_MAX
 
 NOP = 0x00
@@ -108,21 +108,21 @@ def redirect_members(
     Raises:
         CannotInsert: the class file is malformed, or has no room for the owner's name.
     """
-    reader = Reader(data)
+    cursor = ByteCursor(data)
     pool = Pool()
     try:
-        yield from beginning(reader, pool)
-        constants = AddedConstants(data, reader.position)
+        yield from beginning(cursor, pool)
+        constants = AddedConstants(data, cursor.position)
         owner_index = constants.add_class(owner)
         head = bytearray(constants.encode_head())
         for index, offset in pool.member_offsets.items():
             if is_moved(Member.read(pool, index)):
                 struct.pack_into(">H", head, offset, owner_index)
-            if reader.pauses():
+            if cursor.pauses():
                 yield
     except (MalformedClass, LookupError, struct.error) as error:
         raise CannotInsert(str(error)) from None
-    return bytes(head) + data[reader.position :]
+    return bytes(head) + data[cursor.position :]
 
 
 class _Editor:
@@ -131,35 +131,35 @@ class _Editor:
     def __init__(self, data: bytes, at_handler: Callable[[bytes], Hook | None]) -> None:
         self._data = data
         self._at_handler = at_handler
-        self._reader = Reader(data)
+        self._cursor = ByteCursor(data)
         self._pool = Pool()
         self._member_hooks: dict[int, Hook] = {}
         self._constants: AddedConstants
 
     def edit(self, at_member: Callable[[Member], Hook | None]) -> Generator[None, None, bytes]:
         data = self._data
-        reader = self._reader
+        cursor = self._cursor
         pool = self._pool
-        yield from beginning(reader, pool)
-        copied = reader.position
+        yield from beginning(cursor, pool)
+        copied = cursor.position
         self._constants = AddedConstants(data, copied)
         for index in pool.members:
             if hook := at_member(Member.read(pool, index)):
                 self._member_hooks[index] = hook
-            if reader.pauses():
+            if cursor.pauses():
                 yield
         if not self._member_hooks.keys().isdisjoint(pool.handles.values()):
             raise CannotInsert("a method handle would bypass a hook")
-        reader.take(6)
-        reader.take(2 * reader.u2())
+        cursor.take(6)
+        cursor.take(2 * cursor.u2())
         rest = bytearray()
         for attribute in self._read_member_attributes():
             if attribute is not None and (code := (yield from self._edit_code(attribute))):
                 rest += (
-                    data[copied : reader.position - len(attribute) - 4] + struct.pack(">I", len(code)) + code
+                    data[copied : cursor.position - len(attribute) - 4] + struct.pack(">I", len(code)) + code
                 )
-                copied = reader.position
-            if reader.pauses():
+                copied = cursor.position
+            if cursor.pauses():
                 yield
         return b"".join((self._constants.encode_head(), rest, data[copied:]))
 
@@ -168,19 +168,19 @@ class _Editor:
 
     def _read_member_attributes(self) -> Iterator[bytes | None]:
         """Yield the body of each `Code` attribute, and None for each other part of the fields and methods."""
-        reader = self._reader
+        cursor = self._cursor
         for _table in ("fields", "methods"):
-            for _ in range(reader.u2()):
-                reader.take(6)
+            for _ in range(cursor.u2()):
+                cursor.take(6)
                 yield None
-                for _ in range(reader.u2()):
-                    name = self._pool.texts[reader.u2()]
-                    body = reader.take(reader.u4())
+                for _ in range(cursor.u2()):
+                    name = self._pool.texts[cursor.u2()]
+                    body = cursor.take(cursor.u4())
                     yield body if name == b"Code" else None
 
     def _edit_code(self, attribute: bytes) -> Generator[None, None, bytes | None]:
         """Return a `Code` attribute with its hooks; None if it needs none."""
-        body = Reader(attribute)
+        body = ByteCursor(attribute)
         stack = body.u2()
         variables = body.u2()
         code = body.take(body.u4())
@@ -191,7 +191,7 @@ class _Editor:
                 self._get_class_name(exception) if exception else b"java/lang/Throwable"
             ):
                 hooks[at] = [hook]
-            if self._reader.pauses():
+            if self._cursor.pauses():
                 yield
         if not hooks and not self._member_hooks:
             return None
@@ -202,7 +202,7 @@ class _Editor:
                 hook := self._member_hooks.get(int.from_bytes(instruction[1:3]))
             ):
                 hooks.setdefault(at, []).append(hook)
-            if self._reader.pauses():
+            if self._cursor.pauses():
                 yield
         if not hooks:
             return None
@@ -212,7 +212,7 @@ class _Editor:
             before, after = self._encode(hooks[at]) if at in hooks else (b"", b"")
             edited += before
             edited += layout.move_branches(instruction, at, len(edited)) + after
-            if self._reader.pauses():
+            if self._cursor.pauses():
                 yield
         parts = [
             struct.pack(">HHxxH", stack + 1, variables, len(edited)),
@@ -222,7 +222,7 @@ class _Editor:
         parts += (struct.pack(">4H", *map(layout.move, row[:3]), row[3]) for row in handlers)
         return b"".join(parts) + (yield from self._move_tables(body, layout))
 
-    def _move_tables(self, body: Reader, layout: Layout) -> Generator[None, None, bytes]:
+    def _move_tables(self, body: ByteCursor, layout: Layout) -> Generator[None, None, bytes]:
         """Return the attributes of a method's code, without those that a JVM does not need."""
         movers = {
             b"StackMapTable": layout.move_frames,
@@ -232,16 +232,16 @@ class _Editor:
         kept = []
         for _ in range(body.u2()):
             name = body.u2()
-            table = Reader(body.take(body.u4()))
+            table = ByteCursor(body.take(body.u4()))
             if mover := movers.get(self._pool.texts[name]):
                 count = table.u2()
                 rows = bytearray(struct.pack(">H", count))
                 for row in mover(table, count):
                     rows += row
-                    if self._reader.pauses():
+                    if self._cursor.pauses():
                         yield
                 kept.append(struct.pack(">HI", name, len(rows)) + rows)
-            if self._reader.pauses():
+            if self._cursor.pauses():
                 yield
         return struct.pack(">H", len(kept)) + b"".join(kept)
 
@@ -348,7 +348,7 @@ def _list_distances(instruction: bytes, offset: int) -> list[tuple[str, int]]:
     return [(">i", at) for at in (default, *cases)]
 
 
-def read_frames(table: Reader, count: int) -> Iterator[tuple[int, int]]:
+def read_frames(table: ByteCursor, count: int) -> Iterator[tuple[int, int]]:
     """Yield the offset of each frame of a `StackMapTable`, and the number of values on its stack."""
     offset = -1
     for _ in range(count):
@@ -364,7 +364,7 @@ def read_frames(table: Reader, count: int) -> Iterator[tuple[int, int]]:
         yield offset, stack_size
 
 
-def _read_frame_head(table: Reader) -> tuple[int, int]:
+def _read_frame_head(table: ByteCursor) -> tuple[int, int]:
     """Return a frame's kind, in the form that has room for any distance, and its distance."""
     kind = table.u1()
     if kind < _SAME_WITH_ITEM:
@@ -374,7 +374,7 @@ def _read_frame_head(table: Reader) -> tuple[int, int]:
     return kind, table.u2()
 
 
-def _skip_types(table: Reader, count: int) -> None:
+def _skip_types(table: ByteCursor, count: int) -> None:
     for _ in range(count):
         table.take(2 if table.u1() in {_OBJECT, _UNINITIALIZED} else 0)
 
@@ -401,12 +401,12 @@ class Layout:
             struct.pack_into(form, moved, at, self.move(old + distance) - new)
         return bytes(moved)
 
-    def move_lines(self, table: Reader, count: int) -> Iterator[bytes]:
+    def move_lines(self, table: ByteCursor, count: int) -> Iterator[bytes]:
         """Yield the rows of a `LineNumberTable`."""
         for _ in range(count):
             yield struct.pack(">HH", self.move(table.u2()), table.u2())
 
-    def move_variables(self, table: Reader, count: int) -> Iterator[bytes]:
+    def move_variables(self, table: ByteCursor, count: int) -> Iterator[bytes]:
         """Yield the rows of a `LocalVariableTable`."""
         for _ in range(count):
             start = table.u2()
@@ -415,7 +415,7 @@ class Layout:
             yield struct.pack(">HH", moved, self.move(start + length) - moved) + table.take(6)
 
     def move_frames(
-        self, table: Reader, count: int, handlers: Iterable[tuple[int, int]] = ()
+        self, table: ByteCursor, count: int, handlers: Iterable[tuple[int, int]] = ()
     ) -> Iterator[bytes]:
         """Yield the parts of a `StackMapTable`'s frames, each in the form that has room for any distance.
 
@@ -440,7 +440,7 @@ class Layout:
             yield struct.pack(">BHHHBH", _FULL, offset - previous - 1, 0, 1, _OBJECT, exception)
             previous = offset
 
-    def _move_types(self, table: Reader, count: int) -> Iterator[bytes]:
+    def _move_types(self, table: ByteCursor, count: int) -> Iterator[bytes]:
         for _ in range(count):
             tag = table.u1()
             if tag == _UNINITIALIZED:  # the offset of `new` itself, after its hooks

@@ -9,7 +9,14 @@ from itertools import pairwise
 import attrs
 
 from cluster.java.compile.bytecode import Member, list_targets, split_code
-from cluster.java.compile.classfile import MalformedClass, Pool, Reader, beginning, read_attributes, run_steps
+from cluster.java.compile.classfile import (
+    ByteCursor,
+    MalformedClass,
+    Pool,
+    beginning,
+    read_attributes,
+    run_steps,
+)
 from cluster.java.compile.references import TEXT_MAX
 
 HANDLERS_MAX = 32
@@ -65,34 +72,34 @@ def read_calls(data: bytes) -> dict[bytes, MethodCalls]:
         MalformedClass: the bytes are no class file.
     """
     try:
-        return _read_class(Reader(data), Pool())
+        return _read_class(ByteCursor(data), Pool())
     except (LookupError, struct.error) as error:
         raise MalformedClass(str(error)) from None
 
 
-def _read_class(reader: Reader, pool: Pool) -> dict[bytes, MethodCalls]:
-    run_steps(beginning(reader, pool))
-    reader.take(6)
-    reader.take(2 * reader.u2())
+def _read_class(cursor: ByteCursor, pool: Pool) -> dict[bytes, MethodCalls]:
+    run_steps(beginning(cursor, pool))
+    cursor.take(6)
+    cursor.take(2 * cursor.u2())
     bodies = {}
     for _table in ("fields", "methods"):
-        for _ in range(reader.u2()):
+        for _ in range(cursor.u2()):
             signature = b":".join(
-                pool.texts[part][:TEXT_MAX] for part in struct.unpack(">2xHH", reader.take(6))
+                pool.texts[part][:TEXT_MAX] for part in struct.unpack(">2xHH", cursor.take(6))
             )
-            for _name, body in run_steps(read_attributes(reader, pool, {"Code"})):
+            for _name, body in run_steps(read_attributes(cursor, pool, {"Code"})):
                 bodies[signature] = body
     members = {index: Member.read(pool, index) for index in pool.members}
-    targets = dict(_read_lambda_targets(reader, pool))
+    targets = dict(_read_lambda_targets(cursor, pool))
     lambdas = {
         site: members[targets[number]] for site, number in pool.call_sites.items() if number in targets
     }
     return {signature: _read_code(body, pool, members, lambdas) for signature, body in bodies.items()}
 
 
-def _read_lambda_targets(reader: Reader, pool: Pool) -> Iterator[tuple[int, int]]:
+def _read_lambda_targets(cursor: ByteCursor, pool: Pool) -> Iterator[tuple[int, int]]:
     """Yield the number of each bootstrap method that gets a method handle, and the handle's member."""
-    for _name, table in run_steps(read_attributes(reader, pool, {"BootstrapMethods"})):
+    for _name, table in run_steps(read_attributes(cursor, pool, {"BootstrapMethods"})):
         for number in range(table.u2()):
             table.take(2)
             for (argument,) in struct.iter_unpack(">H", table.take(2 * table.u2())):
@@ -101,7 +108,7 @@ def _read_lambda_targets(reader: Reader, pool: Pool) -> Iterator[tuple[int, int]
 
 
 def _read_code(
-    body: Reader, pool: Pool, members: Mapping[int, Member], lambdas: Mapping[int, Member]
+    body: ByteCursor, pool: Pool, members: Mapping[int, Member], lambdas: Mapping[int, Member]
 ) -> MethodCalls:
     body.take(4)
     instructions = dict(split_code(body.take(body.u4())))

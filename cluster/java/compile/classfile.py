@@ -89,7 +89,7 @@ class ClassFile:
     previews: bool = False
 
 
-class Reader:
+class ByteCursor:
     """A cursor over bytes that refuses to run past their end."""
 
     def __init__(self, data: bytes) -> None:
@@ -157,22 +157,22 @@ class Pool:
         self._decoded: dict[int, str] = {}
         self._names: dict[int, str] = {}
 
-    def reading(self, reader: Reader) -> Generator[None, None, None]:
-        """Read the pool from `reader`, in steps."""
-        count = reader.u2()
+    def reading(self, cursor: ByteCursor) -> Generator[None, None, None]:
+        """Read the pool from `cursor`, in steps."""
+        count = cursor.u2()
         index = 1
         while index < count:
             try:
-                index = self._read_constants(reader, index, min(count, index + 8 * _STEP))
+                index = self._read_constants(cursor, index, min(count, index + 8 * _STEP))
             except (IndexError, struct.error):
                 raise MalformedClass("truncated") from None
             if index < count:
                 yield
 
-    def _read_constants(self, reader: Reader, index: int, stop: int) -> int:
-        """Read up to the index `stop`; return the next one. Calls of the reader would triple the time."""
-        data = reader.data
-        at = reader.position
+    def _read_constants(self, cursor: ByteCursor, index: int, stop: int) -> int:
+        """Read up to the index `stop`; return the next one. Calls of the cursor would triple the time."""
+        data = cursor.data
+        at = cursor.position
         while index < stop:
             tag = data[at]
             body = at + 1
@@ -196,7 +196,7 @@ class Pool:
                 raise MalformedClass("unknown constant")
             at = body + _CONSTANT_BYTES[tag]
             index += 2 if tag in _WIDE else 1
-        reader.take(at - reader.position)
+        cursor.take(at - cursor.position)
         return index
 
     def text(self, index: int) -> str:
@@ -249,76 +249,76 @@ def run_steps(steps: Generator[None, None, T]) -> T:
 
 def parsing(data: bytes) -> Generator[None, None, ClassFile]:
     """Do the work of `parse` in steps of about a millisecond: a class file can take a tenth of a second."""
-    reader = Reader(data)
+    cursor = ByteCursor(data)
     pool = Pool()
-    minor, major = yield from beginning(reader, pool)
-    flags = reader.u2()
-    this = pool.class_name(reader.u2())
-    superclass_index = reader.u2()
+    minor, major = yield from beginning(cursor, pool)
+    flags = cursor.u2()
+    this = pool.class_name(cursor.u2())
+    superclass_index = cursor.u2()
     superclass = pool.class_name(superclass_index) if superclass_index else ""
-    reader.take(2 * reader.u2())
-    for _ in range(reader.u2()):
-        reader.take(6)
-        yield from _skipping_attributes(reader)
+    cursor.take(2 * cursor.u2())
+    for _ in range(cursor.u2()):
+        cursor.take(6)
+        yield from _skipping_attributes(cursor)
     methods: list[Method] = []
-    for _ in range(reader.u2()):
-        method = yield from _method(reader, pool)
+    for _ in range(cursor.u2()):
+        method = yield from _method(cursor, pool)
         if method is not None:
             methods.append(method)
     release = max(major - _BEFORE_JAVA_1, 0)
-    nested, source = yield from _class_attributes(reader, pool, this)
+    nested, source = yield from _class_attributes(cursor, pool, this)
     return ClassFile(this, superclass, flags, nested, tuple(methods), release, source, minor == _PREVIEWS)
 
 
-def beginning(reader: Reader, pool: Pool) -> Generator[None, None, tuple[int, int]]:
+def beginning(cursor: ByteCursor, pool: Pool) -> Generator[None, None, tuple[int, int]]:
     """Read up to the end of the constant pool; the result is the minor and the major version."""
-    if reader.size > CLASS_BYTES_MAX:
+    if cursor.size > CLASS_BYTES_MAX:
         raise MalformedClass("too large")
-    if reader.u4() != _MAGIC:
+    if cursor.u4() != _MAGIC:
         raise MalformedClass("no class file")
-    versions = reader.u2(), reader.u2()
-    yield from pool.reading(reader)
+    versions = cursor.u2(), cursor.u2()
+    yield from pool.reading(cursor)
     return versions
 
 
 def read_attributes(
-    reader: Reader, pool: Pool, wanted: Iterable[str]
-) -> Generator[None, None, list[tuple[str, Reader]]]:
+    cursor: ByteCursor, pool: Pool, wanted: Iterable[str]
+) -> Generator[None, None, list[tuple[str, ByteCursor]]]:
     """Read all attributes of a class, or of a field or a method; the result has those with these names."""
     found = []
-    if reader.pauses():
+    if cursor.pauses():
         yield
-    for _ in range(reader.u2()):
-        index = reader.u2()
-        body = reader.take(reader.u4())
+    for _ in range(cursor.u2()):
+        index = cursor.u2()
+        body = cursor.take(cursor.u4())
         if wanted and (name := pool.text(index)) in wanted:
-            found.append((name, Reader(body)))
-        if reader.pauses():
+            found.append((name, ByteCursor(body)))
+        if cursor.pauses():
             yield
     return found
 
 
-def _method(reader: Reader, pool: Pool) -> Generator[None, None, Method | None]:
+def _method(cursor: ByteCursor, pool: Pool) -> Generator[None, None, Method | None]:
     """Read the next method; the result is None if its name is irrelevant for entry points."""
-    flags, name, descriptor = struct.unpack(">HHH", reader.take(6))
-    yield from _skipping_attributes(reader)
+    flags, name, descriptor = struct.unpack(">HHH", cursor.take(6))
+    yield from _skipping_attributes(cursor)
     if name not in pool.texts or descriptor not in pool.texts:
         raise MalformedClass("no such text")
     return Method(flags, pool.text(name), pool.text(descriptor)) if pool.texts[name] in _NAMED else None
 
 
-def _skipping_attributes(reader: Reader) -> Generator[None, None, None]:
+def _skipping_attributes(cursor: ByteCursor) -> Generator[None, None, None]:
     """Skip the attributes of a field or a method, which counts as one part itself."""
-    if reader.pauses():
+    if cursor.pauses():
         yield
-    for _ in range(reader.u2()):
-        reader.take(2)
-        reader.take(reader.u4())
-        if reader.pauses():
+    for _ in range(cursor.u2()):
+        cursor.take(2)
+        cursor.take(cursor.u4())
+        if cursor.pauses():
             yield
 
 
-def _class_attributes(reader: Reader, pool: Pool, this: str) -> Generator[None, None, tuple[bool, str]]:
+def _class_attributes(cursor: ByteCursor, pool: Pool, this: str) -> Generator[None, None, tuple[bool, str]]:
     """Whether InnerClasses lists the class itself, and the name in SourceFile (JVMS 4.7.6 and 4.7.10).
 
     A class file has at most one of each.
@@ -326,10 +326,10 @@ def _class_attributes(reader: Reader, pool: Pool, this: str) -> Generator[None, 
     nested = False
     source = ""
     seen: set[str] = set()
-    for _ in range(reader.u2()):
-        name = pool.text(reader.u2())
-        body = Reader(reader.take(reader.u4()))
-        if reader.pauses():
+    for _ in range(cursor.u2()):
+        name = pool.text(cursor.u2())
+        body = ByteCursor(cursor.take(cursor.u4()))
+        if cursor.pauses():
             yield
         if name not in {"InnerClasses", "SourceFile"}:
             continue

@@ -1,6 +1,6 @@
 """Reads compiled programs: finds entry points, tests, and what chance decides.
 
-The work runs in a reader's process, or else in short reactor turns. The results are cached with the classes.
+The work runs in an inspector, or else in short reactor turns. The results are cached with the classes.
 """
 
 from __future__ import annotations
@@ -16,9 +16,9 @@ from twisted.internet.task import Cooperator
 
 from cluster.java.compile.classfile import MalformedClass
 from cluster.java.compile.entry_point import Entry, NoEntry, choosing
+from cluster.java.compile.inspector_pool import InspectorPool, Work
 from cluster.java.compile.nondeterminism import detect_nondeterminism
 from cluster.java.compile.pool_width import GrowthBudget
-from cluster.java.compile.reader_pool import ReaderPool, Work
 from cluster.java.compile.tests_finder import TestClasses, finding
 from cluster.java.vm.protocol import CompilerResponse
 
@@ -35,11 +35,11 @@ class EntryFinder:
 
     Args:
         clock: a reactor's timers.
-        readers: by default there are none.
+        inspectors: by default there are none.
     """
 
-    def __init__(self, clock: IReactorTime, readers: ReaderPool | None = None) -> None:
-        self._readers = readers or ReaderPool(clock, GrowthBudget())
+    def __init__(self, clock: IReactorTime, inspectors: InspectorPool | None = None) -> None:
+        self._inspectors = inspectors or InspectorPool(clock, GrowthBudget())
         self._cooperator = Cooperator(scheduler=partial(clock.callLater, 0.0))
 
     async def choose(
@@ -85,7 +85,7 @@ class EntryFinder:
     def read(self, work: Work[T], classes: Iterable[bytes]) -> Deferred[T]:
         """Do `work`, which reads these classes, in parallel if possible."""
         size = sum(map(len, classes))
-        return self._readers.run(work, size, lambda own: Deferred.fromCoroutine(self.finish(own())))
+        return self._inspectors.run(work, size, lambda own: Deferred.fromCoroutine(self.finish(own())))
 
     async def finish(self, work: Generator[None, None, T]) -> T:
         """Finish `work` on the reactor, in this turn if the steps are few."""

@@ -8,7 +8,7 @@ from collections.abc import Callable, Generator, Iterator
 
 import attrs
 
-from cluster.java.compile.classfile import MalformedClass, Pool, Reader, beginning, read_attributes
+from cluster.java.compile.classfile import ByteCursor, MalformedClass, Pool, beginning, read_attributes
 
 _LDC = 0x12
 _IINC = 0x84
@@ -64,7 +64,7 @@ def read_lines(data: bytes) -> Generator[None, None, Lines]:
         MalformedClass: the bytes are no class file.
     """
     try:
-        return (yield from _read(Reader(data), Pool()))
+        return (yield from _read(ByteCursor(data), Pool()))
     except (KeyError, IndexError, struct.error):
         raise MalformedClass("no such constant or instruction") from None
 
@@ -75,52 +75,52 @@ def renumber_lines(data: bytes, translate: Callable[[int], int]) -> bytes:
     Raises:
         MalformedClass: the bytes are no class file.
     """
-    reader = Reader(data)
+    cursor = ByteCursor(data)
     pool = Pool()
-    for _step in beginning(reader, pool):
+    for _step in beginning(cursor, pool):
         pass
-    reader.take(6)
-    reader.take(2 * reader.u2())
+    cursor.take(6)
+    cursor.take(2 * cursor.u2())
     changed = bytearray(data)
     for _table in ("fields", "methods"):
-        for _ in range(reader.u2()):
-            reader.take(6)
-            for _code in _enter_attributes(reader, pool, "Code"):
-                reader.take(4)
-                reader.take(reader.u4())
-                reader.take(8 * reader.u2())
-                for _lines in _enter_attributes(reader, pool, "LineNumberTable"):
-                    for _ in range(reader.u2()):
-                        reader.take(2)
-                        struct.pack_into(">H", changed, reader.position, translate(reader.u2()))
+        for _ in range(cursor.u2()):
+            cursor.take(6)
+            for _code in _enter_attributes(cursor, pool, "Code"):
+                cursor.take(4)
+                cursor.take(cursor.u4())
+                cursor.take(8 * cursor.u2())
+                for _lines in _enter_attributes(cursor, pool, "LineNumberTable"):
+                    for _ in range(cursor.u2()):
+                        cursor.take(2)
+                        struct.pack_into(">H", changed, cursor.position, translate(cursor.u2()))
     return bytes(changed)
 
 
-def _enter_attributes(reader: Reader, pool: Pool, wanted: str) -> Iterator[None]:
+def _enter_attributes(cursor: ByteCursor, pool: Pool, wanted: str) -> Iterator[None]:
     """Yield at the body of each attribute with this name, which the caller must read; skip the others."""
-    for _ in range(reader.u2()):
-        name = pool.text(reader.u2())
-        size = reader.u4()
+    for _ in range(cursor.u2()):
+        name = pool.text(cursor.u2())
+        size = cursor.u4()
         if name == wanted:
             yield
         else:
-            reader.take(size)
+            cursor.take(size)
 
 
-def _read(reader: Reader, pool: Pool) -> Generator[None, None, Lines]:
-    yield from beginning(reader, pool)
-    reader.take(6)
-    reader.take(2 * reader.u2())
+def _read(cursor: ByteCursor, pool: Pool) -> Generator[None, None, Lines]:
+    yield from beginning(cursor, pool)
+    cursor.take(6)
+    cursor.take(2 * cursor.u2())
     constants: set[tuple[int, str, int, int]] = set()
     methods: dict[str, int] = {}
     for _table in ("fields", "methods"):
-        for _ in range(reader.u2()):
-            _, name, _ = struct.unpack(">HHH", reader.take(6))
-            for _, body in (yield from read_attributes(reader, pool, ("Code",))):
+        for _ in range(cursor.u2()):
+            _, name, _ = struct.unpack(">HHH", cursor.take(6))
+            for _, body in (yield from read_attributes(cursor, pool, ("Code",))):
                 method = pool.text(name)
                 methods.setdefault(method, (yield from _read_code(body, pool, method, constants)))
     bootstraps = []
-    for _, body in (yield from read_attributes(reader, pool, ("BootstrapMethods",))):
+    for _, body in (yield from read_attributes(cursor, pool, ("BootstrapMethods",))):
         for _ in range(body.u2()):
             body.u2()
             bootstraps.append([body.u2() for _ in range(body.u2())])
@@ -138,13 +138,13 @@ def _read(reader: Reader, pool: Pool) -> Generator[None, None, Lines]:
                 member = (pool.text(pool.signatures[signature][0]), pool.text(pool.signatures[signature][1]))
             if owner in pool.classes:
                 uses.setdefault(pool.class_name(owner), []).append(Place(line, method, *member, literals))
-            if reader.pauses():
+            if cursor.pauses():
                 yield
     return Lines(min(methods.values(), default=0), uses, methods)
 
 
 def _read_code(
-    body: Reader, pool: Pool, method: str, constants: set[tuple[int, str, int, int]]
+    body: ByteCursor, pool: Pool, method: str, constants: set[tuple[int, str, int, int]]
 ) -> Generator[None, None, int]:
     """Add line, method, index and `Place.literals` of each use of a constant; return the first line."""
     body.take(4)

@@ -12,9 +12,9 @@ from cluster.java.compile.classfile import (
     INTERFACE,
     PRIVATE,
     STATIC,
+    ByteCursor,
     MalformedClass,
     Pool,
-    Reader,
     beginning,
     decode_text,
 )
@@ -89,7 +89,7 @@ def read_references(data: bytes) -> Generator[None, None, References]:
         MalformedClass: the bytes are no class file, or a class name has more than `TEXT_MAX` bytes.
     """
     try:
-        return (yield from _read(Reader(data), Pool()))
+        return (yield from _read(ByteCursor(data), Pool()))
     except KeyError:
         raise MalformedClass("no such constant") from None
 
@@ -100,56 +100,56 @@ def read_superclass(data: bytes) -> str:
     Raises:
         MalformedClass: the bytes are no class file, or one without a superclass.
     """
-    reader = Reader(data)
+    cursor = ByteCursor(data)
     pool = Pool()
-    for _ in beginning(reader, pool):
+    for _ in beginning(cursor, pool):
         pass
-    reader.take(4)
-    return pool.class_name(reader.u2()).replace(".", "/")
+    cursor.take(4)
+    return pool.class_name(cursor.u2()).replace(".", "/")
 
 
-def _read(reader: Reader, pool: Pool) -> Generator[None, None, References]:
-    yield from beginning(reader, pool)
+def _read(cursor: ByteCursor, pool: Pool) -> Generator[None, None, References]:
+    yield from beginning(cursor, pool)
     texts: dict[int, bytes] = {}
     for index, text in pool.texts.items():
         standard = decode_text(text).encode(errors="surrogatepass") if _SURROGATE in text else text
         texts[index] = standard[:TEXT_MAX]
-        if reader.pauses():
+        if cursor.pauses():
             yield
     classes: dict[int, bytes] = {}
     for index, name in pool.classes.items():
         if len(pool.texts[name]) > TEXT_MAX:
             raise MalformedClass("class name too long")
         classes[index] = texts[name]
-        if reader.pauses():
+        if cursor.pauses():
             yield
-    flags, this, superclass = struct.unpack(">HHH", reader.take(6))
+    flags, this, superclass = struct.unpack(">HHH", cursor.take(6))
     found = References(classes[this], set(), set(classes.values()), set(), set(), set(texts.values()))
     if superclass and not flags & INTERFACE:
         found = attrs.evolve(found, superclass=classes[superclass])
     for owner, signature in pool.members.values():
         name, descriptor = pool.signatures[signature]
         found.members.add((classes[owner], b"%b:%b" % (texts[name], texts[descriptor])))
-        if reader.pauses():
+        if cursor.pauses():
             yield
     if superclass:
         found.supertypes.add(classes[superclass])
-    for _ in range(reader.u2()):
-        found.supertypes.add(classes[reader.u2()])
-        if reader.pauses():
+    for _ in range(cursor.u2()):
+        found.supertypes.add(classes[cursor.u2()])
+        if cursor.pauses():
             yield
     for _table in ("fields", "methods"):
-        for _ in range(reader.u2()):
-            yield from _read_handlers(reader, texts, classes, found)
-    for _ in range(reader.u2()):
-        attribute = texts[reader.u2()]
-        body = Reader(reader.take(reader.u4()))
+        for _ in range(cursor.u2()):
+            yield from _read_handlers(cursor, texts, classes, found)
+    for _ in range(cursor.u2()):
+        attribute = texts[cursor.u2()]
+        body = ByteCursor(cursor.take(cursor.u4()))
         yield from _read_annotations(attribute, body, texts, found)
     return found
 
 
 def _read_annotations(
-    name: bytes, body: Reader, texts: dict[int, bytes], found: References
+    name: bytes, body: ByteCursor, texts: dict[int, bytes], found: References
 ) -> Generator[None, None, None]:
     """Add the annotations of an attribute (JVMS 4.7.16 to 4.7.22)."""
     if name == b"AnnotationDefault":
@@ -169,7 +169,7 @@ def _read_annotations(
 
 
 def _read_values(
-    body: Reader, pending: list[bool], texts: dict[int, bytes], types: set[bytes]
+    body: ByteCursor, pending: list[bool], texts: dict[int, bytes], types: set[bytes]
 ) -> Generator[None, None, None]:
     """Add the descriptors in an annotation's values to `types`, without recursion (JVMS 4.7.16.1).
 
@@ -193,20 +193,20 @@ def _read_values(
 
 
 def _read_handlers(
-    reader: Reader, texts: dict[int, bytes], classes: dict[int, bytes], found: References
+    cursor: ByteCursor, texts: dict[int, bytes], classes: dict[int, bytes], found: References
 ) -> Generator[None, None, None]:
     """Read one field or method, and add its exception handlers to `found` (JVMS 4.7.3)."""
-    flags, member, descriptor = struct.unpack(">HHH", reader.take(6))
+    flags, member, descriptor = struct.unpack(">HHH", cursor.take(6))
     signature = b"%b:%b" % (texts[member], texts[descriptor])
     found.declared.add(signature)
     if not flags & (PRIVATE | STATIC):
         found.virtual.add(signature)
-    if reader.pauses():
+    if cursor.pauses():
         yield
-    for _ in range(reader.u2()):
-        name = texts[reader.u2()]
-        body = Reader(reader.take(reader.u4()))
-        if reader.pauses():
+    for _ in range(cursor.u2()):
+        name = texts[cursor.u2()]
+        body = ByteCursor(cursor.take(cursor.u4()))
+        if cursor.pauses():
             yield
         yield from _read_annotations(name, body, texts, found)
         if name != b"Code":
@@ -216,7 +216,7 @@ def _read_handlers(
         for handler, exception in struct.iter_unpack(">4xHH", body.take(8 * body.u2())):
             if exception and not _RETHROWS.match(code, handler):
                 found.caught.add(classes[exception])
-            if reader.pauses():
+            if cursor.pauses():
                 yield
         for _ in range(body.u2()):
-            yield from _read_annotations(texts[body.u2()], Reader(body.take(body.u4())), texts, found)
+            yield from _read_annotations(texts[body.u2()], ByteCursor(body.take(body.u4())), texts, found)

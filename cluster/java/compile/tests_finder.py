@@ -17,9 +17,9 @@ from cluster.java.compile.classfile import (
     PRIVATE,
     PUBLIC,
     STATIC,
+    ByteCursor,
     MalformedClass,
     Pool,
-    Reader,
     beginning,
     read_attributes,
 )
@@ -307,30 +307,30 @@ def _is_old_test(method: _Method) -> bool:
 
 
 def _reading(data: bytes) -> Generator[None, None, _Class]:
-    reader = Reader(data)
+    cursor = ByteCursor(data)
     pool = Pool()
-    yield from beginning(reader, pool)
-    own_flags = reader.u2()
-    name = pool.class_name(reader.u2())
-    superclass = reader.u2()
+    yield from beginning(cursor, pool)
+    own_flags = cursor.u2()
+    name = pool.class_name(cursor.u2())
+    superclass = cursor.u2()
     above = [pool.class_name(superclass)] if superclass else []
-    above += [pool.class_name(reader.u2()) for _ in range(reader.u2())]
-    for _ in range(reader.u2()):
-        reader.take(6)
-        yield from read_attributes(reader, pool, ())
+    above += [pool.class_name(cursor.u2()) for _ in range(cursor.u2())]
+    for _ in range(cursor.u2()):
+        cursor.take(6)
+        yield from read_attributes(cursor, pool, ())
     methods = []
-    for _ in range(reader.u2()):
-        flags = reader.u2()
-        called = pool.text(reader.u2())
-        descriptor = pool.text(reader.u2())
-        marks = yield from _annotations(reader, pool)
+    for _ in range(cursor.u2()):
+        flags = cursor.u2()
+        called = pool.text(cursor.u2())
+        descriptor = pool.text(cursor.u2())
+        marks = yield from _annotations(cursor, pool)
         if marks or (flags & PUBLIC and called != "<init>") or called == "suite":
             methods.append(_Method(flags, called, descriptor, marks))
     outer = None
     source = ""
     annotations = frozenset[str]()
     wanted = ("InnerClasses", "SourceFile", "RuntimeVisibleAnnotations")
-    for kind, body in (yield from read_attributes(reader, pool, wanted)):
+    for kind, body in (yield from read_attributes(cursor, pool, wanted)):
         if kind == "SourceFile":
             source = pool.text(body.u2())
         elif kind == "InnerClasses":
@@ -349,15 +349,15 @@ def _reading(data: bytes) -> Generator[None, None, _Class]:
     return _Class(name, own_flags, tuple(above), outer, source, annotations, tuple(methods))
 
 
-def _annotations(reader: Reader, pool: Pool) -> Generator[None, None, frozenset[str]]:
+def _annotations(cursor: ByteCursor, pool: Pool) -> Generator[None, None, frozenset[str]]:
     """Read the attributes of a method; the result has the names of its annotations."""
     found = set[str]()
-    for _, body in (yield from read_attributes(reader, pool, ("RuntimeVisibleAnnotations",))):
+    for _, body in (yield from read_attributes(cursor, pool, ("RuntimeVisibleAnnotations",))):
         found |= yield from _names(body, pool)
     return frozenset(found)
 
 
-def _names(body: Reader, pool: Pool) -> Generator[None, None, set[str]]:
+def _names(body: ByteCursor, pool: Pool) -> Generator[None, None, set[str]]:
     found = set[str]()
     for _ in range(body.u2()):
         found.add(pool.text(body.u2()).removeprefix("L").removesuffix(";").replace("/", "."))
@@ -365,7 +365,7 @@ def _names(body: Reader, pool: Pool) -> Generator[None, None, set[str]]:
     return found
 
 
-def _skipping_values(body: Reader) -> Generator[None, None, None]:
+def _skipping_values(body: ByteCursor) -> Generator[None, None, None]:
     """Skip an annotation's values, which may be arrays and other annotations."""
     inside = [(body.u2(), True)]
     while inside:

@@ -22,7 +22,14 @@ from cluster.java.compile.bytecode import (
     Layout,
     Member,
 )
-from cluster.java.compile.classfile import MalformedClass, Pool, Reader, beginning, read_attributes, run_steps
+from cluster.java.compile.classfile import (
+    ByteCursor,
+    MalformedClass,
+    Pool,
+    beginning,
+    read_attributes,
+    run_steps,
+)
 from cluster.java.trace.lambdas import find_captures
 from cluster.java.trace.methods import (
     ATHROW,
@@ -111,37 +118,37 @@ class _Instrumenter:
     def __init__(self, data: bytes, selected: Container[int] | None) -> None:
         self._data = data
         self._selected = selected
-        self._reader = Reader(data)
+        self._cursor = ByteCursor(data)
         self._pool = Pool()
-        run_steps(beginning(self._reader, self._pool))
-        self._constants = AddedConstants(data, self._reader.position)
+        run_steps(beginning(self._cursor, self._pool))
+        self._constants = AddedConstants(data, self._cursor.position)
         self._traced: list[TracedMethod] = []
 
     def edit(self) -> tuple[bytes, list[TracedMethod]]:
-        reader = self._reader
-        pool_end = reader.position
-        class_flags = reader.u2()
-        reader.take(4)
-        reader.take(2 * reader.u2())
-        for _field in range(reader.u2()):
-            reader.take(6)
-            run_steps(read_attributes(reader, self._pool, ()))
-        count = reader.u2()
-        parts = [self._data[pool_end : reader.position]]
+        cursor = self._cursor
+        pool_end = cursor.position
+        class_flags = cursor.u2()
+        cursor.take(4)
+        cursor.take(2 * cursor.u2())
+        for _field in range(cursor.u2()):
+            cursor.take(6)
+            run_steps(read_attributes(cursor, self._pool, ()))
+        count = cursor.u2()
+        parts = [self._data[pool_end : cursor.position]]
         parts += [self._copy_method(class_flags) for _ in range(count)]
-        parts.append(self._data[reader.position :])
+        parts.append(self._data[cursor.position :])
         return self._constants.encode_head() + b"".join(parts), self._traced
 
     def _copy_method(self, class_flags: int) -> bytes:
-        reader = self._reader
+        cursor = self._cursor
         pool = self._pool
-        copy = reader.take(8)
+        copy = cursor.take(8)
         flags, name, descriptor, count = struct.unpack(">4H", copy)
         for _ in range(count):
-            kind = reader.u2()
-            body = reader.take(reader.u4())
+            kind = cursor.u2()
+            body = cursor.take(cursor.u4())
             if pool.texts[kind] == b"Code":
-                method = read_method(flags, pool.text(name), pool.text(descriptor), Reader(body), pool)
+                method = read_method(flags, pool.text(name), pool.text(descriptor), ByteCursor(body), pool)
                 if not is_generated(method, class_flags, pool):
                     body = self._edit_code(method)
             copy += struct.pack(">HI", kind, len(body)) + body
@@ -245,7 +252,7 @@ class _Instrumenter:
         return self._encode_attribute(b"LineNumberTable", _encode_table(rows))
 
     def _encode_frames(self, method: MethodCode, layout: Layout, exits: Sequence[Segment]) -> bytes:
-        table = Reader(method.frames)
+        table = ByteCursor(method.frames)
         count = table.u2()
         throwable = self._constants.add_class(b"java/lang/Throwable")
         frames = layout.move_frames(table, count, [(each.start, throwable) for each in exits])

@@ -9,7 +9,7 @@ from collections.abc import Container, Iterator
 import attrs
 
 from cluster.java.compile.bytecode import read_frames, split_code
-from cluster.java.compile.classfile import Pool, Reader, read_attributes, run_steps
+from cluster.java.compile.classfile import ByteCursor, Pool, read_attributes, run_steps
 
 SYNTHETIC = 0x1000
 _ENUM = 0x4000
@@ -114,7 +114,7 @@ def _find_slot(instruction: bytes, opcodes: Container[int], first_short: int) ->
     return short % 4 if short in range(20) else None
 
 
-def read_method(flags: int, name: str, descriptor: str, body: Reader, pool: Pool) -> MethodCode:
+def read_method(flags: int, name: str, descriptor: str, body: ByteCursor, pool: Pool) -> MethodCode:
     """Parse a `Code` attribute."""
     stack_max = body.u2()
     locals_max = body.u2()
@@ -147,7 +147,7 @@ def read_method(flags: int, name: str, descriptor: str, body: Reader, pool: Pool
     )
 
 
-def _read_variables(table: Reader, pool: Pool) -> Iterator[Variable]:
+def _read_variables(table: ByteCursor, pool: Pool) -> Iterator[Variable]:
     for start, length, name, descriptor, slot in struct.iter_unpack(">5H", table.take(10 * table.u2())):
         if not pool.text(name).startswith(_GENERATED_VARIABLES):
             yield Variable(pool.text(name), pool.text(descriptor), slot, start, start + length)
@@ -198,5 +198,5 @@ def find_body_start(method: MethodCode, pool: Pool) -> int:
 
 def list_value_offsets(method: MethodCode) -> set[int]:
     """Return the targets of jumps at which the operand stack has a value."""
-    table = Reader(method.frames)
+    table = ByteCursor(method.frames)
     return {offset for offset, stack_size in read_frames(table, table.u2()) if stack_size}

@@ -72,7 +72,7 @@ def read_checkstyle(script: Script) -> CheckstyleSettings | None:
         for first, default in _DEFAULT_VERSIONS
         if not script.gradle_version or parse_version(script.gradle_version) >= parse_version(first)
     )
-    reader = _Reader(script.folder, version)
+    reader = _Parser(script.folder, version)
     for statement in _list_statements(script):
         reader.read(statement)
     return reader.finish()
@@ -89,7 +89,7 @@ def _applies_plugin(statement: Statement) -> bool:
     return is_direct or _NESTED_PLUGIN.search(statement.text) is not None
 
 
-class _Reader:
+class _Parser:
     def __init__(self, folder: str, version: str) -> None:
         self._folder = folder
         self._directory = f"{ROOT}/config/checkstyle"

@@ -54,7 +54,7 @@ def read_dependencies(script: Script, *, has_modules: bool = False) -> Declarati
     """
     if script.catalog_error:
         raise script.catalog_error
-    reader = _Reader(script, has_modules)
+    reader = _Parser(script, has_modules)
     reader.read(script.own)
     return reader.finish()
 
@@ -67,7 +67,7 @@ def _refuse(statement: Statement, reason: str = "is not a plain dependency decla
 
 
 @attrs.define
-class _Reader:
+class _Parser:
     script: Script
     has_modules: bool
     dependencies: list[Dependency] = attrs.Factory(list)

@@ -47,14 +47,14 @@ _TAGS = re.compile(r"(in|ex)clude(Tags|Categories|Engines)")
 
 def read_settings(script: Script) -> BuildSettings:
     """Return the settings of a module."""
-    reader = _Reader(script)
+    reader = _Parser(script)
     for statement in script.list_statements():
         reader.builder.file = statement.file
         reader.read(statement)
     return reader.finish()
 
 
-class _Reader:
+class _Parser:
     def __init__(self, script: Script) -> None:
         self.builder = SettingsBuilder("")
         self._script = script

@@ -100,10 +100,10 @@ def read_checkstyle(pom: Pom, folders: Sequence[str]) -> CheckstyleSettings | No
     }
     if len(folders) > 1:
         properties["project.parent.basedir"] = folders[1]
-    return attrs.evolve(_Reader(properties).read(plugins), search_path=tuple(folders))
+    return attrs.evolve(_Parser(properties).read(plugins), search_path=tuple(folders))
 
 
-class _Reader:
+class _Parser:
     def __init__(self, properties: Mapping[str, str]) -> None:
         self._properties = properties
         self._not_applied: list[str] = []

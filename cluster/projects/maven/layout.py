@@ -9,7 +9,7 @@ from cluster.projects.maven.pom import Located, Pom
 
 def read_layout(pom: Pom) -> DeclaredLayout:
     """Return what a POM adds to the standard layout."""
-    reader = _Reader(pom)
+    reader = _Parser(pom)
     return DeclaredLayout(
         main_roots=reader.read_folders("sourceDirectory"),
         test_roots=reader.read_folders("testSourceDirectory"),
@@ -22,7 +22,7 @@ def read_layout(pom: Pom) -> DeclaredLayout:
     )
 
 
-class _Reader:
+class _Parser:
     def __init__(self, pom: Pom) -> None:
         self._pom = pom
         self._properties = Properties(pom.properties)

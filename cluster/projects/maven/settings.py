@@ -69,18 +69,18 @@ _LATE_PROPERTY = re.compile(r"@(?=\{)")
 
 def read_settings(pom: Pom) -> BuildSettings:
     """Return the settings of a module. They name each inactive profile that would change them."""
-    settings = _Reader(pom).read()
+    settings = _Parser(pom).read()
     skipped = []
     for number, (file, profile) in enumerate(each for each in pom.profiles if each.element not in pom.active):
         # An activated profile switches off those that are active by default in its file.
         others = {each.element for each in pom.profiles[:_PROFILES_MAX] if each.file != file} & {*pom.active}
-        if number >= _PROFILES_MAX or _Reader(Pom(pom.lineage, others | {profile})).read() != settings:
+        if number >= _PROFILES_MAX or _Parser(Pom(pom.lineage, others | {profile})).read() != settings:
             kind = "conditional" if is_conditional(profile) else "inactive"
             skipped.append((file, f"{kind} profile {child_text(profile, 'id')[:50]}"))
     return attrs.evolve(settings, not_applied=(*settings.not_applied, *skipped))
 
 
-class _Reader:
+class _Parser:
     def __init__(self, pom: Pom) -> None:
         self._pom = pom
         # JaCoCo defines `argLine` while the build runs.

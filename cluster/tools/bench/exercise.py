@@ -9,7 +9,7 @@ from cluster.api.exercises import Enrolment
 from cluster.client import Client
 from cluster.client.exercises import Link, StudentClient
 from cluster.errors import Unavailable
-from cluster.grading.steps.checkstyle_jars import find_installed
+from cluster.teaching.assignments.steps.checkstyle_jars import find_installed
 from cluster.tools.bench import assignment
 from cluster.tools.bench.plain import write_files
 from cluster.tools.bench.temporary import temporary_directory

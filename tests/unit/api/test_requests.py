@@ -13,8 +13,8 @@ from cluster.api.requests import (
     merge,
 )
 from cluster.api.schemas import JavaAsked, RunRequest, UnitTestsAsked
-from cluster.assessment.model.assignment import Environment
-from cluster.assessment.model.settings import JavaSettings
+from cluster.teaching.scoring.model.assignment import Environment
+from cluster.teaching.scoring.model.settings import JavaSettings
 
 
 def test_defaults_are_omitted_at_every_level_unless_they_are_explicit():

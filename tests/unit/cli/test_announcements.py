@@ -9,8 +9,8 @@ from cluster.cli import announcements
 from cluster.cli.announcements import Announcer
 from cluster.cli.assignment_files import announce_assignment
 from cluster.cli.project_tests import read_module_files
-from cluster.grading.assignment import read_assignment
 from cluster.projects.model import read_project
+from cluster.teaching.assignments.folder import read_assignment
 from tests.support.cli import Gateway, invoke, set_response
 from tests.support.grading_files import made
 

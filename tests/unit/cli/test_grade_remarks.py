@@ -1,9 +1,9 @@
 """`javacluster grade` says each thing once."""
 
-from cluster.assessment.model.submission import Student, Submission
-from cluster.assessment.scoring.grades import Grade, Test
 from cluster.cli.grade_output import print_grades
 from cluster.cli.grade_remarks import ClassRemarks
+from cluster.teaching.scoring.model.submission import Student, Submission
+from cluster.teaching.scoring.points.grades import Grade, Test
 
 
 def create_grade(name, points=1.0, **fields):

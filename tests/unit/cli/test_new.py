@@ -5,9 +5,9 @@ from pathlib import Path
 import pytest
 from click.testing import CliRunner
 
-from cluster.assessment.templates import KINDS, read_template
 from cluster.cli import main
-from cluster.grading.assignment import read_assignment
+from cluster.teaching.assignments.folder import read_assignment
+from cluster.teaching.scoring.templates import KINDS, read_template
 
 EXAMPLES = Path(__file__).parents[3] / "examples"
 

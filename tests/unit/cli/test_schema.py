@@ -10,11 +10,11 @@ import pytest
 import yaml
 from click.testing import CliRunner
 
-from cluster.assessment.model.settings import read_settings
 from cluster.cli import main
 from cluster.config import parse
 from cluster.errors import ConfigError
 from cluster.local.cluster import Layout
+from cluster.teaching.scoring.model.settings import read_settings
 from tests.documentation.blocks import blocks_of
 
 pytestmark = pytest.mark.exhaustive

@@ -5,9 +5,9 @@ import json
 import pytest
 
 from cluster.errors import StorageError
-from cluster.exercises.store import courses, exercises
 from cluster.gateway.store import uploads
 from cluster.gateway.store.tables import list_current_tables
+from cluster.teaching.exercise_server.store import courses, exercises
 from tests.support.changing_gateway import world_fixture  # noqa: F401 (fixture)
 from tests.support.job_store import hash_of
 from tests.support.postgres_store import server_fixture  # noqa: F401 (fixture)

@@ -13,13 +13,13 @@ from cluster import client, errors
 from cluster.api.schemas import (
     ProgramResult,
 )
-from cluster.assessment.model.settings_errors import SettingError
 from cluster.client import (
     Refused,
 )
 from cluster.client.encoding import decode_response
 from cluster.client.errors import Rejected, Response, error_detail, parse_retry_after
 from cluster.errors import RemoteProtocolError, Unavailable
+from cluster.teaching.scoring.model.settings_errors import SettingError
 from cluster.wire.jobs import Verdict
 
 

@@ -9,9 +9,9 @@ from pathlib import Path
 import pytest
 
 from cluster.config import GatewaySettings
-from cluster.exercises.store.exercises import read_key
 from cluster.gateway.store.backup import back_up, restore
 from cluster.gateway.store.sqlite import SqliteEngine
+from cluster.teaching.exercise_server.store.exercises import read_key
 
 pytestmark = pytest.mark.exhaustive
 

@@ -3,10 +3,10 @@
 import pytest
 
 from cluster.errors import ConfigError
-from cluster.grading.steps.checkstyle_files import ConfigurationReader, normalize_location
 from cluster.projects.build import read_checkstyle_settings
 from cluster.projects.checkstyle import MAIN, TEST
 from cluster.projects.dependencies import Dependency, DependencyError
+from cluster.teaching.assignments.steps.checkstyle_files import ConfigurationReader, normalize_location
 from tests.support.checkstyle import plugin, pom
 from tests.support.grading_files import made
 

@@ -8,8 +8,8 @@ from pathlib import Path
 import pytest
 
 from cluster.cli.project_tests import read_module_files
-from cluster.grading.assignment import read_assignment
 from cluster.projects.model import find_project_folder, read_project
+from cluster.teaching.assignments.folder import read_assignment
 from tests.support.grading_files import made
 
 LAYOUTS = json.loads((Path(__file__).parents[2] / "support/project_layouts.json").read_text(encoding="utf-8"))

@@ -9,17 +9,17 @@ import msgspec
 import pytest
 
 from cluster.api.schemas import LimitsInfo, RequestLimits, Runtime, Runtimes
-from cluster.assessment.scoring.rubric import build_items
 from cluster.cli.project_tests import read_module_files
 from cluster.cli.testing.schedule import Schedule
-from cluster.grading.assignment import read_assignment
-from cluster.grading.steps.build_options import read_builds
-from cluster.grading.steps.excluded_tests import select_tests
 from cluster.limits import MIB
 from cluster.projects.build import read_build_settings
 from cluster.projects.model import read_project
 from cluster.projects.plan import plan_java, plan_jvm_options, plan_limits
 from cluster.projects.settings import BuildSettings
+from cluster.teaching.assignments.folder import read_assignment
+from cluster.teaching.assignments.steps.build_options import read_builds
+from cluster.teaching.assignments.steps.excluded_tests import select_tests
+from cluster.teaching.scoring.points.rubric import build_items
 from tests.support.grading_files import made
 
 LAYOUTS = json.loads((Path(__file__).parents[2] / "support/project_layouts.json").read_text(encoding="utf-8"))

@@ -11,7 +11,7 @@ from pathlib import Path
 
 import pytest
 
-from cluster.assessment.model.settings import read_settings
+from cluster.teaching.scoring.model.settings import read_settings
 from tests.documentation.blocks import blocks_of, missing
 from tests.documentation.figures import PAGES_WITH_FIGURES, insert_figures
 from tests.documentation.reference import DOCS, PAGES, STATIC

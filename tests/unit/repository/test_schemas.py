@@ -114,7 +114,7 @@ def list_schemas():
 def test_no_schema_has_an_unsafe_union():
     schemas = list_schemas()
     assert [name for name, kind in schemas.items() if is_unsafe(kind)] == []
-    assert {"cluster.assessment.model.settings: RuleSettings.forbid", "cluster.wire.codec: Frame"} <= {
+    assert {"cluster.teaching.scoring.model.settings: RuleSettings.forbid", "cluster.wire.codec: Frame"} <= {
         *schemas
     }
     assert any(name.startswith("cluster.gateway.parsing.json_body: line") for name in schemas)

@@ -9,7 +9,6 @@ import pytest
 from hypothesis import given, settings
 from hypothesis import strategies as st
 
-from cluster.assessment.scoring.baseline import _find_tags
 from cluster.core.jobs.gateway.library_detector import (
     LibraryDetector,
     count_tests,
@@ -26,6 +25,7 @@ from cluster.source import lexer
 from cluster.source.declarations import find_identifiers, read_declarations
 from cluster.source.java_text import expected_path
 from cluster.source.lexer import strip_code
+from cluster.teaching.scoring.points.baseline import _find_tags
 from cluster.wire.jobs import Program, Source
 from cluster.wire.runtimes import Library
 

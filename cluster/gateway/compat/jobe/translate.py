@@ -103,7 +103,7 @@ class Overload(Exception):
     """A request that is answered as if there was too much work, because it asks for that."""
 
 
-class RunResult(msgspec.Struct, frozen=True):
+class RunResponse(msgspec.Struct, frozen=True):
     """The response to a run."""
 
     run_id: str | None
@@ -210,23 +210,23 @@ def limits_of(parameters: Mapping[str, Any], default: Limits, limits_max: Limits
     )
 
 
-def result_of(response: JobResponse) -> RunResult:
+def result_of(response: JobResponse) -> RunResponse:
     """Translate a response into the result that Jobe would give."""
     result = as_run(response.result)
     if isinstance(result, Refusal) and result.reason is RefusalReason.UNSUPPORTED:
-        return RunResult(response.job or None, COMPILATION_ERROR, cmpinfo=result.message)
+        return RunResponse(response.job or None, COMPILATION_ERROR, cmpinfo=result.message)
     if isinstance(result, Refusal) or result.host_fault == HostFault.STARVED:
-        return RunResult(response.job or None, SERVER_OVERLOAD, stderr=result.message)
+        return RunResponse(response.job or None, SERVER_OVERLOAD, stderr=result.message)
     outcome = OUTCOMES[result.verdict]
     if outcome == COMPILATION_ERROR or not result.runs:
         text = (result.compilation.text if result.compilation else "") or result.message
         if outcome in {COMPILATION_ERROR, TIME_LIMIT}:
             text = text.replace(MAIN_CLASS_ADVICE, _OR_NAME_IT) or "The source does not compile"
-            return RunResult(response.job, COMPILATION_ERROR, cmpinfo=text)
-        return RunResult(response.job, outcome, stderr=text)
+            return RunResponse(response.job, COMPILATION_ERROR, cmpinfo=text)
+        return RunResponse(response.job, outcome, stderr=text)
     run = result.runs[0]
     if run.detail == "compile":
-        return RunResult(response.job, COMPILATION_ERROR, cmpinfo=run.message)
+        return RunResponse(response.job, COMPILATION_ERROR, cmpinfo=run.message)
     stdout = printed_output(run)
     stderr = _clean(run.stderr).replace("\n\t", "\n        ")
     if outcome in {SUCCESS, RUNTIME_ERROR} and run.signal is None:
@@ -235,7 +235,7 @@ def result_of(response: JobResponse) -> RunResult:
         stderr = ""  # with any text here CodeRunner would report a runtime error
     else:
         stderr = stderr or run.message or f"Killed by signal {run.signal}"
-    return RunResult(response.job, outcome, stdout=_clean(stdout), stderr=stderr)
+    return RunResponse(response.job, outcome, stdout=_clean(stdout), stderr=stderr)
 
 
 def valid_file_id(file_id: str) -> bool:

@@ -122,7 +122,7 @@ def submission_of(
     Raises:
         Rejected: with Judge0's words for what Judge0 refuses too.
     """
-    reader = _Reader(given, encoded)
+    reader = _Parser(given, encoded)
     source = reader.text("source_code")
     language = reader.number("language_id", None, None, None)
     archive = reader.binary("additional_files")
@@ -216,7 +216,7 @@ def submission_of(
     return submission
 
 
-def _limits(reader: _Reader, cpu_s: float, default: Limits, maximum: Limits) -> Limits:
+def _limits(reader: _Parser, cpu_s: float, default: Limits, maximum: Limits) -> Limits:
     wall = reader.number("wall_time_limit", None, min(1, maximum.wall_s), maximum.wall_s)
     memory = reader.number(
         "memory_limit", default.memory_bytes / KB, MEMORY_LEAST, maximum.memory_bytes // KB
@@ -233,7 +233,7 @@ def _limits(reader: _Reader, cpu_s: float, default: Limits, maximum: Limits) -> 
     )
 
 
-def _arguments(reader: _Reader, text: str) -> tuple[str, ...]:
+def _arguments(reader: _Parser, text: str) -> tuple[str, ...]:
     """Split arguments into words as Judge0's shell would, after removing the shell's special characters."""
     if len(text) > OPTIONS_MAX:
         reader.wrong("command_line_arguments", f"is too long (maximum is {OPTIONS_MAX} characters)")
@@ -245,7 +245,7 @@ def _arguments(reader: _Reader, text: str) -> tuple[str, ...]:
         return ()
 
 
-def _unpacked(reader: _Reader, archive: bytes | None) -> list[tuple[str, bytes]]:
+def _unpacked(reader: _Parser, archive: bytes | None) -> list[tuple[str, bytes]]:
     if not archive:
         return []
     try:
@@ -269,7 +269,7 @@ def _of_several(program: Program, start: Start, files: list[tuple[str, bytes]]) 
 
 
 def _project(
-    reader: _Reader, source: bytes | None, files: list[tuple[str, bytes]], source_bytes: int
+    reader: _Parser, source: bytes | None, files: list[tuple[str, bytes]], source_bytes: int
 ) -> tuple[Start, list[tuple[str, bytes]]]:
     """Return what the scripts of a program of several files say, and its other files."""
     if source:
@@ -284,7 +284,7 @@ def _project(
     return Start(), []
 
 
-def _source_text(reader: _Reader, source: bytes | None) -> str:
+def _source_text(reader: _Parser, source: bytes | None) -> str:
     try:
         return as_text("", source or b"")
     except InvalidFiles:
@@ -292,7 +292,7 @@ def _source_text(reader: _Reader, source: bytes | None) -> str:
         return ""
 
 
-class _Reader:
+class _Parser:
     """Reads attributes as Rails would: numbers and booleans may be texts, and null means a missing one."""
 
     def __init__(self, given: Given, encoded: bool) -> None:

@@ -29,7 +29,7 @@ NO_RESPONSE = 0
 _TRANSIENT = frozenset({NO_RESPONSE, 429, 502, 503, 504})
 
 
-class Refusal(Exception):
+class RequestFailed(Exception):
     """A request has failed, and the tally has counted that."""
 
     def __init__(self, status: int, retry_after_s: float = 0.0) -> None:
@@ -41,7 +41,7 @@ class Refusal(Exception):
 
 @attrs.frozen
 class Calls:
-    """The requests of one student. Each raises `Refusal`, and counts it under its step."""
+    """The requests of one student. Each raises `RequestFailed`, and counts it under its step."""
 
     browser: Browser
     credential: str
@@ -61,7 +61,7 @@ class Calls:
             return response
         self.tally.add_refusal(step, f"{response.status}: {_read_detail(response)}")
         retry_after = response.headers.get("retry-after", "")
-        raise Refusal(response.status, float(retry_after) if retry_after.isdecimal() else 0.0)
+        raise RequestFailed(response.status, float(retry_after) if retry_after.isdecimal() else 0.0)
 
     async def call_once(
         self, step: Step, path: str, kind: type[T], body: object = None, key: str = ""
@@ -85,7 +85,7 @@ class Calls:
             try:
                 document, _headers = await self.call_once(step, path, kind, body, key)
                 return document
-            except Refusal as refusal:
+            except RequestFailed as refusal:
                 delay_s = max(backoff_s, refusal.retry_after_s)
                 if not refusal.is_transient or time.monotonic() + delay_s > deadline:
                     raise
@@ -95,9 +95,9 @@ class Calls:
     def add_jitter(self, delay_s: float) -> float:
         return delay_s * self.random.uniform(1, 1.5)
 
-    def count_network_error(self, step: Step, error: Exception) -> Refusal:
+    def count_network_error(self, step: Step, error: Exception) -> RequestFailed:
         self.tally.add_refusal(step, f"no response: {str(error) or type(error).__name__}")
-        return Refusal(NO_RESPONSE)
+        return RequestFailed(NO_RESPONSE)
 
 
 def _read_detail(response: Response) -> str:

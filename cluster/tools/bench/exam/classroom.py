@@ -13,7 +13,7 @@ import msgspec
 
 from cluster.tools.bench import find_percentile, usage
 from cluster.tools.bench.exam.browser import Browser, Site
-from cluster.tools.bench.exam.calls import Calls, Refusal
+from cluster.tools.bench.exam.calls import Calls, RequestFailed
 from cluster.tools.bench.exam.figures import Audit, Report, SceneFigures, find_shortages
 from cluster.tools.bench.exam.material import Material
 from cluster.tools.bench.exam.monitor import Monitor
@@ -105,7 +105,7 @@ async def audit_work(pages: Sequence[Page]) -> Audit:
     remaining = iter(pages)
 
     async def read_students() -> None:
-        with contextlib.suppress(Refusal):
+        with contextlib.suppress(RequestFailed):
             for page in remaining:
                 is_draft_lost = await page.drafts.is_lost()
                 lost_attempts = await page.count_lost_attempts()

@@ -8,7 +8,7 @@ import secrets
 import time
 
 from cluster.api.drafts import DRAFT, Draft, DraftAsked, StoredDraft
-from cluster.tools.bench.exam.calls import BACKOFF_S, PATIENCE_S, Calls, Refusal
+from cluster.tools.bench.exam.calls import BACKOFF_S, PATIENCE_S, Calls, RequestFailed
 from cluster.tools.bench.exam.material import Files
 from cluster.tools.bench.exam.tally import Step
 
@@ -48,7 +48,7 @@ class DraftSaver:
         self._is_saving = False
 
     async def is_lost(self) -> bool:
-        """Whether the gateway has neither the last acknowledged draft nor a later one. Raises `Refusal`."""
+        """Whether the gateway lacks the last acknowledged draft and any later one. Raises `RequestFailed`."""
         if self._acknowledged is None:
             return False
         stored = await self._calls.call(Step.DRAFT, DRAFT, StoredDraft)
@@ -67,7 +67,7 @@ class DraftSaver:
             try:
                 await calls.call_once(Step.DRAFT, DRAFT, StoredDraft, asked)
                 break
-            except Refusal as refusal:
+            except RequestFailed as refusal:
                 if not refusal.is_transient or time.monotonic() > began + PATIENCE_S:
                     calls.tally.add_failure(Step.DRAFT)
                     return

@@ -11,7 +11,7 @@ import msgspec
 
 from cluster.api.assist import BUSY_HEADER
 from cluster.api.exercises import COMPLETIONS, DIAGNOSTICS, StudentCursor, StudentSources
-from cluster.tools.bench.exam.calls import Calls, Refusal
+from cluster.tools.bench.exam.calls import Calls, RequestFailed
 from cluster.tools.bench.exam.material import Files
 from cluster.tools.bench.exam.pacing import Pacing
 from cluster.tools.bench.exam.tally import Step
@@ -100,7 +100,7 @@ class Editor:
     async def _ask(self, step: Step, path: str, body: StudentSources) -> _Answer | None:
         try:
             answer, headers = await self._calls.call_once(step, path, _Answer, body)
-        except Refusal as refusal:
+        except RequestFailed as refusal:
             self._pacing.note_refusal(step, refusal.retry_after_s, time.monotonic())
             if refusal.status in _LASTING:
                 self.is_enabled = False

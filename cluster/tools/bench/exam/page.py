@@ -13,7 +13,7 @@ from urllib.parse import urljoin
 
 from cluster.api.drafts import DRAFT, StoredDraft
 from cluster.api.exercises import ATTEMPTS, PAGE, STUDENT, Attempt, StudentView
-from cluster.tools.bench.exam.calls import PATIENCE_S, WAIT_S, Calls, Refusal
+from cluster.tools.bench.exam.calls import PATIENCE_S, WAIT_S, Calls, RequestFailed
 from cluster.tools.bench.exam.drafts import DraftSaver
 from cluster.tools.bench.exam.editor import Editor
 from cluster.tools.bench.exam.material import Material, Mistake
@@ -59,7 +59,7 @@ class Page:
                 await self._download(urljoin(self._path, reference))
             view = await self.calls.call(Step.PAGE, STUDENT, StudentView)
             await self.calls.call(Step.PAGE, DRAFT, StoredDraft)
-        except Refusal:
+        except RequestFailed:
             self._tally.add_failure(Step.PAGE)
             return
         self._tally.add_success(Step.PAGE, began)
@@ -84,7 +84,7 @@ class Page:
         key = secrets.token_hex(16)
         try:
             attempt = await self.calls.call(Step.SUBMISSION, f"{ATTEMPTS}?wait=2", Attempt, body, key)
-        except Refusal:
+        except RequestFailed:
             self._tally.add_failure(Step.SUBMISSION)
             return
         self._tally.add_success(Step.SUBMISSION, began)
@@ -96,13 +96,13 @@ class Page:
         began = time.monotonic()
         try:
             await self.calls.call(Step.REFRESH, STUDENT, StudentView)
-        except Refusal:
+        except RequestFailed:
             self._tally.add_failure(Step.REFRESH)
         else:
             self._tally.add_success(Step.REFRESH, began)
 
     async def count_lost_attempts(self) -> int:
-        """Return how many acknowledged attempts the gateway lacks. Raises `Refusal`."""
+        """Return how many acknowledged attempts the gateway lacks. Raises `RequestFailed`."""
         view = await self.calls.call(Step.REFRESH, STUDENT, StudentView)
         stored = {attempt.number for attempt in view.attempts}
         return len(self.attempts) - len(stored.intersection(self.attempts))
@@ -127,7 +127,7 @@ class Page:
         step = Step.GRADE if mistake is Mistake.NONE else Step.FAULTY_GRADE
         try:
             attempt = await self._await_grade(step, number)
-        except Refusal:
+        except RequestFailed:
             self._tally.add_failure(step)
             return
         expected = self._material.points if mistake is Mistake.NONE else None

@@ -8,12 +8,12 @@ from pathlib import Path
 import attrs
 
 from cluster.api.interactive import INPUT_BYTES_MAX
-from cluster.assessment.files.contents import contents_of
-from cluster.assessment.model.assignment import Assignment
-from cluster.assessment.published.version import Version
-from cluster.assessment.scoring.grades import Grade
 from cluster.client import Client
 from cluster.source.declarations import find_qualified_names, has_entry_point
+from cluster.teaching.scoring.files.contents import contents_of
+from cluster.teaching.scoring.model.assignment import Assignment
+from cluster.teaching.scoring.points.grades import Grade
+from cluster.teaching.scoring.published.version import Version
 from cluster.tools.bench import assignment as library
 from cluster.tools.bench.exam.material import Files, Material
 from cluster.tools.bench.plain import write_files

@@ -12,11 +12,11 @@ from pathlib import Path
 from types import FrameType
 
 from cluster.api.exercises import Enrolment, RulesAsked
-from cluster.assessment.published.version import Version
 from cluster.client import Client, token_of_environment
 from cluster.client.exercises import Exercises
 from cluster.errors import ClusterError, EnvironmentFault
 from cluster.local.processes import raise_open_files
+from cluster.teaching.scoring.published.version import Version
 from cluster.tools.bench.exam.classroom import Classroom, Target
 from cluster.tools.bench.exam.figures import Report
 from cluster.tools.bench.exam.material import Material

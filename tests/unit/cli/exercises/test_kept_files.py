@@ -5,7 +5,7 @@ import pytest
 
 from cluster.cli.exercises.kept_files import read_kept_files
 from cluster.errors import ConfigError
-from cluster.grading.assignment import read_assignment
+from cluster.teaching.assignments.folder import read_assignment
 
 
 @pytest.mark.parametrize(("options", "status"), [((), 404), (("--keep-files",), 200)])

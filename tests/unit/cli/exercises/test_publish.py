@@ -3,8 +3,8 @@
 import attrs
 import pytest
 
-from cluster.assessment.published.version import PublicFile
-from cluster.exercises.store import courses, exercises
+from cluster.teaching.exercise_server.store import courses, exercises
+from cluster.teaching.scoring.published.version import PublicFile
 from tests.support.exercise_world import build_version
 
 

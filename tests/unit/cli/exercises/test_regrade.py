@@ -3,8 +3,8 @@
 import pytest
 
 from cluster.cli.exercises import regrade as command
-from cluster.exercises.extension import Exercises
-from cluster.exercises.routes.regrade_routes import REGRADE
+from cluster.teaching.exercise_server.extension import Exercises
+from cluster.teaching.exercise_server.routes.regrade_routes import REGRADE
 from tests.support.exercise_world import build_version
 from tests.support.teacher_commands import Teacher
 

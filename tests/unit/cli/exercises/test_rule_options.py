@@ -3,8 +3,8 @@
 from datetime import UTC, datetime
 
 from cluster.api.exercises import Rules
-from cluster.assessment.gradebook.change_warnings import check_deadline, list_loopholes
 from cluster.cli.exercises.rule_options import describe_rules
+from cluster.teaching.scoring.gradebook.change_warnings import check_deadline, list_loopholes
 
 
 def test_deadline_is_shown_to_the_second_and_a_past_one_gets_a_warning():

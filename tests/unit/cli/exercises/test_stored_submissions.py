@@ -6,13 +6,13 @@ import pytest
 
 from cluster.api.exercises import Student
 from cluster.api.gradebook import Score
-from cluster.assessment.model.submission import Submission
-from cluster.assessment.scoring.grades import Grade
 from cluster.cli.exercises.stored_submissions import fetch_work, print_differences, select_counted
 from cluster.cli.exercises.targets import find_target
-from cluster.grading.reports.csv_output import Dialect
-from cluster.grading.reports.results_folder import write_results
-from cluster.grading.students.enrolments import identify
+from cluster.teaching.class_grading.reports.csv_output import Dialect
+from cluster.teaching.class_grading.reports.results_folder import write_results
+from cluster.teaching.class_grading.students.enrolments import identify
+from cluster.teaching.scoring.model.submission import Submission
+from cluster.teaching.scoring.points.grades import Grade
 
 UNREADABLE, UNFINISHED = "unreadable", "unfinished"
 

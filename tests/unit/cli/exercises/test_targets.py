@@ -6,9 +6,9 @@ import pytest
 
 from cluster.api.exercises import Rules
 from cluster.api.gradebook import Course
-from cluster.assessment.gradebook.course_labels import label_courses
 from cluster.cli.exercises.targets import select_course
 from cluster.errors import ConfigError
+from cluster.teaching.scoring.gradebook.course_labels import label_courses
 
 
 def test_name_and_link_select_the_same_exercise(teacher):

@@ -5,8 +5,6 @@ import base64
 import pytest
 
 from cluster.api.schemas import ReturnedFile, RunResult
-from cluster.assessment.model.assignment import Case
-from cluster.assessment.model.settings import Settings
 from cluster.cli.testing.io_tests import (
     LoadedCase,
     find_cases,
@@ -16,6 +14,8 @@ from cluster.cli.testing.io_tests import (
     read_file_settings,
 )
 from cluster.projects.model import read_project
+from cluster.teaching.scoring.model.assignment import Case
+from cluster.teaching.scoring.model.settings import Settings
 from cluster.wire.jobs import Verdict
 from tests.support.grading_files import made
 

@@ -142,7 +142,7 @@ def test_jobes_fields_are_those_that_are_read(monkeypatch: pytest.MonkeyPatch) -
 
 def test_jobes_response_and_outcomes_are_those_that_it_gives() -> None:
     described = tables("jobe")
-    assert set(names(described["field of the response"])) == set(jobe.RunResult.__struct_fields__)
+    assert set(names(described["field of the response"])) == set(jobe.RunResponse.__struct_fields__)
     told = {int(cells[0]): cells[1] for cells in described["`outcome`"]}
     given = {*jobe.OUTCOMES.values(), jobe.SERVER_OVERLOAD}
     assert {number for number, when in told.items() if not when.startswith("never")} == given

@@ -6,10 +6,10 @@ import msgspec
 import pytest
 
 from cluster.api.schemas import ProgramResult
-from cluster.assessment.scoring.responses import RunResult
 from cluster.cli.hints import format_hints
 from cluster.gateway.hints.finder import IN_HINT, find_hints, format_first
 from cluster.gateway.mcp.results import format_run_result
+from cluster.teaching.scoring.points.responses import ProgramOutcome
 from cluster.wire.hints import Hint
 from cluster.wire.jobs import Compilation, Diagnostic, JobResult, Run, TestVerdict, UnitTest, Verdict
 
@@ -90,7 +90,7 @@ def test_javafx_gets_an_alternative_also_in_a_grade(packages, advice):
     assert hint.code == "javafx"
     assert hint.line == 2
     response = msgspec.json.encode(ProgramResult(job="j", verdict=Verdict.COMPILE_ERROR, hints=(hint,)))
-    assert advice in msgspec.json.decode(response, type=RunResult).student_hint
+    assert advice in msgspec.json.decode(response, type=ProgramOutcome).student_hint
 
 
 def test_another_missing_package_is_not_taken_for_javafx():

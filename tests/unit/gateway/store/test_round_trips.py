@@ -11,17 +11,17 @@ import pytest
 from cluster.api.authoring import Folder
 from cluster.api.gradebook import OWN_COURSE
 from cluster.api.requests import UPLOAD_MIN
-from cluster.assessment.published.kept_files import keep_folder
 from cluster.config import GatewaySettings
-from cluster.exercises.routes.course_routes import COURSE
-from cluster.exercises.routes.gradebook_routes import STUDENT
-from cluster.exercises.routes.teacher_routes import EXERCISE
-from cluster.exercises.store.quota import RESERVE_SHARE
 from cluster.gateway.store.lanes import READING_LANES, Lane
 from cluster.gateway.store.postgres_session import PostgresSession
 from cluster.gateway.store.records import Addition, Ending, Lookup
 from cluster.gateway.store.store import JobStore
 from cluster.gateway.store.work_queue import Batched
+from cluster.teaching.exercise_server.routes.course_routes import COURSE
+from cluster.teaching.exercise_server.routes.gradebook_routes import STUDENT
+from cluster.teaching.exercise_server.routes.teacher_routes import EXERCISE
+from cluster.teaching.exercise_server.store.quota import RESERVE_SHARE
+from cluster.teaching.scoring.published.kept_files import keep_folder
 from tests.support.exercise_world import describe_publication
 from tests.support.gradebook_world import build_numbered_version
 from tests.support.job_store import add, claim, ended, ending, hash_of, job, perform

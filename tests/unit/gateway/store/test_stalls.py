@@ -14,13 +14,13 @@ import pytest
 from cluster.api.exercises import Rules
 from cluster.config import GatewaySettings
 from cluster.errors import StorageError
-from cluster.exercises.store import exercises
 from cluster.gateway.store import postgres_connection, watchdog, work_queue
 from cluster.gateway.store.engine import ConnectionLost
 from cluster.gateway.store.lanes import Lane
 from cluster.gateway.store.postgres_connection import LOCK
 from cluster.gateway.store.thread import StoreThread
 from cluster.net.clock import monotonic_seconds, unix_seconds
+from cluster.teaching.exercise_server.store import exercises
 from tests.support.database_proxy import proxied
 from tests.support.exercise_world import FILES
 from tests.support.job_store import add, add_one, claim, job

@@ -10,7 +10,7 @@ import pytest
 
 from cluster.api.drafts import DRAFT, Draft, StoredDraft
 from cluster.tools.bench.exam import drafts, runs
-from cluster.tools.bench.exam.calls import Calls, Refusal
+from cluster.tools.bench.exam.calls import Calls, RequestFailed
 from cluster.tools.bench.exam.classroom import audit_work
 from cluster.tools.bench.exam.figures import Audit
 from cluster.tools.bench.exam.material import Material, Mistake
@@ -38,7 +38,7 @@ def test_the_audit_counts_acknowledged_work_that_the_gateway_lacks(monkeypatch):
     assert audit(saved, [1, 2]) == Audit()
     assert audit(None, [1, 2]) == Audit(lost_drafts=1)
     assert audit(Draft(revision="earlier", files={}), [1]) == Audit(lost_drafts=1, lost_attempts=1)
-    calls.call.side_effect = Refusal(503)
+    calls.call.side_effect = RequestFailed(503)
     assert asyncio.run(audit_work([page])) == Audit(unread=1)
 
 

@@ -1,0 +1,1 @@
+"""Reads an assignment's folder, and verifies it with the teacher's solution."""

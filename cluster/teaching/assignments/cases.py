@@ -1,0 +1,354 @@
+"""Makes the input/output tests of an assignment from its files and settings."""
+
+from __future__ import annotations
+
+import re
+from collections import Counter
+from collections.abc import Callable, Collection, Iterable, Iterator, Sequence
+from fnmatch import fnmatchcase
+from functools import partial
+from typing import Literal
+
+import attrs
+from msgspec import UNSET, UnsetType
+
+from cluster.api.returned_files import BYTES_MAX
+from cluster.errors import ConfigError
+from cluster.formatting import abbreviate
+from cluster.limits import MIB
+from cluster.projects.case_files import (
+    RARE_EXTENSIONS,
+    Pair,
+    drop_written,
+    find_relatives,
+    has_input_name,
+    has_output_name,
+    name_expected_file,
+    pairs_of,
+)
+from cluster.projects.data_files import NamedPaths
+from cluster.source.java_text import ENDING
+from cluster.teaching.scoring.model.assignment import Assignment, Call, Case, OutputFile, Role
+from cluster.teaching.scoring.model.paths import matches_pattern
+from cluster.teaching.scoring.model.settings import ARGUMENT, FILE, STDOUT, InlineTest, Settings
+from cluster.teaching.scoring.model.settings_errors import SettingError
+from cluster.teaching.scoring.tasks.call_sources import is_balanced
+
+_INPUT_START = 16 * 1024
+"""Bytes of each input that are searched for names of files."""
+
+_WORD = re.compile(r"""[^\s"',;=<>|]+""")
+
+
+def list_calls(settings: Settings) -> list[str]:
+    """Return the code of all calls."""
+    return [*(test.call for test in settings.tests if test.call), *settings.calls]
+
+
+def list_input_words(cases: Iterable[Case]) -> set[str]:
+    """Return the arguments of some tests, and the lines and words with which their inputs begin."""
+    words: set[str] = set()
+    for case in cases:
+        text = case.stdin[:_INPUT_START].decode(errors="replace")
+        words.update(case.args, map(str.strip, text.splitlines()), _WORD.findall(text))
+    return words
+
+
+def describe_case_file(kind: Literal["input", "output"], test: str) -> str:
+    """Return the reason for the role of a test's file."""
+    return f"{kind} of {test}"
+
+
+class CaseFiles:
+    """The files from which the tests were read. An entry of `tests` has none."""
+
+    def __init__(self, assignment: Assignment) -> None:
+        self._paths: dict[str, list[str]] = {}
+        for file in assignment.other_files:
+            if file.role is Role.CASE:
+                self._paths.setdefault(file.reason, []).append(file.path)
+
+    def get_input(self, case: Case) -> str:
+        """Return the path of a test's input; empty if it has no file."""
+        (path,) = self._paths.get(describe_case_file("input", case.name), [""])
+        return path
+
+    def get_outputs(self, case: Case) -> list[str]:
+        """Return the paths of a test's expected outputs."""
+        return self._paths.get(describe_case_file("output", case.name), [])
+
+
+def select_programs(cases: Iterable[Case]) -> list[Case]:
+    """Return the tests that the settings start and judge: no calls, and none of GitHub Classroom."""
+    return [case for case in cases if not (case.call or case.launch)]
+
+
+def _describe_written(pair: Pair) -> str:
+    return (
+        f"{pair.output} is an output file, and also the expected output for {pair.input}: if a run has left "
+        "it, remove both; otherwise rename them"
+    )
+
+
+class CaseReader:
+    """Decides which files are tests, and how each test starts and is judged.
+
+    Args:
+        solution_literals: the strings in the solution's sources; None if there is no solution.
+
+    Attributes:
+        warnings: for the teacher.
+    """
+
+    def __init__(self, settings: Settings, solution_literals: Collection[str] | None) -> None:
+        self._settings = settings
+        self._has_solution = solution_literals is not None
+        self._is_judged = bool(settings.checker or settings.interactor)
+        named = (*(solution_literals or ()), *(each for test in settings.tests for each in test.args))
+        self._data_names = {each.rpartition("/")[2] for each in named}
+        self._literals = solution_literals or ()
+        self._reported: set[str] = set()
+        self.warnings: list[str] = []
+        if not self._has_solution and (key := self._find_setting_for_solution()):
+            raise SettingError(
+                key, "it takes the outputs from your solution: put that into the folder `solution`"
+            )
+
+    def find_pairs(self, paths: Sequence[str], *, has_other_tests: bool) -> list[Pair]:
+        """Return the tests among some files. A file that the solution or an argument names is data.
+
+        Raises:
+            ConfigError: an input has several outputs, or none and nothing can replace it.
+        """
+        settings = self._settings
+        paths = [path for path in paths if not self._is_rare_data(path)]
+        written = settings.named_output_paths
+        match = partial(self._match, has_other_tests=has_other_tests)
+        has_inline_tests = any(not test.call for test in settings.tests) and not settings.input_file
+        paths = drop_written(paths, written, match, has_other_tests=has_inline_tests)
+        pairs = match(paths)
+        if len(pairs) > 1:
+            self.warnings += [_describe_written(pair) for pair in pairs if pair.output in written]
+        if self._has_solution and not self._is_judged:
+            self._report_unpaired(paths, pairs)
+            self._report_stray_outputs(paths, pairs)
+        return pairs
+
+    def _match(self, paths: Sequence[str], *, has_other_tests: bool) -> list[Pair]:
+        settings = self._settings
+        listed = [path for path in paths if matches_pattern(path, settings.inputs)]
+        written = settings.output_paths
+        pairs = pairs_of(paths, judged=self._is_judged or self._has_solution, inputs=listed, written=written)
+        if self._is_judged or not self._has_solution:
+            return pairs
+        if settings.expected == "solution" or not (
+            pairs or has_other_tests or settings.tests or settings.calls
+        ):
+            unpaired = self._list_unpaired(paths, pairs)
+            pairs = pairs_of(paths, judged=True, inputs=[*listed, *unpaired], written=written)
+        return [
+            pair
+            for pair in pairs
+            if pair.output or pair.files or pair.input in listed or not self._is_data(pair.input)
+        ]
+
+    def _list_unpaired(self, paths: Sequence[str], pairs: Sequence[Pair]) -> list[str]:
+        taken = {path for pair in pairs for path in pair.paths}
+        return [
+            path for path in paths if path not in taken and has_input_name(path) and not self._is_data(path)
+        ]
+
+    def _report_unpaired(self, paths: Sequence[str], pairs: Sequence[Pair]) -> None:
+        unpaired = self._list_unpaired(paths, pairs)
+        if unpaired and (pairs or list_calls(self._settings)):
+            self._reported.update(unpaired)
+            self.warnings.append(
+                f"{abbreviate(unpaired)} has no output, so it is a data file: to test it with the solution's "
+                f"output, write `expected: solution` in {FILE}"
+            )
+
+    def report_unused(self, pairs: Sequence[Pair], paths: Sequence[str], literals: Collection[str]) -> None:
+        """Warn of those among the other files that are named after a test, and that nothing names.
+
+        Args:
+            literals: the strings of the sources, and the words of the inputs.
+        """
+        named = NamedPaths(literals, paths)
+        extensions = tuple(each for each in literals if each.startswith(".") and each[1:].isalnum())
+        unused = [
+            path
+            for path in find_relatives(pairs, paths)
+            if not (
+                path in self._reported or self._is_data(path) or named.has(path) or path.endswith(extensions)
+            )
+        ]
+        if unused:
+            self.warnings.append(
+                f"{abbreviate(unused)} is named after a test, but is neither its input nor its output: name "
+                "an expected output like its input, as 1.out for 1.in, or list other files under `files` or "
+                f"`leave_out` in {FILE}"
+            )
+
+    def create_case(self, pair: Pair, read: Callable[[str], bytes]) -> Case:
+        """Return the test of an input file. `read` returns the content of each of its files.
+
+        Raises:
+            ConfigError: the expected text of an output is missing, given twice, or too long.
+        """
+        settings = self._settings
+        is_argument = settings.input_file == ARGUMENT
+        expected = read(pair.output) if pair.output else None
+        case = Case(
+            pair.name,
+            (pair.input,) if is_argument else (),
+            read(pair.input),
+            expected,
+            is_secret="/data/secret/" in f"/{pair.input}",
+            input_path=pair.input if is_argument else settings.input_file,
+            is_derived=expected is None and (not self._is_judged or settings.expected == "solution"),
+        )
+        if not settings.output_paths:
+            return case
+        files = dict(pair.files)
+        if pair.output and STDOUT not in settings.outputs and (other := files.get(settings.output_paths[0])):
+            raise SettingError(
+                "output_file",
+                f"both {pair.output} and {other} have the expected {settings.output_paths[0]}: remove one, "
+                f"or add `{STDOUT}` to the list if {pair.output} has standard output",
+            )
+        case = self._add_outputs(case, {path: read(name) for path, name in files.items()})
+        if case.is_derived and not self._has_solution:
+            lacking = (
+                name_expected_file(pair.input, each.path)
+                for each in case.output_files
+                if each.expected is None
+            )
+            raise SettingError(
+                "output_file",
+                f"test {pair.name} lacks an expected output: add {next(lacking, 'its .out file')}, or put "
+                "your solution into the folder `solution`",
+            )
+        return case
+
+    def _add_outputs(self, case: Case, given: dict[str, bytes]) -> Case:
+        """Apply `output_file`. Without `stdout` in it, the test's expected output is the first file's."""
+        settings = self._settings
+        ignores_stdout = STDOUT not in settings.outputs
+        if ignores_stdout and case.expected is not None:
+            given = {settings.output_paths[0]: case.expected, **given}
+        if sum(map(len, given.values())) > BYTES_MAX:
+            raise SettingError(
+                "output_file",
+                f"the files of test {case.name} exceed {BYTES_MAX // MIB} MiB: shorten its input",
+            )
+        case = attrs.evolve(
+            case,
+            args=(*case.args, *settings.output_arguments),
+            expected=None if ignores_stdout else case.expected,
+            output_files=tuple(OutputFile(path, given.get(path)) for path in settings.output_paths),
+            ignores_stdout=ignores_stdout,
+        )
+        return attrs.evolve(case, is_derived=None in case.expected_outputs)
+
+    def complete(self, from_files: Sequence[Case]) -> tuple[Case, ...]:
+        """Return the tests of files and those of the settings, each with its main class.
+
+        Raises:
+            ConfigError: names are ambiguous, or a setting fits no test.
+        """
+        settings = self._settings
+        cases = list(from_files)
+        cases += (
+            self._read_inline(test, number) for number, test in enumerate(settings.tests, len(cases) + 1)
+        )
+        cases += (
+            self._read_inline(InlineTest(f"call {number}", call=text), number)
+            for number, text in enumerate(settings.calls, 1)
+        )
+        if duplicates := sorted(name for name, count in Counter(c.name for c in cases).items() if count > 1):
+            raise ConfigError(f"several tests have the same name: {', '.join(duplicates)}")
+        if settings.input_file and not from_files:
+            raise SettingError("input_file", "there is no input file such as 1.in: list yours under `inputs`")
+        if settings.output_paths and not any(case.output_files for case in cases):
+            raise SettingError("output_file", "no test starts the program: add an input such as 1.in")
+        unchecked = [case.name for case in cases if None in case.expected_outputs and not case.is_derived]
+        if unchecked and not self._is_judged and settings.expected is UNSET:
+            self.warnings.append(
+                f"{FILE}: tests without `expected` accept any output ({abbreviate(unchecked)}): to compare "
+                "with the solution's, write `expected: solution` at the top level, or else `expected: any`"
+            )
+        contains = settings.comparison.mode == "contains"
+        return tuple(attrs.evolve(case, contains=contains) for case in self._assign_main_classes(cases))
+
+    def _find_setting_for_solution(self) -> str:
+        settings = self._settings
+        needs = {
+            "calls": bool(settings.calls),
+            "tests": any(test.call for test in settings.tests),
+            "expected": settings.expected == "solution",
+        }
+        return next((key for key, is_set in needs.items() if is_set), "")
+
+    def _report_stray_outputs(self, paths: Sequence[str], pairs: Sequence[Pair]) -> None:
+        """Warn of outputs that may be meant for the inputs that get the solution's."""
+        taken = {path for pair in pairs for path in pair.paths}
+        stray = [path for path in paths if path not in taken and has_output_name(path)]
+        stray = [path for path in stray if not self._is_data(path)]
+        if stray and not all(pair.output for pair in pairs):
+            self._reported.update(stray)
+            self.warnings.append(
+                f"{abbreviate(stray)} matches no input, so it is a data file that submissions can read: "
+                "name it like its input, as 1.out for 1.in, or remove it"
+            )
+
+    def _is_rare_data(self, path: str) -> bool:
+        """Whether a file such as `1.exp` is no expected output, because the solution may open it."""
+        extension = path.rpartition(".")[2]
+        if extension not in RARE_EXTENSIONS or matches_pattern(path, self._settings.inputs):
+            return False
+        return self._is_data(path) or f".{extension}" in self._literals
+
+    def _is_data(self, path: str) -> bool:
+        return path.rpartition("/")[2] in self._data_names or matches_pattern(
+            path, self._settings.files or ()
+        )
+
+    def _read_inline(self, test: InlineTest, number: int) -> Case:
+        if test.call and not is_balanced(test.call):
+            raise SettingError(
+                "calls" if test.call in self._settings.calls else "tests",
+                f"`{test.call}` is incomplete: write each call on a line of its own after `- `, and in "
+                "single quotes if it has `: ` or ` #`",
+            )
+        expected = None if isinstance(test.expected, UnsetType) else test.expected.encode()
+        case = Case(
+            test.name or str(number),
+            test.args,
+            test.stdin.encode(),
+            expected,
+            None if isinstance(test.points, UnsetType) else test.points,
+            aliases=(test.call,) if test.call else (),
+            main_class=test.main_class,
+            call=Call(test.call.strip()) if test.call else None,
+            is_derived=bool(test.call) or (expected is None and self._settings.expected == "solution"),
+        )
+        if test.call or not self._settings.output_paths:
+            return case
+        case = self._add_outputs(case, {})
+        is_derived = case.is_derived and self._has_solution and self._settings.expected != "any"
+        return attrs.evolve(case, is_derived=is_derived)
+
+    def _assign_main_classes(self, cases: Sequence[Case]) -> Iterator[Case]:
+        by_pattern = self._settings.main_class if isinstance(self._settings.main_class, dict) else {}
+        names = [case.name for case in cases if not case.call]
+        for pattern, main_class in by_pattern.items():
+            if not main_class or main_class.endswith(ENDING):
+                raise SettingError("main_class", f"`{pattern}` needs the name of a class, without `{ENDING}`")
+            if not any(fnmatchcase(name, pattern) for name in names):
+                raise SettingError(
+                    "main_class",
+                    f"no test is called `{pattern}`: the tests are {abbreviate(names) or 'calls'}",
+                )
+        for case in cases:
+            found = (name for pattern, name in by_pattern.items() if fnmatchcase(case.name, pattern))
+            yield case if case.call or case.main_class else attrs.evolve(case, main_class=next(found, ""))

@@ -1,0 +1,155 @@
+"""Applies the test settings of an assignment's build files, and the tests' own timeouts."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Iterator, Mapping
+from pathlib import Path
+
+import attrs
+import msgspec
+from msgspec import UNSET
+
+from cluster.api.schemas import PROPERTIES_MAX, Runtimes
+from cluster.formatting import abbreviate, number
+from cluster.limits import MIB
+from cluster.projects.build import read_build_settings
+from cluster.projects.layout import find_build_file
+from cluster.projects.plan import plan_jvm_options, plan_limits
+from cluster.projects.settings import BuildSettings, add_junit_parameters
+from cluster.source.timeouts import Timeouts, find_timeouts
+from cluster.teaching.assignments.classroom.ungraded_tools import find_ungraded, warn_of_ungraded
+from cluster.teaching.scoring.model.assignment import Assignment, Role, UnitOptions
+
+_JUNIT_FILE = "junit-platform.properties"
+_WHOLE_PROJECT = ""
+"""Stands for the build file of settings that belong to no module."""
+
+_CHECKSTYLE = re.compile(
+    r"maven-checkstyle-plugin|(?:org\.gradle\.)?checkstyle\w*|\w+ ?[<(]\W?[cC]heckstyle\w*\W*"
+)
+"""Elements that the grading of style reads, and has its own warnings for."""
+
+
+def read_builds(assignment: Assignment) -> dict[str, BuildSettings]:
+    """Return the settings of each build file, by its path in the assignment."""
+    root = Path(assignment.folder)
+    builds = {}
+    for file in _select_first_of_each_folder(assignment.build_files):
+        builds[file.relative_to(root).as_posix()] = read_build_settings(file, root)
+    for data in assignment.data:
+        is_read_by_build = bool(builds) and data.module_path.startswith("src/")
+        if data.path == _JUNIT_FILE and not is_read_by_build:
+            text = data.content.decode("latin-1")
+            builds[_WHOLE_PROJECT] = add_junit_parameters(BuildSettings(), data.module_path, text)
+    return builds
+
+
+def _select_first_of_each_folder(build_files: tuple[str, ...]) -> list[Path]:
+    """Return one build file for each module, which may have both Maven's and Gradle's."""
+    by_folder = {}
+    for file in map(Path, reversed(build_files)):  # backwards, so that the first file replaces the others
+        by_folder[file.parent] = file
+    return list(reversed(by_folder.values()))
+
+
+def merge_builds(assignment: Assignment, builds: Mapping[str, BuildSettings]) -> BuildSettings:
+    """Return the options of all modules with tests together: their requests differ only in files."""
+    not_applied: list[tuple[str, str]] = []
+    for build in builds.values():
+        not_applied += build.not_applied
+    tested = _select_tested(assignment, builds)
+    properties: dict[str, str] = {}
+    implicit_properties: dict[str, str] = {}
+    for file, build in tested.items():
+        implicit_properties.update(build.implicit_properties)
+        for name, value in build.properties.items():
+            if len(properties) < PROPERTIES_MAX:
+                properties.setdefault(name, value)
+            if properties.get(name) != value:
+                not_applied.append((file, f"system property {name}, for which another module's value counts"))
+    return BuildSettings(
+        properties,
+        parameters=any(build.parameters for build in tested.values()),
+        preview=any(build.preview for build in tested.values()),
+        assertions=not tested or any(build.assertions for build in tested.values()),
+        memory_bytes=max((build.memory_bytes for build in tested.values()), default=0),
+        stack_bytes=max((build.stack_bytes for build in tested.values()), default=0),
+        timeout_s=max((build.timeout_s for build in tested.values()), default=0.0),
+        not_applied=tuple(not_applied),
+        implicit_properties=implicit_properties,
+    )
+
+
+def _select_tested(
+    assignment: Assignment, builds: Mapping[str, BuildSettings]
+) -> Mapping[str, BuildSettings]:
+    """Return the builds of the modules with unit tests; all of them if there are no unit tests."""
+    tested_files = {find_build_file(source.path, builds) for source in assignment.select(Role.TEST)}
+    if not tested_files:
+        return builds
+    tested_files.add(_WHOLE_PROJECT)
+    return {file: build for file, build in builds.items() if file in tested_files}
+
+
+def list_warnings(build: BuildSettings) -> list[str]:
+    """Name the tools that are not graded, and the other elements that are not applied."""
+    elements_by_file: dict[str, list[str]] = {}
+    unexplained = []
+    for file, element in build.not_applied:
+        elements_by_file.setdefault(file, []).append(element)
+        has_own_warning = find_ungraded(element) or _CHECKSTYLE.fullmatch(element)
+        if not has_own_warning:
+            unexplained.append((file, element))
+    warnings: list[str] = []
+    for file, elements in elements_by_file.items():
+        warnings += warn_of_ungraded(file, " ".join(elements))
+    warnings += attrs.evolve(build, not_applied=tuple(unexplained)).warnings
+    return warnings
+
+
+def choose_unit_options(
+    assignment: Assignment, build: BuildSettings, runtimes: Runtimes, warnings: list[str]
+) -> UnitOptions:
+    """Return the options of the unit tests' requests, within the cluster's maximums.
+
+    A limit in `assignment.yml` replaces what the build and the tests say about it.
+    """
+    limits = msgspec.structs.asdict(assignment.settings.limits)
+    configured = {name for name, value in limits.items() if value is not UNSET}
+    highest = runtimes.limits_max or runtimes.limits
+    if "memory_bytes" not in configured and build.memory_bytes > highest.memory_bytes:
+        warnings.append(_describe_excess("-Xmx", "memory_bytes", build.memory_bytes, highest.memory_bytes))
+    if "stack_bytes" not in configured and build.stack_bytes > highest.memory_bytes:
+        warnings.append(_describe_excess("-Xss", "stack_bytes", build.stack_bytes, highest.memory_bytes))
+    timeouts = Timeouts()
+    if configured.isdisjoint({"cpu_s", "wall_s"}):
+        texts = [source.text for source in assignment.select(Role.TEST, Role.PROVIDED)]
+        timeouts = find_timeouts(texts, build.timeout_s)
+    warnings += _warn_of_timeouts(timeouts, allowed_s=min(highest.cpu_s, highest.wall_s))
+    return UnitOptions(
+        java=plan_jvm_options(build, (source.text for source in assignment.sources)),
+        limits=plan_limits(build, timeouts.longest_s, runtimes, configured=configured),
+        limits_per_invocation=timeouts.is_repeated,
+    )
+
+
+def _describe_excess(option: str, limit: str, wanted_bytes: int, allowed_bytes: int) -> str:
+    return (
+        f"the build's {option} is {wanted_bytes // MIB} MiB, and the cluster allows {allowed_bytes // MIB}: "
+        f"raise its `limits_max.memory_bytes`, or set `limits: {{{limit}: …}}` in assignment.yml"
+    )
+
+
+def _warn_of_timeouts(timeouts: Timeouts, allowed_s: float) -> Iterator[str]:
+    """Yield a warning for each way in which the cluster may stop a test before its own timeout."""
+    if timeouts.unknown:
+        yield (
+            f"cannot read the timeout of {abbreviate(timeouts.unknown)}: "
+            "if a test may take longer than the cluster's default, set `limits: {cpu_s: …}` in assignment.yml"
+        )
+    if timeouts.longest_s > allowed_s:
+        yield (
+            f"a test allows {number(timeouts.longest_s)} s, and the cluster at most {number(allowed_s)} s: "
+            "raise its `limits_max`, or set `limits: {cpu_s: …}` in assignment.yml"
+        )

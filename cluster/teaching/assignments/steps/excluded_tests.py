@@ -1,0 +1,117 @@
+"""Removes the unit tests that an assignment's build files exclude, by their tags or their names."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+
+import attrs
+
+from cluster.formatting import abbreviate
+from cluster.projects.layout import find_build_file
+from cluster.projects.plan import Decision, ModuleTests
+from cluster.projects.settings import BuildSettings
+from cluster.source.deselection import TaggedTest, deselect_tests
+from cluster.teaching.scoring.model.assignment import Assignment, Role
+from cluster.teaching.scoring.model.settings import FILE
+from cluster.teaching.scoring.points.rubric import has_named_points
+
+
+def select_tests(assignment: Assignment, builds: Mapping[str, BuildSettings]) -> Assignment:
+    """Return the assignment without the tests that its builds exclude, and with warnings that name them."""
+    if not any(map(_has_filters, builds.values())):
+        return assignment
+    code = assignment.select(Role.TEST, Role.PROVIDED, Role.FALLBACK, Role.UNDECIDED)
+    texts = {source.path: source.text for source in code}
+    test_files = {source.path for source in assignment.select(Role.TEST)}
+    tests = ModuleTests(texts, test_files)
+    filters = _Filters(assignment, builds, tests)
+
+    counted = tests.declared
+    excluded = list(filter(filters.excludes, counted))
+    warnings = list(assignment.warnings)
+    if len(excluded) == len(counted):
+        warnings += filters.warn("its filters select no test, so all of them count", excluded)
+    elif excluded:
+        texts = deselect_tests(texts, filters.excludes)
+        counted = ModuleTests(texts, test_files).declared
+        remaining = list(filter(filters.excludes, counted))
+        removed = [test for test in excluded if test not in remaining]
+        warnings += filters.warn(
+            "tests that it excludes do not count, unless `test_files` lists their file", removed
+        )
+        warnings += filters.warn(
+            "tests that it excludes count, because they can't be removed alone", remaining
+        )
+
+    undecided = list(filter(filters.needs_unknown_tags, counted))
+    warnings += filters.warn("tests with computed tags count, whatever its filters say", undecided)
+    overlooked = list(filter(filters.overlooks, counted))
+    warnings += filters.warn("tests count that `mvn test` skips for the name of their class", overlooked)
+    sources = [
+        attrs.evolve(source, text=texts.get(source.path, source.text)) for source in assignment.sources
+    ]
+    return attrs.evolve(assignment, sources=tuple(sources), warnings=tuple(warnings))
+
+
+def _has_filters(build: BuildSettings) -> bool:
+    return bool(build.tags or build.filters or build.default_filter or build.skips_nested)
+
+
+class _Filters:
+    """The filters of each test's own build file. None apply to a file that `test_files` lists."""
+
+    def __init__(
+        self, assignment: Assignment, builds: Mapping[str, BuildSettings], tests: ModuleTests
+    ) -> None:
+        self._assignment = assignment
+        self._builds = builds
+        self._tests = tests
+        self._build_file_by_source: dict[str, str] = {}
+        for source in assignment.select(Role.TEST):
+            build_file = find_build_file(source.path, builds)
+            is_listed = source.reason == FILE
+            if build_file and not is_listed:
+                self._build_file_by_source[source.path] = build_file
+
+    def excludes(self, test: TaggedTest) -> bool:
+        """Whether the build excludes a test. A teacher who gives it points by name wants it to count."""
+        if self._tests.decide(self._find_build(test), test) is not Decision.EXCLUDES:
+            return False
+        return not has_named_points(self._assignment.settings, test.test_class, test.method)
+
+    def overlooks(self, test: TaggedTest) -> bool:
+        """Whether Maven skips a test only because its class has an unusual name."""
+        return self._tests.decide(self._find_build(test), test) is Decision.OVERLOOKS
+
+    def needs_unknown_tags(self, test: TaggedTest) -> bool:
+        """Whether the build filters by tags, and those of a test can't be read from its source."""
+        return bool(self._find_build(test).tags) and test.tags is None
+
+    def warn(self, remark: str, tests: list[TaggedTest]) -> list[str]:
+        """Return a warning that names the tests and their build file, if there are any tests."""
+        if not tests:
+            return []
+        build_file = self._build_file_by_source[tests[0].file]
+        names = [str(test) for test in tests]
+        return [f"{build_file}: {remark}: {abbreviate(names)}"]
+
+    def _find_build(self, test: TaggedTest) -> BuildSettings:
+        build_file = self._build_file_by_source.get(test.file)
+        if build_file is None:
+            return BuildSettings()
+        return self._drop_overridden(self._builds[build_file], test)
+
+    def _drop_overridden(self, build: BuildSettings, test: TaggedTest) -> BuildSettings:
+        """Drop the filters that a command of the course's scheme replaces, as `mvn -Dtest` does."""
+        scheme = self._assignment.scheme
+        if not scheme:
+            return build
+        for criterion in scheme.criteria:
+            for selection in criterion.selections:
+                if not selection.contains(test.file, test.test_class, test.method, test.tags or frozenset()):
+                    continue
+                if any(pattern.tool == "maven" for pattern in selection.included):
+                    build = build.without_names()
+                if selection.tags:
+                    build = attrs.evolve(build, tags=())
+        return build

@@ -1,0 +1,139 @@
+"""Finds out what a program that does nothing gets in the input/output tests, by running one."""
+
+from __future__ import annotations
+
+from collections import defaultdict
+from collections.abc import Iterator, Sequence
+
+import attrs
+import msgspec
+
+from cluster.formatting import abbreviate
+from cluster.source.declarations import list_classes
+from cluster.teaching.scoring.model.assignment import Assignment, Case, Environment, Role
+from cluster.teaching.scoring.model.settings import FILE
+from cluster.teaching.scoring.model.submission import Contents, Student, Submission
+from cluster.teaching.scoring.model.verdict import Verdict
+from cluster.teaching.scoring.points.case_review import CaseReview
+from cluster.teaching.scoring.points.grades import Grade
+from cluster.teaching.scoring.points.responses import CaseResult, ProgramOutcome
+from cluster.teaching.scoring.points.rubric import Rubric
+from cluster.teaching.scoring.points.scorer import score
+from cluster.teaching.scoring.tasks.requests import Requests
+from cluster.teaching.scoring.tasks.rounds import Rounds
+
+_MAIN_CLASS = "IdleProgram"
+_SOURCE = f"public class {_MAIN_CLASS} {{ public static void main(String[] args) {{ }} }}"
+_FAILED = CaseResult(Verdict.WRONG_ANSWER)
+
+
+def check_idle_program(rubric: Rubric, environment: Environment) -> Rounds[Rubric]:
+    """Return the rubric with a warning for each reason why an empty `main` passes tests."""
+    assignment = rubric.assignment
+    cases = _select_passable(assignment)
+    if not cases:
+        return rubric
+    runs = yield from _run(assignment, environment, cases)
+    grade = _score(rubric, runs)
+    earns_all = bool(grade.points) and grade.points == grade.points_max
+    warnings = (*rubric.warnings, *_warn(rubric, grade))
+    return attrs.evolve(rubric, warnings=warnings, idle_program_earns_all=earns_all)
+
+
+def _select_passable(assignment: Assignment) -> list[Case]:
+    """Skip the tests that it certainly fails, so that most assignments need no job."""
+    drivers = list_classes(source.text for source in assignment.select(Role.PROVIDED, Role.FALLBACK))
+    data_paths = assignment.data_paths
+    cases = []
+    for case in assignment.cases:
+        # A call needs its method. So does a driver, for which the teacher may expect only that it succeeds.
+        needs_students_code = case.call or (
+            _get_main_class(assignment, case) in drivers and not case.is_derived
+        )
+        required_files = {file.path for file in case.output_files if not file.may_be_missing}
+        needs_new_file = required_files - data_paths - {case.input_path}
+        if not (needs_students_code or needs_new_file or _needs_printed_text(assignment, case)):
+            cases.append(case)
+    return cases
+
+
+def _get_main_class(assignment: Assignment, case: Case) -> str:
+    if case.launch:
+        return case.launch.main_class
+    return case.main_class or assignment.settings.common_main_class
+
+
+def _needs_printed_text(assignment: Assignment, case: Case) -> bool:
+    if not case.expected or not case.expected.strip():
+        return False
+    if case.launch:
+        return case.launch.comparison != "regex"
+    if assignment.checker or assignment.interactor:
+        return False
+    return not case.prompts or bool(CaseReview(assignment.settings.comparison).find_difference(case, ""))
+
+
+def _run(
+    assignment: Assignment, environment: Environment, cases: Sequence[Case]
+) -> Rounds[dict[str, CaseResult]]:
+    """Return the runs by their tests' names. The program takes the place of each class that tests start."""
+    probes = []
+    for case in cases:
+        if case.launch:
+            case = attrs.evolve(case, launch=attrs.evolve(case.launch, main_class=_MAIN_CLASS))
+        probes.append(attrs.evolve(case, main_class=""))
+    settings = msgspec.structs.replace(assignment.settings, main_class=_MAIN_CLASS, stop=False)
+    alone = attrs.evolve(assignment, sources=(), cases=tuple(probes), settings=settings)
+    requests = Requests(alone, environment)
+    tasks = requests.build_tasks(Contents({f"{_MAIN_CLASS}.java": _SOURCE}, {}, ()))
+    jobs = yield from requests.run(tasks.cases)
+    runs: list[CaseResult] = []
+    for job in jobs:
+        runs += job.runs
+    return {case.name: run for case, run in zip(cases, runs, strict=True)}
+
+
+def _score(rubric: Rubric, runs: dict[str, CaseResult]) -> Grade:
+    results = []
+    if rubric.assignment.tests:  # the baseline has already tried them with an empty submission
+        results.append(ProgramOutcome(Verdict.COMPILE_ERROR))
+    all_runs = tuple(runs.get(case.name, _FAILED) for case in rubric.assignment.cases)
+    results.append(ProgramOutcome(Verdict.OK, runs=all_runs))
+    return score(rubric, Submission(Student(""), ()), results, ())
+
+
+def _warn(rubric: Rubric, grade: Grade) -> Iterator[str]:
+    assignment = rubric.assignment
+    tests = [test for item, test in zip(rubric.items, grade.tests, strict=True) if not item.unit]
+    names_by_reason = defaultdict(list)
+    unknown = []
+    for case, test in zip(assignment.cases, tests, strict=True):
+        if test.share is None:
+            unknown.append(f"{case.name} ({test.verdict.replace('_', ' ')})")
+        elif test.share and test.points_max:
+            names_by_reason[_explain_pass(assignment, case)].append(case.name)
+    for reason, names in names_by_reason.items():
+        yield (
+            f"a program that does nothing passes {abbreviate(names)}, because {reason}. To give no points "
+            f"for that, change the test or set `points` in {FILE}"
+        )
+    if unknown:
+        yield f"a program that does nothing gets no grade, for lack of a result in {abbreviate(unknown)}"
+
+
+def _explain_pass(assignment: Assignment, case: Case) -> str:
+    if paths := [file.path for file in case.output_files if not file.may_be_missing]:
+        return f"programs start with {abbreviate(paths)}, and it need not change"
+    if case.launch:
+        return "the course's comparison accepts an empty output"
+    if assignment.interactor:
+        return "the interactor accepts an empty output"
+    if assignment.checker:
+        return "the checker accepts an empty output"
+    if case.expected is None:
+        return "any output is accepted"
+    if case.prompts:
+        return "the expected output has only prompts"
+    if case.is_derived:
+        return "the solution prints nothing"
+    return "the expected output is empty"

@@ -1,0 +1,108 @@
+"""Resolves the JUnit version that a project declares, and checks that the cluster can run tests with it."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Generator, Iterable, Iterator
+from contextlib import suppress
+from typing import Any
+
+import attrs
+
+from cluster.api.schemas import Runtimes
+from cluster.errors import ConfigError, JobError
+from cluster.projects import resolver
+from cluster.projects.dependencies import Declarations, Dependency, DependencyError
+from cluster.teaching.scoring.model.assignment import Assignment, Environment, Role, SourceFile, UnitOptions
+from cluster.teaching.scoring.model.settings import Settings
+from cluster.teaching.scoring.model.submission import Contents
+from cluster.teaching.scoring.model.verdict import Verdict
+from cluster.teaching.scoring.tasks.job_queue import JobQueue, Step
+from cluster.teaching.scoring.tasks.requests import Requests
+from cluster.teaching.scoring.tasks.result_cache import Kept
+from cluster.wire.runtimes import parse_version
+
+_JUPITER = "org.junit.jupiter"
+_OLD_TESTS = re.compile(r"\borg\.junit\.(?:Test\b|\*|runner)|\bjunit\.framework\.")
+_PROBE = "class ProbeTest { @org.junit.jupiter.api.Test void runs() { } }"
+
+
+def list_versions(declared: Declarations) -> Iterator[str]:
+    """Yield the versions of JUnit Jupiter and of its BOM in a build file."""
+    for entry in (*declared.dependencies, *declared.managed):
+        if entry.group == _JUPITER or entry.artifact == "junit-bom":
+            with suppress(DependencyError):
+                yield declared.expand_dependency(entry).version
+
+
+def resolve_junit(
+    assignment: Assignment, versions: Iterable[str], runtimes: Runtimes, options: UnitOptions
+) -> UnitOptions:
+    """Add the newest declared JUnit, unless the cluster's is as new: that one starts faster."""
+    version = max(versions, key=parse_version, default="")
+    if not assignment.tests or not _is_newer_than_offered(version, runtimes):
+        return options
+    options = attrs.evolve(options, junit_version=version)
+    if assignment.settings.protected is not False:
+        return attrs.evolve(options, junit_error="protected tests run only on the cluster's JUnit")
+    try:
+        jars = resolver.resolve(_declare_junit(assignment, version))
+    except DependencyError as error:
+        return attrs.evolve(options, junit_error=str(error))
+    return attrs.evolve(options, junit_jars={jar.name: jar.read_bytes() for jar in jars})
+
+
+def _is_newer_than_offered(version: str, runtimes: Runtimes) -> bool:
+    offered = next((library.versions for library in runtimes.libraries if library.name == "junit5"), ())
+    return bool(offered) and _parse_minor_release(version) > _parse_minor_release(offered[0])
+
+
+def _parse_minor_release(version: str) -> tuple[int, ...]:
+    """Return a version without its patch number: a patch adds no API."""
+    return parse_version(version)[:2]
+
+
+def _declare_junit(assignment: Assignment, version: str) -> Declarations:
+    """Return the modules that run the tests. Those of JUnit 3 and 4 need the vintage engine."""
+    wanted = [
+        Dependency(_JUPITER, "junit-jupiter"),
+        Dependency("org.junit.platform", "junit-platform-launcher"),
+    ]
+    if any(_OLD_TESTS.search(source.text) for source in assignment.select(Role.TEST, Role.PROVIDED)):
+        wanted.append(Dependency("org.junit.vintage", "junit-vintage-engine", exclusions=(("junit", "*"),)))
+    bom = Dependency("org.junit", "junit-bom", version, type="pom", scope="import")
+    return Declarations(tuple(wanted), managed=(bom,))
+
+
+def probe_options(
+    assignment: Assignment, environment: Environment, cache: Kept
+) -> Generator[Step, Any, tuple[Assignment, Environment]]:
+    """Drop the options with which the cluster can't run a trivial test, as with nodes of release 0.3.0."""
+    unit = environment.unit
+    if unit.junit_jars:
+        error = yield from _probe(environment, UnitOptions(junit_jars=unit.junit_jars), cache)
+        if error:
+            unit = attrs.evolve(unit, junit_jars={}, junit_error=f"the cluster can't run it: {error}")
+    if unit.limits_per_invocation:
+        error = yield from _probe(environment, UnitOptions(limits_per_invocation=True), cache)
+        if error:
+            unit = attrs.evolve(unit, limits_per_invocation=False)
+            assignment = assignment.with_warnings(
+                "the invocations of a test share one time limit, although each has its own timeout: "
+                "update all nodes of the cluster, or set `limits: {cpu_s: …}` in assignment.yml"
+            )
+    return assignment, attrs.evolve(environment, unit=unit)
+
+
+def _probe(environment: Environment, unit: UnitOptions, cache: Kept) -> Generator[Step, Any, str]:
+    """Return why a trivial test does not pass with these options; empty if it does."""
+    test = SourceFile("ProbeTest.java", "ProbeTest.java", _PROBE, frozenset({"ProbeTest"}), Role.TEST, "")
+    requests = Requests(Assignment("", Settings(), "", (test,)), attrs.evolve(environment, unit=unit))
+    tasks, _notes = requests.tasks(Contents({"Probe.java": "class Probe { }"}, {}, ()))
+    try:
+        (result,) = yield from JobQueue("probe", cache).run(requests.run(tasks))
+    except (ConfigError, JobError) as error:
+        return str(error)
+    if result.verdict == Verdict.OK:
+        return ""
+    return result.message or result.verdict

@@ -1,0 +1,200 @@
+"""Chooses the class that each input/output test starts.
+
+A *driver* is a class of the assignment whose `main` calls the students' code. If the tests are meant to start
+it, a `main` that a student has added for trying things out must not take its place.
+"""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Iterable, Iterator, Sequence
+
+import attrs
+import msgspec
+
+from cluster.formatting import abbreviate
+from cluster.source.declarations import find_identifiers, has_entry_point, list_classes
+from cluster.source.java_text import find_main_classes, fingerprint
+from cluster.source.lexer import strip_code
+from cluster.teaching.assignments.cases import select_programs
+from cluster.teaching.assignments.steps.solution_runs import Solution, SolutionRun, check_finished
+from cluster.teaching.scoring.model.assignment import Assignment, Case, Role, SourceFile
+from cluster.teaching.scoring.model.settings import FILE
+from cluster.teaching.scoring.points.source_roles import BY_SUBMISSIONS, find_reachable
+from cluster.teaching.scoring.tasks.rounds import Rounds
+
+_CLOCK = re.compile(
+    r"""
+      \b(?:nanoTime|currentTimeMillis)\b
+    | (?:Instant|Time)\s*\.\s*now\b
+    | \b(?:Clock|InstantSource)\s*\.\s*system
+    | \bnew\s+(?:Date|Stop[wW]atch)\s*\(\s*\)
+    | \bTimeUnit\b  # each wait of `java.util.concurrent`, and `Process.waitFor`
+    | \b(?:await|park|join|tryAcquire\w*)(?:Nanos|Until)\b
+    | \b(?:wait|waitFor)\s*\(\s*[^\s)]
+    | \b(?:set(?:So|Read|Connect)Timeout|withTimeout)\b
+    """,
+    re.VERBOSE,
+)
+"""The JDK's clocks, and its methods that wait until a time has passed."""
+
+_TIMED_CALLS = {
+    "Thread": r"(?<!String\.)\b(?:join|sleep)\s*\(\s*[^\s)]",
+    "Timer": r"\bschedule(?:AtFixedRate)?\s*\(|\bnew\s+[\w.]*Timer\s*\(\s*\w+\s*,",
+    "ReferenceQueue": r"\bremove\s*\(\s*[^\s)]",
+    "Selector": r"\bselect\s*\(\s*[^\s)]",
+}
+"""Further waits, by their class. Their names are common, so they count only if a source names that class."""
+
+
+def name_fallback_driver(assignment: Assignment) -> Assignment:
+    """Give `main_class` to each test if it is a fallback class, so that submissions without it get it."""
+    name = assignment.settings.common_main_class
+    fallback_classes = list_classes(source.text for source in assignment.select(Role.FALLBACK))
+    if name not in fallback_classes:
+        return assignment
+    cases = [case for case in assignment.cases if not _has_own_start(case)]
+    return _set_main_class(assignment, cases, name)
+
+
+def pin_driver(assignment: Assignment, solution: Solution) -> Rounds[Assignment]:
+    """If the solution's run starts a driver, make every submission's run start it."""
+    cases = _select_without_main_class(assignment)
+    drivers = list(_list_drivers(assignment, solution))
+    if not cases or not drivers:
+        return assignment
+    started = yield from _find_started_class(assignment, solution, cases[0], drivers)
+    driver = _find_declaring_source(started, drivers)
+    if driver is None:
+        return assignment
+    is_exercise = assignment.shown is not None
+    needs_lock = driver.role is Role.STUDENT and is_exercise
+    if needs_lock:
+        assignment = _lock(assignment, driver)
+    # Only a test's own main class is also found in another package, where a student may have moved it.
+    is_locked = needs_lock or driver.role is Role.PROVIDED
+    if not is_locked or assignment.settings.main_class:
+        return _set_main_class(assignment, cases, started)
+    settings = msgspec.structs.replace(assignment.settings, main_class=started)
+    return attrs.evolve(assignment, settings=settings)
+
+
+def describe_unpinned_driver(assignment: Assignment) -> str:
+    """Warn of a provided `main`: without a solution, nothing shows whether the tests should start it."""
+    drivers = _list_main_classes(assignment.select(Role.PROVIDED))
+    if not drivers or not _select_without_main_class(assignment):
+        return ""
+    return (
+        f"a submission's own `main` may start in place of {abbreviate(drivers)}: if that is your driver, "
+        f"write `main_class: {drivers[0]}` in {FILE}, or add your solution"
+    )
+
+
+def describe_timed_drivers(assignment: Assignment) -> str:
+    """Warn of the drivers that read a clock: unlike `limits`, their stopwatch also counts the host's load."""
+    started = {
+        case.main_class or assignment.settings.common_main_class for case in select_programs(assignment.cases)
+    }
+    may_start_any = "" in started and not assignment.solution
+    supplied = assignment.select(Role.PROVIDED, Role.FALLBACK)
+    timed = []
+    for source in assignment.select(Role.PROVIDED, Role.FALLBACK, Role.STUDENT):
+        if source.role is Role.STUDENT and source.reason != BY_SUBMISSIONS:
+            continue
+        is_named = any(name.rpartition(".")[2] in source.types for name in started)
+        is_driver = is_named or (may_start_any and has_entry_point(source.text))
+        if not is_driver:
+            continue
+        helpers = find_reachable(supplied, find_identifiers(source.text))
+        if any(_keeps_time(each.text) for each in (source, *helpers)):
+            timed.append(source.path)
+    if not timed:
+        return ""
+    return (
+        f"the driver {abbreviate(timed)} reads a clock, or waits for a limited time: if its output depends "
+        f"on that, a busy host can cost points. To require speed, set `cpu_s` under `limits` in {FILE}"
+    )
+
+
+def _keeps_time(text: str) -> bool:
+    code = strip_code(text)
+    if _CLOCK.search(code):
+        return True
+    words = find_identifiers(text)
+    return any(owner in words and re.search(call, code) for owner, call in _TIMED_CALLS.items())
+
+
+def prefer_started_class(assignment: Assignment, runs: Sequence[SolutionRun]) -> Assignment:
+    """Start the solution's class in each submission that has it, although an IDE may have added a `Main`."""
+    cases = _select_without_main_class(assignment)
+    names = {case.name for case in cases}
+    result = next((run.result for run in runs if run.case.name in names), None)
+    if result is None or result.value is not None:  # with `main_class`, `main` would precede `run()`
+        return assignment
+    return assignment.with_cases(
+        attrs.evolve(case, main_class=result.main_class, is_main_optional=True) for case in cases
+    )
+
+
+def _find_started_class(
+    assignment: Assignment, solution: Solution, case: Case, drivers: Sequence[SourceFile]
+) -> Rounds[str]:
+    probe = attrs.evolve(case, stdin=b"")
+    fallbacks = _list_main_classes(assignment.select(Role.FALLBACK))
+    is_only_driver = len(fallbacks) == 1 and len(drivers) == 1
+    if is_only_driver and not any(map(has_entry_point, solution.sources)):
+        probe = attrs.evolve(probe, main_class=fallbacks[0])  # a job has a fallback only if it is named
+    (run,) = yield from solution.run(assignment, [probe])
+    check_finished([run])
+    return run.result.main_class
+
+
+def _list_drivers(assignment: Assignment, solution: Solution) -> Iterator[SourceFile]:
+    """Yield the sources with an entry point that are not the students' work."""
+    given = {fingerprint(source.text) for source in assignment.sources}
+    has_own_work = not given.issuperset(map(fingerprint, solution.sources))
+    for source in assignment.sources:
+        is_supplied = source.role in {Role.PROVIDED, Role.FALLBACK}
+        is_unchanged = source.role is Role.STUDENT and source.reason == BY_SUBMISSIONS and has_own_work
+        if (is_supplied or is_unchanged) and has_entry_point(source.text):
+            yield source
+
+
+def _find_declaring_source(class_name: str, sources: Iterable[SourceFile]) -> SourceFile | None:
+    top_level_class = class_name.partition("$")[0]
+    for source in sources:
+        if top_level_class in list_classes([source.text]):
+            return source
+    return None
+
+
+def _list_main_classes(sources: Iterable[SourceFile]) -> list[str]:
+    names: list[str] = []
+    for source in sources:
+        names += find_main_classes(source.text)
+    return names
+
+
+def _lock(assignment: Assignment, driver: SourceFile) -> Assignment:
+    """Make a part of the starter code a provided class that students still see."""
+    locked = attrs.evolve(driver, role=Role.PROVIDED, reason="the solution's run starts it")
+    provided = (*assignment.settings.provided_files, driver.path)
+    return attrs.evolve(
+        assignment,
+        sources=tuple(locked if source is driver else source for source in assignment.sources),
+        settings=msgspec.structs.replace(assignment.settings, provided_files=provided),
+    )
+
+
+def _set_main_class(assignment: Assignment, cases: Sequence[Case], name: str) -> Assignment:
+    return assignment.with_cases(attrs.evolve(case, main_class=name) for case in cases)
+
+
+def _select_without_main_class(assignment: Assignment) -> list[Case]:
+    if assignment.settings.common_main_class:
+        return []
+    return [case for case in assignment.cases if not _has_own_start(case)]
+
+
+def _has_own_start(case: Case) -> bool:
+    return bool(case.launch or case.call or case.main_class)

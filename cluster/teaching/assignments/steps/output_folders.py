@@ -1,0 +1,116 @@
+"""Chooses the empty folders with which programs start. A job would only have the folders of its files."""
+
+from __future__ import annotations
+
+import os
+from collections.abc import Iterable, Sequence
+from pathlib import Path, PurePosixPath
+
+import attrs
+
+from cluster.api.returned_files import is_valid_name
+from cluster.formatting import abbreviate
+from cluster.teaching.assignments.cases import list_input_words, select_programs
+from cluster.teaching.assignments.steps.file_settings import OBSERVED_MAX
+from cluster.teaching.assignments.steps.leftover_outputs import list_output_data
+from cluster.teaching.assignments.steps.solution_runs import Solution, SolutionRun, count_passed
+from cluster.teaching.scoring.model.assignment import Assignment
+from cluster.teaching.scoring.model.paths import matches_pattern
+from cluster.teaching.scoring.tasks.rounds import Rounds
+
+_NAMED_PATHS_MAX = 1000
+"""Strings of the solution and words of the inputs that are looked up in the assignment's folder."""
+
+
+def add_output_folders(assignment: Assignment, solution: Solution | None) -> Rounds[Assignment]:
+    """Return the assignment with the folders that programs write into.
+
+    A folder of `output_file` exists if the assignment has it. The solution overrules that if it works better
+    the other way: Git drops empty folders, and `Files.createDirectory` fails for one that exists.
+    """
+    of_outputs = _select_empty(assignment, _list_folders(assignment.settings.output_paths))
+    present = _select_present(assignment, of_outputs)
+    chosen = _with_folders(assignment, present)
+    cases = select_programs(assignment.cases)[:OBSERVED_MAX]
+    if solution is None or not solution.may_use_files or not cases:
+        return chosen
+    named = _find_named_folders(assignment, solution.literals | list_input_words(cases))
+    for folders in (of_outputs | named, set[str]()):
+        if folders == present:
+            continue
+        alternative = _with_folders(assignment, folders)
+        is_better = yield from _works_better(solution, alternative, chosen)
+        if is_better:
+            return alternative
+    return chosen
+
+
+def review_output_folders(assignment: Assignment, solution: Solution | None) -> Rounds[Assignment]:
+    """Drop the folders that given files create anyway, and warn of the others unless the solution needs them.
+
+    Creating them may then be a part of the task, which no test could check.
+    """
+    folders = set(assignment.output_folders) - _list_folders(assignment.data_paths)
+    assignment = _with_folders(assignment, folders)
+    if not folders or not select_programs(assignment.cases):
+        return assignment
+    finding = f"programs start with the folder {abbreviate(sorted(folders))}"
+    if solution is not None:
+        are_needed = yield from _works_better(solution, assignment, _with_folders(assignment, set()))
+        if are_needed:
+            return assignment
+        finding += ", although the solution does not need it"
+    return assignment.with_warnings(f"{finding}: if students must create it, remove it from the assignment")
+
+
+def _works_better(solution: Solution, variant: Assignment, other: Assignment) -> Rounds[bool]:
+    """Whether the solution passes more tests in a variant; among equals, whether it writes more files."""
+    cases = select_programs(variant.cases)[:OBSERVED_MAX]
+    runs = yield from solution.watch(_without_outputs(variant), cases)
+    other_runs = yield from solution.watch(_without_outputs(other), cases)
+    passed = count_passed(variant, runs)
+    other_passed = count_passed(other, other_runs)
+    if passed != other_passed:
+        return passed > other_passed
+    return _count_written(runs) > _count_written(other_runs)
+
+
+def _list_folders(paths: Iterable[str]) -> set[str]:
+    """Return all folders above some files."""
+    folders: set[str] = set()
+    for path in paths:
+        folders.update(map(str, PurePosixPath(path).parents))
+    return folders - {"."}
+
+
+def _find_named_folders(assignment: Assignment, texts: Iterable[str]) -> set[str]:
+    """Return the assignment's empty folders with which some texts begin, as if `output_file` is not set."""
+    relative = {text.removeprefix("./").rstrip("/") for text in texts}
+    paths = sorted(filter(is_valid_name, relative))[:_NAMED_PATHS_MAX]
+    return _select_present(assignment, _select_empty(assignment, _list_folders(paths).union(paths)))
+
+
+def _select_empty(assignment: Assignment, folders: set[str]) -> set[str]:
+    """Return the folders that no data file creates, and whose path none has."""
+    paths = _without_outputs(assignment).data_paths
+    return folders - paths - _list_folders(paths)
+
+
+def _select_present(assignment: Assignment, folders: set[str]) -> set[str]:
+    wanted = {folder for folder in folders if not matches_pattern(folder, assignment.settings.leave_out)}
+    return {folder for folder in wanted if os.path.isdir(Path(assignment.folder, folder))}
+
+
+def _without_outputs(assignment: Assignment) -> Assignment:
+    """Drop the possible leftovers, which would bring their folders with them."""
+    for file in list_output_data(assignment):
+        assignment = assignment.without_data(file)
+    return assignment
+
+
+def _with_folders(assignment: Assignment, folders: set[str]) -> Assignment:
+    return attrs.evolve(assignment, output_folders=tuple(sorted(folders)))
+
+
+def _count_written(runs: Sequence[SolutionRun]) -> int:
+    return sum(len(run.result.written) for run in runs)

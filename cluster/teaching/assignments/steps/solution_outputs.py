@@ -1,0 +1,216 @@
+"""Completes the input/output tests by running the solution: its driver, its outputs, and their prompts.
+
+Afterwards each test has its expected output, so an exercise needs no solution.
+"""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Iterator, Sequence
+
+import attrs
+
+from cluster.errors import ConfigError, DetailedConfigError
+from cluster.formatting import abbreviate
+from cluster.source.declarations import find_identifiers, list_classes
+from cluster.source.lexer import strip_code
+from cluster.teaching.assignments.steps import main_classes, solution_checks
+from cluster.teaching.assignments.steps.constant_outputs import check_input_matters
+from cluster.teaching.assignments.steps.file_settings import review_files
+from cluster.teaching.assignments.steps.given_outputs import decode_outputs, describe_doubtful_outputs
+from cluster.teaching.assignments.steps.leftover_outputs import withhold_leftovers
+from cluster.teaching.assignments.steps.misplaced_files import check_files_found
+from cluster.teaching.assignments.steps.output_folders import add_output_folders, review_output_folders
+from cluster.teaching.assignments.steps.solution_runs import Solution, SolutionRun, check_finished
+from cluster.teaching.scoring.model.assignment import Assignment, Case, Environment
+from cluster.teaching.scoring.model.paths import normalize_path
+from cluster.teaching.scoring.model.settings_errors import SettingError
+from cluster.teaching.scoring.model.verdict import Verdict
+from cluster.teaching.scoring.points.call_outcomes import Outcome
+from cluster.teaching.scoring.points.case_review import decode_output
+from cluster.teaching.scoring.points.outputs import OUTPUT_MAX, find_prompts
+from cluster.teaching.scoring.tasks.rounds import Rounds
+
+RUNS = 2
+RUNS_WITH_CHANCE = 12
+"""Runs of the solution that must have the same outputs; the second number if its code names `_CHANCE`."""
+
+_CHANCE = frozenset(
+    {
+        "Random",
+        "random",
+        "SecureRandom",
+        "SplittableRandom",
+        "ThreadLocalRandom",
+        "RandomGenerator",
+        "StdRandom",
+    }
+    | {"shuffle", "currentTimeMillis", "nanoTime", "Thread", "Executors", "parallel", "parallelStream"}
+)
+_TODAY = re.compile(r"\.\s*now\s*\(")
+_PROMPTED_OUTPUT_MAX = OUTPUT_MAX // 2
+"""Bytes of an expected output with prompts. The rest is room for a submission's longer prompts."""
+
+
+def complete_cases(assignment: Assignment, environment: Environment) -> Rounds[Assignment]:
+    """Return the assignment with the main class, the expected output and the prompts of each test.
+
+    Raises:
+        ConfigError: the solution fails, or its outputs cannot tell right programs from wrong ones.
+        SolutionUnfinished: it has no result.
+    """
+    assignment = main_classes.name_fallback_driver(assignment)
+    if not assignment.solution or not assignment.cases:
+        assignment = yield from _prepare_files(assignment, None)
+        assignment = assignment.with_warnings(main_classes.describe_unpinned_driver(assignment))
+        assignment = assignment.with_warnings(main_classes.describe_timed_drivers(assignment))
+        return _locate_prompts(assignment)
+    solution = Solution(assignment, environment)
+    assignment = yield from main_classes.pin_driver(assignment, solution)
+    assignment = assignment.with_warnings(main_classes.describe_timed_drivers(assignment))
+    assignment = yield from _prepare_files(assignment, solution)
+    if any(case.awaits_solution for case in assignment.cases):
+        assignment = yield from _take_outputs(assignment, solution)
+    assignment = _locate_prompts(assignment)
+    assignment = yield from review_files(assignment, solution)
+    doubtful_outputs = yield from describe_doubtful_outputs(assignment, solution)
+    return assignment.with_warnings(doubtful_outputs)
+
+
+def _prepare_files(assignment: Assignment, solution: Solution | None) -> Rounds[Assignment]:
+    """The folders come first: without its folder, the solution would seem to need a leftover."""
+    assignment = yield from add_output_folders(assignment, solution)
+    assignment = yield from withhold_leftovers(assignment, solution)
+    assignment = yield from review_output_folders(assignment, solution)
+    return (yield from decode_outputs(assignment, solution))
+
+
+def _take_outputs(assignment: Assignment, solution: Solution) -> Rounds[Assignment]:
+    """Give the solution's outputs to the tests that lack expected ones."""
+    classes = sorted(list_classes(solution.texts))
+    cases = [_name_classes(case, classes) for case in assignment.cases if case.awaits_solution]
+    runs = yield from solution.run(assignment, cases)
+    runs = yield from _retry_as_void(assignment, solution, runs)
+
+    # A missing screen or file also makes the solution fail, so these causes are looked for first.
+    check_finished(runs)
+    solution_checks.check_screen(assignment, solution, runs)
+    missed_files = yield from check_files_found(assignment, solution, runs)
+    try:
+        assignment = yield from _accept_runs(assignment, solution, runs)
+    except ConfigError as error:
+        if missed_files:  # a refusal prints no warnings, and these may name its cause
+            raise DetailedConfigError(*error.problems, *missed_files) from error
+        raise
+    assignment = assignment.with_warnings(*missed_files, *_describe_risks(assignment, solution))
+    return main_classes.prefer_started_class(assignment, runs)
+
+
+def _accept_runs(
+    assignment: Assignment, solution: Solution, runs: Sequence[SolutionRun]
+) -> Rounds[Assignment]:
+    """Return the assignment with the outputs of these runs, unless they can't judge a submission."""
+    yield from solution_checks.check_success(assignment, solution, runs)
+    yield from solution_checks.check_written(assignment, solution, runs)
+    solution_checks.check_comparable(solution, runs)
+    run_count = RUNS if _CHANCE.isdisjoint(solution.words) else RUNS_WITH_CHANCE
+    for repeat in range(1, run_count):
+        reruns = yield from solution.run(assignment, [run.case for run in runs], repeat)
+        yield from solution_checks.check_success(assignment, solution, reruns)
+        solution_checks.check_repeatable(assignment, runs, reruns)
+
+    assignment = assignment.with_cases(run.complete_case() for run in runs)
+    yield from check_input_matters(assignment, solution)
+    return assignment
+
+
+def _describe_risks(assignment: Assignment, solution: Solution) -> Iterator[str]:
+    """Yield a warning for each thing that the solution does, and that its outputs do not capture."""
+    if any(_TODAY.search(strip_code(text)) for text in solution.texts):
+        yield "the solution reads the date: if its outputs depend on it, give the date in the input"
+    if names := [case.name for case in assignment.cases if _lacks_a_file(case)]:
+        yield (
+            f"in {abbreviate(names)}, the solution does not write each file of `output_file`, so submissions "
+            "must not either. In a test without any file, standard output is compared"
+        )
+    supplied = assignment.data_paths
+    supplied |= {case.input_path for case in assignment.cases}
+    supplied.update(assignment.settings.output_paths)
+    literals = set(map(normalize_path, solution.literals))
+    if private := sorted(literals.intersection(solution.contents.data) - supplied):
+        yield f"only the solution has {abbreviate(private)}: if students need it, move it beside the inputs"
+
+
+def _lacks_a_file(case: Case) -> bool:
+    return any(file.may_be_missing for file in case.output_files)
+
+
+def _name_classes(case: Case, classes: Sequence[str]) -> Case:
+    """Record which classes a call needs, so that none of the JDK takes the place of a missing one."""
+    if case.call is None:
+        return case
+    needed = _select_used_classes(case.call.text, classes)
+    return attrs.evolve(case, call=attrs.evolve(case.call, classes=needed))
+
+
+def _select_used_classes(code: str, classes: Sequence[str]) -> tuple[str, ...]:
+    """Return the classes that some code names, in its order. A qualified name rules out its namesakes."""
+    words = find_identifiers(code)
+    named = [name for name in classes if _strip_package(name) in words]
+    qualified = {_strip_package(name): name for name in named if "." in name and name in code}
+    positions = {}
+    for name in named:
+        simple_name = _strip_package(name)
+        is_ruled_out = simple_name in qualified and qualified[simple_name] != name
+        if not is_ruled_out:
+            positions[name] = code.find(simple_name)
+    return tuple(sorted(positions, key=lambda name: positions[name]))
+
+
+def _strip_package(class_name: str) -> str:
+    return class_name.rpartition(".")[2]
+
+
+def _retry_as_void(
+    assignment: Assignment, solution: Solution, runs: Sequence[SolutionRun]
+) -> Rounds[list[SolutionRun]]:
+    """Run the calls that do not compile as values again, as statements."""
+    cases = []
+    for run in runs:
+        if run.case.call and run.result.verdict == Verdict.COMPILE_ERROR:
+            statement = attrs.evolve(run.case.call, is_void=True)
+            cases.append(attrs.evolve(run.case, call=statement))
+    if not cases:
+        return list(runs)
+    retried = yield from solution.run(assignment, cases)
+    compiled = {run.case.name: run for run in retried if run.result.verdict != Verdict.COMPILE_ERROR}
+    return [compiled.get(run.case.name, run) for run in runs]
+
+
+def _locate_prompts(assignment: Assignment) -> Assignment:
+    """Mark the texts of `prompts` in the expected outputs: submissions may word them differently."""
+    prompts = assignment.settings.prompts
+    if not prompts:
+        return assignment
+    outputs = {case.name: _read_printed(case) for case in assignment.cases if not case.launch}
+    for prompt in prompts:
+        if not any(find_prompts(output, [prompt]) for output in outputs.values()):
+            raise SettingError("prompts", f"no expected output has `{prompt}`: correct it, or remove it")
+    cases = [
+        attrs.evolve(case, prompts=find_prompts(outputs.get(case.name, ""), prompts))
+        for case in assignment.cases
+    ]
+    too_long = [
+        case.name for case in cases if case.prompts and len(case.expected or b"") > _PROMPTED_OUTPUT_MAX
+    ]
+    if too_long:
+        raise SettingError(
+            "prompts",
+            f"the output of {abbreviate(too_long)} has more than {_PROMPTED_OUTPUT_MAX} bytes: shorten it",
+        )
+    return attrs.evolve(assignment, cases=tuple(cases))
+
+
+def _read_printed(case: Case) -> str:
+    output = decode_output(case.expected or b"")
+    return Outcome.read(output).printed if case.call else output

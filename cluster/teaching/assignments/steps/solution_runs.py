@@ -1,0 +1,285 @@
+"""Runs the solution with input/output tests that expect nothing, to see what it prints and writes."""
+
+from __future__ import annotations
+
+import base64
+import re
+from collections.abc import Mapping, Sequence
+
+import attrs
+import msgspec
+
+from cluster.errors import ConfigError, JobError, Unavailable
+from cluster.source.declarations import find_identifiers
+from cluster.source.java_text import find_literals
+from cluster.teaching.assignments.cases import list_input_words
+from cluster.teaching.scoring.files.contents import contents_of
+from cluster.teaching.scoring.model.assignment import (
+    ANY_FILE,
+    Assignment,
+    Case,
+    DataFile,
+    Environment,
+    OutputFile,
+    Role,
+)
+from cluster.teaching.scoring.model.settings import FILE, CompareSettings
+from cluster.teaching.scoring.model.verdict import INCONCLUSIVE, Verdict
+from cluster.teaching.scoring.points.case_review import CaseReview, decode_output
+from cluster.teaching.scoring.points.output_files import compare_content, compare_files
+from cluster.teaching.scoring.points.outputs import shorten
+from cluster.teaching.scoring.points.responses import CaseResult, ProgramOutcome, WrittenFile
+from cluster.teaching.scoring.tasks.modules import ModuleRequests
+from cluster.teaching.scoring.tasks.rounds import Rounds, gather
+from cluster.wire.jobs import HostFault
+
+_FILE_CLASSES = ("File", "Path", "RandomAccessFile", "PrintWriter", "PrintStream", "Formatter", "getResource")
+"""A program can open a file only through a name that begins with one of these, or through a library."""
+
+_LIBRARY_FILE_CLASSES = frozenset({"In", "Out"})
+"""The classes for files in Princeton's library, which a program gets without asking for it."""
+
+_WRITING = re.compile(r"[Ww]rite|OutputStream|PrintStream|Formatter|^(?:Out|copy|move)$")
+"""Matches a name that a program needs to write a file."""
+
+_SUSPECTS_MAX = 20
+"""Data files that are tested for being the solution's own output."""
+
+
+class SolutionUnfinished(Unavailable):
+    """The cluster did not finish a program that verifies the assignment."""
+
+    def __init__(self, problem: str, result: ProgramOutcome) -> None:
+        is_damaged = result.host_fault == HostFault.DAMAGED  # its message has the operator's remedy
+        super().__init__(
+            problem if is_damaged else f"{problem}: repeat the command, or raise `limits` in {FILE}"
+        )
+
+
+@attrs.frozen
+class RunOutcome:
+    """All that a test can observe of a run."""
+
+    verdict: Verdict
+    output: bytes
+    written: Mapping[str, bytes]
+
+
+@attrs.frozen
+class SolutionRun:
+    """The solution's run of a test, and the result of its job."""
+
+    case: Case
+    result: CaseResult
+    job: ProgramOutcome
+
+    @property
+    def output(self) -> bytes:
+        """The standard output of this run."""
+        return self.result.output
+
+    @property
+    def outcome(self) -> RunOutcome:
+        """The result without times and messages, for a comparison with another run."""
+        return RunOutcome(self.result.verdict, self.output, self.result.written)
+
+    @property
+    def is_cut(self) -> bool:
+        """Whether a part of its output or one of its files was not returned."""
+        is_long = self.result.stdout_truncated and not self.case.ignores_stdout
+        return is_long or bool(self.result.files_omitted)
+
+    @property
+    def label(self) -> str:
+        """The test's name in messages."""
+        if self.case.call:
+            return f"`{shorten(' '.join(self.case.call.text.split()))}`"
+        return f"test {self.case.name}"
+
+    def passes(self, compare: CompareSettings) -> bool:
+        """Whether the run has succeeded, with each output that its test already expects."""
+        if self.result.verdict != Verdict.OK:
+            return False
+        given_files = [file for file in self.case.output_files if file.expected is not None]
+        if compare_files(given_files, self.result.written, self.result.files_omitted, compare):
+            return False
+        if self.case.expected is None:
+            return True
+        if self.case.prompts:
+            return not CaseReview(compare).find_difference(self.case, decode_output(self.output))
+        return not compare_content(self.case.expected, self.output, compare)
+
+    def add_written(self, files: Mapping[str, bytes]) -> SolutionRun:
+        """Return this run with further files."""
+        added = (WrittenFile(path, base64.b64encode(content).decode()) for path, content in files.items())
+        result = msgspec.structs.replace(self.result, files=(*self.result.files, *added))
+        return attrs.evolve(self, result=result)
+
+    def complete_case(self) -> Case:
+        """Return the test with this run's results in place of the expected ones that it lacks."""
+        files = tuple(map(self._complete_file, self.case.output_files))
+        case = attrs.evolve(self.case, output_files=files)
+        expects_a_file = any(not file.may_be_missing for file in files)
+        if case.ignores_stdout and expects_a_file:
+            return case
+        # Without any file, as after an invalid input, only the message tells a program from an empty one.
+        expected = self.output if case.expected is None else case.expected
+        return attrs.evolve(case, expected=expected, ignores_stdout=False)
+
+    def _complete_file(self, file: OutputFile) -> OutputFile:
+        if file.expected is not None:
+            return file
+        content = self.result.written.get(file.path)
+        if content is None:
+            return OutputFile(file.path, b"", may_be_missing=True)
+        return OutputFile(file.path, content)
+
+
+@attrs.frozen
+class _Suspect:
+    """A data file that may be the solution's own output, and the test that is most likely to write it."""
+
+    file: DataFile
+    case: Case
+
+
+class Solution:
+    """The solution's files.
+
+    Attributes:
+        sources: its own sources.
+        texts: those with the sources that the assignment supplies.
+        literals: the strings in `texts`.
+        words: the identifiers in `texts` and in the calls.
+        may_use_files: false if it certainly opens no file.
+        may_write: it names a class or a method that writes files.
+    """
+
+    def __init__(self, assignment: Assignment, environment: Environment) -> None:
+        self.environment = environment
+        try:
+            self.contents = contents_of(assignment.solution, modules=dict.fromkeys(assignment.modules, ()))
+        except JobError as error:
+            raise ConfigError(f"the solution cannot be run: {error}") from error
+        self.sources = list(self.contents.sources.values())
+        supplied = [source.text for source in assignment.select(Role.PROVIDED, Role.FALLBACK)]
+        self.texts = self.sources + supplied
+        self.literals: set[str] = set()
+        self.words: set[str] = set()
+        for text in self.texts:
+            self.literals.update(find_literals(text))
+            self.words.update(find_identifiers(text))
+        for case in assignment.cases:
+            if case.call:
+                self.words.update(find_identifiers(case.call.text))
+        has_library = bool(assignment.jars or assignment.settings.libraries)
+        self.may_use_files = has_library or any(map(_can_open_files, self.words))
+        self.may_write = any(map(_WRITING.search, self.words))
+
+    def run(
+        self, assignment: Assignment, cases: Sequence[Case], repeat: int = 0
+    ) -> Rounds[list[SolutionRun]]:
+        """Run some tests. Each value of `repeat` has its own entries in the result cache."""
+        runs = yield from self._run_together(assignment, cases, repeat)
+        complete_runs = []
+        for run in runs:
+            if run.is_cut and len(runs) > 1:  # the tests of a job share the room for outputs
+                (run,) = yield from self._run_together(assignment, [run.case], repeat)
+            complete_runs.append(run)
+        return complete_runs
+
+    def observe(self, assignment: Assignment, cases: Sequence[Case]) -> Rounds[list[SolutionRun]]:
+        """Run some tests, and return each run with all files that it has written."""
+        runs = yield from self.watch(assignment, cases)
+        if not self.may_write:
+            return runs
+        # Workers omit a data file that still has its content, as the result of an earlier run has.
+        suspects = self._list_suspects(assignment, runs)
+        findings = yield from gather([self._find_rewritten(assignment, suspect) for suspect in suspects])
+        for suspect, rewritten in zip(suspects, findings, strict=True):
+            position = cases.index(suspect.case)
+            runs[position] = runs[position].add_written(rewritten)
+        return runs
+
+    def _find_rewritten(self, assignment: Assignment, suspect: _Suspect) -> Rounds[dict[str, bytes]]:
+        """Return the paths at which a test without a data file creates it."""
+        file = suspect.file
+        (run,) = yield from self.watch(assignment.without_data(file), [suspect.case])
+        return {path: file.content for path in file.paths if run.result.written.get(path) == file.content}
+
+    def _list_suspects(self, assignment: Assignment, runs: Sequence[SolutionRun]) -> list[_Suspect]:
+        """Return the data files that may be outputs; first those that a test or a string names."""
+        cases = [run.case for run in runs if run.result.verdict == Verdict.OK]
+        if not cases:
+            return []
+        input_words = [list_input_words([case]) for case in cases]
+        written: set[str] = set()
+        for run in runs:
+            written.update(run.result.written)
+        named = []
+        unnamed = []
+        for file in assignment.data:
+            if written.intersection(file.paths):
+                continue
+            naming_cases = [
+                case for case, words in zip(cases, input_words, strict=True) if words.intersection(file.paths)
+            ]
+            if naming_cases:
+                named.append(_Suspect(file, naming_cases[0]))
+            elif self.literals.intersection(file.paths):
+                named.append(_Suspect(file, cases[0]))
+            else:
+                unnamed.append(_Suspect(file, cases[0]))
+        return [*named, *unnamed][:_SUSPECTS_MAX]
+
+    def watch(self, assignment: Assignment, cases: Sequence[Case]) -> Rounds[list[SolutionRun]]:
+        """Run some tests, and ask for every file that is new or has changed."""
+        watched = [attrs.evolve(case, output_files=(OutputFile(ANY_FILE),)) for case in cases]
+        runs = yield from self._run_together(assignment, watched, 0)
+        return [attrs.evolve(run, case=case) for run, case in zip(runs, cases, strict=True)]
+
+    def _run_together(
+        self, assignment: Assignment, cases: Sequence[Case], repeat: int
+    ) -> Rounds[list[SolutionRun]]:
+        environment = attrs.evolve(self.environment, identity=[self.environment.identity, "outputs", repeat])
+        settings = msgspec.structs.replace(assignment.settings, hidden=())
+        probes = attrs.evolve(assignment, cases=tuple(map(clear_expected, cases)), settings=settings)
+        requests = ModuleRequests(probes, environment)
+        try:
+            tasks, _notes = requests.tasks(self.contents)
+        except JobError as error:
+            raise ConfigError(f"the solution cannot be run: {error}") from error
+        jobs = yield from requests.run([task for task in tasks if task.tests])
+        results = [(result, job) for job in jobs for result in job.runs]
+        return [SolutionRun(case, result, job) for case, (result, job) in zip(cases, results, strict=True)]
+
+
+def _can_open_files(identifier: str) -> bool:
+    return identifier.startswith(_FILE_CLASSES) or identifier in _LIBRARY_FILE_CLASSES
+
+
+def check_finished(runs: Sequence[SolutionRun]) -> None:
+    """Verify that each run has a result.
+
+    Raises:
+        ConfigError: the gateway refuses the assignment.
+        SolutionUnfinished: the cluster did not finish a run.
+    """
+    for run in runs:
+        if run.result.verdict == Verdict.REFUSED:
+            raise ConfigError(f"the gateway refuses the assignment: {run.job.message}")
+        if run.result.verdict in INCONCLUSIVE:
+            problem = f"the solution has no result: {run.job.message or run.result.message}"
+            raise SolutionUnfinished(problem, run.job)
+
+
+def count_passed(assignment: Assignment, runs: Sequence[SolutionRun]) -> int:
+    """Return the number of runs that pass, for a comparison of two variants of an assignment."""
+    check_finished(runs)
+    return sum(1 for run in runs if run.passes(assignment.settings.comparison))
+
+
+def clear_expected(case: Case) -> Case:
+    """Return a test for which the solution has yet to define every output."""
+    files = tuple(OutputFile(file.path) for file in case.output_files)
+    return attrs.evolve(case, expected=None, output_files=files, is_derived=True)

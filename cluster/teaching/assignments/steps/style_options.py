@@ -1,0 +1,331 @@
+"""Prepares the grading of style, from the assignment's build files and `style` in `assignment.yml`."""
+
+from __future__ import annotations
+
+import os
+import posixpath
+import time
+from collections.abc import Iterator, Mapping, Sequence
+from pathlib import Path
+
+import attrs
+from msgspec import UNSET
+
+from cluster.api.schemas import Runtimes
+from cluster.errors import ConfigError, JobError
+from cluster.limits import MIB
+from cluster.projects.build import read_checkstyle_settings
+from cluster.projects.checkstyle import MAIN, ROOT, TEST, CheckstyleRun, CheckstyleSettings
+from cluster.projects.dependencies import Dependency, DependencyError
+from cluster.projects.gradle.checkstyle import LATEST_DEFAULT
+from cluster.projects.layout import GRADLE, MAVEN, find_build_file
+from cluster.projects.plan import plan_java
+from cluster.teaching.assignments.steps.checkstyle_files import ConfigurationReader, normalize_location
+from cluster.teaching.assignments.steps.checkstyle_jars import CheckstyleJars, find_checkstyle
+from cluster.teaching.scoring.files.contents import contents_of
+from cluster.teaching.scoring.files.trees import entry_of
+from cluster.teaching.scoring.model.assignment import Assignment, Role
+from cluster.teaching.scoring.model.files import DOCUMENT_MAX
+from cluster.teaching.scoring.model.offers import offer_section
+from cluster.teaching.scoring.model.settings import FILE, JavaSettings, StyleSettings
+from cluster.teaching.scoring.model.style import SEVERITIES, Style, StyleRun
+from cluster.teaching.scoring.parts.style.scorer import give_up
+from cluster.wire.runtimes import parse_version
+
+_LIMITS = {"cpu_s": 60, "wall_s": 120, "compile_s": 60, "memory_bytes": 256 * MIB, "output_bytes": MIB}
+"""The limits of a job, where the cluster's default is lower and its maximum allows them."""
+
+_NAMED_ELEMENTS_MAX = 30
+_ANY_JDK = 99
+"""Stands for the newest JDK while the cluster reports none."""
+
+
+@attrs.frozen
+class _Roots:
+    """The folders of a module's sources and tests, from the project's top folder."""
+
+    main: str
+    tests: str
+
+
+@attrs.frozen
+class _Module:
+    """A module's use of Checkstyle. `top` is the folder for which `ROOT` stands."""
+
+    name: str
+    file: str
+    top: Path
+    settings: CheckstyleSettings
+
+
+def prepare_style(assignment: Assignment, runtimes: Runtimes, java: JavaSettings) -> Assignment:
+    """Return the assignment with Checkstyle's jars and configurations if it has any, or with a warning.
+
+    Raises:
+        ConfigError: style has points, and cannot be graded.
+    """
+    if assignment.settings.style is False or assignment.problem:
+        return assignment
+    warnings: list[str] = []
+    style = None
+    try:
+        if modules := list(_read_modules(assignment)):
+            style = _create_style(assignment, modules, runtimes, java, warnings)
+    except (ConfigError, JobError) as error:
+        warnings = [give_up(assignment, str(error))]  # the others describe a run that does not happen
+    return attrs.evolve(assignment, style=style, warnings=(*assignment.warnings, *warnings))
+
+
+def _read_modules(assignment: Assignment) -> Iterator[_Module]:
+    """Yield the modules whose style is checked."""
+    has_plugin = False
+    for name in _list_modules(assignment):
+        if module := _read_module(assignment, name):
+            has_plugin = True
+            yield module
+    if assignment.settings.style is not UNSET and not has_plugin:
+        raise ConfigError("no build file has Checkstyle's plugin: name a file in `style: {config: …}`")
+
+
+def _read_module(assignment: Assignment, name: str) -> _Module | None:
+    """Return None if a module has no configuration, or if its build skips it and `style` is not set."""
+    root = Path(assignment.folder)
+    own = assignment.settings.style_settings
+    is_requested = assignment.settings.style is not UNSET
+    build_files = [Path(file).relative_to(root).as_posix() for file in assignment.build_files]
+    file = find_build_file(name, build_files)
+    top = Path(os.path.abspath(root))
+    settings = None
+    if file:
+        try:
+            top, settings = read_checkstyle_settings(root / file, root)
+        except DependencyError:
+            if is_requested:  # otherwise the warning of the test settings names the file
+                raise
+    if settings is None and own.config:
+        run = CheckstyleRun("", (MAIN,), severity="warning")
+        settings = CheckstyleSettings(LATEST_DEFAULT, (run,))
+    if settings is None or (settings.is_skipped and not is_requested):
+        return None
+    folder = f"{ROOT}/{_locate_assignment(assignment, top)}"
+    return _Module(name, file or FILE, top, _override(settings, own, folder))
+
+
+def _list_modules(assignment: Assignment) -> Sequence[str]:
+    if assignment.modules:
+        return assignment.modules
+    only_module = min((source.module for source in assignment.sources), default="")
+    return [only_module]
+
+
+def _locate_assignment(assignment: Assignment, top: Path) -> str:
+    """Return the assignment's folder from the top of its project, of which it may be one module."""
+    return Path(os.path.relpath(Path(assignment.folder), top)).as_posix()
+
+
+def _override(settings: CheckstyleSettings, own: StyleSettings, folder: str) -> CheckstyleSettings:
+    """Apply the keys of `assignment.yml`, whose paths are relative to `folder`."""
+    runs = list(settings.runs)
+    if own.tests is not UNSET:
+        runs = [_skip_tests(run) for run in runs]
+        if own.tests:  # one run is enough to check them
+            runs[0] = attrs.evolve(runs[0], folders=(*runs[0].folders, TEST))
+    search_path = settings.search_path
+    if own.config or own.suppressions:
+        search_path = (folder, *search_path)
+    return attrs.evolve(
+        settings,
+        version=own.version or settings.version,
+        runs=tuple(_override_run(run, own, folder) for run in runs if run.folders),
+        search_path=search_path,
+        error="" if own.config else settings.error,
+    )
+
+
+def _skip_tests(run: CheckstyleRun) -> CheckstyleRun:
+    return attrs.evolve(run, folders=tuple(folder for folder in run.folders if folder != TEST))
+
+
+def _override_run(run: CheckstyleRun, own: StyleSettings, folder: str) -> CheckstyleRun:
+    properties = dict(run.properties)
+    if own.config:
+        run = attrs.evolve(run, config=own.config, rules="")
+        properties["config_loc"] = posixpath.dirname(f"{folder}/{own.config}".replace("\\", "/"))
+    if own.suppressions:
+        files = {**run.file_properties, "checkstyle.suppressions.file": own.suppressions}
+        run = attrs.evolve(run, suppressions=own.suppressions, file_properties=files)
+    return attrs.evolve(
+        run,
+        properties=properties | own.properties,
+        excludes=run.excludes + own.exclude,
+        severity=own.severity or run.severity,
+    )
+
+
+def _create_style(
+    assignment: Assignment,
+    modules: Sequence[_Module],
+    runtimes: Runtimes,
+    java: JavaSettings,
+    warnings: list[str],
+) -> Style:
+    has_points = bool(assignment.settings.style_settings.points)
+    warnings += dict.fromkeys(_check_modules(modules))
+    jars = _find_jars(modules, runtimes, warnings, has_points=has_points)
+    top = modules[0].top
+    prefix = _as_folder(_locate_assignment(assignment, top))
+    roots_by_module = {name: _find_roots(assignment, name, prefix) for name in _list_modules(assignment)}
+    reader = ConfigurationReader(top, jars.read)
+    runs = _read_runs(reader, modules, roots_by_module)
+    if has_points:
+        own = assignment.settings.style_settings
+        warnings += dict.fromkeys(_check_runs(runs, roots_by_module, reader.severities, own))
+    return Style(
+        version=jars.version,
+        jars=jars.jars,
+        runs=tuple(runs),
+        roots={name: (roots.main, roots.tests) for name, roots in roots_by_module.items()},
+        descriptors=_read_descriptors(assignment, prefix),
+        limits=_choose_limits(runtimes),
+        java=plan_java(jars.release, runtimes, default=java.version or None).version,
+        has_starter=_has_starter(assignment),
+    )
+
+
+def _check_modules(modules: Sequence[_Module]) -> Iterator[str]:
+    """Yield warnings about settings that do not apply. All modules share the first one's Checkstyle.
+
+    Raises:
+        ConfigError: a module's settings are unusable, or it belongs to another project.
+    """
+    first = modules[0]
+    for module in modules:
+        if module.settings.error:
+            raise ConfigError(f"{module.file}: {module.settings.error}")
+        if module.top != first.top:
+            raise ConfigError(
+                f"{first.file} and {module.file} are separate projects: grade each folder alone"
+            )
+        skipped = list(module.settings.not_applied)
+        if module.settings.version != first.settings.version:
+            skipped.append(f"version {module.settings.version}, because {first.file} has another")
+        if skipped:
+            yield f"{module.file}: not applied to Checkstyle: {', '.join(skipped[:_NAMED_ELEMENTS_MAX])}"
+
+
+def _find_jars(
+    modules: Sequence[_Module], runtimes: Runtimes, warnings: list[str], *, has_points: bool
+) -> CheckstyleJars:
+    """Return the first module's version of Checkstyle, with the extensions of all modules."""
+    extensions: list[Dependency] = []
+    for module in modules:
+        extensions += module.settings.extensions
+    distinct_extensions = tuple(dict.fromkeys(extensions))
+    newest_jdk = max((_parse_release(runtime.version) for runtime in runtimes.runtimes), default=_ANY_JDK)
+    # Without points, a machine that is offline should not wait for Maven in each run.
+    now = None if has_points else time.time()  # noqa: TID251 - compared with the time of a file
+    jars, warning = find_checkstyle(modules[0].settings.version, distinct_extensions, newest_jdk, now)
+    if warning:
+        warnings.append(warning)
+    for name, content in jars.jars.items():
+        if len(content) > runtimes.request.request_bytes:
+            raise ConfigError(f"{name} is larger than the gateway accepts: raise its `gateway.request_bytes`")
+    return jars
+
+
+def _parse_release(version: str) -> int:
+    numbers = parse_version(version)
+    return numbers[0] if numbers else 0
+
+
+def _read_runs(
+    reader: ConfigurationReader, modules: Sequence[_Module], roots_by_module: Mapping[str, _Roots]
+) -> list[StyleRun]:
+    """Return each distinct run once, although several modules may inherit it."""
+    runs = []
+    for module in modules:
+        roots = roots_by_module[module.name]
+        for declared in module.settings.runs:
+            folders = tuple(_locate_folder(folder, roots, module.settings) for folder in declared.folders)
+            run = reader.read(declared, module.settings.search_path, folders)
+            if run not in runs:
+                runs.append(run)
+    return runs
+
+
+def _read_descriptors(assignment: Assignment, prefix: str) -> dict[str, bytes]:
+    descriptors = {}
+    for file in assignment.other_files:
+        if file.role is Role.IGNORED and file.path.endswith("/package-info.java"):
+            descriptors[prefix + file.path] = entry_of(Path(assignment.folder, file.path)).read(DOCUMENT_MAX)
+    return descriptors
+
+
+def _choose_limits(runtimes: Runtimes) -> dict[str, float]:
+    highest = runtimes.limits_max or runtimes.limits
+    limits: dict[str, float] = {}
+    for name, wanted in _LIMITS.items():
+        if wanted > getattr(runtimes.limits, name):
+            limits[name] = min(wanted, getattr(highest, name))
+    return limits
+
+
+def _as_folder(path: str) -> str:
+    return "" if path == "." else f"{path}/"
+
+
+def _find_roots(assignment: Assignment, module: str, prefix: str) -> _Roots:
+    main = _find_root(assignment, module, "src/main/java/", [Role.STUDENT, Role.UNDECIDED, Role.FALLBACK])
+    tests = _find_root(assignment, module, "src/test/java/", [Role.TEST])
+    return _Roots(prefix + main, prefix + tests)
+
+
+def _find_root(assignment: Assignment, module: str, maven_root: str, roles: Sequence[Role]) -> str:
+    """Return the layout's usual folder for sources of these roles, unless all of them are elsewhere."""
+    usual = module + maven_root if assignment.layout in {MAVEN, GRADLE} else module
+    actual = []
+    for source in assignment.select(*roles):
+        if source.module == module and source.path.endswith(source.name):
+            actual.append(source.path.removesuffix(source.name))
+    if not actual or usual in actual:
+        return usual
+    return actual[0]
+
+
+def _locate_folder(folder: str, roots: _Roots, settings: CheckstyleSettings) -> str:
+    folder = folder.replace(MAIN, f"{ROOT}/{roots.main}")
+    folder = folder.replace(TEST, f"{ROOT}/{roots.tests}")
+    return _as_folder(normalize_location(folder, settings.search_path[0]))
+
+
+def _check_runs(
+    runs: Sequence[StyleRun],
+    roots_by_module: Mapping[str, _Roots],
+    severities: Mapping[str, str],
+    own: StyleSettings,
+) -> Iterator[str]:
+    """Warn of settings with which violations cost nothing."""
+    for run in runs:
+        severity = severities[run.config]
+        free_severities = SEVERITIES[: SEVERITIES.index(run.severity)]
+        if severity in free_severities:
+            yield (
+                f"the checks of {run.config} have the severity `{severity}`, which costs no points: "
+                f"set {offer_section('style', own, severity=severity)} in {FILE}"
+            )
+    for roots in roots_by_module.values():
+        if not any(_checks_part_of(run, roots.main) for run in runs):
+            yield f"the build does not run Checkstyle on {roots.main}, so its style costs no points"
+
+
+def _checks_part_of(run: StyleRun, root: str) -> bool:
+    return any(root.startswith(folder) or folder.startswith(root) for folder in run.folders)
+
+
+def _has_starter(assignment: Assignment) -> bool:
+    """Whether the solution differs from the assignment's sources, which are then starter code."""
+    if not assignment.solution:
+        return False
+    starter = {source.text for source in assignment.sources}
+    solution = contents_of(assignment.solution, modules=dict.fromkeys(assignment.modules, ()))
+    return not starter.issuperset(solution.sources.values())

@@ -1,0 +1,272 @@
+"""Runs the teacher's own programs against the tests, and builds the rubric from their results."""
+
+from __future__ import annotations
+
+from collections.abc import Collection, Generator, Iterator, Mapping, Sequence
+from contextlib import suppress
+from typing import Any
+
+import attrs
+
+from cluster.api.steps import Work
+from cluster.errors import ConfigError, JobError
+from cluster.teaching.assignments.steps.read_only_data import check_read_only_data
+from cluster.teaching.assignments.steps.solution_runs import SolutionUnfinished
+from cluster.teaching.assignments.steps.strict_settings import Proposal
+from cluster.teaching.scoring.files.contents import contents_of
+from cluster.teaching.scoring.model.assignment import Assignment, Environment, Role
+from cluster.teaching.scoring.model.submission import Contents, Submission
+from cluster.teaching.scoring.model.verdict import INCONCLUSIVE, Verdict
+from cluster.teaching.scoring.points import baseline
+from cluster.teaching.scoring.points.data_size import describe_data_size
+from cluster.teaching.scoring.points.helper_classes import describe_helpers
+from cluster.teaching.scoring.points.protection import (
+    UNSUPPORTED,
+    Policy,
+    create_policy,
+    create_stubs,
+    extend_policy,
+    narrow_policy,
+    select_tests,
+)
+from cluster.teaching.scoring.points.responses import ProgramOutcome
+from cluster.teaching.scoring.points.rubric import Rubric
+from cluster.teaching.scoring.points.source_roles import Survey, find_test_words, survey_submissions
+from cluster.teaching.scoring.tasks.job_queue import JobQueue, Step
+from cluster.teaching.scoring.tasks.modules import ModuleRequests
+from cluster.teaching.scoring.tasks.rounds import Rounds, gather
+
+_SOLUTION = "solution"
+_STARTER = "starter code"
+_EMPTY = "empty submission"
+
+_Results = dict[str, list[ProgramOutcome]]
+"""The results of each program's jobs, by the program's name in messages."""
+
+
+def survey_class(assignment: Assignment, submissions: Sequence[Submission]) -> Survey:
+    """Return what the students' sources show about the assignment's classes."""
+    return survey_submissions(assignment, _read_sources(assignment, submissions))
+
+
+def _read_sources(assignment: Assignment, submissions: Sequence[Submission]) -> Iterator[Mapping[str, str]]:
+    words = find_test_words(assignment)
+    modules = dict.fromkeys(assignment.modules, ())
+    for submission in submissions:
+        if submission.is_reference:
+            continue
+        with suppress(JobError):  # reported when the submission is graded
+            contents = contents_of(submission.files, words, modules=modules)
+            if contents.sources:
+                yield contents.sources
+
+
+class Verifier:
+    """Verifies one assignment.
+
+    The *reference* is the most complete of the teacher's programs: the solution, else the starter code, else
+    an empty submission. Its results show which tests exist, and what the *policy* of protected tests allows.
+    """
+
+    def __init__(
+        self, queue: JobQueue, assignment: Assignment, environment: Environment, requests: ModuleRequests
+    ) -> None:
+        self._queue = queue
+        self._assignment = assignment
+        self._environment = environment
+        self._requests = requests
+        self._programs: dict[str, Contents] = {}
+        self._results: _Results = {}
+
+    def verify(self, submissions: Sequence[Submission], proposal: Proposal) -> Generator[Step, Any, Rubric]:
+        """Return the rubric, with warnings about the assignment.
+
+        Raises:
+            ConfigError: the assignment is broken, or lacks a setting.
+            SolutionUnfinished: the cluster did not finish one of the programs.
+        """
+        if not self._assignment.tests and not self._assignment.cases:  # students write only tests
+            return baseline.build_rubric(self._assignment, baseline.Baseline([], []), Policy())
+        self._programs = yield Work(self._choose_programs)
+        policy = yield from self._learn_policy()
+        for name in list(self._programs):
+            self._check_accepted(name)
+            self._check_finished(name)
+        runs = baseline.Baseline(
+            reference=self._reference_results,
+            empty=self._results.get(_EMPTY, []),
+            solution=self._solution_sources,
+        )
+        if policy.is_strict:
+            yield Work(lambda: proposal.add_solution_needs(policy, _get_unit_result(runs.reference)))
+            proposal.require()
+        baseline.check_environment(self._assignment, self._environment, runs)
+        yield from self._check_libraries(runs, submissions)
+        rubric: Rubric = yield Work(lambda: baseline.build_rubric(self._assignment, runs, policy))
+        rubric = yield from self._review_unit_tests(rubric, policy)
+        return (yield from self._review_starter(rubric, policy))
+
+    @property
+    def _reference_results(self) -> list[ProgramOutcome]:
+        for name in (_SOLUTION, _STARTER, _EMPTY):
+            if name in self._programs:
+                return self._results[name]
+        return []
+
+    @property
+    def _solution_sources(self) -> Collection[str]:
+        if _SOLUTION not in self._programs:
+            return ()
+        return self._programs[_SOLUTION].sources.values()
+
+    def _choose_programs(self) -> dict[str, Contents]:
+        """Return the reference, and an empty submission if the assignment has code that runs without one."""
+        assignment = self._assignment
+        programs = {}
+        if assignment.solution:
+            programs[_SOLUTION] = contents_of(assignment.solution, modules=self._requests.module_words)
+        elif assignment.tests and (starter := baseline.starter_of(assignment)):
+            programs[_STARTER] = starter
+        if assignment.tests or assignment.select(Role.PROVIDED, Role.FALLBACK):
+            programs[_EMPTY] = baseline.EMPTY
+        return programs
+
+    def _learn_policy(self) -> Generator[Step, Any, Policy]:
+        """Run the programs until their results add nothing to the policy."""
+        assignment = self._assignment
+        policy: Policy = yield Work(lambda: create_policy(assignment, self._solution_sources))
+        self._results = yield from self._run(policy, self._programs)
+        if not assignment.tests:
+            return policy
+        policy = narrow_policy(policy, assignment, _get_unit_result(self._reference_results))
+        while True:
+            learned = extend_policy(policy, assignment, _get_unit_result(self._reference_results))
+            if not assignment.solution:
+                learned = yield from self._add_namesakes(learned)
+            if not _may_change_results(policy, learned):
+                return learned
+            policy = learned
+            self._results = yield from self._run(policy, self._programs)
+
+    def _add_namesakes(self, policy: Policy) -> Generator[Step, Any, Policy]:
+        """Add the students' classes that the JDK has too: a test passes without them, and not with a stub."""
+        empty = _get_unit_result(self._results[_EMPTY])
+        passed_without = select_tests(empty, Verdict.PASSED)
+        if not passed_without or empty.unverified is None:
+            return policy
+        stubs = {}
+        for class_name in sorted(policy.simple_names - policy.namesakes):
+            if sources := create_stubs(self._assignment, [class_name], ()):
+                stubs[class_name] = Contents(sources, {}, ())
+        results = yield from self._run(policy, stubs)
+        namesakes = set()
+        for class_name in stubs:
+            with_stub = _get_unit_result(results[class_name])
+            lost_tests = passed_without - select_tests(with_stub, Verdict.PASSED)
+            if lost_tests and with_stub.verdict not in INCONCLUSIVE:
+                namesakes.add(class_name)
+        return attrs.evolve(policy, namesakes=policy.namesakes | namesakes)
+
+    def _check_accepted(self, name: str) -> None:
+        """Refuse the assignment if the cluster has refused a job of this program."""
+        for result in self._results[name]:
+            if result.lacks_protection:
+                raise ConfigError(UNSUPPORTED)
+            if result.verdict == Verdict.REFUSED:
+                raise ConfigError(
+                    f"the gateway refuses the assignment: {result.message}",
+                    *describe_data_size(self._assignment, result.message),
+                )
+
+    def _check_finished(self, name: str) -> None:
+        """Stop if a program has no result, or drop it with a warning if grading can do without."""
+        unfinished = [
+            result for result in self._results[name] if result.verdict in INCONCLUSIVE and not result.runs
+        ]
+        if not unfinished:
+            return
+        message = f"the {name} has no result: {unfinished[0].message}"
+        if not self._is_optional(name):
+            raise SolutionUnfinished(message, unfinished[0])
+        self._assignment = self._assignment.with_warnings(message)
+        del self._results[name]
+        del self._programs[name]
+
+    def _is_optional(self, name: str) -> bool:
+        """Whether a program is the empty submission, and no decision depends on its result.
+
+        Without any student class, each test has a compile error, which can make javac time out.
+        """
+        has_other_reference = len(self._programs) > 1
+        return name == _EMPTY and has_other_reference and not baseline.find_suspects(self._assignment)
+
+    def _check_libraries(
+        self, runs: baseline.Baseline, submissions: Sequence[Submission]
+    ) -> Generator[Step, Any, None]:
+        """Decide whether the packages that the compiler missed are libraries, or the students' work."""
+        assignment = self._assignment
+        missing = baseline.find_missing_packages(assignment, runs)
+        if not missing:
+            return
+        survey = Survey()
+        if not assignment.solution:
+            survey = yield Work(lambda: survey_class(assignment, submissions))
+        warnings = baseline.check_libraries(assignment, missing, survey, self._environment, runs.solution)
+        self._assignment = assignment.with_warnings(*warnings)
+
+    def _review_unit_tests(self, rubric: Rubric, policy: Policy) -> Generator[Step, Any, Rubric]:
+        """Add the warnings about the unit tests' data files and helper classes."""
+        assignment = self._assignment
+        if not assignment.tests:
+            return rubric
+        solution = self._solution_sources
+        reference = _get_unit_result(self._reference_results)
+        warnings = yield from check_read_only_data(
+            assignment, policy, solution, reference, self._run_solution
+        )
+        if warnings and assignment.solution:
+            rubric = attrs.evolve(rubric, assignment=attrs.evolve(assignment, is_solution_suspect=True))
+        warnings += yield Work(lambda: list(describe_helpers(assignment, solution)))
+        return attrs.evolve(rubric, warnings=(*rubric.warnings, *warnings))
+
+    def _review_starter(self, rubric: Rubric, policy: Policy) -> Generator[Step, Any, Rubric]:
+        """Record in the rubric whether the unchanged starter code earns every point."""
+        starter = baseline.starter_of(self._assignment)
+        if not starter:
+            return rubric
+        if _STARTER not in self._results:
+            try:
+                self._results |= yield from self._run(policy, {_STARTER: starter})
+            except ConfigError:  # too large to run: grading does not depend on it
+                return rubric
+        return baseline.check_starter(rubric, self._results[_STARTER])
+
+    def _run_solution(self, policy: Policy) -> Generator[Step, Any, ProgramOutcome]:
+        results = yield from self._run(policy, {_SOLUTION: self._programs[_SOLUTION]})
+        return _get_unit_result(results[_SOLUTION])
+
+    def _run(self, policy: Policy, programs: Mapping[str, Contents]) -> Generator[Step, Any, _Results]:
+        requests = self._requests.configure(policy)
+        runs = [_run_program(requests, name, contents) for name, contents in programs.items()]
+        results = yield from self._queue.run(gather(runs))
+        return dict(zip(programs, results, strict=True))
+
+
+def _run_program(requests: ModuleRequests, name: str, contents: Contents) -> Rounds[list[ProgramOutcome]]:
+    try:
+        tasks, _notes = requests.tasks(contents)
+    except JobError as error:
+        raise ConfigError(f"the {name} cannot be run: {error}") from error
+    return (yield from requests.run(tasks))
+
+
+def _get_unit_result(results: Sequence[ProgramOutcome]) -> ProgramOutcome:
+    """Return the result of a program's unit tests, whose job precedes those of input/output tests."""
+    return results[0]
+
+
+def _may_change_results(used: Policy, learned: Policy) -> bool:
+    """Whether the programs must run again. Of a policy, unprotected tests depend only on the namesakes."""
+    if used.is_protected:
+        return learned != used
+    return learned.namesakes != used.namesakes

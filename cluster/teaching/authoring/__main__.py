@@ -1,0 +1,97 @@
+"""A reader: `python -m cluster.teaching.authoring VERSION DIRECTORY`; see `api.reader_messages`."""
+
+from __future__ import annotations
+
+import os
+import resource
+import shutil
+import sys
+import tempfile
+import traceback
+from contextlib import suppress
+from pathlib import Path
+
+import msgspec
+
+from cluster.api import reader_messages as messages
+from cluster.errors import ClusterError
+from cluster.limits import MIB
+from cluster.teaching.authoring.channel import Channel
+from cluster.teaching.scoring.files.folders import FolderTooLarge
+from cluster.version import __version__
+
+_LOWEST_PRIORITY = 19
+
+
+def limit_resources() -> None:
+    """Bound this process, and let it give way to the gateway when processors or memory are scarce."""
+    for kind, limit in (
+        (resource.RLIMIT_CPU, messages.CPU_S),
+        (resource.RLIMIT_AS, messages.MEMORY_BYTES),
+        (resource.RLIMIT_CORE, 0),
+    ):
+        with suppress(ValueError):  # the gateway's own limit is lower
+            resource.setrlimit(kind, (limit, limit))
+    os.nice(_LOWEST_PRIORITY)
+    with suppress(OSError):
+        Path("/proc/self/oom_score_adj").write_text("1000")
+
+
+def perform(task: messages.Task, channel: Channel, directory: Path) -> object:
+    """Return the result of a task. Its modules are imported only now, as most of a short task is imports."""
+    if isinstance(task, messages.ChangeSettings):
+        from cluster.teaching.authoring.settings_text import change_settings
+
+        return change_settings(task.asked)
+    if isinstance(task, messages.PlanClass):
+        from cluster.teaching.authoring.class_plan import plan_class
+
+        return plan_class(task)
+    from cluster.teaching.authoring.folder_files import pack_folder, unpack_archive
+
+    if isinstance(task, messages.PackFolder):
+        return pack_folder(task.folder)
+    from cluster.teaching.authoring.checks import check_folder, open_folder
+
+    if isinstance(task, messages.OpenArchive):
+        return open_folder(unpack_archive(task.name, task.data, directory), directory)
+    if isinstance(task, messages.OpenFolder):
+        return open_folder(task.folder, directory)
+    return check_folder(task.folder, directory, channel)
+
+
+def conclude(channel: Channel, directory: Path) -> messages.Outcome:
+    """Receive a task, and return its outcome."""
+    try:
+        result = perform(channel.receive_task(), channel, directory)
+        return messages.Done(msgspec.msgpack.encode(result))
+    except ClusterError as error:
+        return messages.InputFault(str(error), isinstance(error, FolderTooLarge))
+    except MemoryError:
+        return messages.InputFault(
+            f"reading this needs more than {messages.MEMORY_BYTES // MIB} MiB of memory: "
+            "leave out large files, or use the command line"
+        )
+    except Exception as error:
+        frame = traceback.extract_tb(error.__traceback__)[-1]
+        return messages.Crash(f"{type(error).__name__} in {Path(frame.filename).name}:{frame.lineno}")
+
+
+def main(version: str, directory: Path) -> None:
+    """Perform one task in a private directory, which is deleted even if the gateway has died."""
+    limit_resources()
+    tempfile.tempdir = str(directory)
+    channel = Channel(sys.stdin.buffer, sys.stdout.buffer)
+    try:
+        outcome: messages.Outcome = (
+            conclude(channel, directory)
+            if version == __version__
+            else messages.Crash(f"release {__version__} was installed after the start: restart the gateway")
+        )
+    finally:
+        shutil.rmtree(directory, ignore_errors=True)
+    channel.send(outcome)
+
+
+if __name__ == "__main__":
+    main(sys.argv[1], Path(sys.argv[2]))

@@ -1,0 +1,177 @@
+"""Reads and verifies an uploaded folder with the code of `publish`, and reports what that has found."""
+
+from __future__ import annotations
+
+import contextlib
+import tempfile
+from collections.abc import Iterator
+from pathlib import Path
+
+import attrs
+
+from cluster.api.authoring import CheckedTest, CheckReport, FileUse, Folder, OpenedFolder
+from cluster.api.exercises import PublicFile
+from cluster.api.reader_messages import CheckedFolder
+from cluster.errors import ClusterError, ConfigError
+from cluster.projects.boundary import confine
+from cluster.projects.named_paths import check_named_path, refuse_outside_paths
+from cluster.projects.resolver import refuse_maven
+from cluster.teaching import scoring
+from cluster.teaching.assignments.folder import read_assignment
+from cluster.teaching.assignments.statement_files import STATEMENTS, Statement, read_statement
+from cluster.teaching.assignments.steps.checkstyle_jars import list_installed_jars
+from cluster.teaching.authoring.channel import Channel
+from cluster.teaching.authoring.cluster_calls import ClusterCalls
+from cluster.teaching.authoring.folder_files import write_directory
+from cluster.teaching.authoring.publication import prepare_version
+from cluster.teaching.authoring.seal import seal
+from cluster.teaching.scoring.model.assignment import Assignment
+from cluster.teaching.scoring.model.paths import normalize_path
+from cluster.teaching.scoring.model.settings import FILE, find_settings_file
+from cluster.teaching.scoring.points.case_inputs import describe_input
+from cluster.teaching.scoring.points.case_outputs import describe_expected
+from cluster.teaching.scoring.points.grades import Grade
+from cluster.teaching.scoring.points.rubric import Rubric
+from cluster.teaching.scoring.points.weights import describe_points
+from cluster.teaching.scoring.published.kept_files import keep_folder
+from cluster.teaching.scoring.published.version import Version, describe_task, encode_version
+from cluster.teaching.scoring.statement.attachments import Attachment
+from cluster.teaching.scoring.statement.renderer import render_statement
+
+_NO_MAVEN = (
+    "the gateway fetches no libraries. Put the jars into the folder `lib` and write `dependencies: []` in "
+    "assignment.yml, use a library of the cluster, or run `javacluster publish` on a computer with Maven"
+)
+
+
+@attrs.frozen
+class _Place:
+    """A folder on disk, by its path from the working directory."""
+
+    path: Path
+    parent: Path
+
+    def hide(self, text: str) -> str:
+        """Return a message without the directories of this machine."""
+        for each in (self.parent, *self.parent.parents[:1]):
+            text = text.replace(f"{each}/", "").replace(str(each), "..")
+        return text
+
+
+@contextlib.contextmanager
+def _enter(folder: Folder, directory: Path) -> Iterator[_Place]:
+    """Write a folder into the private directory, and let the body see nothing else."""
+    parent = directory.resolve() / "assignment"
+    scratch = directory.resolve() / "scratch"
+    parent.mkdir()
+    scratch.mkdir()
+    write_directory(folder, parent)
+    tempfile.tempdir = str(scratch)
+    place = _Place(Path(folder.name), parent)
+    top = parent / folder.name
+    own_files = (*Path(scoring.__file__).parent.rglob("*.java"), *list_installed_jars())
+    try:
+        with (
+            contextlib.chdir(parent),
+            confine(top),
+            refuse_maven(_NO_MAVEN),
+            seal((top, scratch), own_files),
+            refuse_outside_paths(top),
+        ):
+            yield place
+    except ClusterError as error:
+        raise ConfigError(place.hide(str(error))) from error
+
+
+def open_folder(folder: Folder, directory: Path) -> OpenedFolder:
+    """Return the roles of a folder's files, or why it is no assignment.
+
+    Raises:
+        ConfigError: it exceeds a limit, or has or names a path that leaves it.
+    """
+    paths = sorted((*folder.files, *folder.files_base64))
+    statements = (path for name in STATEMENTS for path in paths if path.lower() == name)
+    roles: tuple[FileUse, ...] = ()
+    errors: tuple[str, ...] = ()
+    with _enter(folder, directory) as place:
+        try:
+            roles = _list_roles(read_assignment(place.path, run_validators=True))  # reading runs none
+        except ConfigError as error:
+            errors = tuple(map(place.hide, error.problems))
+    return OpenedFolder(folder, find_settings_file(paths), next(statements, ""), roles, errors)
+
+
+def check_folder(folder: Folder, directory: Path, channel: Channel) -> CheckedFolder:
+    """Return the version of a folder, which keeps its files.
+
+    Raises:
+        ConfigError: as `open_folder` and `prepare_version` do.
+    """
+    read: list[Assignment] = []
+    verified: list[Grade] = []
+    cluster = ClusterCalls(channel)
+
+    def accept(assignment: Assignment) -> None:
+        start = Path(assignment.folder or folder.name)  # a problem package records no folder
+        check_named_path(normalize_path(assignment.settings.solution), start, FILE)
+        read.append(assignment)
+
+    with _enter(folder, directory) as place:
+        version, warnings = prepare_version(
+            place.path, cluster.grade, on_read=accept, on_verified=verified.append
+        )
+        advice = tuple(line for grade in verified for line in cluster.advise_time_limit(grade))
+        content = encode_version(keep_folder(version, folder))
+        statement = read_statement(place.path, [])
+    rubric = version.rubric
+    attachments = _locate_attachments(version, statement)
+    public = Folder.of("", {each.name: each.content for each in version.files})
+    report = CheckReport(
+        title=describe_task(version).title,
+        points_max=version.points_max,
+        protected=rubric.policy.is_protected,
+        points=describe_points(rubric),
+        warnings=tuple(dict.fromkeys(map(place.hide, warnings))),
+        advice=advice,
+        tests=tuple(_list_tests(rubric)),
+        statement=render_statement(version.statement, attachments).html,
+        files=tuple(
+            PublicFile(each.name, public.files.get(each.name), each.locked) for each in version.files
+        ),
+        attachments=tuple(each.id for each in attachments.values()),
+        faulty=tuple(each.name for each in rubric.assignment.faulty),
+        roles=_list_roles(read[0]),
+    )
+    return CheckedFolder(content, report)
+
+
+def _list_roles(assignment: Assignment) -> tuple[FileUse, ...]:
+    return tuple(FileUse(each.path, str(each.role), each.reason) for each in assignment.files)
+
+
+def _locate_attachments(version: Version, statement: Statement) -> dict[str, Attachment]:
+    """Return the statement's files, each with its path in the folder as its id."""
+    return {
+        target: attrs.evolve(Attachment.of(content), id=statement.locate(target))
+        for target, content in version.attachments
+    }
+
+
+def _list_tests(rubric: Rubric) -> Iterator[CheckedTest]:
+    grouped = {position for group in rubric.groups for position in group.members}
+    cases = iter(rubric.assignment.cases)
+    for position, item in enumerate(rubric.items):
+        points = None if position in grouped else item.points
+        if item.unit:
+            yield CheckedTest(item.key, "unit", item.hidden, points)
+            continue
+        case = next(cases)
+        yield CheckedTest(
+            name=item.key,
+            kind="call" if case.call else "input",
+            hidden=item.hidden,
+            points=points,
+            input=describe_input(case),
+            output="\n".join(describe_expected(case)),
+            derived=case.is_derived,
+        )

@@ -1,0 +1,173 @@
+"""Verifies an assignment on a cluster, as `grade --check` does, and makes a version of it."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Callable, Iterable, Iterator, Sequence
+from pathlib import Path
+
+import attrs
+import msgspec
+
+from cluster.errors import ConfigError, DetailedConfigError
+from cluster.formatting import abbreviate
+from cluster.source.declarations import find_identifiers
+from cluster.teaching.assignments.attachments import attach_files
+from cluster.teaching.assignments.folder import read_assignment
+from cluster.teaching.assignments.solution_failures import explain_failures
+from cluster.teaching.assignments.statement_files import read_statement
+from cluster.teaching.assignments.student_files import add_empty_starters, select_student_files
+from cluster.teaching.assignments.zipped import name_origin, unpack_assignment
+from cluster.teaching.class_grading.class_failure import warn_of_idle_program
+from cluster.teaching.scoring.model.assignment import Assignment
+from cluster.teaching.scoring.model.submission import Student, Submission
+from cluster.teaching.scoring.points.baseline import describe_solved_starter
+from cluster.teaching.scoring.points.evidence import list_missing_driver_users
+from cluster.teaching.scoring.points.grades import RESOLVE_DEPENDENCY, Grade
+from cluster.teaching.scoring.points.rubric import Rubric
+from cluster.teaching.scoring.published.version import STATEMENT_MAX, Version, create_version
+from cluster.teaching.scoring.statement.parser import remove_comments
+from cluster.teaching.scoring.tasks.exposure import describe_exposure
+from cluster.teaching.scoring.tasks.run_files import describe_missing_in_run
+from cluster.teaching.scoring.tasks.visible_part import read_solution
+
+GradeAll = Callable[[Assignment, Sequence[Submission]], Iterable[Grade]]
+
+_FILE_CLASSES = frozenset({"File", "Files", "Path", "Paths"})
+_COPYING = re.compile(r"(?:\b(?i:copy|move|rename|backup)|Copy|Move|Rename|Backup)(?!right)")
+
+
+def protect(assignment: Assignment) -> Assignment:
+    """Return the assignment with protected unit tests."""
+    if not assignment.tests or assignment.settings.protected is not False:
+        return assignment
+    return attrs.evolve(assignment, settings=msgspec.structs.replace(assignment.settings, protected=True))
+
+
+def prepare_version(
+    folder: Path,
+    grade_all: GradeAll,
+    *,
+    shown: Sequence[str] = (),
+    protected: bool = True,
+    on_read: Callable[[Assignment], None] | None = None,
+    on_verified: Callable[[Grade], None] | None = None,
+) -> tuple[Version, list[str]]:
+    """Return the version of an assignment or a problem package, and warnings for the teacher.
+
+    Raises:
+        ConfigError: `grade` would refuse it, the solution loses points, the tests need an unresolved
+            dependency, or students would get a solution.
+    """
+    with unpack_assignment(folder) as source:
+        version, warnings = _prepare(source, grade_all, shown, on_read, on_verified, protected=protected)
+    return version, name_origin(warnings, source, folder)
+
+
+def _prepare(
+    folder: Path,
+    grade_all: GradeAll,
+    shown: Sequence[str],
+    on_read: Callable[[Assignment], None] | None,
+    on_verified: Callable[[Grade], None] | None,
+    *,
+    protected: bool,
+) -> tuple[Version, list[str]]:
+    assignment = read_assignment(folder, run_validators=True, shown=shown)  # to refuse them; none is run
+    if assignment.problem and assignment.problem.native_validators:
+        path = assignment.problem.native_validators[0].path
+        raise ConfigError(f"{path}: an exercise needs an output validator in Java")
+    shown = tuple(dict.fromkeys((*assignment.settings.show, *shown)))
+    if protected and not assignment.settings.unprotected:
+        assignment = protect(assignment)
+    # A gateway of 0.9.0 refuses a version with these keys, and no gateway needs them.
+    settings = msgspec.structs.replace(
+        assignment.settings, name="", show=(), unprotected=False, keep_files=False
+    )
+    assignment = attrs.evolve(assignment, settings=settings, shown=shown)
+    assignment = select_student_files(assignment)
+    if on_read:
+        on_read(assignment)
+    reference = Submission(Student("the solution"), assignment.solution, is_reference=True)
+
+    def grade_reference(variant: Assignment) -> Grade:
+        (result,) = grade_all(variant, [reference])
+        return result
+
+    grade = grade_reference(assignment)
+    assert grade.rubric is not None  # noqa: S101 (for the type checker)
+    warnings = list(grade.rubric.warnings)
+    if assignment.solution and grade.points != grade.points_max:
+        lines = [*warnings, grade.trouble, *explain_failures(assignment, grade, grade_reference)]
+        raise DetailedConfigError(
+            "the solution must earn every point before you publish", *filter(None, lines)
+        )
+    if grade.rubric.starter_earns_all:
+        refusal = describe_solved_starter(grade.rubric.assignment)
+        raise ConfigError(f"students would get a solution: {refusal}")
+    if on_verified:
+        on_verified(grade)
+    statement = read_statement(folder, warnings)
+    if not assignment.solution and not assignment.problem:
+        warnings += _check_without_solution(grade.rubric, statement.markdown)
+    warnings += _check_release(grade.rubric)
+    if not (markdown := statement.markdown):
+        warnings.append("There is no statement: write it into README.md")
+    elif len(markdown) <= STATEMENT_MAX:
+        markdown = remove_comments(markdown, warnings)  # a gateway of 0.4.0 would show them
+    version = create_version(grade.rubric, grade.points_max, markdown, shown)
+    version = add_empty_starters(version, assignment, folder)
+    version, unshown = attach_files(version, grade.rubric, folder, statement)
+    return version, [
+        *warnings,
+        *unshown,
+        *describe_missing_in_run(version.rubric.assignment, read_solution(assignment)),
+        *describe_exposure(version.rubric),
+        *warn_of_idle_program(grade.rubric),
+    ]
+
+
+def _check_release(rubric: Rubric) -> Iterator[str]:
+    """Yield a warning if the gateway will refuse a forbidden use that the assignment would stub."""
+    needs_stubs = rubric.assignment.tests and rubric.policy.is_protected and rubric.policy.stubs_forbidden
+    if needs_stubs and rubric.environment and not rubric.environment.forbidden_stubs:
+        yield (
+            "Until the gateway is updated, a forbidden API costs a submission all unit tests, even if no "
+            "test reaches it"
+        )
+
+
+def _check_without_solution(rubric: Rubric, statement: str) -> Iterator[str]:
+    """Yield what only a solution could verify. An exercise has no other submissions to compare with.
+
+    Raises:
+        ConfigError: a dependency is unresolved, and the tests need a JDBC driver.
+    """
+    if rubric.environment and rubric.environment.unresolved:
+        if users := list_missing_driver_users(rubric.assignment):
+            raise ConfigError(
+                rubric.environment.unresolved,
+                f"a JDBC driver is needed in {abbreviate(users)}, and nothing shows that the tests can pass "
+                f"without it: put your solution into the folder `solution`, or {RESOLVE_DEPENDENCY}",
+            )
+        yield (
+            "A submission that imports the unresolved dependency gets no grade, and one that loads it at "
+            f"run time fails its tests: {RESOLVE_DEPENDENCY}"
+        )
+    if (
+        rubric.policy.is_protected
+        and rubric.assignment.tests
+        and _may_copy_files(rubric.assignment, statement)
+    ):
+        yield (
+            "Protected tests forbid some APIs that right code may use, such as `Files.copy` between paths. "
+            "Allow those that the task needs in assignment.yml: `protected: [java.nio.file.Files.copy]`"
+        )
+    yield "There is no solution to verify the tests: put yours into the folder `solution`"
+
+
+def _may_copy_files(assignment: Assignment, statement: str) -> bool:
+    """Whether the task's code uses files, and the task speaks of copying or moving."""
+    texts = [source.text for source in assignment.sources]
+    uses_files = any(not _FILE_CLASSES.isdisjoint(find_identifiers(text)) for text in texts)
+    return uses_files and any(map(_COPYING.search, (statement, *texts)))

@@ -1,0 +1,181 @@
+"""Grades submissions on a cluster: verifies the assignment, then runs and scores each submission.
+
+This module sends nothing itself: it yields steps, which the blocking client and the Twisted client perform.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Generator, Sequence
+from contextlib import ExitStack
+from pathlib import Path
+from typing import Any
+
+import attrs
+
+from cluster.api.schemas import Runtimes
+from cluster.api.steps import Send, Work
+from cluster.errors import ConfigError
+from cluster.teaching.assignments.folder import read_assignment
+from cluster.teaching.assignments.steps.environment import prepare_environment
+from cluster.teaching.assignments.steps.idle_program import check_idle_program
+from cluster.teaching.assignments.steps.junit_options import probe_options
+from cluster.teaching.assignments.steps.solution_outputs import complete_cases
+from cluster.teaching.assignments.steps.solution_runs import SolutionUnfinished
+from cluster.teaching.assignments.steps.strict_settings import propose_settings
+from cluster.teaching.assignments.steps.trusted_jars import review_trusted_jars
+from cluster.teaching.assignments.steps.trusted_sources import describe_reflecting_sources
+from cluster.teaching.assignments.steps.verification import Verifier, survey_class
+from cluster.teaching.assignments.zipped import unpack_assignment
+from cluster.teaching.class_grading.students.submissions import submissions_in
+from cluster.teaching.scoring.contest.judging import judging_steps
+from cluster.teaching.scoring.model.assignment import Assignment, Environment
+from cluster.teaching.scoring.model.submission import Student, Submission
+from cluster.teaching.scoring.parts.registry import verify_parts
+from cluster.teaching.scoring.parts.submission_grader import SubmissionGrader
+from cluster.teaching.scoring.parts.visible_run import verify_visible_part
+from cluster.teaching.scoring.points.evidence import Evidence
+from cluster.teaching.scoring.points.grades import Grade
+from cluster.teaching.scoring.points.replaceable_files import describe_replaceable_files
+from cluster.teaching.scoring.points.rubric import Rubric
+from cluster.teaching.scoring.points.source_roles import resolve_roles
+from cluster.teaching.scoring.published.size import check_assignment_size
+from cluster.teaching.scoring.tasks.exposure import describe_exposure
+from cluster.teaching.scoring.tasks.job_queue import JobQueue, Step, Steps
+from cluster.teaching.scoring.tasks.modules import ModuleRequests
+from cluster.teaching.scoring.tasks.result_cache import InMemory, Kept
+from cluster.teaching.scoring.tasks.rounds import Rounds
+
+
+def grading_steps(
+    assignment: str | Path | Assignment,
+    submissions: str | Path | Sequence[str | Path | Submission],
+    kept: Kept | None,
+) -> Steps:
+    """Yield the steps that grade submissions, and each grade as soon as it is known.
+
+    Raises:
+        ConfigError: the assignment is broken or ambiguous.
+        Unavailable: no gateway responds for a long time; finished results are cached.
+        JobError: the gateway refuses all requests.
+    """
+    with ExitStack() as stack:
+        model, found = yield from _read_arguments(assignment, submissions, stack)
+        yield from _grade(model, found, kept)
+
+
+def _grade(model: Assignment, found: list[Submission], kept: Kept | None) -> Steps:
+    cache = kept or InMemory()
+    queue = JobQueue(model.title, cache)
+    runtimes = yield Send("GET", "/v1/runtimes", Runtimes, is_first=True)
+    model, environment = yield Work(lambda: _prepare(model, runtimes))
+    if model.problem:
+        try:
+            yield from judging_steps(queue, model, model.problem, environment, runtimes, found)
+        except ConfigError:
+            yield Work(cache.finish)
+            raise
+    else:
+        model, environment = yield from probe_options(model, environment, cache)
+        yield from _verify_and_grade(queue, cache, model, environment, runtimes, submissions=found)
+    yield Work(cache.finish)
+
+
+def _prepare(assignment: Assignment, runtimes: Runtimes) -> tuple[Assignment, Environment]:
+    """Add the libraries. An exercise's size is checked before Maven runs, and again with Maven's jars."""
+    if assignment.shown is None:
+        return prepare_environment(assignment, runtimes)
+    check_assignment_size(assignment, runtimes.request.request_bytes)
+    assignment, environment = prepare_environment(assignment, runtimes)
+    check_assignment_size(assignment, runtimes.request.request_bytes)
+    return assignment, environment
+
+
+def _read_arguments(
+    assignment: str | Path | Assignment,
+    submissions: str | Path | Sequence[str | Path | Submission],
+    stack: ExitStack,
+) -> Generator[Step, Any, tuple[Assignment, list[Submission]]]:
+    """Read the arguments that are paths. Each excludes the other, since one folder may contain the other."""
+    arguments = [submissions] if isinstance(submissions, str | Path) else list(submissions)
+    found = [argument for argument in arguments if isinstance(argument, Submission)]
+    paths = [Path(argument) for argument in arguments if not isinstance(argument, Submission)]
+    excluded = []
+    if isinstance(assignment, Assignment):
+        model = assignment
+    else:
+        folder = Path(assignment)
+        excluded.append(folder)
+        source = yield Work(lambda: stack.enter_context(unpack_assignment(folder)))
+        model = yield Work(lambda: read_assignment(source, paths))
+    if paths:
+        found += yield Work(lambda: submissions_in(paths, excluded))
+    return model, found
+
+
+def _verify_and_grade(
+    queue: JobQueue,
+    cache: Kept,
+    assignment: Assignment,
+    environment: Environment,
+    runtimes: Runtimes,
+    *,
+    submissions: Sequence[Submission],
+) -> Steps:
+    if any(source.inferred for source in assignment.sources):
+        survey = yield Work(lambda: survey_class(assignment, submissions))
+        assignment = yield Work(lambda: resolve_roles(assignment, survey))
+    proposal = yield Work(lambda: propose_settings(assignment))
+    try:
+        assignment = yield from queue.run(complete_cases(proposal.assignment, environment))
+        requests = yield Work(lambda: ModuleRequests(assignment, environment))
+        rubric = yield from Verifier(queue, assignment, environment, requests).verify(submissions, proposal)
+        rubric = yield Work(lambda: _review(rubric))
+        rubric = yield from queue.run(check_idle_program(rubric, environment))
+        rubric = yield from queue.run(verify_parts(rubric, environment))
+        rubric = yield from queue.run(verify_visible_part(rubric, requests))
+    except (ConfigError, SolutionUnfinished):
+        yield Work(cache.finish)  # otherwise the next run would find the same jobs
+        raise
+    requests = yield Work(lambda: requests.for_submissions(rubric))
+    rubric = attrs.evolve(rubric, environment=environment, limits=requests.list_limits(runtimes.limits))
+    grader = yield Work(lambda: SubmissionGrader(requests, rubric, environment))
+    yield from _grade_class(queue, grader, rubric.assignment, environment, submissions)
+
+
+def _grade_class(
+    queue: JobQueue,
+    grader: SubmissionGrader,
+    assignment: Assignment,
+    environment: Environment,
+    submissions: Sequence[Submission],
+) -> Steps:
+    """Yield each grade as soon as there is evidence that its failed tests can pass.
+
+    Evidence is needed only if a dependency is unresolved: a test may then fail for every program.
+    """
+    evidence = Evidence(environment.unresolved)
+    if environment.unresolved and assignment.solution:
+        solution = Submission(Student("the solution"), assignment.solution, is_reference=True)
+        solution_grade = yield from queue.run(grader.grade(solution))
+        evidence.record(solution_grade)
+
+    def grade_or_withhold(submission: Submission) -> Rounds[Grade | None]:
+        grade = yield from grader.grade(submission)
+        return evidence.admit(grade)
+
+    for submission in submissions:
+        yield from queue.add(grade_or_withhold(submission))
+    yield from queue.drain()
+    yield from evidence.release()
+
+
+def _review(rubric: Rubric) -> Rubric:
+    """Add the warnings about what a submission can reach."""
+    rubric = review_trusted_jars(rubric)
+    warnings = list(rubric.warnings)
+    warnings += describe_reflecting_sources(rubric)
+    warnings += describe_replaceable_files(rubric.assignment)
+    is_exercise = rubric.assignment.shown is not None
+    if not is_exercise:  # `publish` describes the exposure of the version that it creates
+        warnings += describe_exposure(rubric)
+    return attrs.evolve(rubric, warnings=tuple(warnings))

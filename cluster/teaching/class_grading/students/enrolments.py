@@ -1,0 +1,288 @@
+"""Converts between the rows of a class list and the students of an exercise."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Collection, Iterable, Iterator, Mapping
+from typing import cast
+
+import attrs
+
+from cluster.api.exercises import STUDENTS_MAX, Enrolment
+from cluster.api.exercises import Student as Enrolled
+from cluster.api.gradebook import CourseStudent
+from cluster.errors import ConfigError
+from cluster.teaching.class_grading.students.class_list import (
+    POINTS_POSSIBLE,
+    ClassList,
+    has_row_numbers,
+    is_reliable_id,
+    list_headings,
+    rank_id_columns,
+)
+from cluster.teaching.class_grading.students.earlier_ids import find_earlier_columns
+from cluster.teaching.scoring.gradebook.student_identity import (
+    Change,
+    Entry,
+    Judge,
+    fold_id,
+    is_same_name,
+    match_unchanged,
+    reconcile,
+    split_words,
+)
+from cluster.teaching.scoring.model.submission import Platform, Student
+
+Known = Mapping[str, Enrolled | CourseStudent]
+"""The students of an exercise or a course who have personal links, by their IDs."""
+
+_PLATFORM_ID = re.compile(r"(moodle|canvas):(\d+)")
+
+
+@attrs.frozen
+class Plan:
+    """The changes that a class list makes to an exercise.
+
+    Attributes:
+        enrolments: one for each student of the list.
+        rows: the index of the enrolment of each row that has an ID.
+        added: the number of new students.
+        undecided: the indexes of the enrolments that must not be sent, because they lack a confirmation.
+        warnings: about rows without an ID, and about the ID column.
+    """
+
+    enrolments: tuple[Enrolment, ...]
+    rows: Mapping[int, int]
+    added: int
+    undecided: frozenset[int]
+    warnings: tuple[str, ...]
+
+
+def adopt_id_column(listed: ClassList, remembered: str, known: Known) -> ClassList:
+    """Return the list with the ID column of an exercise, if it has that, and the teacher chose no other.
+
+    Args:
+        remembered: the exercise's column. Without it, the one that has most known students is taken.
+    """
+    if listed.is_id_certain or not known:
+        return listed
+    named = listed.find_columns(remembered)[:1]
+    earlier = None if remembered else find_earlier_columns(listed).id_column
+    trusted = named if earlier is None else [earlier]
+    columns = dict.fromkeys([*trusted, *rank_id_columns(listed), *range(len(listed.header))])
+    counts = _count_known(listed, columns, trusted, known)
+    best = next((at for at in named if counts[at]), max(counts, key=counts.__getitem__))
+    if counts[best]:
+        return listed.select_id(best)
+    return listed.select_id(named[0]) if named and not remembered.isdecimal() else listed
+
+
+def _count_known(
+    listed: ClassList, columns: Iterable[int], trusted: Collection[int], known: Known
+) -> dict[int, int]:
+    """Count the known students in each column.
+
+    A column of seats or partners may have some of their IDs too. So a column that is not known to be an ID
+    counts only if it has most of the students, and their names agree.
+    """
+    names = _list_names(known)
+    ids = {fold_id(each) for each in known}
+    counts = dict.fromkeys(columns, 0)
+    for column in counts:
+        if column in trusted or any(fold_id(listed.read_id(row, column)) in ids for row in listed.rows):
+            entries = [*_read_entries(listed, column).values()]
+            matches = match_unchanged(entries, names)
+            named = sum(bool(entries[at].name and names[each]) for at, each in matches.items())
+            if column in trusted or is_reliable_id(listed, column):
+                counts[column] = len(matches)
+            elif 2 * named > min(len(known), len(entries)):
+                counts[column] = named
+    return counts
+
+
+def _list_names(known: Known) -> dict[str, str]:
+    return {identifier: each.name for identifier, each in known.items()}
+
+
+def _read_entries(listed: ClassList, column: int, others: tuple[int, ...] = ()) -> dict[int, Entry]:
+    """Return the rows that have an ID, by their indexes."""
+    earlier = find_earlier_columns(listed)
+    return {
+        at: Entry(
+            identifier,
+            listed.read_name(row),
+            earlier_id=earlier.read_id(row) if column == earlier.id_column else "",
+            earlier_name=earlier.read_name(row),
+            other_ids=tuple(listed.read_id(row, other) for other in others),
+        )
+        for at, row in enumerate(listed.rows)
+        if (identifier := listed.read_id(row, column))
+    }
+
+
+def plan_enrolments(listed: ClassList, known: Known, is_same: Judge) -> Plan:
+    """Match a class list with the students of an exercise.
+
+    Args:
+        is_same: asks the teacher about a known ID with another name, or a known person with another ID.
+
+    Raises:
+        ConfigError: the list has no IDs, or two students have the same.
+    """
+    if (column := listed.id_column) is None:
+        raise ConfigError(
+            f"{listed.file}: one column must identify the students: call it ID, Login or Email, or pass "
+            f"--id COLUMN; {list_headings(listed)}"
+        )
+    others = tuple(at for at in rank_id_columns(listed) if at != column and is_reliable_id(listed, at))
+    entries, rows = _merge_rows(listed, _read_entries(listed, column, others), known)
+    if not entries:
+        raise ConfigError(
+            f"{listed.file}: the column `{listed.label_column(column)}` is empty: "
+            f"choose another{listed.id_option}"
+        )
+    if len(entries) > STUDENTS_MAX:
+        raise ConfigError(f"{listed.file} has {len(entries)} students: an exercise may have {STUDENTS_MAX}")
+    answers: dict[bool | None, set[Entry]] = {True: set(), False: set(), None: set()}
+
+    def ask(change: Change) -> bool | None:
+        answers[answer := is_same(change)].add(change.entry)
+        return answer
+
+    matches = reconcile(entries, _list_names(known), ask)
+    enrolments = tuple(
+        _enrol_known(entry, known[matches[at]])
+        if at in matches
+        else Enrolment(entry.id, entry.name, new=entry in answers[False])
+        for at, entry in enumerate(entries)
+    )
+    undecided = frozenset(at for at, entry in enumerate(entries) if entry in answers[None])
+    added = len(entries) - len(undecided | matches.keys())
+    return Plan(enrolments, rows, added, undecided, tuple(_list_warnings(listed, column, rows)))
+
+
+def is_renaming(listed: ClassList, change: Change) -> bool:
+    """Whether a student keeps a reliable ID and a part of the name, and no other row has the old name."""
+    return (
+        listed.id_column is not None
+        and is_reliable_id(listed, listed.id_column)
+        and fold_id(change.entry.id) == fold_id(change.known_id)
+        and not change.is_ambiguous
+        and not set(split_words(change.known_name)).isdisjoint(split_words(change.entry.name))
+    )
+
+
+def detect_newcomers(listed: ClassList, known: Known) -> Judge:
+    """Return a test of whether a change is only a known name with a new ID.
+
+    It is not if the list gives the known student's ID to another row, as after a renumbering.
+    """
+    entries = _read_entries(listed, listed.id_column).values() if listed.id_column is not None else ()
+    listed_ids = {fold_id(each) for entry in entries for each in (entry.id, entry.earlier_id)}
+    known_ids = {fold_id(each) for each in known}
+
+    def is_newcomer(change: Change) -> bool:
+        own_ids = {fold_id(change.entry.id), fold_id(change.entry.earlier_id)}
+        return own_ids.isdisjoint(known_ids) and fold_id(change.known_id) not in listed_ids
+
+    return is_newcomer
+
+
+def _merge_rows(
+    listed: ClassList, entries: Mapping[int, Entry], known: Known
+) -> tuple[list[Entry], dict[int, int]]:
+    """Return each student once, and the student of each row: a student may have a row for each section."""
+    students: list[Entry] = []
+    first_rows: dict[str, int] = {}
+    rows: dict[int, int] = {}
+    exact = {fold_id(entry.id): entry.id for entry in entries.values() if entry.id in known}
+    conflicts = []
+    for at, entry in entries.items():
+        # Release 0.4.0 made two students of two spellings. Both keep their links.
+        key = entry.id if entry.id in known else exact.get(fold_id(entry.id), fold_id(entry.id))
+        if (first := first_rows.setdefault(key, at)) == at:
+            rows[at] = len(students)
+            students.append(entry)
+        elif _is_same_student(listed, entries[first], entry, (first, at)):
+            rows[at] = rows[first]
+        else:
+            conflicts.append(
+                f"{listed.file}: the students in lines {listed.lines[first]} and {listed.lines[at]} have "
+                f"the same ID {entry.id}"
+            )
+    if conflicts:
+        raise ConfigError(*conflicts[:10], f"correct the list, or choose another column{listed.id_option}")
+    return students, rows
+
+
+def _is_same_student(listed: ClassList, first: Entry, second: Entry, rows: tuple[int, int]) -> bool:
+    """Whether two rows with one ID agree in the name and the other IDs, or else in all cells."""
+    if first.name and second.name:
+        others = zip(first.other_ids, second.other_ids, strict=True)
+        return is_same_name(first.name, second.name) and all(fold_id(a) == fold_id(b) for a, b in others)
+    cells = ([fold_id(cell.strip()) for cell in listed.rows[at]] for at in rows)
+    return next(cells) == next(cells)
+
+
+def _enrol_known(entry: Entry, student: Enrolled | CourseStudent) -> Enrolment:
+    """Keep the stored spelling of an ID, so that gateways and commands of 0.4.0 find the student too."""
+    identifier = student.id if entry.has_id(student.id) else entry.id
+    name = entry.name or student.name
+    is_unchanged = (identifier, name) == (student.id, student.name)
+    return Enrolment(identifier, name, number=0 if is_unchanged else student.number)
+
+
+def _list_warnings(listed: ClassList, column: int, rows: Mapping[int, int]) -> Iterator[str]:
+    label = listed.label_column(column)
+    notes = _find_notes(listed, column)
+    for at, row in enumerate(listed.rows):
+        if at not in rows and not (
+            listed.platform == "canvas" and listed.read_name(row) in {"", POINTS_POSSIBLE}
+        ):
+            yield f"{listed.describe_row(at)} has no `{label}`, and gets no link"
+        elif at in notes:
+            yield f"{listed.describe_row(at)} gets a link, but may be a note and no student"
+        elif any("\n" in row[each].strip() for each in (column, *listed.name_columns)):
+            yield f"{listed.describe_row(at)} has a name or ID of several lines: check its quotes"
+    if column != listed.platform_column and has_row_numbers(listed, column):
+        yield (
+            f"{listed.file}: `{label}` seems to number the rows, which changes when a student joins: "
+            f"choose a column of logins or addresses{listed.id_option}"
+        )
+
+
+def _find_notes(listed: ClassList, column: int) -> set[int]:
+    """Return the rows that have only an ID that is no address, unless most rows are like that."""
+    found = {
+        at
+        for at, row in enumerate(listed.rows)
+        if "@" not in row[column] and not any(cell.strip() for cell in (*row[:column], *row[column + 1 :]))
+    }
+    return found if 2 * len(found) < len(listed.rows) else set()
+
+
+def list_current_ids(listed: ClassList, known: Known) -> dict[str, str]:
+    """Map the ID of each known student to its spelling in the list."""
+    if listed.id_column is None or not listed.is_id_certain:
+        return {}
+    entries = [*_read_entries(listed, listed.id_column).values()]
+    return {known_id: entries[at].id for at, known_id in match_unchanged(entries, _list_names(known)).items()}
+
+
+def identify(enrolled: Enrolled, current_ids: Mapping[str, str], course: str = "") -> Student:
+    """Return a student as the results need them. An LTI user's id is not that of a class list.
+
+    Names repeat across courses and on platforms, so there the name ends with the ID and the course.
+    """
+    name = enrolled.name or enrolled.id
+    identifier = current_ids.get(enrolled.id, enrolled.id)
+    if enrolled.platform:
+        student = Student(name, enrolled.id, platform="lti")
+    elif found := _PLATFORM_ID.fullmatch(identifier):
+        student = Student(name, found[2], platform=cast("Platform", found[1]))
+    else:
+        student = Student(name, login=identifier)
+    if not course and not enrolled.platform:
+        return student
+    suffix = f" ({', '.join(filter(None, (enrolled.id, course)))})"
+    return attrs.evolve(student, name=name + suffix, suffix=suffix, course=course)

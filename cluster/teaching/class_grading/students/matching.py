@@ -1,0 +1,240 @@
+"""Matches submissions with the rows of a class list: by ID, and by name only if there is none."""
+
+from __future__ import annotations
+
+import html
+import re
+from collections import defaultdict
+from collections.abc import Iterator, Sequence
+from itertools import combinations, pairwise
+
+import attrs
+
+from cluster.teaching.class_grading.students.class_list import ClassList, is_reliable_id
+from cluster.teaching.class_grading.students.lms_exports import GROUP_NAME
+from cluster.teaching.class_grading.students.table import Row, clean_cell
+from cluster.teaching.class_grading.students.worksheet import Columns
+from cluster.teaching.scoring.gradebook.student_identity import fold_id, split_words
+from cluster.teaching.scoring.model.paths import composed
+from cluster.teaching.scoring.model.submission import Student, Submission
+
+_NUMBER = re.compile(r"\d+\Z")
+_BRACKETS = re.compile(r" \([^()]*\)\Z")
+_REMOVED_BY_MOODLE = re.compile(r"""[\x00-\x1f\x7f-\x9f&<>"`|':\\/]""")
+_REPLACED_BY_ZIP = re.compile(r"[*?]")
+
+_NAME_COLUMNS = 3
+"""Leading columns that may hold the parts of a name, whatever their headings."""
+
+
+def match_rows(class_list: ClassList, students: Sequence[Student]) -> tuple[dict[int, int], list[str]]:
+    """Return the index of the student for each row that has exactly one, and warnings about the others."""
+    index = _Index(class_list, students)
+    claims: dict[int, list[int]] = defaultdict(list)
+    unmatched = []
+    for at, student in enumerate(students):
+        rows = index.find(student)
+        for row in rows:
+            claims[row].append(at)
+        if not rows:
+            unmatched.append(student.name)
+    warnings = [f"not in the class list, or there several times: {', '.join(unmatched)}"] if unmatched else []
+    for conflict in dict.fromkeys(tuple(each) for each in claims.values() if len(each) > 1):
+        names = ", ".join(students[at].name for at in conflict)
+        warnings.append(f"{names} match the same row of the class list: enter this grade by hand")
+    return {row: each[0] for row, each in claims.items() if len(each) == 1}, warnings + index.warnings
+
+
+def add_statuses(class_list: ClassList, submissions: Sequence[Submission]) -> list[Submission]:
+    """Return the submissions, with the status of drafts and late work from Moodle's worksheet."""
+    statuses: dict[int, dict[str, None]] = defaultdict(dict)
+    if columns := class_list.worksheet:
+        for row, at in match_rows(class_list, [each.student for each in submissions])[0].items():
+            if status := columns.describe_status(class_list.rows[row]):
+                statuses[at][status] = None  # members of a group may have different deadlines
+    return [
+        attrs.evolve(each, status=" / ".join(statuses[at])) if at in statuses else each
+        for at, each in enumerate(submissions)
+    ]
+
+
+def is_canvas_name(exported: str, name: str) -> bool:
+    """Whether the name in a Canvas export is this student's. A group's file has the id of one member."""
+    return sorted(_joined(exported)) == sorted(_joined(name))
+
+
+def may_be_groups(students: Sequence[Student]) -> bool:
+    """Whether the names of a Moodle export look like groups, whose ids are not those of participants."""
+    names = [_base_name(student) for student in students]
+    if any(GROUP_NAME.search(name) for name in names) or not all(student.number for student in students):
+        return True
+    return len(set(names)) > 1 and all(len(name.split()) == 1 for name in names)
+
+
+class _Index:
+    """The rows of a class list by each kind of key.
+
+    Attributes:
+        warnings: about matches that the teacher should check.
+    """
+
+    def __init__(self, class_list: ClassList, students: Sequence[Student]) -> None:
+        self._list = class_list
+        self._columns = class_list.worksheet
+        self._group_column = self._columns.group if self._columns else None
+        self._is_id_reliable = class_list.id_column is not None and is_reliable_id(
+            class_list, class_list.id_column
+        )
+        self._rows: dict[tuple[str, object], set[int]] = defaultdict(set)
+        for at, row in enumerate(class_list.rows):
+            for key in self._keys(row):
+                self._rows[key].add(at)
+        self.warnings: list[str] = []
+        self._groups: dict[str, set[int]] = {}
+        self._trusts_ids = True
+        if self._columns:
+            self._classify_export(self._columns, [each for each in students if each.platform == "moodle"])
+
+    def _keys(self, row: Row) -> Iterator[tuple[str, object]]:
+        listed = self._list
+        if listed.platform_column is not None and (
+            number := _NUMBER.search(row[listed.platform_column].strip())
+        ):
+            yield "id", number[0]
+        if listed.id_column is not None:
+            yield "own", _spell_login(row[listed.id_column])
+        has_columns = listed.is_id_certain and listed.name_columns
+        columns = (listed.id_column, *listed.name_columns) if has_columns else range(len(row))
+        cells = [row[at].strip() for at in columns if at is not None and at != self._group_column]
+        for cell in filter(None, cells):
+            yield "login", _spell_login(cell)
+            yield "login", _spell_login(cell).partition("@")[0]
+            yield "name", frozenset(split_words(cell))
+            yield "name", _joined(cell)  # Canvas writes `leeann`
+        parts = [row[at] for at in listed.name_columns]
+        for names in (parts, *combinations(parts, 2), *pairwise(cells[:_NAME_COLUMNS])):
+            yield "name", frozenset(split_words(" ".join(names)))
+
+    def _get(self, kind: str, key: object) -> set[int]:
+        return self._rows.get((kind, key), set()) if key else set()
+
+    def _classify_export(self, columns: Columns, students: Sequence[Student]) -> None:
+        """Decide whether a Moodle export has the ids of groups or of participants, which may be equal."""
+        has_participants = any(
+            self._has_name(columns, row, each) for each in students for row in self._get("id", each.number)
+        )
+        candidates = () if has_participants else columns.possible_groups
+        for column in candidates if columns.group is None else (columns.group,):
+            groups = _index_groups(self._list.rows, column, columns.submitted_at)
+            if any(_base_name(each).strip() in groups for each in students):
+                self._groups = groups
+                return
+        self._trusts_ids = columns.group is None and (has_participants or columns.name is None)
+        if students and self._trusts_ids and not has_participants:
+            self.warnings.append(
+                "the worksheet has no names, so only ids were matched: these are wrong for group submissions"
+            )
+
+    def find(self, student: Student) -> set[int]:
+        """Return the student's row, or those of a group's members; none if the match is ambiguous."""
+        name = _base_name(student)
+        if self._groups:
+            return self._groups.get(name.strip(), set())
+        if student.number and student.platform == self._list.platform:
+            rows = self._get("id", student.number)
+            if (columns := self._columns) and not self._trusts_ids:
+                rows = {row for row in rows if self._resembles(columns, row, student)}
+        elif student.login and ((rows := self._find_login(student)) or self._has_all_logins()):
+            self._compare_names(rows, student)
+        elif not (rows := self._find_name(name)):
+            short = _BRACKETS.sub("", name)
+            if len(rows := self._find_name(short)) == 1:
+                self.warnings.append(f"{name} was matched with {short} in the class list: check this")
+        return rows if len(rows) == 1 else set()
+
+    def _has_all_logins(self) -> bool:
+        """Whether a student whose login is not in the ID column is absent: a namesake is another person."""
+        return self._list.is_id_certain and self._is_id_reliable
+
+    def _find_login(self, student: Student) -> set[int]:
+        """Return the rows with a login. A number of a row or a seat counts only with the student's name."""
+        login = _spell_login(student.login)
+        own = self._get("own", login)
+        rows = own or self._get("login", login)
+        if not login.isdecimal() or (own and self._is_id_reliable):
+            return rows
+        names = {row: self._split_names(row, student) for row in rows}
+        return {row for row, (listed, known) in names.items() if listed <= known or known <= listed}
+
+    def _compare_names(self, rows: set[int], student: Student) -> None:
+        for row in rows if len(rows) == 1 else ():
+            listed, known = self._split_names(row, student)
+            if listed and known and listed.isdisjoint(known):
+                self.warnings.append(
+                    f"{student.name} has the ID {student.login}, which is that of "
+                    f"{self._list.read_name(self._list.rows[row])} in the class list: check this"
+                )
+
+    def _split_names(self, row: int, student: Student) -> tuple[set[str], set[str]]:
+        """Return the words of a row's name and of a student's, for which the login may stand in."""
+        name = "" if _base_name(student) == student.login else _base_name(student)
+        return {*split_words(self._list.read_name(self._list.rows[row]))}, {*split_words(name)}
+
+    def _find_name(self, name: str) -> set[int]:
+        by_words = self._get("name", frozenset(split_words(name))) | self._get("name", _joined(name))
+        return self._get("own", _spell_login(name)) or self._get("login", _spell_login(name)) or by_words
+
+    def _has_name(self, columns: Columns, row: int, student: Student) -> bool:
+        """Whether a row has the student's whole name. In an anonymous export that is `Participant`."""
+        cells = self._list.rows[row]
+        name = _base_name(student)
+        label = _joined(_NUMBER.sub("", cells[columns.identifier].strip()))
+        others = {columns.group, *columns.possible_groups}
+        known = {label, *(_joined(cell) for at, cell in enumerate(cells) if at not in others)} - {""}
+        # Moodle before 4.1 exports the submission of a group as `Group-Member`.
+        names = {_joined(name[at.end() :]) for at in re.finditer(r"\A|-", name)}
+        return not known.isdisjoint(names if columns.group is not None else [_joined(name)])
+
+    def _resembles(self, columns: Columns, row: int, student: Student) -> bool:
+        """Whether a row has the student's name; without groups it may have been changed or badly encoded."""
+        if self._has_name(columns, row, student):
+            return True
+        if columns.group is not None or columns.name is None:
+            return False
+        cell = self._list.rows[row][columns.name]
+        words = {word for word in split_words(_base_name(student)) if not word.isdigit()}
+        return not words.isdisjoint(split_words(cell)) or ("?" in cell and not student.name.isascii())
+
+
+def _index_groups(rows: Sequence[Row], column: int, time_column: int | None) -> dict[str, set[int]]:
+    """Return the members' rows by each name that a group can have in an export; none if groups share it."""
+    members: dict[str, set[int]] = defaultdict(set)
+    for at, row in enumerate(rows):
+        for name in _exported_names(row[column]):
+            members[name].add(at)
+
+    def count_groups(found: set[int]) -> int:
+        """Groups of the same name differ in the time of their submissions."""
+        return len({(rows[at][column], time_column and rows[at][time_column]) for at in found})
+
+    return {name: found if count_groups(found) == 1 else set() for name, found in members.items()}
+
+
+def _exported_names(group: str) -> set[str]:
+    """Return a group's name as Moodle cleans it for a folder: `R&D_2` is `Ramp;D 2`, or unescaped `RD 2`."""
+    texts = (html.escape(group, quote=False), group)
+    cleaned = {_REMOVED_BY_MOODLE.sub("", composed(text).replace("_", " ")).strip() for text in texts}
+    return (cleaned | {_REPLACED_BY_ZIP.sub("_", name) for name in cleaned}) - {""}
+
+
+def _spell_login(text: str) -> str:
+    """Return a login as it is compared. Brightspace puts `#` in front of it."""
+    return fold_id(clean_cell(text)).removeprefix("#")
+
+
+def _base_name(student: Student) -> str:
+    return student.name.removesuffix(student.suffix)
+
+
+def _joined(text: str) -> str:
+    return "".join(split_words(text))

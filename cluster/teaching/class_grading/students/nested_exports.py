@@ -1,0 +1,118 @@
+"""Tells the folder of an export from a student's folder that has something with a platform's name in it."""
+
+from __future__ import annotations
+
+from collections import defaultdict
+from collections.abc import Iterable, Iterator, Sequence
+from pathlib import Path
+from typing import NamedTuple
+
+from cluster.errors import JobError
+from cluster.source.java_text import is_source
+from cluster.teaching.class_grading.students.folder_names import is_export
+from cluster.teaching.class_grading.students.lms_exports import locate_export, read_export
+from cluster.teaching.scoring.files.trees import is_archive
+from cluster.teaching.scoring.model.files import Entry, Tree
+from cluster.teaching.scoring.model.submission import Student, Submission
+
+
+class Origin(NamedTuple):
+    """A folder in which a platform's name identifies a student.
+
+    Attributes:
+        parents: that folder and those above it, up to the given path, unless they are named like an export.
+        is_personal: it has only one student, or programs without a platform's name.
+    """
+
+    student: Student
+    folder: Path
+    parents: Sequence[Path]
+    is_personal: bool
+
+
+def separate_export(tree: Tree) -> tuple[list[Submission], Tree] | None:
+    """Return the submissions that a platform names, and the files of students who have plain folders.
+
+    Returns None if nothing has a platform's name. Plain folders count if they are at least half of all.
+    """
+    if not any(map(_is_exported, tree)):
+        exported = read_export(tree)
+        return (exported, []) if exported else None
+    entries = _group(tree)
+    while len(entries) == 1 and any(locate_export(file.name) for files in entries.values() for file in files):
+        ((name, files),) = entries.items()
+        tree = [file.named(file.name[len(name) + 1 :]) for file in files]
+        entries = _group(tree)
+    exported = read_export(tree)
+    if exported[0].student.platform == "canvas":  # its reader has counted the other names
+        return exported, []
+    plain = [name for name, files in entries.items() if not any(map(_is_exported, files))]
+    is_certain = len(exported) > 1 or any(is_export(name) for name in entries if name not in plain)
+    is_stray = len(plain) == 1 and (is_certain or is_source(plain[0]))
+    if 2 * len(plain) < len(entries) or is_stray:
+        return exported, []
+    exports = {name for name, files in entries.items() if name not in plain and _is_export(name, files)}
+    exported = read_export([file for name in entries if name in exports for file in entries[name]])
+    return exported, [file for file in tree if file.name.partition("/")[0] not in exports]
+
+
+def list_origins(path: Path, tree: Tree, submissions: Iterable[Submission]) -> Iterator[Origin]:
+    """Yield the folders of the students whom a platform identifies in a folder or a zip file."""
+    folders = {file.member: folder for file in tree if (folder := locate_export(file.name)) is not None}
+    students: defaultdict[str, set[Student]] = defaultdict(set)
+    for each in submissions:
+        if each.student.number or each.student.login:
+            for folder in {folders[file.member] for file in each.files if file.member in folders}:
+                students[folder].add(each.student)
+    programs = [file.name for file in tree if file.member not in folders and _is_program(file)]
+    for folder, found in students.items():
+        parts = folder.split("/")[:-1]
+        doubtful = [at for at, part in enumerate(parts, 1) if not is_export(part) and part != path.stem]
+        parents = [path.joinpath(*parts[:at]) for at in doubtful]
+        is_personal = len(found) == 1 or any(name.startswith(folder) for name in programs)
+        yield from (Origin(student, path / folder, parents, is_personal) for student in found)
+
+
+def check_origins(origins: Iterable[Origin]) -> None:
+    """Refuse a student's second submission if it lies in what may be a classmate's folder.
+
+    Raises:
+        JobError: there is one. It would replace the first if it is newer.
+    """
+    by_student: defaultdict[tuple[str, str], list[Origin]] = defaultdict(list)
+    for origin in origins:
+        by_student[origin.student.number, origin.student.login].append(origin)
+    problems = [
+        f"{origin.folder} has a second submission of {origin.student.name}, but may be another student's "
+        "folder: if it is an export, name it in the command; otherwise rename what is in it"
+        for found in by_student.values()
+        for origin in found
+        if origin.is_personal
+        and any(not other.folder.is_relative_to(parent) for other in found for parent in origin.parents)
+    ]
+    if problems:
+        raise JobError("\n".join(problems))
+
+
+def _group(tree: Tree) -> dict[str, list[Entry]]:
+    """Group files by the first part of their names, without the groups that can't be a student's."""
+    top: defaultdict[str, list[Entry]] = defaultdict(list)
+    for file in tree:
+        top[file.name.partition("/")[0]].append(file)
+    return {name: files for name, files in top.items() if any(map(_is_work, files))}
+
+
+def _is_export(name: str, files: Tree) -> bool:
+    return locate_export(name) is not None or is_export(name) or len(read_export(files)) > 1
+
+
+def _is_work(file: Entry) -> bool:
+    return _is_exported(file) or _is_program(file)
+
+
+def _is_exported(file: Entry) -> bool:
+    return locate_export(file.name) is not None
+
+
+def _is_program(file: Entry) -> bool:
+    return is_source(file.name) or is_archive(file.name)

@@ -1,0 +1,430 @@
+"""Finds the submissions in files, folders and zip files.
+
+Unless they are a platform's export, each student has a folder, a zip file or a single source. ILIAS names
+the folders `Lee_Ann_ann01_1234`, GitHub Classroom `bank-ann`.
+"""
+
+from __future__ import annotations
+
+import os
+import re
+from collections import Counter, defaultdict
+from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
+from contextlib import suppress
+from datetime import datetime
+from itertools import accumulate
+from pathlib import Path
+
+import attrs
+
+from cluster.errors import JobError
+from cluster.formatting import abbreviate
+from cluster.limits import MIB
+from cluster.projects.layout import BUILD_FOLDERS
+from cluster.source.declarations import Declarations, read_declarations
+from cluster.source.java_text import is_source, stem_of
+from cluster.teaching.class_grading.students.folder_names import (
+    LATE,
+    SOURCE_FOLDERS,
+    TESTS,
+    is_class,
+    is_collection,
+    is_project_part,
+)
+from cluster.teaching.class_grading.students.lms_exports import (
+    authored,
+    is_superseded,
+    locate_export,
+    read_export,
+)
+from cluster.teaching.class_grading.students.nested_exports import (
+    Origin,
+    check_origins,
+    list_origins,
+    separate_export,
+)
+from cluster.teaching.scoring.files.trees import (
+    ARCHIVE,
+    entry_of,
+    files_of,
+    inside,
+    is_archive,
+    is_other_archive,
+    whole_tree_of,
+    without_generated,
+)
+from cluster.teaching.scoring.model.files import Entry, Tree, Unreadable
+from cluster.teaching.scoring.model.paths import composed
+from cluster.teaching.scoring.model.submission import Student, Submission
+
+_PEEK_MAX = 4 * MIB
+"""Bytes of the loose sources, from the smallest, whose declarations show whether one student wrote them."""
+
+_HEADER_MAX = 32 * 1024
+"""Bytes of a source in which its package is looked for."""
+
+_ILIAS = re.compile(r"(?P<last>[^_]+)_(?P<first>[^_]+)_(?P<login>.+)_(?P<number>\d+)")
+
+_BUILDS = ("pom.xml", "build.xml", "build.gradle", "settings.gradle")
+"""Files at the top of a project, which is one submission however many folders it has."""
+
+_UNASSIGNED_MAX = 20
+
+
+def submissions_in(paths: Sequence[Path], apart: Collection[Path] = ()) -> list[Submission]:
+    """Return the submissions of `find_submissions`."""
+    return find_submissions(paths, apart)[0]
+
+
+def find_submissions(
+    paths: Sequence[Path], apart: Collection[Path] = ()
+) -> tuple[list[Submission], list[str]]:
+    """Return all submissions, sorted by name, and a warning for each path with files that belong to none.
+
+    Args:
+        apart: files and folders to exclude, such as the assignment.
+
+    Raises:
+        JobError: there is none, something can't be read, or one may be in a classmate's name.
+    """
+    found: list[tuple[Submission, bool]] = []
+    warnings = []
+    prefixes: list[str] = []
+    wrapped: list[tuple[Student, Path]] = []
+    origins: list[Origin] = []
+    for path in paths:
+        name = composed(Path(os.path.abspath(path)).name)
+        if path.is_dir() or is_archive(path.name):
+            label = name if path.is_dir() else name[: -len(ARCHIVE)]
+            try:
+                tree = whole_tree_of(path, apart)
+            except Unreadable as error:
+                if len(paths) == 1 or not path.is_file() or is_collection(label):
+                    raise
+                warnings.append(str(error))  # it may have been an export
+                found.append((_single(label, [entry_of(path)]), False))
+                continue
+            submissions, prefix = _split(tree, label, prefixes)
+            is_repeat = bool(LATE.search(name)) or prefix in prefixes
+            prefixes += [prefix] if prefix else []
+            warnings += _report_unassigned(path, tree, submissions)
+            warnings += _report_packages(path, submissions)
+            warnings += _report_possible_exports(path, submissions)
+            if len(paths) == 1 and path.is_dir():
+                warnings += _report_only_folder(path, label, tree, submissions)
+            wrapped += _find_wrapped(path, tree, submissions)
+            origins += list_origins(path, tree, submissions)
+        elif is_other_archive(path.name):
+            raise Unreadable(f"{path}: only zip files can be read: unpack it, and name the folder")
+        else:
+            file = entry_of(path)
+            is_repeat = False
+            submissions = read_export([file]) or [Submission(Student(Path(name).stem), (file,))]
+        found += [(each, is_repeat) for each in submissions]
+    if not found:
+        raise JobError(f"no submissions in {', '.join(map(str, paths))}")
+    check_origins(origins)
+    warnings += _report_wrapped(wrapped, (each.student for each, _is_repeat in found))
+    return sorted(_disambiguate(_latest(found)), key=lambda each: each.student.name.casefold()), warnings
+
+
+def _report_unassigned(path: Path, tree: Tree, submissions: Iterable[Submission]) -> list[str]:
+    assigned = {file.member for each in submissions for file in each.files}
+    names = [
+        file.name
+        for file in without_generated(tree)
+        if file.member not in assigned and not is_superseded(file.name)
+    ]
+    more = f" and {len(names) - _UNASSIGNED_MAX} more" if len(names) > _UNASSIGNED_MAX else ""
+    return [f"{path}: in no submission: {', '.join(names[:_UNASSIGNED_MAX])}{more}"] if names else []
+
+
+def _report_possible_exports(path: Path, submissions: Sequence[Submission]) -> Iterator[str]:
+    """Warn of a student's folder that has nothing but one submission with a platform's name."""
+    for each in submissions:
+        is_wrapper = not each.student.platform and all(
+            locate_export(file.name) is not None for file in each.files
+        )
+        if is_wrapper and (inner := read_export(each.files)):
+            yield (
+                f"{path}: {each.student.name} was taken for a student, although it has the submission of "
+                f"{inner[0].student.name}. If it is an export, name it in the command"
+            )
+
+
+def _report_only_folder(
+    path: Path, label: str, tree: Tree, submissions: Sequence[Submission]
+) -> Iterator[str]:
+    """Warn if a folder is taken for a student, although it may be a class of one: `week3/ann/Kiln.java`."""
+    top = _top(without_generated(tree))
+    if len(top) != 1 or [each.student.name for each in submissions] != [label]:
+        return
+    ((name, files),) = top.items()
+    is_named_like_source = any(stem_of(file.name.rpartition("/")[2]) == name for file in files)
+    is_project = name.lower() in SOURCE_FOLDERS or is_collection(name) or is_named_like_source
+    if name != label and _is_folder(name, files) and not is_project and not _is_package(name, files):
+        yield f"{path}: the student is called {label}. If {name} is the student, pass {path / name}"
+
+
+def _find_wrapped(
+    path: Path, tree: Tree, submissions: Iterable[Submission]
+) -> Iterator[tuple[Student, Path]]:
+    """Yield each student with an id whose files lie in a folder without it, and that folder."""
+    tops = {file.member: file.name.partition("/")[0] for file in tree if "/" in file.name}
+    for each in submissions:
+        key = each.student.number or each.student.login
+        if each.files and key not in (top := tops.get(each.files[0].member, key)):
+            yield each.student, path / top
+
+
+def _report_wrapped(wrapped: Iterable[tuple[Student, Path]], students: Iterable[Student]) -> list[str]:
+    """Warn of a second submission that a classmate could have made up, by naming it as the platform does."""
+    counts = Counter(map(_identify, students))
+    names: dict[Path, list[str]] = defaultdict(list)
+    for student, folder in wrapped:
+        if counts[_identify(student)] > 1:
+            names[folder].append(student.name)
+    return [
+        f"{folder} has one of several submissions of {abbreviate(each)}: "
+        "check that it is an export, and not another student's folder"
+        for folder, each in names.items()
+    ]
+
+
+def _identify(student: Student) -> tuple[str, str, str]:
+    return student.platform, student.number, student.login
+
+
+def _report_packages(path: Path, submissions: Sequence[Submission]) -> list[str]:
+    """Warn of students who are named like a folder of a project: the path may be a single submission."""
+    names = [each.student.name for each in submissions if len(submissions) > 1 and _was_package(each)]
+    folders = [each.student.name for each in submissions if each.student.name.lower() in SOURCE_FOLDERS]
+    start = f"{path}: each folder was taken for a student, although"
+    if folders and len(submissions) > 1:
+        return [f"{start} {abbreviate(folders)} may be part of a project. If so, remove its other versions"]
+    if names:
+        return [
+            f"{start} {abbreviate(names)} may be a Java package. "
+            "If it is one submission, move its files into a folder `src`"
+        ]
+    return []
+
+
+def _was_package(submission: Submission) -> bool:
+    name = submission.student.name
+    source = next((file for file in submission.files if is_source(file.name)), None)
+    return source is not None and _is_package(name, [source.named(f"{name}/{source.name}")])
+
+
+def _split(whole: Tree, label: str, prefixes: Sequence[str]) -> tuple[list[Submission], str]:
+    """Return the submissions of a tree, which may be one, and the prefix that was removed from their names.
+
+    Args:
+        prefixes: those of earlier trees.
+    """
+    if separated := separate_export(whole):
+        exported, plain = separated
+        others, prefix = _split_students(plain, prefixes)
+        return [*exported, *others], prefix
+    tree = without_generated(whole)
+    while (top := _top(tree)) and len(top) == 1:
+        name, files = next(iter(top.items()))
+        if [file.name for file in files] == [name] or _is_package(name, files):
+            break
+        whole = [file.named(file.name[len(name) + 1 :]) for file in whole if file.name.startswith(f"{name}/")]
+        if exported := read_export(whole):
+            return exported, ""
+        tree = without_generated(whole)
+        if is_collection(label) or name.startswith(tuple(prefixes)):
+            label = name
+    if not top:
+        return [_single(label, whole)] if files_of(whole) else [], ""
+    if len(top) == 1 or _is_single_submission(top, label):
+        label = next(iter(top)) if is_collection(label) else label
+        prefix = next((each for each in prefixes if label.startswith(each)), "")
+        return [_single(label.removeprefix(prefix), tree)], prefix
+    return _split_students(whole, prefixes)
+
+
+def _split_students(whole: Tree, prefixes: Sequence[str]) -> tuple[list[Submission], str]:
+    """Return a submission for each top-level folder or program, and the prefix of their names."""
+    students = {name: files for name, files in _top(whole).items() if _may_be_student(name, files)}
+    known = (each for each in prefixes if students and all(name.startswith(each) for name in students))
+    prefix = next(known, "") or _prefix([*students])
+    return [_single(name[len(prefix) :], _below(name, files)) for name, files in students.items()], prefix
+
+
+def _prefix(names: Sequence[str]) -> str:
+    """Return the common prefix up to a hyphen: GitHub Classroom writes `bank-ann` and `bank-bo`."""
+    first = names[0] if len(names) > 1 else ""
+    ends = [at + 1 for at, char in enumerate(first) if char == "-"]
+    return next(
+        (first[:end] for end in reversed(ends) if all(name.startswith(first[:end]) for name in names)), ""
+    )
+
+
+def _single(label: str, tree: Tree) -> Submission:
+    if found := _ILIAS.fullmatch(label):
+        student = Student(f"{found['first']} {found['last']}", found["number"], found["login"], "ilias")
+        return Submission(student, tree)
+    return Submission(Student(stem_of(label).removesuffix(ARCHIVE)), authored(tree))
+
+
+def _top(tree: Tree) -> dict[str, list[Entry]]:
+    """Group files by the first part of their names."""
+    top: dict[str, list[Entry]] = defaultdict(list)
+    for file in tree:
+        top[file.name.partition("/")[0]].append(file)
+    return dict(top)
+
+
+def _below(name: str, files: Sequence[Entry]) -> Tree:
+    """Take the folder's name from the files in it; a single file or zip file keeps its own."""
+    return [file.named(file.name[len(name) + 1 :] or file.name) for file in files]
+
+
+def _is_folder(name: str, files: Sequence[Entry]) -> bool:
+    return files[0].name != name
+
+
+def _may_be_student(name: str, files: Sequence[Entry]) -> bool:
+    if _is_folder(name, files):
+        return bool(without_generated(files)) or name.lower() not in BUILD_FOLDERS
+    return _is_program(name)
+
+
+def _is_program(name: str) -> bool:
+    return is_source(name) or is_archive(name) or is_other_archive(name)
+
+
+def _is_single_submission(top: Mapping[str, Sequence[Entry]], label: str) -> bool:
+    """Whether the top-level files and folders belong to one student."""
+    sources = [files[0] for name, files in top.items() if is_source(name)]
+    sources.sort(key=lambda source: source.size)
+    totals = accumulate(source.size for source in sources)
+    declared = {
+        s.name: _peek(s, s.size) for s, total in zip(sources, totals, strict=True) if total <= _PEEK_MAX
+    }
+    types = [each.names() for each in declared.values()]
+    if len(set().union(*types)) < sum(map(len, types)):  # nobody writes the same class twice
+        return False
+    if any(name.lower().startswith(_BUILDS) and not _is_folder(name, files) for name, files in top.items()):
+        return True
+    if not SOURCE_FOLDERS.isdisjoint(map(str.lower, top)):
+        return not _has_rival_programs(top, label)
+    folders = [(name, files) for name, files in top.items() if _is_folder(name, files)]
+    if sources:
+        return not _has_student_folders(declared, folders, sum(map(is_archive, top)))
+    if folders:
+        return _has_only_packages(top, folders)
+    return not any(is_archive(name) or is_other_archive(name) for name in top)
+
+
+def _has_rival_programs(top: Mapping[str, Sequence[Entry]], label: str) -> bool:
+    """Whether several folders or zip files beside one such as `src` have the same source, as students do."""
+    counts: Counter[str] = Counter()
+    for name, files in top.items():
+        is_part = is_project_part(name) or (name.lower() in SOURCE_FOLDERS and not is_class(label))
+        if not is_part and not _is_package(name, files):
+            counts.update(set(_list_source_names(files)))
+    return any(count > 1 for count in counts.values())
+
+
+def _list_source_names(files: Iterable[Entry]) -> Iterator[str]:
+    """Yield the file names of the sources, also of those in zip files."""
+    for file in files:
+        with suppress(Unreadable):  # reported when the submission is graded
+            members = inside(file) if is_archive(file.name) else [file]
+            yield from (each.name.rpartition("/")[2] for each in members if is_source(each.name))
+
+
+def _has_only_packages(
+    top: Mapping[str, Sequence[Entry]], folders: Sequence[tuple[str, Sequence[Entry]]]
+) -> bool:
+    """Whether the folders are the packages of one program, perhaps with its tests, libraries and data."""
+    packages = {name: files for name, files in folders if _is_package(name, files)}
+    if len(packages) == len(folders):
+        return True
+    others = (files for name, files in top.items() if name not in packages and name.lower() not in TESTS)
+    if not packages or any(_is_program(file.name) for files in others for file in files):
+        return False
+    # Students who use their names as packages write the same classes.
+    classes = [
+        {file.name.rpartition("/")[2] for file in files if is_source(file.name)}
+        for files in packages.values()
+    ]
+    return len(set().union(*classes)) == sum(map(len, classes))
+
+
+def _has_student_folders(
+    sources: Mapping[str, Declarations], folders: Iterable[tuple[str, Sequence[Entry]]], archives: int
+) -> bool:
+    """Whether the folders beside loose sources are those of other students, not parts or older versions."""
+    counts: Counter[str] = Counter()
+    for name, files in folders:
+        if any(is_archive(file.name) for file in files):
+            archives += 1
+        if not _is_package(name, files):
+            counts.update({file.name.rpartition("/")[2] for file in files if is_source(file.name)})
+    if archives > 1 or any(count > 1 for count in counts.values()):
+        return True
+    public = ((file, declarations.public) for file, declarations in sources.items())
+    return any(f"{name}.java" in counts and not file.startswith(name) for file, name in public)
+
+
+def _is_package(name: str, files: Sequence[Entry]) -> bool:
+    """Whether a folder is a Java package, according to a source in it."""
+    source = next((file for file in files if is_source(file.name)), None)
+    return source is not None and source.name.rpartition("/")[0] + "/" == _peek(source, _HEADER_MAX).folder
+
+
+def _peek(source: Entry, count: int) -> Declarations:
+    """Read the declarations in the first bytes of a source; those of one that can't be read are empty."""
+    return read_declarations(source.peek(count).decode("latin-1"))
+
+
+def _latest(found: Sequence[tuple[Submission, bool]]) -> list[Submission]:
+    """Keep the newest submission of each person.
+
+    Args:
+        found: each submission, and whether it is in a folder of repeated ones. Only then does an equal name
+            without an id mean the same person.
+    """
+    repeated = {each.student.name.casefold() for each, is_repeat in found if is_repeat}
+    latest: dict[object, Submission] = {}
+    count: dict[object, int] = defaultdict(int)
+    for at, (each, _is_repeat) in enumerate(found):
+        student = each.student
+        person: object = student.name.casefold() if student.name.casefold() in repeated else at
+        if student.number or student.login:
+            person = _identify(student)
+        count[person] += 1
+        if person not in latest or _time_of(each) >= _time_of(latest[person]):
+            latest[person] = each
+    return [
+        each if count[person] == 1 else _with_note(each, count[person]) for person, each in latest.items()
+    ]
+
+
+def _time_of(submission: Submission) -> float:
+    return max((file.modified for file in submission.files), default=0.0)
+
+
+def _with_note(last: Submission, count: int) -> Submission:
+    time = f"{datetime.fromtimestamp(_time_of(last)):%Y-%m-%d %H:%M}"
+    return attrs.evolve(last, notes=(*last.notes, f"{count} submissions: that of {time} counts"))
+
+
+def _disambiguate(found: Iterable[Submission]) -> list[Submission]:
+    """Disambiguate equal names by login or id, else by a counter."""
+    taken: dict[str, int] = defaultdict(int)
+    named = []
+    for each in found:
+        student = each.student
+        taken[student.name.casefold()] += 1
+        if (count := taken[student.name.casefold()]) > 1:
+            suffix = f" ({student.login or student.number or count})"
+            student = attrs.evolve(student, name=student.name + suffix, suffix=suffix)
+            each = attrs.evolve(each, student=student)
+        named.append(each)
+    return named

@@ -1,0 +1,198 @@
+"""Reads a CSV file as people save it: finds its encoding, its separator and its row of column names."""
+
+from __future__ import annotations
+
+import csv
+import io
+import re
+from collections.abc import Iterator, Sequence
+from itertools import islice
+from statistics import median_high
+from typing import NamedTuple
+
+import attrs
+
+from cluster.api.exercises import TEXT_MAX
+from cluster.errors import ConfigError
+from cluster.teaching.class_grading.students.headings import count_known_headings
+from cluster.text_files import LEGACY_ENCODING, REMEDY, decode_source
+
+Row = list[str]
+
+ADDRESS = re.compile(r"[^\s@,;]{1,100}@[^\s@,;.]{1,100}\.[^\s@,;]{1,100}")
+
+COLUMNS_MAX = 2000
+"""A gradebook has several columns for each assignment."""
+
+CELLS_MAX = 20_000_000
+"""Rows times columns: short rows are filled up."""
+
+_SEPARATORS = ",;\t|"
+_SEPARATOR_HINT = re.compile(r"\A\"?sep=.\"?[,;\t]*(?=\n)", re.IGNORECASE)
+"""An optional first line for Excel."""
+
+_FIELD_MAX = 64 * 1024 * 1024
+"""Characters of a cell: a worksheet contains each student's online text."""
+
+_HEAD_ROWS = 40
+"""Rows in which the column names are looked for."""
+
+_QUOTED_MAX = 40
+
+
+@attrs.frozen
+class Table:
+    """The rows below the column names. All are as long as `header`, and none is empty.
+
+    Attributes:
+        file: its name, for messages.
+        lines: the line in which each row starts.
+        separator: empty if there is only one column.
+        warnings: about the encoding, and about rows that are ignored or may be misread.
+    """
+
+    file: str
+    header: Row
+    rows: tuple[Row, ...]
+    lines: tuple[int, ...]
+    separator: str
+    warnings: tuple[str, ...]
+
+    def describe_row(self, at: int) -> str:
+        """Return a row's place and beginning."""
+        return f"{self.file}: line {self.lines[at]} ({_quote(self.rows[at])})"
+
+
+class _Record(NamedTuple):
+    line: int
+    last_line: int
+    cells: Row
+
+    @property
+    def width(self) -> int:
+        """The number of cells without the empty ones at the end."""
+        return max(at for at, cell in enumerate(self.cells, 1) if cell.strip())
+
+
+def read_table(data: bytes, file: str) -> Table:
+    """Read a CSV file.
+
+    Raises:
+        ConfigError: it is none, has no row below the column names, or has a quote that is not closed.
+    """
+    if data.startswith((b"PK\3\4", b"\xd0\xcf\x11\xe0")):
+        raise ConfigError(f"{file}: this is a spreadsheet: save it as CSV")
+    text, is_legacy = decode_source(data)
+    if re.match(r"\s*<(?:[!?]|html|table)", text, re.IGNORECASE):
+        raise ConfigError(f"{file}: this is HTML or XML: open it in a spreadsheet, and save it as CSV")
+    text = _SEPARATOR_HINT.sub("", text)
+    csv.field_size_limit(max(csv.field_size_limit(), _FIELD_MAX))
+    try:
+        separator = max(_SEPARATORS, key=lambda each: _rate_separator(text, each))
+        records = list(_parse(text, separator))
+    except csv.Error as error:
+        raise ConfigError(f"{file}: not a valid CSV file: {error}") from error
+    _check_quotes(text, separator, records, file)
+    table = _arrange(records, separator, file)
+    warnings = [f"{file}{LEGACY_ENCODING}: if names are wrong, {REMEDY}"] if is_legacy else []
+    return attrs.evolve(table, warnings=(*warnings, *table.warnings))
+
+
+def _parse(text: str, separator: str) -> Iterator[_Record]:
+    """Yield the rows that are not empty."""
+    reader = csv.reader(io.StringIO(text), delimiter=separator, skipinitialspace=True)
+    line = 1
+    for cells in reader:
+        if any(map(str.strip, cells)):
+            yield _Record(line, reader.line_num, cells)
+        line = reader.line_num + 1
+
+
+def _rate_separator(text: str, separator: str) -> tuple[int, bool, int, int]:
+    """Prefer the separator that shows known headings, then the one that gives rows of equal length."""
+    head = list(islice(_parse(text, separator), _HEAD_ROWS))
+    if not head:
+        return 0, False, 0, 0
+    header, *rows = head[_find_header(head) :]
+    equal = sum(len(row.cells) == len(header.cells) for row in rows)
+    return _count_headings(header.cells), header.width > 1, equal, header.width
+
+
+def _find_header(head: Sequence[_Record]) -> int:
+    """Return the index of the column names. Titles and details of the course may be above them."""
+    counts = [_count_headings(each.cells) for each in head]
+    if max(counts) > 1:
+        return counts.index(max(counts))
+    # A single known heading may be a student's cell, such as the role `Student`, or part of a title.
+    widths = [each.width for each in head]
+    first = next((at for at in range(len(head) - 1) if 2 * widths[at] > median_high(widths[at + 1 :])), 0)
+    if max(widths) == 1:
+        return counts.index(max(counts))
+    wider = (at for at in range(first, len(head)) if counts[at] and widths[at] > max([0, *widths[:at]]))
+    return next(wider, first)
+
+
+def _count_headings(row: Row) -> int:
+    cells = [cell.strip() for cell in row[:COLUMNS_MAX]]
+    return 0 if any(map(ADDRESS.fullmatch, cells)) else count_known_headings(cells)
+
+
+def _check_quotes(text: str, separator: str, records: Sequence[_Record], file: str) -> None:
+    """Refuse a quote that is not closed, because the following rows would be part of its cell."""
+    lines = text.split("\n")
+    for record in records:
+        if record.last_line > record.line:
+            own = io.StringIO("\n".join(lines[record.line - 1 : record.last_line]))
+            try:
+                next(csv.reader(own, delimiter=separator, skipinitialspace=True, strict=True))
+            except csv.Error:
+                raise ConfigError(
+                    f'{file}: line {record.line} has a quote (") that is not closed: close or remove it'
+                ) from None
+
+
+def _arrange(records: Sequence[_Record], separator: str, file: str) -> Table:
+    start = _find_header(records[:_HEAD_ROWS]) if records else 0
+    header = [cell.strip() for cell in records[start].cells] if records else []
+    body = records[start + 1 :]
+    warnings = [
+        f"{file}: line {each.line} ({_quote(each.cells)}) is above the column names, and is ignored"
+        for each in records[:start]
+    ]
+    if any(map(ADDRESS.fullmatch, header)):  # the first row is a student's
+        header = [f"Column {at + 1}" for at in range(len(header))]
+        body = records[start:]
+    rows = []
+    for record in body:
+        if [cell.strip().lstrip("\ufeff") for cell in record.cells[: len(header) + 1]] == header:
+            warnings.append(f"{file}: line {record.line} repeats the column names, and is ignored")
+            continue
+        if any(map(str.strip, record.cells[len(header) :])):
+            warnings.append(
+                f"{file}: line {record.line} ({_quote(record.cells)}) has more cells than there are column "
+                f"names: put a cell that contains {separator!r} in quotes"
+            )
+        rows.append(record)
+    if not rows:
+        raise ConfigError(f"{file}: expected a row of column names, and below it a row for each student")
+    width = max(len(header), *(each.width for each in rows))
+    if width > COLUMNS_MAX or width * len(rows) > CELLS_MAX:
+        raise ConfigError(f"{file}: a class list may have {COLUMNS_MAX} columns and {CELLS_MAX} cells")
+    cells = tuple(_resize(each.cells, width) for each in rows)
+    lines = tuple(each.line for each in rows)
+    return Table(file, _resize(header, width), cells, lines, separator if width > 1 else "", tuple(warnings))
+
+
+def _resize(row: Row, width: int) -> Row:
+    return row[:width] + [""] * (width - len(row))
+
+
+def _quote(row: Row) -> str:
+    text = clean_cell(", ".join(cell[:_QUOTED_MAX] for cell in row[:_QUOTED_MAX] if cell.strip()))
+    return text if len(text) <= _QUOTED_MAX else f"{text[:_QUOTED_MAX]}…"
+
+
+def clean_cell(text: str) -> str:
+    """Return an ID or a name as one line without invisible characters."""
+    visible = text if text.isprintable() else "".join(each if each.isprintable() else " " for each in text)
+    return " ".join(visible.split())[:TEXT_MAX]

@@ -1,0 +1,161 @@
+"""Connects the parts of exercises, and adds them to a gateway."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Iterable
+from functools import wraps
+
+import attrs
+
+from twisted.web.server import Request
+
+from cluster.api.authoring import AUTHORING
+from cluster.api.drafts import DRAFT
+from cluster.api.exercises import ATTEMPTS, COMPLETIONS, DIAGNOSTICS, EXERCISES, PAGE, RUN
+from cluster.api.gradebook import COURSE_PAGE, COURSES, TEACHER_LINKS
+from cluster.gateway.auth.early_check import GuardedRoute
+from cluster.gateway.extension import Extension
+from cluster.gateway.problems import Reply
+from cluster.gateway.routes.context import RouteContext
+from cluster.gateway.routes.endpoint import Endpoint
+from cluster.gateway.routes.openapi_parts import ApiPart
+from cluster.teaching.exercise_server.lti.http_client import Fetch
+from cluster.teaching.exercise_server.lti.sender import GRADE_WAITS
+from cluster.teaching.exercise_server.lti.service import Lti
+from cluster.teaching.exercise_server.readers.pool import Readers
+from cluster.teaching.exercise_server.routes.acceptance_routes import AcceptanceRoutes
+from cluster.teaching.exercise_server.routes.attachment_route import AttachmentRoute
+from cluster.teaching.exercise_server.routes.authoring_routes import AuthoringRoutes
+from cluster.teaching.exercise_server.routes.class_routes import ClassRoutes
+from cluster.teaching.exercise_server.routes.course_routes import COURSE, CourseRoutes
+from cluster.teaching.exercise_server.routes.draft_routes import DraftRoutes
+from cluster.teaching.exercise_server.routes.gradebook_routes import GRADEBOOK, GradebookRoutes
+from cluster.teaching.exercise_server.routes.link_routes import LinkRoutes
+from cluster.teaching.exercise_server.routes.openapi import describe_api
+from cluster.teaching.exercise_server.routes.owner_routes import KEPT_FILES, OwnerRoutes
+from cluster.teaching.exercise_server.routes.page_routes import (
+    EXERCISE_PAGE,
+    OWN_COURSE_PAGE,
+    PACKAGE,
+    PageRoutes,
+)
+from cluster.teaching.exercise_server.routes.regrade_routes import REGRADE, RegradeRoutes
+from cluster.teaching.exercise_server.routes.student_routes import ATTEMPT, StudentRoutes
+from cluster.teaching.exercise_server.routes.teacher_routes import EXERCISE, TeacherRoutes
+from cluster.teaching.exercise_server.routes.term_routes import TermRoutes
+from cluster.teaching.exercise_server.routes.trials import TrialRoutes
+from cluster.teaching.exercise_server.service.catalog import Catalog
+from cluster.teaching.exercise_server.service.queue import ATTEMPT_WAITS, AttemptQueue
+from cluster.teaching.exercise_server.service.quota_monitor import QuotaMonitor
+from cluster.teaching.exercise_server.service.runner import Runner
+from cluster.teaching.exercise_server.service.students import Students
+from cluster.teaching.exercise_server.service.sweeper import Sweeper
+from cluster.teaching.exercise_server.service.teachers import Teachers
+from cluster.teaching.exercise_server.service.unreachable import UnreachableData
+from cluster.telemetry.metrics import Reading
+from cluster.telemetry.readings import exercise_readings, quota_readings
+
+VARIABLES = (
+    (re.compile(f"^{EXERCISES}/[^/<]+"), EXERCISE),
+    (re.compile(f"^{COURSES}/[^/<]+"), COURSE),
+    (re.compile("(?<=<exercise>/courses/)[^/<]+"), "<course>"),
+    (re.compile("(?<=>/students/)[^/<]+"), "<student>"),
+    (re.compile("(?<=/attempts/)[^/<]+"), "<number>"),
+    (re.compile("(?<=/student/attachments/)[^/<]+"), "<attachment>"),
+    (re.compile(f"^{PAGE}/[^/<]+"), EXERCISE_PAGE),
+    (re.compile(f"^{COURSE_PAGE}/[^/<]+"), OWN_COURSE_PAGE),
+)
+"""The ids in paths, and what replaces them in metrics and logs."""
+
+QUERY_PARAMETERS = {
+    ("POST", ATTEMPTS): ("wait",),
+    ("GET", ATTEMPT): ("wait",),
+    ("GET", GRADEBOOK): ("course", "export"),
+    ("GET", COURSE): ("export",),
+    ("GET", f"{EXERCISE}/task"): ("course",),
+    ("GET", KEPT_FILES): ("course",),
+    ("POST", REGRADE): ("course", "all"),
+    **{(method, REGRADE): ("course",) for method in ("GET", "PATCH", "DELETE")},
+    **{("POST", path): () for path in (RUN, DIAGNOSTICS, COMPLETIONS, DRAFT)},
+}
+
+
+class Exercises(Extension):
+    """The exercises of a gateway. Grading starts and stops with its jobs."""
+
+    variables = VARIABLES
+    query_parameters = QUERY_PARAMETERS
+    page_packages = (PACKAGE,)
+
+    def __init__(self, context: RouteContext, fetch: Fetch) -> None:
+        """`fetch` calls learning platforms."""
+        self._settings = context.settings
+        self.catalog = Catalog(context.jobs, context.limits_max.cpu_s)
+        self.runner = Runner(context)
+        self.students = Students(context)
+        self.queue = AttemptQueue(context, self.catalog, self.runner, self.students)
+        self._teachers = Teachers(context, self.students)
+        publisher = TeacherRoutes(context, self._teachers, self.students, self.catalog)
+        readers = Readers(context)
+        self._teacher_routes = (
+            publisher,
+            AuthoringRoutes(context, self._teachers, publisher, self.runner, readers),
+            OwnerRoutes(context, self._teachers, self.students, readers),
+            GradebookRoutes(context, self._teachers, self.students),
+            RegradeRoutes(context, self._teachers, self.queue),
+            CourseRoutes(context, self._teachers, self.students),
+            TermRoutes(context, self._teachers),
+            ClassRoutes(context, self._teachers),
+            AcceptanceRoutes(context, self._teachers, self.queue),
+            LinkRoutes(context, self._teachers, self.students),
+        )
+        self._routes = (
+            StudentRoutes(context, self.students, self.catalog, self.runner, self.queue),
+            AttachmentRoute(self.students, self.catalog),
+            DraftRoutes(context, self.students, self.catalog),
+            TrialRoutes(context, self.students, self.catalog, self.runner),
+        )
+        self.lti = Lti(context, fetch)
+        sweeper = Sweeper(context, (*ATTEMPT_WAITS, *GRADE_WAITS))
+        self._unreachable = UnreachableData(context.access)
+        self._quota = QuotaMonitor(context, self._unreachable)
+        self.services = (self.queue, sweeper, self.lti.sender, self._quota)
+
+    def endpoints(self) -> Iterable[tuple[str, str, Endpoint]]:
+        for routes in (*self._teacher_routes, *self._routes):
+            for path, method, endpoint in routes.endpoints():
+                yield path, method, self._wait_for_key(endpoint)
+        yield from self.lti.endpoints()
+        yield from PageRoutes().endpoints()
+
+    def _wait_for_key(self, endpoint: Endpoint) -> Endpoint:
+        """Let the requests to a gateway that is starting wait until it can check their credentials."""
+
+        @wraps(endpoint)
+        async def handle(request: Request, **variables: str) -> Reply | None:
+            self.students.record_arrival(request)
+            await self.students.load_key()
+            return await endpoint(request, **variables)
+
+        return handle
+
+    def guarded_routes(self) -> Iterable[GuardedRoute]:
+        paths = (EXERCISES, f"{EXERCISES}/", COURSES, f"{COURSES}/", TEACHER_LINKS, f"{AUTHORING}/")
+        return (
+            *map(self._teachers.guard, paths),
+            *(route for routes in self._routes for route in routes.guarded_routes()),
+            *self.lti.guarded_routes(),
+        )
+
+    def describe(self) -> ApiPart:
+        return describe_api(self._settings)
+
+    def list_store_warnings(self) -> Iterable[str]:
+        return tuple(filter(None, (self._quota.warning, self._unreachable.warning)))
+
+    def read_metrics(self) -> Iterable[Reading]:
+        yield from exercise_readings(*attrs.astuple(self.lti.sender.backlog))
+        yield from quota_readings(
+            self._quota.share, self._quota.held, by_tenant=self._settings.tenant_metrics
+        )

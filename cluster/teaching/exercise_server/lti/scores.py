@@ -1,0 +1,92 @@
+"""Writes the scores of the Assignment and Grade Services 2.0, and interprets a platform's responses. Pure."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Iterator
+from datetime import UTC, datetime
+from http import HTTPStatus
+
+import msgspec
+
+from cluster.teaching.exercise_server.lti.http_client import FetchResponse
+from cluster.teaching.exercise_server.store.lti import ClaimedGrade
+
+CANVAS_SUBMISSION = "https://canvas.instructure.com/lti/submission"
+"""Canvas' extension of a score, which other platforms ignore."""
+
+MESSAGE_MAX = 200
+"""Characters of a platform's message that are kept."""
+
+_BODY_BYTES_MAX = 4096
+_MESSAGE_FIELDS = ("message", "error_description", "reason", "detail", "error", "errors")
+_OUTAGES = frozenset({408, 429, 502, 503, 504})
+
+
+def locate_scores(line_item: str) -> str:
+    """Return the URL that accepts the scores of a gradebook's column (3.4.1)."""
+    path, mark, query = line_item.partition("?")
+    return f"{path.rstrip('/')}/scores{mark}{query}"
+
+
+def encode_score(grade: ClaimedGrade, stamp: float, *, is_new_submission: bool) -> bytes:
+    """Return the body of a request (3.4).
+
+    Args:
+        is_new_submission: Canvas records the time of submission, and counts one of the student's attempts.
+    """
+    score: dict[str, object] = {
+        "userId": grade.user,
+        "timestamp": _format_time(stamp),
+        CANVAS_SUBMISSION: {"new_submission": is_new_submission},
+    }
+    if grade.points is None:
+        score |= {"activityProgress": "Initialized", "gradingProgress": "NotReady"}
+    else:
+        score |= {"activityProgress": "Completed", "gradingProgress": "FullyGraded"}
+        score |= {"scoreGiven": grade.points, "scoreMaximum": grade.points_max}
+        if grade.submitted is not None:
+            score["submission"] = {"submittedAt": _format_time(grade.submitted)}
+    return msgspec.json.encode(score)
+
+
+def is_outage(response: FetchResponse) -> bool:
+    """Whether the platform is unavailable or throttles, whatever the request was."""
+    # Older versions of Canvas throttle with 403, and only this header tells that from a refusal.
+    is_exhausted = re.fullmatch(r"0(\.0*)?|-[0-9.]+", response.headers.get("x-rate-limit-remaining", ""))
+    return response.status in _OUTAGES or (response.status == HTTPStatus.FORBIDDEN and bool(is_exhausted))
+
+
+def describe_response(response: FetchResponse) -> str:
+    """Return the status with the platform's own message, as one line. Only people interpret this text."""
+    # Moodle's message is the reason phrase.
+    text = _read_message(response) or response.phrase
+    line = " ".join("".join(each if each.isprintable() else " " for each in text[:_BODY_BYTES_MAX]).split())
+    if len(line) > MESSAGE_MAX:
+        line = line[: MESSAGE_MAX - 1] + "…"
+    return f"status {response.status}: {line}" if line else f"status {response.status}"
+
+
+def _read_message(response: FetchResponse) -> str:
+    body = response.body[:_BODY_BYTES_MAX]
+    try:
+        return " ".join(_find_texts(msgspec.json.decode(body)))
+    except (msgspec.DecodeError, ValueError, RecursionError):
+        is_plain = response.headers.get("content-type", "").startswith("text/plain")
+        return body.decode(errors="replace") if is_plain else ""
+
+
+def _find_texts(value: object) -> Iterator[str]:
+    """Yield the strings of a JSON value; of an object with a usual field for messages, only that field's."""
+    if isinstance(value, str):
+        yield value
+    elif isinstance(value, list):
+        for each in value:
+            yield from _find_texts(each)
+    elif isinstance(value, dict):
+        messages = [value[name] for name in _MESSAGE_FIELDS if value.get(name)]
+        yield from _find_texts(messages[:1] or list(value.values()))
+
+
+def _format_time(seconds: float) -> str:
+    return datetime.fromtimestamp(seconds, UTC).isoformat(timespec="milliseconds")

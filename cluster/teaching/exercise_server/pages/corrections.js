@@ -1,0 +1,125 @@
+// The dialogs that change rules, extensions and manual points.
+
+import { choiceField, editFields, lineField, numberField, textField, timeField } from "./forms.js";
+import { formatDate, formatError, formatPoints, formatShare } from "./grade-notes.js";
+import { capitalize } from "./hints.js";
+import { exercisePath } from "./link-gateway.js";
+import { read, write } from "./storage.js";
+import { GatewayError } from "./student.js";
+
+const ATTEMPTS = { min: 1, max: 1000 };
+const COMMENT_MAX = 4000;
+const NAME_MAX = 200;
+const AUTHOR_KEY = "javacluster.author";
+const ZONE = `Times are in your time zone, ${new Intl.DateTimeFormat().resolvedOptions().timeZone}.`;
+
+/** @param {Rules} rules */
+const listRuleFields = (rules) => [
+  timeField("opens", "Opens", rules.opens),
+  timeField("deadline", "Deadline", rules.deadline),
+  timeField("late_until", "Late work until", rules.late_until),
+  numberField("late_penalty", "Late penalty in %", rules.late_penalty, {
+    min: 0,
+    max: 100,
+    decimals: true,
+    required: true,
+  }),
+  numberField("attempts", "Attempts", rules.attempts, { ...ATTEMPTS, placeholder: "Any number" }),
+  choiceField("counts", "Grade", rules.counts, [
+    ["best", "The best attempt counts"],
+    ["last", "The last attempt counts"],
+  ]),
+  timeField("reveal", "Reveal hidden tests", rules.reveal),
+  choiceField("closed", "State", rules.closed, [
+    [false, "Follows the times above"],
+    [true, "Closed: nobody can run or submit"],
+  ]),
+];
+
+/** Change the rules of the selected course, or else those of the exercise.
+ * @type {(parent: ParentNode, gateway: TeacherGateway, book: Gradebook, course?: string) => Promise<unknown>} */
+export function editRules(parent, gateway, { exercise, rules }, course) {
+  const selected = exercise.courses.find(({ id }) => id === course);
+  const exempt = exercise.courses.filter(({ own_rules }) => own_rules.length).map(({ name }) => name);
+  const path = exercisePath({ exercise: exercise.id }, course ? `courses/${course}` : "");
+  const note =
+    !course && exempt.length ? ` These courses keep the rules that they set: ${exempt.join(", ")}.` : "";
+  return editFields(parent, {
+    title: selected ? `Rules for all students of ${selected.name}` : "Rules for all students",
+    text: `Changes also apply to stored attempts, and so may change grades.${note} ${ZONE}`,
+    fields: listRuleFields(rules),
+    preview: (changes) => gateway.call("PATCH", path, { ...changes, dry_run: true }),
+    save: (changes) => gateway.call("PATCH", path, changes),
+  });
+}
+
+/** @typedef {(method: string, body?: object) => Promise<StudentDetails>} CallStudent */
+
+const createAuthorField = () =>
+  lineField(
+    "author",
+    "Your name",
+    read("sessionStorage", AUTHOR_KEY) ?? "",
+    NAME_MAX,
+    "Optional, for the history of the grade",
+  );
+
+/** Return a function that saves changes, unless someone else has changed one of these settings meanwhile.
+ * The refusal shows their values, and the next call replaces them.
+ * @type {(call: CallStudent, student: Student, names: (keyof Adjustments)[]) => (changes: Record<string, unknown>) => Promise<StudentDetails>} */
+function guardAgainstOverwriting(call, student, names) {
+  let seen = student.adjustments;
+  return async (changes) => {
+    write("sessionStorage", AUTHOR_KEY, String(changes.author));
+    const expected = Object.fromEntries(names.map((name) => [name, seen[name]]));
+    try {
+      return await call("PATCH", { ...changes, expected });
+    } catch (error) {
+      if (!(error instanceof GatewayError && error.status === 409)) throw error;
+      seen = (await call("GET")).student.adjustments;
+      if (names.every((name) => seen[name] === expected[name])) throw error;
+      throw new Error(`${formatError(error)} Save again to store your changes anyway`);
+    }
+  };
+}
+
+/** @type {(parent: ParentNode, details: StudentDetails, call: CallStudent) => Promise<StudentDetails | null>} */
+export function editExtension(parent, { student, rules }, call) {
+  const { deadline, attempts } = student.adjustments;
+  const usual = "Leave it empty for the rule of the class";
+  const deadlineHint = deadline ? usual : `${usual}: ${rules.deadline ? formatDate(rules.deadline) : "none"}`;
+  const attemptsHint = attempts ? usual : `${usual}: ${rules.attempts ?? "any number"}`;
+  const save = guardAgainstOverwriting(call, student, ["deadline", "attempts"]);
+  return editFields(parent, {
+    title: `Extension for ${student.name || student.id}`,
+    text: `It applies to this student only. ${ZONE}`,
+    fields: [
+      timeField("deadline", "Deadline", deadline, deadlineHint),
+      numberField("attempts", "Attempts in all", attempts, ATTEMPTS, attemptsHint),
+    ],
+    notes: [createAuthorField()],
+    preview: async (changes) => {
+      const details = await call("PATCH", { ...changes, is_extension: true, dry_run: true });
+      return { ...details, warnings: details.warnings.map(capitalize) };
+    },
+    save: (changes) => save({ ...changes, is_extension: true }),
+  });
+}
+
+/** @type {(parent: ParentNode, details: StudentDetails, call: CallStudent) => Promise<StudentDetails | null>} */
+export function editPoints(parent, { student, points_max: maximum }, call) {
+  const { points, comment } = student.adjustments;
+  const limits = { min: 0, max: maximum, decimals: true };
+  const earlier = student.grade?.manual && student.grade.points_max !== maximum;
+  const hint = `${earlier ? `Now ${formatShare(student.grade)}. ` : ""}Leave it empty for the points of the attempts`;
+  return editFields(parent, {
+    title: `Points and comment for ${student.name || student.id}`,
+    text: "Manual points replace the grade, also after further attempts or a regrade.",
+    fields: [
+      numberField("points", `Points of ${formatPoints(maximum)}`, points, limits, hint),
+      textField("comment", "Comment", comment, COMMENT_MAX, "The student sees it"),
+    ],
+    notes: [createAuthorField()],
+    save: guardAgainstOverwriting(call, student, ["points", "comment"]),
+  });
+}

@@ -1,0 +1,124 @@
+// The students' page: it reads the link, and shows the exercise or the reason why it can't.
+
+import { addAnnouncer } from "./announcer.js";
+import { Assignment, explainRefusal } from "./assignment.js";
+import { requireBrowser } from "./browser.js";
+import { drawSizeMenu } from "./code-size.js";
+import { Countdown } from "./countdown.js";
+import { $, button, el } from "./dom.js";
+import { DraftPanel } from "./draft-panel.js";
+import { Drafts } from "./drafts.js";
+import { parseLink } from "./exercise-link.js";
+import { OWN_URL } from "./gateway.js";
+import { drawState } from "./grades.js";
+import { setUpTheme } from "./header.js";
+import { capitalize } from "./hints.js";
+import { mount } from "./mount.js";
+import { offerOwnTab } from "./own-tab.js";
+import { Playground } from "./playground.js";
+import { addHeightSplitter } from "./splitter.js";
+import { GatewayError, StudentGateway } from "./student.js";
+import { messageOf } from "./text.js";
+
+const OPENING_POLL_MS = 60_000;
+const NOT_STORED = "This browser can't keep a draft here. Submit or download your code before you leave.";
+
+requireBrowser();
+setUpTheme();
+offerOwnTab();
+window.addEventListener("hashchange", () => location.reload());
+const { parent: root, createEditor } = await mount($("host"), "page", [
+  "exercise.css",
+  "statement.css",
+  "drafts.css",
+]);
+addAnnouncer(root);
+$("theme").before(drawSizeMenu(root));
+
+/** @type {(title: string, text: string, kind: string, ...more: HTMLElement[]) => void} */
+function showState(title, text, kind, ...more) {
+  const state = drawState(title, text, kind);
+  state.setAttribute("role", "status");
+  state.append(...more);
+  root.replaceChildren(state);
+}
+
+/** Return the exercise once it has opened.
+ * @param {StudentGateway} gateway */
+async function waitForOpening(gateway) {
+  for (;;) {
+    const view = await gateway.view(() =>
+      showState("Connecting", "The server can't be reached yet.", "busy"),
+    );
+    Object.assign($("title"), { textContent: view.title, dir: "auto" });
+    if (view.language) $("title").lang = view.language;
+    $("student").textContent = view.student ?? "";
+    document.title = `${view.title} · javacluster`;
+    const remaining = view.rules.opens ? Date.parse(view.rules.opens) - Date.parse(view.now) : 0;
+    if (remaining <= 0) return view;
+    const { closed } = view.rules;
+    const text = `${explainRefusal(view)}${closed ? "" : " This page will show it then."}`;
+    showState(closed ? "Closed" : "Not open yet", text, "empty");
+    const delay = Math.min(remaining, OPENING_POLL_MS) + 1000 * Math.random();
+    await new Promise((resolve) => setTimeout(resolve, delay));
+  }
+}
+
+/** @param {NonNullable<ReturnType<typeof parseLink>>} link */
+async function start(link) {
+  const gateway = new StudentGateway(OWN_URL, link);
+  const countdown = new Countdown(root, gateway);
+  const view = await waitForOpening(gateway);
+  gateway.locked = new Set(view.files.filter(({ locked }) => locked).map(({ name }) => name));
+  gateway.runsTests = view.grades_tests;
+  gateway.addsJars = view.has_jars;
+  const drafts = new Drafts(link, view);
+  const stored = link.practice ? null : await gateway.draft().catch(() => null); // the panel tries again
+  // Without a draft, the student goes on from the last attempt.
+  const last = drafts.load() || stored?.draft ? undefined : view.attempts.at(-1);
+  const resumed = last ? [drafts.fromAttempt(await gateway.attempt(last.number))] : [];
+  const parent = el("div", { id: "code" });
+  root.replaceChildren(parent);
+  root.classList.add("exercise");
+  const originals = [...resumed, drafts.original];
+  const playground = new Playground({
+    parent,
+    gateway,
+    saved: drafts,
+    originals,
+    createEditor,
+    notStored: NOT_STORED,
+  });
+  addHeightSplitter(playground.runner.element);
+  const draftPanel = new DraftPanel({ gateway, playground, drafts, stored, practice: link.practice });
+  const assignment = new Assignment({ root, gateway, playground, drafts, draftPanel, view });
+  countdown.watch(playground.workspace);
+  root.querySelector("#saving")?.prepend(countdown.element);
+  root.querySelector("#views")?.append(countdown.copy);
+  if (last) playground.announce(`This is the code of attempt ${last.number}.`);
+  playground.workspace.check();
+  $("skip").addEventListener("click", () => {
+    assignment.showCode();
+    playground.workspace.focus();
+  });
+}
+
+$("skip").addEventListener("click", (event) => event.preventDefault()); // the fragment is the credential
+const link = parseLink(location);
+if (link) {
+  showState("Loading the exercise", "", "busy");
+  await start(link).catch((error) => {
+    const text = `${capitalize(messageOf(error))}.`;
+    if (error instanceof GatewayError && error.status === 401) showState("No access", text, "caution");
+    else
+      showState(
+        "The exercise can't be loaded",
+        text,
+        "caution",
+        button({}, () => location.reload(), "Try again"),
+      );
+  });
+} else {
+  const text = "Open the exercise in your course, or copy your whole link, including the part after #.";
+  showState("This link is incomplete", text, "caution");
+}

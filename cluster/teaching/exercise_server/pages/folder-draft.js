@@ -1,0 +1,249 @@
+// An assignment's folder while it is edited. The gateway says what each file is for, and changes assignment.yml.
+// A draft has the solution, so it is kept like the token: until the tab closes.
+
+import { read, write } from "./storage.js";
+import { formatSize, toBase64 } from "./text.js";
+
+/** @typedef {import("./token-gateway.js").TokenGateway} TokenGateway */
+/** @typedef {"statement" | "solution" | "starter" | "rows" | "junit" | "other"} Part */
+/** @typedef {ProjectFile & {part: Part}} FolderFile */
+/** The exercise that a draft corrects. `revision` names the version from which the editing began.
+ * @typedef {{id: string, name: string, revision: string}} Origin */
+/**
+ * @typedef {object} DraftState
+ * @property {Origin | null} origin
+ * @property {string} folderName
+ * @property {FolderFile[]} files
+ * @property {string} settingsFile
+ * @property {Record<string, any>} values the keys of assignment.yml
+ * @property {Record<string, unknown>} changes those that are not in the file's text yet
+ * @property {string | null} parsed the text from which `values` come
+ * @property {string | null} heading the statement's first one; null before the first preview
+ */
+
+/** The key of the draft that is no exercise yet. Other drafts have their exercise's id. */
+export const NEW = "new";
+
+const CASE = "input/output";
+
+/** @type {Record<string, Part>} */
+const PARTS = {
+  solution: "solution",
+  student: "starter",
+  provided: "starter",
+  fallback: "starter",
+  undecided: "starter",
+  test: "junit",
+};
+
+/** @type {(gateway: TokenGateway, key: string) => string} */
+const nameItem = (gateway, key) => `javacluster:folder:${gateway.url}:${key}`;
+
+/** Return a file of the disk with its exact bytes.
+ * @type {(name: string, content?: Blob) => Promise<ProjectFile>} */
+export async function readFile(name, content = new Blob()) {
+  const bytes = new Uint8Array(await content.arrayBuffer());
+  try {
+    return { name, text: new TextDecoder("utf-8", { fatal: true, ignoreBOM: true }).decode(bytes) };
+  } catch {
+    return { name, text: "", base64: toBase64(bytes) };
+  }
+}
+
+/** Return a folder as the gateway takes it.
+ * @type {(name: string, files: ProjectFile[]) => {name: string, files: object, files_base64: object}} */
+export function encodeFolder(name, files) {
+  const sorted = files.toSorted((one, other) => (one.name < other.name ? -1 : 1));
+  const texts = sorted.flatMap((file) => (file.base64 === undefined ? [[file.name, file.text]] : []));
+  const others = sorted.flatMap((file) => (file.base64 === undefined ? [] : [[file.name, file.base64]]));
+  return { name, files: Object.fromEntries(texts), files_base64: Object.fromEntries(others) };
+}
+
+/** Dispatches `change` after each edit. */
+export class FolderDraft extends EventTarget {
+  /** Whether it has work that is not published. */
+  isUnfinished = false;
+  /** Whether that work would survive a reload. */
+  isStored = true;
+  #gateway;
+  /** @type {Promise<unknown>} */
+  #settling = Promise.resolve();
+
+  /**
+   * @param {TokenGateway} gateway
+   * @param {DraftState} state
+   */
+  constructor(gateway, state) {
+    super();
+    this.#gateway = gateway;
+    this.state = state;
+  }
+
+  /** @type {(gateway: TokenGateway, opened: OpenedFolder, origin: Origin | null) => FolderDraft} */
+  static open(gateway, { folder, settings_file, statement_file, roles }, origin) {
+    const texts = Object.entries(folder.files ?? {}).map(([name, text]) => ({ name, text }));
+    const others = Object.entries(folder.files_base64 ?? {}).map(([name, base64]) => ({
+      name,
+      text: "",
+      base64,
+    }));
+    /** @type {FolderFile[]} */
+    const files = [...texts, ...others].map((file) => ({
+      ...file,
+      part: file.name === statement_file && !("base64" in file) ? "statement" : "other",
+    }));
+    const settingsFile = settings_file || "assignment.yml";
+    const state = { origin, folderName: folder.name, files, settingsFile };
+    const draft = new FolderDraft(gateway, {
+      ...state,
+      values: {},
+      changes: {},
+      parsed: null,
+      heading: null,
+    });
+    draft.assignRoles(roles);
+    return draft;
+  }
+
+  /** @type {(gateway: TokenGateway, key: string) => FolderDraft | null} */
+  static restore(gateway, key) {
+    const stored = read("sessionStorage", nameItem(gateway, key));
+    if (!stored) return null;
+    return Object.assign(new FolderDraft(gateway, JSON.parse(stored)), { isUnfinished: true });
+  }
+
+  get key() {
+    return this.state.origin?.id ?? NEW;
+  }
+
+  get title() {
+    return String(this.state.values.title ?? "");
+  }
+
+  /** The folder as the gateway takes it. Call `settle` first. */
+  get folder() {
+    return encodeFolder(this.state.folderName, this.state.files);
+  }
+
+  /** @param {string} name */
+  find(name) {
+    return this.state.files.find((file) => file.name === name);
+  }
+
+  /** @param {Part} part */
+  list(part) {
+    return this.state.files.filter((file) => file.part === part);
+  }
+
+  /** Return a setting that is one name or a list of names.
+   * @type {(key: string) => string[]} */
+  listNames(key) {
+    return [this.state.values[key] ?? []].flat().map(String);
+  }
+
+  /** Sort the files into the parts of the screen. Only the inputs of the top folder are rows.
+   * @param {OpenedFolder["roles"]} roles */
+  assignRoles(roles) {
+    const byPath = new Map(roles.map(({ path, role }) => [path, role]));
+    /** @param {string} name */
+    const isText = (name) => this.find(name)?.base64 === undefined;
+    // A file such as 1.ans may be the output of 1.in, whose row would claim that the solution's output counts.
+    const hasOtherNames = roles.some(({ path, role }) => role === CASE && !/\.(?:in|out)$/.test(path));
+    /** @param {string} stem */
+    const isRow = (stem) =>
+      byPath.has(`${stem}.in`) &&
+      (byPath.has(`${stem}.out`) || !hasOtherNames) &&
+      isText(`${stem}.in`) &&
+      isText(`${stem}.out`);
+    for (const file of this.state.files) {
+      const role = byPath.get(file.name);
+      const stem = /^([^/]+)\.(?:in|out)$/.exec(file.name)?.[1];
+      if (role && file.part === "other")
+        file.part = role === CASE && stem && isRow(stem) ? "rows" : (PARTS[role] ?? "other");
+    }
+  }
+
+  /** Set the text of a file; null removes the file.
+   * @type {(name: string, text: string | null, part: Part) => void} */
+  write(name, text, part) {
+    const file = this.find(name);
+    if (text === null) this.state.files = this.state.files.filter((other) => other !== file);
+    else if (file) file.text = text;
+    else this.state.files.push({ name, text, part });
+    this.changed();
+  }
+
+  /** Add files of the disk to the top folder.
+   * @type {(files: File[], bytesMax: number) => Promise<void>} */
+  async add(files, bytesMax) {
+    const taken = files.find(({ name }) => this.find(name));
+    if (taken) throw new Error(`there already is a file ${taken.name}. Delete or rename it first`);
+    if (files.reduce((sum, { size }) => sum + size, 0) > bytesMax)
+      throw new Error(`an exercise from this page has at most ${formatSize(bytesMax)}`);
+    for (const file of files) this.state.files.push({ ...(await readFile(file.name, file)), part: "other" });
+    this.changed();
+  }
+
+  /** Set a key of assignment.yml; null removes the key.
+   * @type {(key: string, value: unknown) => void} */
+  set(key, value) {
+    if (JSON.stringify(value) === JSON.stringify(this.state.values[key] ?? null)) return;
+    this.state.values[key] = this.state.changes[key] = value;
+    this.changed();
+  }
+
+  /** Let the title follow the statement's first heading, unless the teacher has chosen another title.
+   * @param {string} heading */
+  followHeading(heading) {
+    // Merely opening a published exercise changes nothing.
+    const previous = this.state.heading ?? (this.isUnfinished ? "" : heading);
+    if (!heading) return;
+    this.state.heading = heading;
+    if (heading !== previous && [previous, ""].includes(this.title)) this.set("title", heading);
+  }
+
+  /** Bring the text of assignment.yml and its values into agreement. Throws `GatewayError`. */
+  settle() {
+    const settled = this.#settling.then(() => this.#exchangeSettings());
+    this.#settling = settled.catch(() => {});
+    return settled;
+  }
+
+  dropChanges() {
+    Object.assign(this.state, { values: {}, changes: {}, parsed: null });
+  }
+
+  async #exchangeSettings() {
+    const { state } = this;
+    const readText = () => this.find(state.settingsFile)?.text ?? "";
+    while (readText() !== state.parsed || Object.keys(state.changes).length) {
+      const [text, changes] = [readText(), { ...state.changes }];
+      if (this.find(state.settingsFile)?.base64 !== undefined) {
+        if (!Object.keys(changes).length) return;
+        this.dropChanges();
+        throw new Error(`${state.settingsFile} is not UTF-8, so the page can't change it. Save it as UTF-8`);
+      }
+      /** @type {SettingsText} */
+      const result = await this.#gateway.call("POST", "v1/authoring/settings", { text, changes });
+      if (readText() !== text) continue;
+      for (const key of Object.keys(changes))
+        if (state.changes[key] === changes[key]) delete state.changes[key];
+      state.values = { ...result.values, ...state.changes };
+      state.parsed = result.text;
+      if (result.text !== text) this.write(state.settingsFile, result.text, "other");
+    }
+  }
+
+  changed() {
+    this.isUnfinished = true;
+    const item = nameItem(this.#gateway, this.key);
+    this.isStored = write("sessionStorage", item, JSON.stringify(this.state));
+    if (!this.isStored) write("sessionStorage", item, null); // an older state would look like the latest
+    this.dispatchEvent(new Event("change"));
+  }
+
+  forget() {
+    this.isUnfinished = false;
+    write("sessionStorage", nameItem(this.#gateway, this.key), null);
+  }
+}

@@ -1,0 +1,162 @@
+// A student's requests. The credential comes from the link's fragment, and is sent only as a token.
+
+import { Gateway, problemOf } from "./gateway.js";
+import { fileNameFor } from "./java-text.js";
+
+const TRANSIENT = [0, 429, 502, 503, 504];
+/** After this time without a response, the student decides whether to go on. */
+const PATIENCE_MS = 120_000;
+const BACKOFF_MAX_S = 8;
+const WAIT_S = 20;
+const TIMEOUT_S = WAIT_S + 15;
+/** A practice submission is graded during its request. */
+const PRACTICE_TIMEOUT_S = 600;
+const DOWNLOAD_TIMEOUT_S = 600;
+/** Browsers complete requests of a closed page only up to 64 KiB together. */
+const KEEPALIVE_BYTES_MAX = 30_000;
+const BYTES = "application/octet-stream";
+
+/** A refusal by the gateway; the status is 0 if there was no response. */
+export class GatewayError extends Error {
+  /**
+   * @param {Pick<Problem, "status" | "detail">} problem
+   * @param {number} retryAfter in seconds
+   */
+  constructor({ status, detail }, retryAfter = 0) {
+    super(detail);
+    this.retryAfter = retryAfter;
+    this.status = status;
+    this.transient = TRANSIENT.includes(status);
+  }
+}
+
+/** `randomUUID` is missing on plain HTTP. */
+const createKey = () => crypto.getRandomValues(new Uint32Array(4)).join("-");
+
+export class StudentGateway extends Gateway {
+  api = "v1/student/";
+  restricted = true;
+  runsTests = false;
+  /** The names of the files that the gateway adds by itself.
+   * @type {Set<string>} */
+  locked = new Set();
+  #link;
+  /** The submission that may be stored without our knowing. Sending it again must cost no further attempt.
+   * @type {{content: string, key: string} | null} */
+  #unconfirmed = null;
+  /** The requests for attempts in flight, by path: several parts of a page want the latest attempt at once.
+   * @type {Map<string, Promise<Attempt>>} */
+  #readings = new Map();
+
+  /**
+   * @param {URL} url
+   * @param {{credential: string, practice: boolean}} link
+   */
+  constructor(url, link) {
+    super(url);
+    this.#link = link;
+  }
+
+  get token() {
+    return this.#link.credential;
+  }
+
+  /** A student's credential can't read the runtimes. If no worker has a display, the run does without. */
+  async offersDisplay() {
+    return true;
+  }
+
+  /** @param {{files?: Record<string, unknown>, source?: string, java?: object}} request */
+  adapt({ files = {}, source, java: _java, ...rest }) {
+    const own = Object.entries(files).filter(([name]) => !this.locked.has(name));
+    if (source) own.push([fileNameFor(source), source]);
+    return { ...rest, files: Object.fromEntries(own) };
+  }
+
+  /** Also dispatches the response as the detail of `view`.
+   * @type {(retrying?: () => void) => Promise<StudentView>} */
+  async view(retrying) {
+    const view = await this.#call("v1/student", {}, retrying);
+    this.dispatchEvent(new CustomEvent("view", { detail: view }));
+    return view;
+  }
+
+  /** Return an attempt with its files; with `wait`, after some time for its grading, or for its first timeout.
+   * @type {(number: number, wait?: boolean, untilTimeout?: boolean) => Promise<Attempt>} */
+  attempt(number, wait = false, untilTimeout = false) {
+    const query = `?wait=${WAIT_S}${untilTimeout ? "&until_timeout=1" : ""}`;
+    const path = `${this.api}attempts/${number}${wait ? query : ""}`;
+    const reading =
+      this.#readings.get(path) ?? this.#call(path, {}).finally(() => this.#readings.delete(path));
+    this.#readings.set(path, reading);
+    return reading;
+  }
+
+  /** Return an image or a handout of the statement.
+   * @type {(id: string) => Promise<Blob>} */
+  attachment(id) {
+    const path = `${this.api}attachments/${encodeURIComponent(id)}`;
+    return this.#call(path, { accept: BYTES }, undefined, DOWNLOAD_TIMEOUT_S);
+  }
+
+  /** Read the student's draft, without a retry.
+   * @returns {Promise<StoredDraft>} */
+  draft() {
+    return this.#callOnce(`${this.api}draft`, {});
+  }
+
+  /** Store a draft in place of one of these revisions, without a retry.
+   * @type {(draft: Draft, replaces: string[]) => Promise<StoredDraft>} */
+  saveDraft(draft, replaces) {
+    const body = { draft, replaces };
+    const keepalive = new Blob([JSON.stringify(body)]).size <= KEEPALIVE_BYTES_MAX;
+    return this.#callOnce(`${this.api}draft`, { body, keepalive });
+  }
+
+  /** @type {(files: ProjectFile[], retrying: () => void) => Promise<Attempt>} */
+  async submit(files, retrying) {
+    const own = files.filter((file) => !file.access);
+    const body = { files: Object.fromEntries(own.map(({ name, text }) => [name, text])) };
+    const content = JSON.stringify(body);
+    if (this.#unconfirmed?.content !== content) this.#unconfirmed = { content, key: createKey() };
+    const options = { body, headers: { "Idempotency-Key": this.#unconfirmed.key } };
+    const timeout = this.#link.practice ? PRACTICE_TIMEOUT_S : TIMEOUT_S;
+    const attempt = await this.#call(`${this.api}attempts?wait=2`, options, retrying, timeout);
+    this.#unconfirmed = null;
+    return attempt;
+  }
+
+  /** Send a request until it has a lasting response. Throws `GatewayError`.
+   * @type {(path: string, options: object, retrying?: () => void, timeout?: number) => Promise<any>} */
+  async #call(path, options, retrying, timeout = TIMEOUT_S) {
+    const end = performance.now() + PATIENCE_MS;
+    for (let backoff = 0.5; ; backoff = Math.min(2 * backoff, BACKOFF_MAX_S)) {
+      let delay = backoff;
+      try {
+        return await this.#callOnce(path, options, timeout);
+      } catch (error) {
+        if (!(error instanceof GatewayError && error.transient)) throw error;
+        delay = Math.max(delay, error.retryAfter);
+        if (performance.now() + 1000 * delay > end) throw error;
+      }
+      retrying?.();
+      // With jitter, so that a class does not come back all at once.
+      await new Promise((resolve) => setTimeout(resolve, 1000 * delay * (1 + Math.random() / 2)));
+    }
+  }
+
+  /** Throws `GatewayError`.
+   * @type {(path: string, options: object, timeout?: number) => Promise<any>} */
+  async #callOnce(path, options, timeout = TIMEOUT_S) {
+    let refusal = new GatewayError({ status: 0, detail: "the server can't be reached" });
+    try {
+      const response = await this.fetch(path, { ...options, signal: AbortSignal.timeout(1000 * timeout) });
+      if (response.ok)
+        return await (response.headers.get("Content-Type") === BYTES ? response.blob() : response.json());
+      refusal = new GatewayError(await problemOf(response), Number(response.headers.get("Retry-After")) || 0);
+    } catch {
+      // The connection was lost, perhaps after the gateway had done the work.
+    }
+    throw refusal;
+  }
+}

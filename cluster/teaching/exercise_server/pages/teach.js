@@ -1,0 +1,232 @@
+// The teacher's page: it reads the link or asks for the token, moves between the screens, and refreshes them.
+// The place is kept in the history's state, because the fragment is the credential and a frame may have no storage.
+
+import { addAnnouncer } from "./announcer.js";
+import { requireBrowser } from "./browser.js";
+import { drawSizeMenu } from "./code-size.js";
+import { $, button, el } from "./dom.js";
+import { giveExtraTime } from "./extra-time.js";
+import { OWN_URL } from "./gateway.js";
+import { formatDate, formatError } from "./grade-notes.js";
+import { GradebookScreen } from "./gradebook.js";
+import { drawState } from "./grades.js";
+import { setUpTheme } from "./header.js";
+import { drawText } from "./hints.js";
+import { LinkGateway } from "./link-gateway.js";
+import { mount } from "./mount.js";
+import { offerOwnTab } from "./own-tab.js";
+import { Owner } from "./owner.js";
+import { ReviewScreen } from "./review.js";
+import { drawTokenForm } from "./start-screen.js";
+import { GatewayError } from "./student.js";
+import { warnOfLoopback } from "./student-links.js";
+import { TermScreen } from "./term.js";
+import { TokenGateway } from "./token-gateway.js";
+
+const REFRESH_MS = 60_000;
+const BUSY_REFRESH_MS = 4000;
+
+requireBrowser();
+setUpTheme();
+offerOwnTab();
+window.addEventListener("hashchange", () => location.reload());
+const { parent: root, createEditor } = await mount($("host"), "page", [
+  "exercise.css",
+  "statement.css",
+  "teach.css",
+  "author.css",
+]);
+addAnnouncer(root);
+$("theme").before(drawSizeMenu(root));
+
+/** @type {(title: string, text: string, kind: string, ...more: HTMLElement[]) => void} */
+function showState(title, text, kind, ...more) {
+  const state = drawState(title, text, kind);
+  state.setAttribute("role", "status");
+  state.append(...more);
+  root.classList.remove("exercise");
+  root.replaceChildren(state);
+}
+
+/** @type {(error: unknown, retry: () => unknown) => void} */
+function showFailure(error, retry) {
+  const text = el("p", {}, ...drawText(formatError(error)));
+  if (error instanceof GatewayError && error.status === 401) showState("No access", "", "caution", text);
+  else showState("This page can't be loaded", "", "caution", text, button({}, retry, "Try again"));
+}
+
+/** @implements {TeacherPage} */
+class Router {
+  root = root;
+  createEditor = createEditor;
+  giveExtraTime = giveExtraTime;
+  warnOfLoopback = warnOfLoopback;
+  /** @type {Place} */
+  #place = {};
+  /** @type {TeacherScreen | undefined} */
+  #screen;
+  /** @type {{key: string, screen: TermScreen} | undefined} */
+  #term;
+  #review = new ReviewScreen(this);
+  /** The exercise that was shown last, which keeps its search and order.
+   * @type {{key: string, screen: GradebookScreen} | undefined} */
+  #exercise;
+  #visits = 0;
+  /** Whether the first screen takes the focus, because it replaces the token's form. */
+  #followsForm = Boolean(root.querySelector("#sign-in"));
+  #timer = 0;
+
+  /**
+   * @param {TeacherGateway} gateway
+   * @param {TeacherView} view
+   * @param {Owner} [owner]
+   */
+  constructor(gateway, view, owner) {
+    this.owner = owner;
+    if (owner) owner.page = this;
+    this.gateway = gateway;
+    this.view = view;
+    const first = { exercise: view.exercise || new URLSearchParams(location.search).get("exercise") || "" };
+    if (!view.exercises.some(({ id }) => id === first.exercise)) first.exercise = "";
+    window.addEventListener("popstate", () => this.#visit(history.state ?? first));
+    document.addEventListener("visibilitychange", () => document.hidden || this.refresh());
+    this.#visit(history.state ?? first);
+  }
+
+  /** @type {(place: Place, replace?: boolean) => void} */
+  go(target, replace = false) {
+    const place = { scope: this.#place.scope, ...target };
+    if (replace) history.replaceState(place, "");
+    else history.pushState(place, "");
+    this.#visit(place);
+  }
+
+  /** After a failure the screen stays, so that an open dialog keeps its text. */
+  async refresh() {
+    const screen = this.#screen;
+    if (!screen) return;
+    let failure = "";
+    try {
+      await screen.load();
+    } catch (error) {
+      failure = `This page is not up to date. ${formatError(error)}`;
+    }
+    if (screen !== this.#screen) return;
+    if ($("stale").textContent !== failure) $("stale").textContent = failure;
+    this.#schedule();
+  }
+
+  #schedule() {
+    clearTimeout(this.#timer);
+    const delay = this.#screen?.busy ? BUSY_REFRESH_MS : REFRESH_MS;
+    this.#timer = setTimeout(() => document.hidden || this.refresh(), delay);
+  }
+
+  /** Return the screen of a place, ready to be loaded.
+   * @param {Place} place */
+  async #prepare(place) {
+    const own = await this.owner?.prepare(place);
+    if (own) return own;
+    const { scope = "", exercise, student, person } = place;
+    if (!exercise) {
+      if (this.#term?.key !== scope) this.#term = { key: scope, screen: new TermScreen(this) };
+      return this.#term.screen;
+    }
+    const course = scope || place.course;
+    const key = `${scope}/${exercise}/${course ?? ""}`;
+    if (this.#exercise?.key !== key)
+      this.#exercise = { key, screen: new GradebookScreen(this, { exercise, course }) };
+    const { screen } = this.#exercise;
+    if (!student && !person) return screen;
+    if (!screen.exercise || person) await screen.load();
+    const number = student ?? screen.findStudent(person ?? "");
+    if (!number) return screen;
+    this.#review.select({ exercise, course, student: number }, screen);
+    return this.#review;
+  }
+
+  /** @param {Place} place */
+  async #visit(place) {
+    const visit = ++this.#visits;
+    const shown = this.#screen;
+    this.#screen = undefined;
+    root.setAttribute("aria-busy", "true");
+    // The browser's Back button works during a dialog, which would then edit another student.
+    root.querySelector("dialog")?.close();
+    try {
+      const screen = await this.#prepare(place);
+      if (visit === this.#visits) await screen.load();
+      if (visit !== this.#visits) return;
+      this.#screen = screen;
+      $("title").textContent = screen.title;
+      // With a token, the way back has the course's name.
+      const namesCourse = this.owner ? screen === this.#review : screen !== this.#term?.screen;
+      $("student").textContent = (namesCourse && this.view.course?.name) || "";
+      document.title = `${screen.title} · javacluster`;
+      root.classList.toggle("exercise", screen === this.#review);
+      if (!screen.parts[0].isConnected) root.replaceChildren(...screen.parts);
+      if (shown || this.#followsForm) screen.focus(this.#place);
+      this.#followsForm = false;
+      this.#place = place;
+      this.#schedule();
+    } catch (error) {
+      if (visit !== this.#visits) return;
+      showFailure(error, () => this.#visit(place));
+    }
+    $("stale").textContent = "";
+    root.removeAttribute("aria-busy");
+  }
+}
+
+$("skip").addEventListener("click", (event) => {
+  event.preventDefault(); // the fragment is the credential
+  /** @type {HTMLElement | null} */ (
+    root.querySelector("tbody [tabindex='0'], #side, .sheet button, .parts button, #token")
+  )?.focus();
+});
+
+/** @param {string} credential */
+async function openLink(credential) {
+  showState("Loading the grades", "", "busy");
+  const gateway = new LinkGateway(OWN_URL, credential);
+  /** @type {TeacherView} */
+  const view = await gateway.call("GET", "v1/teacher");
+  $("expiry").textContent = `Link valid until ${formatDate(view.expires, false)}`;
+  $("quota").replaceChildren(...(view.warnings ?? []).flatMap((text) => drawText(`${text}. `)));
+  new Router(gateway, view);
+}
+
+/** Show the start page, after asking for the token if the gateway needs one.
+ * @param {TokenGateway} gateway */
+async function openStartPage(gateway) {
+  $("title").textContent = "For teachers";
+  let owner;
+  try {
+    owner = new Owner(gateway, await gateway.call("GET", "v1/authoring"));
+  } catch (error) {
+    if (!(error instanceof GatewayError) || ![401, 403].includes(error.status)) throw error;
+    if (error.status === 401) return askForToken(gateway);
+    owner = new Owner(gateway, null, error.message);
+  }
+  new Router(gateway, { course: null, exercise: "", exercises: [], expires: "", now: "" }, owner);
+}
+
+/** @param {TokenGateway} gateway */
+function askForToken(gateway) {
+  const form = drawTokenForm(Boolean(gateway.token), (token) => {
+    gateway.useToken(token);
+    openStartPage(gateway).catch(offerReload);
+  });
+  gateway.useToken("");
+  root.replaceChildren(form);
+  form.querySelector("input")?.focus();
+}
+
+/** @param {unknown} error */
+const offerReload = (error) => showFailure(error, () => location.reload());
+
+const credential = location.hash.slice(1);
+if (/^teacher\.[\w.-]+$/.test(credential)) await openLink(credential).catch(offerReload);
+// Any site may frame this page, and could then trick a teacher into clicks. A link is a secret; /teach is not.
+else if (!credential && window.top === window) await openStartPage(new TokenGateway()).catch(offerReload);
+else showState("This link is incomplete", "Copy your whole link, including the part after #.", "caution");

@@ -1,0 +1,181 @@
+"""The endpoints below `/v1/authoring`, which open, change, check and publish an assignment's folder."""
+
+from __future__ import annotations
+
+import mimetypes
+from collections.abc import Callable, Iterable
+from functools import partial
+from http import HTTPStatus
+from typing import TypeVar
+
+from msgspec import UNSET
+
+from twisted.web.server import Request
+
+from cluster.api import authoring as api
+from cluster.api import reader_messages as messages
+from cluster.api.exercises import CONTENT_REQUESTS, Publication
+from cluster.api.schemas import Asked
+from cluster.errors import ConfigError
+from cluster.gateway.core_bridge import SubmitOptions
+from cluster.gateway.problems import HttpProblem, Reply, invalid, line_reply
+from cluster.gateway.routes.context import RouteContext
+from cluster.gateway.routes.endpoint import Endpoint
+from cluster.gateway.server.requests import correlation_of
+from cluster.gateway.store.engine import Engine
+from cluster.gateway.store.lanes import Lane
+from cluster.limits import MIB
+from cluster.teaching.exercise_server.readers.pool import Readers
+from cluster.teaching.exercise_server.readers.programs import CheckPrograms
+from cluster.teaching.exercise_server.routes.teacher_routes import TeacherRoutes
+from cluster.teaching.exercise_server.service.authors import check_revision, name_revision, require_private
+from cluster.teaching.exercise_server.service.runner import Runner
+from cluster.teaching.exercise_server.service.teachers import Teacher, Teachers
+from cluster.teaching.exercise_server.store import exercises
+from cluster.teaching.scoring.files.folders import FolderTooLarge, check_folder, check_size
+from cluster.teaching.scoring.published.version import STATEMENT_MAX
+from cluster.teaching.scoring.statement.attachments import Attachment
+from cluster.teaching.scoring.statement.renderer import render_statement
+from cluster.teaching.scoring.templates import KINDS, read_template
+
+AskedT = TypeVar("AskedT", bound=Asked)
+
+ZIP = "application/zip"
+
+_MEDIA_TYPES = mimetypes.types_map | {".webp": "image/webp"}
+
+
+class AuthoringRoutes:
+    """The endpoints. Checks have readers of their own, so that no short task waits for one."""
+
+    def __init__(
+        self,
+        context: RouteContext,
+        teachers: Teachers,
+        publisher: TeacherRoutes,
+        runner: Runner,
+        readers: Readers,
+    ) -> None:
+        self._context = context
+        self._teachers = teachers
+        self._publisher = publisher
+        self._runner = runner
+        self._readers = readers
+        self._checkers = Readers(context)
+
+    def endpoints(self) -> Iterable[tuple[str, str, Endpoint]]:
+        return (
+            (api.AUTHORING, "GET", self.show_limits),
+            (api.FOLDERS, "POST", self.open_folder),
+            (api.SETTINGS, "POST", self.change_settings),
+            (api.STATEMENTS, "POST", self.preview_statement),
+            (api.PUBLICATIONS, "POST", self.publish),
+            (api.ARCHIVES, "POST", self.pack_folder),
+        )
+
+    async def show_limits(self, request: Request) -> Reply:
+        """Return the templates and limits, if the caller may use the other endpoints."""
+        self._teachers.authenticate(request)
+        require_private(self._context, request)
+        return line_reply(api.AuthoringLimits(tuple(KINDS), api.FOLDER_FILES_MAX, api.FOLDER_BYTES_MAX))
+
+    async def open_folder(self, request: Request) -> Reply:
+        """Return the files of a template, a zip file or a folder, with their roles."""
+        teacher, asked = await self._read(request, api.FolderAsked)
+        if [asked.template, asked.archive, asked.folder].count(UNSET) != 2:
+            raise invalid("$", "send exactly one of `template`, `archive` and `folder`")
+        task: messages.Task
+        if asked.archive is not UNSET:
+            await self._check(request, partial(check_size, 1, len(asked.archive)))
+            task = messages.OpenArchive(asked.name, asked.archive)
+        elif asked.folder is not UNSET:
+            await self._check(request, partial(check_folder, asked.folder))
+            task = messages.OpenFolder(asked.folder)
+        elif asked.template is not UNSET and asked.template in KINDS:
+            task = messages.OpenFolder(api.Folder.of(asked.name, read_template(asked.template)))
+        else:
+            raise invalid("$.template", f"must be one of {', '.join(KINDS)}")
+        opened = await self._readers.perform(teacher.tenant, task, api.OpenedFolder)
+        return await self._context.offload(request, MIB, partial(line_reply, opened))
+
+    async def change_settings(self, request: Request) -> Reply:
+        """Return the text and the values of an assignment.yml after some changes."""
+        teacher, asked = await self._read(request, api.SettingsChange)
+        task = messages.ChangeSettings(asked)
+        try:
+            messages.encode_message(task)
+        except OverflowError as error:
+            raise invalid("$.changes", "a number is too large") from error
+        return line_reply(await self._readers.perform(teacher.tenant, task, api.SettingsText))
+
+    async def preview_statement(self, request: Request) -> Reply:
+        """Render a statement, as the gateway does for students."""
+        _teacher, asked = await self._read(request, api.StatementAsked)
+        if len(asked.markdown) > STATEMENT_MAX:
+            raise invalid("$.markdown", f"a statement may have {STATEMENT_MAX} characters")
+        try:
+            return line_reply(await self._context.offload(request, MIB, partial(_preview, asked)))
+        except ConfigError as error:
+            raise invalid("$.markdown", str(error)) from error
+
+    async def publish(self, request: Request) -> Reply:
+        """Verify a folder as `javacluster publish` does, and store its version with its files."""
+        teacher, asked = await self._read(request, api.FolderPublication)
+        await self._check(request, partial(check_folder, asked.folder))
+        check_earlier = partial(check_revision, asked.name, revision=asked.revision)
+
+        def check_stored(engine: Engine, _now: float) -> None:
+            check_earlier(exercises.find_named(engine.execute, teacher.tenant, asked.name))
+
+        await self._teachers.transact(check_stored, Lane.REPORTS)
+        options = SubmitOptions(tenant=teacher.tenant, correlation=correlation_of(request))
+        programs = CheckPrograms(self._context, self._runner, options)
+        checked = await self._checkers.perform(
+            teacher.tenant, messages.CheckFolder(asked.folder), messages.CheckedFolder, programs.supply
+        )
+        if len(checked.content) > (size_max := CONTENT_REQUESTS * self._context.settings.request_bytes):
+            text = f"the exercise has more than {size_max} bytes: use fewer or shorter outputs"
+            raise HttpProblem(HTTPStatus.REQUEST_ENTITY_TOO_LARGE, text)
+        publication = Publication(
+            asked.name, checked.content, asked.rules, (), asked.course, asked.dry_run, asked.course_id
+        )
+        exercise = await self._publisher.store_version(request, teacher, publication, check_earlier)
+        revision = asked.revision if asked.dry_run else name_revision(exercise.id, exercise.version)
+        status = HTTPStatus.OK if asked.dry_run or asked.revision else HTTPStatus.CREATED
+        published = api.PublishedFolder(exercise, revision, checked.report)
+        return await self._context.offload(request, MIB, partial(line_reply, published, status))
+
+    async def pack_folder(self, request: Request) -> Reply:
+        """Return a folder as a zip file."""
+        teacher, asked = await self._read(request, api.ArchiveAsked)
+        await self._check(request, partial(check_folder, asked.folder))
+        packed = await self._readers.perform(teacher.tenant, messages.PackFolder(asked.folder), bytes)
+        return Reply(HTTPStatus.OK, packed, ZIP, {"Content-Disposition": "attachment"})
+
+    async def _read(self, request: Request, schema: type[AskedT]) -> tuple[Teacher, AskedT]:
+        require_private(self._context, request)
+        return await self._teachers.read(request, schema)
+
+    async def _check(self, request: Request, check: Callable[[], None]) -> None:
+        """Refuse a folder before it takes a reader."""
+        try:
+            await self._context.offload(request, MIB, check)
+        except FolderTooLarge as error:
+            raise HttpProblem(HTTPStatus.REQUEST_ENTITY_TOO_LARGE, str(error)) from error
+        except ConfigError as error:
+            raise invalid("$.folder", str(error)) from error
+
+
+def _preview(asked: api.StatementAsked) -> api.StatementPreview:
+    attachments: dict[str, Attachment] = {}
+    for path in asked.paths:
+        kind = _MEDIA_TYPES.get(f".{path.rpartition('.')[2].lower()}", "")
+        attachment = Attachment(path, kind if kind.startswith("image/") else "", b"")
+        attachments |= {path: attachment, f"/{path}": attachment}
+    rendering = render_statement(asked.markdown, attachments)
+    missing = (
+        f"The statement names {path}, which the folder lacks"
+        for path in rendering.paths
+        if path not in attachments
+    )
+    return api.StatementPreview(rendering.html, (*rendering.warnings, *missing))

@@ -1,0 +1,148 @@
+"""The endpoints of a student's draft. No rule of the exercise applies, as saving uses no attempt."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Sequence
+from contextlib import suppress
+from functools import partial
+from http import HTTPStatus
+from typing import NamedTuple
+
+import msgspec
+
+from twisted.web.server import Request
+
+from cluster.api.drafts import DRAFT, DraftAsked, StoredDraft
+from cluster.errors import ConfigError, Unavailable
+from cluster.gateway.auth.early_check import GuardedRoute
+from cluster.gateway.parsing.run_request import decode_json, json_of
+from cluster.gateway.problems import HttpProblem, Reply, line_reply
+from cluster.gateway.routes.context import RouteContext
+from cluster.gateway.routes.endpoint import Endpoint
+from cluster.gateway.server.requests import body_of
+from cluster.gateway.store.engine import Engine
+from cluster.teaching.exercise_server.service import unsubmitted
+from cluster.teaching.exercise_server.service.catalog import Catalog
+from cluster.teaching.exercise_server.service.sessions import Call, list_student_ids
+from cluster.teaching.exercise_server.service.students import DRAFTS, READS, Students
+from cluster.teaching.exercise_server.store import attempts, drafts
+from cluster.teaching.exercise_server.store.drafts import DraftRecord, NewDraft
+from cluster.teaching.exercise_server.store.quota import Space
+
+COUNTED_BYTES = 64 * 1024
+"""A draft counts as one more request for each of these, which limits a student's writes to the store."""
+
+_PRACTICE = "the practice link has no draft on the gateway"
+
+
+class _ParsedDraft(NamedTuple):
+    """A request, and the stored form of its draft."""
+
+    request: DraftAsked
+    data: bytes
+    files: bytes
+
+
+class _SavedDraft(NamedTuple):
+    """A stored draft, and its student's version of the exercise."""
+
+    version: int
+    record: DraftRecord
+
+
+class DraftRoutes:
+    """The endpoints."""
+
+    def __init__(self, context: RouteContext, students: Students, catalog: Catalog) -> None:
+        self._context = context
+        self._students = students
+        self._catalog = catalog
+
+    def endpoints(self) -> Iterable[tuple[str, str, Endpoint]]:
+        return ((DRAFT, "GET", self.show), (DRAFT, "POST", self.save))
+
+    def guarded_routes(self) -> Iterable[GuardedRoute]:
+        return (self._students.guard(DRAFT, DRAFTS),)
+
+    async def show(self, request: Request) -> Reply:
+        """Return the student's draft."""
+        record = await self._students.read(self._students.authenticate(request, READS), _read, None)
+        if record is None:
+            return line_reply(StoredDraft())
+        return await self._context.offload(request, len(record.data), partial(_describe, record))
+
+    async def save(self, request: Request) -> Reply:
+        """Store a draft, unless it would replace one that its client has not seen."""
+        credential = self._students.authenticate(request, DRAFTS)
+        body = body_of(request)
+        self._students.charge(request, DRAFTS, len(body) // COUNTED_BYTES)
+        kind = request.getHeader("Content-Type"), request.getHeader("Content-Encoding")
+
+        def parse() -> _ParsedDraft:
+            asked = decode_json(json_of(body, *kind), DraftAsked)
+            files = msgspec.msgpack.encode(asked.draft.files, order="sorted")
+            return _ParsedDraft(asked, msgspec.msgpack.encode(asked.draft), files)
+
+        parsed = await self._context.offload(request, len(body), parse)
+        version, record = await self._students.write(
+            request, credential, _write, parsed, replaces_earlier=True
+        )
+        with suppress(ConfigError, Unavailable):  # the draft is stored, and at worst counts as unsubmitted
+            loaded = await self._catalog.get(credential.exercise, version)
+            if unsubmitted.is_starter(parsed.request.draft.files, loaded.files):
+                await self._students.amend(credential, _mark_starter, record.revision)
+        return line_reply(StoredDraft(record.time))
+
+
+def _read(engine: Engine, calls: Sequence[Call[None]]) -> list[DraftRecord | HttpProblem | None]:
+    stored = drafts.read_all(engine.execute, list_student_ids(calls))
+    return [
+        stored.get(session.student_id) if session.student else HttpProblem(HTTPStatus.FORBIDDEN, _PRACTICE)
+        for session, _asked in calls
+    ]
+
+
+def _write(engine: Engine, calls: Sequence[Call[_ParsedDraft]]) -> list[_SavedDraft | HttpProblem]:
+    students = list_student_ids(calls)
+    stored = drafts.read_all(engine.execute, students)
+    submitted = attempts.read_last_files(engine.execute, students)
+    space = Space(engine)
+    accepted = []
+
+    def accept(call: Call[_ParsedDraft]) -> _SavedDraft | HttpProblem:
+        session, parsed = call
+        draft = parsed.request.draft
+        student = session.student
+        if student is None:
+            return HttpProblem(HTTPStatus.FORBIDDEN, _PRACTICE)
+        if session.cohort.is_archived:
+            return HttpProblem(HTTPStatus.FORBIDDEN, "this course is archived")
+        earlier = stored.get(student.id)
+        if earlier and earlier.revision not in {draft.revision, *parsed.request.replaces}:
+            text = "another draft was saved meanwhile: read it, and name its revision in `replaces`"
+            return HttpProblem(HTTPStatus.CONFLICT, text)
+        # Running punctual code with other input after the deadline must not make it late.
+        saved = earlier.saved if earlier and unsubmitted.read_files(earlier) == draft.files else session.now
+        is_submitted = unsubmitted.is_attempt(draft.files, submitted.get(student.id))
+        record = DraftRecord(draft.revision, saved, parsed.data)
+        new = NewDraft(student, record, earlier, is_submitted, session.rules.deadline)
+        if not space.take(session.exercise.tenant, new.growth, with_reserve=True):
+            text = "there is no space for your draft: tell your teacher that the quota for exercises is full"
+            return HttpProblem(HTTPStatus.REQUEST_ENTITY_TOO_LARGE, text)
+        accepted.append(new)
+        return _SavedDraft(session.exercise.version, new.record)
+
+    results = [accept(call) for call in calls]
+    drafts.write(engine.execute, accepted)
+    return results
+
+
+def _mark_starter(engine: Engine, calls: Sequence[Call[str]]) -> list[None]:
+    for session, revision in calls:
+        drafts.mark(engine.execute, session.student_id, revision, is_submitted=True)
+    return [None] * len(calls)
+
+
+def _describe(record: DraftRecord) -> Reply:
+    # Not as a `Draft`, which would refuse the fields that a later release has stored.
+    return line_reply({"saved": record.time, "draft": msgspec.msgpack.decode(record.data)})

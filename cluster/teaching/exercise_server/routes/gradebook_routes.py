@@ -1,0 +1,246 @@
+"""The endpoints with which a teacher reads the students of an exercise, and adjusts single ones."""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Iterable
+from datetime import UTC, datetime
+from functools import partial
+from http import HTTPStatus
+
+import attrs
+import msgspec
+
+from twisted.web.server import Request
+
+from cluster.api.exercises import STUDENTS_MAX, Enrolments, Student, StudentList
+from cluster.api.gradebook import AdjustmentsAsked, Gradebook, GradebookRow, StudentDetails
+from cluster.gateway.problems import HttpProblem, Reply, line_reply
+from cluster.gateway.routes.context import RouteContext
+from cluster.gateway.routes.endpoint import Endpoint
+from cluster.gateway.routes.query_parameters import integer
+from cluster.teaching.exercise_server.routes.teacher_routes import EXERCISE
+from cluster.teaching.exercise_server.service.adjustments import adjust_student
+from cluster.teaching.exercise_server.service.documents import (
+    describe_attempt,
+    describe_student,
+    parse_number,
+)
+from cluster.teaching.exercise_server.service.enrolment import find_changed_ids, list_people
+from cluster.teaching.exercise_server.service.outcome_table import tabulate_outcomes
+from cluster.teaching.exercise_server.service.preview import Grades, open_change
+from cluster.teaching.exercise_server.service.rules import check_extension, list_warnings
+from cluster.teaching.exercise_server.service.standings import (
+    read_standing,
+    read_standings,
+    resolve_class_rules,
+)
+from cluster.teaching.exercise_server.service.students import Students
+from cluster.teaching.exercise_server.service.teachers import (
+    QUOTA_FULL,
+    Scope,
+    Teacher,
+    Teachers,
+    select_course,
+)
+from cluster.teaching.exercise_server.store import attempts, courses, drafts, exercises, lti, standings
+from cluster.teaching.exercise_server.store.exercises import Selection
+from cluster.teaching.exercise_server.store.scratch import Extent
+from cluster.teaching.scoring.gradebook.grade_tables import tabulate_gradebook
+from cluster.teaching.scoring.gradebook.grades import is_late
+
+STUDENTS = f"{EXERCISE}/students"
+STUDENT = f"{STUDENTS}/<student>"
+GRADEBOOK = f"{EXERCISE}/gradebook"
+
+ROW_BYTES = 500
+"""The size of the work on one student's row, for `offload`."""
+
+Rendering = tuple[int, Callable[[], Reply]]
+"""The size of the work that remains after the transaction, and that work."""
+
+
+def wants_export(request: Request) -> bool:
+    """Whether the query asks for the rows of a CSV file too."""
+    return bool(integer(request, b"export", 0, 1))
+
+
+class GradebookRoutes:
+    """The endpoints."""
+
+    def __init__(self, context: RouteContext, teachers: Teachers, students: Students) -> None:
+        self._context = context
+        self._teachers = teachers
+        self._students = students
+
+    def endpoints(self) -> Iterable[tuple[str, str, Endpoint]]:
+        return (
+            (STUDENTS, "POST", self.enrol),
+            (STUDENTS, "GET", self.list_students),
+            (STUDENT, "GET", self.show_student),
+            (STUDENT, "PATCH", self.adjust),
+            (STUDENT, "DELETE", self.revoke),
+            (f"{STUDENT}/attempts/<number>", "GET", self.attempt),
+            (GRADEBOOK, "GET", self.show_gradebook),
+        )
+
+    async def enrol(self, request: Request, exercise: str) -> Reply:
+        """Add the students of a class list, and list all with their personal links."""
+        teacher, asked = await self._teachers.read(request, Enrolments)
+        people = list_people(asked)
+
+        def enrol(scope: Scope) -> None:
+            engine = scope.engine
+            record = scope.exercise
+            known = exercises.select_students(engine.execute, Selection(record.id, exercises.NO_COURSE))
+            if not exercises.enrol(engine, record, people, changed_ids=find_changed_ids(asked, known)):
+                text = f"an exercise may have {STUDENTS_MAX} students, or {QUOTA_FULL}"
+                raise HttpProblem(HTTPStatus.REQUEST_ENTITY_TOO_LARGE, text)
+            if asked.id_column:
+                exercises.set_id_column(engine.execute, record.id, asked.id_column)
+
+        await self._teachers.on_exercise(teacher, exercise, enrol)
+        return await self._respond_with_list(request, teacher, exercise)
+
+    async def list_students(self, request: Request, exercise: str) -> Reply:
+        """List the students with their grades."""
+        teacher = self._teachers.authenticate(request, links=True)
+        return await self._respond_with_list(request, teacher, exercise, select_course(request))
+
+    async def _respond_with_list(
+        self, request: Request, teacher: Teacher, exercise: str, course: str = ""
+    ) -> Reply:
+        rendering = await self._teachers.on_exercise(teacher, exercise, self._list, course, is_reading=True)
+        return await self._context.offload(request, *rendering)
+
+    async def revoke(self, request: Request, exercise: str, student: str) -> Reply:
+        """Invalidate a student's credentials, and list all students.
+
+        A member of a class list loses those for the whole course, whose link would give this one out again.
+        """
+        teacher = self._teachers.authenticate(request)
+        number = parse_number(student)
+
+        def revoke(scope: Scope) -> None:
+            found = scope.find_student(number)
+            if found.context and not found.platform:
+                courses.revoke(scope.engine.execute, found.context, found.external)
+            else:
+                exercises.revoke(scope.engine.execute, number)
+
+        await self._teachers.on_exercise(teacher, exercise, revoke)
+        return await self._respond_with_list(request, teacher, exercise)
+
+    async def show_student(self, request: Request, exercise: str, student: str) -> Reply:
+        """Return a student with the attempts and the history of the grade."""
+        teacher = self._teachers.authenticate(request, links=True)
+        number = parse_number(student)
+        return line_reply(
+            await self._teachers.on_exercise(
+                teacher, exercise, partial(self._detail, number), is_reading=True
+            )
+        )
+
+    async def adjust(self, request: Request, exercise: str, student: str) -> Reply:
+        """Change a student's deadline, attempts, manual points or comment."""
+        teacher, asked = await self._teachers.read(request, AdjustmentsAsked, links=True)
+        number = parse_number(student)
+
+        def adjust(scope: Scope) -> StudentDetails:
+            found = scope.find_student(number)
+            selection = Selection(scope.exercise.id, students=(number,))
+            extent = Extent(scope.exercise.tenant, [selection])
+            with open_change(scope.engine, extent, is_dry_run=bool(asked.dry_run)) as engine:
+                scope = attrs.evolve(scope, engine=engine)
+                execute = engine.execute
+                before = Grades.read(execute, scope.exercise, selection)
+                adjust_student(scope, found, asked)
+                changed = Grades.read(execute, scope.exercise, selection).list_changes(before)
+                return msgspec.structs.replace(self._detail(number, scope), changed_grades=changed)
+
+        return line_reply(
+            await self._teachers.on_exercise(teacher, exercise, adjust, is_reading=bool(asked.dry_run))
+        )
+
+    async def attempt(self, request: Request, exercise: str, student: str, number: str) -> Reply:
+        """Return an attempt with its files, and with the details of hidden tests."""
+        teacher = self._teachers.authenticate(request, links=True)
+        owner = parse_number(student)
+        wanted = parse_number(number)
+
+        def read(scope: Scope) -> Rendering:
+            execute = scope.engine.execute
+            rules = read_standing(execute, scope.exercise, scope.find_student(owner)).rules
+            if (stored := attempts.read(execute, owner, wanted)) is None:
+                raise HttpProblem(HTTPStatus.NOT_FOUND, "there is no such student or attempt")
+            describe = partial(describe_attempt, stored, reveal=True, late=is_late(stored.summary, rules))
+            return stored.size, lambda: line_reply(describe())
+
+        return await self._context.offload(
+            request, *await self._teachers.on_exercise(teacher, exercise, read, is_reading=True)
+        )
+
+    async def show_gradebook(self, request: Request, exercise: str) -> Reply:
+        """Return the students by the tests."""
+        teacher = self._teachers.authenticate(request, links=True)
+        with_export = wants_export(request)
+
+        def read(scope: Scope) -> Rendering:
+            count, students = self._read_students(scope)
+            outcomes = standings.list_outcomes(scope.engine.execute, scope.listed)
+            described = scope.describe(self._students.sign)
+            rules = resolve_class_rules(scope.exercise, scope.offering)
+
+            def render() -> Reply:
+                columns, lines = tabulate_outcomes(outcomes)
+                rows = tuple(GradebookRow(each, lines.get(each.number, "")) for each in students)
+                graded = sum(bool(row.student.grade and row.student.grade.attempt) for row in rows)
+                now = datetime.fromtimestamp(round(scope.now, 3), UTC)
+                book = Gradebook(described, rules, columns, graded, rows, now)
+                if with_export:
+                    book = msgspec.structs.replace(book, export=tabulate_gradebook(book))
+                return line_reply(book)
+
+            return ROW_BYTES * count + sum(map(len, outcomes.values())), render
+
+        rendering = await self._teachers.on_exercise(
+            teacher, exercise, read, select_course(request), is_reading=True
+        )
+        return await self._context.offload(request, *rendering)
+
+    def _list(self, scope: Scope) -> Rendering:
+        count, students = self._read_students(scope)
+        return ROW_BYTES * count, lambda: line_reply(StudentList(tuple(students)))
+
+    def _read_students(self, scope: Scope) -> tuple[int, Iterable[Student]]:
+        """Return the number of students, and an iterator that describes them without the store."""
+        found = read_standings(scope.engine.execute, scope.exercise, scope.listed)
+        unsubmitted = drafts.list_unsubmitted(scope.engine.execute, scope.selection)
+        deliveries = lti.list_deliveries(scope.engine.execute, scope.selection)
+        sign = scope.teacher.restrict(self._students.sign)
+        return len(found), (
+            describe_student(each, sign, deliveries.get(each.student.id), unsubmitted.get(each.student.id))
+            for each in found
+        )
+
+    def _detail(self, number: int, scope: Scope) -> StudentDetails:
+        execute = scope.engine.execute
+        exercise = scope.exercise
+        standing = read_standing(execute, exercise, scope.find_student(number))
+        selection = Selection(exercise.id, students=(number,))
+        delivery = lti.list_deliveries(execute, selection).get(number)
+        unsubmitted = drafts.list_unsubmitted(execute, selection).get(number)
+        punctual = drafts.find_replaced_time(execute, number, standing.rules.deadline)
+        return StudentDetails(
+            describe_student(standing, scope.teacher.restrict(self._students.sign), delivery, unsubmitted),
+            standing.rules,
+            tuple(standing.attempts),
+            standings.list_changes(execute, number),
+            (
+                *list_warnings(
+                    exercise.rules, standing.class_rules, standing.rules, standing.attempts, scope.now
+                ),
+                *check_extension(standing.rules, standing.student.adjustments),
+            ),
+            standing.version.points_max,
+            punctual_draft=punctual or msgspec.UNSET,
+        )

@@ -1,0 +1,82 @@
+"""The endpoints below `/v1/teacher`, which give out teachers' links and say what one opens."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable
+from datetime import UTC, datetime
+from http import HTTPStatus
+
+from msgspec import UNSET
+
+from twisted.web.server import Request
+
+from cluster.api.gradebook import TEACHER, TEACHER_LINKS, TeacherLink, TeacherLinkAsked, TeacherView
+from cluster.gateway.problems import HttpProblem, Reply, invalid, line_reply
+from cluster.gateway.routes.context import RouteContext
+from cluster.gateway.routes.endpoint import Endpoint
+from cluster.gateway.store.engine import Engine
+from cluster.gateway.store.lanes import Lane
+from cluster.teaching.exercise_server.service.credentials import TeacherCredential
+from cluster.teaching.exercise_server.service.documents import read_course
+from cluster.teaching.exercise_server.service.students import Students
+from cluster.teaching.exercise_server.service.teachers import Teachers
+from cluster.teaching.exercise_server.store import courses
+from cluster.teaching.exercise_server.store.quota import list_quota_warnings
+
+
+class LinkRoutes:
+    """The endpoints. Only a token gets a link, so a link can't extend its own life."""
+
+    def __init__(self, context: RouteContext, teachers: Teachers, students: Students) -> None:
+        self._jobs = context.jobs
+        self._teachers = teachers
+        self._students = students
+
+    def endpoints(self) -> Iterable[tuple[str, str, Endpoint]]:
+        return ((TEACHER_LINKS, "POST", self.create), (TEACHER, "GET", self.show))
+
+    async def create(self, request: Request) -> Reply:
+        """Return a link for an exercise or a course of the tenant."""
+        teacher, asked = await self._teachers.read(request, TeacherLinkAsked)
+        exercise = asked.exercise or ""
+        course = asked.course or ""
+        if exercise:
+            await self._teachers.on_exercise(teacher, exercise, lambda _scope: None, course, is_reading=True)
+        elif course:
+            await self._teachers.on_course(teacher, course, lambda _engine, _course: None)
+        else:
+            raise invalid("$.exercise", "name an exercise, a course, or both")
+        link = TeacherCredential(
+            exercise, course, int(self._jobs.now()) + asked.valid_s, bool(asked.assistant)
+        )
+        return line_reply(TeacherLink(self._students.sign(link), datetime.fromtimestamp(link.expires, UTC)))
+
+    async def show(self, request: Request) -> Reply:
+        """Return the exercises that the request's link opens."""
+        teacher = self._teachers.authenticate(request, links=True)
+        if (link := teacher.link) is None:
+            raise self._teachers.refuse_link()
+
+        def read(engine: Engine, now: float) -> TeacherView:
+            course = self._teachers.find_course(engine, teacher, link.course) if link.course else None
+            ids = [link.exercise]
+            if course and not link.exercise:
+                ids = [each.exercise for each in courses.list_of_course(engine.execute, course)]
+            scopes = [self._teachers.find_scope(engine, teacher, each, "", now) for each in ids]
+            tenant = course.tenant if course else scopes[0].exercise.tenant  # a link names none
+            return TeacherView(
+                read_course(engine, course) if course else None,
+                link.exercise,
+                tuple(each.describe(self._students.sign) for each in scopes),
+                datetime.fromtimestamp(link.expires, UTC),
+                datetime.fromtimestamp(round(now, 3), UTC),
+                link.is_assistant or UNSET,
+                list_quota_warnings(engine, tenant) or UNSET,
+            )
+
+        try:
+            return line_reply(await self._teachers.transact(read, Lane.REPORTS))
+        except HttpProblem as problem:
+            if problem.status == HTTPStatus.NOT_FOUND:  # its exercise or course is gone
+                raise self._teachers.refuse_link() from problem
+            raise

@@ -1,0 +1,221 @@
+"""The endpoints with which a teacher regrades an exercise: start, preview, confirm or discard."""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Collection, Iterable, Mapping
+from http import HTTPStatus
+from typing import Literal
+
+import attrs
+
+from twisted.web.server import Request
+
+from cluster.api.exercises import StudentGrade
+from cluster.api.gradebook import Regrade, RegradeConfirmation, RegradedStudent
+from cluster.gateway.problems import HttpProblem, Reply, line_reply
+from cluster.gateway.routes.context import RouteContext
+from cluster.gateway.routes.endpoint import Endpoint
+from cluster.gateway.routes.query_parameters import integer
+from cluster.teaching.exercise_server.routes.gradebook_routes import ROW_BYTES, Rendering
+from cluster.teaching.exercise_server.routes.teacher_routes import EXERCISE
+from cluster.teaching.exercise_server.service import regrading
+from cluster.teaching.exercise_server.service.preview import savepoint
+from cluster.teaching.exercise_server.service.queue import AttemptQueue
+from cluster.teaching.exercise_server.service.recorder import Reason, record_grades
+from cluster.teaching.exercise_server.service.standings import Cohort, Standing, read_standings
+from cluster.teaching.exercise_server.service.teachers import (
+    QUOTA_FULL,
+    Scope,
+    Teacher,
+    Teachers,
+    refuse_archived,
+    select_course,
+)
+from cluster.teaching.exercise_server.store import attempts, exercises, regrades, standings
+from cluster.teaching.exercise_server.store.exercises import Selection
+from cluster.teaching.exercise_server.store.regrades import NewResult
+from cluster.teaching.scoring.gradebook.grades import compare_grades
+
+REGRADE = f"{EXERCISE}/regrade"
+
+
+class RegradeRoutes:
+    """The endpoints. Each responds with the state after its change."""
+
+    def __init__(self, context: RouteContext, teachers: Teachers, queue: AttemptQueue) -> None:
+        self._context = context
+        self._teachers = teachers
+        self._queue = queue
+
+    def endpoints(self) -> Iterable[tuple[str, str, Endpoint]]:
+        return (
+            (REGRADE, "POST", self.start),
+            (REGRADE, "GET", self.show),
+            (REGRADE, "PATCH", self.confirm),
+            (REGRADE, "DELETE", self.discard),
+        )
+
+    async def start(self, request: Request, exercise: str) -> Reply:
+        """Queue the attempts that an older version has graded, and those without points; or all."""
+        teacher = self._teachers.authenticate(request, links=True)
+        everything = bool(integer(request, b"all", 0, 1))
+
+        def start(scope: Scope) -> None:
+            for cohort in scope.list_changeable_cohorts():
+                record = scope.exercise.with_version(cohort.version)
+                if not regrades.start(scope.engine, record, cohort.selection, everything=everything):
+                    raise HttpProblem(HTTPStatus.REQUEST_ENTITY_TOO_LARGE, QUOTA_FULL)
+
+        return await self._change(request, teacher, exercise, start)
+
+    async def show(self, request: Request, exercise: str) -> Reply:
+        """Return the progress, and who gains and loses."""
+        return await self._show(request, self._teachers.authenticate(request, links=True), exercise)
+
+    async def confirm(self, request: Request, exercise: str) -> Reply:
+        """Apply the new results. Any gateway of the store continues if this one dies."""
+        teacher, asked = await self._teachers.read(request, RegradeConfirmation, links=True)
+
+        def confirm(scope: Scope) -> None:
+            if asked.version != scope.version.number:
+                text = f"the exercise has version {scope.version.number} now: start the regrade again"
+                raise HttpProblem(HTTPStatus.CONFLICT, text)
+            for cohort in scope.list_changeable_cohorts():
+                if asked.restore_higher:
+                    _restore_higher(scope, cohort)
+                    continue
+                _scale_manual_points(scope, cohort)
+                regrades.confirm(scope.engine.execute, cohort.selection, asked)
+                standings.set_stale(scope.engine.execute, cohort.selection, is_stale=True)
+
+        return await self._change(request, teacher, exercise, confirm)
+
+    async def discard(self, request: Request, exercise: str) -> Reply:
+        """Delete the new results that are not applied."""
+        teacher = self._teachers.authenticate(request, links=True)
+        return await self._change(
+            request, teacher, exercise, lambda scope: regrades.discard(scope.engine.execute, scope.selection)
+        )
+
+    async def _change(
+        self, request: Request, teacher: Teacher, exercise: str, change: Callable[[Scope], None]
+    ) -> Reply:
+        def apply(scope: Scope) -> None:
+            refuse_archived(scope.offering.course if scope.offering else None)
+            with savepoint(scope.engine.execute):
+                change(scope)
+
+        await self._teachers.on_exercise(teacher, exercise, apply, select_course(request))
+        self._queue.wake()
+        return await self._show(request, teacher, exercise)
+
+    async def _show(self, request: Request, teacher: Teacher, exercise: str) -> Reply:
+        rendering = await self._teachers.on_exercise(
+            teacher, exercise, _read, select_course(request), is_reading=True
+        )
+        return await self._context.offload(request, *rendering)
+
+
+def _scale_manual_points(scope: Scope, cohort: Cohort) -> None:
+    execute = scope.engine.execute
+    scaled = []
+    for student in exercises.select_students(execute, cohort.selection):
+        if (changed := regrading.scale_manual_points(student, cohort.version.points_max)) != student:
+            exercises.write_adjustments(execute, changed)
+            scaled.append(student.id)
+    reason = Reason(
+        "regrade", f"the manual points were scaled to the maximum of version {cohort.version.number}"
+    )
+    _record(scope, scaled, reason)
+
+
+def _restore_higher(scope: Scope, cohort: Cohort) -> None:
+    execute = scope.engine.execute
+    shares = regrades.list_higher_shares(execute, cohort.selection)
+    by_student = attempts.list_own(execute, shares)
+    for student, own in shares.items():
+        for attempt in regrading.restore_higher(by_student[student], own):
+            if attempt.number in own:
+                regrades.set_kept(execute, student, attempt)
+    _record(scope, shares, Reason("regrade", "the higher points before the regrade were restored"))
+
+
+def _record(scope: Scope, students: Collection[int], reason: Reason) -> None:
+    if students:
+        selection = Selection(scope.exercise.id, students=tuple(students))
+        record_grades(scope.engine.execute, scope.exercise, selection, reason, scope.now)
+
+
+def _read(scope: Scope) -> Rendering:
+    execute = scope.engine.execute
+    results = regrades.list_by_student(execute, scope.selection)
+    shares = regrades.list_higher_shares(execute, scope.selection)
+    found = read_standings(execute, scope.exercise, scope.selection) if results or shares else []
+
+    def render() -> Reply:
+        every = [each for own in results.values() for each in own.values()]
+        changeable = [each for each in found if not (each.course and each.course.is_archived)]
+        students = (_preview(each, results.get(each.student.id, {})) for each in changeable if results)
+        restorable = (_preview_restoring(each, shares.get(each.student.id, {})) for each in changeable)
+        regrade = Regrade(
+            state=_name_state(every),
+            version=scope.version.number,
+            attempts=len(every),
+            pending=sum(each.is_pending for each in every),
+            students=tuple(filter(None, students)),
+            restorable=tuple(filter(None, restorable)),
+        )
+        return line_reply(regrade)
+
+    return ROW_BYTES * len(found), render
+
+
+def _name_state(results: list[NewResult]) -> Literal["none", "running", "ready", "applying"]:
+    if not results:
+        return "none"
+    if all(each.confirmation for each in results):
+        return "applying"
+    return "running" if any(each.is_pending for each in results) else "ready"
+
+
+def _preview(standing: Standing, results: Mapping[int, NewResult]) -> RegradedStudent | None:
+    """Return None for a student who lacks a result, or takes no part."""
+    scaled = regrading.scale_manual_points(standing.student, standing.version.points_max)
+    if not regrading.is_complete(results) or not (results or scaled != standing.student):
+        return None
+    failure = regrading.explain_failure(standing.attempts, results)
+
+    def regrade(*, keep_higher: bool) -> StudentGrade | None:
+        replaced = regrading.replace_results(
+            standing.attempts, {} if failure else results, keep_higher=keep_higher
+        )
+        return attrs.evolve(standing, student=scaled, attempts=replaced).grade
+
+    return _describe(standing, regrade(keep_higher=False), regrade(keep_higher=True), failure)
+
+
+def _preview_restoring(standing: Standing, shares: Mapping[int, float]) -> RegradedStudent | None:
+    if not shares:
+        return None
+    grade = attrs.evolve(standing, attempts=regrading.restore_higher(standing.attempts, shares)).grade
+    described = _describe(standing, standing.grade, grade, "")
+    return described if described.effect_kept == "gains" else None
+
+
+def _describe(
+    standing: Standing, after: StudentGrade | None, after_kept: StudentGrade | None, failure: str
+) -> RegradedStudent:
+    before = standing.grade
+    return RegradedStudent(
+        number=standing.student.id,
+        id=standing.student.external,
+        name=standing.student.name,
+        course=standing.course.id if standing.course else "",
+        course_name=standing.course.name if standing.course else "",
+        before=before,
+        after=after,
+        after_kept=after_kept,
+        failure=failure,
+        effect=compare_grades(before, after),
+        effect_kept=compare_grades(before, after_kept),
+    )

@@ -1,0 +1,230 @@
+"""The endpoints below `/v1/student`. The credential alone names the exercise and the student."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Sequence
+from datetime import UTC, datetime
+from functools import partial
+from http import HTTPStatus
+from typing import NamedTuple
+
+import attrs
+import msgspec
+
+from twisted.web.server import Request
+
+from cluster.api.exercises import ATTEMPTS, STUDENT, Attempt, GradeChange, StudentView, SubmittedFiles
+from cluster.core.shared.quota import Quota
+from cluster.gateway.auth.early_check import GuardedRoute
+from cluster.gateway.core_bridge import SubmitOptions
+from cluster.gateway.parsing.request_parser import key_of
+from cluster.gateway.problems import HttpProblem, Reply, line_reply
+from cluster.gateway.routes.context import RouteContext
+from cluster.gateway.routes.endpoint import Endpoint
+from cluster.gateway.routes.jobs import WAIT_MAX_S
+from cluster.gateway.routes.query_parameters import integer
+from cluster.gateway.server.requests import body_of, correlation_of
+from cluster.gateway.store.engine import Engine
+from cluster.teaching.exercise_server.service import rules
+from cluster.teaching.exercise_server.service.catalog import Catalog
+from cluster.teaching.exercise_server.service.credentials import PRACTICE, Credential
+from cluster.teaching.exercise_server.service.documents import (
+    describe_attempt,
+    parse_number,
+    parse_submission,
+)
+from cluster.teaching.exercise_server.service.practice_quota import PracticeQuota
+from cluster.teaching.exercise_server.service.queue import POLL_S, AttemptQueue
+from cluster.teaching.exercise_server.service.runner import Runner
+from cluster.teaching.exercise_server.service.sessions import Call, Session, list_student_ids, read_callers
+from cluster.teaching.exercise_server.service.standings import Standing
+from cluster.teaching.exercise_server.service.students import PROGRAMS, READS, Students
+from cluster.teaching.exercise_server.service.submissions import Submission, accept_submissions
+from cluster.teaching.exercise_server.store import attempts, standings
+from cluster.teaching.exercise_server.store.attempts import StoredAttempt
+from cluster.teaching.scoring.gradebook.grades import is_late
+
+ATTEMPT = f"{ATTEMPTS}/<number>"
+
+POLLS_PER_S = 50
+"""Reads of all waiting requests together. At a deadline, each student of a class has one."""
+
+
+class _Overview(NamedTuple):
+    """The content of a student's page; `standing` is None for practice."""
+
+    session: Session
+    standing: Standing | None
+    history: tuple[GradeChange, ...]
+
+
+class StudentRoutes:
+    """The endpoints."""
+
+    def __init__(
+        self,
+        context: RouteContext,
+        students: Students,
+        catalog: Catalog,
+        runner: Runner,
+        queue: AttemptQueue,
+    ) -> None:
+        self._context = context
+        self._students = students
+        self._catalog = catalog
+        self._runner = runner
+        self._queue = queue
+        self._waits = Quota(max(2, context.settings.connections_max // 2))
+        self._practice = PracticeQuota()
+
+    def endpoints(self) -> Iterable[tuple[str, str, Endpoint]]:
+        return ((STUDENT, "GET", self.show), (ATTEMPTS, "POST", self.submit), (ATTEMPT, "GET", self.attempt))
+
+    def guarded_routes(self) -> Iterable[GuardedRoute]:
+        return (self._students.guard(ATTEMPTS, PROGRAMS),)
+
+    async def show(self, request: Request) -> Reply:
+        """Return the exercise, with the student's attempts."""
+        credential = self._students.authenticate(request, READS)
+        session, standing, history = await self._students.read(credential, _read_overviews, None)
+        exercise = session.exercise
+        student = session.student
+        own = standing.attempts if standing else ()
+        view = StudentView(
+            id=exercise.id,
+            title=exercise.title,
+            version=exercise.version,
+            points_max=exercise.points_max,
+            rules=session.rules,
+            student=(student.name or student.external) if student else None,
+            refusal=rules.explain_refusal(session.rules, own, session.now),
+            attempts_left=rules.count_left(session.rules, own) if student else None,
+            attempts=tuple(own),
+            now=datetime.fromtimestamp(round(session.now, 3), UTC),
+            grade=standing.grade if standing else None,
+            comment=student.adjustments.comment if student else "",
+            history=history,
+        )
+        if rules.has_opened(session.rules, session.now):
+            loaded = await self._catalog.get(exercise.id, exercise.version)
+            view = msgspec.structs.replace(
+                view,
+                statement=loaded.statement,
+                files=loaded.files,
+                grades_tests=loaded.trial.grades_tests,
+                has_jars=loaded.trial.has_jars,
+                language=loaded.language,
+            )
+        return line_reply(view)
+
+    async def submit(self, request: Request) -> Reply:
+        """Store a submission, and respond once it is graded or `wait` seconds have passed."""
+        credential = self._students.authenticate(request, PROGRAMS)
+        body = body_of(request)
+        key = key_of(request)
+        wait_s = integer(request, b"wait", 0, WAIT_MAX_S)
+        until_timeout = _is_until_timeout(request)
+        kind = request.getHeader("Content-Type"), request.getHeader("Content-Encoding")
+        submitted, encoded = await self._context.offload(
+            request, len(body), lambda: parse_submission(body, *kind)
+        )
+        if credential.student == PRACTICE:
+            return await self._practise(request, credential, submitted)
+        number = await self._students.write(request, credential, accept_submissions, Submission(key, encoded))
+        self._queue.wake()
+        attempt = await self._wait(request, credential, number, wait_s, until_timeout=until_timeout)
+        status = HTTPStatus.ACCEPTED if attempt.status == "pending" else HTTPStatus.OK
+        attempt = msgspec.structs.replace(attempt, submission=None)
+        return line_reply(attempt, status, {"Location": f"{ATTEMPTS}/{number}"})
+
+    async def attempt(self, request: Request, number: str) -> Reply:
+        """Return an attempt as it is now, or once it is graded or `wait` seconds have passed."""
+        credential = self._students.authenticate(request, READS)
+        wait_s = integer(request, b"wait", 0, WAIT_MAX_S)
+        until_timeout = _is_until_timeout(request)
+        attempt = await self._wait(
+            request, credential, parse_number(number), wait_s, until_timeout=until_timeout
+        )
+        return line_reply(attempt)
+
+    async def _wait(
+        self, request: Request, credential: Credential, number: int, wait_s: int, *, until_timeout: bool
+    ) -> Attempt:
+        """Poll too, as a notification may be lost. Beyond the quota of waits, respond at once."""
+        clock = self._context.node.clock
+        holder = self._context.holder(request)
+        polls = self._context.jobs.long_polls
+        end = clock.seconds() + (wait_s if self._waits.admits(holder) else 0)
+        self._waits.take(holder)
+        try:
+            while True:
+                finished = self._queue.watch(credential.student, number)
+                try:
+                    session, stored = await self._students.read(credential, _read_attempts, number)
+                    has_news = until_timeout and stored.timeout_location is not None
+                    if stored.summary.status != "pending" or has_news or clock.seconds() >= end:
+                        break
+                    poll_s = max(POLL_S, self._waits.held / POLLS_PER_S)
+                    await polls.wait(finished, min(poll_s, end - clock.seconds()))
+                    if polls.has_ended:
+                        break
+                finally:
+                    finished.addErrback(lambda _cancelled: None).cancel()
+        finally:
+            self._waits.release(holder)
+        describe = partial(
+            describe_attempt,
+            stored,
+            reveal=_is_revealed(session),
+            late=is_late(stored.summary, session.rules),
+        )
+        return await self._context.offload(request, stored.size, describe)
+
+    async def _practise(self, request: Request, credential: Credential, submitted: SubmittedFiles) -> Reply:
+        session = await self._students.open_session(credential)
+        exercise = session.exercise
+        if refusal := rules.explain_refusal(session.rules, (), session.now):
+            raise HttpProblem(HTTPStatus.FORBIDDEN, refusal)
+        loaded = await self._catalog.get(exercise.id, exercise.version)
+        correlation = msgspec.structs.replace(correlation_of(request), attempt=exercise.id)
+        student = self._context.holder(request)
+        options = SubmitOptions(tenant=exercise.tenant, student=student, correlation=correlation)
+        with self._practice.hold(student, len(body_of(request))) as on_long:
+            graded = await self._runner.grade(loaded, submitted, attrs.evolve(options, on_long=on_long))
+        result = graded.results.select(reveal=_is_revealed(session))
+        created = datetime.fromtimestamp(round(session.now, 3), UTC)
+        attempt = Attempt(0, exercise.version, created, "graded", result.points, result.points_max, result)
+        return line_reply(
+            msgspec.structs.replace(attempt, status="ungraded") if result.points is None else attempt
+        )
+
+
+def _read_overviews(engine: Engine, calls: Sequence[Call[None]]) -> list[_Overview]:
+    callers = read_callers(engine, calls)
+    histories = standings.list_histories(engine.execute, list_student_ids(calls))
+    return [
+        _Overview(session, callers.get(session.student_id), tuple(histories[session.student_id]))
+        for session, _asked in calls
+    ]
+
+
+def _is_until_timeout(request: Request) -> bool:
+    """Whether a wait ends at the first timeout. Clients that do not know of these would ask again at once."""
+    return bool(integer(request, b"until_timeout", 0, 1))
+
+
+def _is_revealed(session: Session) -> bool:
+    return rules.is_revealed(session.rules, session.exercise.rules, session.now)
+
+
+def _read_attempts(
+    engine: Engine, calls: Sequence[Call[int]]
+) -> list[tuple[Session, StoredAttempt] | HttpProblem]:
+    found = attempts.read_all(engine.execute, [(session.student_id, number) for session, number in calls])
+    results: list[tuple[Session, StoredAttempt] | HttpProblem] = []
+    for session, number in calls:
+        if stored := found.get((session.student_id, number)):
+            results.append((session, stored))
+        else:
+            results.append(HttpProblem(HTTPStatus.NOT_FOUND, "you have no such attempt"))
+    return results

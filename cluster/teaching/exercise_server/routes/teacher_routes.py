@@ -1,0 +1,307 @@
+"""The endpoints below `/v1/exercises` with which a tenant publishes exercises and sets their rules."""
+
+from __future__ import annotations
+
+import operator
+import secrets
+from collections.abc import Callable, Iterable
+from contextlib import suppress
+from functools import partial
+from http import HTTPStatus
+
+import attrs
+import msgspec
+from msgspec import UNSET
+
+from twisted.web.server import Request
+
+from cluster.api.exercises import (
+    CONTENT_REQUESTS,
+    EXERCISES,
+    ID_DIGITS,
+    STUDENTS_MAX,
+    Exercise,
+    ExerciseList,
+    Publication,
+    Rules,
+    RulesAsked,
+    RulesChange,
+)
+from cluster.api.gradebook import CourseRulesAsked
+from cluster.errors import ConfigError, Unavailable
+from cluster.gateway.jobs.jobs import shielded, unavailable
+from cluster.gateway.problems import HttpProblem, Reply, invalid, line_reply
+from cluster.gateway.routes.context import RouteContext
+from cluster.gateway.routes.endpoint import Endpoint
+from cluster.gateway.routes.query_parameters import argument
+from cluster.gateway.store.engine import Engine, Execute
+from cluster.gateway.store.lanes import Lane, read_mostly
+from cluster.gateway.store.store import JobStore
+from cluster.limits import MIB
+from cluster.teaching.exercise_server.service.adjustments import mark_extensions
+from cluster.teaching.exercise_server.service.catalog import Catalog, LoadedVersion, load_version
+from cluster.teaching.exercise_server.service.documents import Totals, describe_exercise, read_totals
+from cluster.teaching.exercise_server.service.preview import Snapshot, add_preview, open_change
+from cluster.teaching.exercise_server.service.publication import NewVersion, find_extent, store_publication
+from cluster.teaching.exercise_server.service.recorder import RULES_CHANGED
+from cluster.teaching.exercise_server.service.rules import change_own_rules, change_rules, list_overrides
+from cluster.teaching.exercise_server.service.standings import resolve_version
+from cluster.teaching.exercise_server.service.students import Students
+from cluster.teaching.exercise_server.service.teachers import (
+    QUOTA_FULL,
+    Scope,
+    Teacher,
+    Teachers,
+    refuse_archived,
+    select_course,
+)
+from cluster.teaching.exercise_server.store import courses, exercises
+from cluster.teaching.exercise_server.store.deletions import Deletion
+from cluster.teaching.exercise_server.store.exercises import ExerciseRecord, Selection
+from cluster.teaching.exercise_server.store.quota import list_quota_warnings
+from cluster.teaching.exercise_server.store.scratch import Extent
+from cluster.teaching.scoring.published.version import describe_task
+
+EXERCISE = f"{EXERCISES}/<exercise>"
+
+
+class TeacherRoutes:
+    """The endpoints. No endpoint returns the content of an exercise."""
+
+    def __init__(
+        self, context: RouteContext, teachers: Teachers, students: Students, catalog: Catalog
+    ) -> None:
+        self._context = context
+        self._teachers = teachers
+        self._sign = students.sign
+        self._catalog = catalog
+
+    def endpoints(self) -> Iterable[tuple[str, str, Endpoint]]:
+        return (
+            (EXERCISES, "POST", self.publish),
+            (EXERCISES, "GET", self.list_exercises),
+            (EXERCISE, "GET", self.show),
+            (EXERCISE, "PATCH", self.change),
+            (EXERCISE, "DELETE", self.delete),
+            (f"{EXERCISE}/task", "GET", self.show_task),
+            (f"{EXERCISE}/courses/<course>", "PATCH", self.change_in_course),
+        )
+
+    async def publish(self, request: Request) -> Reply:
+        """Store a new exercise, or a new version under the same id."""
+        teacher, asked = await self._teachers.read(request, Publication)
+        published = await self.store_version(request, teacher, asked)
+        is_new = published.version == 1 and not asked.dry_run
+        return line_reply(published, HTTPStatus.CREATED if is_new else HTTPStatus.OK)
+
+    async def store_version(
+        self,
+        request: Request,
+        teacher: Teacher,
+        asked: Publication,
+        check_earlier: Callable[[ExerciseRecord | None], None] = lambda _earlier: None,
+    ) -> Exercise:
+        """Perform a publication. `check_earlier` may refuse it in the transaction that would store it."""
+        content = await self._join_content(teacher.tenant, asked) if asked.uploads else asked.content
+        load = partial(load_version, content, self._context.limits_max.cpu_s)
+        try:
+            loaded = await self._context.offload(request, MIB, load)
+        except ConfigError as error:
+            raise invalid("$.content", str(error)) from error
+        new_id = secrets.token_hex(ID_DIGITS // 2)
+        title = describe_task(loaded.version).title
+        first = ExerciseRecord(
+            new_id, teacher.tenant, asked.name, title, 1, loaded.points_max, loaded.is_protected, Rules()
+        )
+
+        new = NewVersion(first, content, await self._find_same_tests(request, first, loaded))
+
+        def store(source: Engine, earlier: ExerciseRecord | None, now: float) -> Exercise:
+            check_earlier(earlier)
+            extent = find_extent(source.execute, earlier or first, asked)
+            with open_change(source, extent, is_dry_run=bool(asked.dry_run)) as engine:
+                before = _begin_change(engine.execute, earlier) if earlier else None
+                record, course = store_publication(engine, earlier, new, asked, now)
+                scope = Scope(engine, teacher, record, None, now)
+                rules = list_overrides(asked.rules)
+                exercise = add_preview(
+                    scope.describe(self._sign), before, scope, course.id if course else "", rules
+                )
+                warnings = (*exercise.warnings, *list_quota_warnings(engine, teacher.tenant))
+                return msgspec.structs.replace(exercise, warnings=warnings)
+
+        published = await self._teachers.on_name(teacher, asked.name, store, is_reading=bool(asked.dry_run))
+        if not asked.dry_run:
+            self._catalog.put(published.id, published.version, loaded)
+        return published
+
+    async def _find_same_tests(
+        self, request: Request, first: ExerciseRecord, loaded: LoadedVersion
+    ) -> set[int]:
+        """Return the versions in use that differ from a new one at most in their statements."""
+
+        def read(engine: Engine, _now: float) -> set[tuple[str, int]]:
+            record = exercises.find_named(engine.execute, first.tenant, first.name)
+            totals = read_totals(engine.execute, record).cohorts if record else ()
+            return {
+                (cohort.selection.exercise, cohort.version.number)
+                for cohort, counts in totals
+                if counts.attempts
+                and not cohort.is_archived
+                and cohort.version.points_max == loaded.points_max
+            }
+
+        found = set()
+        for exercise, number in await self._teachers.transact(read, Lane.REPORTS):
+            with suppress(ConfigError, Unavailable):  # an unreadable version counts as different
+                stored = await self._catalog.get(exercise, number)
+                compare = partial(operator.eq, stored.version.rubric, loaded.version.rubric)
+                if await self._context.offload(request, loaded.weight, compare):
+                    found.add(number)
+        return found
+
+    async def _join_content(self, tenant: str, asked: Publication) -> bytes:
+        """Return the content with its uploaded parts."""
+        jobs = self._context.jobs
+        hashes = [each.lower() for each in asked.uploads]
+        size_max = CONTENT_REQUESTS * self._context.settings.request_bytes
+        now = jobs.now()
+
+        def join(store: JobStore) -> bytes | HttpProblem:
+            sizes = store.file_sizes(tenant, hashes, now)
+            size = len(asked.content) + sum(sizes.get(each, 0) for each in hashes)
+            if size > size_max:
+                return HttpProblem(
+                    HTTPStatus.REQUEST_ENTITY_TOO_LARGE,
+                    f"the exercise has {size} bytes, and at most {size_max} are allowed: "
+                    "leave out data files or jars, or raise the setting `gateway.request_bytes`",
+                )
+            parts = store.read_files(hashes) if sizes.keys() >= {*hashes} else [None]
+            if None in parts:
+                return invalid("$.uploads", "a file was not uploaded, or has expired: upload it again")
+            return b"".join([asked.content, *filter(None, parts)])
+
+        content = await shielded(read_mostly(jobs.store, join).addErrback(unavailable))
+        if isinstance(content, HttpProblem):
+            raise content
+        return content
+
+    async def list_exercises(self, request: Request) -> Reply:
+        """List the tenant's exercises, or the one with a name."""
+        tenant = self._teachers.authenticate(request).tenant
+        name = argument(request, b"name")
+
+        def read(engine: Engine, _now: float) -> list[tuple[ExerciseRecord, Totals]]:
+            found = (each for each in exercises.list_all(engine.execute, tenant) if name in {None, each.name})
+            return [(each, read_totals(engine.execute, each)) for each in found]
+
+        found = await self._teachers.transact(read, Lane.REPORTS)
+        public_url = self._context.settings.public_url
+        described = tuple(describe_exercise(*each, self._sign, public_url) for each in found)
+        return line_reply(ExerciseList(described))
+
+    async def show(self, request: Request, exercise: str) -> Reply:
+        """Return an exercise."""
+        teacher = self._teachers.authenticate(request, links=True)
+        return line_reply(
+            await self._teachers.on_exercise(
+                teacher, exercise, lambda scope: scope.describe(self._sign), is_reading=True
+            )
+        )
+
+    async def show_task(self, request: Request, exercise: str) -> Reply:
+        """Return the title and the students' files of a course's version, or of that for no course."""
+        teacher = self._teachers.authenticate(request)
+        version = await self._teachers.on_exercise(
+            teacher,
+            exercise,
+            lambda scope: resolve_version(scope.exercise, scope.offering).number,
+            select_course(request),
+            is_reading=True,
+        )
+        try:
+            loaded = await self._catalog.get(exercise, version)
+        except ConfigError as error:
+            raise HttpProblem(
+                HTTPStatus.CONFLICT, f"this gateway can't read the exercise: {error}"
+            ) from error
+        return line_reply(describe_task(loaded.version))
+
+    async def change(self, request: Request, exercise: str) -> Reply:
+        """Change the rules of an exercise."""
+        teacher, asked = await self._teachers.read(request, RulesChange, links=True)
+
+        def change(scope: Scope) -> Exercise:
+            if scope.offering:
+                raise HttpProblem(HTTPStatus.FORBIDDEN, "this link can change only the rules of its course")
+            changed = attrs.evolve(scope.exercise, rules=change_rules(scope.exercise.rules, asked))
+            extent = Extent(changed.tenant, [scope.selection])
+            with open_change(scope.engine, extent, is_dry_run=bool(asked.dry_run)) as engine:
+                execute = engine.execute
+                before = _begin_change(execute, scope.exercise)
+                exercises.set_rules(execute, changed.id, changed.rules)
+                scope = attrs.evolve(scope, engine=engine, exercise=changed)
+                scope.record_grades(RULES_CHANGED)
+                return add_preview(scope.describe(self._sign), before, scope, "", list_overrides(asked))
+
+        return line_reply(
+            await self._teachers.on_exercise(teacher, exercise, change, is_reading=bool(asked.dry_run))
+        )
+
+    async def change_in_course(self, request: Request, exercise: str, course: str) -> Reply:
+        """Change the rules of an exercise in one course. A token also adds it to a class list's course."""
+        teacher, asked = await self._teachers.read(request, CourseRulesAsked, links=True)
+        if asked.practice is not UNSET:
+            raise invalid("$.practice", "the practice link belongs to no course: change the exercise")
+
+        def change(scope: Scope) -> Exercise:
+            engine = scope.engine
+            record = self._teachers.find_course(engine, teacher, course)
+            offering = courses.find_offering(engine.execute, record, exercise)
+            if offering is None and (teacher.link or record.platform):
+                raise HttpProblem(HTTPStatus.NOT_FOUND, "the course has no such exercise")
+            refuse_archived(record)
+            own_rules = offering.own_rules if offering else RulesAsked()
+            own_rules = change_own_rules(scope.exercise.rules, own_rules, asked, asked.inherit)
+            if offering is None and not courses.can_offer(engine, record, exercise):
+                text = f"an exercise may have {STUDENTS_MAX} students, or {QUOTA_FULL}"
+                raise HttpProblem(HTTPStatus.REQUEST_ENTITY_TOO_LARGE, text)
+            extent = Extent(record.tenant, [Selection(exercise)], members_of=record.id)
+            with open_change(scope.engine, extent, is_dry_run=bool(asked.dry_run)) as engine:
+                scope = attrs.evolve(scope, engine=engine)
+                before = _begin_change(engine.execute, scope.exercise)
+                offering = offering or courses.offer(engine.execute, record, exercise)
+                changed = attrs.evolve(offering, own_rules=own_rules)
+                courses.set_own_rules(engine.execute, changed)
+                attrs.evolve(scope, offering=changed).record_grades(RULES_CHANGED)
+                described = attrs.evolve(scope, offering=scope.offering and changed).describe(self._sign)
+                return add_preview(described, before, scope, course, {*list_overrides(asked), *asked.inherit})
+
+        return line_reply(
+            await self._teachers.on_exercise(teacher, exercise, change, is_reading=bool(asked.dry_run))
+        )
+
+    async def delete(self, request: Request, exercise: str) -> Reply:
+        """Delete an exercise with all its submissions, unless an archived course has it."""
+        teacher = self._teachers.authenticate(request)
+
+        def select(execute: Execute) -> list[Selection]:
+            for offering in courses.list_of_exercise(execute, exercise):
+                refuse_archived(offering.course)
+            return [Selection(exercise)]
+
+        def describe(engine: Engine, now: float) -> Exercise:
+            return self._teachers.find_scope(engine, teacher, exercise, "", now).describe(self._sign)
+
+        described = await self._teachers.transact(describe, Lane.REPORTS)
+        await self._teachers.delete(
+            Deletion(teacher.tenant, select, partial(exercises.delete, exercise=exercise))
+        )
+        self._catalog.forget(exercise)
+        return line_reply(described)
+
+
+def _begin_change(execute: Execute, record: ExerciseRecord) -> Snapshot:
+    before = Snapshot.read(execute, record)
+    mark_extensions(execute, before.grades)
+    return before

@@ -1,0 +1,138 @@
+"""Run, live errors and completions for students. No secret file takes part, and nothing is stored."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable
+from http import HTTPStatus
+
+import msgspec
+
+from twisted.web.server import Request
+
+from cluster.api import exercises as api
+from cluster.api.assist import CompletionsRequest, DiagnosticsRequest
+from cluster.api.schemas import RunRequest
+from cluster.gateway.auth.early_check import GuardedRoute
+from cluster.gateway.auth.tokens import Caller, bearer
+from cluster.gateway.core_bridge import SubmitOptions
+from cluster.gateway.parsing.request_parser import ParsedRequest
+from cluster.gateway.parsing.run_request import decode_json, json_of
+from cluster.gateway.problems import HttpProblem, Reply
+from cluster.gateway.routes.assist import BYTES_PER_QUERY, Asker, AssistRoutes
+from cluster.gateway.routes.connect import ConnectRoute
+from cluster.gateway.routes.context import RouteContext
+from cluster.gateway.routes.endpoint import Endpoint
+from cluster.gateway.routes.responses import json_reply
+from cluster.gateway.routes.socket_session import SocketSessions
+from cluster.gateway.server.requests import address_of, body_of, correlation_of
+from cluster.teaching.exercise_server.service.catalog import Catalog, LoadedVersion
+from cluster.teaching.exercise_server.service.credentials import Credential
+from cluster.teaching.exercise_server.service.rules import explain_unavailable
+from cluster.teaching.exercise_server.service.runner import Runner
+from cluster.teaching.exercise_server.service.students import PROGRAMS, QUERIES, Students
+
+_OWN_SCHEMAS: dict[type, type[api.StudentSources]] = {
+    DiagnosticsRequest: api.StudentSources,
+    CompletionsRequest: api.StudentCursor,
+}
+
+
+class _StudentSessions(SocketSessions):
+    """WebSockets that take a student's credential in place of a token."""
+
+    def __init__(self, context: RouteContext, students: Students) -> None:
+        super().__init__(context, api.CONNECT, bearer)
+        self.start_bytes = min(self.start_bytes, api.SUBMISSION_BYTES_MAX)
+        self._students = students
+
+    def check_handshake(self, request: Request) -> bool:
+        authorization = bearer(request.getHeader)
+        if authorization is None and request.getHeader("Upgrade"):
+            return False
+        self._students.admit(authorization, address_of(request), "")
+        return True
+
+    def admit(self, request: Request) -> Caller:
+        self._students.authenticate(request, PROGRAMS)
+        caller: Caller = request.caller  # type: ignore[attr-defined]  # `BoundedRequest` has it
+        return caller
+
+
+class TrialRoutes:
+    """The endpoints. Their programs run as the teacher's tenant, and without the cache."""
+
+    def __init__(self, context: RouteContext, students: Students, catalog: Catalog, runner: Runner) -> None:
+        self._context = context
+        self._students = students
+        self._catalog = catalog
+        self._runner = runner
+        self._connect = ConnectRoute(context, _StudentSessions(context, students), self._read)
+        self._assist = AssistRoutes(context, self._admit_query, (api.DIAGNOSTICS, api.COMPLETIONS))
+
+    def endpoints(self) -> Iterable[tuple[str, str, Endpoint]]:
+        return (
+            (api.RUN, "POST", self.run),
+            (api.CONNECT, "GET", self._connect.connect),
+            *self._assist.endpoints(),
+        )
+
+    def guarded_routes(self) -> Iterable[GuardedRoute]:
+        queries = (self._students.guard(path, QUERIES) for path, _method, _each in self._assist.endpoints())
+        return (self._students.guard(api.RUN, PROGRAMS), *queries)
+
+    async def run(self, request: Request) -> Reply:
+        """Run a program with prepared input, for clients that can't open a WebSocket."""
+        self._students.authenticate(request, PROGRAMS)
+        body = body_of(request)
+        kind = request.getHeader("Content-Type"), request.getHeader("Content-Encoding")
+        text = await self._context.offload(request, len(body), lambda: json_of(body, *kind))
+        parsed = await self._read(request, None, text)
+        response = await self._context.run(parsed.program, parsed.options)
+        return json_reply(response, self._context.node.view)
+
+    async def _read(self, request: Request, _caller: Caller | None, body: bytes) -> ParsedRequest:
+        """Return the program of a request that the student's rate has counted."""
+        tenant, loaded = await self._open(self._students.authenticate(request, PROGRAMS))
+        trial = loaded.trial
+
+        def complete() -> RunRequest:
+            own = decode_json(body, api.StudentProgram)
+            if own.unit_tests and not trial.grades_tests:
+                detail = "$.unit_tests: this exercise does not ask for tests"
+                raise HttpProblem(HTTPStatus.UNPROCESSABLE_ENTITY, detail)
+            return trial.build_run(own)
+
+        weight = len(body) + trial.size
+        asked = await self._context.offload(request, weight, complete)
+        program = await self._runner.prepare(tenant, weight, asked, trial.uploads)
+        share = self._context.access.charge(tenant)
+        options = SubmitOptions(
+            read_cache=False,
+            write_cache=False,
+            tenant=tenant,
+            share=share,
+            student=self._context.holder(request),
+            correlation=correlation_of(request),
+        )
+        return ParsedRequest(program, options)
+
+    async def _admit_query(self, request: Request, size: int) -> Asker:
+        tenant, loaded = await self._open(self._students.authenticate(request, QUERIES))
+        trial = loaded.trial
+        if trial.has_jars:  # the compiler of queries would report their classes as missing
+            raise HttpProblem(HTTPStatus.FORBIDDEN, "this exercise has jars, so only a run shows errors")
+        self._students.charge(request, QUERIES, (size + trial.size) // BYTES_PER_QUERY)
+
+        def decode(text: bytes, schema: type[DiagnosticsRequest]) -> DiagnosticsRequest:
+            own = decode_json(text, _OWN_SCHEMAS[schema])
+            return decode_json(msgspec.json.encode(trial.build_query(own)), schema)
+
+        return Asker(tenant, decode, trial.size)
+
+    async def _open(self, credential: Credential) -> tuple[str, LoadedVersion]:
+        """Return the tenant and the current version of an exercise in which students may run code now."""
+        session = await self._students.open_session(credential)
+        exercise = session.exercise
+        if reason := explain_unavailable(session.rules, session.now):
+            raise HttpProblem(HTTPStatus.FORBIDDEN, reason)
+        return exercise.tenant, await self._catalog.get(exercise.id, exercise.version)

@@ -1,0 +1,98 @@
+"""Changes a single student's deadline, attempts, manual points or comment."""
+
+from __future__ import annotations
+
+from datetime import datetime
+from http import HTTPStatus
+from typing import Any
+
+import attrs
+import msgspec
+from msgspec import UNSET
+
+from cluster.api.exercises import Adjustments
+from cluster.api.gradebook import AdjustmentsAsked, AdjustmentValues
+from cluster.api.times import format_time
+from cluster.gateway.problems import HttpProblem, invalid
+from cluster.gateway.store.engine import Execute
+from cluster.teaching.exercise_server.service.preview import Grades
+from cluster.teaching.exercise_server.service.recorder import Reason
+from cluster.teaching.exercise_server.service.rules import adjust_rules, check_times, extends_deadline
+from cluster.teaching.exercise_server.service.standings import read_standing
+from cluster.teaching.exercise_server.service.teachers import QUOTA_FULL, Scope, refuse_archived
+from cluster.teaching.exercise_server.store import exercises
+from cluster.teaching.exercise_server.store.exercises import StudentRecord
+
+
+def adjust_student(scope: Scope, student: StudentRecord, asked: AdjustmentsAsked) -> None:
+    """Store the changes, and record the grade.
+
+    Raises:
+        HttpProblem: 409, the course is archived, or an `expected` value has changed; 413, the quota is full;
+            422, a value is invalid.
+    """
+    standing = read_standing(scope.engine.execute, scope.exercise, student)
+    refuse_archived(standing.course)
+    changes = _list_values(asked)
+    if asked.expected is not UNSET:
+        _check_unchanged(student.adjustments, _list_values(asked.expected), changes)
+    if asked.deadline is not UNSET:
+        is_declared = bool(asked.is_extension and asked.deadline and standing.class_rules.deadline)
+        changes["is_extension"] = is_declared or extends_deadline(standing.class_rules, asked.deadline)
+    changed = attrs.evolve(student, adjustments=msgspec.structs.replace(student.adjustments, **changes))
+    if asked.points is not UNSET:
+        maximum = standing.version.points_max
+        if (asked.points or 0) > maximum:
+            raise invalid("$.points", f"the exercise gives at most {maximum:g} points")
+        changed = attrs.evolve(changed, manual_max=maximum)
+    if asked.deadline:
+        check_times(adjust_rules(standing.class_rules, changed.adjustments))
+    if not exercises.set_adjustments(scope.engine, scope.exercise.tenant, changed):
+        raise HttpProblem(HTTPStatus.REQUEST_ENTITY_TOO_LARGE, QUOTA_FULL)
+    scope.record_grades(_explain(student.adjustments, asked), student)
+
+
+def mark_extensions(execute: Execute, grades: Grades) -> None:
+    """Mark the extensions that release 0.5.0 has stored, before the rules of their classes change."""
+    for student in grades.students:
+        own = student.adjustments
+        if not own.is_extension and extends_deadline(grades.find_cohort(student).rules, own.deadline):
+            marked = attrs.evolve(student, adjustments=msgspec.structs.replace(own, is_extension=True))
+            exercises.write_adjustments(execute, marked)
+
+
+def _list_values(values: AdjustmentValues) -> dict[str, Any]:
+    """Return the values that are set, as `Adjustments` has them."""
+    found = {name: getattr(values, name) for name in AdjustmentValues.__struct_fields__}
+    if found["comment"] is None:
+        found["comment"] = ""
+    return {name: value for name, value in found.items() if value is not UNSET}
+
+
+def _check_unchanged(stored: Adjustments, expected: dict[str, Any], changes: dict[str, Any]) -> None:
+    """Accept a value that is already the new one, as after a retry."""
+    conflicts = [
+        f"{name}: {_format_value(current)}"
+        for name, value in expected.items()
+        if (current := getattr(stored, name)) not in (value, changes.get(name, value))
+    ]
+    if conflicts:
+        raise HttpProblem(HTTPStatus.CONFLICT, f"someone else has meanwhile saved {'; '.join(conflicts)}")
+
+
+def _format_value(value: datetime | float | str | None) -> str:
+    if isinstance(value, datetime):
+        return format_time(value)
+    if isinstance(value, int | float):
+        return f"{value:g}"
+    return f'"{value}"' if value else "none"
+
+
+def _explain(stored: Adjustments, asked: AdjustmentsAsked) -> Reason:
+    author = asked.author or "the teacher"
+    if asked.points is not UNSET and asked.points is not None:
+        return Reason("manual", f"{author} set the points")
+    if asked.points is None and stored.points is not None:
+        return Reason("manual", f"{author} removed the manual points")
+    by_author = f" by {author}" if asked.author else ""
+    return Reason("own_rules", f"the deadline was changed for this student{by_author}")

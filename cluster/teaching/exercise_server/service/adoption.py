@@ -1,0 +1,168 @@
+"""Merges the students of a course with their rows from outside any course, and their links.
+
+Only a teacher starts this: a student who repeats a course has the same id, and must begin afresh.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Collection, Iterator, Sequence
+
+import attrs
+
+from cluster.api.class_changes import AffectedStudent, ClassChange
+from cluster.api.exercises import Adjustments, ChangedGrade
+from cluster.api.gradebook import COMMENT_MAX
+from cluster.formatting import abbreviate, pluralize
+from cluster.gateway.store.engine import Execute
+from cluster.teaching.exercise_server.service.preview import Grades
+from cluster.teaching.exercise_server.service.recorder import Reason, record_grades
+from cluster.teaching.exercise_server.service.standings import resolve_version
+from cluster.teaching.exercise_server.service.tally import Tally, describe_work
+from cluster.teaching.exercise_server.service.twins import Twins, find_twins
+from cluster.teaching.exercise_server.store import attempts, courses, exercises, merges, rosters
+from cluster.teaching.exercise_server.store.courses import CourseRecord
+from cluster.teaching.exercise_server.store.exercises import (
+    NO_COURSE,
+    ExerciseRecord,
+    Selection,
+    StudentRecord,
+)
+from cluster.teaching.exercise_server.store.scratch import Extent
+
+_ADOPTED = Reason("rules", "the course adopted this student's earlier work")
+
+
+def read_twins(
+    execute: Execute, exercise: str, course: CourseRecord, confirmed: Collection[str] = ()
+) -> list[Twins]:
+    """Return the twins in one exercise of a course; see `find_twins`."""
+    outside = [] if course.platform else exercises.select_students(execute, Selection(exercise, NO_COURSE))
+    members = exercises.select_students(execute, Selection(exercise, course.key)) if outside else []
+    return find_twins([*outside, *members], course.id, confirmed)
+
+
+def count_adoptable(execute: Execute, course: CourseRecord) -> int:
+    """Return the number of students that `adopt` would find by itself."""
+    offered = [offering.exercise for offering in courses.list_of_course(execute, course)]
+    by_exercise: dict[str, list[StudentRecord]] = {}
+    for student in exercises.list_of_course(execute, offered, exercises.NO_COURSE):
+        by_exercise.setdefault(student.exercise, []).append(student)
+    for student in exercises.list_of_course(execute, list(by_exercise), course.key):
+        by_exercise[student.exercise].append(student)
+    adoptable: set[str] = set()
+    for students in by_exercise.values():
+        adoptable.update(twins.member.external for twins in find_twins(students, course.id))
+    return len(adoptable)
+
+
+def find_extent(execute: Execute, course: CourseRecord) -> Extent:
+    """Return the rows that `adopt` needs."""
+    offered = [offering.exercise for offering in courses.list_of_course(execute, course)]
+    shared = {student.exercise for student in exercises.list_of_course(execute, offered, NO_COURSE)}
+    students = [Selection(exercise, key) for exercise in shared for key in (NO_COURSE, course.key)]
+    return Extent(course.tenant, students, members_of=course.id)
+
+
+def adopt(execute: Execute, course: CourseRecord, named: Collection[str], now: float) -> ClassChange:
+    """Adopt the members with these ids, or without any, all whose names match too."""
+    tally = Tally()
+    warnings: list[str] = []
+    changed: list[ChangedGrade] = []
+    for offering, exercise in courses.list_exercises(execute, course):
+        found = read_twins(execute, exercise.id, course, named)
+        if named:
+            found = [each for each in found if each.member.external in named]
+        else:
+            warnings.extend(_check_names(execute, exercise, course, found))
+        if not found:
+            continue
+        work = rosters.count_work(execute, Selection(exercise.id))
+        selection = Selection(exercise.id, students=tuple(each.outside.id for each in found))
+        both = Selection(exercise.id, students=tuple(row.id for each in found for row in each))
+        record_grades(execute, exercise, both, _ADOPTED, now)  # applies a confirmed regrade first
+        before = Grades.read(execute, exercise, both)
+        merges.merge(execute, exercise.id, [(outside, member) for member, outside in found])
+        for member, outside in found:
+            tally.add(member, work[outside.id])
+            conflicts = _merge_adjustments(execute, member, outside)
+            if work[member.id].drafts and work[outside.id].drafts:
+                conflicts.append("only the newer of two drafts stays")
+            if work[member.id].attempts and work[outside.id].attempts:
+                conflicts.append("the attempts of both links count, and get new numbers")
+            warnings.extend(f"{exercise.name}, {member.external}: {each}" for each in conflicts)
+        record_grades(execute, exercise, selection, _ADOPTED, now)
+        changed.extend(_list_changes(found, before, Grades.read(execute, exercise, selection)))
+        if outdated := attempts.count(execute, selection, resolve_version(exercise, offering).number)[1]:
+            warnings.append(
+                f"{exercise.name}: another version than the course's has graded "
+                f"{pluralize(outdated, 'attempt')}. The points stay until a regrade"
+            )
+    students = tally.list_students()
+    if missing := sorted({*named} - {each.id for each in students}):
+        warnings.append(f"No exercise of the course has a link outside it for {abbreviate(missing)}")
+    return ClassChange(_describe(course, students), students, tuple(warnings), tuple(changed))
+
+
+def _list_changes(found: Sequence[Twins], before: Grades, after: Grades) -> Iterator[ChangedGrade]:
+    """Compare each merged grade with those of both links. If both differ, a loss has precedence."""
+    in_course = {outside.id: before.recorded[member.id] for member, outside in found}
+    changes: dict[int, ChangedGrade] = {}
+    for earlier in (attrs.evolve(before, recorded=in_course), before):
+        for each in after.list_changes(earlier):
+            if each.before and (each.number not in changes or each.effect == "loses"):
+                changes[each.number] = each
+    return (changes[number] for number in sorted(changes))
+
+
+def _describe(course: CourseRecord, students: Sequence[AffectedStudent]) -> str:
+    if not students:
+        return f"Nobody in the class list of {course.name} has a separate link for one of its exercises."
+    return (
+        f"{course.name} adopts {describe_work(students)}. "
+        "Their earlier links keep working, with the rules of the course. This can't be undone."
+    )
+
+
+def _check_names(
+    execute: Execute, exercise: ExerciseRecord, course: CourseRecord, found: Sequence[Twins]
+) -> Iterator[str]:
+    matched = {each.member.id for each in found}
+    everyone = {each.external for each in courses.list_members(execute, course)}
+    for member, outside in read_twins(execute, exercise.id, course, everyone):
+        if member.id not in matched:
+            yield (
+                f"{exercise.name}: {member.external} is {outside.name} there, and {member.name} "
+                "in the course. If this is one person, name the ID in `javacluster courses adopt`"
+            )
+
+
+def _merge_adjustments(execute: Execute, member: StudentRecord, outside: StudentRecord) -> list[str]:
+    """Return the settings of `outside` that give way to those in the course."""
+    own = member.adjustments
+    earlier = outside.adjustments
+    conflicts = [
+        f"the {label} from the course replaces the other one"
+        for name, label in (
+            ("points", "manual grade"),
+            ("deadline", "own deadline"),
+            ("attempts", "own limit"),
+        )
+        if len({getattr(own, name), getattr(earlier, name)} - {None}) > 1
+    ]
+    comment = "\n".join(dict.fromkeys(filter(None, (earlier.comment, own.comment))))
+    if len(comment) > COMMENT_MAX:
+        comment = own.comment
+        conflicts.append("the comment from the course replaces the other one")
+    extended = own if own.deadline else earlier
+    graded = outside if own.points is None else member
+    adjustments = Adjustments(
+        deadline=extended.deadline,
+        attempts=own.attempts or earlier.attempts,
+        points=graded.adjustments.points,
+        comment=comment,
+        is_extension=extended.is_extension,
+    )
+    if adjustments != earlier:
+        merged = attrs.evolve(outside, adjustments=adjustments, manual_max=graded.manual_max)
+        exercises.write_adjustments(execute, merged)
+    return conflicts

@@ -1,0 +1,133 @@
+"""Keeps the versions of exercises that are in use decoded, ready to show and to grade."""
+
+from __future__ import annotations
+
+import re
+from collections import OrderedDict
+from collections.abc import Mapping
+
+import attrs
+
+from twisted.internet.defer import DeferredLock
+
+from cluster.api.exercises import PublicFile
+from cluster.errors import ConfigError, Unavailable
+from cluster.gateway.jobs.jobs import RETRY_FULL_S, Jobs, shielded, unavailable
+from cluster.gateway.store.lanes import Lane
+from cluster.limits import MIB
+from cluster.teaching.exercise_server.store import exercises
+from cluster.teaching.scoring.model.settings import LANGUAGE_TAG
+from cluster.teaching.scoring.published.grader import Grader
+from cluster.teaching.scoring.published.trial import Trial
+from cluster.teaching.scoring.published.version import STATEMENT_MAX, Version, decode_version, measure_version
+from cluster.teaching.scoring.statement.attachments import Attachment
+from cluster.teaching.scoring.statement.renderer import render_statement
+
+CACHE_BYTES = 128 * MIB
+"""Memory of the versions that are kept decoded."""
+
+
+@attrs.frozen
+class LoadedVersion:
+    """A version, with its statement as HTML. `size` is its memory, `weight` that of work on it.
+
+    `attachments` are the contents of the statement's files, by their ids.
+    """
+
+    version: Version
+    grader: Grader
+    trial: Trial
+    statement: str
+    attachments: Mapping[str, bytes]
+    files: tuple[PublicFile, ...]
+    points_max: float
+    is_protected: bool
+    size: int
+    weight: int
+
+    @property
+    def language(self) -> str:
+        """The statement's language; empty if the version names none, or has a damaged one."""
+        language = str(self.version.language)
+        return language if re.fullmatch(LANGUAGE_TAG, language) else ""
+
+
+def load_version(content: bytes, cpu_max_s: float) -> LoadedVersion:
+    """Decode a version that a teacher sent.
+
+    Raises:
+        ConfigError: it is invalid.
+    """
+    size = measure_version(content)
+    version = decode_version(content)
+    try:
+        size -= len(version.kept_folder)
+        version = attrs.evolve(version, kept_folder=b"")  # nothing that serves students gets the solution
+        assignment = version.rubric.assignment
+        files = tuple(
+            PublicFile(str(each.name), _decode(each.content), bool(each.locked)) for each in version.files
+        )
+        weight = sum(len(source.text) for source in assignment.sources) + 200 * len(assignment.cases)
+        weight += 50 * (len(version.rubric.items) + len(assignment.data))
+        attachments = {path: Attachment.of(each) for path, each in version.attachments}
+        statement = render_statement(version.statement[:STATEMENT_MAX], attachments).html
+        contents = {each.id: each.content for each in attachments.values()}
+        scoring = max(0.0, min(float(version.points_max), 1e12)), version.rubric.policy.is_protected
+        builders = Grader(version, cpu_max_s), Trial(version)
+        return LoadedVersion(version, *builders, statement, contents, files, *scoring, size, weight)
+    except ConfigError:
+        raise
+    except Exception as error:  # a field of the wrong type can cause any error
+        raise ConfigError(f"it is damaged ({type(error).__name__})") from error
+
+
+def _decode(content: bytes) -> str | None:
+    try:
+        return content.decode()
+    except UnicodeDecodeError:
+        return None
+
+
+class Catalog:
+    """Versions never change, so they are cached by their exercise and number."""
+
+    def __init__(self, jobs: Jobs, cpu_max_s: float) -> None:
+        self._jobs = jobs
+        self._cpu_max_s = cpu_max_s
+        self._loaded: OrderedDict[tuple[str, int], LoadedVersion] = OrderedDict()
+        self._loading = DeferredLock()
+
+    async def get(self, exercise: str, number: int) -> LoadedVersion:
+        """Return a version.
+
+        Raises:
+            Unavailable: the store fails, or the version was replaced meanwhile.
+            ConfigError: it is damaged, or a newer release stored it.
+        """
+        key = exercise, number
+        if key not in self._loaded:
+            async with self._loading:  # a class that starts together decodes it once
+                if key not in self._loaded:
+                    self.put(*key, await self._load(*key))
+        self._loaded.move_to_end(key)
+        return self._loaded[key]
+
+    def put(self, exercise: str, number: int, loaded: LoadedVersion) -> None:
+        """Cache a version, in place of the least recently used ones."""
+        self._loaded[exercise, number] = loaded
+        while len(self._loaded) > 1 and sum(each.size for each in self._loaded.values()) > CACHE_BYTES:
+            self._loaded.popitem(last=False)
+
+    def forget(self, exercise: str) -> None:
+        """Drop a deleted exercise."""
+        for key in [key for key in self._loaded if key[0] == exercise]:
+            del self._loaded[key]
+
+    async def _load(self, exercise: str, number: int) -> LoadedVersion:
+        read = self._jobs.store.do_in(
+            Lane.LOOKUPS, lambda store: exercises.read_version(store.engine.execute, exercise, number)
+        )
+        content = await shielded(read.addErrback(unavailable))
+        if content is None:
+            raise Unavailable("the exercise has just changed: try again", RETRY_FULL_S)
+        return await self._jobs.offloader.run(MIB, exercise, lambda: load_version(content, self._cpu_max_s))

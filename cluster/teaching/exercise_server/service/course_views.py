@@ -1,0 +1,84 @@
+"""Reads students' pages of a course together, as a whole class opens them when an exam begins."""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Sequence
+from datetime import UTC, datetime
+from typing import NamedTuple
+
+import attrs
+from msgspec import UNSET
+
+from cluster.api.gradebook import CourseView, OwnExercise
+from cluster.gateway.store.engine import Execute
+from cluster.gateway.store.store import JobStore
+from cluster.teaching.exercise_server.service.credentials import CourseCredential, Credential, Sign
+from cluster.teaching.exercise_server.service.rules import count_left, explain_refusal
+from cluster.teaching.exercise_server.service.standings import read_own_standings
+from cluster.teaching.exercise_server.store import courses, drafts, exercises
+from cluster.teaching.exercise_server.store.courses import CourseRecord
+
+
+class ViewRequest(NamedTuple):
+    """A credential with a valid signature, and the gateway's Unix time."""
+
+    credential: CourseCredential
+    now: float
+
+
+@attrs.frozen
+class CourseViewBatch:
+    """The function of `Batched` work for the requests of one course."""
+
+    course: str
+    has_tenant: Callable[[str], bool]
+    sign: Sign
+
+    def __call__(self, store: JobStore, requests: Sequence[ViewRequest]) -> list[CourseView | None]:
+        """Return None for a link that was revoked, or whose course was deleted."""
+        execute = store.engine.execute
+        course = courses.find(execute, self.course)
+        if course is None or not self.has_tenant(course.tenant):
+            return [None] * len(requests)
+        credentials = [request.credential for request in requests]
+        members = courses.find_members(execute, course.id, [credential.member for credential in credentials])
+        now = store.engine.now(max(request.now for request in requests))
+        time = datetime.fromtimestamp(round(now, 3), UTC)
+        own = self._list_exercises(execute, course, [member.external for member in members], now)
+        views = {}
+        for member in members:
+            if not member.revoked:
+                name = member.name or member.external
+                view = CourseView(course.id, course.name, name, tuple(own[member.external]), time)
+                views[member.id, member.generation] = view
+        return [views.get((credential.member, credential.generation)) for credential in credentials]
+
+    def _list_exercises(
+        self, execute: Execute, course: CourseRecord, externals: list[str], now: float
+    ) -> dict[str, list[OwnExercise]]:
+        """Return the exercises of each student, in the course's order."""
+        records = {exercise.id: exercise for _offering, exercise in courses.list_exercises(execute, course)}
+        positions = {exercise: position for position, exercise in enumerate(records)}
+        students = exercises.list_of_course(execute, list(records), course.key, externals)
+        admitted = [student for student in students if not student.revoked]
+        admitted.sort(key=lambda student: positions[student.exercise])
+        standings = read_own_standings(execute, records, admitted)
+        drafted = drafts.list_own_unsubmitted(execute, list(standings))
+        found: dict[str, list[OwnExercise]] = {external: [] for external in externals}
+        for student in admitted:
+            standing = standings[student.id]
+            own = OwnExercise(
+                student.exercise,
+                standing.version.title,
+                standing.version.points_max,
+                standing.rules,
+                refusal=explain_refusal(standing.rules, standing.attempts, now),
+                attempts=len(standing.attempts),
+                attempts_left=count_left(standing.rules, standing.attempts),
+                grade=standing.grade,
+                comment=student.adjustments.comment,
+                credential=self.sign(Credential(student.exercise, student.id, student.generation)),
+                unsubmitted=drafted.get(student.id, UNSET),
+            )
+            found[student.external].append(own)
+        return found

@@ -1,0 +1,241 @@
+"""Converts between stored exercises and attempts, and the JSON of their routes."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from datetime import datetime
+from http import HTTPStatus
+from typing import Literal, NamedTuple
+
+import msgspec
+from msgspec import UNSET
+
+from cluster.api.exercises import Attempt, AttemptTimeout, Exercise, ExerciseCourse, Student, SubmittedFiles
+from cluster.api.gradebook import Course, CourseExercise
+from cluster.api.schema_errors import quoted
+from cluster.gateway.parsing.run_request import decode_json, json_of
+from cluster.gateway.problems import HttpProblem, invalid
+from cluster.gateway.store.engine import Engine, Execute
+from cluster.teaching.exercise_server.service.credentials import Credential, Sign
+from cluster.teaching.exercise_server.service.rules import count_left, list_overrides
+from cluster.teaching.exercise_server.service.standings import (
+    Cohort,
+    Standing,
+    read_cohorts,
+    resolve_class_rules,
+    resolve_version,
+)
+from cluster.teaching.exercise_server.store import attempts, courses, exercises, rosters
+from cluster.teaching.exercise_server.store.attempts import (
+    StoredAttempt,
+    StoredResults,
+    decode_files,
+    encode_files,
+)
+from cluster.teaching.exercise_server.store.courses import CourseRecord, Offering
+from cluster.teaching.exercise_server.store.exercises import ExerciseRecord, Selection, VersionRecord
+from cluster.teaching.exercise_server.store.lti import Delivery
+from cluster.teaching.scoring.published.grader import is_submittable
+
+
+class Counts(NamedTuple):
+    """The numbers of an `Exercise`, or of one of its courses."""
+
+    students: int
+    attempts: int
+    outdated: int
+
+
+class Totals(NamedTuple):
+    """The numbers of each cohort of an exercise, and the version by which it is described."""
+
+    version: VersionRecord
+    cohorts: Sequence[tuple[Cohort, Counts]]
+    overall: Counts
+
+
+def parse_submission(
+    body: bytes, content_type: str | None, encoding: str | None
+) -> tuple[SubmittedFiles, bytes]:
+    """Return a submission, and its stored form.
+
+    Raises:
+        HttpProblem: it is invalid.
+    """
+    submitted = decode_json(json_of(body, content_type, encoding), SubmittedFiles)
+    if not submitted.files and not submitted.files_base64:
+        raise invalid("$.files", "there is no file")
+    for name in (*submitted.files, *submitted.files_base64):
+        if not is_submittable(name) or (name in submitted.files and name in submitted.files_base64):
+            raise invalid(
+                f"$.files[{quoted(name)}]", "send each file once, by a relative path, and no archive"
+            )
+    return submitted, encode_files(submitted)
+
+
+def parse_number(text: str) -> int:
+    """Return the number in a path.
+
+    Raises:
+        HttpProblem: 404, it is none.
+    """
+    if not (text.isascii() and text.isdigit() and len(text) < 16):
+        raise HttpProblem(HTTPStatus.NOT_FOUND, "there is no such student or attempt")
+    return int(text)
+
+
+def describe_attempt(stored: StoredAttempt, *, reveal: bool, late: bool) -> Attempt:
+    """Return an attempt with its files and its result; with `reveal`, also the details of hidden tests."""
+    result = None
+    if stored.results:  # a pending attempt has none
+        results = msgspec.msgpack.decode(stored.results, type=StoredResults)
+        result = results.select(reveal=reveal)
+    fields = msgspec.structs.asdict(stored.summary) | {"late": late}
+    if stored.timeout_location is not None:
+        fields["timeout"] = AttemptTimeout(stored.timeout_location)
+    return Attempt(**fields, result=result, submission=decode_files(stored.files))
+
+
+def read_totals(execute: Execute, record: ExerciseRecord, offering: Offering | None = None) -> Totals:
+    """Count the students and attempts of an exercise, or those of one of its courses."""
+    if offering:
+        cohort = Cohort.resolve(record, offering)
+        counts = _count(execute, cohort.selection, cohort.version)
+        return Totals(
+            cohort.version, [(cohort, counts)], counts._replace(outdated=_count_outdated([(cohort, counts)]))
+        )
+    cohorts = [
+        (each, _count(execute, each.selection, each.version))
+        for each in read_cohorts(execute, record).values()
+    ]
+    # Students whom release 0.4.0 has admitted are in no cohort until their grades are recorded.
+    overall = _count(execute, Selection(record.id), record.newest)
+    return Totals(record.newest, cohorts, overall._replace(outdated=_count_outdated(cohorts)))
+
+
+def _count(execute: Execute, selection: Selection, version: VersionRecord) -> Counts:
+    total, outdated = attempts.count(execute, selection, version.number)
+    return Counts(exercises.count_students(execute, selection), total, outdated)
+
+
+def _count_outdated(cohorts: Sequence[tuple[Cohort, Counts]]) -> int:
+    return sum(counts.outdated for cohort, counts in cohorts if not cohort.is_archived)
+
+
+def describe_exercise(
+    record: ExerciseRecord, totals: Totals, sign: Sign | None, public_url: str = ""
+) -> Exercise:
+    """Return an exercise; without `sign`, it has no credential."""
+    return Exercise(
+        id=record.id,
+        name=record.name,
+        title=totals.version.title,
+        version=totals.version.number,
+        points_max=totals.version.points_max,
+        protected=totals.version.protected,
+        rules=record.rules,
+        students=totals.overall.students,
+        attempts=totals.overall.attempts,
+        practice_credential=sign(Credential(record.id)) if sign and record.rules.practice else UNSET,
+        id_column=record.id_column,
+        outdated=totals.overall.outdated,
+        courses=tuple(
+            _describe_offering(cohort.offering, cohort, counts)
+            for cohort, counts in totals.cohorts
+            if cohort.offering
+        ),
+        default_version=resolve_version(record, None).number,
+        public_url=public_url.rstrip("/") or UNSET,
+    )
+
+
+def _describe_offering(offering: Offering, cohort: Cohort, counts: Counts) -> ExerciseCourse:
+    return ExerciseCourse(
+        id=offering.course.id,
+        name=offering.course.name,
+        platform=offering.course.platform,
+        rules=cohort.rules,
+        own_rules=tuple(list_overrides(offering.own_rules)),
+        version=cohort.version.number,
+        title=cohort.version.title,
+        points_max=cohort.version.points_max,
+        archived=cohort.is_archived,
+        students=counts.students,
+        attempts=counts.attempts,
+        outdated=counts.outdated,
+    )
+
+
+def read_course(engine: Engine, record: CourseRecord) -> Course:
+    """Return a course, with the numbers of its students and exercises."""
+    students, offered = courses.count(engine.execute, record)
+    students -= len(rosters.list_dropped(engine.execute, record))
+    return Course(
+        id=record.id,
+        name=record.name,
+        platform=record.platform,
+        students=students,
+        exercises=offered,
+        id_column=record.id_column,
+        archived=record.is_archived,
+        public_url=engine.settings.public_url.rstrip("/") or UNSET,
+    )
+
+
+def read_course_exercises(execute: Execute, course: CourseRecord) -> tuple[CourseExercise, ...]:
+    """Return the exercises of a course, each with the course's version and rules."""
+    found = []
+    for offering, record in courses.list_exercises(execute, course):
+        version = resolve_version(record, offering)
+        rules = resolve_class_rules(record, offering)
+        found.append(
+            CourseExercise(record.id, record.name, version.title, version.points_max, rules, version.number)
+        )
+    return tuple(found)
+
+
+def describe_student(
+    standing: Standing, sign: Sign | None, delivery: Delivery | None, unsubmitted: datetime | None
+) -> Student:
+    """Return a student with their grade; `delivery` is None if they have no line item."""
+    record = standing.student
+    own = standing.attempts
+    course = standing.course
+    grade = standing.grade
+    credential = Credential(record.exercise, record.id, record.generation)
+    state, undelivered = _describe_delivery(delivery, is_expected=bool(record.platform and grade))
+    last = own[-1] if own else None
+    last_number, last_max = (last.number, last.points_max) if last else (None, None)
+    return Student(
+        number=record.id,
+        id=record.external,
+        name=record.name,
+        platform=record.platform,
+        revoked=record.revoked,
+        attempts=len(own),
+        pending=sum(each.status == "pending" for each in own),
+        counted=grade.attempt if grade and grade.attempt else last_number,
+        points=grade.points if grade else None,
+        points_max=grade.points_max if grade else last_max,
+        credential=sign(credential) if sign and not record.revoked and not record.platform else UNSET,
+        undelivered=undelivered,
+        course=course.id if course else "",
+        course_name=course.name if course else "",
+        grade=grade,
+        adjustments=record.adjustments,
+        attempts_left=count_left(standing.rules, own),
+        submitted=last.created if last else None,
+        delivery=state,
+        unsubmitted=unsubmitted or UNSET,
+        extension_overtaken=record.adjustments.deadline not in {None, standing.rules.deadline} or UNSET,
+    )
+
+
+def _describe_delivery(
+    delivery: Delivery | None, *, is_expected: bool
+) -> tuple[Literal["none", "waiting", "delivered", "failed"], str]:
+    if delivery and delivery.is_waiting:
+        return ("failed", delivery.error) if delivery.error else ("waiting", "it is being sent")
+    if not is_expected:
+        return "none", ""
+    return ("delivered", "") if delivery else ("failed", "the activity accepts no grades")

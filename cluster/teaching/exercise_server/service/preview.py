@@ -1,0 +1,208 @@
+"""The preview of a teacher's change: its warnings, and the grades that it changes.
+
+A dry run makes the change in a copy of its rows, so a preview cannot differ from the change.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Collection, Iterator, Mapping, Sequence
+from contextlib import contextmanager
+from datetime import UTC, datetime
+
+import attrs
+import msgspec
+
+from cluster.api.exercises import ChangedGrade, Exercise, Score
+from cluster.api.times import format_time
+from cluster.formatting import abbreviate, pluralize
+from cluster.gateway.problems import HttpProblem
+from cluster.gateway.store.engine import Engine, Execute
+from cluster.teaching.exercise_server.service.documents import describe_exercise, read_totals
+from cluster.teaching.exercise_server.service.rules import adjust_rules
+from cluster.teaching.exercise_server.service.standings import Cohort, read_cohorts
+from cluster.teaching.exercise_server.service.teachers import Scope
+from cluster.teaching.exercise_server.service.twins import find_twins
+from cluster.teaching.exercise_server.store import exercises, standings
+from cluster.teaching.exercise_server.store.exercises import (
+    NO_COURSE,
+    ExerciseRecord,
+    Selection,
+    StudentRecord,
+)
+from cluster.teaching.exercise_server.store.scratch import Extent, open_copy
+from cluster.teaching.exercise_server.store.standings import RecordedGrade
+from cluster.teaching.scoring.gradebook.change_warnings import (
+    ExerciseChange,
+    explain_twins,
+    list_change_warnings,
+)
+from cluster.teaching.scoring.gradebook.grades import compare_grades, scale_points
+
+
+@contextmanager
+def open_change(engine: Engine, extent: Extent, *, is_dry_run: bool) -> Iterator[Engine]:
+    """Yield the engine for a change. A dry run only reads from the store; a refusal changes nothing."""
+    if is_dry_run:
+        with open_copy(engine, extent) as copy:
+            yield copy
+    else:
+        with savepoint(engine.execute):
+            yield engine
+
+
+@contextmanager
+def savepoint(execute: Execute) -> Iterator[None]:
+    """Roll back the writes of the block after a refusal."""
+    execute("SAVEPOINT change", ())
+    try:
+        yield
+    except HttpProblem:
+        _release(execute, is_kept=False)
+        raise
+    _release(execute, is_kept=True)
+
+
+def _release(execute: Execute, *, is_kept: bool) -> None:
+    if not is_kept:
+        execute("ROLLBACK TO SAVEPOINT change", ())
+    execute("RELEASE SAVEPOINT change", ())
+
+
+@attrs.frozen
+class Grades:
+    """The recorded grades of some students at one time, with the versions and rules of their cohorts."""
+
+    cohorts: Mapping[tuple[str, str], Cohort]
+    students: Sequence[StudentRecord]
+    recorded: Mapping[int, RecordedGrade]
+
+    @classmethod
+    def read(cls, execute: Execute, exercise: ExerciseRecord, selection: Selection) -> Grades:
+        return cls(
+            read_cohorts(execute, exercise),
+            exercises.select_students(execute, selection),
+            standings.list_recorded(execute, selection),
+        )
+
+    def find_cohort(self, student: StudentRecord) -> Cohort:
+        return self.cohorts.get(student.course_key, self.cohorts[NO_COURSE])
+
+    def list_changes(self, before: Grades) -> tuple[ChangedGrade, ...]:
+        """Return the grades that differ from earlier ones, also if only a course's table scales them."""
+        changes = []
+        for student in self.students:
+            cohort = self.find_cohort(student)
+            course = cohort.course
+            is_scaled = (
+                bool(course) and cohort.version.points_max != before.find_cohort(student).version.points_max
+            )
+            old = before._find_score(student, is_scaled=is_scaled)
+            new = self._find_score(student, is_scaled=is_scaled)
+            if old != new:
+                changes.append(
+                    ChangedGrade(
+                        number=student.id,
+                        id=student.external,
+                        name=student.name,
+                        course=course.id if course else "",
+                        course_name=course.name if course else "",
+                        before=old,
+                        after=new,
+                        effect=compare_grades(old, new),
+                    )
+                )
+        return tuple(changes)
+
+    def _find_score(self, student: StudentRecord, *, is_scaled: bool) -> Score | None:
+        grade = self.recorded.get(student.id)
+        if grade is None or grade.points is None:
+            return None
+        if not is_scaled:
+            return Score(grade.points, grade.points_max or 0.0)
+        maximum = self.find_cohort(student).version.points_max
+        return Score(scale_points(grade.points, grade.points_max, maximum), maximum)
+
+
+@attrs.frozen
+class Snapshot:
+    """An exercise with all its courses and grades, before or after a change."""
+
+    exercise: Exercise
+    grades: Grades
+
+    @classmethod
+    def read(cls, execute: Execute, record: ExerciseRecord) -> Snapshot:
+        described = describe_exercise(record, read_totals(execute, record), None)
+        return cls(described, Grades.read(execute, record, Selection(record.id)))
+
+
+def add_preview(
+    response: Exercise, before: Snapshot | None, scope: Scope, course: str, rules: Collection[str]
+) -> Exercise:
+    """Return the response to a change with its preview.
+
+    Args:
+        before: None if the exercise is new.
+        scope: with the changed exercise.
+        course, rules: see `ExerciseChange`.
+    """
+    after = Snapshot.read(scope.engine.execute, scope.exercise)
+    link = scope.teacher.link
+    described = _hide_other_courses(after.exercise, course) if link and link.course else after.exercise
+    now = datetime.fromtimestamp(scope.now, UTC)
+    change = ExerciseChange(before.exercise if before else None, described, course, rules, now)
+    return msgspec.structs.replace(
+        response,
+        warnings=(
+            *list_change_warnings(change),
+            *_check_own_rules(after.grades, course, rules),
+            *_check_twins(before, after, course),
+        ),
+        changed_grades=after.grades.list_changes(before.grades) if before else (),
+    )
+
+
+def _hide_other_courses(exercise: Exercise, course: str) -> Exercise:
+    """A link for one course must not tell the names of others."""
+    hidden = tuple(
+        each if each.id == course else msgspec.structs.replace(each, id=str(at), name="another course")
+        for at, each in enumerate(exercise.courses, 1)
+    )
+    return msgspec.structs.replace(exercise, courses=hidden)
+
+
+def _check_twins(before: Snapshot | None, after: Snapshot, course: str) -> Iterator[str]:
+    """Warn if the students of a course that gets the exercise have links for it already."""
+    if before is None or not course or any(each.id == course for each in before.exercise.courses):
+        return
+    if count := len(find_twins(after.grades.students, course)):
+        yield explain_twins(count, next(each.name for each in after.exercise.courses if each.id == course))
+
+
+def _check_own_rules(grades: Grades, course: str, rules: Collection[str]) -> Iterator[str]:
+    """Name the students whose own rules override the changed ones."""
+    kept: dict[str, list[str]] = {"deadline": [], "attempts": []}
+    overtaken: dict[datetime | None, list[str]] = {}
+    for student in grades.students:
+        own = student.adjustments
+        if own.deadline is None and own.attempts is None:
+            continue
+        cohort = grades.find_cohort(student)
+        if cohort.is_archived or (course and not (cohort.course and cohort.course.id == course)):
+            continue
+        if own.attempts is not None:
+            kept["attempts"].append(student.external)
+        if own.deadline and adjust_rules(cohort.rules, own).deadline != own.deadline:
+            overtaken.setdefault(cohort.rules.deadline, []).append(student.external)
+        elif own.deadline:
+            kept["deadline"].append(student.external)
+    for rule, ids in kept.items():
+        if ids and rule in rules:
+            yield f"The own {rule} of {pluralize(len(ids), 'student')} did not change: {abbreviate(ids)}"
+    for deadline, ids in overtaken.items() if "deadline" in rules else ():
+        outcome = (
+            f"the class's later deadline, {format_time(deadline)}"
+            if deadline
+            else "no deadline, like the class"
+        )
+        yield f"The extension of {pluralize(len(ids), 'student')} gives way to {outcome}: {abbreviate(ids)}"

@@ -1,0 +1,154 @@
+"""Applies the rules of an exercise: its times and its number of attempts, for a course and for a student."""
+
+from __future__ import annotations
+
+from collections.abc import Collection, Sequence
+from datetime import datetime
+from typing import Any
+
+import msgspec
+from msgspec import UNSET
+
+from cluster.api.exercises import ATTEMPTS_MAX, FREE_FAILURES, Adjustments, AttemptSummary, Rules, RulesAsked
+from cluster.api.times import format_time
+from cluster.gateway.problems import invalid
+from cluster.teaching.scoring.gradebook.change_warnings import find_reveal_time
+
+NO_ATTEMPTS = "you have no attempts left"
+
+
+def list_overrides(asked: RulesAsked) -> dict[str, Any]:
+    """Return the rules that are set, by their names."""
+    values = ((name, getattr(asked, name)) for name in RulesAsked.__struct_fields__)
+    return {name: value for name, value in values if value is not UNSET}
+
+
+def override_rules(rules: Rules, asked: RulesAsked) -> Rules:
+    """Return the rules with those that are set in `asked`."""
+    return msgspec.structs.replace(rules, **list_overrides(asked))
+
+
+def adjust_rules(rules: Rules, own: Adjustments) -> Rules:
+    """Return the rules of a student, given those of the class. An extension never shortens the deadline."""
+    deadline = own.deadline or rules.deadline
+    if own.is_extension and own.deadline:
+        deadline = rules.deadline and max(rules.deadline, own.deadline)
+    return msgspec.structs.replace(rules, deadline=deadline, attempts=own.attempts or rules.attempts)
+
+
+def extends_deadline(class_rules: Rules, deadline: datetime | None) -> bool:
+    """Whether a student's own deadline is an extension, and no deliberate restriction."""
+    return bool(deadline and class_rules.deadline and class_rules.deadline <= deadline)
+
+
+def change_rules(rules: Rules, asked: RulesAsked) -> Rules:
+    """Return the rules after a teacher's changes.
+
+    Raises:
+        HttpProblem: 422, the exercise would never be open, or the new late period would be empty.
+    """
+    changed = override_rules(rules, asked)
+    check_times(changed)
+    if asked.late_until and not (changed.deadline and changed.deadline < asked.late_until):
+        raise invalid("$.late_until", "the late period needs a deadline, and must end after it")
+    return changed
+
+
+def change_own_rules(
+    rules: Rules, own_rules: RulesAsked, asked: RulesAsked, inherited: Collection[str] = ()
+) -> RulesAsked:
+    """Return the rules that a course overrides after a teacher's changes; see `change_rules`.
+
+    Args:
+        rules: those of the exercise.
+        inherited: the names of those that the course no longer overrides.
+    """
+    kept = {name: value for name, value in list_overrides(own_rules).items() if name not in inherited}
+    change_rules(override_rules(rules, RulesAsked(**kept)), asked)
+    return RulesAsked(**kept | list_overrides(asked))
+
+
+def check_times(rules: Rules) -> None:
+    """Refuse rules by which an exercise would never be open.
+
+    Raises:
+        HttpProblem: 422.
+    """
+    if rules.opens and rules.deadline and rules.deadline <= rules.opens:
+        raise invalid("$.deadline", "the deadline must be after the opening time")
+
+
+def has_opened(rules: Rules, now: float) -> bool:
+    """Whether students may see the statement and the files."""
+    return rules.opens is None or rules.opens.timestamp() <= now
+
+
+def is_revealed(rules: Rules, exercise_rules: Rules, now: float) -> bool:
+    """Whether results have the details of hidden tests."""
+    time = find_reveal_time(rules, exercise_rules)
+    return time is not None and time.timestamp() <= now
+
+
+def count_left(rules: Rules, attempts: Sequence[AttemptSummary]) -> int | None:
+    """Return the attempts that a student has left; None for any number. A pending one is used."""
+    charged = [each for each in attempts if not each.returned]
+    failures = sum(each.status == "ungraded" and each.points_max is not None for each in charged)
+    used = sum(each.status != "ungraded" for each in charged) + max(failures - FREE_FAILURES, 0)
+    return None if rules.attempts is None else max(rules.attempts - used, 0)
+
+
+def explain_unavailable(rules: Rules, now: float) -> str:
+    """Return why students cannot run code now; empty if they can."""
+    if rules.closed:
+        return "this exercise is closed"
+    if rules.opens and not has_opened(rules, now):
+        return f"this exercise opens at {format_time(rules.opens)}"
+    return ""
+
+
+def explain_refusal(
+    rules: Rules, attempts: Sequence[AttemptSummary], now: float, used_up: str = NO_ATTEMPTS
+) -> str:
+    """Return why a student cannot submit now, which is `used_up` for lack of attempts; empty if they can."""
+    if reason := explain_unavailable(rules, now):
+        return reason
+    if rules.end and rules.end.timestamp() < now:
+        event = "the deadline was" if rules.end == rules.deadline else "the period for late work ended"
+        return f"{event} at {format_time(rules.end)}"
+    if count_left(rules, attempts) == 0 or len(attempts) >= ATTEMPTS_MAX:
+        return used_up
+    return ""
+
+
+def list_warnings(
+    exercise_rules: Rules, class_rules: Rules, rules: Rules, attempts: Sequence[AttemptSummary], now: float
+) -> tuple[str, ...]:
+    """Return what a teacher may have overlooked in the rules of a student."""
+    warnings = []
+    if rules != class_rules and (reason := explain_refusal(rules, attempts, now, "no attempts are left")):
+        warnings.append(f"this student can't submit now: {reason}")
+    if rules.deadline and rules.deadline != class_rules.deadline:
+        if class_rules.deadline and rules.deadline < class_rules.deadline:
+            warnings.append(f"this deadline is before that of the class, {format_time(class_rules.deadline)}")
+        revealed = find_reveal_time(class_rules, exercise_rules)
+        if revealed and revealed < rules.deadline:
+            warnings.append(_describe_leak(revealed, now, has_practice=rules.practice))
+    return tuple(warnings)
+
+
+def check_extension(rules: Rules, own: Adjustments) -> tuple[str, ...]:
+    """Return a warning if a student's extension has no effect; `rules` are the student's."""
+    if own.deadline is None or own.deadline == rules.deadline:
+        return ()
+    reason = (
+        f"the class's deadline is later, {format_time(rules.deadline)}"
+        if rules.deadline
+        else "the class has no deadline"
+    )
+    return (f"the extension until {format_time(own.deadline)} has no effect: {reason}",)
+
+
+def _describe_leak(revealed: datetime, now: float, *, has_practice: bool) -> str:
+    viewers = "the class and the practice link show" if has_practice else "the class sees"
+    text = f"{viewers} the hidden tests from {format_time(revealed)}, before this student's deadline"
+    return f"{text}, so this student may have seen them too" if revealed.timestamp() <= now else text

@@ -1,0 +1,223 @@
+"""Performs the steps that grade one submission, on this gateway's cluster and as the teacher's tenant."""
+
+from __future__ import annotations
+
+import math
+from collections.abc import Callable, Mapping
+from functools import partial
+from typing import Any
+
+import attrs
+import msgspec
+
+from twisted.internet.defer import CancelledError, DeferredSemaphore, FirstError, gatherResults
+from twisted.logger import Logger
+
+from cluster.api import schemas
+from cluster.api.exercises import AttemptResult, SubmittedFiles
+from cluster.api.requests import encode_request
+from cluster.api.steps import StepLoop, Work
+from cluster.errors import Unavailable
+from cluster.gateway.core_bridge import SubmitOptions
+from cluster.gateway.jobs.jobs import RETRY_FULL_S, shielded, unavailable
+from cluster.gateway.parsing.request_parser import ParsedRequest
+from cluster.gateway.parsing.run_request import decode_json, program_of
+from cluster.gateway.problems import HttpProblem
+from cluster.gateway.routes.context import RouteContext, weigh_response
+from cluster.gateway.routes.files import FileRoutes
+from cluster.gateway.routes.responses import result_of
+from cluster.gateway.store.lanes import read_mostly
+from cluster.gateway.store.store import JobStore
+from cluster.teaching.exercise_server.service.catalog import LoadedVersion
+from cluster.teaching.exercise_server.store.attempts import StoredResults
+from cluster.teaching.scoring.model.verdict import LOST, Verdict
+from cluster.teaching.scoring.points.grades import Grade
+from cluster.teaching.scoring.points.responses import JobFailure, ProgramOutcome
+from cluster.teaching.scoring.published.grader import GradingProgram, Run
+from cluster.teaching.scoring.published.results import HOST_FAILED, NOT_GRADED, describe_grade
+from cluster.wire.jobs import Program, Refusal, RefusalReason, TimedOutTest
+
+PROGRAMS_MAX = 8
+"""Programs of one submission that run at once. A package may need one for each of its tests."""
+
+_BUSY = frozenset({RefusalReason.OVERLOADED, RefusalReason.QUEUE_TIMEOUT})
+
+OnTimeout = Callable[[str], None]
+"""Takes the location of a timeout while grading goes on. It is empty if the student may not see it."""
+
+
+@attrs.frozen
+class Graded:
+    """A result. `trouble` tells the teacher why it has no points; `is_final` if a retry can't help.
+
+    Attributes:
+        is_free: it has no program, or the workers' hosts failed. A program can provoke any other failure.
+        has_host_fault: the hosts failed, as by starving it.
+    """
+
+    results: StoredResults
+    trouble: str
+    is_final: bool
+    is_free: bool
+    has_host_fault: bool = False
+
+
+class WorkersBusy(Unavailable):
+    """The leader has refused a program, because too many others wait before it."""
+
+
+class _HostFailed(Exception):
+    """A program has an outcome with a `host_fault`."""
+
+
+class Runner:
+    """Grades submissions. No result is cached: a cache hit would reveal another student's work."""
+
+    _log = Logger()
+
+    def __init__(self, context: RouteContext) -> None:
+        self._context = context
+        self._offload = context.jobs.offloader.run
+        self._files = FileRoutes(context.jobs, context.access, context.limits_max, context.settings)
+
+    async def grade(
+        self,
+        loaded: LoadedVersion,
+        submitted: SubmittedFiles,
+        options: SubmitOptions,
+        on_timeout: OnTimeout = lambda _location: None,
+    ) -> Graded:
+        """Return the result of a submission, whose programs run with these options.
+
+        Raises:
+            Unavailable: the cluster does not take programs now.
+        """
+        options = attrs.evolve(options, read_cache=False, write_cache=False)
+        try:
+            return await self._take_steps(loaded, submitted, options, on_timeout)
+        except (Unavailable, CancelledError):
+            raise
+        except _HostFailed:
+            results = _describe_failure(HOST_FAILED)
+            return Graded(results, HOST_FAILED, is_final=False, is_free=True, has_host_fault=True)
+        except Exception as error:  # its text may quote a test or the submission
+            self._log.error("grading a submission failed with {kind}", kind=type(error).__name__)
+            return Graded(_describe_failure(NOT_GRADED), NOT_GRADED, is_final=False, is_free=False)
+
+    async def _take_steps(
+        self, loaded: LoadedVersion, submitted: SubmittedFiles, options: SubmitOptions, on_timeout: OnTimeout
+    ) -> Graded:
+        tenant = options.tenant
+        files = {**{name: text.encode() for name, text in submitted.files.items()}, **submitted.files_base64}
+        weight = loaded.weight + sum(map(len, files.values()))
+        loop: StepLoop[Any, None] = StepLoop(loaded.grader.grade(files))
+
+        def advance() -> Run | Graded:
+            """Perform the steps that only compute, up to the next programs or the end."""
+            while isinstance(step := next(loop), Work):
+                with loop.catch_error():
+                    loop.result = step.call()
+            return _describe(step) if isinstance(step, Grade) else step
+
+        step = await self._offload(weight, tenant, advance)
+        while isinstance(step, Run):
+            turns = DeferredSemaphore(PROGRAMS_MAX)
+            runs = [turns.run(self._run, options, weight, each, on_timeout) for each in step.programs]
+            try:
+                results = await gatherResults(runs, consumeErrors=True)
+            except FirstError as error:
+                for run in reversed(runs):  # those that wait come first, or they would start
+                    run.cancel()
+                error.subFailure.raiseException()
+            loop.result = [result for result, _size in results]
+            step = await self._offload(weight + sum(size for _result, size in results), tenant, advance)
+        return step
+
+    async def prepare(
+        self, tenant: str, weight: int, request: schemas.RunRequest, uploads: Mapping[str, bytes]
+    ) -> Program:
+        """Return the program of a request that this gateway has built, and store the uploads that it names.
+
+        Raises:
+            HttpProblem: the request exceeds a limit.
+        """
+        known = self._context
+
+        def parse() -> Program:
+            # Only decoding validates it, and its values come from a tenant's version.
+            asked = decode_json(encode_request(request), schemas.RunRequest)
+            return program_of(asked, known.limits, known.limits_max, known.settings.source_bytes)
+
+        program = await self._offload(weight, tenant, parse)
+        if program.uploads:  # they expire, and the exercise does not
+            hashes = {each.sha256 for each in program.uploads} & uploads.keys()
+            restore = partial(_restore_uploads, tenant, hashes, uploads, known.jobs.now())
+            await shielded(read_mostly(known.jobs.store, restore).addErrback(unavailable))
+            parsed = await self._files.resolve(tenant, ParsedRequest(program, has_tests=bool(request.tests)))
+            program = parsed.program
+        return program
+
+    async def _run(
+        self,
+        options: SubmitOptions,
+        weight: int,
+        asked: GradingProgram,
+        on_timeout: OnTimeout,
+    ) -> tuple[ProgramOutcome | JobFailure, int]:
+        """Return the result of one program, and its size."""
+        tenant = options.tenant
+
+        def report(timeout: TimedOutTest) -> None:
+            location = asked.disclose(timeout)
+            if location is not None:
+                on_timeout(location)
+
+        try:
+            program = await self.prepare(tenant, weight, asked.request, asked.uploads)
+        except HttpProblem as problem:
+            return JobFailure(problem.detail, problem.status), 0
+        known = self._context
+        options = attrs.evolve(options, share=known.access.charge(tenant), on_timeout=report)
+        response = await known.run(program, options)
+        outcome = response.result
+        if isinstance(outcome, Refusal):
+            if outcome.reason is RefusalReason.UNSUPPORTED:
+                return JobFailure(outcome.message), 0
+            kind = WorkersBusy if outcome.reason in _BUSY else Unavailable
+            raise kind(outcome.message, max(outcome.retry_after_s, RETRY_FULL_S))
+        if outcome.host_fault:
+            raise _HostFailed
+
+        def convert() -> ProgramOutcome | JobFailure:
+            result = result_of(response)
+            if not isinstance(result, schemas.Problem):
+                return msgspec.json.decode(msgspec.json.encode(result), type=ProgramOutcome)
+            problem = msgspec.json.decode(msgspec.json.encode(result), type=JobFailure)
+            return problem if problem.result else ProgramOutcome(Verdict.EXPIRED, result.detail)
+
+        size = weigh_response(response)
+        return await self._offload(size, tenant, convert), size
+
+
+def _restore_uploads(
+    tenant: str, hashes: set[str], uploads: Mapping[str, bytes], now: float, store: JobStore
+) -> None:
+    for digest in hashes - store.file_sizes(tenant, hashes, now).keys():
+        store.put_file(tenant, digest, uploads[digest], now)
+
+
+def _describe_failure(message: str) -> StoredResults:
+    return StoredResults(AttemptResult(None, 0.0, message, feedback=f"Not graded: {message}\n"))
+
+
+def _describe(grade: Grade) -> Graded:
+    public = describe_grade(grade, reveal=False)
+    revealed = describe_grade(grade, reveal=True)
+    is_lost = not grade.inconclusive.isdisjoint(LOST)
+    results = StoredResults(public, None if revealed == public else revealed)
+    # A tenant's version may have values of any type, and the store must not get them.
+    results = msgspec.msgpack.decode(msgspec.msgpack.encode(results), type=StoredResults)
+    if not math.isfinite((results.public.points or 0.0) + results.public.points_max):
+        raise ValueError("the points are no numbers")
+    has_points = grade.points is not None
+    return Graded(results, grade.trouble, has_points or not is_lost, grade.is_unreadable and not has_points)

@@ -1,0 +1,165 @@
+"""Checks the credentials of a batch of students' requests in the store, and does their work together."""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Sequence
+from typing import Any, Generic, NamedTuple, TypeVar
+
+import attrs
+
+from cluster.api.exercises import Rules
+from cluster.gateway.store.clock_offset import Moment
+from cluster.gateway.store.engine import Engine
+from cluster.gateway.store.store import JobStore
+from cluster.teaching.exercise_server.service.credentials import PRACTICE, Credential
+from cluster.teaching.exercise_server.service.rules import adjust_rules
+from cluster.teaching.exercise_server.service.standings import (
+    Cohort,
+    Standing,
+    complete_standings,
+    read_own_cohorts,
+)
+from cluster.teaching.exercise_server.store import exercises, merges
+from cluster.teaching.exercise_server.store.exercises import ExerciseRecord, StudentRecord
+
+AskedT = TypeVar("AskedT")
+ResultT = TypeVar("ResultT")
+
+TRIAL = 1
+"""The generation of a teacher's practice credential, to which no rule applies. The practice link has 0."""
+
+REFUSED = object()
+"""The result of a request whose credential the store does not confirm."""
+
+
+@attrs.frozen
+class Session:
+    """The owner of a valid credential, as one transaction sees them.
+
+    Attributes:
+        exercise: with this student's version in place of the newest.
+        student: None for practice.
+        now: Unix time by the store's clock, which all gateways share. A write has that of its arrival.
+    """
+
+    exercise: ExerciseRecord
+    student: StudentRecord | None
+    cohort: Cohort
+    now: float
+
+    @property
+    def student_id(self) -> int:
+        """`PRACTICE` has no rows in the store."""
+        return self.student.id if self.student else PRACTICE
+
+    @property
+    def rules(self) -> Rules:
+        """The rules that apply to this student."""
+        return (
+            adjust_rules(self.cohort.rules, self.student.adjustments) if self.student else self.cohort.rules
+        )
+
+
+class Call(NamedTuple, Generic[AskedT]):
+    """A request with a valid credential."""
+
+    session: Session
+    asked: AskedT
+
+
+Operation = Callable[[Engine, Sequence[Call[AskedT]]], Sequence[ResultT]]
+"""Returns a result for each call, with a fixed number of round trips."""
+
+
+@attrs.frozen
+class StudentRequest:
+    """A request whose credential has a valid signature.
+
+    Attributes:
+        moment: for a write, when the whole request had arrived.
+    """
+
+    credential: Credential
+    asked: Any
+    moment: Moment
+
+
+@attrs.frozen
+class StudentBatch:
+    """The function of `Batched` work for an operation.
+
+    Attributes:
+        is_writing: the operation gets each student once, and their further requests in later calls.
+    """
+
+    operation: Operation[Any, Any]
+    has_tenant: Callable[[str], bool]
+    is_writing: bool
+
+    def __call__(self, store: JobStore, requests: Sequence[StudentRequest]) -> list[Any]:
+        results: list[Any] = [REFUSED] * len(requests)
+        remaining = list(range(len(requests)))
+        while remaining:
+            sessions = self._open_sessions(store, [requests[position] for position in remaining])
+            calls = {}
+            writers = set()
+            postponed = []
+            for position, session in zip(remaining, sessions, strict=True):
+                if session is None:
+                    continue
+                if session.student_id in writers:
+                    postponed.append(position)
+                    continue
+                calls[position] = Call(session, requests[position].asked)
+                if self.is_writing and session.student:
+                    writers.add(session.student_id)
+            for position, result in zip(
+                calls, self.operation(store.engine, list(calls.values())), strict=True
+            ):
+                results[position] = result
+            remaining = postponed
+        return results
+
+    def _open_sessions(self, store: JobStore, requests: Sequence[StudentRequest]) -> list[Session | None]:
+        engine = store.engine
+        credentials = [request.credential for request in requests]
+        records = exercises.find_all(engine.execute, {credential.exercise for credential in credentials})
+        links = [_to_link(credential) for credential in credentials if credential.student != PRACTICE]
+        owners = merges.find_owners(engine.execute, links)
+        cohorts = read_own_cohorts(engine.execute, records, list(owners.values()))
+
+        def open_session(request: StudentRequest) -> Session | None:
+            exercise = records.get(request.credential.exercise)
+            if exercise is None or not self.has_tenant(exercise.tenant):
+                return None
+            student = owners.get(_to_link(request.credential))
+            if student is not None and not student.revoked:
+                cohort = cohorts[student.id]
+            elif (request.credential.student, request.credential.generation) == (PRACTICE, TRIAL):
+                cohort = attrs.evolve(
+                    Cohort.resolve(exercise, None), version=exercise.newest, rules=Rules(practice=True)
+                )
+            elif request.credential.student == PRACTICE and exercise.rules.practice:
+                cohort = Cohort.resolve(exercise, None)
+            else:
+                return None
+            moment = request.moment
+            now = engine.convert_time(moment) if self.is_writing else engine.now(moment.unix)
+            return Session(exercise.with_version(cohort.version), student, cohort, now)
+
+        return [open_session(request) for request in requests]
+
+
+def list_student_ids(calls: Sequence[Call[Any]]) -> list[int]:
+    """Return the `Session.student_id` of each call."""
+    return [call.session.student_id for call in calls]
+
+
+def read_callers(engine: Engine, calls: Sequence[Call[Any]]) -> dict[int, Standing]:
+    """Return the students with their attempts, which most operations do not need."""
+    students = [(session.student, session.cohort) for session, _asked in calls if session.student]
+    return complete_standings(engine.execute, students)
+
+
+def _to_link(credential: Credential) -> merges.Link:
+    return merges.Link(credential.exercise, credential.student, credential.generation)

@@ -1,0 +1,139 @@
+"""Reads the inputs of students' grades from the store, and applies the grade function to them."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping, Sequence
+
+import attrs
+import msgspec
+
+from cluster.api.exercises import AttemptSummary, Rules, StudentGrade
+from cluster.api.gradebook import Score
+from cluster.gateway.store.engine import Execute
+from cluster.teaching.exercise_server.service.rules import adjust_rules, override_rules
+from cluster.teaching.exercise_server.store import attempts, courses, exercises
+from cluster.teaching.exercise_server.store.courses import CourseRecord, Offering
+from cluster.teaching.exercise_server.store.exercises import (
+    NO_COURSE,
+    ExerciseRecord,
+    Selection,
+    StudentRecord,
+    VersionRecord,
+)
+from cluster.teaching.scoring.gradebook.grades import compute_grade, is_late
+
+
+@attrs.frozen
+class Standing:
+    """A student of an exercise, with all that gives their grade.
+
+    Attributes:
+        class_rules: those of the student's course, or else of the exercise.
+        rules: these with the student's adjustments.
+        version: the one that this student sees, and that grades their next attempt.
+    """
+
+    student: StudentRecord
+    course: CourseRecord | None
+    class_rules: Rules
+    rules: Rules
+    attempts: Sequence[AttemptSummary]
+    version: VersionRecord
+
+    @property
+    def grade(self) -> StudentGrade | None:
+        points = self.student.adjustments.points
+        manual = None if points is None else Score(points, self.student.manual_max or 0.0)
+        return compute_grade(self.attempts, self.rules, manual)
+
+
+def resolve_class_rules(exercise: ExerciseRecord, offering: Offering | None) -> Rules:
+    """Return the rules of an exercise in a course, or outside of any."""
+    return override_rules(exercise.rules, offering.own_rules) if offering else exercise.rules
+
+
+def resolve_version(exercise: ExerciseRecord, offering: Offering | None) -> VersionRecord:
+    """Return the version of an exercise in a course, or outside of any."""
+    return (offering or exercise).pinned or exercise.newest
+
+
+@attrs.frozen
+class Cohort:
+    """The students of an exercise who share their version and rules: those of one course, or of none."""
+
+    offering: Offering | None
+    selection: Selection
+    version: VersionRecord
+    rules: Rules
+
+    @classmethod
+    def resolve(cls, exercise: ExerciseRecord, offering: Offering | None) -> Cohort:
+        selection = Selection(exercise.id, offering.course.key if offering else NO_COURSE)
+        version = resolve_version(exercise, offering)
+        return cls(offering, selection, version, resolve_class_rules(exercise, offering))
+
+    @property
+    def course(self) -> CourseRecord | None:
+        return self.offering.course if self.offering else None
+
+    @property
+    def is_archived(self) -> bool:
+        return bool(self.course and self.course.is_archived)
+
+
+def read_cohorts(execute: Execute, exercise: ExerciseRecord) -> dict[tuple[str, str], Cohort]:
+    """Return the cohorts of an exercise by their `StudentRecord.course_key`, that of no course first."""
+    offerings = {each.course.key: each for each in courses.list_of_exercise(execute, exercise.id)}
+    return {key: Cohort.resolve(exercise, each) for key, each in {NO_COURSE: None, **offerings}.items()}
+
+
+def read_standings(execute: Execute, exercise: ExerciseRecord, selection: Selection) -> list[Standing]:
+    """Return some students of an exercise, in the order in which they were added."""
+    cohorts = read_cohorts(execute, exercise)
+    own = attempts.list_by_student(execute, selection)
+    return [
+        _combine(student, cohorts.get(student.course_key, cohorts[NO_COURSE]), own.get(student.id, ()))
+        for student in exercises.select_students(execute, selection)
+    ]
+
+
+def read_standing(execute: Execute, exercise: ExerciseRecord, student: StudentRecord) -> Standing:
+    """Return one student."""
+    return read_own_standings(execute, {exercise.id: exercise}, [student])[student.id]
+
+
+def read_own_standings(
+    execute: Execute, records: Mapping[str, ExerciseRecord], students: Sequence[StudentRecord]
+) -> dict[int, Standing]:
+    """Return students of these exercises by their numbers; the time does not depend on the other students."""
+    cohorts = read_own_cohorts(execute, records, students)
+    return complete_standings(execute, [(student, cohorts[student.id]) for student in students])
+
+
+def read_own_cohorts(
+    execute: Execute, records: Mapping[str, ExerciseRecord], students: Sequence[StudentRecord]
+) -> dict[int, Cohort]:
+    """Return the cohort of each student of these exercises."""
+    offerings = {
+        (offering.exercise, offering.course.key): offering
+        for offering in courses.list_of_students(execute, students)
+    }
+    found = {}
+    for student in students:
+        offering = offerings.get((student.exercise, student.course_key))
+        found[student.id] = Cohort.resolve(records[student.exercise], offering)
+    return found
+
+
+def complete_standings(
+    execute: Execute, students: Sequence[tuple[StudentRecord, Cohort]]
+) -> dict[int, Standing]:
+    """Read the attempts of students whose cohorts are known."""
+    own = attempts.list_own(execute, [student.id for student, _cohort in students])
+    return {student.id: _combine(student, cohort, own[student.id]) for student, cohort in students}
+
+
+def _combine(student: StudentRecord, cohort: Cohort, own: Sequence[AttemptSummary]) -> Standing:
+    rules = adjust_rules(cohort.rules, student.adjustments)
+    marked = [msgspec.structs.replace(each, late=True) if is_late(each, rules) else each for each in own]
+    return Standing(student, cohort.course, cohort.rules, rules, marked, cohort.version)

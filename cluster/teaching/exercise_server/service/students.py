@@ -1,0 +1,284 @@
+"""Authenticates students, and limits their rates. The tenants' routes refuse their credentials."""
+
+from __future__ import annotations
+
+import hashlib
+from collections.abc import Sequence
+from functools import partial
+from http import HTTPStatus
+from typing import Any, Protocol, TypeVar, cast
+from weakref import WeakKeyDictionary
+
+from twisted.internet.defer import Deferred
+from twisted.web.server import Request
+
+from cluster.api.exercises import SUBMISSION_BYTES_MAX
+from cluster.api.gradebook import CourseView
+from cluster.gateway.auth.access import Access
+from cluster.gateway.auth.early_check import GuardedRoute
+from cluster.gateway.auth.tokens import Caller, Header, bearer
+from cluster.gateway.jobs.jobs import shielded, unavailable
+from cluster.gateway.problems import HttpProblem, problem_reply
+from cluster.gateway.routes.context import RouteContext
+from cluster.gateway.server.requests import address_of
+from cluster.gateway.store.clock_offset import Moment
+from cluster.gateway.store.engine import Engine
+from cluster.gateway.store.lanes import Lane
+from cluster.gateway.store.store import JobStore
+from cluster.gateway.store.work_queue import Batched
+from cluster.teaching.exercise_server.service.course_views import CourseViewBatch, ViewRequest
+from cluster.teaching.exercise_server.service.credentials import (
+    PRACTICE,
+    AnyCredential,
+    CourseCredential,
+    Credential,
+    read_bearer,
+)
+from cluster.teaching.exercise_server.service.first_arrivals import FirstArrivals
+from cluster.teaching.exercise_server.service.sessions import (
+    REFUSED,
+    Call,
+    Operation,
+    Session,
+    StudentBatch,
+    StudentRequest,
+)
+from cluster.teaching.exercise_server.store import exercises
+
+T = TypeVar("T")
+AskedT = TypeVar("AskedT")
+WorkT = TypeVar("WorkT", bound="Work")
+
+PROGRAMS = "programs"
+READS = "requests"
+QUERIES = "diagnostics and completions"
+DOWNLOADS = "downloads"
+DRAFTS = "drafts"
+_RATES = {
+    PROGRAMS: (0.5, 10.0),
+    READS: (10.0, 100.0),
+    QUERIES: (4.0, 20.0),
+    DOWNLOADS: (4.0, 300.0),
+    DRAFTS: (2.0, 30.0),
+}
+"""Requests a second, and at once, of one student."""
+
+_PRACTICE_RATES = {
+    PROGRAMS: (5.0, 100.0),
+    READS: (100.0, 5000.0),
+    QUERIES: (40.0, 200.0),
+    DOWNLOADS: (40.0, 5000.0),
+    DRAFTS: (20.0, 300.0),
+}
+"""The same of one address with the practice link, so that a lecture hall can open it at once.
+
+Work for the workers stays at ten students' rates: the link is public, and uses the queue of its tenant.
+"""
+_PRACTISING = "all users of practice links at your address together"
+
+INVALID = "this link is not valid, or not any more: ask your teacher for a new one"
+EXPIRED = "your session has expired: open the exercise again in your course"
+
+
+class Work(Protocol):
+    """A submission or a draft."""
+
+    @property
+    def files(self) -> bytes:
+        """The encoded files, which are the same in each retry."""
+
+
+class Students:
+    """Checks a credential's signature at once, and its student in the store."""
+
+    def __init__(self, context: RouteContext) -> None:
+        self._access = context.access
+        self._jobs = context.jobs
+        self._clock = context.node.clock
+        self._arrivals: WeakKeyDictionary[Request, Moment] = WeakKeyDictionary()
+        self._first_arrivals = FirstArrivals()
+        self.key = b""
+        """Signs all credentials; empty until the store has been read."""
+
+    def record_arrival(self, request: Request) -> None:
+        """Note the time of a complete request, before it waits for the key, a parser or the store."""
+        self._arrivals[request] = self._read_clocks()
+
+    def _read_clocks(self) -> Moment:
+        return Moment(self._jobs.now(), self._clock.seconds())
+
+    async def load_key(self) -> None:
+        """Wait for the key, as for other work in the store.
+
+        Raises:
+            Unavailable: the store fails.
+        """
+        if not self.key:
+            loaded = self._jobs.store.do_in(Lane.EXERCISES, Batched(_read_key, None))
+            self.key = await shielded(loaded.addErrback(unavailable))
+
+    def sign(self, credential: AnyCredential) -> str:
+        """Return the text of a credential.
+
+        Raises:
+            HttpProblem: 503, the key has not been read from the store yet.
+        """
+        return credential.sign(self.require_key())
+
+    def guard(self, path: str, kind: str) -> GuardedRoute:
+        """Return the check of a path's credential, rate and size, before its body is read."""
+
+        def authenticate(_access: Access, header: Header, address: str) -> Caller | None:
+            if not self.key and bearer(header):  # the endpoint checks it after `load_key`
+                return None
+            return self.admit(bearer(header), address, kind)[1]
+
+        refuse = partial(problem_reply, plain=False)
+        return GuardedRoute(path, bearer, refuse, authenticate=authenticate, bytes_max=SUBMISSION_BYTES_MAX)
+
+    def authenticate(self, request: Request, kind: str) -> Credential:
+        """Return the credential of a request, and count it unless `guard` has; see `admit`."""
+        is_counted = getattr(request, "caller", None) is not None
+        credential, request.caller = self.admit(  # type: ignore[attr-defined]  # `BoundedRequest` has it
+            bearer(request.getHeader), address_of(request), "" if is_counted else kind
+        )
+        return credential
+
+    def authenticate_member(self, request: Request) -> CourseCredential:
+        """Return the credential of a course's link, and count the request; see `admit`."""
+        text = read_bearer(bearer(request.getHeader))
+        if not text or (credential := CourseCredential.verify(text, self.require_key())) is None:
+            raise self._access.refusal(INVALID, ', error="invalid_token"' if text else "")
+        holder = f"@{credential.course}/{credential.member}"
+        caller = Caller(checked=self._access.generation, address=holder, is_student=True)
+        self._access.spend_own(caller, READS, *_RATES[READS])
+        return credential
+
+    async def read_course(self, credential: CourseCredential) -> CourseView:
+        """Return the page of a course's link; raises as `read` does."""
+        batch = CourseViewBatch(credential.course, self._access.has_tenant, self.sign)
+        work = Batched(batch, ViewRequest(credential, self._jobs.now()))
+        view: CourseView | None = await shielded(
+            self._jobs.store.do_in(Lane.STUDENTS, work).addErrback(unavailable)
+        )
+        if view is None:
+            raise self.refuse()
+        return view
+
+    def refuse(self) -> HttpProblem:
+        """Return the response to a credential that the store does not confirm."""
+        return self._access.refusal(INVALID, ', error="invalid_token"')
+
+    def charge(self, request: Request, kind: str, count: int) -> None:
+        """Count an authenticated request as this many more; later ones wait for that."""
+        self._access.charge_own(request.caller, kind, count)  # type: ignore[attr-defined]  # as above
+
+    def admit(self, authorization: str | None, address: str, kind: str) -> tuple[Credential, Caller]:
+        """Verify an `Authorization` header, and count a request of a kind, if one is given.
+
+        Raises:
+            HttpProblem: 401, the credential is missing, forged or expired; 429, it is over its rate.
+        """
+        credential = (
+            Credential.verify(read_bearer(authorization), self.require_key()) if authorization else None
+        )
+        if credential is None:
+            raise self._access.refusal(INVALID, ', error="invalid_token"' if authorization else "")
+        if 0 < credential.expires < self._jobs.now():
+            raise self._access.refusal(EXPIRED, ', error="invalid_token"')
+        is_practice = credential.student == PRACTICE
+        holder = address if is_practice else f"@{credential.exercise}/{credential.student}"
+        caller = Caller(checked=self._access.generation, address=holder, is_student=True)
+        if kind and is_practice:
+            self._access.spend_own(caller, kind, *_PRACTICE_RATES[kind], who=_PRACTISING)
+        elif kind:
+            self._access.spend_own(caller, kind, *_RATES[kind])
+        return credential, caller
+
+    async def open_session(self, credential: Credential) -> Session:
+        """Return the owner of a credential; see `read`."""
+        return await self.read(credential, _list_sessions, None)
+
+    async def read(
+        self, credential: Credential, operation: Operation[AskedT, T | HttpProblem], asked: AskedT
+    ) -> T:
+        """Read for a student, in the snapshot that checks the credential.
+
+        Raises:
+            HttpProblem: 401, the credential was revoked, or its exercise deleted; or the operation's.
+            Unavailable: the store fails.
+        """
+        request = StudentRequest(credential, asked, self._read_clocks())
+        return cast(T, await self._receive(self._begin(Lane.STUDENTS, operation, request)))
+
+    async def write(
+        self,
+        request: Request,
+        credential: Credential,
+        operation: Operation[WorkT, T | HttpProblem],
+        work: WorkT,
+        *,
+        replaces_earlier: bool = False,
+    ) -> T:
+        """Store work as of its first arrival, in the transaction that checks the credential; see `read`.
+
+        An earlier request with the same files counts only if it still waits, or if the store failed it.
+        With `replaces_earlier`, it counts only until later work is stored.
+        """
+        arrival = self._arrivals[request]
+        owner = (credential.exercise, credential.student, credential.generation, operation)
+        digest = hashlib.sha256(work.files).digest()
+        first = self._first_arrivals.find(owner, digest, arrival) or arrival
+        self._first_arrivals.remember(owner, digest, first)
+
+        def settle(result: object) -> object:
+            is_refused = isinstance(result, HttpProblem)
+            # A retry may meet another obstacle, such as a conflict, and keeps its time for the next.
+            if first is arrival or not is_refused or _is_forbidden(result):
+                self._first_arrivals.forget(owner, digest)
+            if replaces_earlier and not is_refused:
+                self._first_arrivals.forget_before(owner, first)
+            if first is not arrival and _is_forbidden(result):  # the exercise may have opened since
+                return self._begin(Lane.EXERCISES, operation, StudentRequest(credential, work, arrival))
+            return result
+
+        # On the store's result, which also comes if the client has left: leaving must not reserve a time.
+        stored = self._begin(Lane.EXERCISES, operation, StudentRequest(credential, work, first))
+        return cast(T, await self._receive(stored.addCallback(settle)))
+
+    async def amend(self, credential: Credential, operation: Operation[AskedT, None], asked: AskedT) -> None:
+        """Write something for which no deadline counts; see `read`."""
+        request = StudentRequest(credential, asked, self._read_clocks())
+        await self._receive(self._begin(Lane.EXERCISES, operation, request))
+
+    def _begin(self, lane: Lane, operation: Operation[Any, Any], request: StudentRequest) -> Deferred[object]:
+        batch = StudentBatch(operation, self._access.has_tenant, is_writing=lane is Lane.EXERCISES)
+        return self._jobs.store.do_in(lane, Batched(batch, request))
+
+    async def _receive(self, stored: Deferred[object]) -> object:
+        result = await shielded(stored.addErrback(unavailable))
+        if result is REFUSED:
+            raise self.refuse()
+        if isinstance(result, HttpProblem):
+            raise result
+        return result
+
+    def require_key(self) -> bytes:
+        """Return the key of all credentials; see `sign`."""
+        if not (key := self.key):
+            raise HttpProblem(
+                HTTPStatus.SERVICE_UNAVAILABLE, "the gateway is starting: try again", {"Retry-After": "2"}
+            )
+        return key
+
+
+def _is_forbidden(result: object) -> bool:
+    return isinstance(result, HttpProblem) and result.status == HTTPStatus.FORBIDDEN
+
+
+def _read_key(store: JobStore, requests: Sequence[None]) -> list[bytes]:
+    return [exercises.read_key(store.engine.execute)] * len(requests)
+
+
+def _list_sessions(_engine: Engine, calls: Sequence[Call[None]]) -> list[Session]:
+    return [call.session for call in calls]

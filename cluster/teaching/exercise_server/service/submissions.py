@@ -1,0 +1,89 @@
+"""Accepts students' submissions as attempts."""
+
+from __future__ import annotations
+
+from collections import defaultdict
+from collections.abc import Sequence
+from datetime import UTC, datetime
+from http import HTTPStatus
+from typing import NamedTuple
+
+from cluster.api.exercises import STUDENT_BYTES_MAX, AttemptSummary
+from cluster.gateway.problems import HttpProblem
+from cluster.gateway.store.engine import Engine
+from cluster.limits import MIB
+from cluster.teaching.exercise_server.service import rules
+from cluster.teaching.exercise_server.service.recorder import EARLIER_RELEASE, Reason, record_students
+from cluster.teaching.exercise_server.service.sessions import Call, list_student_ids, read_callers
+from cluster.teaching.exercise_server.service.standings import Standing
+from cluster.teaching.exercise_server.store import attempts, exercises
+from cluster.teaching.exercise_server.store.attempts import NewAttempt
+from cluster.teaching.exercise_server.store.quota import Space
+from cluster.teaching.scoring.gradebook.grades import is_late
+
+PENDING_MAX = 3
+"""Attempts of one student that have no result yet."""
+
+_KEY_CONFLICT = "this Idempotency-Key was used for other files: send a new one"
+_NO_SPACE = "there is no space for your submission: tell your teacher that the quota for exercises is full"
+
+
+class Submission(NamedTuple):
+    """Encoded files with their idempotency key, which may be empty."""
+
+    key: str
+    files: bytes
+
+
+def accept_submissions(engine: Engine, calls: Sequence[Call[Submission]]) -> list[int | HttpProblem]:
+    """Store submissions; return their numbers. A retry gets that of the first, even after the deadline."""
+    execute = engine.execute
+    standings = read_callers(engine, calls)
+    keys = {session.student_id: asked.key for session, asked in calls if asked.key}
+    retried = attempts.find_by_keys(execute, keys)
+    if retried:
+        engine.require_replication()
+    stored_bytes = attempts.measure_own(execute, list_student_ids(calls))
+    space = Space(engine)
+    accepted = []
+    late: defaultdict[str, dict[int, Reason]] = defaultdict(dict)
+
+    def accept(call: Call[Submission]) -> int | HttpProblem:
+        session, asked = call
+        standing = standings[session.student_id]  # practice is not stored
+        student = standing.student
+        if earlier := retried.get(student.id):
+            return (
+                earlier.number
+                if earlier.files == asked.files
+                else HttpProblem(HTTPStatus.CONFLICT, _KEY_CONFLICT)
+            )
+        own_bytes = stored_bytes.get(student.id, 0) + len(asked.files)
+        if problem := _check_limits(standing, own_bytes, session.now):
+            return problem
+        if not space.take(session.exercise.tenant, len(asked.files) + exercises.OVERHEAD, with_reserve=True):
+            return HttpProblem(HTTPStatus.REQUEST_ENTITY_TOO_LARGE, _NO_SPACE)
+        created = datetime.fromtimestamp(session.now, UTC)
+        attempt = AttemptSummary(len(standing.attempts) + 1, session.exercise.version, created, "pending")
+        accepted.append(NewAttempt(student, attempt, asked.key, asked.files))
+        if is_late(attempt, session.rules):  # a gateway of release 0.4.0 may grade it, and knows no penalty
+            late[student.exercise][student.id] = EARLIER_RELEASE
+        return attempt.number
+
+    results = [accept(call) for call in calls]
+    attempts.add(execute, accepted)
+    if late:
+        record_students(execute, late, engine.now(max(call.session.now for call in calls)))
+    return results
+
+
+def _check_limits(standing: Standing, own_bytes: int, now: float) -> HttpProblem | None:
+    if refusal := rules.explain_refusal(standing.rules, standing.attempts, now):
+        return HttpProblem(HTTPStatus.FORBIDDEN, refusal)
+    if sum(attempt.status == "pending" for attempt in standing.attempts) >= PENDING_MAX:
+        text = f"{PENDING_MAX} of your submissions wait for their results: try again later"
+        return HttpProblem(HTTPStatus.TOO_MANY_REQUESTS, text, {"Retry-After": "5"})
+    if own_bytes > STUDENT_BYTES_MAX:
+        text = f"your submissions may have {STUDENT_BYTES_MAX // MIB} MiB together: send only your sources"
+        return HttpProblem(HTTPStatus.REQUEST_ENTITY_TOO_LARGE, text)
+    return None

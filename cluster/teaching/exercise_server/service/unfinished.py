@@ -1,0 +1,51 @@
+"""Lists what archiving a course would freeze before the teacher has finished it."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Sequence
+
+import attrs
+
+from cluster.formatting import abbreviate, pluralize
+from cluster.gateway.store.engine import Execute
+from cluster.teaching.exercise_server.service.rules import adjust_rules, extends_deadline
+from cluster.teaching.exercise_server.service.standings import Cohort
+from cluster.teaching.exercise_server.store import attempts, courses, drafts, exercises, regrades
+from cluster.teaching.exercise_server.store.courses import CourseRecord
+from cluster.teaching.exercise_server.store.exercises import StudentRecord
+
+
+def list_unfinished(execute: Execute, course: CourseRecord, now: float) -> tuple[str, ...]:
+    """Return a warning for each regrade, outdated attempts, drafts and running extensions of an exercise."""
+    return tuple(
+        f"{exercise.name}: {text}"
+        for offering, exercise in courses.list_exercises(execute, course)
+        for text in _check_cohort(execute, Cohort.resolve(exercise, offering), now)
+    )
+
+
+def _check_cohort(execute: Execute, cohort: Cohort, now: float) -> Iterator[str]:
+    selection = attrs.evolve(cohort.selection, without_dropped=True)
+    students = exercises.select_students(execute, selection)
+    regraded = regrades.list_by_student(execute, selection)
+    _total, outdated = attempts.count(execute, selection, cohort.version.number)
+    if found := [each for each in students if each.id in regraded]:
+        yield f"archiving discards the unconfirmed regrade of {_name(found)}"
+    elif outdated:
+        yield f"archiving keeps the points that older tests gave to {pluralize(outdated, 'attempt')}"
+    drafted = drafts.list_unsubmitted(execute, selection)
+    if found := [each for each in students if each.id in drafted]:
+        yield f"archiving leaves the unsubmitted draft of {_name(found)} without points"
+    if found := [each for each in students if _has_running_extension(cohort, each, now)]:
+        yield f"archiving ends the running extension of {_name(found)}"
+
+
+def _has_running_extension(cohort: Cohort, student: StudentRecord, now: float) -> bool:
+    own = student.adjustments
+    end = adjust_rules(cohort.rules, own).end
+    is_extended = extends_deadline(cohort.rules, own.deadline) and own.deadline != cohort.rules.deadline
+    return is_extended and not cohort.rules.closed and end is not None and now < end.timestamp()
+
+
+def _name(students: Sequence[StudentRecord]) -> str:
+    return f"{pluralize(len(students), 'student')} ({abbreviate([each.external for each in students])})"

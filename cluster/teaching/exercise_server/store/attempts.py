@@ -1,0 +1,391 @@
+"""The students' attempts, and the queue of those that have no result yet.
+
+A gateway claims an attempt by moving `due` into the future, and repeats that while it grades. If it dies,
+the attempt becomes due again. The first result that is stored counts.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
+from datetime import UTC, datetime
+from typing import Any, Literal, NamedTuple
+
+import attrs
+import msgspec
+
+from cluster.api.exercises import AttemptResult, AttemptSummary, SubmittedFiles
+from cluster.gateway.store.engine import Execute
+from cluster.gateway.store.statements import Rows
+from cluster.teaching.exercise_server.store import exercises
+from cluster.teaching.exercise_server.store.exercises import OVERHEAD, Selection, StudentRecord
+
+ACCEPTED_PREFIX = "\tdraft "
+"""Begins the key of an accepted draft. A student's own keys have no control character."""
+
+RESULTS_MAX = 100
+"""Results that are in memory at once while the grades of a whole class change."""
+
+_SUMMARY = "number, version, created, due, points, points_max, kept, is_returned, key"
+
+_SUBMISSION = "attempts JOIN submissions ON attempt = id WHERE student = ? AND number = ?"
+
+_NEXT = """
+SELECT id, tenant FROM (
+    SELECT oldest.id, tenant, due, number,
+        row_number() OVER (PARTITION BY tenant ORDER BY due <= ?, number, oldest.id) AS turn
+    FROM (
+        SELECT id, student, due, number, row_number() OVER (PARTITION BY student ORDER BY number) AS place
+        FROM attempts WHERE due IS NOT NULL
+    ) AS oldest JOIN students ON students.id = student JOIN exercises ON exercises.id = exercise
+    WHERE place = 1
+) AS ranked WHERE due <= ? ORDER BY turn, number, id
+"""
+
+
+class StoredResults(msgspec.Struct, frozen=True, omit_defaults=True):
+    """An attempt's result; `revealed` has the details of hidden tests, if they make a difference."""
+
+    public: AttemptResult
+    revealed: AttemptResult | None = None
+
+    def select(self, *, reveal: bool) -> AttemptResult:
+        """Return the result with the details of hidden tests only if they are revealed to its reader.
+
+        A teacher always sees them. For a student, `rules.is_revealed` decides at the time of each request.
+        """
+        if reveal and self.revealed is not None:
+            return self.revealed
+        return self.public
+
+
+@attrs.frozen
+class ClaimedAttempt:
+    """An attempt that this gateway grades.
+
+    Attributes:
+        tries: how often the cluster has failed to finish it.
+        created: identifies it together with `id`, which SQLite gives out again after a deletion.
+    """
+
+    id: int
+    exercise: str
+    tenant: str
+    student: int
+    number: int
+    version: int
+    tries: int
+    created: float
+    files: bytes
+    is_regrade: bool = False
+
+
+class NewAttempt(NamedTuple):
+    """A submission with its encoded files; its idempotency key may be empty."""
+
+    student: StudentRecord
+    summary: AttemptSummary
+    key: str
+    files: bytes
+
+
+class KeyedAttempt(NamedTuple):
+    """The attempt that has an idempotency key."""
+
+    number: int
+    files: bytes
+
+
+class StoredAttempt(NamedTuple):
+    """An attempt with its encoded files and its encoded `StoredResults`.
+
+    Attributes:
+        timeout_location: None unless it is pending, and one of its tests has timed out.
+    """
+
+    summary: AttemptSummary
+    files: bytes
+    results: bytes | None
+    timeout_location: str | None = None
+
+    @property
+    def size(self) -> int:
+        return len(self.files) + len(self.results or b"")
+
+
+class GradedAttempt(NamedTuple):
+    """A result to store; `is_free` if it does not count towards the student's attempts."""
+
+    attempt: ClaimedAttempt
+    result: AttemptResult
+    encoded: bytes
+    is_free: bool = False
+
+    @property
+    def points_max(self) -> float | None:
+        return None if self.is_free else self.result.points_max
+
+
+def encode_files(files: SubmittedFiles) -> bytes:
+    """Return the stored form of a submission; equal ones have equal bytes."""
+    return msgspec.msgpack.encode(files, order="sorted")
+
+
+def decode_files(data: bytes) -> SubmittedFiles:
+    """Read the stored form of a submission."""
+    return msgspec.msgpack.decode(data, type=SubmittedFiles)
+
+
+def list_own(execute: Execute, students: Iterable[int]) -> dict[int, list[AttemptSummary]]:
+    """Return the attempts of students of any exercises, oldest first."""
+    found: dict[int, list[AttemptSummary]] = {student: [] for student in students}
+    query = f"SELECT student, {_SUMMARY} FROM attempts WHERE student IN ? ORDER BY student, number"  # noqa: S608 (constants)
+    for student, *row in execute(query, (list(found),)).fetchall():
+        found[student].append(_summarize(row))
+    return found
+
+
+def list_by_student(execute: Execute, selection: Selection) -> dict[int, list[AttemptSummary]]:
+    """Return the attempts of some students, oldest first."""
+    found: dict[int, list[AttemptSummary]] = {}
+    query = (
+        f"SELECT student, {_SUMMARY} FROM attempts JOIN students ON students.id = student"  # noqa: S608 (constants)
+        f" WHERE {selection.condition} ORDER BY student, number"
+    )
+    for student, *row in execute(query, selection.values).fetchall():
+        found.setdefault(student, []).append(_summarize(row))
+    return found
+
+
+def count(execute: Execute, selection: Selection, version: int) -> tuple[int, int]:
+    """Return the number of some students' attempts, and of those with other tests than a version's."""
+    total, outdated = execute(
+        "SELECT count(*), count(CASE WHEN ? NOT IN (version, valid_version) THEN 1 END)"  # noqa: S608 (constants)
+        f" FROM attempts JOIN students ON students.id = student WHERE {selection.condition}",
+        (version, *selection.values),
+    ).fetchone()
+    return total, outdated
+
+
+def carry_over(execute: Execute, selection: Selection, old_version: int, version: int) -> None:
+    """Record that a version has the same tests as an older one, whose results are therefore valid."""
+    execute(
+        "UPDATE attempts SET valid_version = ? WHERE ? IN (version, valid_version)"  # noqa: S608 (constants)
+        f" AND student IN (SELECT id FROM students WHERE {selection.condition})",
+        (version, old_version, *selection.values),
+    )
+
+
+def has_pending(execute: Execute, selection: Selection) -> bool:
+    """Whether an attempt of some students has no result yet."""
+    query = (
+        "SELECT 1 FROM attempts JOIN students ON students.id = student"  # noqa: S608 (constants)
+        f" WHERE due IS NOT NULL AND {selection.condition} LIMIT 1"
+    )
+    return bool(execute(query, selection.values).fetchall())
+
+
+def measure_own(execute: Execute, students: list[int]) -> dict[int, int]:
+    """Return the bytes of each student's submissions and their results."""
+    query = (
+        "SELECT student, sum(length(files) + coalesce(length(results), 0))"
+        " FROM attempts JOIN submissions ON attempt = id WHERE student IN ? GROUP BY student"
+    )
+    return {student: int(size) for student, size in execute(query, (students,))}
+
+
+def find_by_keys(execute: Execute, keys: Mapping[int, str]) -> dict[int, KeyedAttempt]:
+    """Return the attempts that have these idempotency keys; both are by their students."""
+    query = (
+        "SELECT student, number, files FROM attempts JOIN submissions ON attempt = id"
+        " WHERE student = ? AND key = ?"
+    )
+    rows = _query_each(execute, query, keys.items())
+    return {student: KeyedAttempt(number, bytes(files)) for student, number, files in rows}
+
+
+def read(execute: Execute, student: int, number: int) -> StoredAttempt | None:
+    """Return an attempt."""
+    return read_all(execute, [(student, number)]).get((student, number))
+
+
+def read_all(execute: Execute, wanted: Iterable[tuple[int, int]]) -> dict[tuple[int, int], StoredAttempt]:
+    """Return attempts by their students and numbers."""
+    query = f"SELECT student, files, results, timeout_location, {_SUMMARY} FROM {_SUBMISSION}"  # noqa: S608 (constants)
+    found = {}
+    for student, files, results, location, *row in _query_each(execute, query, set(wanted)):
+        summary = _summarize(row)
+        is_pending = summary.status == "pending"  # release 0.9.0 finishes it without clearing the column
+        found[student, summary.number] = StoredAttempt(
+            summary, files, results, location if is_pending else None
+        )
+    return found
+
+
+def read_last_files(execute: Execute, students: list[int]) -> dict[int, bytes]:
+    """Return the encoded files of each student's last attempt."""
+    if not students:
+        return {}
+    query = (
+        "SELECT id, (SELECT files FROM submissions WHERE attempt ="
+        " (SELECT id FROM attempts WHERE student = students.id ORDER BY number DESC LIMIT 1))"
+        " FROM students WHERE id IN ?"
+    )
+    return {student: files for student, files in execute(query, (students,)) if files is not None}
+
+
+def read_results(execute: Execute, numbers: Mapping[int, int]) -> Iterator[tuple[int, StoredResults]]:
+    """Yield each student with the results of one attempt, which must have some."""
+    query = f"SELECT student, results FROM {_SUBMISSION}"  # noqa: S608 (constants)
+    wanted = list(numbers.items())
+    for start in range(0, len(wanted), RESULTS_MAX):
+        for student, results in _query_each(execute, query, wanted[start : start + RESULTS_MAX]):
+            yield student, msgspec.msgpack.decode(results, type=StoredResults)
+
+
+def _query_each(execute: Execute, query: str, keys: Iterable[Sequence[object]]) -> Iterator[Any]:
+    """Yield a query's rows for each key. All are sent before the first is read, in one round trip."""
+    cursors = [execute(query, key) for key in keys]
+    for cursor in cursors:
+        yield from cursor
+
+
+def add(execute: Execute, attempts: Sequence[NewAttempt]) -> None:
+    """Store pending attempts, which are due at once."""
+    summaries = []
+    submissions = []
+    for student, summary, key, files in attempts:
+        summaries.append(
+            (student.id, summary.number, summary.version, key or None, summary.created.timestamp())
+        )
+        submissions.append((student.id, summary.number, files))
+    execute(
+        "INSERT INTO attempts (student, number, version, key, created, due) SELECT *, 0 FROM given",
+        Rows("student INTEGER, number INTEGER, version INTEGER, key TEXT, created REAL", summaries),
+    )
+    execute(
+        "INSERT INTO submissions (attempt, files) SELECT"
+        " (SELECT id FROM attempts WHERE student = given.student AND number = given.number), files"
+        " FROM given",
+        Rows("student INTEGER, number INTEGER, files BLOB", submissions),
+    )
+    exercises.charge_all(
+        execute, [(attempt.student.exercise, len(attempt.files) + OVERHEAD) for attempt in attempts]
+    )
+
+
+def choose_due(due: Iterable[tuple[int, str]], limit: int, rooms: Mapping[str, int] | None) -> list[int]:
+    """Return the first `limit` of some attempts, which come with their tenants.
+
+    With `rooms`, the limit holds for each tenant instead, unless they have another one for it.
+    """
+    if rooms is None:
+        return [attempt for attempt, _tenant in due][:limit]
+    left = dict(rooms)
+    chosen = []
+    for attempt, tenant in due:
+        if left.setdefault(tenant, limit) > 0:
+            left[tenant] -= 1
+            chosen.append(attempt)
+    return chosen
+
+
+def claim(
+    execute: Execute,
+    limit: int,
+    now: float,
+    until: float,
+    held: Collection[int],
+    rooms: Mapping[str, int] | None = None,
+) -> list[ClaimedAttempt]:
+    """Hold the attempts that this gateway has, and more: see `choose_due`.
+
+    So that nobody's series of submissions delays the others, a student's attempts are graded one at a time,
+    tenants with fewer held attempts come first, and within a tenant, students with fewer attempts.
+    """
+    if held:
+        execute(
+            "UPDATE attempts SET due = ? WHERE id IN ? AND due < ?", (until, list(held), (now + until) / 2)
+        )
+    ids = choose_due(execute(_NEXT, (now, now)), limit, rooms) if limit else []
+    if not ids:
+        return []
+    execute("UPDATE attempts SET due = ? WHERE id IN ?", (until, ids))
+    rows = execute(
+        "SELECT attempts.id, exercise, tenant, student, number, attempts.version, tries, created, files"
+        " FROM attempts JOIN students ON students.id = student JOIN exercises ON exercises.id = exercise"
+        " JOIN submissions ON attempt = attempts.id WHERE attempts.id IN ?",
+        (ids,),
+    )
+    claimed = {attempt: ClaimedAttempt(attempt, *row) for attempt, *row in rows}
+    return [claimed[attempt] for attempt in ids]
+
+
+def postpone(execute: Execute, attempt: ClaimedAttempt, due: float, tries: int) -> None:
+    """Return a claimed attempt to the queue."""
+    execute(
+        "UPDATE attempts SET due = ?, tries = ? WHERE id = ? AND due IS NOT NULL", (due, tries, attempt.id)
+    )
+
+
+def record_timeout(execute: Execute, attempt: ClaimedAttempt, location: str) -> None:
+    """Note that a test of a pending attempt has timed out. A known location stays."""
+    execute(
+        "UPDATE attempts SET timeout_location = ?"
+        " WHERE id = ? AND created = ? AND due IS NOT NULL AND coalesce(timeout_location, '') = ''",
+        (location, attempt.id, attempt.created),
+    )
+
+
+def finish(execute: Execute, results: Sequence[GradedAttempt]) -> list[GradedAttempt]:
+    """Store results, even beyond the quota; return them, but not if the attempt has one or was deleted."""
+    if not results:
+        return []
+    by_identity = {
+        (graded.attempt.id, graded.attempt.created, graded.attempt.exercise): graded for graded in results
+    }
+    pending = execute(
+        "SELECT attempts.id, created, exercise FROM attempts JOIN students ON students.id = student"
+        " WHERE attempts.id IN ? AND due IS NOT NULL",
+        ([graded.attempt.id for graded in results],),
+    )
+    stored = [by_identity[identity] for identity in pending if identity in by_identity]
+    points = [(graded.attempt.id, graded.result.points, graded.points_max) for graded in stored]
+    execute(
+        "UPDATE attempts SET due = NULL, points = given.points, points_max = given.points_max,"
+        " timeout_location = NULL FROM given WHERE id = given.attempt",
+        Rows("attempt INTEGER, points REAL, points_max REAL", points),
+    )
+    execute(
+        "UPDATE submissions SET results = given.results FROM given WHERE attempt = given.id",
+        Rows("id INTEGER, results BLOB", [(graded.attempt.id, graded.encoded) for graded in stored]),
+    )
+    exercises.charge_all(execute, [(graded.attempt.exercise, len(graded.encoded)) for graded in stored])
+    return stored
+
+
+def measure_backlog(execute: Execute, now: float) -> tuple[int, float]:
+    """Return the number of pending attempts, and the age of the oldest."""
+    count, created = execute(
+        "SELECT count(*), min(created) FROM attempts WHERE due IS NOT NULL", ()
+    ).fetchone()
+    return count, max(now - created, 0.0) if count else 0.0
+
+
+def _summarize(row: Sequence[Any]) -> AttemptSummary:
+    number, version, created, due, points, points_max, kept, is_returned, key = row
+    time = datetime.fromtimestamp(round(created, 3), UTC)
+    accepted = True if key and key.startswith(ACCEPTED_PREFIX) else msgspec.UNSET
+    if due is not None:
+        return AttemptSummary(number, version, time, "pending", accepted=accepted)
+    status: Literal["graded", "ungraded"] = "ungraded" if points is None else "graded"
+    return AttemptSummary(
+        number,
+        version,
+        time,
+        status,
+        points,
+        points_max,
+        kept=kept,
+        returned=bool(is_returned),
+        accepted=accepted,
+    )

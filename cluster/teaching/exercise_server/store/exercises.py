@@ -1,0 +1,483 @@
+"""Exercises, their versions and their students. They stay until they are deleted, within a quota."""
+
+from __future__ import annotations
+
+import secrets
+from collections import Counter
+from collections.abc import Callable, Iterable, Mapping, Sequence
+from enum import IntEnum
+
+import attrs
+import msgspec
+
+from cluster.api.exercises import STUDENTS_MAX, Adjustments, Rules
+from cluster.gateway.store.engine import Engine, Execute
+from cluster.gateway.store.schema import IS_PINNED
+from cluster.gateway.store.statements import Rows
+from cluster.teaching.exercise_server.store.quota import has_room
+
+OVERHEAD = 1024
+"""Bytes that each row counts besides its own, so that their number is bounded too."""
+CHANGE_BYTES = 128
+"""Bytes that a change of a grade counts."""
+
+NO_COURSE = ("", "")
+"""The platform and the context of the students of an exercise's own class list."""
+
+_COLUMNS = "id, tenant, name, title, version, points_max, protected, rules"
+_STUDENT_COLUMNS = "id, exercise, platform, context, external, name, generation, revoked"
+
+_OF_STUDENT = "JOIN students ON students.id = student"
+_OF_ATTEMPT = f"JOIN attempts ON attempts.id = attempt {_OF_STUDENT}"
+DRAFT_BYTES = "length(data) + coalesce(length(punctual_data), 0)"
+"""The size of a row of `drafts`."""
+
+_SIZES = {
+    "students": f"{OVERHEAD} + coalesce(length(adjustments), 0)",
+    f"grade_changes {_OF_STUDENT}": str(CHANGE_BYTES),
+    f"grades {_OF_STUDENT}": f"{OVERHEAD} + length(line_item)",
+    f"drafts {_OF_STUDENT}": f"{OVERHEAD} + {DRAFT_BYTES}",
+    f"outcomes {_OF_STUDENT}": "length(data)",
+    f"submissions {_OF_ATTEMPT}": f"{OVERHEAD} + length(files) + coalesce(length(results), 0)",
+    f"regrades {_OF_ATTEMPT}": "length(results)",
+}
+"""The tables with students' data, and the bytes that a row of each counts towards the quota."""
+
+_GENERATIONS = range(10**8, 10**9 - 10**6)
+"""Nine digits, which release 0.4.0 accepts in a credential. It counts revocations upwards from any value."""
+
+
+class Admission(IntEnum):
+    """The column `revoked` of students and members. Earlier releases take a dropped student as revoked."""
+
+    ADMITTED = 0
+    REVOKED = 1
+    DROPPED = 2
+
+
+REVOKE = f"revoked = CASE revoked WHEN {Admission.ADMITTED:d} THEN {Admission.REVOKED:d} ELSE revoked END"
+"""The assignment of a revocation. A dropped student stays dropped."""
+
+
+class VersionRecord(msgspec.Struct, frozen=True):
+    """The facts of a version that tables and lists need."""
+
+    number: int
+    title: str
+    points_max: float
+    protected: bool
+
+
+@attrs.frozen
+class ExerciseRecord:
+    """An exercise; the title and the points are those of its newest version.
+
+    Attributes:
+        pinned: the version that the students in no course and the practice link keep.
+    """
+
+    id: str
+    tenant: str
+    name: str
+    title: str
+    version: int
+    points_max: float
+    protected: bool = attrs.field(converter=bool)
+    rules: Rules
+    id_column: str = ""
+    pinned: VersionRecord | None = None
+
+    @property
+    def newest(self) -> VersionRecord:
+        return VersionRecord(self.version, self.title, self.points_max, self.protected)
+
+    def with_version(self, version: VersionRecord) -> ExerciseRecord:
+        """Return the exercise as the students with this version see it."""
+        return attrs.evolve(
+            self,
+            version=version.number,
+            title=version.title,
+            points_max=version.points_max,
+            protected=version.protected,
+        )
+
+
+@attrs.frozen
+class StudentRecord:
+    """A student of one exercise.
+
+    Attributes:
+        platform, context: the learning platform and its course; for a class list, only `context` is set, to
+            its course, if it has one.
+        external: the id in the class list, or on the platform.
+        generation: part of each credential. It is random, because a restore gives a student's `id` out
+            again; a revocation replaces it. Release 0.4.0 counted from 0.
+        manual_max: the exercise's maximum when the manual points were set.
+    """
+
+    id: int
+    exercise: str
+    platform: str
+    context: str
+    external: str
+    name: str
+    generation: int
+    revoked: bool = attrs.field(converter=bool)
+    adjustments: Adjustments = attrs.field(factory=Adjustments)
+    manual_max: float | None = None
+
+    @property
+    def course_key(self) -> tuple[str, str]:
+        return self.platform, self.context
+
+
+@attrs.frozen
+class Selection:
+    """The students of an exercise: all, those of a course by its platform and context, or some by number.
+
+    Attributes:
+        externals: only those with these ids. Unlike a number, an id is not given out again after a deletion.
+    """
+
+    exercise: str
+    course: tuple[str, str] | None = None
+    students: tuple[int, ...] = ()
+    without_dropped: bool = False
+    externals: tuple[str, ...] | None = None
+
+    @property
+    def condition(self) -> str:
+        """SQL that selects the rows of `students`, given `values`."""
+        condition = "students.exercise = ?"
+        if self.course:
+            condition += " AND students.platform = ? AND students.context = ?"
+        if self.students:
+            condition += " AND students.id IN ?"
+        if self.externals is not None:
+            condition += " AND students.external IN ?"
+        if self.without_dropped:
+            condition += f" AND students.revoked <> {Admission.DROPPED:d}"
+        return condition
+
+    @property
+    def values(self) -> tuple[object, ...]:
+        values: list[object] = [self.exercise, *(self.course or ())]
+        if self.students:
+            values.append(list(self.students))
+        if self.externals is not None:
+            values.append(list(self.externals))
+        return tuple(values)
+
+
+def draw_generation() -> int:
+    """Return a random value for a student's credentials."""
+    return secrets.choice(_GENERATIONS)
+
+
+def read_key(execute: Execute) -> bytes:
+    """Return the key that signs the students' credentials at all gateways of this store."""
+    if row := execute("SELECT data FROM exercise_key", ()).fetchone():
+        return bytes(row[0])
+    key = secrets.token_bytes(32)
+    execute("INSERT INTO exercise_key VALUES (?)", (key,))
+    return key
+
+
+def find(execute: Execute, exercise: str) -> ExerciseRecord | None:
+    """Return an exercise; the caller must check which tenant owns it."""
+    return next(iter(_select(execute, "id = ?", exercise)), None)
+
+
+def find_all(execute: Execute, ids: Iterable[str]) -> dict[str, ExerciseRecord]:
+    """Return exercises by their ids; see `find`."""
+    return {record.id: record for record in _select(execute, "id IN ?", list(ids))}
+
+
+def find_named(execute: Execute, tenant: str, name: str) -> ExerciseRecord | None:
+    """Return a tenant's exercise of this name."""
+    return next(iter(_select(execute, "tenant = ? AND name = ?", tenant, name)), None)
+
+
+def list_all(execute: Execute, tenant: str) -> list[ExerciseRecord]:
+    """Return a tenant's exercises, by name."""
+    return _select(execute, "tenant = ? ORDER BY name", tenant)
+
+
+def add_version(engine: Engine, record: ExerciseRecord, content: bytes) -> bool:
+    """Store the next version of an exercise, or its first; return False if it exceeds the quota.
+
+    An earlier version is deleted unless it is pinned, or a pending attempt needs it.
+    """
+    execute = engine.execute
+    unused = (
+        "exercise = ? AND NOT EXISTS (SELECT 1 FROM attempts JOIN students ON students.id = student"  # noqa: S608 (constants)
+        " WHERE due IS NOT NULL AND students.exercise = versions.exercise AND version = versions.number)"
+        f" AND NOT {IS_PINNED.format(row='versions')}"
+    )
+    query = f"SELECT coalesce(sum(length(data) + {OVERHEAD}), 0) FROM versions WHERE {unused}"  # noqa: S608 (constants)
+    growth = len(content) + OVERHEAD - int(execute(query, (record.id,)).fetchone()[0])
+    if not has_room(engine, record.tenant, growth):
+        return False
+    execute(f"DELETE FROM versions WHERE {unused}", (record.id,))  # noqa: S608 (constants)
+    execute(
+        f"INSERT INTO exercises ({_COLUMNS}, size) VALUES (?, ?, ?, ?, ?, ?, ?, ?, 0)"  # noqa: S608 (constants)
+        " ON CONFLICT (id) DO UPDATE SET title = excluded.title, version = excluded.version,"
+        " points_max = excluded.points_max, protected = excluded.protected, rules = excluded.rules",
+        (
+            record.id,
+            record.tenant,
+            record.name,
+            record.title,
+            record.version,
+            record.points_max,
+            int(record.protected),
+            msgspec.json.encode(record.rules),
+        ),
+    )
+    set_rules(execute, record.id, record.rules)
+    execute("INSERT INTO versions VALUES (?, ?, ?)", (record.id, record.version, content))
+    charge(execute, record.id, growth)
+    return True
+
+
+def read_version(execute: Execute, exercise: str, number: int) -> bytes | None:
+    """Return the content of a version."""
+    row = execute(
+        "SELECT data FROM versions WHERE exercise = ? AND number = ?", (exercise, number)
+    ).fetchone()
+    return None if row is None else bytes(row[0])
+
+
+def set_rules(execute: Execute, exercise: str, rules: Rules) -> None:
+    """Replace the rules of an exercise."""
+    late = {"late_until": rules.late_until, "late_penalty": rules.late_penalty}
+    execute(
+        "UPDATE exercises SET rules = ?, late_rules = ? WHERE id = ?",
+        (msgspec.json.encode(rules), msgspec.json.encode(late), exercise),
+    )
+
+
+def pin(execute: Execute, exercise: str, version: VersionRecord | None) -> None:
+    """Let the students in no course keep a version, or with None get the newest."""
+    execute(
+        "UPDATE exercises SET pinned_version = ?, pinned = ? WHERE id = ?", (*encode_pin(version), exercise)
+    )
+
+
+def encode_pin(version: VersionRecord | None) -> tuple[int | None, bytes | None]:
+    """Return the values of the columns `pinned_version` and `pinned`."""
+    return (version.number, msgspec.json.encode(version)) if version else (None, None)
+
+
+def decode_pin(data: bytes | None) -> VersionRecord | None:
+    """Read the column `pinned`."""
+    return msgspec.json.decode(data, type=VersionRecord) if data else None
+
+
+def set_id_column(execute: Execute, exercise: str, id_column: str) -> None:
+    """Remember the column of the class list that has the students' ids."""
+    execute("UPDATE exercises SET id_column = ? WHERE id = ?", (id_column, exercise))
+
+
+def delete(engine: Engine, exercise: str) -> None:
+    """Delete an exercise, also with any students that `deletions` has left."""
+    engine.execute("DELETE FROM exercises WHERE id = ?", (exercise,))
+    engine.scrub()
+
+
+def delete_students(execute: Execute, selection: Selection) -> None:
+    """Delete students with all their data, and release their part of the quota."""
+    _release_quota(execute, selection, _SIZES)
+    execute(f"DELETE FROM students WHERE {selection.condition}", selection.values)  # noqa: S608 (constants)
+
+
+def delete_work(execute: Execute, selection: Selection) -> None:
+    """Delete all data of students but their own rows. A learning platform keeps their grades."""
+    _release_quota(execute, selection, [table for table in _SIZES if table != "students"])
+    students = f"SELECT id FROM students WHERE {selection.condition}"  # noqa: S608 (constants)
+    for table in ("grades", "grade_changes", "drafts", "outcomes", "attempts"):
+        execute(f"DELETE FROM {table} WHERE student IN ({students})", selection.values)  # noqa: S608 (constants)
+    execute(
+        "UPDATE students SET grade_points = NULL, grade_max = NULL, grade_source = '', grade_count = 0,"  # noqa: S608 (constants)
+        f" is_stale = 1 WHERE {selection.condition}",
+        selection.values,
+    )
+
+
+def _release_quota(execute: Execute, selection: Selection, tables: Iterable[str]) -> None:
+    for table in tables:
+        size = f"SELECT coalesce(sum({_SIZES[table]}), 0) FROM {table} WHERE {selection.condition}"  # noqa: S608 (constants)
+        update = f"UPDATE exercises SET size = size - ({size}) WHERE id = ?"  # noqa: S608 (constants)
+        execute(update, (*selection.values, selection.exercise))
+
+
+def charge(execute: Execute, exercise: str, size: int) -> None:
+    """Count bytes towards the quota."""
+    execute("UPDATE exercises SET size = size + ? WHERE id = ?", (size, exercise))
+
+
+def charge_all(execute: Execute, charges: Iterable[tuple[str, int]]) -> None:
+    """Count bytes by their exercises, with one statement for each exercise."""
+    totals: Counter[str] = Counter()
+    for exercise, size in charges:
+        totals[exercise] += size
+    for exercise, size in totals.items():
+        if size:
+            charge(execute, exercise, size)
+
+
+def enrol(
+    engine: Engine,
+    exercise: ExerciseRecord,
+    people: Sequence[tuple[str, str]],
+    platform: str = "",
+    context: str = "",
+    *,
+    changed_ids: Mapping[str, str] | None = None,
+) -> bool:
+    """Add students by their ids and names, or rename them; return False if they exceed a limit.
+
+    A revoked student of a class list is admitted again. One of a platform is not: each launch comes here.
+    A launch may use the reserve, as its student could not submit otherwise.
+
+    Args:
+        changed_ids: the new id of known students, by their old one. Each new id is among `people`.
+    """
+    execute = engine.execute
+    source = (exercise.id, platform, context)
+    where = "exercise = ? AND platform = ? AND context = ? AND external = ?"
+    query = (
+        "SELECT external FROM students WHERE exercise = ? AND platform = ? AND context = ? AND external IN ?"
+    )
+    names = dict(people)
+    known = {external for (external,) in execute(query, (*source, list(names)))}
+    changed_ids = changed_ids or {}
+    new = names.keys() - (known - changed_ids.keys()) - {*changed_ids.values()}
+    if new and (
+        count_students(execute, Selection(exercise.id)) + len(new) > STUDENTS_MAX
+        or not has_room(engine, exercise.tenant, len(new) * OVERHEAD, with_reserve=bool(platform))
+    ):
+        return False
+    update = f"UPDATE students SET external = ? WHERE {where}"  # noqa: S608 (constants)
+    change_ids(changed_ids, lambda old, external: execute(update, (external, *source, old)))
+    execute(
+        "INSERT INTO students (exercise, platform, context, external, name, generation, is_stale)"
+        " SELECT *, 0 FROM given WHERE TRUE ON CONFLICT (exercise, platform, context, external) DO UPDATE"
+        " SET name = excluded.name,"
+        " revoked = CASE excluded.platform WHEN '' THEN 0 ELSE students.revoked END",
+        Rows(
+            "exercise TEXT, platform TEXT, context TEXT, external TEXT, name TEXT, generation INTEGER",
+            [(*source, external, name, draw_generation()) for external, name in names.items()],
+        ),
+    )
+    charge(execute, exercise.id, len(new) * OVERHEAD)
+    return True
+
+
+def change_ids(changed_ids: Mapping[str, str], rename: Callable[[str, str], object]) -> None:
+    """Call `rename` with old and new ids, so that these stay unique even if students exchange theirs."""
+    for old in changed_ids:
+        rename(old, f"\t{old}")  # no id has this prefix
+    for old, new in changed_ids.items():
+        rename(f"\t{old}", new)
+
+
+def count_students(execute: Execute, selection: Selection) -> int:
+    """Return the number of selected students."""
+    query = f"SELECT count(*) FROM students WHERE {selection.condition}"  # noqa: S608 (constants)
+    return int(execute(query, selection.values).fetchone()[0])
+
+
+def find_student(execute: Execute, exercise: str, student: int) -> StudentRecord | None:
+    """Return a student of this exercise."""
+    return next(iter(_select_students(execute, "exercise = ? AND id = ?", exercise, student)), None)
+
+
+def find_students(execute: Execute, numbers: Iterable[int]) -> dict[int, StudentRecord]:
+    """Return students by their numbers; the caller must check their exercises."""
+    return {student.id: student for student in _select_students(execute, "id IN ?", list(numbers))}
+
+
+def find_enrolled(
+    execute: Execute, exercise: str, platform: str, context: str, external: str
+) -> StudentRecord | None:
+    """Return a student by the id of the class list or the platform."""
+    where = "exercise = ? AND platform = ? AND context = ? AND external = ?"
+    return next(iter(_select_students(execute, where, exercise, platform, context, external)), None)
+
+
+def list_of_course(
+    execute: Execute, ids: list[str], course: tuple[str, str], externals: list[str] | None = None
+) -> list[StudentRecord]:
+    """Return the rows of a course's students for several exercises, or those of some students."""
+    condition = "exercise IN ? AND platform = ? AND context = ?"
+    if externals is None:
+        return _select_students(execute, f"{condition} ORDER BY id", ids, *course)
+    return _select_students(execute, f"{condition} AND external IN ?", ids, *course, externals)
+
+
+def list_students(execute: Execute, exercise: str) -> list[StudentRecord]:
+    """Return an exercise's students, in the order in which they were added."""
+    return select_students(execute, Selection(exercise))
+
+
+def select_students(execute: Execute, selection: Selection) -> list[StudentRecord]:
+    """Return some students, in the order in which they were added."""
+    return _select_students(execute, f"{selection.condition} ORDER BY id", *selection.values)
+
+
+def set_adjustments(engine: Engine, tenant: str, student: StudentRecord) -> bool:
+    """Store a student's adjustments; return False if a longer comment exceeds the quota's reserve."""
+    if student.adjustments.comment and not has_room(
+        engine, tenant, _measure_growth(engine.execute, student), with_reserve=True
+    ):
+        return False
+    write_adjustments(engine.execute, student)
+    return True
+
+
+def write_adjustments(execute: Execute, student: StudentRecord) -> None:
+    """Store a student's adjustments, even beyond the quota."""
+    data = msgspec.json.encode(student.adjustments)
+    execute(
+        "UPDATE exercises SET size = size + ?"
+        " - (SELECT coalesce(length(adjustments), 0) FROM students WHERE students.id = ?) WHERE id = ?",
+        (len(data), student.id, student.exercise),
+    )
+    execute(
+        "UPDATE students SET adjustments = ?, manual_max = ? WHERE id = ?",
+        (data, student.manual_max, student.id),
+    )
+
+
+def _measure_growth(execute: Execute, student: StudentRecord) -> int:
+    query = "SELECT coalesce(length(adjustments), 0) FROM students WHERE id = ?"
+    return len(msgspec.json.encode(student.adjustments)) - int(execute(query, (student.id,)).fetchone()[0])
+
+
+def revoke(execute: Execute, student: int) -> None:
+    """Invalidate a student's credentials. The attempts stay."""
+    query = f"UPDATE students SET {REVOKE}, generation = ? WHERE id = ?"  # noqa: S608 (constants)
+    execute(query, (draw_generation(), student))
+
+
+def _select(execute: Execute, condition: str, *values: object) -> list[ExerciseRecord]:
+    query = f"SELECT {_COLUMNS}, late_rules, id_column, pinned FROM exercises WHERE {condition}"  # noqa: S608 (constants)
+    records = []
+    for *row, rules, late, id_column, pinned in execute(query, values).fetchall():
+        fields = (*row, _decode_rules(rules, late), id_column, decode_pin(pinned))
+        records.append(ExerciseRecord(*fields))
+    return records
+
+
+def _decode_rules(rules: bytes, late: bytes | None) -> Rules:
+    return msgspec.convert(msgspec.json.decode(rules) | msgspec.json.decode(late or b"{}"), Rules)
+
+
+def _select_students(execute: Execute, condition: str, *values: object) -> list[StudentRecord]:
+    query = f"SELECT {_STUDENT_COLUMNS}, adjustments, manual_max FROM students WHERE {condition}"  # noqa: S608 (constants)
+    records = []
+    for *row, adjustments, manual_max in execute(query, values).fetchall():
+        fields = (*row, msgspec.json.decode(adjustments or b"{}", type=Adjustments), manual_max)
+        records.append(StudentRecord(*fields))
+    return records

@@ -1,0 +1,215 @@
+"""The recorded grade of each student, its history, and the outcomes of the attempt that counts."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping, Sequence
+from datetime import UTC, datetime
+from typing import NamedTuple
+
+import attrs
+import msgspec
+
+from cluster.api.exercises import ATTEMPTS_MAX, GradeChange
+from cluster.api.gradebook import Score
+from cluster.gateway.store.engine import Execute
+from cluster.gateway.store.statements import Rows
+from cluster.teaching.exercise_server.store import exercises
+from cluster.teaching.exercise_server.store.exercises import CHANGE_BYTES, Selection, StudentRecord
+
+HISTORY_MAX = 2 * ATTEMPTS_MAX
+"""Changes of one student's grade that are kept; a further one replaces the oldest."""
+
+OUTDATED_SOURCE = "outdated"
+"""A `RecordedGrade.source` that has the outcomes read again."""
+
+
+@attrs.frozen
+class RecordedGrade:
+    """The last result of the grade function for a student.
+
+    Attributes:
+        source: changes whenever the outcomes of the attempt that counts do.
+        changes: the number of the newest change in the history.
+        is_corrected: it depends on inputs that release 0.4.0 does not know (`schema.TRIGGERS`).
+    """
+
+    points: float | None
+    points_max: float | None
+    source: str
+    changes: int
+    is_corrected: bool = attrs.field(converter=bool)
+
+
+class ScoreRow(NamedTuple):
+    """A student with the recorded grade."""
+
+    name: str
+    revoked: bool
+    score: Score | None
+
+
+class Outcome(msgspec.Struct, frozen=True, array_like=True):
+    """Whether an attempt passes a test."""
+
+    group: str
+    name: str
+    hidden: bool
+    passed: bool
+
+
+class NewChange(NamedTuple):
+    """An entry of a student's history, counted from 1."""
+
+    student: StudentRecord
+    number: int
+    change: GradeChange
+
+
+def list_recorded(execute: Execute, selection: Selection) -> dict[int, RecordedGrade]:
+    """Return the grades of some students."""
+    rows = execute(
+        "SELECT id, grade_points, grade_max, grade_source, grade_count, is_corrected"  # noqa: S608 (constants)
+        f" FROM students WHERE {selection.condition}",
+        selection.values,
+    ).fetchall()
+    return {student: RecordedGrade(*row) for student, *row in rows}
+
+
+def list_scores(execute: Execute, selections: Sequence[Selection]) -> list[dict[str, ScoreRow]]:
+    """Return for each selection of one course the recorded grades, by the students' ids."""
+    query = "SELECT external, name, revoked, grade_points, grade_max FROM students WHERE {} ORDER BY id"
+    cursors = [execute(query.format(selection.condition), selection.values) for selection in selections]
+    columns = []
+    for cursor in cursors:
+        column = {}
+        for external, name, revoked, points, points_max in cursor:
+            score = None if points is None else Score(points, points_max)
+            column[external] = ScoreRow(name, bool(revoked), score)
+        columns.append(column)
+    return columns
+
+
+def record(execute: Execute, grades: Mapping[int, RecordedGrade]) -> None:
+    """Replace some students' grades."""
+    values = [
+        (student, grade.points, grade.points_max, grade.source, grade.changes, int(grade.is_corrected))
+        for student, grade in grades.items()
+    ]
+    execute(
+        "UPDATE students SET grade_points = points, grade_max = points_max, grade_source = source,"
+        " grade_count = changes, is_corrected = corrected FROM given WHERE id = given.student",
+        Rows(
+            "student INTEGER, points REAL, points_max REAL, source TEXT, changes INTEGER, corrected INTEGER",
+            values,
+        ),
+    )
+
+
+def add_changes(execute: Execute, changes: Sequence[NewChange]) -> None:
+    """Append to students' histories, even beyond the quota."""
+    values = []
+    charges = []
+    for student, number, change in changes:
+        created = change.time.timestamp()
+        values.append(
+            (student.id, number, created, change.points, change.points_max, change.cause, change.description)
+        )
+        if number > HISTORY_MAX:
+            execute(
+                "DELETE FROM grade_changes WHERE student = ? AND number = ?",
+                (student.id, number - HISTORY_MAX),
+            )
+        else:
+            charges.append((student.exercise, CHANGE_BYTES))
+    execute(
+        "INSERT INTO grade_changes (student, number, created, points, points_max, cause, description)"
+        " SELECT * FROM given",
+        Rows(
+            "student INTEGER, number INTEGER, created REAL, points REAL, points_max REAL, cause TEXT,"
+            " description TEXT",
+            values,
+        ),
+    )
+    exercises.charge_all(execute, charges)
+
+
+def list_changes(execute: Execute, student: int) -> tuple[GradeChange, ...]:
+    """Return a student's history, oldest first."""
+    return tuple(list_histories(execute, [student])[student])
+
+
+def list_histories(execute: Execute, students: list[int]) -> dict[int, list[GradeChange]]:
+    """Return the history of each student, oldest first."""
+    query = (
+        "SELECT student, created, points, points_max, cause, description FROM grade_changes"
+        " WHERE student IN ? ORDER BY student, number"
+    )
+    histories: dict[int, list[GradeChange]] = {student: [] for student in students}
+    for student, created, *row in execute(query, (students,)).fetchall():
+        histories[student].append(GradeChange(datetime.fromtimestamp(round(created, 3), UTC), *row))
+    return histories
+
+
+def encode_outcomes(outcomes: Sequence[Outcome]) -> bytes:
+    """Return the stored form of outcomes."""
+    return msgspec.msgpack.encode(outcomes)
+
+
+def set_outcomes(execute: Execute, exercise: str, encoded: Mapping[int, bytes]) -> None:
+    """Replace the outcomes of some students of an exercise, even beyond the quota."""
+    if not encoded:
+        return
+    execute(
+        "UPDATE exercises SET size = size + ?"
+        " - (SELECT coalesce(sum(length(data)), 0) FROM outcomes WHERE student IN ?) WHERE id = ?",
+        (sum(map(len, encoded.values())), list(encoded), exercise),
+    )
+    execute(
+        "INSERT INTO outcomes (student, data) SELECT * FROM given WHERE TRUE"
+        " ON CONFLICT (student) DO UPDATE SET data = excluded.data",
+        Rows("student INTEGER, data BLOB", list(encoded.items())),
+    )
+
+
+def list_outcomes(execute: Execute, selection: Selection) -> dict[int, bytes]:
+    """Return the encoded outcomes of some students."""
+    query = (
+        "SELECT student, data FROM outcomes JOIN students ON students.id = student"  # noqa: S608 (constants)
+        f" WHERE {selection.condition}"
+    )
+    return {student: bytes(data) for student, data in execute(query, selection.values).fetchall()}
+
+
+def decode_outcomes(data: bytes) -> list[Outcome]:
+    """Read the stored form of outcomes."""
+    return msgspec.msgpack.decode(data, type=list[Outcome])
+
+
+def set_stale(execute: Execute, selection: Selection, *, is_stale: bool) -> None:
+    """Mark the grades of some students for the grade function, or remove the mark."""
+    execute(
+        f"UPDATE students SET is_stale = ? WHERE {selection.condition} AND is_stale <> ?",  # noqa: S608 (constants)
+        (int(is_stale), *selection.values, int(is_stale)),
+    )
+
+
+def find_with_stale(execute: Execute, selections: Sequence[Selection]) -> Selection | None:
+    """Return the first selection that has a marked student."""
+    query = "SELECT 1 FROM students WHERE is_stale = 1 AND {} LIMIT 1"
+    cursors = {
+        selection: execute(query.format(selection.condition), selection.values) for selection in selections
+    }
+    marked = [selection for selection, cursor in cursors.items() if cursor.fetchall()]
+    return next(iter(marked), None)
+
+
+def find_stale(execute: Execute, within: Selection | None, limit: int) -> Selection | None:
+    """Return some marked students of one exercise; None if there are none."""
+    condition, values = (within.condition, within.values) if within else ("1 = 1", ())
+    rows = execute(
+        f"SELECT exercise, id FROM students WHERE is_stale = 1 AND {condition} ORDER BY exercise, id LIMIT ?",  # noqa: S608 (constants)
+        (*values, limit),
+    ).fetchall()
+    if not rows:
+        return None
+    return Selection(rows[0][0], students=tuple(each for exercise, each in rows if exercise == rows[0][0]))

@@ -1,0 +1,130 @@
+"""The steps of `grade` for a problem package: settles the limits, and judges all submissions."""
+
+from __future__ import annotations
+
+import tempfile
+from collections.abc import Mapping, Sequence
+from pathlib import Path
+
+import attrs
+
+from cluster.api.capacity import find_shortfalls
+from cluster.api.schemas import Runtimes
+from cluster.api.steps import Work
+from cluster.errors import ConfigError, JobError
+from cluster.teaching.scoring.contest.grader import ContestGrader, Outcome
+from cluster.teaching.scoring.contest.limits import (
+    CALIBRATION_CPU_S,
+    choose_limits,
+    derive_time_limit,
+    describe_lowered,
+)
+from cluster.teaching.scoring.contest.native import NativeValidator
+from cluster.teaching.scoring.contest.scoring import judge
+from cluster.teaching.scoring.contest.tasks import Tasks
+from cluster.teaching.scoring.model.assignment import Assignment, Environment
+from cluster.teaching.scoring.model.problem import Code, ContestProblem, JurySolution
+from cluster.teaching.scoring.model.submission import Student, Submission
+from cluster.teaching.scoring.points.rubric import Rubric, build_items, check_patterns
+from cluster.teaching.scoring.tasks.job_queue import JobQueue, Steps
+from cluster.teaching.scoring.tasks.rounds import Rounds, gather
+
+
+def submission_of(solution: JurySolution) -> Submission:
+    """Return a jury's solution as a submission."""
+    files = tuple(file.as_entry(name) for name, file in solution.files.items())
+    return Submission(Student(solution.name), files, is_reference=True)
+
+
+def judging_steps(
+    queue: JobQueue,
+    assignment: Assignment,
+    problem: ContestProblem,
+    environment: Environment,
+    runtimes: Runtimes,
+    submissions: Sequence[Submission],
+) -> Steps:
+    """Yield the steps that judge submissions, and each grade as soon as it is known.
+
+    Raises:
+        ConfigError: the cluster allows less than the package needs, or a validator cannot be built.
+    """
+    limits = choose_limits(problem, assignment.settings, runtimes)
+    cpu_max_s = (runtimes.limits_max or runtimes.limits).cpu_s
+    with tempfile.TemporaryDirectory(prefix="javacluster-", ignore_cleanup_errors=True) as folder:
+        validators = yield Work(
+            lambda: [
+                NativeValidator(each, problem.limits, Path(folder)) for each in problem.native_validators
+            ]
+        )
+        tasks = yield Work(lambda: Tasks(assignment, problem, environment, limits, cpu_max_s, validators))
+        if shortfalls := find_shortfalls(runtimes, {}, upload_bytes=tasks.parts.size):
+            raise ConfigError(*shortfalls)
+        rubric = _build_rubric(assignment, problem, environment, limits)
+        try:
+            calibrated: Mapping[str, Outcome] = {}
+            if not limits.get("cpu_s"):
+                rubric, calibrated = yield from queue.run(_calibrate(rubric, problem, tasks, runtimes))
+            lowered = describe_lowered(problem, assignment.settings, limits)
+            grader = ContestGrader(attrs.evolve(rubric, warnings=(*rubric.warnings, *lowered)), tasks)
+            for submission in submissions:
+                if submission.is_reference and submission.student.name in calibrated:
+                    yield grader.score(submission, calibrated[submission.student.name])
+                else:
+                    yield from queue.add(grader.grade(submission))
+            yield from queue.drain()
+        except (ConfigError, JobError):
+            yield from queue.delete_uploads()
+            raise
+        yield from queue.delete_uploads()
+
+
+def _build_rubric(
+    assignment: Assignment, problem: ContestProblem, environment: Environment, limits: Mapping[str, float]
+) -> Rubric:
+    items = tuple(
+        attrs.evolve(item, hidden=item.hidden or test.secret)
+        for item, test in zip(build_items(assignment, None, is_solution=False), problem.tests, strict=True)
+    )
+    warnings = (*assignment.warnings, *check_patterns(assignment.settings, items))
+    return Rubric(assignment, items, warnings=warnings, environment=environment, limits=limits)
+
+
+def _calibrate(
+    rubric: Rubric, problem: ContestProblem, tasks: Tasks, runtimes: Runtimes
+) -> Rounds[tuple[Rubric, dict[str, Outcome]]]:
+    """Derive the time limit from the accepted solutions. Return the rubric with it, and their results."""
+    grader = ContestGrader(rubric, tasks)
+    calibration_s = min(CALIBRATION_CPU_S, (runtimes.limits_max or runtimes.limits).cpu_s)
+
+    def run(solution: JurySolution) -> Rounds[Outcome | None]:
+        try:
+            return (yield from grader.run(submission_of(solution), calibration_s, is_timed=True))
+        except JobError:  # reported when the solution is graded
+            return None
+
+    solutions = [each for each in problem.solutions if each.sets_time_limit]
+    outcomes = yield from gather([run(each) for each in solutions])
+    accepted = {}
+    times = []
+    for solution, outcome in zip(solutions, outcomes, strict=True):
+        if outcome is None:
+            continue
+        judgement = judge(problem, outcome.runs)
+        if judgement.code is Code.JE:
+            raise ConfigError(f"the time limit cannot be derived from {solution.name}: {judgement.error}")
+        if judgement.code is Code.AC:
+            times.append(judgement.slowest_s)
+            accepted[solution.name] = outcome
+    remedy = "to choose it, set `limits: {cpu_s: SECONDS}` in assignment.yml"
+    if times:
+        limit_s = derive_time_limit(problem.limits, max(times))
+        origin = f"{problem.limits.time_multiplier:g} times the slowest accepted Java solution, rounded up"
+    else:
+        limit_s = runtimes.limits.cpu_s
+        origin = "the cluster's default"
+    if shortfalls := find_shortfalls(runtimes, {"cpu_s": limit_s}):
+        raise ConfigError(*shortfalls, f"the time limit is {origin}: {remedy}")
+    warning = f"The package states no time limit, so it is {limit_s:g} s ({origin}): {remedy}"
+    limits = {**rubric.limits, "cpu_s": limit_s}
+    return attrs.evolve(rubric, limits=limits, warnings=(*rubric.warnings, warning)), accepted

@@ -1,0 +1,470 @@
+"""Extracts the program from a submission: sources under the names that javac expects, and data files.
+
+It accepts IDE projects, nested zip files, copies and older versions, and legacy encodings.
+"""
+
+from __future__ import annotations
+
+import re
+from collections import Counter
+from collections.abc import Collection, Iterable, Mapping, Sequence
+from posixpath import normpath
+from typing import NamedTuple
+
+import attrs
+
+from cluster.api.schemas import DATA_NAME, FILE_NAME_CHARACTERS_MAX, NAME_BYTES_MAX
+from cluster.formatting import abbreviate
+from cluster.limits import MIB
+from cluster.projects.layout import BUILD_FILES, BUILD_FOLDERS
+from cluster.source.declarations import Declarations, find_identifiers, read_declarations
+from cluster.source.java_text import DESCRIPTORS, expected_path, find_literals, find_words, is_source
+from cluster.source.usage import find_used
+from cluster.teaching.scoring.files.online_text import NAMES, text_in
+from cluster.teaching.scoring.files.trees import (
+    ENTRIES_MAX,
+    has_prefix,
+    inside,
+    is_archive,
+    is_other_archive,
+    without_generated,
+)
+from cluster.teaching.scoring.model.files import Entry, Tree, Unreadable
+from cluster.teaching.scoring.model.paths import composed, normalize_path
+from cluster.teaching.scoring.model.submission import Contents
+from cluster.text_files import LEGACY_ENCODING, decode_source
+
+SOURCE_MAX = 2 * MIB
+"""Bytes of one source."""
+
+TOTAL_MAX = 8 * MIB
+"""Bytes of all files of a submission."""
+
+COPIES_MAX = 32 * MIB
+"""Bytes of all sources, with their identical copies."""
+
+ARCHIVES_MAX = 20
+"""Zip files in a submission, also inside each other."""
+
+ARCHIVES_BYTES_MAX = 256 * MIB
+"""Bytes of these zip files together: all are in memory while a submission is read."""
+
+SIMULTANEOUS_S = 60
+"""Modification times this close come from one copy or extraction, and give no order."""
+
+FILES_MAX = 2000
+"""Files of a submission."""
+
+INVALID_PATH = "its name has `:` or a control character, or is too long"
+
+_PROJECT = ("src/main/java/", "src/", "")
+"""Where projects keep their sources."""
+
+_RESOURCES = "src/main/resources/"
+_TEST_ROOT = "src/test/"
+_TEST_FOLDER = re.compile(f"(?:^|(?<=/)){_TEST_ROOT}")
+_TOO_LARGE = f"the sources have more than {TOTAL_MAX // MIB} MiB"
+_VALID_PATH = re.compile(DATA_NAME)
+_STARTER_FOLDER = re.compile(r"(^|/)(starter|skeleton|template|vorlage|backup|old)[^/]*/", re.IGNORECASE)
+
+_DOCUMENTS = (".pdf", ".doc", ".docx", ".odt", ".md", ".html", ".htm", ".jar", ".exe", ".rtf", ".pages")
+"""Documents, which are data only if they are resources or a source names them."""
+
+
+class _Source(NamedTuple):
+    file: Entry
+    text: str
+    declarations: Declarations
+    root: str
+
+
+def contents_of(
+    tree: Tree,
+    tested: Collection[str] = (),
+    supplied: Mapping[str, bytes] | None = None,
+    modules: Mapping[str, Collection[str]] | None = None,
+) -> Contents:
+    """Read a submission.
+
+    Args:
+        tested: names that the tests use. Of several projects, the one with most of these classes is chosen.
+        supplied: the assignment's data files by path. Copies of them are omitted, and count towards no limit.
+        modules: the names that each module's tests use, by its folder. No module is a version of another.
+
+    Raises:
+        Unreadable: it is too large, or an archive in it can't be read.
+    """
+    notes: list[str] = []
+    files = list(unpack(tree, notes))
+    found = [file for file in files if _is_source(file.name)]
+    if len(found) > FILES_MAX:
+        raise Unreadable(f"there are {len(found)} sources: at most {FILES_MAX} are allowed")
+    not_utf8: list[str] = []
+    read = _read_sources(found, not_utf8) or [*_read_online_text(files, not_utf8)]
+    if read and len(names := [*dict.fromkeys(not_utf8)]) > 1:
+        notes.insert(0, f"{abbreviate(names)} are not UTF-8, and were read as Windows-1252")
+    else:
+        notes += [f"{name}{LEGACY_ENCODING}" for name in not_utf8]
+    if not read:
+        return Contents({}, {}, tuple(notes), _explain_no_source(files, notes))
+    if not found:
+        notes.append("the source was typed into the platform's text field")
+    if not modules:
+        return _assemble(_select_versions(read, tested, notes), files, supplied or {}, notes)
+    selected = _select_in_modules(read, modules, tested, notes)
+    everything = _without_namesakes(source for sources in selected.values() for source in sources)
+    by_module: dict[str, list[Entry]] = {}
+    for file in files:
+        by_module.setdefault(_find_module(file.name, modules), []).append(file)
+    parts = {}
+    for module, own in selected.items():
+        sources = _add_used(own, everything, modules[module]) if own else everything
+        used = {"", *(_find_module(source.root, modules) for source in sources)} - {module}
+        shared = [file for place in sorted(used) for file in by_module.get(place, ())]
+        data = _assemble(sources, shared, supplied or {}, notes).data
+        part = _assemble(sources, by_module.get(module, []), supplied or {}, notes)
+        parts[module] = attrs.evolve(part, data={**data, **part.data})
+    return attrs.evolve(_assemble(everything, files, supplied or {}, notes), modules=parts)
+
+
+def read_test_folder(tree: Tree) -> Contents:
+    """Read the files in a submission's `src/test`, which `contents_of` leaves out.
+
+    Raises:
+        Unreadable: they are too large.
+    """
+    inside = [file for file in unpack(tree, []) if _TEST_FOLDER.search(file.name)]
+    return contents_of([file.named(_TEST_FOLDER.sub("src/main/", file.name)) for file in inside])
+
+
+def read_test_copies(tree: Tree, name: str) -> list[str]:
+    """Return the texts of one source, such as `shop/CartTest.java`, in the `src/test` of all modules.
+
+    Raises:
+        Unreadable: they are too large.
+    """
+    files = [file for file in unpack(tree, []) if file.name.endswith(f"/{name}")]
+    return _read_texts([file for file in files if _TEST_FOLDER.search(file.name)], [])
+
+
+def _find_module(path: str, modules: Iterable[str]) -> str:
+    """Return the module whose folder is the last one in a path before `src`; empty if there is none."""
+    above = f"/{path}".lower().rsplit("/src/", 1)[0] + "/"
+    ends = {each: at + len(each) for each in modules if each and (at := above.rfind(f"/{each.lower()}")) >= 0}
+    return max(ends, key=lambda module: (ends[module], len(module)), default="")
+
+
+def _select_in_modules(
+    read: Sequence[_Source], modules: Iterable[str], tested: Collection[str], notes: list[str]
+) -> dict[str, list[_Source]]:
+    """Choose among the versions in each module. A source outside all modules may belong to any of them."""
+    located = [(_find_module(source.root, modules), source) for source in read]
+    selected = {}
+    for module in modules:
+        places = {module} if "" in modules else {module, ""}
+        sources = [source for place, source in located if place in places]
+        selected[module] = _select_versions(sources, tested, notes) if sources else []
+    return selected
+
+
+def _without_namesakes(sources: Iterable[_Source]) -> list[_Source]:
+    """Keep the first source of each class."""
+    taken: set[str] = set()
+    kept = []
+    for source in sources:
+        if taken.isdisjoint(places := _list_places(source)):
+            taken |= places
+            kept.append(source)
+    return kept
+
+
+def _list_places(source: _Source) -> set[str]:
+    """Return the file name and the class names that no other source of a program may have."""
+    return {expected_path(source.declarations, source.file.name).casefold(), *source.declarations.names()}
+
+
+def _add_used(own: list[_Source], others: Iterable[_Source], tested: Collection[str]) -> list[_Source]:
+    """Return a module's sources, and those of other modules that they or the tests name."""
+    remaining = _without_namesakes([*own, *others])[len(own) :]
+    words = set(tested).union(*(find_words(source.text) for source in own))
+    used = find_used({at: source.text for at, source in enumerate(remaining)}, words) if own else []
+    return [*own, *(remaining[at] for at in used)]
+
+
+def _assemble(
+    sources: Sequence[_Source], files: Tree, supplied: Mapping[str, bytes], notes: list[str]
+) -> Contents:
+    """Return the program of these sources, with the data files among `files`."""
+    left = TOTAL_MAX - sum(len(source.text) for source in sources)
+    if left < 0:
+        raise Unreadable(_TOO_LARGE)
+    texts = {expected_path(source.declarations, source.file.name): source.text for source in sources}
+    roots = {root for source in sources for root in _roots(source.root)}
+    quoted = set[str]().union(*map(find_literals, texts.values()))
+    endings = sorted(text[::-1] for text in quoted)
+    others = [file for file in files if _is_data(file.name, endings)]
+    places = {file.name: _data_paths(file.name, roots, quoted) for file in others}
+    others = [file for file in others if not _is_copy(file, places[file.name], supplied)]
+    data = _data(others, places, FILES_MAX - len(texts), left, notes)
+    jars = tuple(file.name for file in files if file.name.lower().endswith(".jar"))
+    return Contents(
+        texts,
+        data,
+        tuple(dict.fromkeys(notes)),
+        jars=jars,
+        originals={expected_path(source.declarations, source.file.name): source.file for source in sources},
+    )
+
+
+def _explain_no_source(files: Tree, notes: Iterable[str]) -> str:
+    """Explain why there is nothing to compile."""
+    names = [file.name for file in files]
+    if notes := [*notes]:
+        return "; ".join(["there is no Java source", *notes])
+    if not names:
+        return "there is no file"
+    if not without_generated(files):
+        return f"there is no Java source, only what the compiler made of it: {abbreviate(names)}"
+    return f"there is no Java source, only {abbreviate(names)}"
+
+
+def unpack(tree: Iterable[Entry], notes: list[str]) -> Iterable[Entry]:
+    """Yield all files, including those in a bounded number of nested zip files."""
+    opened = size = count = 0
+    todo = list(reversed(tree if isinstance(tree, Sequence) else [*tree]))
+    while todo:
+        file = todo.pop()
+        if file.member.is_cut:  # what it is can't be told from its name
+            file.read()
+        if is_archive(file.name):
+            opened += 1
+            if opened > ARCHIVES_MAX:
+                raise Unreadable(f"{file.name}: there are more than {ARCHIVES_MAX} zip files")
+            size += file.size
+            if size > ARCHIVES_BYTES_MAX:
+                raise Unreadable(f"{file.name}: the zip files have more than {ARCHIVES_BYTES_MAX // MIB} MiB")
+            members = inside(file)
+            count += len(members)
+            if count > ENTRIES_MAX:
+                raise Unreadable(f"{file.name}: the zip files have more than {ENTRIES_MAX} files")
+            todo += reversed(members)
+        elif is_other_archive(file.name):
+            notes.append(f"{file.name} is no zip file, and was not unpacked")
+        else:
+            yield file
+
+
+def _is_source(name: str) -> bool:
+    return is_source(name) and name.rpartition("/")[2] not in DESCRIPTORS and _TEST_ROOT not in f"/{name}"
+
+
+def is_valid_path(name: str) -> bool:
+    """Whether a gateway accepts this name for a data file."""
+    path = _normalize(name)
+    return (
+        max(len(name), len(path)) <= FILE_NAME_CHARACTERS_MAX
+        and _VALID_PATH.fullmatch(name) is not None
+        and max(map(len, path.encode(errors="replace").split(b"/"))) <= NAME_BYTES_MAX
+    )
+
+
+def _normalize(name: str) -> str:
+    """Return a path as the gateway spells it, which refuses two spellings of one."""
+    return composed(normpath(normalize_path(name)))
+
+
+def _is_data(name: str, endings: Sequence[str]) -> bool:
+    """Whether a program may read a file. `endings` are the sources' texts before quotes, reversed."""
+    lower = name.lower()
+    is_document = lower.endswith(_DOCUMENTS) and _RESOURCES not in name
+    return not (
+        is_source(name)
+        or (is_document and not has_prefix(endings, name.rpartition("/")[2][::-1]))
+        or BUILD_FOLDERS.intersection(lower.split("/"))
+        or _TEST_ROOT in f"/{name}"
+    )
+
+
+def _read_texts(files: Tree, not_utf8: list[str]) -> list[str]:
+    """Decode sources, and refuse too large ones before any is parsed. Identical copies count once."""
+    if sum(file.size for file in files if file.size <= SOURCE_MAX) > COPIES_MAX:
+        raise Unreadable(_TOO_LARGE)
+    distinct: dict[str, str] = {}
+    texts = []
+    size = 0
+    for file in files:
+        text, is_legacy = decode_source(file.read(SOURCE_MAX))
+        if is_legacy:
+            not_utf8.append(file.name)
+        size += 0 if text in distinct else len(text)
+        if size > TOTAL_MAX:
+            raise Unreadable(_TOO_LARGE)
+        texts.append(distinct.setdefault(text, text))
+    return texts
+
+
+def _read_sources(files: Tree, not_utf8: list[str]) -> list[_Source]:
+    texts = _read_texts(files, not_utf8)
+    declared = {text: read_declarations(text) for text in set(texts)}
+    folders = ("".join(file.name.rpartition("/")[:2]) for file in files)
+    return [
+        _Source(file, text, declared[text], folder.removesuffix(declared[text].folder))
+        for file, text, folder in zip(files, texts, folders, strict=True)
+    ]
+
+
+def _read_online_text(files: Tree, not_utf8: list[str]) -> Iterable[_Source]:
+    """Yield a source that was typed into the text field of a platform, instead of being uploaded."""
+    typed = [file for file in files if file.name.rpartition("/")[2] in NAMES][:FILES_MAX]
+    for file, text in zip(typed, map(text_in, _read_texts(typed, not_utf8)), strict=True):
+        if (declarations := read_declarations(text)).types:
+            yield _Source(file, text, declarations, "")
+
+
+def source_text(name: str, data: bytes, notes: list[str]) -> str:
+    """Decode a source; a note tells where the encoding was guessed."""
+    text, is_legacy = decode_source(data)
+    if is_legacy:
+        notes.append(f"{name}{LEGACY_ENCODING}")
+    return text
+
+
+def _select_versions(sources: list[_Source], tested: Collection[str], notes: list[str]) -> list[_Source]:
+    """Leave out what declares a type a second time: copies, and whole earlier versions in other folders.
+
+    A folder that needs classes of another one is no version of it: only single files in it are left out, or
+    take the place of older ones.
+    """
+    parts = _find_partial_roots(sources)
+    newest = {source.root: source.file.modified for source in sources}
+    for source in sources:
+        newest[source.root] = max(newest[source.root], source.file.modified)
+    latest = max(newest.values())
+    relevant = {(each.root, name) for each in sources for name in each.declarations.types if name in tested}
+    relevance = Counter(root for root, _name in relevant)
+    order = sorted(
+        sources,
+        key=lambda source: (
+            source.root in parts,
+            bool(_STARTER_FOLDER.search(source.root)),
+            -relevance[source.root],
+            -newest[source.root] if newest[source.root] < latest - SIMULTANEOUS_S else -latest,
+            "/src/" not in f"/{source.root}",  # a clone gives all files the same time
+            -newest[source.root],
+            source.root.count("/"),
+            source.root,
+            expected_path(source.declarations, source.file.name)
+            != source.file.name.removeprefix(source.root),
+            -source.file.modified,
+            source.file.name,
+        ),
+    )
+    taken: dict[str, _Source] = {}
+    older: set[str] = set()
+    chosen = []
+    for source in order:
+        places = _list_places(source)
+        rival = next((taken[place] for place in sorted(places) if place in taken), None)
+        if source.root in older:
+            continue
+        if rival is None:
+            taken |= dict.fromkeys(places, source)
+            chosen.append(source)
+        elif rival.root == source.root:
+            notes.append(f"{source.file.name} was left out: {rival.file.name} has the same class")
+        elif source.root in parts:
+            if _supersedes(source, rival):
+                chosen[chosen.index(rival)] = source
+                taken |= dict.fromkeys(places, source)
+                notes.append(f"{rival.file.name} was left out: {source.file.name} is newer")
+            else:
+                notes.append(f"{source.file.name} was left out: {rival.file.name} has the same class")
+        else:
+            older.add(source.root)
+            this = source.root or "the top folder"
+            other = rival.root or "the top folder"
+            notes.append(f"{this} was left out: {other} has the same classes")
+    return [source for source in chosen if source.root not in older]
+
+
+def _find_partial_roots(sources: Iterable[_Source]) -> set[str]:
+    """Return the folders with sources that need classes of other folders, such as one with a single copy."""
+    types: dict[str, set[str]] = {}
+    used: dict[str, set[str]] = {}
+    for source in sources:
+        types.setdefault(source.root, set()).update(source.declarations.types)
+        used.setdefault(source.root, set()).update(
+            find_identifiers(source.text) if source.declarations.types else ()
+        )
+    every = set().union(*types.values())
+    return {root for root, own in types.items() if used[root] & (every - own)}
+
+
+def _supersedes(source: _Source, other: _Source) -> bool:
+    """Whether a source is a later replacement of another."""
+    newer = source.file.modified > other.file.modified + SIMULTANEOUS_S
+    return newer and other.declarations.names() <= source.declarations.names()
+
+
+def _roots(source_root: str) -> list[str]:
+    """Return the base folders to which a project's data paths may be relative."""
+    for below in _PROJECT:
+        if source_root.endswith(f"/{below}") or source_root == below or not below:
+            project = source_root[: len(source_root) - len(below)]
+            return [source_root, project + _RESOURCES, project]
+    raise AssertionError("the last one ends every name")
+
+
+def _data_paths(file: str, roots: Collection[str], quoted: Collection[str]) -> list[str]:
+    """Return where a data file is to lie: below its project, and where else sources name it.
+
+    A program in `src` that is started in the project's folder reads `src/accounts.csv`.
+    """
+    starts = [0, *(slash.end() for slash in re.finditer("/", file))]
+    usual, *others = [file[start:] for start in reversed(starts) if file[:start] in roots] or [file]
+    named = (place for place in others if place in quoted)
+    return [usual, *named]
+
+
+def _is_copy(file: Entry, paths: Iterable[str], supplied: Mapping[str, bytes]) -> bool:
+    return all(
+        path in supplied and len(supplied[path]) == file.size and supplied[path] == file.read()
+        for path in paths
+    )
+
+
+def _data(
+    files: Tree, places: Mapping[str, Sequence[str]], most: int, left: int, notes: list[str]
+) -> dict[str, bytes]:
+    found: dict[str, bytes] = {}
+    origins: dict[str, Entry] = {}
+    excess = []
+    spellings = Counter(_normalize(file.name) for file in files)
+
+    def is_variant(file: Entry) -> bool:
+        """Whether another file has the same path, and this one does not spell it as the gateway does."""
+        is_exact = file.member.name.endswith(_normalize(places[file.name][0]))
+        return spellings[_normalize(file.name)] > 1 and not is_exact
+
+    for file in sorted(files, key=lambda file: (is_variant(file), file.size)):
+        names = [_normalize(name) for name in places[file.name] if is_valid_path(name)]
+        if not names:
+            notes.append(f"{file.name!r} was left out: {INVALID_PATH}")
+            continue
+        room = min(left // max(1, file.size), most - len(found))
+        if room < 1:
+            excess.append(file.name)
+            continue
+        data = file.read()
+        for name in names[:room]:
+            left -= len(data)
+            origin = origins.setdefault(name, file)
+            is_different = found.setdefault(name, data) != data
+            if is_different and name not in BUILD_FILES:  # each module has one, and no program reads it
+                notes.append(f"{file.name} was left out: {origin.name} has the same path in the program")
+    if excess:
+        verb = "was" if len(excess) == 1 else "were"
+        notes.append(
+            f"{abbreviate(excess)} {verb} left out: there are too many data files, or too large ones"
+        )
+    return found

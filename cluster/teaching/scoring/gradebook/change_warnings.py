@@ -1,0 +1,220 @@
+"""The warnings about a change of an exercise. Pure.
+
+The gateway returns them to the command and to the page. Only for a gateway of an earlier release, which
+returns none, does the command call this itself.
+"""
+
+from __future__ import annotations
+
+import shlex
+from collections.abc import Collection, Iterator
+from datetime import datetime
+
+import attrs
+
+from cluster.api.exercises import Exercise, ExerciseCourse, Rules
+from cluster.api.times import format_time
+from cluster.teaching.scoring.gradebook.course_labels import label_courses
+
+_TIME_RULES = {
+    "opens": "the opening time",
+    "deadline": "the deadline",
+    "late_until": "the end of late work",
+    "reveal": "the reveal time",
+}
+
+
+@attrs.frozen
+class ExerciseChange:
+    """A change of rules, or a publication.
+
+    Attributes:
+        before: None if the exercise is new.
+        course: the id of the course that the change names; empty for the whole exercise.
+        rules: the names of the rules that it sets.
+    """
+
+    before: Exercise | None
+    after: Exercise
+    course: str
+    rules: Collection[str]
+    now: datetime
+
+
+def find_reveal_time(rules: Rules, exercise_rules: Rules) -> datetime | None:
+    """Return from when a student with these rules sees the details of hidden tests; None for never.
+
+    They stay hidden while the student may submit. Only a teacher who sets `reveal` before the exercise's own
+    deadline has asked for the opposite.
+    """
+    if rules.reveal and rules.end and rules.end != exercise_rules.deadline:
+        return max(rules.reveal, rules.end)
+    return rules.reveal
+
+
+def list_change_warnings(change: ExerciseChange) -> list[str]:
+    """Return what a teacher may have overlooked."""
+    after = change.after
+    rules = (_find_course(after, change.course) or after).rules
+    return [
+        *_check_unchanged_courses(change),
+        *_check_inherited_rules(change),
+        *_check_earlier_reveal(change),
+        *list_loopholes(rules, after.rules),
+        *_check_late_work(rules),
+        *_check_reveals(change),
+        *check_deadline(None if rules.closed else rules.end, change.now),
+        *_check_versions(change),
+    ]
+
+
+def explain_twins(count: int, course: str) -> str:
+    """Return the warning about students of a course who also have a link outside it."""
+    subject = "1 student already has" if count == 1 else f"{count} students already have"
+    return (
+        f"{subject} a link for an exercise of {course}, with separate attempts and grades: "
+        f"`javacluster courses adopt {shlex.quote(course)}` moves them into the course"
+    )
+
+
+def check_deadline(deadline: datetime | None, now: datetime) -> list[str]:
+    """Return a warning if the deadline has passed."""
+    if deadline is None or now <= deadline:
+        return []
+    return [f"The deadline {format_time(deadline)} is in the past: nobody can submit"]
+
+
+def list_loopholes(rules: Rules, exercise_rules: Rules) -> list[str]:
+    """Return warnings about the rules of a class that undo each other."""
+    warnings = []
+    if rules.practice and rules.attempts is not None:
+        warnings.append("Whoever has the practice link gets results without using an attempt")
+    revealed = find_reveal_time(rules, exercise_rules)
+    if revealed and _accepts_work(rules, revealed):
+        warnings.append(
+            "Hidden tests are revealed while students can still submit: "
+            "set an earlier deadline, or a later reveal time"
+        )
+    return warnings
+
+
+def _find_course(exercise: Exercise | None, course: str) -> ExerciseCourse | None:
+    return next((each for each in exercise.courses if each.id == course), None) if exercise else None
+
+
+def _accepts_work(rules: Rules, time: datetime) -> bool:
+    return not rules.closed and (rules.end is None or time < rules.end)
+
+
+def _count_own_students(exercise: Exercise) -> int:
+    return exercise.students - sum(each.students for each in exercise.courses)
+
+
+def _check_unchanged_courses(change: ExerciseChange) -> Iterator[str]:
+    labels = label_courses(change.after.courses)
+    for course in change.after.courses:
+        kept = [name.replace("_", "-") for name in course.own_rules if name in change.rules]
+        if kept and not change.course and not course.archived:
+            yield (
+                f"{labels[course.id]} keeps its own {' and '.join(kept)}: "
+                "change or remove that in the rules of this course"
+            )
+
+
+def _check_inherited_rules(change: ExerciseChange) -> Iterator[str]:
+    """Name the times of another class that a new one gets; after its first change, only the past ones."""
+    after = change.after
+    course = _find_course(after, change.course)
+    if course is None or course.attempts or (len(after.courses) == 1 and not _count_own_students(after)):
+        return
+    is_new = _find_course(change.before, course.id) is None
+    inherited = ["the state `closed`"] if course.rules.closed and "closed" not in course.own_rules else []
+    for name, term in _TIME_RULES.items():
+        time = None if name in course.own_rules else getattr(course.rules, name)
+        if time and time <= change.now:
+            effect = ", so its students can read the task at once" if name == "opens" else ""
+            inherited.append(f"{term} {format_time(time)} (past{effect})")
+        elif time and is_new:
+            inherited.append(f"{term} {format_time(time)}")
+    if inherited:
+        label = label_courses(after.courses)[course.id]
+        yield (
+            f"{label} inherits from the exercise {' and '.join(inherited)}: "
+            "set rules for this course, or begin a term with `courses copy`"
+        )
+
+
+def _check_earlier_reveal(change: ExerciseChange) -> Iterator[str]:
+    """Warn if a change accepts submissions again after students could see the hidden tests."""
+    old = _find_course(change.before, change.course) if change.course else change.before
+    if change.before is None or old is None or not (old.attempts or old.rules.practice):
+        return
+    new = _find_course(change.after, change.course) or change.after
+    revealed = find_reveal_time(old.rules, change.before.rules)
+    is_reopened = _accepts_work(new.rules, change.now) and not _accepts_work(old.rules, change.now)
+    if is_reopened and revealed and revealed < change.now:
+        yield f"Students can submit again, and may have seen the hidden tests since {format_time(revealed)}"
+
+
+def _check_late_work(rules: Rules) -> Iterator[str]:
+    if rules.late_until and rules.end == rules.deadline:
+        yield "The period for late work has no effect: it needs an earlier deadline"
+    elif rules.late_penalty and not rules.late_until:
+        yield "No late work is accepted without a period for it; the penalty applies only to stored attempts"
+
+
+def _check_reveals(change: ExerciseChange) -> Iterator[str]:
+    """Warn of each course whose students can still submit when another course sees the hidden tests."""
+    exercise = change.after
+    labels = label_courses(exercise.courses)
+    reveals = sorted(
+        (time, each.id) for each in exercise.courses if (time := find_reveal_time(each.rules, exercise.rules))
+    )
+    for each in exercise.courses:
+        for time, other in reveals:
+            if other != each.id and change.course in {"", each.id, other} and _accepts_work(each.rules, time):
+                yield (
+                    f"{labels[other]} sees the hidden tests from {format_time(time)}, "
+                    f"while {labels[each.id]} can still submit"
+                )
+                break
+
+
+def _check_versions(change: ExerciseChange) -> Iterator[str]:
+    """Say whom a new version reaches, and what it changes for them."""
+    before = change.before
+    after = change.after
+    if before is None or before.version == after.version:
+        return
+    labels = label_courses(after.courses)
+    kept = []
+    for new in after.courses:
+        old = _find_course(before, new.id)
+        if old is None or new.archived:
+            continue
+        if new.version == old.version:
+            kept.append(f"{labels[new.id]} keeps version {old.version}")
+            continue
+        if old.version != before.version and not change.course:
+            yield f"{labels[new.id]} had kept version {old.version}, and gets version {new.version} too"
+        if old.points_max != new.points_max and new.students:
+            yield (
+                f"The maximum in {labels[new.id]} changes from {old.points_max:g} to {new.points_max:g}: "
+                "its table scales all grades, so the totals change. Archiving a finished course prevents that"
+            )
+    if after.default_version != after.version:
+        kept.append(f"the students in no course and the practice link keep version {after.default_version}")
+    is_limited = bool(change.course and after.default_version)  # earlier releases have one version for all
+    if kept and is_limited:
+        advice = "If you name no course, all get it"
+        if len({each.title for each in after.courses if not each.archived}) > 1:
+            advice = "Their titles differ: always name the course, or give another task another name"
+        yield f"Only {labels[change.course]} gets version {after.version}: {'; '.join(kept)}. {advice}"
+    course = _find_course(after, change.course) if is_limited else None
+    if outdated := (course or after).outdated:
+        option = f" --course {shlex.quote(course.name)}" if course and kept else ""
+        yield (
+            f"An older version has graded {outdated} attempt{'s' if outdated > 1 else ''}, whose points stay "
+            f"until you run `javacluster exercises regrade {shlex.quote(after.name)}{option}`, "
+            "or use Regrade on the teacher's page"
+        )

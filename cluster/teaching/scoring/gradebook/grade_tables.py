@@ -1,0 +1,143 @@
+"""The columns of all exports of grades, for the command and, through the gateway, for the page.
+
+A column has one definition. The two layouts of an exercise's table are released, so their order stays.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Iterable, Mapping, Sequence
+from datetime import datetime
+
+import msgspec
+
+from cluster.api.exercises import Score, Student
+from cluster.api.gradebook import CourseExercise, CourseTable, Gradebook, GradebookColumn, Table
+from cluster.api.times import format_time
+from cluster.formatting import number
+from cluster.teaching.scoring.gradebook.course_labels import SHORT_ID
+from cluster.teaching.scoring.gradebook.grades import scale_points
+
+Cell = str | float | None
+
+_OUTCOMES = {"1": "passed", "0": "failed", "-": "not run"}
+_DELIVERIES = {"none": "", "waiting": "Being sent", "delivered": "Delivered", "failed": "Not delivered"}
+
+
+def list_remarks(student: Student) -> str:
+    """Return what is special about a student's grade, rules and state."""
+    grade = student.grade
+    own = student.adjustments
+    remarks = []
+    if grade and grade.manual:
+        remarks.append("manual points")
+    elif grade and grade.penalty:
+        remarks.append(f"{number(grade.penalty)} deducted for late work")
+    if grade and grade.kept:
+        remarks.append("kept in a regrade")
+    if student.own_deadline:
+        remarks.append(f"own deadline {format_time(student.own_deadline)}")
+    if own.attempts is not None:
+        remarks.append(f"own limit of attempts: {own.attempts}")
+    return ", ".join(filter(None, (*remarks, student.remark)))
+
+
+def _encode_time(time: datetime | None) -> str | None:
+    return str(msgspec.to_builtins(time)) if time else None
+
+
+def _describe_delivery(student: Student) -> str:
+    return ": ".join(filter(None, (_DELIVERIES[student.delivery], student.undelivered)))
+
+
+_COLUMNS: Mapping[str, Callable[[Student], Cell]] = {
+    "ID": lambda student: student.id,
+    "Name": lambda student: student.name,
+    "Course": lambda student: student.course_name,
+    "Course ID": lambda student: student.course,
+    "Points": lambda student: student.points,
+    "Out of": lambda student: student.points_max,
+    "Attempts": lambda student: student.attempts,
+    "Counted attempt": lambda student: student.counted,
+    "Remarks": list_remarks,
+    "Comment": lambda student: student.adjustments.comment,
+    "Submitted": lambda student: _encode_time(student.submitted),
+    "Own deadline": lambda student: _encode_time(student.own_deadline),
+    "Platform": _describe_delivery,
+}
+_ALIASES = {"Maximum": "Out of", "Remark": "Remarks"}
+
+_COMMAND_LAYOUT = (
+    "ID",
+    "Name",
+    "Course",
+    "Course ID",
+    "Points",
+    "Out of",
+    "Attempts",
+    "Counted attempt",
+    "Remarks",
+    "Comment",
+)
+_PAGE_LAYOUT = (
+    "ID",
+    "Name",
+    "Course",
+    "Points",
+    "Maximum",
+    "Remark",
+    "Comment",
+    "Attempts",
+    "Submitted",
+    "Own deadline",
+    "Platform",
+)
+
+
+def tabulate_students(students: Iterable[Student]) -> Table:
+    """Return the table of `exercises students` and `exercises export`."""
+    return [[*_COMMAND_LAYOUT], *(_list_cells(each, _COMMAND_LAYOUT) for each in students)]
+
+
+def tabulate_gradebook(book: Gradebook) -> Table:
+    """Return the table of the teacher's page, which has a further column for each test."""
+    table: Table = [[*_PAGE_LAYOUT, *_label_tests(book.columns)]]
+    for row in book.rows:
+        outcomes = map(_OUTCOMES.get, row.outcomes.ljust(len(book.columns)))
+        table.append([*_list_cells(row.student, _PAGE_LAYOUT), *outcomes])
+    return table
+
+
+def tabulate_term(term: CourseTable) -> Table:
+    """Return the table of a course, with a column for each exercise, and the total."""
+    headings = [f"{each.name} ({number(each.points_max)})" for each in term.exercises]
+    table: Table = [["ID", "Name", "Course", *headings, "Total"]]
+    course = term.course.name or term.course.id[:SHORT_ID]
+    for student in term.students:
+        points, total = scale_scores(student.scores, term.exercises)
+        table.append([student.id, student.name, course, *points, total])
+    return table
+
+
+def scale_scores(
+    scores: Iterable[Score | None], exercises: Iterable[CourseExercise]
+) -> tuple[tuple[float | None, ...], float]:
+    """Return a student's points out of the maximums of the course's versions, and their sum."""
+    points = tuple(
+        scale_points(score.points, score.points_max, exercise.points_max) if score else None
+        for score, exercise in zip(scores, exercises, strict=True)
+    )
+    return points, round(sum(filter(None, points)), 6)
+
+
+def _list_cells(student: Student, layout: Sequence[str]) -> list[Cell]:
+    cells = (_COLUMNS[_ALIASES.get(heading, heading)](student) for heading in layout)
+    return [round(each, 2) if isinstance(each, float) else each for each in cells]
+
+
+def _label_tests(columns: Sequence[GradebookColumn]) -> list[str]:
+    """Name each test, with its class if the tests have several."""
+    is_qualified = len({each.group for each in columns if each.group}) > 1
+    return [
+        f"{each.group.rpartition('.')[2]}: {each.name}" if is_qualified and each.group else each.name
+        for each in columns
+    ]

@@ -1,0 +1,218 @@
+"""Verifies the faulty versions of an assignment, and keeps those that can be caught."""
+
+from __future__ import annotations
+
+import json
+from collections.abc import Mapping
+
+import attrs
+from msgspec import UNSET
+from msgspec.structs import replace
+
+from cluster.api.protection import GROUPS
+from cluster.api.schemas import UsesAsked
+from cluster.errors import ConfigError, Unavailable
+from cluster.formatting import abbreviate
+from cluster.projects.data_files import is_document
+from cluster.source.declarations import read_declarations
+from cluster.source.flattening import split_tokens
+from cluster.source.java_text import find_literals, find_words
+from cluster.teaching.scoring.files.contents import contents_of
+from cluster.teaching.scoring.model.assignment import (
+    IN_TEST_FOLDER,
+    STARTER_TEST,
+    Assignment,
+    Environment,
+    FaultyVersion,
+    ProvidedFiles,
+    Role,
+)
+from cluster.teaching.scoring.model.offers import offer_section
+from cluster.teaching.scoring.model.paths import matches_pattern
+from cluster.teaching.scoring.model.settings import FILE, FaultySettings
+from cluster.teaching.scoring.model.submission import Contents, Student, Submission
+from cluster.teaching.scoring.model.verdict import INCONCLUSIVE, Verdict
+from cluster.teaching.scoring.parts.faulty.allowed_api import is_refused_member
+from cluster.teaching.scoring.parts.faulty.folder import FOLDER, is_test
+from cluster.teaching.scoring.parts.faulty.runs import CORRECT, Versions, apply_changes, list_errors
+from cluster.teaching.scoring.parts.faulty.scorer import NAME, TestsScorer
+from cluster.teaching.scoring.parts.faulty.suite import create_suite, read_suite
+from cluster.teaching.scoring.parts.rules.legacy.scanner_job import ScannerJobs
+from cluster.teaching.scoring.points.helper_classes import list_unneeded_helpers
+from cluster.teaching.scoring.points.responses import ProgramOutcome
+from cluster.teaching.scoring.points.rubric import Rubric
+from cluster.teaching.scoring.points.source_roles import find_reachable
+from cluster.teaching.scoring.tasks.rounds import Rounds
+from cluster.teaching.scoring.tasks.secret_data import is_shown_data
+from cluster.teaching.scoring.tasks.task import hash_json
+from cluster.teaching.scoring.tasks.visible_part import find_given, find_visible_part
+from cluster.wire.uses import ApiRemarkKind, UseReport
+
+_NO_TESTS = create_suite({"NoTests.java": "class NoTests { }"}, {})
+
+_NO_LIMIT = "wrong tests cost nothing, so tests that assert every possible result catch all faulty versions"
+
+
+def verify(rubric: Rubric, environment: Environment) -> Rounds[Rubric]:
+    """Return the rubric with the solution's code and the usable versions, and with warnings about the others.
+
+    Raises:
+        ConfigError: the solution does not compile, the cluster refuses it, or no version is usable.
+        Unavailable: the cluster did not finish a job.
+    """
+    assignment = rubric.assignment
+    if not assignment.faulty:
+        return rubric
+    solution = contents_of(assignment.solution, modules=dict.fromkeys(assignment.modules, ()))
+    correct = _assemble(rubric, solution)
+    assignment = attrs.evolve(assignment, correct=correct)
+    problems = {each.name: _compare(correct.sources, each) for each in assignment.faulty}
+    names = [CORRECT, *(name for name, problem in problems.items() if not problem)]
+    errors = yield from _compile(Versions(assignment, environment), names)
+    if errors:
+        errors |= yield from _compile(Versions(assignment, environment, keep_lines=True), [*errors])
+    if CORRECT in errors:
+        raise ConfigError(f"the solution does not compile, so nothing is graded: {errors[CORRECT]}")
+    problems |= {name: f"does not compile ({error})" for name, error in errors.items()}
+    warnings = [f"{FOLDER}/{name} gives no points: it {text}" for name, text in problems.items() if text]
+    faulty = tuple(each for each in assignment.faulty if not problems[each.name])
+    if not faulty and not rubric.items:
+        raise ConfigError("no faulty version is usable, so nothing is graded:", *warnings)
+    rubric = attrs.evolve(rubric, assignment=attrs.evolve(assignment, faulty=faulty))
+    if faulty:
+        rubric = attrs.evolve(rubric, parts={**rubric.parts, NAME: sum(each.points for each in faulty)})
+        settings = assignment.settings.faulty or FaultySettings()
+        if settings.wrong_tests is UNSET:
+            setting = offer_section("faulty", settings, wrong_tests=2)
+            warnings.append(f"{_NO_LIMIT}: write {setting} in {FILE}")
+        warnings += yield from _check_allowed(assignment, environment)
+        warnings += yield from _try_own_tests(rubric, environment, solution)
+        warnings += yield from _try_public_tests(rubric, environment)
+    return attrs.evolve(rubric, warnings=(*rubric.warnings, *warnings))
+
+
+def _assemble(rubric: Rubric, solution: Contents) -> ProvidedFiles:
+    """Return the solution with the assignment's files that it needs or that students know."""
+    assignment = rubric.assignment
+    own = {name: text for name, text in solution.sources.items() if not is_test(text)}
+    others = [e for e in assignment.sources if e.role is not Role.TEST and e.reason != STARTER_TEST]
+    changed = [text for each in assignment.faulty for text in each.sources.values()]
+    written = own.keys() - {each.name for each in assignment.locked}
+    helpers = list_unneeded_helpers(assignment, [*changed, *(own[name] for name in written)])
+    own = {name: text for name, text in own.items() if name not in helpers}
+    others = [each for each in others if each.name not in helpers]
+    if assignment.tests:
+        words = {word for text in (*own.values(), *changed) for word in find_words(text)}
+        known = [*find_reachable(others, words), *find_given(assignment)]
+        others = [e for e in others if e in known or matches_pattern(e.path, assignment.shown or ())]
+    sources = apply_changes({each.name: each.text for each in others}, own)
+    # Tests can read data files, and pass on their contents as verdicts.
+    named = {part for text in sources.values() for each in find_literals(text) for part in each.split("/")}
+    secret = find_visible_part(assignment, rubric.items).data if rubric.has_hidden_units else frozenset()
+
+    def is_needed(path: str, *, is_known: bool) -> bool:
+        return not named.isdisjoint(path.split("/")) or (is_known and path not in secret)
+
+    shown = assignment.shown
+    data = {
+        path: file.content
+        for file in assignment.data
+        for path in file.paths
+        if is_needed(path, is_known=shown is None or is_shown_data(file, shown))
+    }
+    data |= {
+        path: content
+        for path, content in solution.data.items()
+        if is_needed(path, is_known=shown is None and not is_document(path))
+    }
+    return ProvidedFiles(sources, data)
+
+
+def _compare(correct: Mapping[str, str], version: FaultyVersion) -> str:
+    """Return why no test can tell a version from the solution; empty if its code differs."""
+    classes = {name for text in correct.values() for name in read_declarations(text).names()}
+    if all(classes.isdisjoint(read_declarations(text).names()) for text in version.sources.values()):
+        return "replaces no class of the solution: check the names of its classes and their package"
+    changed = apply_changes(correct, version.sources)
+    if {*map(split_tokens, changed.values())} == {*map(split_tokens, correct.values())}:
+        return "equals the solution, apart from comments and white space"
+    return ""
+
+
+def _compile(versions: Versions, names: list[str]) -> Rounds[dict[str, str]]:
+    """Return the first error of each version that does not compile."""
+    results = yield versions.build_tasks(_NO_TESTS, [(name, 0) for name in names])
+    errors = {name: _find_error(result) for name, result in zip(names, results, strict=True)}
+    return {name: error for name, error in errors.items() if error}
+
+
+def _find_error(result: ProgramOutcome) -> str:
+    if result.verdict == Verdict.REFUSED:
+        raise ConfigError(f"the gateway refuses the faulty versions: {result.message}")
+    if result.verdict in INCONCLUSIVE:
+        raise Unavailable(f"a faulty version has no result: {result.message}: repeat the command")
+    errors = (f"{each.file}:{each.line}: {each.message}" for each in list_errors(result))
+    return next(errors, "" if result.verdict == Verdict.OK else result.message or result.verdict)
+
+
+def _check_allowed(assignment: Assignment, environment: Environment) -> Rounds[list[str]]:
+    """Warn of the names in `faulty.allow` that the compiler does not know: they allow nothing."""
+    allowed = (assignment.settings.faulty or FaultySettings()).allow
+    names = [each for each in allowed if each not in GROUPS and not is_refused_member(each)]
+    apis = {name.removesuffix(".*").replace("$", "."): name for name in names}
+    if not apis:
+        return []
+    # The gateway adds the libraries that a string mentions.
+    literals = ", ".join(json.dumps(f"{api}.") for api in apis)
+    suite = create_suite({"NoTests.java": f"class NoTests {{ String[] names = {{{literals}}}; }}"}, {})
+    (task,) = Versions(assignment, environment).build_tasks(suite, [(CORRECT, 0)])
+    report: UseReport | ProgramOutcome | None = None
+    if environment.reports_uses:
+        request = replace(task.request, uses=UsesAsked(apis=tuple(apis), check_names=True, optional=True))
+        (result,) = yield [attrs.evolve(task, request=request, key=hash_json([task.key, request]))]
+        report = result.uses
+    if report is None:
+        scanner = ScannerJobs(tuple(apis), "", environment.identity)
+        report = yield from scanner.scan([task], Contents(suite.sources, {}, ()))
+    if isinstance(report, ProgramOutcome):
+        return [f"{FILE}: faulty.allow cannot be checked: {report.message or report.verdict}"]
+    return [
+        f"{FILE}: faulty.allow: `{apis[each.api]}` is no package, class or member, so it allows nothing: "
+        "write a qualified name such as `org.mockito`"
+        for each in report.remarks
+        if each.kind is ApiRemarkKind.UNKNOWN
+    ]
+
+
+def _try_own_tests(rubric: Rubric, environment: Environment, solution: Contents) -> Rounds[list[str]]:
+    """Warn of the versions that the tests in the solution miss: a version may behave like the solution."""
+    files = rubric.assignment.solution
+    if not read_suite(files, solution, ()).classes:
+        return []
+    scorer = TestsScorer(rubric, environment)
+    part, caught = yield from scorer.assess(Submission(Student(""), files), solution, keep_copies=True)
+    if len(caught) == len(rubric.assignment.faulty):
+        return []
+    lines = [part.trouble or part.summary, *part.details, *(each.describe() for each in part.findings[:3])]
+    return [f"the tests in the solution do not catch every faulty version: {'; '.join(lines)}"]
+
+
+def _try_public_tests(rubric: Rubric, environment: Environment) -> Rounds[list[str]]:
+    """Warn of the versions that tests catch which students may have: only unchanged copies are left out."""
+    assignment = rubric.assignment
+    shown = rubric.assignment.shown
+    tests = find_visible_part(assignment, rubric.items).tests if rubric.has_hidden_units else assignment.tests
+    sources = {
+        each.name: tests.get(each.name, each.text)
+        for each in assignment.sources
+        if each.reason in {STARTER_TEST, IN_TEST_FOLDER}
+        or (each.role is Role.TEST and (shown is None or matches_pattern(each.path, shown)))
+    }
+    scorer = TestsScorer(rubric, environment)
+    nobody = Submission(Student(""), ())
+    _part, caught = yield from scorer.assess(nobody, Contents(sources, {}, ()), keep_copies=True)
+    warning = (
+        f"your visible tests catch {abbreviate(sorted(caught))}: students who have them earn these points "
+        "with a slightly changed copy"
+    )
+    return [warning] if caught else []

@@ -1,0 +1,182 @@
+"""The part for `rules`: classes and methods that a submission must not use.
+
+The worker reports the uses with the results of the tests (`UseScanner.java`). This module applies the rules.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Sequence
+
+import attrs
+from msgspec import UNSET
+from msgspec.structs import replace
+
+from cluster.api.protection import is_covered
+from cluster.api.schemas import UsesAsked
+from cluster.errors import ConfigError, JobError
+from cluster.formatting import abbreviate
+from cluster.teaching.scoring.files.contents import contents_of
+from cluster.teaching.scoring.model.assignment import Environment
+from cluster.teaching.scoring.model.part import FINDINGS_MAX, Finding, Part
+from cluster.teaching.scoring.model.settings import FILE, RuleSettings
+from cluster.teaching.scoring.model.settings_errors import SettingError
+from cluster.teaching.scoring.model.submission import Contents
+from cluster.teaching.scoring.model.verdict import INCONCLUSIVE, Verdict
+from cluster.teaching.scoring.parts.rules.equivalents import find_equivalents
+from cluster.teaching.scoring.parts.rules.legacy.scanner_job import ScannerJobs
+from cluster.teaching.scoring.points.baseline import EMPTY, starter_of
+from cluster.teaching.scoring.points.responses import ProgramOutcome, merge_uses
+from cluster.teaching.scoring.points.rubric import Rubric
+from cluster.teaching.scoring.tasks.modules import ModuleRequests
+from cluster.teaching.scoring.tasks.rounds import Rounds, gather
+from cluster.teaching.scoring.tasks.task import Task, hash_json
+from cluster.wire.uses import ApiRemark, ApiRemarkKind, ApiUse, UseReport
+
+NAME = "Code rules"
+
+_PROBLEMS = {
+    ApiRemarkKind.UNKNOWN: "is no package, class, method or field: write a qualified name such as "
+    "`java.util.List`",
+    ApiRemarkKind.CONSTANT: "is a constant: the compiler copies its value, so its use cannot be found",
+}
+_HIDDEN = "a forbidden use in code that compiles only with the hidden tests"
+_TOO_MANY = ProgramOutcome(Verdict.CHECKER_ERROR, "it has too many forbidden uses to list")
+
+_Scan = UseReport | ProgramOutcome
+"""The uses of a program, or the result of the job that failed to find them."""
+
+
+def verify(rubric: Rubric, environment: Environment) -> Rounds[Rubric]:
+    """Check the names of the rules, and warn if the teacher's own code breaks one.
+
+    Raises:
+        ConfigError: a name means nothing, or the rules cannot be checked.
+    """
+    assignment = rubric.assignment
+    rules = rubric.assignment.settings.rules
+    if not rules:
+        return rubric
+    if not rubric.items:
+        raise SettingError("rules", "they apply to the code that your tests run: add tests, or remove them")
+    scorer = RuleScorer(rubric, environment)
+    modules = dict.fromkeys(assignment.modules, ())
+    own = {
+        "solution": contents_of(assignment.solution, modules=modules) if assignment.solution else None,
+        "starter code": starter_of(assignment),
+    }
+    programs = {name: each for name, each in own.items() if each} or {"empty submission": EMPTY}
+    scans = yield from gather([scorer.check(each) for each in programs.values()])
+    if isinstance(first := scans[0], ProgramOutcome):
+        raise ConfigError(f"{FILE}: `rules` cannot be checked: {first.message or first.verdict}")
+    warnings = [*_check_names(rules, first.remarks)]
+    for name, scan in zip(programs, scans, strict=True):
+        if findings := scorer.judge(scan).findings:
+            warnings.append(f"the {name} breaks a rule: {abbreviate([each.describe() for each in findings])}")
+    return attrs.evolve(rubric, parts={**rubric.parts, NAME: 0.0}, warnings=(*rubric.warnings, *warnings))
+
+
+def _check_names(rules: Sequence[RuleSettings], remarks: Sequence[ApiRemark]) -> Iterator[str]:
+    """Yield a warning for each forbidden name that is easy to evade."""
+    wrong = [each for each in remarks if each.kind in _PROBLEMS]
+    if wrong:
+        raise SettingError("rules", *(f"`{each.api}` {_PROBLEMS[each.kind]}" for each in wrong))
+    forbidden = [name for rule in rules for name in rule.forbidden]
+    for each in remarks:
+        if each.api in forbidden and not is_covered(each.general, forbidden):
+            yield f"{FILE}: rules: `{each.api}` can also be called as `{each.general}`: forbid that instead"
+    for name, others in find_equivalents(forbidden, [name for rule in rules for name in rule.allowed]):
+        yield (
+            f"{FILE}: rules: `{name}` has equivalents, which you can list under `forbid` or `allow`: "
+            + ", ".join(others)
+        )
+
+
+class RuleScorer:
+    """Applies the rules to the results of a submission's tests."""
+
+    def __init__(self, rubric: Rubric, environment: Environment) -> None:
+        self._rules = rubric.assignment.settings.rules
+        self._has_hidden_units = rubric.has_hidden_units
+        self._root = rubric.assignment.source_root
+        self._requests = ModuleRequests(rubric.assignment, environment).configure(rubric.policy)
+        self._names = tuple(sorted({name for rule in self._rules for name in rule.forbidden + rule.allowed}))
+        self._legacy = ScannerJobs(self._names, self._root, environment.identity)
+
+    def score(self, contents: Contents, results: Sequence[ProgramOutcome]) -> Rounds[Part]:
+        """Return the deduction for a program whose tests have these results."""
+        part = self.judge((yield from self._read(contents, results)))
+        if not self._has_hidden_units or not part.findings:
+            return part
+        # The first job has the hidden tests. The lines that compile only there could spell their constants.
+        visible = merge_uses([each.public_uses or each.uses for each in results[1:]])
+        shown = self.judge(visible) if visible else part
+        return attrs.evolve(
+            part, findings=shown.findings, summary=shown.summary if shown.findings else _HIDDEN
+        )
+
+    def check(self, contents: Contents) -> Rounds[_Scan]:
+        """Return the uses in a program of the teacher's, with remarks on the names of the rules."""
+        tasks = self._list_tasks(contents)
+        checks = [
+            self._add_check(task, task.request.uses) for task in tasks if task.request.uses is not UNSET
+        ]
+        return (yield from self._read(contents, (yield checks) if checks else ()))
+
+    def judge(self, scan: _Scan) -> Part:
+        """Apply the rules. Each costs its penalty once, however often it is broken."""
+        if isinstance(scan, ProgramOutcome):
+            trouble = scan.message or scan.verdict
+            return Part(NAME, None, 0.0, "not checked", trouble=trouble, job_verdict=scan.verdict)
+        findings: dict[tuple[str, int, str], Finding] = {}
+        broken = []
+        for rule in self._rules:
+            uses = [use for use in scan.found if _breaks(use, rule)]
+            if uses:
+                broken.append(rule)
+            for use in uses:
+                # One finding for each line and name: a forbidden class is named without its members.
+                api = _name_target(use) if use.api.endswith(f".{use.member}") else use.owner
+                message = ": ".join(filter(None, (f"{api} is not allowed", rule.message)))
+                file = use.file.removeprefix(self._root)
+                findings.setdefault((file, use.line, api), Finding(file, use.line, message))
+        count = len(findings)
+        return Part(
+            NAME,
+            0.0 - sum(rule.penalty for rule in broken if rule.penalty != "all"),
+            0.0,
+            f"{count} forbidden uses" if count > 1 else f"{count or 'no'} forbidden use",
+            findings=tuple(findings[key] for key in sorted(findings)[:FINDINGS_MAX]),
+            forfeits=any(rule.penalty == "all" for rule in broken),
+        )
+
+    def _read(self, contents: Contents, results: Sequence[ProgramOutcome]) -> Rounds[_Scan]:
+        """Return the uses that the results report. A program that was not compiled ran nothing."""
+        missing = [each for each in results if each.uses is None and each.verdict != Verdict.COMPILE_ERROR]
+        if failure := next((each for each in missing if each.verdict in INCONCLUSIVE), None):
+            return failure
+        report = merge_uses([each.uses for each in results if each.uses is not None])
+        if missing or report is None:
+            return (yield from self._legacy.scan(self._list_tasks(contents), contents))
+        return report if report.complete else _TOO_MANY
+
+    def _list_tasks(self, contents: Contents) -> list[Task]:
+        """Return one task for each way in which a program is compiled."""
+        try:
+            tasks, _notes = self._requests.tasks(contents)
+        except JobError:
+            return []  # no test runs it
+        return [each for each in tasks if not each.tests] + [each for each in tasks if each.tests][:1]
+
+    def _add_check(self, task: Task, uses: UsesAsked) -> Task:
+        request = replace(task.request, uses=replace(uses, apis=self._names, check_names=True))
+        key = hash_json([task.key, self._names])
+        keys = tuple(hash_json([key, each]) for each in task.keys[:1])
+        return attrs.evolve(task, request=request, key=key, tests=task.tests[:1], keys=keys)
+
+
+def _name_target(use: ApiUse) -> str:
+    return f"{use.owner}.{use.member}" if use.member else use.owner
+
+
+def _breaks(use: ApiUse, rule: RuleSettings) -> bool:
+    return use.api in rule.forbidden and not is_covered(_name_target(use), rule.allowed)

@@ -1,0 +1,114 @@
+"""Grades one submission: the teacher's tests and the other parts run at the same time."""
+
+from __future__ import annotations
+
+from contextlib import suppress
+from typing import Any
+
+import attrs
+
+from cluster.errors import JobError
+from cluster.formatting import abbreviate
+from cluster.source.java_text import fingerprint
+from cluster.teaching.scoring.files.contents import contents_of, read_test_copies, read_test_folder
+from cluster.teaching.scoring.model.assignment import Environment, Role
+from cluster.teaching.scoring.model.submission import Contents, Submission
+from cluster.teaching.scoring.model.verdict import Verdict
+from cluster.teaching.scoring.parts.faulty.suite import read_suite
+from cluster.teaching.scoring.parts.registry import create_scorers
+from cluster.teaching.scoring.parts.rules import code_rules
+from cluster.teaching.scoring.parts.visible_run import run_tasks
+from cluster.teaching.scoring.points.baseline import EMPTY
+from cluster.teaching.scoring.points.grades import Grade, add_parts, ungraded
+from cluster.teaching.scoring.points.own_versions import compiles_better, find_own_versions
+from cluster.teaching.scoring.points.rubric import Rubric
+from cluster.teaching.scoring.points.scorer import grade_submission
+from cluster.teaching.scoring.points.timeouts import locate_timeouts
+from cluster.teaching.scoring.tasks.modules import ModuleRequests
+from cluster.teaching.scoring.tasks.requests import NoProgram
+from cluster.teaching.scoring.tasks.rounds import Rounds, gather
+
+
+class SubmissionGrader:
+    """Holds everything that the submissions of a verified assignment share."""
+
+    def __init__(self, requests: ModuleRequests, rubric: Rubric, environment: Environment) -> None:
+        self._requests = requests
+        self._rubric = rubric
+        self._environment = environment
+        self._test_versions: dict[str, set[str]] = {}
+        if not rubric.assignment.faulty:  # with faulty versions, students' tests are graded
+            for source in rubric.assignment.select(Role.TEST):
+                self._test_versions.setdefault(source.name, set()).add(fingerprint(source.text))
+        self._scorers = create_scorers(rubric, environment)
+        self._rules = code_rules.RuleScorer(rubric, environment) if code_rules.NAME in rubric.parts else None
+
+    def grade(self, submission: Submission) -> Rounds[Grade]:
+        """Return the grade of a submission."""
+        requests = self._requests
+        rubric = self._rubric
+        has_program = True
+        try:
+            contents = contents_of(
+                submission.files, requests.tested_names, requests.fixed_data, requests.module_words
+            )
+            if submission.is_reference and not submission.files:
+                contents = EMPTY
+            try:
+                tasks, notes = requests.tasks(contents)
+            except NoProgram:  # if tests are asked for, they alone are a submission
+                if not (rubric.assignment.faulty and read_suite(submission.files, contents, ()).sources):
+                    raise
+                (tasks, notes) = requests.tasks(EMPTY)
+                has_program = False
+        except JobError as error:
+            return ungraded(rubric, submission, str(error))
+        others: list[Rounds[Any]] = [scorer.score(submission, contents) for scorer in self._scorers]
+        results, *parts = yield from gather([run_tasks(rubric, requests, tasks), *others])
+        replaced = find_own_versions(rubric.assignment, contents.sources, results) if has_program else {}
+        if replaced:
+            own_tasks, own_notes = requests.tasks(contents, replaced)
+            own_results = yield from requests.run(own_tasks)
+            if compiles_better(own_results, results):
+                tasks = own_tasks
+                results = own_results
+                notes = (
+                    *own_notes,
+                    f"graded with its own {abbreviate([*replaced])}, which it needs to compile",
+                )
+            else:
+                replaced = {}
+        if self._rules:
+            runners = [task.with_runners for task in tasks if task.with_runners]
+            scans = (yield runners) if runners else []
+            compiled = (each for each in scans if each.verdict != Verdict.COMPILE_ERROR)
+            parts.append((yield from self._rules.score(contents, [*results, *compiled])))
+        notes = (*submission.notes, *contents.notes, *notes)
+        grade = grade_submission(rubric, self._environment, submission, notes, results)
+        grade = locate_timeouts(grade, rubric.assignment, contents.sources)
+        if not has_program:  # the worker's notes would be about the placeholder
+            grade = attrs.evolve(grade, notes=notes)
+        unverified = (*replaced.values(), *grade.unverified)
+        changed_tests = self._find_changed_tests(submission, contents)
+        return add_parts(
+            rubric, attrs.evolve(grade, changed_tests=changed_tests, unverified=unverified), parts
+        )
+
+    def _find_changed_tests(self, submission: Submission, contents: Contents) -> tuple[str, ...]:
+        """Return the test files whose version in a submission is ignored, although it differs."""
+        if not self._test_versions:
+            return ()
+        sources = dict(contents.sources)
+        with suppress(JobError):  # the grade does not depend on these files
+            sources |= read_test_folder(submission.files).sources
+        own = {name: text for name, text in sources.items() if name in self._test_versions}
+        differing = [name for name, text in own.items() if fingerprint(text) not in self._test_versions[name]]
+        return tuple(name for name in differing if not self._has_unchanged_copy(submission, name))
+
+    def _has_unchanged_copy(self, submission: Submission, name: str) -> bool:
+        """Whether a module has the teacher's version: the one that differs is another module's namesake."""
+        try:
+            copies = read_test_copies(submission.files, name)
+        except JobError:
+            return False
+        return any(fingerprint(text) in self._test_versions[name] for text in copies)

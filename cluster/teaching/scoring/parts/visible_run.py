@@ -1,0 +1,89 @@
+"""Omits an exercise's job of the visible unit tests where it could add nothing to the result.
+
+An exercise shows neither the output nor the time of a passed test, unlike the `junit.xml` of `grade`.
+
+The choice must tell a submission's author nothing about the hidden tests. It therefore depends only on the
+submission's sources and on the visible tests' verdicts, which feedback shows anyway. Compiler messages of the
+job with all tests can only cause a needless job, whose result is then replaced by the same empty one.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+
+import attrs
+
+from cluster.errors import JobError
+from cluster.source.declarations import read_declarations
+from cluster.source.java_text import find_words
+from cluster.teaching.scoring.files.contents import contents_of
+from cluster.teaching.scoring.model.submission import Student, Submission
+from cluster.teaching.scoring.model.verdict import Verdict
+from cluster.teaching.scoring.points.baseline import EMPTY, starter_of
+from cluster.teaching.scoring.points.responses import Compilation, ProgramOutcome
+from cluster.teaching.scoring.points.rubric import Rubric
+from cluster.teaching.scoring.points.scorer import score
+from cluster.teaching.scoring.tasks.modules import ModuleRequests
+from cluster.teaching.scoring.tasks.rounds import Rounds
+from cluster.teaching.scoring.tasks.task import Task, select_sources
+
+
+def verify_visible_part(rubric: Rubric, requests: ModuleRequests) -> Rounds[Rubric]:
+    """Set `may_omit_visible_job` if the visible tests alone compile silently with the teacher's code."""
+    assignment = rubric.assignment
+    if assignment.shown is None or assignment.modules or not rubric.has_hidden_units:
+        return rubric
+    if any(item.disabled and not item.hidden for item in rubric.items):  # feedback has JUnit's reason
+        return rubric
+    program = contents_of(assignment.solution) if assignment.solution else starter_of(assignment) or EMPTY
+    try:
+        tasks = requests.for_submissions(rubric).build_tasks(program)
+    except JobError:
+        return rubric
+    (result,) = yield tasks.visible_tests
+    return attrs.evolve(rubric, may_omit_visible_job=_compiles_silently(result))
+
+
+def run_tasks(
+    rubric: Rubric, requests: ModuleRequests, tasks: Sequence[Task]
+) -> Rounds[list[ProgramOutcome]]:
+    """Return the results of `requests.run`. That of the visible tests is empty if feedback needs none."""
+    if not rubric.may_omit_visible_job or _names_changed_class(rubric, *tasks[:2]):
+        return (yield from requests.run(tasks))
+    whole, *cases = yield from requests.run([tasks[0], *tasks[2:]])
+    has_passed = _passes_visible_tests(rubric, [whole, *cases])
+    alone = whole
+    if not (has_passed and _compiles_silently(whole)):
+        (alone,) = yield from requests.run(tasks[1:2])
+    if has_passed and _compiles_silently(alone):
+        alone = ProgramOutcome(Verdict.OK, compilation=Compilation(), uses=alone.uses)
+    return [whole, alone, *cases]
+
+
+def _names_changed_class(rubric: Rubric, whole: Task, alone: Task) -> bool:
+    """Whether the program names a class that differs between the tasks, and so may compile in only one."""
+    complete = _select_test_sources(whole)
+    visible = _select_test_sources(alone)
+    supplied = [text for name, text in visible.items() if name not in rubric.assignment.tests]
+    program = [*supplied, *select_sources(alone.request.files).values()]
+    words = {word for text in program for word in find_words(text)}
+    changed = (text for name, text in complete.items() if visible.get(name) != text)
+    return any(not words.isdisjoint(read_declarations(text).types) for text in changed)
+
+
+def _passes_visible_tests(rubric: Rubric, results: Sequence[ProgramOutcome]) -> bool:
+    """Whether feedback lists each visible unit test as passed, given the results that decide the points."""
+    tests = score(rubric, Submission(Student(""), ()), results, ()).tests
+    units = tests[: sum(item.unit is not None for item in rubric.items)]
+    return bool(units) and all(test.passed for test in units if not test.hidden)
+
+
+def _compiles_silently(result: ProgramOutcome) -> bool:
+    """Whether the compiler and the analyses have no remark. Nothing that happens at run time counts."""
+    has_uses = result.uses is not None and (bool(result.uses.found) or not result.uses.complete)
+    return result.compilation == Compilation() and not (result.left_out or result.unverified or has_uses)
+
+
+def _select_test_sources(task: Task) -> dict[str, str]:
+    tests = task.request.unit_tests
+    return {} if isinstance(tests, bool) else select_sources(tests.files)

@@ -1,0 +1,58 @@
+"""Recognises the failures that another locale may cause. No grade depends on it."""
+
+from __future__ import annotations
+
+import re
+
+from cluster.api.requests import list_given
+from cluster.teaching.scoring.model.assignment import Case
+from cluster.teaching.scoring.model.offers import offer
+from cluster.teaching.scoring.model.settings import FILE, Settings
+from cluster.teaching.scoring.model.verdict import Verdict
+from cluster.teaching.scoring.points.case_review import decode_output
+from cluster.teaching.scoring.points.responses import OUTPUT_MAX, CaseResult
+
+OTHER_SEPARATORS = "the texts differ only in decimal separators"
+UNREAD_SEPARATOR = "`Scanner` reads only the decimal separator of the program's locale"
+
+_SEPARATOR = re.compile("(?<=[0-9])[.,\u00a0\u202f](?=[0-9])")
+"""Between digits. Where the decimal separator is a comma, a point or a no-break space separates thousands."""
+
+_FRACTION = re.compile(rb"(?<!\S)[+-]?[0-9]++([.,])[0-9]++(?!\S)")
+_MISMATCH = "InputMismatchException"
+
+
+def differ_in_separators(expected: str, found: str) -> bool:
+    """Whether two texts have other separators in their numbers, and otherwise the same words."""
+    one, other = (_SEPARATOR.sub(".", text).split() for text in (expected, found))
+    return one == other and expected.split() != found.split()
+
+
+def explain_case(settings: Settings, case: Case, run: CaseResult) -> str:
+    """Return a remark if the locale may have failed an input/output test; otherwise an empty text."""
+    if run.verdict == Verdict.RUNTIME_ERROR and _MISMATCH in run.message:
+        separators = set(_FRACTION.findall(case.stdin[:OUTPUT_MAX]))
+        is_foreign = bool(separators) if settings.java_settings.locale else b"," in separators
+        return UNREAD_SEPARATOR if is_foreign else ""
+    if run.verdict != Verdict.WRONG_ANSWER:
+        return ""
+    written = run.written
+    outputs = [(file.expected, written.get(file.path, b"")) for file in case.output_files]
+    for expected, found in ((case.expected, run.output), *outputs):
+        is_short = expected is not None and max(len(expected), len(found)) <= OUTPUT_MAX
+        if expected and is_short and differ_in_separators(decode_output(expected), decode_output(found)):
+            return OTHER_SEPARATORS
+    return ""
+
+
+def suggest_locale(settings: Settings) -> str:
+    """Return the remedy for tests that were written with another locale."""
+    java = settings.java_settings
+    is_english = java.locale_properties.get("user.language", "en") == "en"
+    other, separators = ("de_DE", "commas") if is_english else ("en_US", "points")
+    setting = offer("java", {**list_given(java), "locale": other})
+    present = f"the locale {java.locale}" if java.locale else "an English locale"
+    return (
+        f"Programs have {present}. If the tests were written with one that has decimal {separators}, "
+        f"name it in {FILE}, as in {setting}"
+    )

@@ -1,0 +1,84 @@
+"""Compares the files that a program has written with the expected ones, by the rules of standard output."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Mapping, Sequence
+
+from cluster.api.output_comparison import difference
+from cluster.api.returned_files import BYTES_MAX, REQUEST_FILES_MAX, describe_omission
+from cluster.teaching.scoring.model.assignment import OutputFile
+from cluster.teaching.scoring.model.settings import CompareSettings
+from cluster.teaching.scoring.points.outputs import compare_contained
+from cluster.wire.jobs import Comparison, OmissionReason, OmittedFile
+
+_SPARE_BYTES = 64 * 1024
+"""A run may return twice its expected files and so much more, as for other line ends and white space."""
+
+
+def can_share_job(tests: Sequence[Sequence[OutputFile]]) -> bool:
+    """Whether one job can return the files of these tests. Its runs get equal shares of the limits."""
+    bytes_per_run = 2 * max(map(_count_expected_bytes, tests)) + _SPARE_BYTES
+    files_per_run = max(map(len, tests))
+    return len(tests) * bytes_per_run <= BYTES_MAX and len(tests) * files_per_run <= REQUEST_FILES_MAX
+
+
+def _count_expected_bytes(files: Sequence[OutputFile]) -> int:
+    return sum(len(file.expected or b"") for file in files)
+
+
+def compare_files(
+    expected: Iterable[OutputFile],
+    written: Mapping[str, bytes],
+    omitted: Sequence[OmittedFile],
+    compare: CompareSettings,
+) -> str:
+    """Return the first difference, with the name of its file; empty if there is none."""
+    for file in expected:
+        if file.path in written:
+            problem = _compare_file(file, written[file.path], compare)
+        else:
+            problem = _describe_missing(file, omitted)
+        if problem:
+            return problem
+    return ""
+
+
+def _compare_file(file: OutputFile, written: bytes, compare: CompareSettings) -> str:
+    if file.expected is None:
+        return ""
+    problem = compare_content(file.expected, written, compare)
+    if not problem:
+        return ""
+    if not written:
+        return f"{file.path} is empty: is it closed at the end?"
+    return f"{file.path}: {problem}"
+
+
+def compare_content(expected: bytes, written: bytes, compare: CompareSettings) -> str:
+    """Return the first difference of two files. In one that is not text, each byte counts."""
+    if b"\0" in expected:
+        return "" if expected == written else f"byte {_count_common(expected, written) + 1} differs"
+    if compare.mode == "contains" and expected.strip():
+        expected_text = expected.decode("utf-8-sig", "replace")
+        written_text = written.decode("utf-8-sig", "replace")
+        return compare_contained(expected_text, written_text)
+    if compare.mode == "tokens" or compare.relative or compare.absolute:
+        return difference(expected, written, Comparison.TOKENS, compare.relative, compare.absolute)
+    return difference(expected, written, Comparison.EXACT if compare.mode == "exact" else Comparison.LINES)
+
+
+def _describe_missing(file: OutputFile, omitted: Sequence[OmittedFile]) -> str:
+    omission = next((entry for entry in omitted if entry.name == file.path), None)
+    if omission and omission.reason is OmissionReason.TOO_LARGE:
+        return f"{file.path} is much longer than expected"
+    if omission:
+        return describe_omission(omission)
+    return "" if file.may_be_missing else f"the program did not write the file {file.path}"
+
+
+def _count_common(expected: bytes, written: bytes) -> int:
+    length = min(len(expected), len(written))
+    for offset in range(length):
+        if expected[offset] != written[offset]:
+            return offset
+    return length

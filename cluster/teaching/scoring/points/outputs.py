@@ -1,0 +1,272 @@
+"""The comparisons of outputs that workers do not know: `contains`, and that with other prompts.
+
+Each returns the first difference in words, or an empty text. A worker has already found that the output is
+not the expected one, so these can only accept more.
+"""
+
+from __future__ import annotations
+
+import math
+import re
+from collections import deque
+from collections.abc import Collection, Iterator, Sequence
+from itertools import islice, zip_longest
+
+import attrs
+
+from cluster.teaching.scoring.model.settings import CompareSettings
+
+OUTPUT_MAX = 64 * 1024
+"""Bytes of a judged output that a gateway returns. A longer one must be exactly the expected one."""
+
+PROMPT_MAX = 500
+"""Characters of a submission's prompt."""
+
+_SHOWN_MAX = 80
+_STARTS_MAX = 100
+"""Places in an output at which each part of the expected one is tried."""
+
+_PROMPT_END = re.compile(r"[:?>](?![:?>])")
+_NUMBER = re.compile(r"[+-]?+(?:\d++\.?+\d*+|\.\d++)(?>[eE][+-]?+\d++)?+")
+_WORD = re.compile(r"\S+")
+_UNIT = re.compile(r"-?\d++(?>[.,]\d++)*+(?!\w)|\w++|\S")
+"""A number with its sign and fraction, a word, or another character."""
+
+_SPACE = re.compile(r"\s*")
+_BLANK_LINES = re.compile(r"(?>[^\S\n]*+\n)*+")
+_PROMPT_RULE = "a prompt ends with `:`, `?` or `>`"
+
+
+@attrs.frozen
+class Difference:
+    """Where an output stops matching, and how."""
+
+    matched: int
+    message: str
+
+
+@attrs.frozen
+class _Part:
+    """An expected text after a number of prompts; `is_inline` if it shares the last one's line."""
+
+    prompts: int
+    text: str
+    is_inline: bool
+
+
+@attrs.frozen
+class _PromptEnd:
+    """A place at which a submission's prompt may end; `is_free` if it stands for no expected prompt."""
+
+    position: int
+    is_free: bool
+
+
+def shorten(text: str) -> str:
+    """Return the start of a text for a message."""
+    return text if len(text) <= _SHOWN_MAX else f"{text[:_SHOWN_MAX]}..."
+
+
+def describe_mismatch(expected: str | None, found: str | None) -> str:
+    """Return two different lines or words in a sentence. None stands for the end of an output."""
+    if expected and found and expected.split() == found.split():  # quotes show the white space
+        return f'expected "{shorten(expected)}", got "{shorten(found)}"'
+    return f"expected {_describe_text(expected)}, got {_describe_text(found)}"
+
+
+def _describe_text(text: str | None) -> str:
+    if text is None:
+        return "nothing more"
+    return shorten(text) or "an empty line"
+
+
+def is_same_word(expected: str, found: str, compare: CompareSettings) -> bool:
+    """Whether two words are equal, or numbers within the tolerances."""
+    if expected == found:
+        return True
+    has_tolerance = compare.relative or compare.absolute
+    if not (has_tolerance and _NUMBER.fullmatch(expected) and _NUMBER.fullmatch(found)):
+        return False
+    return is_near(float(expected), float(found), compare.relative, compare.absolute)
+
+
+def is_near(expected: float, found: float, relative: float, absolute: float) -> bool:
+    """Whether a number is within one of the tolerances."""
+    allowed = max(absolute, relative * abs(expected)) + 2 * math.ulp(expected)
+    return math.isfinite(expected) and abs(expected - found) <= allowed
+
+
+def compare_contained(expected: str, output: str) -> str:
+    """Require each expected line in the output, in their order, and not within a longer word or number."""
+    text = _join_units(output)
+    position = 0
+    for line in filter(str.strip, expected.splitlines()):
+        units = _join_units(line)
+        position = text.find(units, position)
+        if position < 0:
+            return f"expected output that contains {shorten(line.strip())}"
+        position += len(units) - 1  # the last space also begins the next unit
+    return ""
+
+
+def _join_units(text: str) -> str:
+    return f" {' '.join(_UNIT.findall(text))} "
+
+
+def find_prompts(expected: str, prompts: Sequence[str]) -> tuple[tuple[int, int], ...]:
+    """Return the start and the end of each prompt in an expected output; `*` is any text within a line."""
+    patterns = []
+    for prompt in sorted(map(str.strip, prompts), key=len, reverse=True):
+        pattern = r"[^\n]*?".join(map(re.escape, prompt.split("*")))
+        patterns.append(pattern + r"[^\n]*" if prompt.endswith("*") else pattern)
+    return tuple(found.span() for found in re.finditer("|".join(patterns), expected) if found[0])
+
+
+class PromptComparison:
+    """Compares an output with the expected one, in whose place of each prompt it may have one of its own.
+
+    A submission's prompt ends with `:`, `?` or `>`, or is a string of its sources. Accepting any text would
+    take `not prime` for a prompt and `prime`.
+
+    Args:
+        literals: the strings in the submission's sources.
+    """
+
+    def __init__(self, compare: CompareSettings, literals: Collection[str] = ()) -> None:
+        self._compare = compare
+        self._by_words = compare.mode == "tokens" or bool(compare.relative or compare.absolute)
+        texts = {literal.replace("\\n", " ").replace("%n", " ").strip() for literal in literals}
+        self._literals = frozenset(literal for literal in texts if 0 < len(literal) <= PROMPT_MAX)
+        self._lengths = frozenset(map(len, self._literals))
+
+    def compare(self, expected: str, prompts: Sequence[tuple[int, int]], output: str) -> str:
+        """Return the first difference. `prompts` are those that `find_prompts` returns."""
+        output = output.rstrip()
+        parts = list(_split_at_prompts(expected, prompts))
+        position = 0
+        for part in parts:
+            end = self._match_after_prompts(part, output, position, is_last=part is parts[-1])
+            if isinstance(end, Difference):
+                return end.message
+            position = end
+        return ""
+
+    def _match_after_prompts(
+        self, part: _Part, output: str, position: int, *, is_last: bool
+    ) -> int | Difference:
+        """Try a part after each possible prompt, and return the place after its first match."""
+        differences = []
+        for start in islice(self._find_starts(output, position, part.prompts), _STARTS_MAX):
+            end = self._match(part, output, start)
+            if isinstance(end, Difference):
+                differences.append(end)
+            elif is_last and (extra := output[end:].strip()):
+                extra_line = extra.partition("\n")[0]
+                differences.append(Difference(len(part.text), describe_mismatch(None, extra_line)))
+            else:
+                return end
+        closest = _choose_closest(differences)
+        has_no_prompt = part.prompts and len(differences) == 1 and output[position:].strip()
+        if has_no_prompt:
+            return Difference(closest.matched, f"{closest.message} ({_PROMPT_RULE})")
+        return closest
+
+    def _find_starts(self, output: str, position: int, count: int) -> Iterator[int]:
+        """Yield a place, and those after up to `count` prompts. Lines that end like a prompt do not count."""
+        remaining = {position: count}
+        waiting = deque([position])
+        while waiting:
+            start = waiting.popleft()
+            yield start
+            if remaining[start] == 0:
+                continue
+            for end in self._list_prompts(output, start):
+                if end.position not in remaining:
+                    waiting.append(end.position)
+                prompts_left = remaining[start] if end.is_free else remaining[start] - 1
+                remaining[end.position] = max(remaining.get(end.position, 0), prompts_left)
+
+    def _list_prompts(self, output: str, position: int) -> list[_PromptEnd]:
+        """Return the places at which the next prompt may end."""
+        start = _skip(_SPACE, output, position)
+        line = output[start : start + PROMPT_MAX].partition("\n")[0].rstrip()
+        marked = set(_find_prompt_ends(line))
+        literals = {end for end in self._lengths if line[:end] in self._literals and end <= len(line)}
+        ends = marked | {end for end in literals if end == len(line) or " " in line[:end]}
+        return [_PromptEnd(start + end, is_free=end == len(line) and end in marked) for end in sorted(ends)]
+
+    def _match(self, part: _Part, output: str, position: int) -> int | Difference:
+        """Return the place in the output after an expected part."""
+        if self._by_words:
+            return self._match_words(part.text, output, position)
+        return self._match_lines(part, output, position)
+
+    def _match_lines(self, part: _Part, output: str, position: int) -> int | Difference:
+        lines = part.text.rstrip().split("\n") if part.text.strip() else []
+        if part.prompts and lines:
+            position = _skip(_BLANK_LINES, output, position)
+            is_line_start = output[position - 1 : position] in {"", "\n"}
+            if part.is_inline or not is_line_start:
+                position = _skip(_SPACE, output, position)  # its end cannot be told from an indentation
+                lines[0] = lines[0].lstrip()
+        for number, line in enumerate(lines):
+            end = output.find("\n", position)
+            end = len(output) if end < 0 else end
+            found = output[position:end].rstrip() if position < len(output) else None
+            wanted = line.rstrip()
+            is_unfinished = number == len(lines) - 1 and not part.text.rstrip(" \t").endswith("\n")
+            if is_unfinished and found and found.startswith(f"{wanted} "):
+                return position + len(wanted)  # the next prompt may follow on this line
+            if found != wanted:
+                return Difference(number, describe_mismatch(wanted, found))
+            position = end + 1
+        return position
+
+    def _match_words(self, part: str, output: str, position: int) -> int | Difference:
+        words = part.split()
+        found_words = islice(_WORD.finditer(output, position), len(words))
+        for number, (word, found) in enumerate(zip_longest(words, found_words)):
+            if found is None or not is_same_word(word, found[0], self._compare):
+                return Difference(number, describe_mismatch(word, found and found[0]))
+            position = found.end()
+        return position
+
+
+def _choose_closest(differences: Sequence[Difference]) -> Difference:
+    """Return the difference after the longest match. Among equals, the last quotes the fewest prompts."""
+    longest = max(difference.matched for difference in differences)
+    closest = [difference for difference in differences if difference.matched == longest]
+    return closest[-1]
+
+
+def _find_prompt_ends(line: str) -> Iterator[int]:
+    """Yield the place after each `:`, `?` and `>` that does not join values, as in `1:30` and `a -> b`."""
+    start = 0
+    for found in _PROMPT_END.finditer(line):
+        text = line[start : found.end()]
+        start = found.end()
+        is_number = any(map(str.isdigit, text)) and not any(map(str.isalpha, text))
+        joins_numbers = is_number and (found[0] == ">" or line[start : start + 1].isdigit())
+        is_arrow = text.endswith(("->", "=>")) and any(map(str.isalnum, text))
+        if start == len(line) or not (joins_numbers or is_arrow):
+            yield start
+
+
+def _split_at_prompts(expected: str, prompts: Sequence[tuple[int, int]]) -> Iterator[_Part]:
+    """Yield the parts of an expected output between its prompts. Only the last one may be empty."""
+    count = 0
+    position = 0
+    is_inline = False
+    for start, end in prompts:
+        if expected[position:start].strip():
+            yield _Part(count, expected[position:start], is_inline)
+            count = 0
+        count += 1
+        position = _skip(_BLANK_LINES, expected, end)
+        is_inline = position == end
+    yield _Part(count, expected[position:], is_inline)
+
+
+def _skip(pattern: re.Pattern[str], text: str, position: int) -> int:
+    found = pattern.match(text, position)
+    return found.end() if found else position

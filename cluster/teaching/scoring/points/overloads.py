@@ -1,0 +1,59 @@
+"""Assigns results to the rubric's test methods that differ only in the types of their parameters."""
+
+from __future__ import annotations
+
+from collections import Counter, defaultdict
+from collections.abc import Iterable, Mapping
+from itertools import product
+from typing import NamedTuple
+
+from cluster.teaching.scoring.points.responses import UnitResult
+from cluster.teaching.scoring.points.rubric import Item, TestId
+
+
+class _Mismatch(NamedTuple):
+    """The differences between a test and a result. In a comparison, each outweighs all later ones."""
+
+    in_signature: bool
+    in_tags: bool
+    in_name: bool
+
+
+def match_overloads(
+    listed: Mapping[TestId, UnitResult], items: Mapping[TestId, Item]
+) -> dict[TestId, UnitResult]:
+    """Give each overload the result with its signature, name and tags, and use positions only among equals.
+
+    An id has only the position, which a submission changes if it lacks the type of a parameter.
+    """
+    groups: dict[tuple[str, str, int], list[TestId]] = defaultdict(list)
+    for unit in sorted(items):
+        groups[unit.overload_key].append(unit)
+    matched = {unit: result for unit, result in listed.items() if unit not in items}
+    for units in groups.values():
+        unused = {unit: listed[unit] for unit in units if unit in listed}
+        candidates = []
+        for unit, position in product(units, unused):
+            candidates.append((_compare(items[unit], listed[position]), unit, position))
+        for _mismatch, unit, position in sorted(candidates):  # the most similar pairs are matched first
+            if unit not in matched and position in unused:
+                matched[unit] = unused.pop(position)
+    return matched
+
+
+def _compare(item: Item, result: UnitResult) -> _Mismatch:
+    return _Mismatch(
+        in_signature=item.signature != result.signature,
+        in_tags=item.tags != frozenset(result.tags),
+        in_name=item.name != result.display_name.removesuffix("()"),
+    )
+
+
+def check_overloads(items: Iterable[Item]) -> list[str]:
+    """Return a warning for overloads whose parameters' types have the same simple names."""
+    counts = Counter((item.unit.test_class, item.signature) for item in items if item.unit and item.signature)
+    return [
+        f"{test_class} has {count} tests `{signature}`, which can exchange their results: rename them"
+        for (test_class, signature), count in counts.items()
+        if count > 1
+    ]

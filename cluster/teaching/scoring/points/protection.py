@@ -1,0 +1,476 @@
+"""Decides what a submission may use and replace, from the assignment's settings and the teacher's own code.
+
+Only nodes after release 0.3.0 know `protected`, `trusted` and `submitted_classes`. An unprotected assignment
+therefore sends none of them until a result has reasons, which shows that the cluster knows them.
+"""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Collection, Iterable, Iterator, Sequence
+
+import attrs
+import msgspec
+from msgspec import UnsetType
+
+from cluster.api.protection import GROUPS, is_covered
+from cluster.api.requests import Explicit
+from cluster.api.schemas import UnitTestsAsked
+from cluster.source.declarations import (
+    Declarations,
+    find_identifiers,
+    is_identifier,
+    list_classes,
+    read_declarations,
+)
+from cluster.source.lexer import strip_code
+from cluster.teaching.scoring.model.assignment import Assignment, DataFile, Role
+from cluster.teaching.scoring.model.paths import matches_pattern
+from cluster.teaching.scoring.model.storage import IGNORABLE
+from cluster.teaching.scoring.model.verdict import Verdict
+from cluster.teaching.scoring.points.helper_classes import check_strict, list_students_classes
+from cluster.teaching.scoring.points.java_names import (
+    collect_types,
+    collect_words,
+    strip_nested,
+    strip_package,
+)
+from cluster.teaching.scoring.points.responses import ProgramOutcome, Reason, UnitResult
+from cluster.wire.jobs import UnverifiedKind
+
+UNSUPPORTED = "the cluster's release does not support `protected`: update all its nodes"
+
+JUNIT_FILES = ("junit-platform.properties", "META-INF/", "mockito-extensions/")
+"""The starts of the paths that test frameworks read by themselves."""
+
+_JDK = ("java", "javax", "jdk", "sun", "com.sun")
+_NEVER_DERIVED = (
+    *_JDK,
+    "junit",
+    "org.junit",
+    "org.opentest4j",
+    "org.testng",
+    "org.assertj",
+    "org.hamcrest",
+    "org.mockito",
+    "org.powermock",
+    "org.easymock",
+    "net.bytebuddy",
+    "org.objenesis",
+)
+"""Packages that reach the tests or reflect for their caller, so a solution's use of them trusts nothing."""
+_HARMLESS = frozenset({"org.junit.jupiter.api.Order", "org.junit.jupiter.api.Tag"})
+"""Annotations whose names many tasks use for a class. Hiding them passes no test."""
+_QUALIFIER = re.compile(r"(?<![\w.])((?:[a-z]\w*+\.)*[a-z]\w*+)\.[A-Z*]")
+"""The package of an import or of a qualified name."""
+
+
+@attrs.frozen
+class Policy:
+    """The APIs and classes that an assignment's submissions may use and replace.
+
+    Attributes:
+        protected: the setting.
+        trusted: packages and classes of jars whose use is no reason.
+        submitted: simple or qualified names of the classes that students write.
+        is_complete: a solution or the setting gave `submitted`. Otherwise the task may ask for more classes.
+        namesakes: simple names of the submitted classes that the tests would otherwise get from the JDK.
+        stubs_forbidden: a forbidden use fails only the tests that reach it. Exercises of 0.4.0 lack it,
+            and a gateway of 0.4.0 ignores it.
+        writable: patterns of the data files that protected tests do not guard.
+        guessed: with protection, the names in `submitted` that only the name of a test class suggests.
+        in_jars: with protection, qualified names of the jars' classes in whose place the tests must get the
+            submission's.
+        is_qualified: `submitted` has the qualified names that may replace a jar's class, unlike in 0.4.0.
+        is_strict: the setting `strict`.
+        own: if so, qualified names of the students' classes. The stub of a missing one goes with the
+            tests' files, where it must be trusted.
+    """
+
+    protected: bool | tuple[str, ...] = False
+    trusted: frozenset[str] = frozenset()
+    submitted: frozenset[str] = frozenset()
+    is_complete: bool = False
+    namesakes: frozenset[str] = frozenset()
+    stubs_forbidden: bool = attrs.field(default=False, metadata={IGNORABLE: True})
+    writable: tuple[str, ...] = ()
+    guessed: frozenset[str] = attrs.field(default=frozenset(), metadata={IGNORABLE: True})
+    in_jars: frozenset[str] = attrs.field(default=frozenset(), metadata={IGNORABLE: True})
+    is_qualified: bool = attrs.field(default=False, metadata={IGNORABLE: True})
+    is_strict: bool = False
+    own: frozenset[str] = frozenset()
+
+    @property
+    def is_protected(self) -> bool:
+        """Whether a reason fails the unit tests. An empty list protects them, as in a request."""
+        return self.protected is not False
+
+    @property
+    def allowed(self) -> tuple[str, ...]:
+        """The APIs that the task needs in addition."""
+        return () if isinstance(self.protected, bool) else self.protected
+
+    @property
+    def simple_names(self) -> set[str]:
+        """The submitted classes, without their packages."""
+        return set(map(strip_package, self.submitted))
+
+    def select_public(self, words: set[str]) -> set[str]:
+        """Return the words of the teacher's sources by which a submission's files may be chosen.
+
+        A submission sees which of its files were kept. With one for each guess, it would find the tests'
+        expected strings, so strict tests use only the names of the students' classes.
+        """
+        return words.intersection(map(strip_package, self.own)) if self.is_strict else words
+
+    def is_writable(self, file: DataFile, path: str) -> bool:
+        """Return whether protected tests leave a data file unguarded at one of its paths."""
+        is_setting = path.startswith(JUNIT_FILES)  # the worker takes these only from the tests
+        return self.is_protected and not is_setting and matches_pattern(file.module + path, self.writable)
+
+    def apply(self, tests: UnitTestsAsked) -> UnitTestsAsked:
+        """Add the policy's fields to a request's `unit_tests`."""
+        if self.is_complete and (self.namesakes or self.in_jars):
+            tests = self.name_classes(tests)
+        if not self.is_protected:
+            return tests
+        # Only those among the tests' files: the name of a student's class would trust its namesake in a jar.
+        files = (tests.files or {}) if self.own else {}
+        sources = (text for name, text in files.items() if name.endswith(".java") and isinstance(text, str))
+        trusted = Explicit(sorted(self.trusted | (self.own & list_classes(sources))))
+        return msgspec.structs.replace(
+            tests, protected=self.protected or True, trusted=trusted, strict=self.is_strict
+        )
+
+    def name_classes(self, tests: UnitTestsAsked) -> UnitTestsAsked:
+        """Add the classes that students write to a request's `unit_tests`."""
+        return msgspec.structs.replace(tests, submitted_classes=tuple(sorted(self.submitted)))
+
+    def needs_stubs(self, result: ProgramOutcome) -> bool:
+        """Return whether the tests were refused, and are to run with stubs in place of the forbidden uses."""
+        reasons = [reason for reason in result.unverified or () if reason.stops_tests]
+        if not self.is_protected or {reason.kind for reason in reasons} != {UnverifiedKind.API}:
+            return False
+        return self.stubs_forbidden or all(reason.is_starter for reason in reasons)
+
+    def select_suspicious(self, result: ProgramOutcome) -> tuple[Reason, ...]:
+        """Return the reasons that stopped the tests, or by which the student may have influenced them."""
+        suspicious = []
+        for reason in self.select_reasons(result):
+            has_stopped_tests = self.is_protected and reason.stops_tests
+            is_harmless = reason.stubbed or reason.is_starter
+            if has_stopped_tests or not is_harmless:
+                suspicious.append(reason)
+        return tuple(suspicious)
+
+    def select_reasons(self, result: ProgramOutcome) -> tuple[Reason, ...]:
+        """Return a result's reasons without trusted uses, which an unprotected request does not exclude."""
+        reasons = result.unverified or ()
+        if self.is_protected:
+            return reasons
+        return tuple(reason for reason in reasons if not self._is_trusted(reason))
+
+    def _is_trusted(self, reason: Reason) -> bool:
+        return reason.kind == UnverifiedKind.API and is_covered(reason.api, self.trusted)
+
+
+def create_policy(assignment: Assignment, solution: Collection[str]) -> Policy:
+    """Return the policy that the settings and the sources of the solution give.
+
+    Raises:
+        ConfigError: strict tests lack a solution, or `trusted` is ambiguous.
+    """
+    settings = assignment.settings
+    if settings.strict:
+        check_strict(assignment, solution)
+    policy = Policy(
+        settings.protected,
+        frozenset(settings.trusted),
+        stubs_forbidden=settings.on_forbidden == "stub",
+        writable=settings.writable_files,
+        is_qualified=True,
+        is_strict=settings.strict,
+        own=list_students_classes(assignment, solution) if settings.strict else frozenset(),
+    )
+    if not isinstance(settings.submitted_classes, UnsetType):
+        return attrs.evolve(policy, submitted=frozenset(settings.submitted_classes), is_complete=True)
+    tests = assignment.list_types(Role.TEST)
+    known = _find_submitted_classes(policy, assignment, solution) - tests
+    guessed: set[str] = set()
+    if not assignment.solution:
+        guessed = _guess_tested_classes(tests) - known - tests
+    names = known | guessed
+    if policy.is_protected and assignment.jars:  # only a qualified name may replace a class of a jar
+        names |= _qualify(names, [*map(read_declarations, solution), *_read_starter(assignment)])
+    return attrs.evolve(
+        policy,
+        submitted=frozenset(names),
+        is_complete=bool(assignment.solution),
+        guessed=frozenset(guessed if policy.is_protected else ()),
+    )
+
+
+def _find_submitted_classes(policy: Policy, assignment: Assignment, solution: Collection[str]) -> set[str]:
+    """Return the simple names of the unlocked classes of the solution and the starter code."""
+    names = collect_types(solution) | assignment.list_types(Role.FALLBACK)
+    for source in assignment.locked:
+        names -= source.types
+    if policy.is_protected:  # a locked namesake in another package does not stand for the solution's class
+        names.update(map(strip_package, list_students_classes(assignment, solution)))
+    return names | assignment.list_types(Role.STUDENT)
+
+
+def _guess_tested_classes(test_classes: Iterable[str]) -> set[str]:
+    names = []
+    for test in test_classes:
+        names += [test.removesuffix("Test"), test.removesuffix("Tests"), test.removeprefix("Test")]
+    return set(filter(is_identifier, names))
+
+
+def _qualify(simple_names: set[str], sources: Iterable[Declarations]) -> set[str]:
+    """Return the qualified names that these classes have in the sources."""
+    qualified: set[str] = set()
+    for source in sources:
+        qualified.update(map(source.qualify, simple_names.intersection(source.types)))
+    return qualified
+
+
+def narrow_policy(policy: Policy, assignment: Assignment, solution: ProgramOutcome) -> Policy:
+    """Let a protected submission hide only what the solution hides, and what the starter code may.
+
+    A simple name counts in any package: `util.Math` in the solution would otherwise let a submission hide
+    `java.lang.Math` from the tests.
+    """
+    is_derived = bool(assignment.solution) and isinstance(assignment.settings.submitted_classes, UnsetType)
+    if not policy.is_protected or not is_derived:
+        return policy
+    exact = {name for name in policy.submitted.intersection(solution.hidden) if "." in name}
+    hiding = set(map(strip_package, solution.hidden))
+    names = {name for name in policy.submitted if strip_package(name) in hiding}
+    names -= set(map(strip_package, exact))  # the qualified name suffices, and allows less
+    starter = _qualify(policy.simple_names, _read_starter(assignment))
+    return attrs.evolve(policy, submitted=frozenset(names | starter))
+
+
+def upgrade_policy(policy: Policy, assignment: Assignment) -> Policy:
+    """Add qualified names to a policy of release 0.4.0, where a simple name could replace a jar's class."""
+    if policy.is_qualified or not policy.is_protected or not assignment.jars:
+        return policy
+    packages = {source.package for source in _read_starter(assignment)}
+    for text in assignment.tests.values():
+        packages |= {read_declarations(text).package, *_QUALIFIER.findall(strip_code(text))}
+    packages.discard("")
+    names = {f"{package}.{name}" for package in packages for name in policy.submitted}
+    return attrs.evolve(policy, submitted=policy.submitted | _select_in_jars(names, assignment))
+
+
+def _read_starter(assignment: Assignment) -> list[Declarations]:
+    return [read_declarations(source.text) for source in assignment.select(Role.FALLBACK, Role.STUDENT)]
+
+
+def _select_in_jars(names: Iterable[str], assignment: Assignment) -> set[str]:
+    return {name for name in names if _is_in_jar(name, assignment)}
+
+
+def _is_in_jar(name: str, assignment: Assignment) -> bool:
+    return any(f"{name.replace('.', '/')}.class".encode() in jar for jar in assignment.jars.values())
+
+
+def extend_policy(policy: Policy, assignment: Assignment, result: ProgramOutcome) -> Policy:
+    """Add what the result of the teacher's own code shows: the jars' classes that it uses, and namesakes."""
+    used = set(_list_used_jar_classes(policy, assignment, result)) if assignment.solution else set()
+    namesakes = policy.simple_names.intersection(result.namesakes)
+    policy = attrs.evolve(policy, trusted=policy.trusted | used, namesakes=policy.namesakes | namesakes)
+    if not policy.is_protected or not policy.is_complete:
+        return policy
+    qualified = {name for name in policy.submitted if "." in name}
+    qualified |= {name for name in result.hidden if strip_package(name) in policy.simple_names}
+    return attrs.evolve(policy, in_jars=policy.in_jars | _select_in_jars(qualified, assignment))
+
+
+def _list_used_jar_classes(policy: Policy, assignment: Assignment, solution: ProgramOutcome) -> Iterator[str]:
+    """Yield the jars' classes that submissions may use because the solution does."""
+    for reason in solution.unverified or ():
+        if reason.kind != UnverifiedKind.API or is_covered(reason.api, _NEVER_DERIVED):
+            continue
+        if policy.is_strict and reason.allowed:  # the setting covers it, and its use stays reported
+            continue
+        if _is_in_jar(reason.api, assignment):
+            yield reason.api
+
+
+def require_analysis(policy: Policy, result: ProgramOutcome) -> ProgramOutcome:
+    """Refuse a result in which protected tests ran without an analysis of the submission."""
+    if policy.is_protected and result.unverified is None and result.unit_tests:
+        return ProgramOutcome(Verdict.REFUSED, UNSUPPORTED, lacks_protection=True)
+    return result
+
+
+def keep_failures(earlier: Iterable[ProgramOutcome], result: ProgramOutcome) -> ProgramOutcome:
+    """Return a retry's result with the failures of the unfinished jobs before it."""
+    failures: dict[tuple[str, str], UnitResult] = {}
+    for unfinished in earlier:
+        unlisted = {test.test_class for test in unfinished.unit_tests if test.discovery_timed_out}
+        for test in unfinished.unit_tests:
+            has_run = test.verdict != Verdict.NOT_RUN and strip_nested(test.test_class) not in unlisted
+            if has_run and test.is_failure:
+                failures.setdefault((test.test_class, test.name), test)
+    tests = tuple(failures.get((test.test_class, test.name), test) for test in result.unit_tests)
+    if tests == result.unit_tests:
+        return result
+    verdict = Verdict.TESTS_FAILED if result.verdict == Verdict.OK else result.verdict
+    return msgspec.structs.replace(result, verdict=verdict, unit_tests=tests)
+
+
+def sort_reasons(reasons: Iterable[Reason]) -> list[Reason]:
+    """Put the reasons first that no stub removes, so that a shortened list names them."""
+    reasons = list(reasons)
+    api_uses = [reason for reason in reasons if reason.kind == UnverifiedKind.API]
+    others = [reason for reason in reasons if reason.kind != UnverifiedKind.API]
+    return others + api_uses
+
+
+def find_clashes(result: ProgramOutcome) -> list[Reason]:
+    """Return the reasons for which the tests must run again, with the names of the students' classes."""
+    kinds = {UnverifiedKind.HIDES, UnverifiedKind.DISPLACED}
+    return [reason for reason in result.unverified or () if reason.kind in kinds]
+
+
+def settle_clashes(
+    policy: Policy, declared: Collection[str], first: ProgramOutcome, named: ProgramOutcome
+) -> ProgramOutcome:
+    """Return the result that counts for a submission whose classes clash with others.
+
+    Args:
+        declared: simple names of its classes.
+        first, named: its results without and with `submitted_classes`.
+    """
+    clashes = find_clashes(first)
+    hidden = {clash.api.replace("$", ".") for clash in clashes}
+    jdk_clashes = {strip_package(clash.api): clash for clash in clashes if is_covered(clash.api, _JDK)}
+    namesakes = jdk_clashes.keys() & declared
+    doubtful = _find_doubtful_classes(policy, declared, namesakes, hidden)
+    if not policy.is_protected and {jdk_clashes[name].kind for name in doubtful} == {UnverifiedKind.HIDES}:
+        broken_at_first = select_tests(first, Verdict.COMPILE_ERROR)
+        if len(namesakes) == 1 and select_tests(named, Verdict.COMPILE_ERROR) > broken_at_first:
+            return first  # the tests do not compile with the JDK's class, so they mean the student's
+        if select_tests(named, Verdict.PASSED) == select_tests(first, Verdict.PASSED):
+            doubtful = set()  # both classes give the same grade
+    return msgspec.structs.replace(
+        named,
+        namesakes=tuple(sorted(namesakes)),
+        doubtful=tuple(sorted(doubtful)),
+        hidden=tuple(sorted(hidden)),
+    )
+
+
+def _find_doubtful_classes(
+    policy: Policy, declared: Collection[str], namesakes: set[str], hidden: set[str]
+) -> set[str]:
+    """Return the clashing classes of which the assignment does not say whether students write them."""
+    if policy.is_complete:
+        return set()
+    unexpected = namesakes - policy.simple_names
+    only_guessed = policy.guessed - policy.namesakes
+    hiding = {strip_package(name) for name in hidden - _HARMLESS}
+    return unexpected | only_guessed.intersection(declared, hiding)
+
+
+def select_tests(result: ProgramOutcome, verdict: Verdict) -> set[tuple[str, str]]:
+    """Return the class and the method of each test with this verdict."""
+    return {(test.test_class, test.method) for test in result.unit_tests if test.verdict == verdict}
+
+
+def describe_doubt(policy: Policy, names: Sequence[str]) -> str:
+    """Explain why a submission with these classes has no grade."""
+    return (
+        f"it declares {', '.join(names)}, as the JDK or a library does, and the assignment does not say "
+        "which the tests mean: add a solution, or list all classes that students write in assignment.yml, "
+        f"as in `submitted_classes: [{', '.join(sorted({*policy.namesakes, *names}))}]`. Omit a class "
+        "that the task does not ask for"
+    )
+
+
+def create_stubs(assignment: Assignment, names: Collection[str], own: Iterable[str]) -> dict[str, str]:
+    """Return empty versions of the classes that a submission lacks, so that no test gets the JDK's instead.
+
+    Args:
+        names: simple names of classes that students write.
+        own: the submission's sources.
+    """
+    if not names:
+        return {}
+    declared = [read_declarations(text) for text in own]
+    if len({source.package for source in declared}) == 1:  # the worker moves it to the tests' package
+        names = set(names).difference(*(source.types for source in declared))
+    supplied = assignment.select(Role.PROVIDED, Role.FALLBACK)
+    present = list_classes(source.text for source in supplied)
+    for declarations in declared:
+        present.update(declarations.names())
+    stubs = {}
+    for text in assignment.tests.values():
+        test = read_declarations(text)
+        header = f"package {test.package}; " if test.package else ""
+        for name in sorted(find_identifiers(text).intersection(names)):
+            if test.qualify(name) not in present:
+                stubs[f"{test.folder}{name}.java"] = header + _write_stub(name)
+    return stubs
+
+
+def create_jar_stubs(assignment: Assignment, names: Collection[str], own: Iterable[str]) -> dict[str, str]:
+    """Return empty versions of those classes of the jars that the tests name and a submission lacks.
+
+    Args:
+        names: qualified names of the jars' classes that students write.
+        own: the submission's sources. If one has such a class in another package, the worker decides.
+    """
+    if not names:
+        return {}
+    supplied = (source.text for source in assignment.select(Role.PROVIDED, Role.FALLBACK))
+    present = collect_types([*own, *supplied])
+    wanted = collect_words(assignment.tests.values()) - present
+    stubs = {}
+    for qualified in sorted(names):
+        package, _, name = qualified.rpartition(".")
+        if name in wanted:
+            header = f"package {package}; " if package else ""
+            stubs[f"{qualified.replace('.', '/')}.java"] = f"{header}public {_write_stub(name)}"
+    return stubs
+
+
+def _write_stub(name: str) -> str:
+    return f"final class {name} {{ private {name}() {{ }} }}"
+
+
+def _widen_api(api: str) -> str:
+    """Return an API's group or class: a right solution may call other members than the teacher's does."""
+    for group in GROUPS:
+        if is_covered(api, [group]):
+            return group
+    owner, _dot, _member = api.rpartition(".")
+    is_owner_a_class = strip_package(owner)[:1].isupper()
+    return owner if is_owner_a_class else api
+
+
+def describe_allowance(policy: Policy, reasons: Sequence[Reason]) -> str:
+    """Return what the teacher can do about the reasons of the solution.
+
+    While another kind stops all tests, nothing shows whether they reach a forbidden API.
+    """
+    kinds = {reason.kind for reason in reasons}
+    if UnverifiedKind.TEST_CLASS in kinds:
+        remedy = "move what the solution needs from a test class into a class without tests"
+        return f"{remedy}; list a class that has none under `trusted`" if policy.is_strict else remedy
+    if kinds != {UnverifiedKind.API}:
+        return (
+            "change the solution, or list the classes that students write under `submitted_classes`. "
+            "If the other class is yours, rename it"
+        )
+    names = ", ".join(list_allowance(policy, reasons))
+    return f"if the task needs this, write `protected: [{names}]` in assignment.yml"
+
+
+def list_allowance(policy: Policy, reasons: Iterable[Reason]) -> list[str]:
+    """Return the value of `protected` that also allows these uses of APIs."""
+    needed = [_widen_api(reason.api) for reason in reasons]
+    return list(dict.fromkeys([*policy.allowed, *needed]))

@@ -1,0 +1,521 @@
+"""The tests of an assignment and their points. They are the same for every submission."""
+
+from __future__ import annotations
+
+import math
+from collections import Counter, defaultdict
+from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
+from fnmatch import fnmatchcase
+from typing import NamedTuple
+
+import attrs
+from msgspec import UnsetType
+
+from cluster.api.points import DEFAULT_POINTS, points_in
+from cluster.errors import ConfigError
+from cluster.formatting import abbreviate
+from cluster.source.declarations import read_declarations
+from cluster.source.junit_source import DeclaredTest, Outline, find_tests
+from cluster.teaching.scoring.model.assignment import Assignment, Case, Environment, Role
+from cluster.teaching.scoring.model.scheme import Selection
+from cluster.teaching.scoring.model.settings import GroupSettings, Settings
+from cluster.teaching.scoring.model.settings_errors import SettingError
+from cluster.teaching.scoring.model.storage import IGNORABLE
+from cluster.teaching.scoring.model.verdict import Verdict
+from cluster.teaching.scoring.points.java_names import (
+    get_package,
+    get_top_level_name,
+    strip_nested,
+    strip_package,
+)
+from cluster.teaching.scoring.points.protection import Policy
+from cluster.teaching.scoring.points.responses import ProgramOutcome, UnitResult
+
+VISIBLE = "visible"
+_VISIBILITIES = frozenset({VISIBLE, "hidden", "after_due_date", "after_published"})
+"""Gradescope's values."""
+
+
+class TestId(NamedTuple):
+    """Identifies a unit test in the sources and in results; `ordinal` separates overloads."""
+
+    test_class: str
+    method: str
+    parameters: int
+    ordinal: int
+
+    @property
+    def overload_key(self) -> tuple[str, str, int]:
+        """The id without its ordinal, which overloads with equally many parameters share."""
+        return self.test_class, self.method, self.parameters
+
+
+@attrs.frozen
+class Item:
+    """A test of the rubric.
+
+    Attributes:
+        key: its unique name, such as `BankTest.pays`; with the package if the short one is ambiguous.
+        name: its name in feedback.
+        aliases: the names by which settings may refer to it.
+        unit: None for an input/output test.
+        disabled: the assignment disables it, so it is worth nothing.
+        hidden: students see only its name, verdict and points.
+        visibility: when Gradescope shows it.
+        signature: that of its results, if another test differs from it only in the types of parameters.
+    """
+
+    key: str
+    name: str
+    aliases: tuple[str, ...]
+    points: float
+    group: str = ""
+    unit: TestId | None = None
+    disabled: bool = False
+    hidden: bool = False
+    visibility: str = VISIBLE
+    tags: frozenset[str] = frozenset()
+    signature: str = attrs.field(default="", metadata={IGNORABLE: True})
+
+    def matches(self, patterns: Iterable[str]) -> bool:
+        """Whether one of the patterns names this test."""
+        return any(fnmatchcase(alias, pattern) for pattern in patterns for alias in self.aliases)
+
+
+@attrs.frozen
+class Group:
+    """Tests that earn points only together, by their positions in the rubric."""
+
+    name: str
+    points: float
+    members: tuple[int, ...]
+
+
+@attrs.frozen
+class Rubric:
+    """How submissions are scored.
+
+    Attributes:
+        assignment: with its final roles and its resolved libraries.
+        items: the unit tests, then the input/output tests.
+        private_files: names of the sources whose compiler messages only the teacher may see.
+        warnings: for the teacher.
+        limits: those with which the tests ran.
+        policy: what submissions may use and replace.
+        environment: the JDK and the libraries with which they ran.
+        groups: their points replace those of their members.
+        parts: the maximum points of each further part, such as style, by its name.
+        may_omit_visible_job: a submission that passes the visible tests need not run them alone.
+        is_from_solution: a solution's run defined the items. A published version does not keep that solution.
+        solution_failure: why the solution earns nothing; empty if it earns something, as in any exercise.
+        idle_program_earns_all: a program that does nothing gets all points of the tests.
+        starter_earns_all: the unchanged starter code gets them, so the assignment can't be published.
+    """
+
+    assignment: Assignment
+    items: tuple[Item, ...]
+    private_files: frozenset[str] = frozenset()
+    warnings: tuple[str, ...] = ()
+    limits: Mapping[str, float] = attrs.Factory(dict)
+    policy: Policy = attrs.Factory(Policy)
+    environment: Environment | None = None
+    groups: tuple[Group, ...] = attrs.Factory(
+        lambda self: _build_groups(self.assignment, self.items), takes_self=True
+    )
+    parts: Mapping[str, float] = attrs.Factory(dict)
+    may_omit_visible_job: bool = attrs.field(default=False, metadata={IGNORABLE: True})
+    is_from_solution: bool = attrs.field(default=False, metadata={IGNORABLE: True})
+    solution_failure: str = attrs.field(default="", metadata={IGNORABLE: True})
+    idle_program_earns_all: bool = attrs.field(default=False, metadata={IGNORABLE: True})
+    starter_earns_all: bool = attrs.field(default=False, metadata={IGNORABLE: True})
+
+    @property
+    def has_hidden_units(self) -> bool:
+        """Whether a unit test is hidden, so that the visible ones need a job of their own."""
+        return any(item.unit and item.hidden for item in self.items)
+
+
+def collect_members(groups: Iterable[Group]) -> set[int]:
+    """Return the positions of the tests that are in one of the groups."""
+    return {position for group in groups for position in group.members}
+
+
+def may_share_jvm(assignment: Assignment, secret: Collection[int] = ()) -> bool:
+    """Return whether the input/output tests may share a JVM; `secret` has positions of further hidden ones.
+
+    In a shared JVM, a program can pass data to later tests, so no visible test may follow a hidden one.
+    """
+    follows_hidden = False
+    for position, is_hidden in enumerate(list_hidden_cases(assignment)):
+        if is_hidden or position in secret:
+            follows_hidden = True
+        elif follows_hidden:
+            return False
+    return assignment.settings.share_jvm
+
+
+def list_hidden_cases(assignment: Assignment) -> list[bool]:
+    """Return for each input/output test whether it is hidden."""
+    return [
+        case.is_secret or _create_case_item(case).matches(assignment.settings.hidden)
+        for case in assignment.cases
+    ]
+
+
+def _create_case_item(case: Case) -> Item:
+    points = DEFAULT_POINTS if case.points is None else case.points
+    return Item(case.name, case.name, (case.name, *case.aliases), points, hidden=case.is_secret)
+
+
+def index_results(results: Iterable[UnitResult], expected: Collection[TestId]) -> dict[TestId, UnitResult]:
+    """Return the results of test methods by id, without the failures of whole classes.
+
+    A test that did not compile or was refused is listed as `method()`, whatever its parameters. That result
+    stands for all expected tests of this name.
+    """
+    methods = [result for result in results if not result.is_class_failure]
+    methods.sort(key=lambda result: result.name)  # the ordinals must not depend on the order of execution
+    ids = _number_overloads(
+        (result.test_class, result.method, _count_parameters(result)) for result in methods
+    )
+    listed = dict(zip(ids, methods, strict=True))
+    indexed = dict(listed)
+    for unit in expected:
+        bare = TestId(unit.test_class, unit.method, parameters=0, ordinal=0)
+        has_stand_in = bare in listed and listed[bare].is_failure and bare not in expected
+        if unit not in listed and has_stand_in:
+            indexed.pop(bare, None)
+            indexed[unit] = listed[bare]
+    return indexed
+
+
+def _count_parameters(result: UnitResult) -> int:
+    _method, _parenthesis, parameters = result.name.partition("(")
+    return parameters.count(",") + 1 if parameters.strip(")") else 0
+
+
+def _number_overloads(signatures: Iterable[tuple[str, str, int]]) -> Iterator[TestId]:
+    seen: Counter[tuple[str, str, int]] = Counter()
+    for signature in signatures:
+        yield TestId(*signature, seen[signature])
+        seen[signature] += 1
+
+
+def _index_declared(
+    tests: Sequence[DeclaredTest], of_solution: Sequence[UnitResult]
+) -> dict[TestId, DeclaredTest]:
+    """Return the tests by id in the order of the sources, but overloads in the order of their results."""
+    names = {(result.test_class, result.signature): result.name for result in of_solution}
+
+    def get_result_name(test: DeclaredTest) -> str:
+        return names.get((test.test_class, test.signature), test.signature)
+
+    overloads: dict[tuple[str, str, int], list[DeclaredTest]] = defaultdict(list)
+    for test in sorted(tests, key=get_result_name):
+        overloads[test.test_class, test.method, test.parameters].append(test)
+    ids = _number_overloads((test.test_class, test.method, test.parameters) for test in tests)
+    return {unit: overloads[unit.overload_key][unit.ordinal] for unit in ids}
+
+
+def _list_overloads(
+    ids: Sequence[TestId], described: Mapping[TestId, DeclaredTest | UnitResult]
+) -> dict[TestId, str]:
+    """Return the signature of each test whose id differs from another only in its ordinal."""
+    overloaded = {unit.overload_key for unit in ids if unit.ordinal > 0}
+    return {unit: test.signature for unit, test in described.items() if unit.overload_key in overloaded}
+
+
+def build_items(
+    assignment: Assignment, baseline: ProgramOutcome | None, *, is_solution: bool
+) -> tuple[Item, ...]:
+    """Return the tests of an assignment.
+
+    Args:
+        baseline: the unit tests' result with the teacher's own code, or with an empty submission.
+        is_solution: the baseline is the reference solution, which runs exactly the tests that count.
+
+    Raises:
+        ConfigError: the points of a test cannot be read, or the solution has no result for a test.
+    """
+    items = list(
+        _build_unit_items(assignment, baseline or ProgramOutcome(Verdict.OK), is_solution=is_solution)
+    )
+    items += map(_create_case_item, assignment.cases)
+    items = [_apply_settings(item, assignment.settings) for item in items]
+    if assignment.scheme and (groups := _build_groups(assignment, items)):
+        counted = collect_members(group for group in groups if group.points)
+        for position, item in enumerate(items):
+            if position not in counted:  # a scheme gives points only through its criteria
+                items[position] = attrs.evolve(item, points=0.0)
+    return tuple(items)
+
+
+def _build_unit_items(
+    assignment: Assignment, baseline: ProgramOutcome, *, is_solution: bool
+) -> Iterator[Item]:
+    """Yield the unit tests. The sources declare them, and the baseline lists those that JUnit has found."""
+    found = _find_declared_tests(assignment)
+    declared = _index_declared(found, baseline.unit_tests if is_solution else ())
+    listed = index_results(baseline.unit_tests, declared)
+    undeclared = [unit for unit in listed if unit not in declared]
+    ignored = "\n".join(baseline.compilation.ignored_tests) if baseline.compilation else ""
+    if is_solution:
+        failed_classes = {result.test_class for result in baseline.unit_tests if result.is_class_failure}
+        ids = [unit for unit in declared if unit in listed or unit.test_class in failed_classes]
+        ids += undeclared
+        _check_reported(assignment, [test for test in found if f".{test.method} " not in ignored], ids)
+        signatures = _list_overloads(ids, {**declared, **listed})
+    else:
+        # The sources do not show that a test is TestNG's, but the compiler's warnings do.
+        foreign = {unit for unit in declared if f" {unit.test_class}.{unit.method} " in ignored}
+        ids = [unit for unit in declared if unit in listed or unit not in foreign]
+        ids += undeclared
+        signatures = _list_overloads(ids, declared)
+    for unit, key in _choose_keys(ids).items():
+        result = listed.get(unit)
+        # An empty submission lacks the types of parameters, so a result may be that of another overload.
+        if result and unit in signatures and result.signature != signatures[unit]:
+            result = None
+        item = _create_unit_item(
+            unit, key, declared.get(unit), result, assignment.settings, is_solution=is_solution
+        )
+        yield attrs.evolve(item, signature=signatures.get(unit, ""))
+
+
+def _find_declared_tests(assignment: Assignment) -> list[DeclaredTest]:
+    """Return the tests of the test classes, which may inherit them from provided classes."""
+    test_classes = assignment.list_types(Role.TEST)
+    tests = find_tests(source.text for source in assignment.select(Role.TEST, Role.PROVIDED))
+    return [test for test in tests if get_top_level_name(test.test_class) in test_classes]
+
+
+def _check_reported(assignment: Assignment, declared: Sequence[DeclaredTest], ids: Sequence[TestId]) -> None:
+    """Refuse tests that the sources declare and the results lack, because the rubric would lack them too.
+
+    A runner of JUnit 4, or a method `suite`, may choose not to run a test.
+    """
+    reported = {(unit.test_class, unit.method) for unit in ids}
+    missing = [
+        test
+        for test in declared
+        if (test.test_class, test.method) not in reported and not test.find("Disabled", "Ignore")
+    ]
+    if not missing:
+        return
+    outline = Outline(source.text for source in assignment.select(Role.TEST, Role.PROVIDED))
+    if names := [f"{test.test_class}.{test.method}" for test in missing if not outline.has_runner(test)]:
+        raise ConfigError(
+            f"the cluster reports no result for {abbreviate(names)}, so no grade would count it",
+            "If it is in a @ParameterizedClass, update all nodes. Otherwise, mark it with @Disabled",
+        )
+
+
+def list_criteria(assignment: Assignment, items: Sequence[Item]) -> Iterator[Group]:
+    """Yield each criterion of the assignment's scheme; without members if a command selects no test."""
+    if not assignment.scheme:
+        return
+    paths: dict[str, str] = {}
+    for source in assignment.select(Role.TEST):
+        paths |= dict.fromkeys(read_declarations(source.text).names(), source.path)
+    cases = {item.key: position for position, item in enumerate(items) if not item.unit}
+    for criterion in assignment.scheme.criteria:
+        selected = [_select_units(selection, items, paths) for selection in criterion.selections]
+        members: set[int] = set()
+        if all(selected):
+            members.update(cases[name] for name in criterion.cases)
+            members.update(*selected)
+        yield Group(criterion.name, criterion.points, tuple(sorted(members)))
+
+
+def _select_units(selection: Selection, items: Sequence[Item], paths: Mapping[str, str]) -> set[int]:
+    """Return the positions of the enabled unit tests that a command runs. `paths` locates test classes."""
+    positions = set()
+    for position, item in enumerate(items):
+        if item.unit is None or item.disabled:
+            continue
+        path = paths.get(strip_nested(item.unit.test_class), "")
+        if selection.contains(path, item.unit.test_class, item.unit.method, item.tags):
+            positions.add(position)
+    return positions
+
+
+def _build_groups(assignment: Assignment, items: Sequence[Item]) -> tuple[Group, ...]:
+    """Return the criteria of the scheme, which may overlap, or else the groups of the settings."""
+    criteria = tuple(group for group in list_criteria(assignment, items) if group.members)
+    if any(group.points for group in criteria):
+        return criteria
+    groups = []
+    ungrouped = {position: item for position, item in enumerate(items) if not item.disabled}
+    for group in assignment.settings.groups:
+        patterns = _list_patterns(group)
+        members = tuple(position for position, item in ungrouped.items() if item.matches(patterns))
+        for position in members:  # a test belongs to the first group that names it
+            del ungrouped[position]
+        groups.append(Group(", ".join(patterns), group.points, members))
+    return tuple(groups)
+
+
+def _choose_keys(ids: Sequence[TestId]) -> dict[TestId, str]:
+    """Return `Item.key` of each test. Later tests of the same name get a number."""
+    classes = {unit.test_class for unit in ids}
+    class_counts = Counter(map(strip_package, classes))
+    seen: Counter[str] = Counter()
+    keys = {}
+    for unit in ids:
+        class_name = strip_package(unit.test_class)
+        if class_counts[class_name] > 1:
+            class_name = unit.test_class
+        key = f"{class_name}.{unit.method}"
+        seen[key] += 1
+        keys[unit] = key if seen[key] == 1 else f"{key} ({seen[key]})"
+    return keys
+
+
+def _create_unit_item(
+    unit: TestId,
+    key: str,
+    declared: DeclaredTest | None,
+    listed: UnitResult | None,
+    settings: Settings,
+    *,
+    is_solution: bool,
+) -> Item:
+    declared = declared or DeclaredTest(unit.test_class, unit.method, unit.parameters, ())
+    aliases = (key, *_list_aliases(unit.test_class, unit.method, declared.nested_class))
+    tags = _list_tags(declared, listed)
+    is_configured = _find_configured_points(aliases, settings) is not None
+    visibility = _read_visibility(declared)
+    class_name, _dot, _method = key.rpartition(".")
+    return Item(
+        key,
+        name=_choose_name(declared, listed),
+        aliases=aliases,
+        points=DEFAULT_POINTS if is_configured else _read_points(key, declared, tags),
+        group=class_name,
+        unit=unit,
+        disabled=_is_disabled(declared, listed, is_solution=is_solution),
+        hidden=visibility != VISIBLE,
+        visibility=visibility,
+        tags=frozenset(tags),
+    )
+
+
+def _list_tags(declared: DeclaredTest, listed: UnitResult | None) -> Sequence[str]:
+    if listed:
+        return listed.tags
+    return [annotation.text("value") for annotation in declared.annotations if annotation.name == "Tag"]
+
+
+def _choose_name(declared: DeclaredTest, listed: UnitResult | None) -> str:
+    graded = declared.find("GradedTest")
+    if graded and graded.text("name"):
+        return graded.text("name")
+    if listed and listed.display_name:
+        return listed.display_name.removesuffix("()")
+    return declared.method
+
+
+def _read_points(key: str, declared: DeclaredTest, tags: Sequence[str]) -> float:
+    """Return the points that a test states itself. `_apply_settings` lets assignment.yml override them."""
+    for tag in tags:
+        points = points_in(tag)
+        if points is not None:
+            return points
+    if graded := declared.find("GradedTest"):
+        return _parse_weight(key, graded.elements.get("max_score") or graded.elements.get("points") or "1")
+    return DEFAULT_POINTS
+
+
+def _read_visibility(declared: DeclaredTest) -> str:
+    """Return the visibility in `@GradedTest`. An unknown value hides the test, as that reveals nothing."""
+    graded = declared.find("GradedTest")
+    if not graded:
+        return VISIBLE
+    _enum, _dot, constant = graded.text("visibility").rpartition(".")
+    visibility = constant.lower() or VISIBLE
+    return visibility if visibility in _VISIBILITIES else "hidden"
+
+
+def _is_disabled(declared: DeclaredTest, listed: UnitResult | None, *, is_solution: bool) -> bool:
+    if declared.find("Disabled", "Ignore"):
+        return True
+    if listed is None or listed.verdict != Verdict.SKIPPED:
+        return False
+    # A condition that skips a test for unfinished code may enable it for a submission.
+    return is_solution or not declared.find("EnabledIf", "DisabledIf", "ExtendWith")
+
+
+def _list_aliases(test_class: str, method: str, nested_class: str = "") -> tuple[str, ...]:
+    """Return the names of a test's method, class and package, in each spelling that settings may use."""
+    spellings = []
+    for name in (strip_package(test_class), test_class, strip_package(nested_class), nested_class):
+        if name:
+            spellings += [name, name.replace("$", ".")]
+    classes = list(dict.fromkeys(spellings))
+    qualified_methods = [f"{name}.{method}" for name in classes]
+    return (method, *classes, *qualified_methods, get_package(test_class))
+
+
+def has_named_points(settings: Settings, test_class: str, method: str) -> bool:
+    """Whether `points` or `groups` gives a unit test points by a name. A bare `*` names no test."""
+    aliases = _list_aliases(test_class, method)
+    named = [(pattern, group.points) for group in settings.groups for pattern in _list_patterns(group)]
+    if isinstance(settings.points, Mapping):
+        named += settings.points.items()
+    for pattern, points in named:
+        if pattern.strip("*.") and any(fnmatchcase(alias, pattern) for alias in aliases):
+            return points > 0
+    return False
+
+
+def _parse_weight(key: str, text: str) -> float:
+    try:
+        weight = float(text.rstrip("dDfF"))
+    except ValueError:
+        weight = math.nan
+    if not 0 <= weight < math.inf:
+        raise ConfigError(
+            f"{key}: cannot read `{text}` in @GradedTest: write a number, or set `points` in assignment.yml"
+        )
+    return weight
+
+
+def _find_configured_points(aliases: Sequence[str], settings: Settings) -> float | None:
+    """Return the points that assignment.yml gives a test. The first matching pattern counts."""
+    if isinstance(settings.points, UnsetType):
+        return None
+    if not isinstance(settings.points, Mapping):
+        return settings.points
+    for pattern, points in settings.points.items():
+        if any(fnmatchcase(alias, pattern) for alias in aliases):
+            return points
+    return None
+
+
+def _apply_settings(item: Item, settings: Settings) -> Item:
+    configured = _find_configured_points(item.aliases, settings)
+    points = item.points if configured is None else configured
+    hidden = item.hidden or item.matches(settings.hidden)
+    return attrs.evolve(item, points=0.0 if item.disabled else points, hidden=hidden)
+
+
+def _list_patterns(group: GroupSettings) -> tuple[str, ...]:
+    return (group.tests,) if isinstance(group.tests, str) else group.tests
+
+
+def check_patterns(settings: Settings, items: Sequence[Item]) -> list[str]:
+    """Return a warning for each name in `points` and `groups` that matches no test.
+
+    Raises:
+        ConfigError: a name in `hidden` matches no test, so feedback would reveal the test that was meant.
+    """
+    for pattern in settings.hidden:
+        if not any(item.matches([pattern]) for item in items):
+            raise SettingError("hidden", f"no test is called `{pattern}`: correct the name, or remove it")
+    patterns = [*settings.points] if isinstance(settings.points, Mapping) else []
+    patterns += [pattern for group in settings.groups for pattern in _list_patterns(group)]
+    return [
+        f"assignment.yml: no test is called `{pattern}`, so its points are not given"
+        for pattern in patterns
+        if not any(item.matches([pattern]) for item in items)
+    ]

@@ -1,0 +1,199 @@
+"""Turns the results of a submission into its grade."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Iterator, Sequence
+
+import attrs
+from msgspec.structs import replace
+
+from cluster.teaching.scoring.model.assignment import Environment
+from cluster.teaching.scoring.model.submission import Submission
+from cluster.teaching.scoring.model.verdict import INCONCLUSIVE, Verdict
+from cluster.teaching.scoring.points import verdicts, withholding
+from cluster.teaching.scoring.points.dialogs import describe_missing_screen, has_missed_screen
+from cluster.teaching.scoring.points.excerpts import hide_excerpts
+from cluster.teaching.scoring.points.grades import Grade, scale_points, split_messages, sum_tests
+from cluster.teaching.scoring.points.protection import sort_reasons
+from cluster.teaching.scoring.points.responses import (
+    ERROR_MARK,
+    Compilation,
+    ProgramOutcome,
+    Reason,
+    SubmissionResults,
+)
+from cluster.teaching.scoring.points.rubric import Rubric
+from cluster.wire.hints import JAVAFX, Hint
+
+_REFUSED = "the tests are protected, and did not run"
+_STUBBED = "the tests are protected, and those that reach this code fail"
+_PARTIAL_BUILD = "a build would fail, and give no points: here the tests that compile count"
+_REASONS_MAX = 10
+"""Reasons that feedback lists."""
+
+
+def grade_submission(
+    rubric: Rubric,
+    environment: Environment,
+    submission: Submission,
+    notes: Sequence[str],
+    results: list[ProgramOutcome],
+) -> Grade:
+    """Score a submission, unless the cluster's JDK or a missing library may have cost it points."""
+    jobs = _name_results(rubric, results, has_visible_job=rubric.has_hidden_units)
+    grade = _score_jobs(rubric, submission, jobs, notes)
+    if gap := withholding.find_version_gap(rubric, environment, grade, jobs):
+        return withholding.withhold(grade, gap)
+    public = jobs.list_public()
+    grade = attrs.evolve(grade, notes=(*grade.notes, *_list_hints(rubric, grade, public)))
+    return withholding.review_imports(rubric, environment, grade, public)
+
+
+def score(
+    rubric: Rubric,
+    submission: Submission,
+    results: Sequence[ProgramOutcome],
+    notes: Sequence[str],
+    visible: ProgramOutcome | None = None,
+) -> Grade:
+    """Score a submission. A test of the rubric that has no result fails.
+
+    Args:
+        results: that of the unit tests first, if there are any, then those of the input/output tests.
+        visible: that of the visible unit tests alone. Students then see no text of `results[0]`.
+    """
+    jobs = _name_results(rubric, results, has_visible_job=False)
+    return _score_jobs(rubric, submission, replace(jobs, visible_tests=visible), notes)
+
+
+def _name_results(
+    rubric: Rubric, results: Sequence[ProgramOutcome], *, has_visible_job: bool
+) -> SubmissionResults:
+    """Name results that are in the order of `SubmissionTasks.list_all`."""
+    remaining = list(results)
+    unit_tests = remaining.pop(0) if rubric.assignment.tests else None
+    visible_tests = remaining.pop(0) if has_visible_job else None
+    return SubmissionResults(unit_tests, visible_tests, cases=remaining)
+
+
+def _score_jobs(
+    rubric: Rubric, submission: Submission, jobs: SubmissionResults, notes: Sequence[str]
+) -> Grade:
+    units = jobs.unit_tests or ProgramOutcome(Verdict.OK)
+    public_units = jobs.visible_tests or units
+    refusal = _explain_refusal(rubric, units, public_units)
+    scored = verdicts.score_units(rubric, units, refusal)
+    unit_tests = scored.tests
+    if jobs.visible_tests is not None:
+        alone = verdicts.score_units(rubric, jobs.visible_tests, refusal)
+        unit_tests = list(map(verdicts.choose_details, scored.tests, alone.tests))
+    tests = (*unit_tests, *verdicts.score_cases(rubric, jobs.cases))
+
+    total = sum_tests(rubric, [test.share for test in tests])
+    points = scale_points(rubric, total.earned, total.maximum)
+    public = jobs.list_public()
+    grade = Grade(
+        submission,
+        points.earned,
+        points.maximum,
+        tests,
+        compiler=_choose_compiler_messages(rubric, public),
+        rubric=rubric,
+        unverified=rubric.policy.select_suspicious(units),
+        hint_codes=frozenset(hint.code for result in public for hint in result.hints),
+    )
+    if grade.points is None:
+        grade = withholding.explain_unknown_points(grade, _list_quotable_jobs(jobs))
+    else:
+        grade = withholding.review_unit_tests(rubric, grade, units, scored.unexpected)
+
+    remarks = [f"{_REFUSED}: {reason}" for reason in refusal]
+    remarks += notes
+    remarks += _describe_stubs(grade, public_units)
+    remarks += _describe_compilations(public)
+    if ERROR_MARK in grade.compiler and grade.points and rubric.assignment.scheme and rubric.groups:
+        remarks.append(_PARTIAL_BUILD)
+    return attrs.evolve(grade, notes=tuple(remarks))
+
+
+def _list_quotable_jobs(jobs: SubmissionResults) -> Sequence[ProgramOutcome]:
+    """Return the jobs whose messages may explain unknown points. A failure's may quote a hidden test."""
+    if jobs.unit_tests is None:
+        return jobs.cases
+    if jobs.visible_tests is not None and jobs.unit_tests.verdict not in INCONCLUSIVE:
+        return jobs.cases
+    return [jobs.unit_tests, *jobs.cases]
+
+
+def _is_about_unused_class(rubric: Rubric, grade: Grade, hint: Hint) -> bool:
+    """Whether JavaFX is missing in a class of the teacher's that no test reaches."""
+    if hint.code != JAVAFX or any(test.verdict == Verdict.COMPILE_ERROR for test in grade.tests):
+        return False
+    return any(source.name == hint.file for source in rubric.assignment.sources)
+
+
+def _list_hints(rubric: Rubric, grade: Grade, results: Sequence[ProgramOutcome]) -> Iterator[str]:
+    """Yield the notes on features that the program uses and the cluster lacks."""
+    for result in results:
+        hints = tuple(hint for hint in result.hints if not _is_about_unused_class(rubric, grade, hint))
+        if note := replace(result, hints=hints).student_hint:
+            yield note
+            break
+    if any(map(has_missed_screen, results)):
+        yield describe_missing_screen(rubric.assignment.settings)
+
+
+def _describe_stubs(grade: Grade, units: ProgramOutcome) -> list[str]:
+    """Return notes on the student's forbidden uses, if a test may have reached the stub of one."""
+    if not any(test.verdict == Verdict.ERROR for test in grade.tests):
+        return []
+    stubbed = [reason for reason in units.unverified or () if reason.stubbed and not reason.is_starter]
+    return [f"{_STUBBED}: {line}" for line in _explain_reasons(stubbed)]
+
+
+def _describe_compilations(results: Sequence[ProgramOutcome]) -> Iterator[str]:
+    """Yield notes on the files that the worker has moved or left out."""
+    notes: list[str] = []
+    left_out: set[str] = set()
+    for result in results:
+        if result.compilation:
+            notes += result.compilation.notes
+        left_out.update(result.left_out)
+    yield from dict.fromkeys(notes)
+    if left_out:
+        names = ", ".join(sorted(left_out))
+        yield f"{names} ignored: these names are reserved for the tests and their libraries"
+
+
+def _choose_compiler_messages(rubric: Rubric, results: Sequence[ProgramOutcome]) -> str:
+    """Return the messages of the first job that has some. The others compile the same submission."""
+    for result in results:
+        if result.compilation and (text := _select_public_messages(result.compilation, rubric)):
+            return text
+    return ""
+
+
+def _select_public_messages(compilation: Compilation, rubric: Rubric) -> str:
+    """Return the compiler's messages, without the notes and without those about private files."""
+    lines = hide_excerpts(compilation.text, rubric).splitlines(keepends=True)
+    reported_elsewhere = (*compilation.notes, *compilation.ignored_tests)
+    text = "".join(line for line in lines if not line.rstrip().endswith(reported_elsewhere))
+    messages = list(split_messages(text))
+    public = [message for file, message in messages if file not in rubric.private_files]
+    if len(public) == len(messages):
+        return text
+    return "".join(message for message in public if ".java:" in message)  # javac's count no longer applies
+
+
+def _explain_reasons(reasons: Iterable[Reason]) -> list[str]:
+    """Return place, cause and remedy of each reason."""
+    lines = dict.fromkeys(reason.describe() for reason in sort_reasons(reasons))
+    return list(lines)[:_REASONS_MAX]
+
+
+def _explain_refusal(rubric: Rubric, whole: ProgramOutcome, public: ProgramOutcome) -> list[str]:
+    """Return why protected tests did not run. Even the lines of `whole` can spell a hidden constant."""
+    if not rubric.policy.is_protected or not any(reason.stops_tests for reason in whole.unverified or ()):
+        return []
+    lines = _explain_reasons(reason for reason in public.unverified or () if reason.stops_tests)
+    return lines or ["the submission could influence a hidden test: ask your teacher"]

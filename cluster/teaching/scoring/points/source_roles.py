@@ -1,0 +1,253 @@
+"""Decides which of the sources beside the tests are provided, and which ones students write.
+
+A project does not record this. The assignment's own evidence comes first, then that of the submissions.
+Conflicting evidence is an error that names the setting.
+"""
+
+from __future__ import annotations
+
+from collections import Counter, defaultdict
+from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
+from posixpath import basename
+
+import attrs
+
+from cluster.errors import ConfigError
+from cluster.formatting import abbreviate
+from cluster.projects.layout import PLAIN
+from cluster.source.declarations import read_declarations
+from cluster.source.java_text import find_words, fingerprint, is_pure_interface
+from cluster.source.usage import find_used
+from cluster.teaching.scoring.model.assignment import Assignment, Role, SourceFile
+from cluster.teaching.scoring.model.offers import offer_list
+from cluster.teaching.scoring.model.settings import Settings
+from cluster.teaching.scoring.points.java_names import collect_words, list_test_names
+
+INTERFACE = "an interface"
+BY_SUBMISSIONS = "the submissions show whether students write it"
+
+_NOT_IN_SOLUTION = "the solution does not have it"
+
+_EVIDENCE_MIN = 3
+"""Submissions that must lack a project's class before it counts as provided."""
+
+
+def infer_role(
+    source: SourceFile, test_classes: Collection[str], solution: Mapping[str, str], layout: str
+) -> SourceFile:
+    """Give a source the role that the assignment's own files suggest.
+
+    Args:
+        test_classes: simple names of the test classes.
+        solution: the fingerprints of the reference solution's sources, by simple class name.
+        layout: the layout's name. Students get a copy of a project, and may extend its interfaces.
+    """
+    supplied = Role.FALLBACK if source.in_main else Role.PROVIDED
+    versions = {solution[name] for name in source.types if name in solution}
+    test_names = {test for name in source.types for test in list_test_names(name)}
+    if versions - {fingerprint(source.text)}:
+        return attrs.evolve(source, role=Role.STUDENT, reason="the solution has another version")
+    if is_pure_interface(source.text):
+        role = supplied if layout == PLAIN else Role.FALLBACK
+        reason = INTERFACE
+    elif solution and not versions:
+        role = supplied
+        reason = _NOT_IN_SOLUTION
+    elif tests := sorted(test_names.intersection(test_classes)):
+        role = Role.STUDENT
+        reason = f"{tests[0]} tests it"
+    else:
+        role = Role.UNDECIDED
+        reason = BY_SUBMISSIONS
+    return attrs.evolve(source, role=role, reason=reason, inferred=True)
+
+
+def find_reachable(sources: Iterable[SourceFile], words: Iterable[str]) -> list[SourceFile]:
+    """Return the sources whose classes these words name, directly or through other sources."""
+    return find_used({source: source.text for source in sources}, set(words), any_package=True)
+
+
+def find_test_words(assignment: Assignment) -> set[str]:
+    """Return the words in the tests and in the provided sources that they use."""
+    words = collect_words(assignment.tests.values())
+    for case in assignment.cases:
+        words |= find_words(case.call.text if case.call else case.main_class)
+    utilities = find_reachable(assignment.select(Role.PROVIDED), words)
+    return words | collect_words(source.text for source in utilities)
+
+
+@attrs.define
+class Survey:
+    """Counts of what the submissions contain. Its size does not grow with identical submissions.
+
+    Attributes:
+        present, changed, missing: by path of an assignment's source, the submissions that have the class,
+            that have a different version, and that need it but lack it.
+        adding: the submissions that have a class that the tests need and the assignment lacks.
+        names: the packages and simple class names that submissions declare.
+    """
+
+    total: int = 0
+    present: Counter[str] = attrs.Factory(Counter)
+    changed: Counter[str] = attrs.Factory(Counter)
+    missing: Counter[str] = attrs.Factory(Counter)
+    adding: int = 0
+    names: set[str] = attrs.Factory(set)
+
+    def is_changed_by_most(self, source: SourceFile) -> bool:
+        """Whether more than half of the submissions have another version of a source."""
+        return 2 * self.changed[source.path] > self.total
+
+
+def survey_submissions(assignment: Assignment, submissions: Iterable[Mapping[str, str]]) -> Survey:
+    """Compare the sources of each submission with those of the assignment."""
+    survey = Survey()
+    inferred = {source: fingerprint(source.text) for source in assignment.sources if source.inferred}
+    test_words = find_test_words(assignment)
+    known = {name for source in assignment.sources for name in source.types}
+    for sources in submissions:
+        survey.total += 1
+        by_class: dict[str, str] = {}
+        for text in sources.values():
+            declarations = read_declarations(text)
+            by_class |= dict.fromkeys(declarations.types, text)
+            survey.names.update(declarations.types)
+            survey.names.add(declarations.package)
+        added = by_class.keys() - known
+        relevant = added & test_words if assignment.tests else added
+        if relevant:
+            survey.adding += 1
+        absent = [source for source in inferred if not source.types & by_class.keys()]
+        if absent:
+            words = test_words | collect_words(sources.values())
+            needed = absent if assignment.cases else find_reachable(absent, words)
+            survey.missing.update(source.path for source in needed)
+        for source, original in inferred.items():
+            if versions := {fingerprint(by_class[name]) for name in source.types & by_class.keys()}:
+                survey.present[source.path] += 1
+                if versions != {original}:
+                    survey.changed[source.path] += 1
+    return survey
+
+
+def resolve_roles(assignment: Assignment, survey: Survey) -> Assignment:
+    """Return the assignment without undecided roles.
+
+    Raises:
+        ConfigError: a role is ambiguous.
+    """
+    resolved = []
+    ambiguous = []
+    warnings = list(assignment.warnings)
+    for source in assignment.sources:
+        role = _resolve(source, survey, is_plain=assignment.layout == PLAIN)
+        if role is None:
+            ambiguous.append(source)
+            continue
+        resolved.append(attrs.evolve(source, role=role))
+        if source.role is Role.UNDECIDED and role is Role.STUDENT and not source.in_main:
+            warnings += _check_rare_changes(assignment.settings, source, survey)
+    if ambiguous:
+        raise ConfigError(*_describe_ambiguity(assignment, ambiguous, survey))
+    warnings += _check_locked_changes(assignment, survey)
+    return attrs.evolve(assignment, sources=tuple(resolved), warnings=tuple(warnings))
+
+
+def _describe_ambiguity(
+    assignment: Assignment, sources: Sequence[SourceFile], survey: Survey
+) -> Iterator[str]:
+    """Yield one line for all sources with the same counts, and then the remedy."""
+    paths_by_counts: defaultdict[tuple[int, int], list[str]] = defaultdict(list)
+    for source in sources:
+        paths_by_counts[survey.changed[source.path], survey.missing[source.path]].append(source.path)
+    for (changed, missing), paths in paths_by_counts.items():
+        yield (
+            f"{abbreviate(paths)}: is it provided, or do students write it? Of {survey.total} submissions, "
+            f"{changed} change it and {missing} lack it"
+        )
+    written = [source for source in sources if survey.changed[source.path] > survey.missing[source.path]]
+    provided = [source for source in sources if source not in written]
+    yield describe_settings(assignment.settings, written, provided)
+    if paths := [source.path for source in written if _is_interface_to_add(assignment, source)]:
+        yield f"if students write {abbreviate(paths)}, add it to your solution"
+
+
+def _is_interface_to_add(assignment: Assignment, source: SourceFile) -> bool:
+    """Whether the solution lacks an interface, which it no longer gets if students write that."""
+    names = {basename(file.name) for file in assignment.solution}
+    return source.reason == INTERFACE and bool(names) and basename(source.path) not in names
+
+
+def _check_rare_changes(settings: Settings, source: SourceFile, survey: Survey) -> Iterator[str]:
+    """Warn if only some students change a source that counts as theirs: it may be meant as provided."""
+    path = source.path
+    if survey.changed[path] and not survey.is_changed_by_most(source):
+        setting = offer_list("provided_files", settings.provided_files, [path])
+        yield (
+            f"{path}: {survey.changed[path]} of {survey.total} submissions change it, and each is graded "
+            f"with its own version. If students must not change it, write {setting} in "
+            "assignment.yml; otherwise list it under `student_files`"
+        )
+
+
+def _check_locked_changes(assignment: Assignment, survey: Survey) -> Iterator[str]:
+    """Warn of starter code that students change, although protected tests ignore their versions."""
+    exception = ", unless a submission compiles only with its own" if assignment.allows_own_versions else ""
+    for source in assignment.locked:
+        if source.role is Role.FALLBACK and survey.changed[source.path]:
+            setting = offer_list("student_files", assignment.settings.student_files, [source.path])
+            is_lacking = source.reason == _NOT_IN_SOLUTION or _is_interface_to_add(assignment, source)
+            addition = ", and add it to your solution" if is_lacking else ""
+            yield (
+                f"{source.path}: {survey.changed[source.path]} of {survey.total} submissions change it, and "
+                f"protected tests use your version{exception}. If students may change it, write "
+                f"{setting} in assignment.yml{addition}"
+            )
+
+
+def describe_settings(
+    settings: Settings, written: Sequence[SourceFile], provided: Sequence[SourceFile] = ()
+) -> str:
+    """Return the remedy for ambiguous sources, given those that students seem to write, and the others.
+
+    A source that the solution lacks is offered as provided: otherwise the solution would not compile.
+    """
+    needed = [source for source in written if source.reason == _NOT_IN_SOLUTION]
+    student_paths = [source.path for source in written if source.reason != _NOT_IN_SOLUTION]
+    provided_paths = [source.path for source in (*needed, *provided)]
+    offers = []
+    if student_paths:
+        offers.append(offer_list("student_files", settings.student_files, student_paths))
+    if provided_paths:
+        offers.append(offer_list("provided_files", settings.provided_files, provided_paths))
+    remedy = f"write {' and '.join(offers)} in assignment.yml, but list those that students"
+    if student_paths:
+        return f"{remedy} must not change under `provided_files`"
+    addition = ", and add these to your solution" if needed else ""
+    return f"{remedy} write under `student_files`{addition}"
+
+
+def _resolve(source: SourceFile, survey: Survey, *, is_plain: bool) -> Role | None:
+    """Return the final role of a source; None if it is ambiguous."""
+    if not source.inferred or source.role is Role.FALLBACK:
+        return source.role
+    changed = survey.changed[source.path]
+    missing = survey.missing[source.path]
+    most_change_it = survey.is_changed_by_most(source)
+    # A single submission may be wrong, so it takes several to contradict the assignment's own evidence.
+    if source.role is Role.STUDENT:
+        is_contradicted = missing > 1 and not survey.present[source.path]
+        return None if is_contradicted else Role.STUDENT
+    if source.role is Role.PROVIDED:
+        is_contradicted = changed > 1 and most_change_it
+        return None if is_contradicted else Role.PROVIDED
+    if is_plain and survey.adding:  # tests with the classes that they need, for students to add theirs
+        if not most_change_it:
+            return Role.PROVIDED
+        if 2 * survey.adding >= survey.total:  # a few scratch classes must not stop the grading
+            return None
+    if most_change_it or not missing:
+        return Role.STUDENT
+    if changed or (source.in_main and missing < _EVIDENCE_MIN):
+        return None
+    return Role.FALLBACK if source.in_main else Role.PROVIDED

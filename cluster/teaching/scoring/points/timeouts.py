@@ -1,0 +1,54 @@
+"""Finds the line of a submission at which a test reached its time limit.
+
+A program can choose that line, and forge its stack. So a location is as secret as the other texts of its run.
+"""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Iterable, Set
+from posixpath import basename
+
+import attrs
+
+from cluster.teaching.scoring.model.assignment import Assignment, Role
+from cluster.teaching.scoring.model.verdict import Verdict
+from cluster.teaching.scoring.points.grades import Grade, Test
+
+_FRAME = re.compile(r"^\tat [^\s(/]+\(([^\s():]{1,200}\.java):([1-9]\d{0,8})\)$", re.MULTILINE)
+"""A frame outside the JDK, whose frames have a module and a slash."""
+
+_THREAD_START = re.compile(r'^(?=Thread ")', re.MULTILINE)
+_RUNNABLE = "(runnable)"
+
+
+def select_own_files(assignment: Assignment, paths: Iterable[str]) -> set[str]:
+    """Return the names of a submission's files as frames have them, without those of the teacher's."""
+    supplied = (*assignment.select(Role.TEST), *assignment.locked)
+    return set(map(basename, paths)) - {basename(source.name) for source in supplied}
+
+
+def find_own_line(stack: str, own_files: Set[str]) -> str:
+    """Return the innermost place in one of these files, such as `Bank.java:7`; empty if there is none.
+
+    A thread that computes is preferred, because the others may only wait for it.
+    """
+    threads = _THREAD_START.split(stack)
+    threads.sort(key=lambda thread: not thread.partition("\n")[0].endswith(_RUNNABLE))
+    for thread in threads:
+        for file, line in _FRAME.findall(thread):
+            if file in own_files:
+                return f"{file}:{line}"
+    return ""
+
+
+def locate_timeouts(grade: Grade, assignment: Assignment, paths: Iterable[str]) -> Grade:
+    """Set the `location` of each test that has timed out, given the paths of the submission's sources."""
+    own_files = select_own_files(assignment, paths)
+
+    def locate(test: Test) -> Test:
+        if test.verdict != Verdict.TIME_LIMIT:
+            return test
+        return attrs.evolve(test, location=find_own_line(test.stack or test.trace, own_files))
+
+    return attrs.evolve(grade, tests=tuple(map(locate, grade.tests)))

@@ -1,0 +1,195 @@
+"""Withholds a grade whose lost points may not be the student's fault.
+
+Such a grade has no `points`, and its `trouble` tells the teacher what to do.
+
+| cause | rule |
+| --- | --- |
+| the cluster did not finish a test | `explain_unknown_points` |
+| an ambiguous class, an unsupported mock, or tests that the rubric lacks | `review_unit_tests` |
+| the cluster's JUnit or Java is too old | `find_version_gap` |
+| a dependency is unresolved | `review_imports`; for the whole class, `evidence` |
+| nobody earns a point because of the assignment | `class_grading.class_failure`, which writes no grades |
+"""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Sequence
+
+import attrs
+import msgspec
+
+from cluster.formatting import abbreviate
+from cluster.source.java_text import find_words
+from cluster.teaching.scoring.model.assignment import Assignment, Environment, Role
+from cluster.teaching.scoring.model.verdict import Verdict
+from cluster.teaching.scoring.points.grades import RESOLVE_DEPENDENCY, Grade
+from cluster.teaching.scoring.points.java_names import get_top_level_name
+from cluster.teaching.scoring.points.protection import describe_doubt
+from cluster.teaching.scoring.points.responses import ProgramOutcome, SubmissionResults
+from cluster.teaching.scoring.points.rubric import Rubric, TestId
+from cluster.teaching.scoring.points.source_roles import find_reachable, find_test_words
+from cluster.wire.hints import JUNIT_LACKS
+
+MISSING_PACKAGE = re.compile(r"package ([\w.$]+) does not exist")
+_MOCK_LIMIT = re.compile(
+    r"org\.mockito\.exceptions\.base\.MockitoException:\s*"
+    r"(?:Unable to initialize @Spy annotated field \S+\s*)?"
+    r"(?:Cannot mock/spy(?: (?:class|interface) (?P<type>\S+))?"
+    r"|The used MockMaker \S+ does not support the creation of)"
+)
+
+
+def explain_unknown_points(grade: Grade, results: Sequence[ProgramOutcome]) -> Grade:
+    """Add the reason to a grade that has no points because the cluster did not finish a test."""
+    reasons = [result.message for result in results if result.message]
+    reasons += [f"{test.name}: {test.message or test.verdict}" for test in grade.tests if test.share is None]
+    return attrs.evolve(grade, trouble=reasons[0] if reasons else "")
+
+
+def review_unit_tests(
+    rubric: Rubric, grade: Grade, units: ProgramOutcome, unexpected: Sequence[TestId]
+) -> Grade:
+    """Withhold a grade, even a perfect one, if its unit tests may not have tested what the teacher meant."""
+    if units.doubtful:
+        return withhold(grade, describe_doubt(rubric.policy, units.doubtful))
+    if limit := find_mock_limit(rubric.assignment, _drop_own_mock_failures(rubric, units)):
+        return attrs.evolve(grade, points=None, trouble=limit)
+    if unexpected and not _has_solution(rubric):
+        names = [f"{unit.test_class}.{unit.method}" for unit in unexpected]
+        trouble = (
+            f"JUnit ran {abbreviate(names)}, which the assignment's sources do not show: "
+            "add a solution in the folder `solution`, so that it defines the tests"
+        )
+        return attrs.evolve(grade, points=None, trouble=trouble)
+    return grade
+
+
+def find_version_gap(
+    rubric: Rubric, environment: Environment, grade: Grade, results: SubmissionResults
+) -> str:
+    """Return how the cluster's version of JUnit or Java may have cost points; empty if it has not."""
+    if grade.points == grade.points_max:
+        return ""
+    # The solution showed that the tests fit the cluster's JUnit, so a gap is the submission's doing.
+    is_junit_verified = rubric.policy.is_protected and _has_solution(rubric)
+    if not is_junit_verified and (gap := find_junit_gap(rubric.assignment, environment, results.list_all())):
+        return gap
+    if not _may_depend_on_errors(grade):
+        return ""
+    if gap := find_preview_gap(environment, results.list_all()):
+        return gap
+    if environment.java.version or environment.java.release or rubric.assignment.java_release:
+        return ""  # the teacher has chosen the version, so newer syntax is the student's mistake
+    for result in results.list_public():
+        if result.hint:
+            return f"{result.hint} Set `java` in assignment.yml to the version that your course uses"
+    return ""
+
+
+def review_imports(
+    rubric: Rubric, environment: Environment, grade: Grade, results: Sequence[ProgramOutcome]
+) -> Grade:
+    """Withhold a grade with lost points if the submission may need a dependency that is unresolved."""
+    if not environment.unresolved or grade.points == grade.points_max:
+        return grade
+    packages = _find_unknown_imports(rubric.assignment, results)
+    if not packages:
+        return grade
+    trouble = f"it needs {abbreviate(packages)}, which may be an unresolved dependency: {RESOLVE_DEPENDENCY}"
+    return attrs.evolve(withhold(grade, trouble), lacks_library=True)
+
+
+def withhold(grade: Grade, trouble: str) -> Grade:
+    """Return a grade without points, and without its tests, whose verdicts would mislead."""
+    return attrs.evolve(grade, points=None, tests=(), trouble=trouble)
+
+
+def _may_depend_on_errors(grade: Grade) -> bool:
+    """Whether compile errors may have cost points. A test that ran into none has its true result."""
+    did_not_run = {Verdict.COMPILE_ERROR, Verdict.NOT_RUN}
+    return grade.points is None or any(test.verdict in did_not_run for test in grade.tests)
+
+
+def find_junit_gap(
+    assignment: Assignment, environment: Environment, results: Sequence[ProgramOutcome]
+) -> str:
+    """Describe what a test needs of JUnit and the cluster's version lacks; empty if there is nothing."""
+    supplied = find_reachable(assignment.select(Role.PROVIDED, Role.FALLBACK), find_test_words(assignment))
+    files = {source.name for source in (*assignment.select(Role.TEST), *supplied)}
+    # An unknown annotation is dropped, so its test may fail in any way.
+    failed = [result for result in results if result.verdict != Verdict.OK]
+    hints = []
+    for result in failed:
+        hints += [hint for hint in result.hints if hint.code == JUNIT_LACKS and hint.file in files]
+    if not hints:
+        return ""
+    unit = environment.unit
+    remedy = "ask the cluster's operator for that version (`java.libraries.junit5`)"
+    gap = f"the tests need a newer JUnit. {hints[0].message}"
+    if not unit.junit_version:
+        return f"{gap} Declare the version in pom.xml or build.gradle, or {remedy}"
+    cause = f"The declared JUnit {unit.junit_version} is not used: {unit.junit_error.rstrip('.')}"
+    return f"{gap} {cause}. Correct that, or {remedy}"
+
+
+def find_preview_gap(environment: Environment, results: Sequence[ProgramOutcome]) -> str:
+    """Return why preview features are missing, if that may be the cause of a compile error."""
+    texts = (result.compilation.text for result in results if result.compilation)
+    return environment.missing_preview if any("error: " in text for text in texts) else ""
+
+
+def list_missing_packages(compiler_output: str) -> list[str]:
+    """Return the packages that javac missed. It also reports the unknown class of `Bank.rate.get()` so."""
+    return sorted({name for name in MISSING_PACKAGE.findall(compiler_output) if name[0].islower()})
+
+
+def _find_unknown_imports(assignment: Assignment, results: Sequence[ProgramOutcome]) -> list[str]:
+    """Return the missing packages that the submission's own files name. It may use more than the solution."""
+    supplied = {source.name for source in assignment.select(Role.TEST, Role.PROVIDED)}
+    messages = []
+    for result in results:
+        errors = result.compilation.missing_packages if result.compilation else ()
+        messages += [error.message for error in errors if error.file not in supplied]
+    return list_missing_packages("\n".join(messages))
+
+
+def find_mock_limit(assignment: Assignment, result: ProgramOutcome) -> str:
+    """Describe a test that failed because of the cluster's mock maker; empty if none did.
+
+    Only the start of a trace is Mockito's: its messages and causes quote the submission's exceptions.
+    """
+    for test in result.unit_tests:
+        if _MOCK_LIMIT.match(test.trace) and _uses_mockito(assignment):
+            return (
+                f"{test.name} mocks a final class, a static method or a constructor, which Mockito's "
+                "subclass mock maker cannot do: mock an interface instead"
+            )
+    return ""
+
+
+def _has_solution(rubric: Rubric) -> bool:
+    """Whether a solution is known to have run. In a version of release 0.4.0, only the policy shows it."""
+    is_derived = rubric.policy.is_complete and rubric.assignment.settings.submitted_classes is msgspec.UNSET
+    return rubric.is_from_solution or is_derived
+
+
+def _drop_own_mock_failures(rubric: Rubric, result: ProgramOutcome) -> ProgramOutcome:
+    """Leave out the protected tests that can't mock a class because of the submission: they simply fail."""
+    policy = rubric.policy
+    if not policy.is_protected:
+        return result
+    if _has_solution(rubric):
+        return msgspec.structs.replace(result, unit_tests=())  # the solution passed Mockito
+    kept = []
+    for test in result.unit_tests:
+        found = _MOCK_LIMIT.match(test.trace)
+        mocked = (found and found["type"]) or ""
+        if get_top_level_name(mocked) not in policy.simple_names:
+            kept.append(test)
+    return msgspec.structs.replace(result, unit_tests=tuple(kept))
+
+
+def _uses_mockito(assignment: Assignment) -> bool:
+    sources = assignment.select(Role.TEST, Role.PROVIDED, Role.FALLBACK)
+    return any("mockito" in find_words(source.text) for source in sources)

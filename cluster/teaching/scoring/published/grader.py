@@ -1,0 +1,111 @@
+"""Grades single submissions with a published version, by the same steps as `javacluster grade`."""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Mapping, Sequence
+from functools import partial
+from typing import Any, NamedTuple
+
+import attrs
+
+from cluster.api.schemas import RunRequest
+from cluster.teaching.scoring.contest.grader import ContestGrader
+from cluster.teaching.scoring.contest.tasks import Tasks
+from cluster.teaching.scoring.files.contents import is_valid_path
+from cluster.teaching.scoring.files.trees import is_archive, is_other_archive
+from cluster.teaching.scoring.model.files import File
+from cluster.teaching.scoring.model.submission import Student, Submission
+from cluster.teaching.scoring.model.verdict import Verdict
+from cluster.teaching.scoring.parts.submission_grader import SubmissionGrader
+from cluster.teaching.scoring.points.protection import upgrade_policy
+from cluster.teaching.scoring.points.responses import JobFailure, ProgramOutcome
+from cluster.teaching.scoring.published.early_timeouts import disclose_timeout
+from cluster.teaching.scoring.published.version import Version
+from cluster.teaching.scoring.tasks.job_queue import JobQueue, Steps
+from cluster.teaching.scoring.tasks.modules import ModuleRequests
+from cluster.teaching.scoring.tasks.result_cache import InMemory
+from cluster.teaching.scoring.tasks.task import Task
+from cluster.wire.jobs import TimedOutTest
+
+
+def is_submittable(name: str) -> bool:
+    """Whether a submission may have a file of this name. A gateway unpacks no archives for students."""
+    is_relative = {"", ".", ".."}.isdisjoint(name.split("/"))
+    return is_relative and is_valid_path(name) and not is_archive(name) and not is_other_archive(name)
+
+
+class GradingProgram(NamedTuple):
+    """One program of a submission.
+
+    Attributes:
+        uploads: the contents that the request names by their hashes.
+        disclose: returns what the student may learn of a timeout at once; see `disclose_timeout`.
+    """
+
+    request: RunRequest
+    uploads: Mapping[str, bytes]
+    disclose: Callable[[TimedOutTest], str | None]
+
+
+@attrs.frozen
+class Run:
+    """A step: run programs at the same time, and send back each one's `ProgramOutcome` or `JobFailure`."""
+
+    programs: Sequence[GradingProgram]
+
+
+class _DirectQueue(JobQueue):
+    """Yields `Run` in place of requests to a gateway."""
+
+    def __init__(self, disclose: Callable[[Task, TimedOutTest], str | None]) -> None:
+        super().__init__("", InMemory())
+        self._disclose = disclose
+
+    def _describe(self, task: Task, wanted: Sequence[int]) -> GradingProgram:
+        return GradingProgram(task.build_request(wanted), task.uploads, partial(self._disclose, task))
+
+    def drain(self, remaining: int = 0) -> Steps:
+        """Run all waiting programs, and those that follow from their results."""
+        while self._waiting and not remaining:
+            programs = [self._waiting.popleft() for _each in range(len(self._waiting))]
+            step: Any = Run([self._describe(each.task, each.wanted) for each in programs])
+            results: Sequence[ProgramOutcome | JobFailure] = yield step
+            for program, result in zip(programs, results, strict=True):
+                if isinstance(result, JobFailure) and result.result:  # it expired after some tests
+                    program.record(result.result)
+                    # Without a result, the attempt is graded anew, which gives each test a second try.
+                    part = result.result if program.task.accepts_partial or program.has_timed_out else None
+                    yield from self._handle_failure(program, JobFailure(result.detail, result=part))
+                elif isinstance(result, JobFailure):
+                    yield from self._handle_result(program, ProgramOutcome(Verdict.REFUSED, result.detail))
+                elif result.unfinished:
+                    program.record(result)
+                    yield from self._handle_failure(program, JobFailure(result.unfinished))
+                else:
+                    yield from self._handle_result(program, result)
+
+
+class Grader:
+    """Holds the parts that all submissions share. Nothing of one submission reaches another."""
+
+    def __init__(self, version: Version, cpu_max_s: float) -> None:
+        """`cpu_max_s` is the highest limit of CPU time that the cluster allows."""
+        assignment = version.rubric.assignment
+        rubric = attrs.evolve(version.rubric, policy=upgrade_policy(version.rubric.policy, assignment))
+        environment = attrs.evolve(version.environment, reports_uses=True, forbidden_stubs=True)
+        self._rubric = rubric
+        self._grader: ContestGrader | SubmissionGrader
+        if problem := assignment.problem:
+            tasks = Tasks(assignment, problem, environment, rubric.limits, cpu_max_s, ())
+            self._grader = ContestGrader(rubric, tasks)
+        else:
+            requests = ModuleRequests(assignment, environment).for_submissions(rubric)
+            self._grader = SubmissionGrader(requests, rubric, environment)
+
+    def grade(self, files: Mapping[str, bytes]) -> Steps:
+        """Yield `Work` and `Run` steps, and then the `Grade`."""
+        tree = tuple(File.of(name, content).as_entry(name) for name, content in files.items())
+        submission = Submission(Student(""), tree)
+        queue = _DirectQueue(partial(disclose_timeout, self._rubric, tuple(files)))
+        yield from queue.add(self._grader.grade(submission))
+        yield from queue.drain()

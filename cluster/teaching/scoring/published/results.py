@@ -1,0 +1,95 @@
+"""Turns a grade into the result that a student may see."""
+
+from __future__ import annotations
+
+import attrs
+
+from cluster.api.exercises import (
+    FREE_FAILURES,
+    AttemptResult,
+    GradedFinding,
+    GradedGroup,
+    GradedPart,
+    GradedTest,
+)
+from cluster.api.failure_message import restore_lines
+from cluster.teaching.scoring.feedback import COMPILER_MAX, find_location, list_feedback, redact
+from cluster.teaching.scoring.model.part import Part
+from cluster.teaching.scoring.model.verdict import INCONCLUSIVE, Verdict
+from cluster.teaching.scoring.points.grades import Grade, Test
+from cluster.teaching.scoring.points.missing_classes import MissingClasses
+
+_LIMIT = f"After {FREE_FAILURES} submissions without points, each further one uses an attempt"
+NOT_GRADED = f"it could not be graded: submit it again, or ask your teacher. {_LIMIT}"
+HOST_FAILED = "the server was overloaded or faulty, so this submission uses no attempt: submit it again later"
+NOT_SCORED = f"its tests ran, but gave no points: ask your teacher. {_LIMIT}"
+
+_CLUSTER_FAULTS = INCONCLUSIVE - {Verdict.CHECKER_ERROR}
+_MESSAGE_MAX = 2000
+
+
+def may_be_provoked(grade: Grade) -> bool:
+    """Whether a submission has no points although the cluster ran it, as when its output breaks a checker."""
+    is_faulty = not grade.inconclusive.isdisjoint(_CLUSTER_FAULTS)
+    return grade.points is None and not grade.is_unreadable and not is_faulty
+
+
+def describe_grade(grade: Grade, *, reveal: bool) -> AttemptResult:
+    """Return a result; with `reveal`, it has the details of hidden tests, and the unverified uses that ran.
+
+    An attempt without points may be free, so it shows nothing that a test has found out.
+    """
+    if grade.points is None:
+        message = NOT_SCORED if may_be_provoked(grade) else NOT_GRADED
+        message = grade.trouble if grade.is_unreadable else message
+        return AttemptResult(None, grade.points_max, message, feedback=f"Not graded: {message}\n")
+    grade = attrs.evolve(grade, trouble="")  # for the teacher: it may quote a hidden test
+    if reveal:
+        grade = attrs.evolve(grade, tests=tuple(attrs.evolve(test, hidden=False) for test in grade.tests))
+        if any(reason.allowed for reason in grade.unverified):
+            grade = attrs.evolve(grade, notes=(*grade.notes, grade.suspicion))
+    missing = MissingClasses(grade)
+    tests = [
+        _describe_test(redact(test), is_hidden=test.hidden, is_grouped=is_grouped)
+        for test, is_grouped in sorted(grade.list_tests(), key=lambda each: not each[0].is_failure)
+        if not missing.explains(redact(test))
+    ]
+    return AttemptResult(
+        points=grade.points,
+        points_max=grade.points_max,
+        message=missing.describe(),
+        compiler=missing.other_messages[:COMPILER_MAX],
+        notes=grade.notes,
+        tests=tuple(tests),
+        groups=tuple(
+            GradedGroup(group.name, (share or 0) * group.points, group.points)
+            for group, share in grade.groups
+            if group.points
+        ),
+        feedback="\n".join(list_feedback(grade)) + "\n",
+        parts=tuple(map(_describe_part, grade.further_parts)),
+    )
+
+
+def _describe_part(part: Part) -> GradedPart:
+    findings = tuple(GradedFinding(each.file, each.line, each.message) for each in part.findings)
+    points = part.points or 0.0
+    return GradedPart(
+        part.name, points, part.points_max, not part.is_failure, part.summary, part.details, findings
+    )
+
+
+def _describe_test(test: Test, *, is_hidden: bool, is_grouped: bool) -> GradedTest:
+    message = restore_lines(test.message, test.trace)[:_MESSAGE_MAX]
+    return GradedTest(
+        name=test.name,
+        group=test.group,
+        verdict=test.verdict,
+        passed=test.passed,
+        points=None if is_grouped else test.points,
+        points_max=None if is_grouped else test.points_max,
+        hidden=is_hidden,
+        message="" if test.passed else "\n".join(filter(None, (message, test.given))),
+        location=next(find_location(test), "").removeprefix("at "),
+        title=test.title,
+    )

@@ -1,0 +1,170 @@
+"""One version of an exercise: a verified assignment, and what students may see."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Sequence
+
+import attrs
+import msgspec
+
+from cluster.api.exercises import TEXT_MAX
+from cluster.api.gradebook import Task
+from cluster.errors import ConfigError
+from cluster.formatting import abbreviate
+from cluster.limits import MIB
+from cluster.source.declarations import read_declarations
+from cluster.teaching.scoring.model.assignment import Environment, Role
+from cluster.teaching.scoring.model.paths import matches_pattern
+from cluster.teaching.scoring.model.storage import IGNORABLE
+from cluster.teaching.scoring.points.rubric import Rubric
+from cluster.teaching.scoring.published.codec import Codec, count_values
+from cluster.teaching.scoring.published.stored_names import STORED_CLASSES
+from cluster.teaching.scoring.tasks.secret_data import is_shown_data
+from cluster.teaching.scoring.tasks.visible_part import find_given
+
+STATEMENT_MAX = 100_000
+"""Characters of a statement."""
+
+PUBLIC_BYTES_MAX = 4 * MIB
+"""Bytes of the files that students see."""
+
+_OLDEST_JAVA = 8
+_FORMAT = b"exercise 1\n"
+
+
+@attrs.frozen
+class PublicFile:
+    """A file that students see, by its path in a program. They can change it unless it is locked."""
+
+    name: str
+    content: bytes
+    locked: bool
+
+
+@attrs.frozen
+class Version:
+    """All that a gateway needs to show an exercise and to grade it.
+
+    Attributes:
+        statement: Markdown.
+        attachments: the public files that it names, each with the path in its links.
+        kept_folder: see `kept_files`; empty if its teacher has kept none.
+        language: the statement's. It is not among the stored settings, where release 0.9.0 would refuse it.
+    """
+
+    rubric: Rubric
+    statement: str
+    files: tuple[PublicFile, ...]
+    points_max: float
+    attachments: tuple[tuple[str, bytes], ...] = attrs.field(default=(), metadata={IGNORABLE: True})
+    language: str = attrs.field(default="", metadata={IGNORABLE: True})
+    kept_folder: bytes = attrs.field(default=b"", repr=False, kw_only=True, metadata={IGNORABLE: True})
+
+    @property
+    def environment(self) -> Environment:
+        """The JDK and the libraries with which it was verified."""
+        assert self.rubric.environment is not None  # noqa: S101 (for the type checker)
+        return self.rubric.environment
+
+
+_CODEC = Codec({**STORED_CLASSES, "version.PublicFile": PublicFile, "version.Version": Version})
+
+
+def create_version(rubric: Rubric, points_max: float, statement: str, shown: Sequence[str] = ()) -> Version:
+    """Return the version of a verified assignment. It has no path of this machine.
+
+    It has the solution's code only if students' tests run against it (`Assignment.correct`).
+
+    Args:
+        shown: patterns of further files that students see, locked.
+
+    Raises:
+        ConfigError: it is too large, or it would reveal a hidden test.
+    """
+    assignment = rubric.assignment
+    package = rubric.assignment.problem
+    if len(statement) > STATEMENT_MAX:
+        raise ConfigError(
+            f"the statement has {len(statement)} characters: at most {STATEMENT_MAX} are allowed"
+        )
+    public = tuple(_select_public(rubric, shown))
+    if (size := sum(len(each.content) for each in public)) > PUBLIC_BYTES_MAX:
+        raise ConfigError(f"students would see {size} bytes of files: at most {PUBLIC_BYTES_MAX} are allowed")
+    stripped = attrs.evolve(
+        assignment,
+        settings=msgspec.structs.replace(assignment.settings, language=""),
+        solution=(),
+        build_files=(),
+        folder="",
+        other_files=(),
+        warnings=(),
+        is_solution_suspect=False,
+        # With a stated version, a submission that needs a newer Java is graded, and is told why it fails.
+        java_release=assignment.java_release or _OLDEST_JAVA,
+        problem=package and attrs.evolve(package, solutions=()),
+    )
+    environment = rubric.environment and attrs.evolve(
+        rubric.environment, identity="", unresolved_groups=(), reports_uses=False, forbidden_stubs=False
+    )
+    rubric = attrs.evolve(rubric, assignment=stripped, environment=environment, warnings=())
+    return Version(rubric, statement, public, points_max, language=assignment.settings.language)
+
+
+def describe_task(version: Version) -> Task:
+    """Return the title as a gateway shows it, and the files that students edit."""
+    title = "".join(each for each in str(version.rubric.assignment.title) if each.isprintable())
+    return Task(title[:TEXT_MAX], tuple(sorted(str(each.name) for each in version.files if not each.locked)))
+
+
+def encode_version(version: Version) -> bytes:
+    """Return the stored form."""
+    return _FORMAT + _CODEC.encode(version)
+
+
+def measure_version(data: bytes) -> int:
+    """Return about the memory that the stored form takes when it is decoded.
+
+    Raises:
+        ConfigError: it is too complex to decode, or damaged.
+    """
+    return len(data) + (100 * count_values(data[len(_FORMAT) :]) if data.startswith(_FORMAT) else 0)
+
+
+def decode_version(data: bytes) -> Version:
+    """Read the stored form.
+
+    Raises:
+        ConfigError: it is none that this release knows.
+    """
+    version = _CODEC.decode(data[len(_FORMAT) :]) if data.startswith(_FORMAT) else None
+    if not isinstance(version, Version):
+        raise ConfigError("it is no exercise, or a newer release made it")
+    return version
+
+
+def _select_public(rubric: Rubric, shown: Sequence[str]) -> Iterator[PublicFile]:
+    """Yield the starter code, the classes and resources that it is given, and the files of `shown`."""
+    assignment = rubric.assignment
+    paths = [file.path for file in assignment.files if file.role in _SHOWABLE]
+    if unknown := [each for each in shown if not any(matches_pattern(path, [each]) for path in paths)]:
+        raise ConfigError(f"no test, provided class or data file matches {abbreviate(unknown)}")
+    hidden = {item.unit.test_class.partition("$")[0] for item in rubric.items if item.unit and item.hidden}
+    given = find_given(assignment)
+    for source in assignment.sources:
+        is_shown = matches_pattern(source.path, shown)
+        if is_shown and not hidden.isdisjoint(read_declarations(source.text).names()):
+            raise ConfigError(f"{source.path} has hidden tests, so students must not see it")
+        if source.role is Role.STUDENT or source in given or is_shown:
+            name = source.path if assignment.modules else source.name  # modules may have equal names
+            yield PublicFile(name, source.text.encode(), source.role is not Role.STUDENT)
+    for data in assignment.data:
+        if is_shown_data(data, shown):
+            name = data.project_path if assignment.modules else data.paths[0]
+            yield PublicFile(name, data.content, locked=not assignment.can_replace(data))
+    if assignment.problem:
+        for name, file in assignment.problem.included.items():
+            if matches_pattern(file.path, shown):
+                yield PublicFile(name, file.read(), locked=True)
+
+
+_SHOWABLE = frozenset({Role.TEST, Role.PROVIDED, Role.FALLBACK, Role.DATA})

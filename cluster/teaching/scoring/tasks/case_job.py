@@ -1,0 +1,302 @@
+"""The job of input/output tests that differ from a plain one: calls, own main classes, files.
+
+A compile error fails only the tests that reach its source. The others run again without that source.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Mapping, Sequence
+from functools import cached_property
+
+import attrs
+from msgspec import UNSET
+from msgspec.structs import replace
+
+from cluster.api.requests import Content, Uploads
+from cluster.api.schemas import RunRequest, TestInput
+from cluster.source.declarations import list_classes
+from cluster.source.java_text import find_main_classes, find_words
+from cluster.source.usage import SourceIndex
+from cluster.teaching.scoring.model.assignment import Assignment, Case, Role
+from cluster.teaching.scoring.model.verdict import Verdict
+from cluster.teaching.scoring.points.case_review import CaseReview
+from cluster.teaching.scoring.points.grades import split_messages
+from cluster.teaching.scoring.points.java_names import collect_literals, strip_nested, strip_package
+from cluster.teaching.scoring.points.responses import CaseResult, Compilation, ProgramOutcome
+from cluster.teaching.scoring.tasks.call_sources import MAIN_CLASS, CallSource, create_sources, find_class
+from cluster.teaching.scoring.tasks.rounds import Rounds
+from cluster.teaching.scoring.tasks.task import Task, hash_json, select_sources
+
+_ERROR = ": error: "
+_DETAILS = ("symbol:", "location:", "required:", "found:")
+"""The starts of the lines with which javac explains an error."""
+
+_EXCERPT_LINES = 2
+"""Below the headline of an error, javac prints the line of the source, and a line with a caret."""
+
+
+@attrs.frozen
+class PreparedCase:
+    """A test with the parts of its request that all submissions share.
+
+    Attributes:
+        key: the hash of all that decides its verdict.
+        files: its input, if that is a file.
+    """
+
+    case: Case
+    test: TestInput
+    key: str
+    files: Mapping[str, Content]
+
+
+class Program:
+    """The files of a submission with those that the assignment supplies.
+
+    Attributes:
+        quotable: the sources whose compiler messages students may see: all but the `secret` ones.
+    """
+
+    def __init__(self, files: Mapping[str, Content], uploads: Uploads, secret: Iterable[str] = ()) -> None:
+        self.files = files
+        self.uploads = uploads
+        self.sources = select_sources(files)
+        self.quotable = self.sources.keys() - secret
+
+    @cached_property
+    def classes(self) -> list[str]:
+        """The qualified names of its top-level classes."""
+        return sorted(list_classes(self.sources.values()))
+
+    @cached_property
+    def main_classes(self) -> set[str]:
+        """The binary names of its classes that declare `main`."""
+        return {name for text in self.sources.values() for name in find_main_classes(text)}
+
+    @cached_property
+    def literals(self) -> set[str]:
+        """The strings in its sources."""
+        return collect_literals(self.sources.values())
+
+    @cached_property
+    def index(self) -> SourceIndex[str]:
+        """Its sources by their classes."""
+        return SourceIndex(self.sources, any_package=True)
+
+
+class CaseJob:
+    """Runs tests that start the same class. A test's number is its position in `tests`.
+
+    Args:
+        options: the request without files and tests.
+        identity: see `Environment`.
+    """
+
+    def __init__(
+        self,
+        assignment: Assignment,
+        options: RunRequest,
+        identity: object,
+        tests: Sequence[PreparedCase],
+        program: Program,
+    ) -> None:
+        self._assignment = assignment
+        self._options = options
+        self._identity = identity
+        self._tests = tests
+        self._program = program
+        self._calls: dict[int, CallSource] = {}
+        self._missing: dict[int, str] = {}
+        self._main_class = options.main_class
+        self._named_class = self._choose_main_class(tests[0].case)
+        for number, test in enumerate(tests):
+            if call := test.case.call:
+                classes = self._resolve_classes(number, call.classes)
+                self._calls[number] = CallSource(number, call, classes)
+                self._main_class = MAIN_CLASS
+            elif self._named_class:
+                classes = self._resolve_classes(number, [self._named_class])
+                self._main_class = classes[0] if classes else self._named_class
+
+    def create_task(self) -> Task:
+        """Return the task of all tests."""
+        task = self._build(range(len(self._tests)), omitted=())
+        return attrs.evolve(task, run=self._run)
+
+    def _choose_main_class(self, case: Case) -> str:
+        """Return a test's own main class; empty if it has none, or if the program may and does lack it."""
+        if case.is_main_optional and self._find_class(case.main_class) not in self._program.main_classes:
+            return ""
+        return case.main_class
+
+    def _resolve_classes(self, number: int, names: Iterable[str]) -> list[str]:
+        """Return the program's classes that a test names. The first missing one fails that test."""
+        classes = []
+        for name in dict.fromkeys(names):
+            if found := self._find_class(name):
+                classes.append(found)
+            else:
+                self._missing.setdefault(number, f"the class {strip_package(name)} is missing")
+        return classes
+
+    def _find_class(self, name: str) -> str:
+        """Return the binary name that a class has in the program; empty if it is missing."""
+        outer, dollar, inner = name.partition("$")
+        if found := find_class(outer, self._program.classes):
+            return f"{found}{dollar}{inner}"
+        if f"{name}.java" in self._program.sources:  # a compact source file declares no class
+            return name
+        return ""
+
+    def _build(self, wanted: Sequence[int], omitted: Iterable[str]) -> Task:
+        """Return the task of the tests at these positions, without some sources."""
+        files = dict(self._program.files)
+        for name in omitted:
+            del files[name]
+        tests = []
+        for number in wanted:
+            files |= self._tests[number].files
+            test = self._tests[number].test
+            if number in self._calls:
+                test = replace(test, args=(str(number),))
+            tests.append(test)
+        uses = self._options.uses
+        if self._calls:
+            generated = self._generate_sources(wanted)
+            files |= generated
+            if uses is not UNSET:
+                uses = replace(uses, provided=(*uses.provided, *generated))
+        if uses is not UNSET:
+            uses = replace(uses, provided=tuple(name for name in uses.provided if name in files))
+        request = replace(self._options, files=files, main_class=self._main_class, uses=uses)
+        key = hash_json([self._identity, request])
+        keys = tuple(hash_json([key, self._tests[number].key]) for number in wanted)
+        cases = [self._tests[number].case for number in wanted]
+
+        def review(uncached: Sequence[int], result: ProgramOutcome) -> ProgramOutcome:
+            return self._review([cases[position] for position in uncached], result)
+
+        is_probe = self._tests[0].case.awaits_solution
+        return Task(request, key, self._program.uploads, tuple(tests), keys, review, keeps_output=is_probe)
+
+    def _generate_sources(self, wanted: Sequence[int]) -> Mapping[str, str]:
+        supplied = self._assignment.select(Role.PROVIDED, Role.FALLBACK)
+        supplied_classes = list_classes(source.text for source in supplied)
+        calls = [self._calls[number] for number in wanted]
+        return create_sources(calls, supplied_classes)
+
+    def _review(self, cases: Sequence[Case], result: ProgramOutcome) -> ProgramOutcome:
+        if cases[0].awaits_solution:
+            started = result.compilation.main_class if result.compilation else ""
+            return replace(result, runs=tuple(replace(run, main_class=started) for run in result.runs))
+        literals = self._program.literals if any(case.prompts for case in cases) else ()
+        review = CaseReview(self._assignment.settings.comparison, literals)
+        return replace(result, runs=tuple(map(review.judge, cases, result.runs)))
+
+    def _run(self) -> Rounds[ProgramOutcome]:
+        """Run the tests. After compile errors, fail those that reach one, and run the others again."""
+        numbers = range(len(self._tests))
+        failures = dict(self._missing)
+        omitted: set[str] = set()
+        results: list[ProgramOutcome] = []
+        runs: dict[int, CaseResult] = {}
+        while wanted := [number for number in numbers if number not in failures]:
+            (result,) = yield [self._build(wanted, omitted)]
+            results.append(result)
+            if errors := _find_errors(result):
+                new_failures = self._explain_failures(wanted, errors)
+                remaining = [number for number in wanted if number not in new_failures]
+                unneeded = self._find_unneeded(remaining) - omitted
+                if new_failures or unneeded:  # otherwise, the next job would be the same
+                    failures |= new_failures
+                    omitted |= unneeded
+                    continue
+            runs = dict(zip(wanted, result.runs, strict=True))
+            break
+        for number, message in failures.items():
+            runs[number] = CaseResult(Verdict.COMPILE_ERROR, message=message)
+        return self._merge(results, tuple(runs[number] for number in numbers))
+
+    def _find_unneeded(self, numbers: Iterable[int]) -> set[str]:
+        """Return the sources that none of these tests reaches."""
+        unneeded = set(self._program.sources)
+        for number in numbers:
+            unneeded.difference_update(self._list_needed(number))
+        return unneeded
+
+    def _list_needed(self, number: int) -> list[str]:
+        """Return the sources that a test reaches: all of them, unless it names its classes."""
+        case = self._tests[number].case
+        if not (case.call or self._named_class):
+            return list(self._program.sources)
+        words = find_words(case.call.text if case.call else strip_nested(self._named_class))
+        compact = {f"{self._named_class}.java"} & self._program.sources.keys()
+        return self._program.index.find_used(words, compact)
+
+    def _explain_failures(self, numbers: Iterable[int], errors: Mapping[str, str]) -> dict[int, str]:
+        """Return a message for each of these tests that reaches a compile error."""
+        messages = {number: self._explain_failure(number, errors) for number in numbers}
+        return {number: message for number, message in messages.items() if message}
+
+    def _explain_failure(self, number: int, errors: Mapping[str, str]) -> str:
+        for name in self._list_needed(number):
+            if name in errors:
+                return f"{name} does not compile"
+        call = self._calls.get(number)
+        if call is not None and call.name in errors:
+            return _summarize_error(errors[call.name])
+        return ""
+
+    def _merge(self, results: Sequence[ProgramOutcome], runs: tuple[CaseResult, ...]) -> ProgramOutcome:
+        """Return the last result with the messages of all. Those on generated sources quote hidden calls."""
+        if not results:
+            return ProgramOutcome(Verdict.COMPILE_ERROR, runs[0].message, runs=runs)
+        first = results[0]
+        last = results[-1]
+        quotable = self._program.quotable
+        has_secret_source = quotable != self._program.sources.keys()
+        text = self._join_quotable_messages(results)
+        all_diagnostics = first.compilation.diagnostics if first.compilation else ()
+        diagnostics = tuple(diagnostic for diagnostic in all_diagnostics if diagnostic.file in quotable)
+        return replace(
+            last,
+            message="" if _find_errors(last) else last.message,
+            compilation=Compilation(text, diagnostics),
+            runs=runs,
+            hint=first.hint if text and not has_secret_source else "",
+            library_hint=first.library_hint if text else "",
+            hints=tuple(hint for hint in first.hints if hint.file in quotable),
+        )
+
+    def _join_quotable_messages(self, results: Sequence[ProgramOutcome]) -> str:
+        messages = []
+        for result in results:
+            if result.compilation is None:
+                continue
+            for file, message in split_messages(result.compilation.text):
+                if file in self._program.quotable:
+                    messages.append(message)
+        return "".join(dict.fromkeys(messages))
+
+
+def _find_errors(result: ProgramOutcome) -> dict[str, str]:
+    """Return the first compile error of each file."""
+    if result.verdict != Verdict.COMPILE_ERROR or result.compilation is None:
+        return {}
+    errors: dict[str, str] = {}
+    for file, message in split_messages(result.compilation.text):
+        headline = message.partition("\n")[0]
+        if _ERROR in headline:
+            errors.setdefault(file, message)
+    return errors
+
+
+def _summarize_error(error: str) -> str:
+    """Return javac's error about a call in one line, without the generated source and its name."""
+    headline, *lines = map(str.strip, error.splitlines())
+    _place, _separator, summary = headline.partition(_ERROR)
+    parts = [summary.rstrip(";")]
+    for line in lines[_EXCERPT_LINES:]:
+        if line.startswith(_DETAILS) and "GradedCall" not in line:
+            parts.append(" ".join(line.split()))
+    return ", ".join(parts)

@@ -1,0 +1,298 @@
+"""Builds the tasks of an assignment's input/output tests."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Mapping, Sequence, Set
+from functools import partial
+
+import attrs
+from msgspec import UNSET, UnsetType
+from msgspec.structs import replace
+
+from cluster.api.requests import (
+    Content,
+    Uploads,
+    create_test,
+    drop_unsupported,
+    encode_data,
+    encode_files,
+    merge,
+)
+from cluster.api.schemas import (
+    EMPTY_FOLDER,
+    TESTS_MAX,
+    CompareAsked,
+    HelperAsked,
+    JavaAsked,
+    RunRequest,
+    TestInput,
+)
+from cluster.limits import MIB
+from cluster.source.declarations import list_classes
+from cluster.teaching.scoring.model.assignment import (
+    ANY_FILE,
+    Assignment,
+    Case,
+    Environment,
+    ProvidedFiles,
+    Role,
+    SourceFile,
+)
+from cluster.teaching.scoring.model.paths import find_clashing
+from cluster.teaching.scoring.model.scheme import Launch
+from cluster.teaching.scoring.points.java_names import collect_words, strip_nested
+from cluster.teaching.scoring.points.output_files import can_share_job
+from cluster.teaching.scoring.points.rubric import list_hidden_cases, may_share_jvm
+from cluster.teaching.scoring.points.source_roles import find_reachable
+from cluster.teaching.scoring.tasks.call_sources import find_class
+from cluster.teaching.scoring.tasks.case_job import CaseJob, PreparedCase, Program
+from cluster.teaching.scoring.tasks.folder_runs import creates_folders, run_either_way
+from cluster.teaching.scoring.tasks.options import choose_comparison, choose_display
+from cluster.teaching.scoring.tasks.output_checker import create_checker
+from cluster.teaching.scoring.tasks.runners import find_unstarted_runners
+from cluster.teaching.scoring.tasks.task import (
+    NAME_MAX,
+    Task,
+    encode_unnamed,
+    hash_json,
+    omit_files,
+    select_sources,
+)
+from cluster.teaching.scoring.tasks.visible_part import find_given
+
+INPUT_FILES_BYTES = 4 * MIB
+"""Bytes of the input files of one job: each run gets all of them. A larger file has a job of its own."""
+
+
+class CaseTasks:
+    """Holds the parts of the requests that all submissions share.
+
+    Args:
+        common: the JDK, limits and libraries.
+        uploads: receives the large inputs and outputs.
+        test_classes: the simple names of the classes that only unit tests have.
+    """
+
+    def __init__(
+        self,
+        assignment: Assignment,
+        environment: Environment,
+        common: RunRequest,
+        uploads: Uploads,
+        test_classes: Set[str],
+    ) -> None:
+        self._assignment = assignment
+        self._environment = environment
+        self._common = replace(common, display=choose_display(assignment.settings))
+        self._uploads = uploads
+        self._test_classes = test_classes
+        self._judging = self._create_judging_options()
+        self._has_own_jobs = not all(case.is_plain for case in assignment.cases)
+        self._hidden_drivers = _find_hidden_drivers(assignment)
+        self._batches = [[self._prepare(case) for case in batch] for batch in _divide(assignment)]
+
+    def build(
+        self, own: Mapping[str, Content], supplied: Mapping[str, Content], uploads: Uploads
+    ) -> Iterator[Task]:
+        """Yield the tasks of a submission, in the order of the tests."""
+        # A file that a run at home has left in a submission must not pass for the program's output.
+        own = omit_files(own, self._assignment.settings.output_paths)
+        folders = {f"{folder}/{EMPTY_FOLDER}": "" for folder in self._assignment.output_folders}
+        if folders:
+            own = omit_files(own, find_clashing(own, folders))
+        tasks = self._build_with_files(own, {**supplied, **folders}, uploads)
+        if not folders or not self._may_run_without_folders({**own, **supplied}):
+            yield from tasks
+            return
+        bare_tasks = self._build_with_files(own, supplied, uploads)
+        for task, bare_task in zip(tasks, bare_tasks, strict=True):
+            yield attrs.evolve(task, run=partial(run_either_way, task, bare_task))
+
+    def _may_run_without_folders(self, files: Mapping[str, Content]) -> bool:
+        """The solution's trials decide which folders exist, so they get exactly those that they ask for."""
+        is_trial = any(case.awaits_solution for case in self._assignment.cases)
+        return not is_trial and creates_folders(select_sources(files).values())
+
+    def _build_with_files(
+        self, own: Mapping[str, Content], supplied: Mapping[str, Content], uploads: Uploads
+    ) -> Iterator[Task]:
+        secret = frozenset(self._hidden_drivers.values())
+        programs: dict[frozenset[str], Program] = {}  # by the omitted files, so that each is analyzed once
+        for batch in self._batches:
+            case = batch[0].case  # all tests of a batch start alike
+            withheld = frozenset() if case.main_class in self._hidden_drivers else secret
+            given = omit_files(supplied, withheld)
+            uses = self._common.uses
+            if uses is not UNSET:
+                uses = replace(uses, provided=tuple(sorted(select_sources(given))))
+            options = replace(self._choose_options(case), uses=uses)
+            runners = self._find_runners(case, options, own, given)
+            omitted = runners | withheld
+            if omitted not in programs:
+                programs[omitted] = Program(omit_files(own, runners) | given, uploads, secret)
+            yield self._create_task(batch, options, programs[omitted])
+
+    def _create_task(self, batch: Sequence[PreparedCase], options: RunRequest, program: Program) -> Task:
+        identity = self._environment.identity
+        if not all(prepared.case.is_plain for prepared in batch):
+            return CaseJob(self._assignment, options, identity, batch, program).create_task()
+        request = replace(options, files=dict(program.files))
+        key = hash_json([identity, request])
+        tests = tuple(prepared.test for prepared in batch)
+        keys = tuple(hash_json([key, prepared.key]) for prepared in batch)
+        return Task(request, key, program.uploads, tests, keys)
+
+    def _find_runners(
+        self, case: Case, options: RunRequest, own: Mapping[str, Content], supplied: Mapping[str, Content]
+    ) -> frozenset[str]:
+        if case.call or (case.main_class and not case.is_main_optional):  # `CaseJob` omits what it must
+            return frozenset()
+        others = select_sources(supplied).values()
+        return frozenset(
+            find_unstarted_runners(select_sources(own), self._test_classes, others, options.main_class)
+        )
+
+    def _choose_options(self, case: Case) -> RunRequest:
+        if launch := case.launch:
+            java = self._common.java
+            if launch.assertions:
+                java = merge(JavaAsked(assertions=True), java)
+            return replace(
+                self._common, java=java, main_class=launch.main_class, checker=create_checker(launch)
+            )
+        options = self._judging
+        if self._has_own_jobs:  # a worker's verdict may not be final, so scoring applies `stop`
+            options = replace(options, stop=UNSET)
+        if case.call or case.awaits_solution:
+            options = replace(options, checker=UNSET, interactor=UNSET, compare=UNSET)
+        elif self._has_own_jobs and case.expected is None:
+            options = replace(options, compare=UNSET)  # the gateway refuses it if there is nothing to compare
+        if paths := tuple(file.path for file in case.output_files):
+            options = replace(options, return_files=True if ANY_FILE in paths else paths)
+        return options
+
+    def _create_judging_options(self) -> RunRequest:
+        assignment = self._assignment
+        settings = self._assignment.settings
+        comparison = choose_comparison(settings.compare)
+        request = replace(
+            self._common,
+            main_class=settings.common_main_class,
+            checker=self._encode_helper(assignment.checker),
+            interactor=self._encode_helper(assignment.interactor),
+            compare=UNSET if comparison == CompareAsked() else comparison,
+            stop="first_failure" if settings.stop else UNSET,
+            share_jvm=may_share_jvm(assignment),
+        )
+        return drop_unsupported(request, self._environment)
+
+    def _encode_helper(self, helper: ProvidedFiles | None) -> HelperAsked | UnsetType:
+        if helper is None:
+            return UNSET
+        return HelperAsked(files={**helper.sources, **encode_files(helper.data, self._uploads)})
+
+    def _prepare(self, case: Case) -> PreparedCase:
+        given = encode_data(case.stdin, self._uploads)
+        stdin = given if case.stdin and not case.input_path else None
+        expected = None if case.expected is None else encode_data(case.expected, self._uploads)
+        test = create_test(case.name[:NAME_MAX], case.args, stdin, expected, points=1)
+        files = {case.input_path: given} if case.input_path else {}
+        return PreparedCase(case, test, self._hash_test(case, test), files)
+
+    def _hash_test(self, case: Case, test: TestInput) -> str:
+        """Return a test's key. The cache has reviewed verdicts, so the key covers the review's inputs too."""
+        key = hash_json(encode_unnamed(test))
+        if not case.is_plain:
+            comparison = self._assignment.settings.comparison
+            tolerances = [comparison.mode or "", comparison.relative, comparison.absolute]
+            key = hash_json([key, case.call and case.call.text, case.prompts, case.contains, tolerances])
+        if case.output_files:
+            key = hash_json([key, [attrs.astuple(file) for file in case.output_files]])
+        if case.converts_output:
+            key = hash_json([key, "converted"])
+        return key
+
+
+def _find_hidden_drivers(assignment: Assignment) -> dict[str, str]:
+    """Return the names of the sources that only hidden tests start or use, by these tests' main classes."""
+    hidden_mains = set()
+    visible_mains = {assignment.settings.common_main_class}
+    for case, is_hidden in zip(assignment.cases, list_hidden_cases(assignment), strict=True):
+        if not is_hidden:
+            visible_mains.add(case.main_class)
+        elif case.main_class:
+            hidden_mains.add(case.main_class)
+    if not hidden_mains:
+        return {}
+    provided = assignment.select(Role.PROVIDED)
+    drivers = _locate_classes(hidden_mains, provided)
+    calls = [case.call.text for case in assignment.cases if case.call]
+    other_sources = [source.text for source in provided if source not in drivers.values()]
+    public_words = collect_words(text.replace("$", " ") for text in (*visible_mains, *calls, *other_sources))
+    needed = {*find_given(assignment), *find_reachable(provided, public_words)}
+    return {name: source.name for name, source in drivers.items() if source not in needed}
+
+
+def _locate_classes(names: Set[str], sources: Sequence[SourceFile]) -> dict[str, SourceFile]:
+    """Return the source of each class that one of the sources declares."""
+    located = {}
+    for source in sources:
+        declared = sorted(list_classes([source.text]))
+        for name in names:
+            if find_class(strip_nested(name), declared):
+                located[name] = source
+    return located
+
+
+@attrs.frozen
+class _JobProfile:
+    """The properties in which all tests of a job agree.
+
+    Attributes:
+        has_secret_file: a program can read its job's files, so hidden calls and input files are kept apart.
+    """
+
+    launch: Launch | None
+    main_class: str
+    is_main_optional: bool
+    is_call: bool
+    has_secret_file: bool
+    is_compared: bool
+    output_paths: tuple[str, ...]
+
+
+def _divide(assignment: Assignment) -> list[list[Case]]:
+    """Return the tests of each job. Only neighbours share one, so that the results keep their order."""
+    are_all_plain = all(case.is_plain for case in assignment.cases)
+    batches: list[list[Case]] = []
+    previous_profile = None
+    for case, is_hidden in zip(assignment.cases, list_hidden_cases(assignment), strict=True):
+        profile = _JobProfile(
+            launch=case.launch,
+            main_class=case.main_class,
+            is_main_optional=case.is_main_optional,
+            is_call=case.call is not None,
+            has_secret_file=is_hidden and bool(case.call or case.input_path),
+            is_compared=are_all_plain or case.expected is not None,
+            output_paths=tuple(file.path for file in case.output_files),
+        )
+        if profile == previous_profile and _fits(batches[-1], case):
+            batches[-1].append(case)
+        else:
+            batches.append([case])
+        previous_profile = profile
+    return batches
+
+
+def _fits(batch: Sequence[Case], case: Case) -> bool:
+    """Whether a job stays within its limits with one more test."""
+    if len(batch) == TESTS_MAX:
+        return False
+    if case.output_files and not can_share_job([member.output_files for member in (*batch, case)]):
+        return False
+    if not case.input_path:
+        return True
+    input_sizes = {member.input_path: len(member.stdin) for member in batch if member.input_path}
+    if case.input_path in input_sizes:  # a job has one content for each path
+        return False
+    return sum(input_sizes.values()) + len(case.stdin) <= INPUT_FILES_BYTES

@@ -1,0 +1,61 @@
+"""Turns the settings of an assignment into the fields of requests that all its programs share."""
+
+from __future__ import annotations
+
+from typing import Any
+
+from msgspec import UNSET, UnsetType
+from msgspec.structs import replace
+
+from cluster.api.requests import Uploads, add_upload, list_given, merge
+from cluster.api.schemas import CompareAsked, JavaAsked, LimitsAsked, RunRequest, UsesAsked
+from cluster.teaching.scoring.model.assignment import Assignment, Environment
+from cluster.teaching.scoring.model.settings import CompareSettings, Settings
+from cluster.wire.windows import Display
+
+
+def build_options(assignment: Assignment, environment: Environment, uploads: Uploads) -> RunRequest:
+    """Return the JDK, limits, libraries and jars of an assignment's programs; jars are added to `uploads`."""
+    return RunRequest(
+        java=choose_java(environment),
+        limits=LimitsAsked(**list_given(assignment.settings.limits)),
+        libraries=assignment.settings.libraries,
+        jars={name: add_upload(data, uploads) for name, data in assignment.jars.items()} or UNSET,
+    )
+
+
+def choose_uses(assignment: Assignment, environment: Environment) -> UsesAsked | UnsetType:
+    """Return `uses` of a request that runs a submission: the names that the code rules forbid."""
+    names = sorted({name for rule in assignment.settings.rules for name in rule.forbidden})
+    return UsesAsked(apis=tuple(names), optional=True) if names and environment.reports_uses else UNSET
+
+
+def add_unit_options(options: RunRequest, environment: Environment) -> RunRequest:
+    """Add the project's options for unit tests, where `assignment.yml` does not set them."""
+    # Assertions are enabled, as in Maven and Gradle.
+    java: dict[str, Any] = {"assertions": True, **environment.unit.java}
+    merged = merge(JavaAsked(**java), options.java)
+    if options.java.properties:
+        merged = replace(merged, properties={**java.get("properties", {}), **options.java.properties})
+    return replace(
+        options,
+        java=merged,
+        limits=merge(LimitsAsked(**environment.unit.limits), options.limits),
+    )
+
+
+def choose_display(settings: Settings) -> Display | UnsetType:
+    """Return `display` of a request without unit tests."""
+    return Display.CONSOLE if settings.dialogs == "console" else UNSET
+
+
+def choose_java(environment: Environment) -> JavaAsked:
+    """Return `java` of a request."""
+    fields = list_given(replace(environment.java, locale=""))
+    return JavaAsked(**fields, properties=environment.java.locale_properties or UNSET)
+
+
+def choose_comparison(compare: str | CompareSettings) -> CompareAsked:
+    """Return `compare` of a request. Workers do not know `contains`, which `case_review.py` applies."""
+    fields: dict[str, Any] = {"mode": compare} if isinstance(compare, str) else list_given(compare)
+    return CompareAsked() if fields.get("mode") == "contains" else CompareAsked(**fields)

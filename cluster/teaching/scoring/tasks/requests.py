@@ -1,0 +1,441 @@
+"""Builds the requests that grade a submission.
+
+A request's cache key is the hash of everything that decides its result, including the JDK and the libraries.
+Points are not part of it, so changing them reruns nothing.
+"""
+
+from __future__ import annotations
+
+import copy
+from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
+from posixpath import basename
+
+import attrs
+import msgspec
+from msgspec import UNSET
+from msgspec.structs import replace
+
+from cluster.api.requests import Content, Uploads, add_upload, encode_data, encode_files, list_given
+from cluster.api.schemas import FILE_NAME_CHARACTERS_MAX, LimitsInfo, RunRequest, UnitTestsAsked
+from cluster.errors import JobError
+from cluster.formatting import abbreviate
+from cluster.projects.layout import JUNIT_JAR
+from cluster.source.declarations import find_identifiers, list_classes, read_declarations
+from cluster.source.java_text import find_imports, fingerprint
+from cluster.source.junit_source import declares_tests
+from cluster.source.usage import find_used
+from cluster.teaching.scoring.model.assignment import Assignment, Environment, Role, SourceFile
+from cluster.teaching.scoring.model.paths import find_clashing
+from cluster.teaching.scoring.model.submission import Contents
+from cluster.teaching.scoring.points import protection
+from cluster.teaching.scoring.points.helper_classes import list_unit_helpers, select_helpers
+from cluster.teaching.scoring.points.java_names import collect_types, collect_words
+from cluster.teaching.scoring.points.responses import ProgramOutcome
+from cluster.teaching.scoring.points.source_roles import find_reachable, find_test_words
+from cluster.teaching.scoring.tasks.case_runs import run_cases
+from cluster.teaching.scoring.tasks.case_tasks import CaseTasks
+from cluster.teaching.scoring.tasks.options import add_unit_options, build_options, choose_uses
+from cluster.teaching.scoring.tasks.rounds import Rounds, gather
+from cluster.teaching.scoring.tasks.runners import find_runners
+from cluster.teaching.scoring.tasks.starter_code import StarterCode
+from cluster.teaching.scoring.tasks.task import SubmissionTasks, Task, TaskKind, omit_files
+from cluster.teaching.scoring.tasks.unit_runs import UnitRunner, hash_unit_tests
+from cluster.teaching.scoring.tasks.visible_part import VisiblePart
+
+_BUNDLE = ".properties"
+_SHOWN_MAX = 40
+_EXTRA_FILES = 50
+"""Files that an ordinary submission may have beyond those of the solution."""
+
+_GRADED_TEST = """package {package};
+import java.lang.annotation.*;
+@Retention(RetentionPolicy.RUNTIME)
+public @interface GradedTest {{
+    String name() default "";
+    String number() default "";
+    double max_score() default 1;
+    double points() default 1;
+    String visibility() default "visible";
+}}
+"""
+_GRADED_TEST_PACKAGES = (
+    "com.gradescope.jh61b.grader",
+    "jh61b.grader",
+    "com.github.tkutcher.jgrade.gradedtest",
+)
+"""Packages of Gradescope's annotation, which is supplied if the assignment lacks it."""
+
+
+class NoProgram(JobError):
+    """A submission has no source that the teacher's tests could run."""
+
+
+@attrs.define
+class _OwnFiles:
+    """The files of a submission that count, and why the others do not.
+
+    Attributes:
+        replaced: names of the changed files for which the assignment's version counts.
+        clashing: names of the data files that are a folder elsewhere, or the reverse.
+        notes: remarks on the other ignored sources.
+    """
+
+    sources: dict[str, str] = attrs.Factory(dict)
+    data: dict[str, bytes] = attrs.Factory(dict)
+    replaced: list[str] = attrs.Factory(list)
+    clashing: Collection[str] = ()
+    notes: list[str] = attrs.Factory(list)
+
+
+class Requests:
+    """Builds the tasks of each submission. The parts that all submissions share are built once."""
+
+    def __init__(self, assignment: Assignment, environment: Environment) -> None:
+        self._assignment = assignment
+        self._environment = environment
+        self._policy = protection.Policy()
+        self._visible: VisiblePart | None = None
+        self._starter = StarterCode(assignment)
+        provided = assignment.select(Role.PROVIDED)
+        self._provided = {source.name: source.text for source in provided}
+        self._locked_fingerprints = _fingerprint_classes(assignment.locked)
+        self._unit_tests = {**_supply_graded_test(assignment), **assignment.tests}
+        helpers = select_helpers(assignment)
+        self._unit_helpers = list_unit_helpers(assignment) if helpers and assignment.cases else set()
+        self._test_classes = assignment.list_types(Role.TEST)
+        for helper in helpers:
+            self._test_classes.update(helper.types)
+        self._test_words = find_test_words(assignment)
+        self._uploads: Uploads = {}
+        self._data = [(file, encode_data(file.content, self._uploads)) for file in assignment.data]
+        self.fixed_data = _find_fixed_data(assignment)
+        self._common = build_options(assignment, environment, self._uploads)
+        self._common = replace(self._common, uses=choose_uses(assignment, environment))
+        self._unit_common = self._build_unit_options()
+        self._cases = CaseTasks(assignment, environment, self._common, self._uploads, self._test_classes)
+
+    @property
+    def tested_names(self) -> set[str]:
+        """The names by which the tests may refer to a submission's classes."""
+        return self._policy.select_public(self._test_words)
+
+    def configure(self, policy: protection.Policy, visible: VisiblePart | None = None) -> Requests:
+        """Return a builder with this policy, which also runs the visible part alone if there is one."""
+        other = copy.copy(self)
+        other._policy = policy
+        other._visible = visible
+        return other
+
+    def list_limits(self, defaults: LimitsInfo) -> dict[str, float]:
+        """Return the limits of each test, given those of the cluster."""
+        options = self._unit_common if self._assignment.tests else self._common
+        return {**msgspec.structs.asdict(defaults), **list_given(options.limits)}
+
+    def tasks(self, contents: Contents, unlocked: Collection[str] = ()) -> tuple[list[Task], tuple[str, ...]]:
+        """Return all tasks of `build_tasks` as `run` takes them, and the notes."""
+        tasks = self.build_tasks(contents, unlocked)
+        return tasks.list_all(), tasks.notes
+
+    def build_tasks(self, contents: Contents, unlocked: Collection[str] = ()) -> SubmissionTasks:
+        """Return the tasks that grade a submission.
+
+        Args:
+            unlocked: names of the locked fallback sources for which the submission's version counts.
+
+        Raises:
+            JobError: it has no source of its own, or too many files.
+        """
+        assignment = self._assignment
+        own = self._select_own_files(contents, unlocked)
+        uploads = dict(self._uploads)
+        files: dict[str, Content] = {
+            assignment.source_root + name: text for name, text in own.sources.items()
+        }
+        files |= encode_files(own.data, uploads)
+        supplied = self._select_supplied_files(own.sources, files, unlocked)
+        runners = self._find_runners(own.sources)
+        jdk_stubs = protection.create_stubs(assignment, self._policy.namesakes, own.sources.values())
+        jar_stubs = protection.create_jar_stubs(assignment, self._policy.in_jars, own.sources.values())
+
+        unit_tests = []
+        visible_tests = []
+        if assignment.tests:
+            tests = {**supplied, **jdk_stubs, **jar_stubs, **self._unit_tests}
+            unit_tests.append(self._build_unit_task(TaskKind.ALL_UNIT_TESTS, files, tests, runners, uploads))
+            if self._visible:
+                tests = self._visible.select_files(tests, own.sources.values())
+                task = self._build_unit_task(TaskKind.VISIBLE_UNIT_TESTS, files, tests, runners, uploads)
+                visible_tests.append(task)
+        cases = list(self._build_case_tasks(files, supplied, uploads))
+
+        notes = list(self._describe_own_files(own, runners))
+        if jdk_stubs:
+            notes.append(f"{abbreviate([*jdk_stubs])} is missing, and the JDK's class does not count")
+        if jar_stubs:
+            notes.append(f"{abbreviate([*jar_stubs])} is missing, and the jar's class does not count")
+        if jars := [path for path in contents.jars if self._is_students_jar(basename(path))]:
+            notes.append(f"{abbreviate(jars)} ignored: only the assignment's jars are on the class path")
+        return SubmissionTasks(unit_tests, visible_tests, cases, tuple(notes))
+
+    def run(self, tasks: Sequence[Task]) -> Rounds[list[ProgramOutcome]]:
+        """Run the tasks of a submission, and return the result that counts for each."""
+        return gather([self._run_task(task) for task in tasks])
+
+    def _run_task(self, task: Task) -> Rounds[ProgramOutcome]:
+        if task.complete:
+            return run_cases(task, task.complete)
+        return UnitRunner(self._environment, self._policy, self._starter).run(task)
+
+    def _select_own_files(self, contents: Contents, unlocked: Collection[str]) -> _OwnFiles:
+        if not contents.sources:
+            raise NoProgram(contents.trouble)
+        own = self._select_own_sources(contents.sources, unlocked)
+        if not own.sources:
+            raise NoProgram(self._describe_no_program(contents.sources, own.replaced))
+        for name, content in contents.data.items():
+            if name not in self.fixed_data:
+                own.data[name] = content
+            elif content != self.fixed_data[name]:
+                own.replaced.append(name)
+        supplied_paths = (path for file in self._assignment.data for path in file.paths)
+        own.clashing = find_clashing(own.data, supplied_paths)
+        own.data = omit_files(own.data, own.clashing)
+        return own
+
+    def _select_own_sources(self, sources: Mapping[str, str], unlocked: Collection[str]) -> _OwnFiles:
+        """Leave out tests, and copies of the classes that the assignment locks."""
+        own = _OwnFiles()
+        own_tests = {}
+        released = list_classes(source.text for source in self._assignment.locked if source.name in unlocked)
+        locked = self._locked_fingerprints.keys() - released
+        for name, text in sources.items():
+            if copied_classes := read_declarations(text).names() & locked:
+                originals = {self._locked_fingerprints[copied] for copied in copied_classes}
+                if originals != {fingerprint(text)}:
+                    own.replaced.append(name)
+            elif len(self._assignment.source_root + name) > FILE_NAME_CHARACTERS_MAX:
+                own.notes.append(f"{name[:_SHOWN_MAX]}... ignored: shorten the name of its package or class")
+            elif not self._is_students_test(name, text):
+                own.sources[name] = text
+            elif name not in self._unit_tests:
+                own_tests[name] = text
+        if own_tests:
+            identifiers = set[str]().union(*map(find_identifiers, own.sources.values()))
+            if used := find_used(own_tests, identifiers):
+                own.notes.append(
+                    f"{abbreviate(used)} ignored as a test: move what other classes need out of it"
+                )
+        return own
+
+    def _describe_own_files(self, own: _OwnFiles, runners: Collection[str]) -> Iterator[str]:
+        yield from own.notes
+        if runners:
+            yield f"{abbreviate(sorted(runners))} ignored: it names a test class, and no test needs it"
+        if own.replaced:
+            yield f"{', '.join(own.replaced)} ignored: the assignment provides its own version"
+        if own.clashing:
+            yield f"{abbreviate(sorted(own.clashing))} ignored: a file and a folder have the same name"
+        if added := self._find_added_data(own.data):
+            yield f"{abbreviate(added)} is in a folder of the assignment, where the tests may read it"
+
+    def _describe_no_program(self, sources: Mapping[str, str], replaced: Iterable[str]) -> str:
+        message = f"there are only tests and provided classes: {abbreviate([*sources])}"
+        replaced_classes = list_classes(sources[name] for name in replaced)
+        if locked := sorted(replaced_classes & self._locked_fingerprints.keys()):
+            return f"{message}. The assignment has {abbreviate(locked)}: remove or rename yours"
+        return message
+
+    def _find_runners(self, own: Mapping[str, str]) -> set[str]:
+        """Return the sources that would stop protected tests, and that these do not reach."""
+        if not self._policy.is_protected or not self._assignment.tests:
+            return set()
+        locked_words = collect_words(source.text for source in self._assignment.locked)
+        used = self._policy.select_public(self._test_words | locked_words)
+        return find_runners(own, self._test_classes, used)
+
+    def _find_added_data(self, names: Iterable[str]) -> list[str]:
+        """Return a protected submission's files that a test may read in place of the assignment's.
+
+        A test may list a read-only folder, and `ResourceBundle` prefers `cases_en` to `cases`.
+        """
+        if not (self._policy.is_protected and self._assignment.tests):
+            return []
+        paths = {path: file for file in self._assignment.data for path in file.paths}
+        read_only = [path for path, file in paths.items() if not self._policy.is_writable(file, path)]
+        folders = {f"{_get_top_folder(path)}/" for path in read_only} - {"META-INF/"}
+        bundles = (f"{path.removesuffix(_BUNDLE)}_" for path in read_only if path.endswith(_BUNDLE))
+        prefixes = (*folders, *bundles)
+        return [name for name in names if name not in paths and name.startswith(prefixes)]
+
+    def _is_students_jar(self, name: str) -> bool:
+        is_tool = JUNIT_JAR.fullmatch(name) or name.startswith("hamcrest") or name.endswith("-wrapper.jar")
+        return not is_tool and name not in self._assignment.jars
+
+    def _is_students_test(self, name: str, text: str) -> bool:
+        """Whether a source is a copy of the teacher's tests, or a test that the student wrote."""
+        if name in self._unit_tests:
+            return True
+        declarations = read_declarations(text)
+        if not declarations.imports_junit:
+            return False
+        if not self.tested_names.isdisjoint(declarations.types):  # the teacher's tests need it
+            return False
+        # Students who are asked for tests also write helpers, for which protected tests would refuse them.
+        if self._assignment.faulty:
+            return True
+        return declares_tests(text) or self._runs_protected_tests(text)
+
+    def _runs_protected_tests(self, text: str) -> bool:
+        """Whether a source names a test class, as a suite does. Sending it would stop all tests."""
+        return self._policy.is_protected and not self._test_classes.isdisjoint(find_identifiers(text))
+
+    def _select_supplied_files(
+        self, sources: Mapping[str, str], files: Mapping[str, Content], unlocked: Collection[str]
+    ) -> dict[str, Content]:
+        """Return the assignment's sources and data for a submission that has these sources and files."""
+        supplied: dict[str, Content] = dict(self._provided)
+        for source in self._select_fallback(sources, unlocked):
+            supplied[source.name] = source.text
+        aliases: dict[str, Content] = {}
+        for file, content in self._data:
+            if files.keys().isdisjoint(file.paths):
+                path, *other_paths = file.paths
+                supplied[path] = content
+                aliases |= dict.fromkeys(other_paths, content)
+        file_count = len(files) + len(supplied) + len(self._unit_tests)
+        return self._fit_aliases(aliases, file_count) | supplied
+
+    def _select_fallback(self, sources: Mapping[str, str], unlocked: Collection[str]) -> list[SourceFile]:
+        """Return the fallback sources that are needed, and that the submission does not replace."""
+        declared = collect_types(sources.values())
+        locked = {source.path for source in self._assignment.locked if source.name not in unlocked}
+        candidates = []
+        for source in self._assignment.select(Role.FALLBACK):
+            if source.path in locked or source.types.isdisjoint(declared):
+                candidates.append(source)
+        if not candidates:
+            return []
+        return find_reachable(candidates, self._test_words | collect_words(sources.values()))
+
+    def _fit_aliases(self, aliases: dict[str, Content], file_count: int) -> dict[str, Content]:
+        """Return the data files' further paths; if all are too many, those in folders that the tests name."""
+        limit = self._environment.files_max
+        # An omitted path is not read-only, so under strict tests a submission's size must not decide this.
+        expected_count = self._count_usual_files() if self._policy.is_strict else file_count + len(aliases)
+        if expected_count > limit:
+            unnamed = {path for path in aliases if _get_top_folder(path) not in self._test_words}
+            aliases = omit_files(aliases, unnamed)
+        if file_count + len(aliases) > limit:
+            raise JobError(
+                f"the submission and the assignment have {file_count + len(aliases)} files, and the gateway "
+                f"accepts {limit}: list unused files under `leave_out` in assignment.yml"
+            )
+        return aliases
+
+    def _count_usual_files(self) -> int:
+        """Return the number of the assignment's paths, with room for an ordinary submission."""
+        paths = sum(len(file.paths) for file in self._assignment.data)
+        return paths + len(self._assignment.sources) + len(self._policy.own) + _EXTRA_FILES
+
+    def _build_unit_task(
+        self,
+        kind: TaskKind,
+        files: dict[str, Content],
+        tests: dict[str, Content],
+        runners: set[str],
+        uploads: Uploads,
+    ) -> Task:
+        """Return a task without the student's test runners. Code rules still apply to these."""
+        program = omit_files(files, {self._assignment.source_root + name for name in runners})
+        task = self._assemble_unit_task(program, tests, uploads)
+        # Students see the rules' findings, so these must not come from a job with hidden tests.
+        has_hidden_tests = self._visible is not None and kind is TaskKind.ALL_UNIT_TESTS
+        with_runners = None
+        if runners and self._common.uses is not UNSET and not has_hidden_tests:
+            with_runners = self._assemble_unit_task(files, tests, uploads)
+        return attrs.evolve(task, kind=kind, with_runners=with_runners)
+
+    def _assemble_unit_task(
+        self, files: dict[str, Content], tests: dict[str, Content], uploads: Uploads
+    ) -> Task:
+        policy = self._policy
+        unit = self._environment.unit
+        # The worker guards only the tests' files, so the writable ones go with the program.
+        guarded = omit_files(tests, self._find_writable_paths())
+        writable = omit_files(tests, guarded)
+        unit_tests = UnitTestsAsked(
+            files=guarded, junit=tuple(unit.junit_jars), limits_per_invocation=unit.limits_per_invocation
+        )
+        request = replace(self._unit_common, files=files | writable, unit_tests=policy.apply(unit_tests))
+
+        def review(_wanted: Sequence[int], result: ProgramOutcome) -> ProgramOutcome:
+            return protection.require_analysis(policy, result)
+
+        return Task(request, hash_unit_tests(self._environment, request), uploads, review=review)
+
+    def _find_writable_paths(self) -> set[str]:
+        paths: set[str] = set()
+        if self._policy.writable:
+            for file in self._assignment.data:
+                paths.update(path for path in file.paths if self._policy.is_writable(file, path))
+        return paths
+
+    def _build_case_tasks(
+        self, own: dict[str, Content], supplied: dict[str, Content], uploads: Uploads
+    ) -> Iterator[Task]:
+        """Yield the input/output tests without the secret files, each with the task that has them."""
+        supplied = omit_files(supplied, self._unit_helpers)
+        withheld = self._visible.withheld if self._visible else frozenset()
+        public = omit_files(supplied, withheld)
+        if self._assignment.shown is not None:  # in an exercise, no student has a secret class
+            secret_sources = {name for name in withheld if name.endswith(".java")}
+            supplied = omit_files(supplied, secret_sources)
+        tasks = self._cases.build(own, public, uploads)
+        if public.keys() == supplied.keys():
+            yield from tasks
+            return
+        complete_tasks = self._cases.build(own, supplied, uploads)
+        for task, complete in zip(tasks, complete_tasks, strict=True):
+            yield attrs.evolve(task, complete=complete)
+
+    def _build_unit_options(self) -> RunRequest:
+        options = add_unit_options(self._common, self._environment)
+        junit = self._environment.unit.junit_jars
+        jars = {name: add_upload(data, self._uploads) for name, data in junit.items()}
+        return replace(options, jars={**(options.jars or {}), **jars} or UNSET)
+
+
+def _fingerprint_classes(sources: Iterable[SourceFile]) -> dict[str, str]:
+    """Return the fingerprint of each class's source, by the class's qualified name."""
+    fingerprints = {}
+    for source in sources:
+        for name in read_declarations(source.text).names():
+            fingerprints[name] = fingerprint(source.text)
+    return fingerprints
+
+
+def _find_fixed_data(assignment: Assignment) -> dict[str, bytes]:
+    """Return the data that no submission can replace, by each of its paths."""
+    fixed: dict[str, bytes] = {}
+    for file in assignment.data:
+        if not assignment.can_replace(file):
+            fixed |= dict.fromkeys(file.paths, file.content)
+    return fixed
+
+
+def _get_top_folder(path: str) -> str:
+    return path.partition("/")[0]
+
+
+def _supply_graded_test(assignment: Assignment) -> dict[str, str]:
+    """Return the source of `@GradedTest` if the tests import it and the assignment lacks it."""
+    imports = {name for text in assignment.tests.values() for name in find_imports(text)}
+    sources = {}
+    for package in _GRADED_TEST_PACKAGES:
+        path = f"{package.replace('.', '/')}/GradedTest"
+        is_imported = f"{package}.GradedTest" in imports or f"{package}.*" in imports
+        has_source = any(source.name == f"{path}.java" for source in assignment.sources)
+        has_class = any(f"{path}.class".encode() in jar for jar in assignment.jars.values())
+        if is_imported and not has_source and not has_class:
+            sources[f"{path}.java"] = _GRADED_TEST.format(package=package)
+    return sources

@@ -1,0 +1,43 @@
+"""Computations that run programs in rounds, where each round may depend on the results of the one before."""
+
+from __future__ import annotations
+
+from collections.abc import Generator, Sequence
+from itertools import chain, islice
+from typing import TypeVar
+
+from cluster.teaching.scoring.points.responses import ProgramOutcome
+from cluster.teaching.scoring.tasks.task import Task
+
+T = TypeVar("T")
+
+Rounds = Generator[Sequence[Task], Sequence[ProgramOutcome], T]
+"""Yields tasks that may run at the same time, and receives their results in the same order."""
+
+
+def run_task(task: Task) -> Rounds[ProgramOutcome]:
+    """Run one task, and return its result."""
+    if task.run:
+        return (yield from task.run())
+    (result,) = yield [task]
+    return result
+
+
+def gather(computations: Sequence[Rounds[T]]) -> Rounds[list[T]]:
+    """Run several computations with common rounds, and return their values in order."""
+    values: dict[int, T] = {}
+    # The results for each unfinished computation, by its number; None before its first round.
+    received: dict[int, Sequence[ProgramOutcome] | None] = dict.fromkeys(range(len(computations)))
+    while True:
+        wanted: dict[int, Sequence[Task]] = {}
+        for number, results in received.items():
+            computation = computations[number]
+            try:
+                wanted[number] = next(computation) if results is None else computation.send(results)
+            except StopIteration as end:
+                values[number] = end.value
+        if not wanted:
+            return [values[number] for number in range(len(computations))]
+        all_results = yield list(chain.from_iterable(wanted.values()))
+        unassigned = iter(all_results)
+        received = {number: list(islice(unassigned, len(tasks))) for number, tasks in wanted.items()}

@@ -1,0 +1,106 @@
+"""Decides which parts of a task's result are cached, and assembles a result from such parts.
+
+| key | entry |
+| --- | --- |
+| `Task.key` | a result without runs: that of unit tests, or of a program that did not compile |
+| one of `Task.keys` | the run of one input/output test, so that a changed test reruns no other |
+| `Task.uses_key` | the uses of APIs, which all those runs share |
+
+An inconclusive verdict is never cached, so the next grading tries again.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Mapping, Sequence
+
+from msgspec.structs import replace
+
+from cluster.teaching.scoring.model.verdict import INCONCLUSIVE, PASSED, Verdict
+from cluster.teaching.scoring.points.responses import CaseResult, ProgramOutcome, truncate
+from cluster.teaching.scoring.tasks.result_cache import Kept
+from cluster.teaching.scoring.tasks.task import Task
+
+
+def look_up_result(task: Task, kept: Kept, fresh: Mapping[int, CaseResult]) -> ProgramOutcome | list[int]:
+    """Return the result of a task if all of it is known, else the numbers of the tests that must be run.
+
+    Args:
+        fresh: runs that were just computed, and may be of a kind that is not kept.
+    """
+    whole = kept.get(task.key)
+    if not task.tests:
+        return [] if whole is None else whole
+    if whole is not None:
+        return _fill_runs(task, whole, {})
+    runs = dict(fresh)
+    missing = []
+    for number, key in enumerate(task.keys):
+        run = fresh.get(number) or _look_up_run(kept, key)
+        if run is None:
+            missing.append(number)
+            continue
+        runs[number] = run
+        if task.request.stop and run.verdict not in PASSED:
+            break
+    shared = kept.get(task.uses_key) if task.request.uses else None
+    if missing:
+        return missing
+    return _fill_runs(task, shared or ProgramOutcome(Verdict.OK), runs)
+
+
+def store_result(task: Task, wanted: Sequence[int], result: ProgramOutcome, kept: Kept) -> ProgramOutcome:
+    """Store the cacheable parts of the `wanted` tests' result, and return the result of the whole task."""
+    if task.review:
+        result = task.review(wanted, result)
+    result = truncate(result, keeps_output=task.keeps_output)
+    fresh = dict(zip(wanted, result.runs, strict=False))
+    if not result.runs and _is_conclusive(result):
+        kept.put(task.key, result)
+    if result.runs and result.uses:
+        kept.put(task.uses_key, ProgramOutcome(Verdict.OK, uses=result.uses))
+    for number, run in fresh.items():
+        if run.verdict not in INCONCLUSIVE:
+            kept.put(task.keys[number], ProgramOutcome(run.verdict, runs=(run,)))
+    if not task.tests:
+        return result
+    return _add_cached_runs(task, result, fresh, kept)
+
+
+def _is_conclusive(result: ProgramOutcome) -> bool:
+    if result.verdict in INCONCLUSIVE:
+        return False
+    return all(test.verdict not in INCONCLUSIVE for test in result.unit_tests)
+
+
+def _look_up_run(kept: Kept, key: str) -> CaseResult | None:
+    entry = kept.get(key)
+    return None if entry is None else entry.runs[0]
+
+
+def _add_cached_runs(
+    task: Task, result: ProgramOutcome, fresh: Mapping[int, CaseResult], kept: Kept
+) -> ProgramOutcome:
+    known = look_up_result(task, kept, fresh)
+    if isinstance(known, ProgramOutcome):
+        return replace(known, compilation=result.compilation)
+    runs = {}
+    for number, key in enumerate(task.keys):
+        if run := _look_up_run(kept, key):
+            runs[number] = run
+    runs.update(fresh)
+    return _fill_runs(task, result, runs)
+
+
+def _fill_runs(task: Task, result: ProgramOutcome, runs: Mapping[int, CaseResult]) -> ProgramOutcome:
+    """Return a result with a run for each test; one that was not run says why."""
+    absent = CaseResult(_choose_absent_verdict(result, has_runs=bool(runs)))
+    return replace(result, runs=tuple(runs.get(number, absent) for number in range(len(task.tests))))
+
+
+def _choose_absent_verdict(result: ProgramOutcome, *, has_runs: bool) -> Verdict:
+    """Return the verdict of a test that has no run."""
+    if result.verdict in INCONCLUSIVE:  # the cluster failed, so the test must not count as failed
+        return result.verdict
+    if has_runs or result.verdict in PASSED:  # an earlier test stopped the job
+        return Verdict.NOT_RUN
+    return result.verdict  # the program never started, as after a compile error

@@ -1,0 +1,107 @@
+"""Runs the task of unit tests, and runs it again where its result calls for another request.
+
+| result | next request |
+| --- | --- |
+| a submitted class has the name of another that the tests see | names the classes that students write |
+| unchanged starter code uses a forbidden API | has these files as the teacher's |
+| the student's code uses a forbidden API | replaces the uses by stubs, so that the other tests run |
+
+Only such a submission needs a worker that knows these fields, so grading goes on during an update.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+
+import attrs
+from msgspec import UNSET
+from msgspec.structs import replace
+
+from cluster.api.schemas import RunRequest
+from cluster.teaching.scoring.model.assignment import Environment, SourceFile
+from cluster.teaching.scoring.points import protection
+from cluster.teaching.scoring.points.java_names import collect_types
+from cluster.teaching.scoring.points.responses import ProgramOutcome, Reason
+from cluster.teaching.scoring.tasks.rounds import Rounds, run_task
+from cluster.teaching.scoring.tasks.starter_code import StarterCode
+from cluster.teaching.scoring.tasks.task import Task, hash_json, omit_files, select_sources
+
+_REVISION = 2
+"""Part of the key of unit tests' results. Those of release 0.3.0 may count a test whose class failed."""
+
+
+def hash_unit_tests(environment: Environment, request: RunRequest) -> str:
+    """Return the cache key of a request with unit tests."""
+    return hash_json([environment.identity, _REVISION, request])
+
+
+@attrs.frozen
+class UnitRunner:
+    """Runs tasks under one policy."""
+
+    _environment: Environment
+    _policy: protection.Policy
+    _starter: StarterCode
+
+    def run(self, task: Task) -> Rounds[ProgramOutcome]:
+        """Return the result that counts. A task without unit tests runs as it is."""
+        result = yield from self._run_with_names(task)
+        tests = task.request.unit_tests
+        if isinstance(tests, bool) or not result.unverified:
+            return result
+
+        excused: list[Reason] = []
+        while unchanged := self._find_excusable_files(task, result):
+            for reason in result.unverified or ():
+                if reason.file in unchanged:
+                    excused.append(replace(reason, allowed=True, is_starter=True))
+            originals = {original.name: original.text for original in unchanged.values()}
+            tests = replace(tests, files={**originals, **(tests.files or {})})
+            files = omit_files(task.request.files or {}, unchanged)
+            task = self._vary(task, replace(task.request, files=files, unit_tests=tests))
+            result = yield from self._run_with_names(task)
+        result = self._mark_starter(task, result)
+
+        if self._environment.forbidden_stubs and self._policy.needs_stubs(result):
+            tests = replace(tests, on_forbidden="stub")
+            task = self._vary(task, replace(task.request, unit_tests=tests))
+            result = yield from self._run_with_names(task)
+            result = self._mark_starter(task, result)
+
+        if not excused:
+            return result
+        remaining = result.unverified or ()
+        return replace(result, unverified=(*remaining, *excused))
+
+    def _find_excusable_files(self, task: Task, result: ProgramOutcome) -> Mapping[str, SourceFile]:
+        """Return the originals of the submitted files whose forbidden uses the teacher wrote."""
+        if not self._policy.is_protected or self._policy.is_strict:
+            return {}
+        sources = select_sources(task.request.files)
+        unchanged = self._starter.find_unchanged(sources, result.unverified or ())
+        if len(unchanged) == len(sources):  # a request needs a program
+            return {}
+        return unchanged
+
+    def _mark_starter(self, task: Task, result: ProgramOutcome) -> ProgramOutcome:
+        if not result.unverified:
+            return result
+        sources = select_sources(task.request.files)
+        reasons = self._starter.mark(sources, result.unverified, has_errors=result.has_compile_errors)
+        return replace(result, unverified=reasons)
+
+    def _run_with_names(self, task: Task) -> Rounds[ProgramOutcome]:
+        """Run a task. If its classes clash with others, run it again with the students' classes named."""
+        first = yield from run_task(task)
+        tests = task.request.unit_tests
+        if isinstance(tests, bool) or tests.submitted_classes is not UNSET:
+            return first
+        if not protection.find_clashes(first):
+            return first
+        named = replace(task.request, unit_tests=self._policy.name_classes(tests))
+        (second,) = yield [self._vary(task, named)]
+        declared = collect_types(select_sources(task.request.files).values())
+        return protection.settle_clashes(self._policy, declared, first, second)
+
+    def _vary(self, task: Task, request: RunRequest) -> Task:
+        return attrs.evolve(task, request=request, key=hash_unit_tests(self._environment, request))

@@ -1,0 +1,69 @@
+"""The empty folders with which programs start."""
+
+import pytest
+
+from cluster.teaching.assignments.steps.output_folders import add_output_folders, review_output_folders
+from tests.support.fake_solution import finish, prepare
+
+SETTING = "output_file: reports/plan.txt"
+KEPT = {"reports/.gitkeep": ""}
+
+
+def write_anyway(_case, files):
+    files["reports/plan.txt"] = b"30"
+
+
+def need_folder(case, files):
+    if "reports/" in files:
+        write_anyway(case, files)
+
+
+def create_folder(case, files):
+    if "reports/" not in files:
+        write_anyway(case, files)
+
+
+def announce_folder(case, files):
+    write_anyway(case, files)
+    return b"exists" if "reports/" in files else b"30"
+
+
+@pytest.mark.parametrize(
+    ("program", "files", "settings", "folders"),
+    [
+        (None, KEPT, SETTING, ("reports",)),
+        (None, {"reports/plan.txt": "30"}, SETTING, ("reports",)),
+        (None, {"reports/table.txt": ""}, SETTING, ()),
+        (None, KEPT, f"{SETTING}\nleave_out: [reports]", ()),
+        (write_anyway, KEPT, SETTING, ("reports",)),
+        (write_anyway, {}, SETTING, ()),
+        (need_folder, {}, SETTING, ("reports",)),
+        (create_folder, KEPT, SETTING, ()),
+        (announce_folder, KEPT, "output_file: [reports/plan.txt, stdout]", ()),
+        (need_folder, KEPT, "", ("reports",)),
+        (write_anyway, KEPT, "", ()),
+    ],
+)
+def test_a_folder_exists_as_in_the_assignment_unless_the_solution_needs_the_opposite(
+    tmp_path, program, files, settings, folders
+):
+    assignment, solution = prepare(tmp_path, program, files | {"1.in": "reports", "1.out": "30"}, settings)
+    assert finish(add_output_folders(assignment, solution)).output_folders == folders
+
+
+@pytest.mark.parametrize(
+    ("program", "files", "folders", "warns"),
+    [
+        (write_anyway, KEPT, ("reports",), True),
+        (need_folder, KEPT, ("reports",), False),
+        (None, KEPT, ("reports",), True),
+        (None, {}, (), False),
+        (write_anyway, {"reports/plan.txt": "given"}, (), False),
+    ],
+)
+def test_an_empty_folder_that_no_solution_needs_gets_a_warning(tmp_path, program, files, folders, warns):
+    assignment, solution = prepare(tmp_path, program, files | {"1.in": "20", "1.out": "30"}, SETTING)
+    assignment = finish(add_output_folders(assignment, solution))
+    assignment = finish(review_output_folders(assignment, solution))
+    assert assignment.output_folders == folders
+    assert ("if students must create it" in "".join(assignment.warnings)) == warns

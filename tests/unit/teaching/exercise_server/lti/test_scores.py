@@ -1,0 +1,49 @@
+"""Scores, and the messages in the responses of platforms."""
+
+import json
+
+import pytest
+
+from cluster.teaching.exercise_server.lti.http_client import FetchResponse
+from cluster.teaching.exercise_server.lti.scores import (
+    CANVAS_SUBMISSION,
+    MESSAGE_MAX,
+    describe_response,
+    encode_score,
+)
+from cluster.teaching.exercise_server.store.lti import ClaimedGrade
+
+PLAIN = {"content-type": "text/plain; charset=utf-8"}
+
+
+@pytest.mark.parametrize(
+    ("body", "headers", "expected"),
+    [
+        pytest.param(
+            b'{"errors": {"type": "bad_request", "message": "Too old"}}', {}, "Too old", id="Canvas"
+        ),
+        pytest.param(b'{"errors": [{"message": "Not found"}]}', {}, "Not found", id="Canvas' list"),
+        pytest.param(b'{"error": "signature_error"}', {}, "signature_error", id="Sakai"),
+        pytest.param(b'{"timestamp": ["Not later"]}', {}, "Not later", id="Open edX"),
+        pytest.param(b'{"reason": "No item", "request": {"url": "/a"}}', {}, "No item", id="Moodle"),
+        pytest.param(b"[]", {}, "Phrase", id="Moodle's status line"),
+        pytest.param(b'{"error": "invalid_client", "error_description": "No key"}', {}, "No key", id="OAuth"),
+        pytest.param(b"Rate\r\n\x1b\x00 limit \xff", PLAIN, "Rate limit \ufffd", id="text"),
+        pytest.param(b"<html>Bad gateway</html>", {"content-type": "text/html"}, "Phrase", id="HTML"),
+        pytest.param(b"[" * 100_000, {}, "Phrase", id="deep"),
+        pytest.param(b"x" * 100_000, PLAIN, "x" * (MESSAGE_MAX - 1) + "…", id="long"),
+    ],
+)
+def test_a_response_is_described_with_the_message_of_the_platform(body, headers, expected):
+    assert describe_response(FetchResponse(400, body, headers, "Phrase")) == f"status 400: {expected}"
+
+
+def test_a_score_without_points_clears_the_cell():
+    grade = ClaimedGrade(1, "item", "issuer", "tool", "ann", "u1", None, 2.0, 0.0, 5.0, None, 0, 0.0)
+    assert json.loads(encode_score(grade, 1.5, is_new_submission=grade.is_new_submission)) == {
+        "userId": "u1",
+        "timestamp": "1970-01-01T00:00:01.500+00:00",
+        "activityProgress": "Initialized",
+        "gradingProgress": "NotReady",
+        CANVAS_SUBMISSION: {"new_submission": False},
+    }

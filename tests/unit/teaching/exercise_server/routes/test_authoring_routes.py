@@ -1,0 +1,245 @@
+"""Folders are read by bounded child processes, and only for a tenant that is no crowd."""
+
+import base64
+import json
+import os
+import resource
+import tempfile
+from pathlib import Path
+
+import msgspec
+import pytest
+
+from twisted.internet.error import ProcessTerminated
+
+from cluster.api import authoring as api
+from cluster.api import reader_messages as messages
+from cluster.config import GatewaySettings
+from cluster.teaching.exercise_server.readers.pool import PROCESSES_MAX, TASKS_MAX, WALL_S
+from cluster.teaching.scoring.published.version import encode_version
+from tests.support.deferreds import assert_no_result
+from tests.support.exercise_world import ExerciseWorld, build_version, describe_publication
+from tests.support.fake_gateway import Gateway
+from tests.support.problem_packages import icpc
+from tests.support.readers import SilentProcess, attach_readers
+
+TESTS = {"1.in": "1", "1.out": "2"}
+SECRET = "a-secret-of-the-gateway"
+POM = "<project><modelVersion>4.0.0</modelVersion><groupId>a</groupId><artifactId>b</artifactId>%s</project>"
+LIBRARY = "<dependency><groupId>a.b</groupId><artifactId>json</artifactId><version>1</version>%s</dependency>"
+
+
+@pytest.fixture
+def world(tmp_path, monkeypatch):
+    monkeypatch.setattr(tempfile, "tempdir", str(tmp_path))
+    world = ExerciseWorld()
+    world.started = attach_readers(world.gateway)
+    return world
+
+
+@pytest.fixture
+def silent(world):
+    world.started = attach_readers(world.gateway, SilentProcess)
+    yield world
+    world.gateway.clock.advance(WALL_S)  # ends the requests that still wait
+
+
+def describe(files=TESTS, name="new", **fields):
+    return {"name": name, "folder": {"name": "task", "files": files}, **fields}
+
+
+@pytest.mark.parametrize(
+    ("settings", "headers", "status"),
+    [
+        ({}, {}, 200),
+        ({"allow_anonymous": True}, {}, 403),
+        ({"public_url": "https://java.example.org"}, {}, 403),
+        ({"trusted_proxies": ("127.0.0.1",)}, {}, 403),
+        ({}, {"X-Forwarded-For": "192.0.2.1"}, 403),
+        ({"cors_origins": ("*",)}, {"Origin": "https://other.example"}, 403),
+    ],
+)
+def test_without_tokens_only_a_private_gateway_reads_folders_or_returns_them(settings, headers, status):
+    gateway = Gateway(GatewaySettings(**settings))
+    headers = {"Content-Type": "application/json", **headers}
+    assert gateway.fetch("GET", api.AUTHORING, headers=headers)[0].code == status
+    paths = (api.FOLDERS, api.SETTINGS, api.STATEMENTS, api.PUBLICATIONS, api.ARCHIVES)
+    responses = [gateway.fetch("POST", path, data=b"{}", headers=headers)[0] for path in paths]
+    responses.append(gateway.fetch("GET", f"/v1/exercises/{'e' * 32}/files", headers=headers)[0])
+    assert {each.code == 403 for each in responses} == {status == 403}
+
+
+@pytest.mark.parametrize(
+    ("body", "status", "words"),
+    [
+        (describe({"../a": ""}), 422, "leaves the folder"),
+        (describe(dict.fromkeys(map(str, range(2001)), "")), 413, "2000 files"),
+        (describe(name="twice"), 409, "already"),
+        (describe(name="twice", revision=f"{'0' * 32}.1"), 409, "somebody has published version 1"),
+        (describe(revision=f"{'0' * 32}.1"), 409, "any more"),
+    ],
+)
+def test_publication_is_refused_before_a_reader_starts(silent, body, status, words):
+    found, problem = silent.call("POST", api.PUBLICATIONS, "ann", body)
+    assert (found, words in problem["detail"], silent.started) == (status, True, [])
+
+
+def test_checks_wait_in_turns_within_a_quota_and_delay_nobody_else(silent):
+    waiting = [silent.send("POST", api.PUBLICATIONS, "ann", describe()) for _ in range(TASKS_MAX // 2)]
+    assert silent.call("POST", api.PUBLICATIONS, "ann", describe())[0] == 503
+    waiting.append(silent.send("POST", api.PUBLICATIONS, "bob", describe()))
+    assert len(silent.started) == PROCESSES_MAX
+    for each in waiting:
+        assert_no_result(each)
+    silent.send("POST", api.SETTINGS, "ann", {"text": ""})
+    assert len(silent.started) == PROCESSES_MAX + 1
+    assert silent.submit(silent.first)[0] == 202
+    assert silent.started[0].environment.keys() <= {"PYTHONPATH", "LD_LIBRARY_PATH"}
+
+
+def test_slow_reader_is_killed_and_its_private_directory_deleted(silent):
+    sent = silent.send("POST", api.PUBLICATIONS, "ann", describe())
+    (process,) = silent.started
+    assert Path(process.directory).stat().st_mode & 0o077 == 0
+    silent.gateway.clock.advance(WALL_S)
+    status, problem = silent.read(sent)
+    assert (status, f"{WALL_S} s" in problem["detail"]) == (422, True)
+    assert (process.has_ended, Path(process.directory).exists()) == (True, False)
+
+
+def test_reader_that_exceeds_a_limit_gives_a_message_and_frees_its_turn(silent):
+    sent = [silent.send("POST", api.PUBLICATIONS, "ann", describe()) for _ in range(PROCESSES_MAX + 1)]
+    silent.started[0].end(ProcessTerminated(signal=9))
+    status, problem = silent.read(sent[0])
+    assert (status, "CPU time" in problem["detail"], len(silent.started)) == (422, True, PROCESSES_MAX + 1)
+
+
+def test_program_of_a_check_is_the_tenants_and_has_a_queue_of_its_own(silent):
+    silent.send("POST", api.PUBLICATIONS, "ann", describe())
+    request = json.dumps({"source": "class A { }"}).encode()
+    silent.started[0].protocol.outReceived(messages.encode_message(messages.NeedRun(request, ())))
+    (arrived,) = silent.list_waiting()
+    assert (arrived.owner, arrived.tenant != "ann") == ("ann", True)
+
+
+def test_preview_names_images_by_their_paths_and_escapes_scripts(world):
+    body = {"markdown": "![a](img/a.png) ![b](b.png) <script>x</script>", "paths": ["img/a.png"]}
+    _status, preview = world.call("POST", api.STATEMENTS, "ann", body)
+    assert 'data-attachment="img/a.png" data-type="image/png"' in preview["html"]
+    assert "<script" not in preview["html"]
+    assert "names b.png" in preview["warnings"][-1]
+
+
+@pytest.mark.exhaustive
+def test_template_is_opened_with_its_roles_and_survives_a_download(world):
+    _status, opened = world.call("POST", api.FOLDERS, "ann", {"template": "junit", "name": "stack"})
+    assert (opened["settings_file"], opened["statement_file"]) == ("assignment.yml", "README.md")
+    assert {"test", "student", "solution"} <= {each["role"] for each in opened["roles"]}
+    _response, packed = world.gateway.result(
+        world.send("POST", api.ARCHIVES, "ann", {"folder": opened["folder"]})
+    )
+    assert (
+        world.call(
+            "POST", api.FOLDERS, "ann", {"name": "stack", "archive": base64.b64encode(packed).decode()}
+        )[1]
+        == opened
+    )
+
+
+@pytest.mark.exhaustive
+def test_problem_package_is_checked(world):
+    sent = world.send("POST", api.PUBLICATIONS, "ann", describe(icpc(), dry_run=True))
+    world.respond()
+    _status, body = world.read(sent)
+    assert body.get("detail") is None
+    assert [test["hidden"] for test in body["report"]["tests"]] == [True]
+
+
+@pytest.mark.exhaustive
+@pytest.mark.parametrize(
+    "files",
+    [
+        {"assignment.yml": "solution: ../../../host"},
+        {"assignment.yml": "solution: .."},
+        {"assignment.yml": "solution: ../../scratch"},
+        {"README.md": "![](../../../host/A.java)"},
+        {"assignment.yml": "style: {config: ../../../host/A.java}"},
+        {"pom.xml": POM % "<packaging>pom</packaging><modules><module>../../../host</module></modules>"},
+        {"pom.xml": POM % "<parent><relativePath>../../../host/pom.xml</relativePath></parent>"},
+        {
+            "settings.gradle": "include 'a'\nproject(':a').projectDir = file('../../../host')",
+            "build.gradle": "",
+        },
+        {"build.gradle": "apply from: '../../../host/A.java'"},
+        {".classpath": '<classpath><classpathentry kind="lib" path="../../../host/A.java"/></classpath>'},
+    ],
+    ids=lambda files: "".join(files.values())[-40:],
+)
+def test_path_outside_shows_nothing_of_the_gateway_not_even_what_exists(world, tmp_path, files):
+    def check():
+        sent = world.send("POST", api.PUBLICATIONS, "ann", describe(TESTS | files, dry_run=True))
+        programs = repr(world.list_waiting())
+        world.respond()
+        status, body = world.read(sent)
+        assert SECRET not in programs
+        return status, body.get("detail") or body["report"]
+
+    without = check()
+    (tmp_path / "host").mkdir()
+    (tmp_path / "host/A.java").write_text(f'class A {{ String a = "{SECRET}"; }}')
+    (tmp_path / "host/pom.xml").write_text(POM % f"<dependencies>{LIBRARY % SECRET}</dependencies>")
+    assert check() == without
+    assert str(tmp_path) not in str(without)
+    assert [each.name for each in tmp_path.iterdir()] == ["host"]
+    assert (without[0], "outside" in without[1]) == (422, True)
+
+
+@pytest.mark.exhaustive
+@pytest.mark.parametrize(
+    "files",
+    [
+        {"assignment.yml": "dependencies: ['a.b:json:1']"},
+        {"pom.xml": POM % f"<dependencies>{LIBRARY % '<scope>runtime</scope>'}</dependencies>"},
+    ],
+    ids=["setting", "Maven"],
+)
+def test_missing_library_gets_its_remedies(world, files):
+    status, problem = world.call("POST", api.PUBLICATIONS, "ann", describe(TESTS | files))
+    assert status == 422
+    for words in ("a.b:json:1 is missing", "folder `lib`", "javacluster publish"):
+        assert words in problem["detail"]
+
+
+@pytest.mark.exhaustive
+def test_native_validator_is_refused(world):
+    files = {
+        "problem.yaml": "validation: custom",
+        "data/secret/1.in": "1",
+        "data/secret/1.ans": "2",
+        "output_validators/check/check.py": "exit(42)",
+    }
+    status, problem = world.call("POST", api.PUBLICATIONS, "ann", describe(files))
+    assert (status, "validator in Java" in problem["detail"]) == (422, True)
+
+
+def test_version_that_is_published_during_a_check_is_not_overwritten(silent):
+    sent = silent.send(
+        "POST", api.PUBLICATIONS, "ann", describe(name="twice", revision=f"{silent.exercise['id']}.1")
+    )
+    silent.call("POST", "/v1/exercises", "ann", describe_publication())
+    report = api.CheckReport("", 0, False, "", (), (), (), "", (), (), (), ())
+    checked = msgspec.msgpack.encode(messages.CheckedFolder(encode_version(build_version()), report))
+    silent.started[0].protocol.outReceived(messages.encode_message(messages.Done(checked)))
+    status, problem = silent.read(sent)
+    assert (status, problem["path"]) == (409, "$.revision")
+    assert silent.call("GET", silent.path, "ann")[1]["version"] == 2
+
+
+@pytest.mark.exhaustive
+def test_reader_has_limits_and_the_lowest_priority(world):
+    sent = world.send("POST", api.PUBLICATIONS, "ann", describe(TESTS | {"solution/A.java": "class A { }"}))
+    pid = world.started[0].pid
+    limits = [resource.prlimit(pid, kind)[1] for kind in (resource.RLIMIT_CPU, resource.RLIMIT_AS)]
+    assert (*limits, os.getpriority(os.PRIO_PROCESS, pid)) == (messages.CPU_S, messages.MEMORY_BYTES, 19)
+    world.gateway.clock.advance(WALL_S)
+    assert (world.read(sent)[0], Path(f"/proc/{pid}").exists()) == (422, False)

@@ -1,0 +1,211 @@
+"""The program in a submission, as students pack it."""
+
+from __future__ import annotations
+
+import os
+from collections.abc import Mapping
+from pathlib import Path
+
+import pytest
+
+from cluster.teaching.class_grading.students.submissions import submissions_in
+from cluster.teaching.scoring.files import contents, trees
+from cluster.teaching.scoring.files.contents import contents_of
+from tests.support.grading_course import FULL, TESTS
+from tests.support.grading_files import made
+from tests.support.grading_submissions import BANK, folder, read_zip
+from tests.support.zips import zip_bytes
+
+
+def test_a_students_copy_of_the_assignments_data_counts_towards_no_limit(command, tmp_path, monkeypatch):
+    monkeypatch.setattr("cluster.teaching.scoring.files.contents.TOTAL_MAX", 1000)
+    copies = {f"{folder}/words.txt": "a" * 2000 for folder in ("task", "class/ann")}
+    own = {f"class/bo/{number}.txt": "b" * 2000 for number in range(5)}
+    sources = {"task/Checks.java": TESTS, "class/ann/Bank.java": FULL, "class/bo/Bank.java": FULL}
+    made(tmp_path, **copies, **own, **sources)
+    rows = [line.split(maxsplit=3) for line in command("task", "class").stdout.splitlines()]
+    assert ["ann", "2/2", "2/2"] in rows
+    remark = "0.txt, 1.txt, 2.txt, ... were left out: there are too many data files, or too large ones"
+    assert ["bo", "2/2", "2/2", remark] in rows
+
+
+def test_what_systems_and_tools_add_is_left_out(tmp_path: Path) -> None:
+    found = read_zip(
+        {
+            "P/src/Bank.java": BANK,
+            "P/src/module-info.java": "module p { }",
+            "P/src/test/java/OwnTest.java": "class OwnTest { }",
+            "P/accounts.csv": "ann,3",
+            "P/report.pdf": b"%PDF",
+            "P/bin/Bank.class": b"\xca\xfe",
+            "P/.idea/workspace.xml": "<x/>",
+            "__MACOSX/P/src/._Bank.java": b"\0\5",
+            "P/.DS_Store": b"\0",
+        },
+        tmp_path,
+    )
+    assert (list(found.sources), found.data) == (["Bank.java"], {"accounts.csv": b"ann,3"})
+
+
+@pytest.mark.parametrize(
+    ("encoding", "noted"),
+    [("utf-8", False), ("utf-8-sig", False), ("utf-16", False), ("utf-16-le", False), ("cp1252", True)],
+)
+def test_sources_are_read_as_editors_saved_them(tmp_path: Path, encoding: str, noted: bool) -> None:
+    text = 'public class Bank {\r\n  String s = "Grüße";\r\n}\r\n'
+    found = read_zip({"Übung 1.java": text.encode(encoding)}, tmp_path)
+    assert found.sources == {"Bank.java": text.replace("\r\n", "\n")}
+    assert bool(found.notes) == noted
+
+
+@pytest.mark.parametrize(("age", "counts"), [(0, "whole"), (-1e6, "whole"), (1e6, "single")])
+def test_a_single_source_beside_its_project_is_no_newer_version(
+    tmp_path: Path, age: float, counts: str
+) -> None:
+    """The copy may be from before, or a later correction; the project stays whole."""
+    cart = "public class Cart { Bank bank; } //"
+    files = {
+        "shop/src/Bank.java": BANK,
+        "shop/src/Cart.java": f"{cart} whole",
+        "x/Cart.java": f"{cart} single",
+    }
+    folder(tmp_path / "s", files)
+    for name in files:
+        os.utime(tmp_path / "s" / name, (1.5e9, 1.5e9 + (age + 1 if name.startswith("x") else 0)))
+    found = contents_of(trees.tree_of(tmp_path / "s"))
+    assert found.sources == {"Bank.java": BANK, "Cart.java": f"{cart} {counts}"}
+    assert len(found.notes) == 1
+
+
+@pytest.mark.parametrize("place", ["src/a.csv", "src/main/resources/a.csv"])
+def test_data_lies_where_the_program_looks_for_it(tmp_path: Path, place: str) -> None:
+    """A development environment starts it in the project's folder, others where its classes are."""
+    source = (
+        f"{place.partition('resources')[0].rpartition('/')[0]}{'/java' if 'main' in place else ''}/Bank.java"
+    )
+    named = f'{BANK} class Places {{ String data = "{place}"; }}'
+    for text, expected in ((BANK, ["a.csv"]), (named, sorted(["a.csv", place]))):
+        found = read_zip({f"Shop/{source}": text, f"Shop/{place}": "ann,3"}, tmp_path)
+        assert sorted(found.data) == expected
+
+
+def test_an_old_encoding_of_many_sources_is_reported_once(tmp_path: Path) -> None:
+    found = read_zip(
+        {f"{name}.java": f"class {name} {{ }} // ü".encode("cp1252") for name in "ABCD"}, tmp_path
+    )
+    assert found.notes == ("A.java, B.java, C.java, ... are not UTF-8, and were read as Windows-1252",)
+
+
+@pytest.mark.parametrize(
+    ("text", "notes"),
+    [
+        ("für", [f"{name}/text.html is not UTF-8, and was read as Windows-1252" for name in "ab"]),
+        (
+            "class A { } // für",
+            [
+                "a/text.html, b/text.html are not UTF-8, and were read as Windows-1252",
+                "the source was typed into the platform's text field",
+            ],
+        ),
+    ],
+)
+def test_encoding_notes_of_online_texts_are_merged_only_if_they_have_a_class(text, notes, tmp_path) -> None:
+    found = read_zip({f"{name}/text.html": text.encode("cp1252") for name in "ab"}, tmp_path)
+    assert list(found.notes[:2]) == notes
+
+
+def test_copies_and_earlier_versions_do_not_count(tmp_path: Path) -> None:
+    old, new = tmp_path / "s/v1/Bank.java", tmp_path / "s/v2/Bank.java"
+    files = {"s/v1/Bank.java": BANK, "s/v1/Old.java": "class Old { }", "s/v2/Bank.java": BANK + "// new"}
+    folder(tmp_path, {**files, "s/v2/Bank - Kopie.java": BANK, "s/v2/Bank (1).java": BANK})
+    for path in (tmp_path / "s").rglob("*.java"):
+        os.utime(path, (1e9, 2e9 if "v2" in path.parts else 1e9))
+    assert old.exists()
+    assert new.exists()
+    found = contents_of(trees.tree_of(tmp_path / "s"))
+    assert found.sources == {"Bank.java": BANK + "// new"}
+    assert len(found.notes) == 3
+
+
+def test_zip_files_in_a_submission_are_bounded_together(
+    tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    inner = zip_bytes({"Bank.java": BANK})
+    files = {f"{number}.zip": inner for number in range(3)}
+    monkeypatch.setattr(contents, "ARCHIVES_BYTES_MAX", 3 * len(inner))
+    assert read_zip(files, tmp_path).sources
+    monkeypatch.setattr(contents, "ARCHIVES_BYTES_MAX", 3 * len(inner) - 1)
+    with pytest.raises(trees.Unreadable, match="the zip files have more than"):
+        read_zip(files, tmp_path)
+
+
+def test_few_zip_files_are_opened(tmp_path: Path) -> None:
+    inner = zip_bytes({f"{number}.zip": zip_bytes({"a": "a"}) for number in range(contents.ARCHIVES_MAX)})
+    with pytest.raises(trees.Unreadable, match="more than 20 zip files"):
+        read_zip({"all.zip": inner}, tmp_path)
+
+
+def test_sizes_are_bounded(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+    with pytest.raises(trees.Unreadable, match="larger than 2 MiB"):
+        read_zip({"A.java": " " * (contents.SOURCE_MAX + 1)}, tmp_path)
+    monkeypatch.setattr(trees, "ENTRIES_MAX", 2)
+    with pytest.raises(trees.Unreadable, match="more than 2 files"):
+        read_zip(dict.fromkeys("abc", ""), tmp_path)
+    (tmp_path / "bad.zip").write_bytes(b"PK\3\4 no zip")
+    with pytest.raises(trees.Unreadable, match=r"bad\.zip: this zip file"):
+        trees.tree_of(tmp_path / "bad.zip")
+
+
+@pytest.mark.parametrize(
+    ("files", "why"),
+    [
+        ({"a.docx": "x", "b.txt": "x"}, "there is no Java source, only a.docx, b.txt"),
+        ({"Bank.class": "x"}, "there is no Java source, only what the compiler made of it: Bank.class"),
+        (
+            {"a.zip": zip_bytes({"out/Bank.class": "x"})},
+            "there is no Java source, only what the compiler made of it: a/out/Bank.class",
+        ),
+        ({"bank.rar": "x"}, "there is no Java source; bank.rar is no zip file, and was not unpacked"),
+        ({"a.zip": zip_bytes({})}, "there is no file"),
+    ],
+)
+def test_who_hands_in_no_source_is_reported_what_came(
+    tmp_path: Path, files: Mapping[str, str | bytes], why: str
+) -> None:
+    (found,) = submissions_in([folder(tmp_path / "ann_1_assignsubmission_file", files)])
+    assert contents_of(found.files).trouble == why
+
+
+def test_an_upload_that_failed_is_reported(tmp_path: Path) -> None:
+    (found,) = submissions_in([folder(tmp_path / "ann", {"bank.zip": ""})])
+    with pytest.raises(trees.Unreadable, match=r"bank\.zip is empty: the upload may have failed"):
+        contents_of(found.files)
+
+
+def test_an_ending_that_windows_hides_does_not_matter(tmp_path: Path) -> None:
+    found = read_zip({"Bank.java.txt": BANK, "Line.java.txt": "class Line { }", "notes.txt": "x"}, tmp_path)
+    assert sorted(found.sources) == ["Bank.java", "Line.java"]
+    assert sorted(found.data) == ["notes.txt"]
+
+
+def test_two_spellings_of_a_path_give_one_data_file(tmp_path):
+    files = {"Bank.java": BANK, "a/b.txt": "1", "a\\b.txt": "1", ".\\.\\a\\b.txt": "1"}
+    assert contents_of(trees.tree_of(folder(tmp_path, files))).data == {"a/b.txt": b"1"}
+
+
+def test_data_file_whose_name_has_too_many_bytes_is_left_out(tmp_path):
+    found = read_zip({"Bank.java": BANK, "é" * 128: "1", "é" * 127: "2"}, tmp_path)
+    assert found.data == {"é" * 127: b"2"}
+    assert found.notes[0].endswith("or is too long")
+
+
+@pytest.mark.parametrize(("exact", "variant"), [("a/b.txt", "a\\b.txt"), ("\u00e9.txt", "e\u0301.txt")])
+def test_exact_spelling_of_a_path_wins_with_a_note(tmp_path, exact, variant):
+    found = contents_of(trees.tree_of(folder(tmp_path, {"Bank.java": BANK, exact: "30", variant: "0"})))
+    assert found.data == {exact: b"30"}
+    assert found.notes[0].endswith(f"was left out: {exact} has the same path in the program")
+
+
+def test_the_build_files_of_several_modules_get_no_note(tmp_path):
+    files = {"a/src/main/java/Bank.java": BANK, "b/src/main/java/Till.java": "class Till { }"}
+    assert read_zip(files | {"a/pom.xml": "a", "b/pom.xml": "b"}, tmp_path).notes == ()

@@ -1,0 +1,89 @@
+"""Code rules read the uses from the results of the tests, and scan bytecode only without a report."""
+
+import msgspec
+import pytest
+
+from cluster.teaching.scoring.model.assignment import Assignment, Case, Environment, Role, SourceFile
+from cluster.teaching.scoring.model.settings import JavaSettings, RuleSettings, Settings
+from cluster.teaching.scoring.model.submission import Contents
+from cluster.teaching.scoring.parts.rules.code_rules import RuleScorer
+from cluster.teaching.scoring.parts.rules.equivalents import find_equivalents
+from cluster.teaching.scoring.points.responses import CaseResult, ProgramOutcome
+from cluster.teaching.scoring.points.rubric import Item, Rubric
+from cluster.teaching.scoring.tasks.requests import Requests
+from cluster.teaching.scoring.tasks.result_cache import InMemory
+from cluster.teaching.scoring.tasks.task_results import look_up_result, store_result
+from cluster.wire.uses import ApiUse, UseReport
+
+RULES = (RuleSettings("java.util", allow="java.util.Scanner", penalty=2),)
+GIVEN = SourceFile("Given.java", "Given.java", "class Given { }", frozenset({"Given"}), Role.PROVIDED, "")
+ASSIGNMENT = Assignment("", Settings(rules=RULES), "", (GIVEN,), cases=(Case("1", (), b"", b""),))
+PROGRAM = Contents({"Main.java": "class Main { }"}, {}, ())
+LIST = ApiUse("java.util", "java.util.ArrayList", "add", "Main.java", 3)
+SCANNER = ApiUse("java.util", "java.util.Scanner", "next", "Main.java", 4)
+
+
+def environment(*, reports_uses=True):
+    return Environment(JavaSettings(), "", 100, reports_uses=reports_uses)
+
+
+def score(*results, items=()):
+    """Return the part, or the tasks of a further round."""
+    try:
+        return next(RuleScorer(Rubric(ASSIGNMENT, items), environment()).score(PROGRAM, results))
+    except StopIteration as end:
+        return end.value
+
+
+def test_the_tests_job_asks_for_uses_only_if_the_gateway_accepts_the_field():
+    (task,), _notes = Requests(ASSIGNMENT, environment()).tasks(PROGRAM)
+    uses = task.request.uses
+    assert (uses.apis, uses.provided, uses.optional) == (("java.util",), ("Given.java",), True)
+    (task,), _notes = Requests(ASSIGNMENT, environment(reports_uses=False)).tasks(PROGRAM)
+    assert task.request.uses is msgspec.UNSET
+
+
+def test_reported_uses_need_no_further_job():
+    part = score(ProgramOutcome("ok", uses=UseReport((LIST, SCANNER))))
+    assert part.points == -2
+    assert [each.describe() for each in part.findings] == ["Main.java:3: java.util.ArrayList is not allowed"]
+
+
+def test_a_use_that_only_the_job_with_hidden_tests_has_costs_points_and_shows_no_line():
+    hidden = Item("T.t", "t", (), 1, unit=("T", "t", 0, 0), hidden=True)
+    cases = ProgramOutcome("ok", uses=UseReport((LIST,)), public_uses=UseReport())
+    part = score(
+        ProgramOutcome("ok", uses=UseReport((LIST,))),
+        ProgramOutcome("ok", uses=UseReport()),
+        cases,
+        items=(hidden,),
+    )
+    assert (part.points, part.findings) == (-2, ())
+
+
+def test_cached_input_output_tests_keep_their_uses():
+    (task,), _notes = Requests(ASSIGNMENT, environment()).tasks(PROGRAM)
+    cache, report = InMemory(), UseReport((LIST,))
+    store_result(task, [0], ProgramOutcome("ok", runs=(CaseResult("ok"),), uses=report), cache)
+    assert look_up_result(task, cache, {}).uses == report
+
+
+def test_a_result_of_an_old_worker_is_followed_by_the_scanners_job():
+    (task,) = score(ProgramOutcome("ok", uses=UseReport()), ProgramOutcome("ok"))
+    assert task.request.unit_tests.classes[0].startswith("RuleScanner")
+
+
+@pytest.mark.parametrize(
+    "result", [ProgramOutcome("worker_lost"), ProgramOutcome("ok", uses=UseReport(complete=False))]
+)
+def test_unknown_uses_leave_the_part_without_points(result):
+    assert score(result).points is None
+
+
+def test_equivalents_are_named_unless_a_rule_forbids_or_allows_them():
+    ((name, others),) = find_equivalents(["java.util.Arrays.sort", "java.util.stream"], ["java.util.List"])
+    assert (name, others) == (
+        "java.util.Arrays.sort",
+        ["java.util.Arrays.parallelSort", "java.util.Collections.sort"],
+    )
+    assert not list(find_equivalents(["java.util"], []))

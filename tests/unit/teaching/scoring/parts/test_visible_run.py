@@ -1,0 +1,117 @@
+"""An exercise omits the job of the visible tests only if its result cannot show the difference."""
+
+import attrs
+import pytest
+from msgspec.structs import replace
+
+from cluster.teaching.assignments.folder import read_assignment
+from cluster.teaching.scoring.model.assignment import Environment
+from cluster.teaching.scoring.model.settings import JavaSettings
+from cluster.teaching.scoring.model.submission import Contents, Student, Submission
+from cluster.teaching.scoring.parts.visible_run import run_tasks, verify_visible_part
+from cluster.teaching.scoring.points.responses import Compilation, ProgramOutcome, UnitResult
+from cluster.teaching.scoring.points.rubric import Rubric, build_items
+from cluster.teaching.scoring.points.scorer import grade_submission
+from cluster.teaching.scoring.published.results import describe_grade
+from cluster.teaching.scoring.tasks.modules import ModuleRequests
+from tests.support.grading_course import FULL, TESTS
+from tests.support.grading_files import made
+
+ENVIRONMENT = Environment(JavaSettings(), "", 100)
+WARNING = Compilation("Bank.java:1: warning: walnut\n")
+
+
+def create_result(text, **verdicts):
+    tests = (
+        UnitResult("Checks", f"{name}()", verdict, message=text, stdout=text)
+        for name, verdict in verdicts.items()
+    )
+    return ProgramOutcome("ok", compilation=Compilation(), unit_tests=tuple(tests))
+
+
+PASSED = create_result("walnut", pays="passed", owes="failed")
+ALONE = create_result("open", pays="passed")
+
+
+def finish(rounds, respond):
+    """Return the value of a computation, and the number of its jobs."""
+    results, jobs = None, 0
+    try:
+        while True:
+            results = [respond(task) for task in rounds.send(results)]
+            jobs += len(results)
+    except StopIteration as end:
+        return end.value, jobs
+
+
+def create_rubric(folder, tests=TESTS, shown=()):
+    assignment = read_assignment(made(folder, **{"Checks.java": tests, "assignment.yml": "hidden: [owes]"}))
+    assignment = attrs.evolve(assignment, shown=shown)
+    return Rubric(assignment, build_items(assignment, None, is_solution=False))
+
+
+def may_omit(rubric, result=ALONE):
+    requests = ModuleRequests(rubric.assignment, ENVIRONMENT)
+    return finish(verify_visible_part(rubric, requests), lambda _task: result)[0].may_omit_visible_job
+
+
+@pytest.fixture
+def grade(tmp_path):
+    """Return the result that a student sees, and the number of jobs."""
+    base = create_rubric(tmp_path)
+
+    def grade(whole, alone=ALONE, source=FULL, *, may_omit=True):
+        rubric = attrs.evolve(base, may_omit_visible_job=may_omit)
+        requests = ModuleRequests(rubric.assignment, ENVIRONMENT).for_submissions(rubric)
+        tasks, _notes = requests.tasks(Contents({"Bank.java": source}, {}, ()))
+        results, jobs = finish(
+            run_tasks(rubric, requests, tasks), lambda task: whole if task is tasks[0] else alone
+        )
+        graded = grade_submission(rubric, ENVIRONMENT, Submission(Student("ann"), ()), (), results)
+        return describe_grade(graded, reveal=False), jobs
+
+    return grade
+
+
+@pytest.mark.parametrize(
+    ("whole", "alone", "jobs"),
+    [
+        (PASSED, ALONE, 1),
+        (replace(PASSED, hint="walnut", message="walnut"), ALONE, 1),
+        (PASSED, create_result("open", pays="failed"), 1),
+        (replace(PASSED, compilation=WARNING), ALONE, 2),
+        (replace(PASSED, compilation=WARNING), replace(ALONE, compilation=Compilation("open")), 2),
+        (replace(PASSED, left_out=("Walnut.java",)), ALONE, 2),
+        (create_result("walnut", pays="failed", owes="passed"), create_result("open", pays="failed"), 2),
+        (create_result("walnut", pays="failed", owes="passed"), ALONE, 2),
+        (create_result("walnut", pays="skipped", owes="passed"), ALONE, 2),
+    ],
+)
+def test_the_result_equals_that_of_both_jobs_and_has_no_text_of_the_first(grade, whole, alone, jobs):
+    expected, _jobs = grade(whole, alone, may_omit=False)
+    assert grade(whole, alone) == (expected, jobs)
+    assert "walnut" not in str(expected).lower()
+
+
+def test_a_submission_that_names_a_class_with_hidden_tests_needs_both_jobs(grade):
+    assert grade(PASSED, source="class Bank { Checks checks; }")[1] == 2
+
+
+def test_an_unverified_version_needs_both_jobs(grade):
+    assert grade(PASSED, may_omit=False)[1] == 2
+
+
+def test_a_version_may_omit_the_job_only_if_its_visible_part_compiles_silently(tmp_path):
+    rubric = create_rubric(tmp_path)
+    assert may_omit(rubric)
+    assert not may_omit(rubric, replace(ALONE, compilation=WARNING))
+    assert not may_omit(rubric, ProgramOutcome("worker_lost"))
+
+
+def test_grade_never_omits_the_job(tmp_path):
+    assert not may_omit(create_rubric(tmp_path, shown=None))
+
+
+def test_a_version_with_a_disabled_visible_test_never_omits_the_job(tmp_path):
+    tests = TESTS.replace("@Test void pays", '@Disabled("later") @Test void pays')
+    assert not may_omit(create_rubric(tmp_path, tests))

@@ -1,0 +1,143 @@
+"""Hidden unit tests stay out of the visible tests' job and out of feedback."""
+
+from __future__ import annotations
+
+import json
+
+import pytest
+
+from cluster.teaching.assignments.folder import read_assignment
+from cluster.teaching.scoring.feedback import feedback, gradescope_json, junit_xml
+from cluster.teaching.scoring.model.assignment import Environment
+from cluster.teaching.scoring.model.settings import JavaSettings
+from cluster.teaching.scoring.model.submission import Student, Submission
+from cluster.teaching.scoring.parts.faulty.verification import verify
+from cluster.teaching.scoring.points.protection import Policy
+from cluster.teaching.scoring.points.responses import Compilation, ProgramOutcome, Reason, UnitResult
+from cluster.teaching.scoring.points.rubric import Rubric, build_items
+from cluster.teaching.scoring.points.scorer import grade_submission
+from cluster.teaching.scoring.tasks.exposure import describe_exposure
+from tests.support.grading_course import FULL, TESTS
+from tests.support.grading_files import made
+
+
+def test_the_visible_job_lacks_hidden_tests_with_their_helpers_and_data(grade, gateway):
+    tests = """import org.junit.jupiter.api.Test; class Checks { @Test void pays() { read("open/a.txt"); }
+        @GradedTest(visibility = "hidden")
+        @Test void owes() { Walnut.check(new Coin(), "walnuts", "open/walnut.txt"); } }"""
+    task = {
+        "Checks.java": tests,
+        "Walnut.java": "import org.junit.Assert; class Walnut { }",
+        "Coin.java": "interface Coin { }",
+        "solution/Bank.java": FULL,
+        **dict.fromkeys(["walnuts/1.txt", "open/walnut.txt", "open/a.txt", "open/b.txt", "other.txt"], "x"),
+    }
+    assert grade(task, ann=f"{FULL} class A implements Coin {{ Walnut guess; }}") == {"ann": (2, 2)}
+    files = gateway.last_program["unit_tests"]["files"]
+    assert sorted(files) == ["Checks.java", "Coin.java", "open/a.txt", "other.txt"]
+    assert "walnut" not in json.dumps(files).lower()
+
+
+TABLE = {
+    "Checks.java": """import org.junit.jupiter.api.Test; class Checks { @Test void pays() { read("a.txt"); }
+        @Test void owes() { check(Cases.WANT, "case" + 1); } }""",
+    "Cases.java": "class Cases { int[] WANT = {8649}; }",
+    "solution/Bank.java": FULL,
+    "assignment.yml": "hidden: [owes]",
+    **dict.fromkeys(["a.txt", "case1.txt", "2.txt"], "x"),
+}
+
+
+def test_a_submission_that_names_a_helper_of_hidden_tests_does_not_get_it(grade, gateway):
+    assert grade(TABLE, ann=f"{FULL} class Spy {{ Cases cases; }}") == {"ann": (2, 2)}
+    assert sorted(gateway.last_program["unit_tests"]["files"]) == ["2.txt", "Checks.java", "a.txt"]
+
+
+@pytest.mark.parametrize(
+    ("files", "is_given"),
+    [
+        ({"solution/Bank.java": f"{FULL} class Own {{ Cases cases; }}"}, True),
+        ({"assignment.yml": "hidden: [owes]\nprovided_files: [Cases.java]"}, True),
+        ({"solution/Checks.java": TABLE["Checks.java"]}, False),
+    ],
+)
+def test_feedback_runs_with_a_class_that_the_solution_or_a_setting_gives_to_students(
+    grade, gateway, files, is_given
+):
+    grade(TABLE | files, ann=f"{FULL} class User {{ Cases cases; }}")
+    assert ("Cases.java" in gateway.last_program["unit_tests"]["files"]) is is_given
+
+
+def test_students_tests_do_not_get_the_data_of_hidden_tests(tmp_path):
+    assignment = read_assignment(made(tmp_path, **TABLE, **{"faulty/one/Bank.java": "class Bank { }"}))
+    rubric = Rubric(assignment, build_items(assignment, None, is_solution=False))
+    tasks = next(verify(rubric, Environment(JavaSettings(), "", 100)))
+    assert tasks[0].request.unit_tests.files.keys() & TABLE.keys() == {"a.txt", "2.txt"}
+
+
+def test_grade_warns_of_a_data_file_that_only_a_hidden_input_names(tmp_path):
+    tests = "tests: [{name: open, args: [a.txt]}, {name: secret, args: [b.txt]}]\nhidden: [secret]"
+    assignment = read_assignment(made(tmp_path, **{"assignment.yml": tests, "a.txt": "1", "b.txt": "2"}))
+    (warning,) = describe_exposure(Rubric(assignment, build_items(assignment, None, is_solution=False)))
+    assert "print parts of b.txt in a visible test" in warning
+
+
+def test_grade_warns_of_a_data_file_that_only_a_hidden_call_names(tmp_path):
+    settings = """calls: ['f("a.txt")', 'f("b.txt")']\nhidden: [call 2]"""
+    files = {"assignment.yml": settings, "a.txt": "1", "b.txt": "2", "solution/A.java": "class A { }"}
+    assignment = read_assignment(made(tmp_path, **files))
+    (warning,) = describe_exposure(Rubric(assignment, build_items(assignment, None, is_solution=False)))
+    assert "print parts of b.txt in a visible test" in warning
+
+
+def test_grade_warns_of_the_files_that_hidden_tests_may_use(command, tmp_path):
+    made(tmp_path / "task", **TABLE)
+    output = command("--check", "task").output
+    assert "can print parts of 2.txt in a visible test" in output
+    assert "can use Cases.java, case1.txt while hidden tests run" in output
+    assert "a run without Cases.java" in output
+
+
+@pytest.fixture
+def score(tmp_path):
+    assignment = read_assignment(made(tmp_path, **{"Checks.java": TESTS, "assignment.yml": "hidden: [owes]"}))
+    items = build_items(assignment, None, is_solution=False)
+
+    def run(*results, protected=False):
+        rubric = Rubric(assignment, items, policy=Policy(protected))
+        environment = Environment(JavaSettings(), "", 100)
+        return grade_submission(rubric, environment, Submission(Student("ann"), ()), (), [*results])
+
+    return run
+
+
+def result_with(text, verdict, *names):
+    tests = tuple(
+        UnitResult("Checks", f"{name}()", verdict, message=text, trace=text, stdout=text) for name in names
+    )
+    reason = Reason("test_class", "Bank.java", 3, text, text)
+    compilation = Compilation(f"Bank.java:1: error: {text}")
+    return ProgramOutcome("tests_failed", text, compilation, (), tests, (text,), "", text, (reason,))
+
+
+@pytest.mark.parametrize("protected", [False, True])
+@pytest.mark.parametrize("alone", ["passed", "failed", "worker_lost"])
+@pytest.mark.parametrize("together", ["passed", "failed"])
+def test_points_come_from_all_tests_and_texts_from_the_visible_ones(score, together, alone, protected):
+    grade = score(
+        result_with("walnut", together, "pays", "owes"),
+        result_with("open", alone, "pays"),
+        protected=protected,
+    )
+    assert grade.points == 2 * (together == "passed" and not protected)
+    assert grade.unverified[0].api == "walnut"
+    assert b"walnut" not in feedback(grade, "").encode() + junit_xml(grade) + gradescope_json(grade)
+    assert ("Bank.java:3" in feedback(grade, "")) is protected
+    assert (grade.tests[0].stdout == "open") is (together == alone and not protected)
+
+
+def test_the_reason_for_a_missing_grade_is_only_for_the_teacher(score):
+    grade = score(result_with("walnut", "internal_error", "owes"), result_with("open", "passed", "pays"))
+    assert (grade.points, "walnut" in grade.remarks) == (None, True)
+    assert b"walnut" not in feedback(grade, "").encode() + junit_xml(grade) + gradescope_json(grade)
+    assert "Not graded: ask your teacher" in feedback(grade, "")
