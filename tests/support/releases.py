@@ -20,12 +20,14 @@ RELEASES = {
     "0.7.0": "3acf55de",
     "0.8.0": "782ae8ce",
     "0.9.0": "45cb68ab",
+    "0.10.0": "9364d148",
 }
-"""The commit of each release, oldest first. A new line adds a release to all compatibility tests."""
+"""Each release's commit, oldest first. The stored data of each is tested; only the last one's programs run."""
 FIRST = RELEASES["0.1.0"]
 LAST = list(RELEASES)[-1]
-MIXED = ("0.1.0", *list(RELEASES)[-2:])
-"""The releases whose nodes are tested among today's. The oldest lacks every later feature."""
+TOO_OLD = list(RELEASES)[-2]
+"""The newest release that shares no cluster with the working tree."""
+MIXED = (LAST,)
 
 
 def is_at_least(version: str, first: str) -> bool:
