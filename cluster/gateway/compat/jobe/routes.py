@@ -148,7 +148,7 @@ class Jobe:
                 lambda: encode_large_reply(jobe.result_of(response), headers=headers),
             )
         except jobe.Overload:
-            return encode_reply(jobe.RunResult(None, jobe.SERVER_OVERLOAD))
+            return encode_reply(jobe.RunResponse(None, jobe.SERVER_OVERLOAD))
         except JobeError as error:
             return encode_reply(error.text, error.status)
         except HttpProblem as problem:
