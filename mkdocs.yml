@@ -47,14 +47,6 @@ validation:
 exclude_docs: |
   operate/grafana-dashboard.json
 
-# Messages of released versions name these pages, which only lead to the new places.
-not_in_nav: |
-  operate/replicated-database.md
-  operate/secrets.md
-  operate/several-gateways.md
-  operate/tls.md
-  operate/tokens.md
-
 nav:
   - Home: index.md
   - Start:

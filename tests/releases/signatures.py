@@ -39,13 +39,10 @@ def list_signatures(module):
 def main():
     signatures = {"own": {}, "imported": {}}
     for name in sys.argv[1:]:
-        path = Path(*name.split("."))
-        # An editable installation would supply a module that this tree lacks.
-        if path.is_dir() or path.with_suffix(".py").exists():
-            module = importlib.import_module(name)
-            assert Path(module.__file__).resolve().is_relative_to(Path.cwd()), module.__file__
-            for dotted_name, is_own, parameters in list_signatures(module):
-                signatures["own" if is_own else "imported"][dotted_name] = parameters
+        module = importlib.import_module(name)
+        assert Path(module.__file__).resolve().is_relative_to(Path.cwd()), module.__file__
+        for dotted_name, is_own, parameters in list_signatures(module):
+            signatures["own" if is_own else "imported"][dotted_name] = parameters
     json.dump(signatures, sys.stdout)
 
 

@@ -1,6 +1,6 @@
 """Prints the public names of the source tree in the working directory, one a line.
 
-It runs on every release, so it finds modules by their contents where their places differ.
+It also runs on the last release, so it searches for modules that may have moved.
 """
 
 import enum
@@ -83,8 +83,10 @@ def list_settings(kind, path=""):
 
 
 def read_manual():
+    """Return the text of the user docs. The internals promise no name."""
     pages = [TREE / "README.md", *TREE.glob("docs/**/*.md"), *TREE.glob("examples/*.py")]
-    return "\n".join(page.read_text(encoding="utf-8") for page in pages)
+    internals = TREE / "docs/internals"
+    return "\n".join(page.read_text("utf-8") for page in pages if not page.is_relative_to(internals))
 
 
 def list_metrics():
@@ -110,7 +112,7 @@ def list_variables():
 def find_documented_imports():
     manual = read_manual()
     names = {f"cluster.client.{name}" for name in importlib.import_module("cluster.client").__all__}
-    for module, imported in re.findall(r"(?m)^ *from (cluster[\w.]*) import ([\w, ]+)$", manual):
+    for module, imported in re.findall(r"(?m)^ *from ((?:java)?cluster[\w.]*) import ([\w, ]+)$", manual):
         names |= {f"{module}.{name.strip()}" for name in imported.split(",")}
     return names | set(re.findall(r"`(cluster(?:\.\w+){2,})[`(]", manual))
 

@@ -16,15 +16,15 @@ ROW = Explanation("run+maven", r"^run stdout: [-+] [23]$", "1 + 1 gave 3")
 
 @pytest.mark.lengthy
 def test_each_difference_from_the_last_release_is_explained():
-    cases = list_cases(LAST, TODAY)
+    cases = list_cases()
     recordings = [record_cases(version, cases) for version in (LAST, TODAY)]
-    if report := report_differences(LAST, TODAY, cases, recordings):
+    if report := report_differences(cases, recordings):
         pytest.fail("\n".join(report), pytrace=False)
 
 
 @pytest.mark.lengthy
 def test_cases_have_distinct_names_and_each_row_applies_to_one():
-    names = [case.name for case in list_cases(LAST, TODAY)]
+    names = [case.name for case in list_cases()]
     assert len(set(names)) == len(names)
     assert [row for row in EXPLANATIONS if not any(map(row.applies, names))] == []
 

@@ -1,10 +1,15 @@
-"""No command, flag, route, field, setting, metric, variable or documented import of a release has gone."""
+"""No command, flag, route, field, setting, metric, variable or import of the last release has gone."""
 
 import pytest
 
-from tests.releases.exceptions import Failure, compare_failures
-from tests.releases.public_names import list_names, read_recorded_names
-from tests.support.releases import RELEASES, ROOT
+from cluster.version import LEVEL
+from tests.releases.public_names import (
+    list_names,
+    list_signatures,
+    read_recorded_names,
+    read_recorded_signatures,
+)
+from tests.support.releases import LAST, ROOT
 
 KINDS = {
     "command",
@@ -20,21 +25,25 @@ KINDS = {
 }
 
 
-@pytest.fixture(scope="module")
-def released():
-    return {version: read_recorded_names(version) for version in RELEASES}
+def test_every_public_name_of_the_last_release_still_exists():
+    released = read_recorded_names()
+    assert {name.split()[0] for name in released} >= KINDS, "the release was not read completely"
+    imports = [name.removeprefix("import ") for name in released if name.startswith("import ")]
+    assert sorted(released - list_names(ROOT, imports)) == []
 
 
-@pytest.fixture(scope="module")
-def today(released):
-    names = set().union(*released.values())
-    return list_names(ROOT, [name.removeprefix("import ") for name in names if name.startswith("import ")])
+@pytest.mark.exhaustive
+def test_positional_parameters_of_the_last_release_keep_their_places():
+    released, signatures = read_recorded_signatures(), list_signatures(ROOT)
+    assert "cluster.client.Client.run" in released
+    today = signatures["own"] | signatures["imported"]
+    changed = {
+        name: today.get(name, "has gone")
+        for name, parameters in released.items()
+        if name not in today or today[name][: len(parameters)] != parameters
+    }
+    assert changed == {}, "a new parameter goes last, or is keyword-only"
 
 
-def test_every_public_name_of_each_release_still_exists(released, today):
-    differences = []
-    for version, names in released.items():
-        assert {name.split()[0] for name in names} >= KINDS, f"{version} was not read completely"
-        failures = [Failure("surface", name) for name in sorted(names - today)]
-        differences += compare_failures(version, ["surface"], failures)
-    assert not differences, "\n".join(differences)
+def test_level_follows_the_last_release():
+    assert int(LAST.split(".")[1]) + 1 == LEVEL

@@ -60,12 +60,6 @@ def source_of(commit: str = FIRST) -> Path:
     return tree
 
 
-def list_later_trees(version: str) -> list[Path]:
-    """Return the source trees of the releases after this one, and the working tree."""
-    commits = list(RELEASES.values())
-    return [*map(source_of, commits[commits.index(RELEASES[version]) + 1 :]), ROOT]
-
-
 def locate_jdk_cache(version: str) -> Path:
     """Return the `java.cache_directory` of a release's nodes, which no other release's nodes use."""
     return ROOT / "build" / "releases" / f"java-{RELEASES[version]}"

@@ -16,7 +16,6 @@ FILES = ("resource", "provided", "excluded")
 CLASS_LIST = "Name,Login\nAnn Lee,ann\nBob Groß,bob\nCy Kim,cy\nEve Roy,eve\n"
 _NAMES = {"ann": "Ann Lee", "bob": "Bob Groß", "cy": "Cy Kim", "dee": "Dee Fox"}
 
-_PARTS = ("faulty", "style", "rules")
 _EXTRAS = (
     ("folders", "maven", "faulty", "hidden"),
     ("exercise", "flat", "faulty", "points"),
@@ -46,16 +45,14 @@ def list_cases():
 def _build_case(features):
     course = build_course(features)
     files = {f"task/{path}": text for path, text in course.files.items()} | {"class.csv": CLASS_LIST}
-    is_new = not {"exercise", "protected", "hidden", *_PARTS}.isdisjoint(features)
-    since = "0.4.0" if is_new else "0.3.0"
     if "moodle" in features:
-        return Case(features, files | {"export.zip": _export(course.students)}, _grade_export, since)
+        return Case(features, files | {"export.zip": _export(course.students)}, _grade_export)
     for student, own in course.students.items():
         files |= {f"class/{student}/{path}": text for path, text in own.items()}
     if "folders" in features:
-        return Case(features, files, _grade_folders, since)
+        return Case(features, files, _grade_folders)
     students = [name for name in course.students if name in {"bob", "dee"}]
-    return Case(features, files, partial(_publish, "-".join(features[2:]), students), since)
+    return Case(features, files, partial(_publish, "-".join(features[2:]), students))
 
 
 def _export(students):

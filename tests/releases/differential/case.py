@@ -15,13 +15,11 @@ class Case:
 
     Attributes:
         features: words that describe the case, beginning with its kind.
-        since: the first release that has the commands and routes of the case.
     """
 
     features: tuple
     files: dict
     perform: object
-    since: str = "0.1.0"
 
     @property
     def name(self):

@@ -19,6 +19,9 @@ VARIABLE = (
 )
 """Patterns and replacements for the version and what differs between two runs. Nothing else belongs here."""
 
+_FOR_PEOPLE = re.compile(r"(check|grade|publish|links|students) stderr$|report\.html$")
+"""Labels of advice and of a page, whose form is not documented. `run` passes on the program's own stderr."""
+
 _PROGRESS = re.compile(r"^\d+ of(?= \d+: )")
 _WAITING = re.compile(r"Attempt \d+ is stored, and waits for its result|note: waiting for Java \d+\. .*")
 """`submit` and `run` print these only if the cluster is slow."""
@@ -86,7 +89,7 @@ def _sort_attributes(tag):
 def compare_records(old, new):
     """Return lines `LABEL: - old text` and `LABEL: + new text`."""
     lines = []
-    for label in old | new:
+    for label in itertools.filterfalse(_FOR_PEOPLE.search, old | new):
         before, after = (normalise(record.get(label, ())) for record in (old, new))
         matcher = difflib.SequenceMatcher(None, before, after, autojunk=False)
         for change, start, end, new_start, new_end in matcher.get_opcodes():

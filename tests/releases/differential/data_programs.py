@@ -30,7 +30,7 @@ _WRITERS = ("appended", "rewritten", "output-folder")
 def list_cases():
     for name, code in _PROGRAMS.items():
         files = {**_FILES, "App.java": _APP % code}
-        yield Case(("run", "found-data", name), files, partial(_run, name), since="0.7.0")
+        yield Case(("run", "found-data", name), files, partial(_run, name))
 
 
 def _run(name, session):

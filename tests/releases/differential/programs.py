@@ -125,7 +125,7 @@ def _build_case(features):
     text = APP % (statements, _ENDINGS[ending], " ".join(features))  # so that no case finds a cached result
     files[f"{layout.main}App.java"] = text.encode("cp1252" if source == "windows-1252" else "utf-8")
     options = [option for feature in features for option in _OPTIONS.get(feature, ())]
-    return Case(features, files, partial(_run, (*options, *named)), since="0.2.1")
+    return Case(features, files, partial(_run, (*options, *named)))
 
 
 def _add_resources(feature, layout, files, named):

@@ -87,9 +87,9 @@ def list_cases():
         for ending, statement in ENDINGS.items():
             features = ("mcp" if interface.startswith("run_") else "drop-in", interface, ending)
             request = _build_request(interface, MAIN % (statement, " ".join(features)))
-            yield Case(features, {}, partial(_send, "POST", *request), since="0.3.0")
+            yield Case(features, {}, partial(_send, "POST", *request))
     tools = {"jsonrpc": "2.0", "id": 1, "method": "tools/list"}
-    yield Case(("mcp", "tools"), {}, partial(_send, "POST", "/mcp", tools, _MCP_HEADERS), since="0.3.0")
+    yield Case(("mcp", "tools"), {}, partial(_send, "POST", "/mcp", tools, _MCP_HEADERS))
 
 
 def _send(method, path, body, headers, session):
@@ -120,7 +120,7 @@ def _build_run(features):
     else:
         body["files"] = body.get("files", {}) | {"Main.java": source}
     perform = partial(_submit, body) if route == "job" else partial(_send, "POST", "/v1/run", body, None)
-    return Case(features, {}, perform, since="0.4.0" if mode == "protected" else "0.3.0")
+    return Case(features, {}, perform)
 
 
 def _build_request(interface, source):

@@ -1,4 +1,4 @@
-"""Runs cases through two releases, and reports their differences."""
+"""Runs cases through the last release and the working tree, and reports their differences."""
 
 import hashlib
 import json
@@ -19,7 +19,7 @@ from tests.releases.differential.comparison import (
 from tests.releases.differential.explanations import EXPLANATIONS
 from tests.releases.differential.release import TODAY, start_release
 from tests.releases.differential.session import Session
-from tests.support.releases import LAST, RELEASES, ROOT
+from tests.support.releases import ROOT
 
 CLIENTS = 3
 """Cases that run at once."""
@@ -36,16 +36,10 @@ class Recording:
     jdks: list
 
 
-def list_cases(*versions):
-    """Return the cases that all these releases can run, the slowest kinds first."""
-    order = [*RELEASES, TODAY]
-    oldest = min(map(order.index, versions))
-    cases = (
-        case
-        for module in (assignments, suites, programs, requests, data_programs)
-        for case in module.list_cases()
-    )
-    return [case for case in cases if order.index(case.since) <= oldest]
+def list_cases():
+    """Return all cases, the slowest kinds first."""
+    modules = (assignments, suites, programs, requests, data_programs)
+    return [case for module in modules for case in module.list_cases()]
 
 
 def select_cases(cases, selections):
@@ -81,19 +75,18 @@ def record_cases(version, cases, saved=None):
     return Recording(records, jdks)
 
 
-def report_differences(old, new, cases, recordings):
+def report_differences(cases, recordings):
     """Return the lines of a report; none if the releases agree as far as `EXPLANATIONS` says."""
     before, after = (recording.records for recording in recordings)
     differences = {case.name: compare_records(before[case.name], after[case.name]) for case in cases}
-    rows = EXPLANATIONS if (old, new) == (LAST, TODAY) else ()
     report = []
-    for case, lines in find_unexplained(differences, rows).items():
+    for case, lines in find_unexplained(differences, EXPLANATIONS).items():
         report += [case, *(f"    {line}" for line in lines)]
     for case in cases:
         if failures := set(_list_failures(before[case.name])) & set(_list_failures(after[case.name])):
             report.append(f"{case.name} has no result in either release: {', '.join(sorted(failures))}")
-    omitted = [case.name for case in list_cases(old, new) if case.name not in differences]
-    rows = [row for row in rows if len(recordings[1].jdks) > 1 or not row.needs_several_jdks]
+    omitted = [case.name for case in list_cases() if case.name not in differences]
+    rows = [row for row in EXPLANATIONS if len(recordings[1].jdks) > 1 or not row.needs_several_jdks]
     for row in find_unused(differences, rows, omitted):
         report.append(f"no case `{row.features}` differs in {row.line!r} any more: remove the row")
     return report

@@ -72,7 +72,7 @@ def list_cases():
     for row in combine_pairwise(PROJECTS, TESTS, FILES, SETTINGS, COMMANDS, conflicts=CONFLICTS):
         yield _build_case(("test", *row))
     for name, files in SINGLES.items():
-        yield Case(("test", name), files, partial(_perform, "test", ()), since="0.4.0")
+        yield Case(("test", name), files, partial(_perform, "test", ()))
 
 
 def _perform(command, arguments, session):
@@ -113,5 +113,5 @@ def _build_case(features):
         build.release = 21
     files |= write_build(project, build)
     if command == "by-run":
-        return Case(features, files, partial(_perform, "run", named), since="0.2.1")
-    return Case(features, files, partial(_perform, "test", _OPTIONS[command]), since="0.4.0")
+        return Case(features, files, partial(_perform, "run", named))
+    return Case(features, files, partial(_perform, "test", _OPTIONS[command]))

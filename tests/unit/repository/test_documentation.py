@@ -79,11 +79,11 @@ def test_pages_cited_by_path_exist() -> None:
 
 
 def test_addresses_that_released_messages_name_still_exist() -> None:
-    """Installed releases keep printing these addresses, whatever today's source cites."""
+    """Installations of the last release keep printing these addresses, whatever today's source cites."""
     addresses = _CITED.findall((ROOT / "tests/documentation/released_addresses.txt").read_text("utf-8"))
     assert addresses
     dead = [(path, anchor) for path, anchor in addresses if not _exists(path, anchor)]
-    assert dead == [], "leave a stub with this path and heading, and list it under not_in_nav in mkdocs.yml"
+    assert dead == [], "keep this page and heading until the next release"
 
 
 def _messages(page: str) -> Iterator[str]:

@@ -1,4 +1,4 @@
-"""Runs the examples in a release's documentation on a running cluster."""
+"""Runs the examples in the last release's documentation on a running cluster."""
 
 import itertools
 import os
@@ -10,8 +10,7 @@ from functools import cache
 from pathlib import Path
 
 from tests.documentation.blocks import blocks_of, missing
-from tests.releases.exceptions import Failure
-from tests.support.releases import RELEASES, ROOT, list_later_trees, source_of
+from tests.support.releases import LAST, RELEASES, ROOT, source_of
 
 RUN_S = 900
 STOPS_NODES = re.compile(r"(javacluster|make) (kill|down)")
@@ -56,36 +55,22 @@ def read_pages(tree):
     return pages
 
 
-@cache
-def select_pages(version):
-    """Map pages to their steps, up to the last one that no later manual has.
-
-    The steps before it stay, because they create its files. Other tests run the later manuals.
-    """
-    later = [steps for tree in list_later_trees(version) for steps in read_pages(tree).values()]
-    seen = {(block.text, printed) for steps in later for block, printed in steps}
-    return _cut_pages(version, lambda block, printed: (block.text, printed) not in seen)
-
-
-@cache
-def select_client_pages(version):
-    """Map pages to their steps, up to the last that sends programs with the client or the command."""
-    return _cut_pages(version, lambda block, _printed: USES_CLIENT.search(block.text))
-
-
-def _cut_pages(version, is_needed):
+def select_pages(*, old_client):
+    """Map the release's pages to their steps. For its client, they end with the last that uses it."""
     pages = {}
-    for page, steps in read_pages(source_of(RELEASES[version])).items():
-        if needed := [index for index, step in enumerate(steps) if is_needed(*step)]:
+    for page, steps in read_pages(source_of(RELEASES[LAST])).items():
+        needed = [
+            at for at, (block, _) in enumerate(steps) if not old_client or USES_CLIENT.search(block.text)
+        ]
+        if needed:
             pages[page] = steps[: needed[-1] + 1]
     return pages
 
 
-def run_page(version, page, cluster, work, *, old_client=False):
+def run_page(page, cluster, work, *, old_client):
     """Run a page's steps in `work`; return their failures, and the output."""
-    source = source_of(RELEASES[version])
-    steps = (select_client_pages if old_client else select_pages)(version)[page]
-    case = f"old client: {page}" if old_client else page
+    source = source_of(RELEASES[LAST])
+    steps = select_pages(old_client=old_client)[page]
     shutil.copytree(source / "examples", work / "examples")
     script = PRELUDE + "\n".join(_make_script(steps)).replace(":8888", f":{cluster.http_port}")
     environment = {
@@ -114,12 +99,12 @@ def run_page(version, page, cluster, work, *, old_client=False):
     output = (work / "output").read_text(encoding="utf-8", errors="replace")
     parts = output.split(END)
     failures = [
-        Failure(case, f"not printed: {line.strip()}")
+        f"not printed: {line.strip()}"
         for (_, printed), part in zip(steps, parts[:-1], strict=False)
         for line in _find_missing(printed.replace(":8888", f":{cluster.http_port}"), part)
     ]
     if len(parts) <= len(steps):
-        failures.append(Failure(case, f"line {steps[len(parts) - 1][0].line}: exit status {done.returncode}"))
+        failures.append(f"line {steps[len(parts) - 1][0].line}: exit status {done.returncode}")
     return failures, output
 
 
@@ -135,7 +120,7 @@ def _make_script(steps):
 
 
 def _find_missing(printed, output):
-    """Yield every missing line, so that an exception for one line does not hide the next."""
+    """Yield every missing line."""
     lines = printed.splitlines()
     while line := missing("\n".join(lines), output):
         yield line
