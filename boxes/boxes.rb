@@ -53,7 +53,7 @@ module Boxes
   # Returns the box from Vagrant's collection, into which it is built if necessary.
   def provide(env, provider, debian, ui)
     name = name_for(provider, debian)
-    found = env.boxes.find(name, provider, ">= 0") || find_downloaded(env, provider, debian)
+    found = env.boxes.find(name, provider, ">= 0")
     return found if found
 
     file = File.join(KEPT_IN || env.tmp_path, "#{name.tr('/', '-')}#{"-#{provider}" unless provider == :lxc}.box")
@@ -68,12 +68,6 @@ module Boxes
     ensure
       FileUtils.rm_f(file) unless KEPT_IN
     end
-  end
-
-  # The box that earlier releases downloaded from the registry. Vagrant 2.3 may have taken the wrong architecture.
-  def find_downloaded(env, provider, debian)
-    box = env.boxes.find("cloud-image/debian-#{debian}", provider, ">= 0") if OWN_IMAGE.empty?
-    box if box && box.metadata.fetch("architecture", architecture) == architecture
   end
 
   def build(file, provider, debian, ui)

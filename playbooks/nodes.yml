@@ -28,13 +28,15 @@
     nodes_leaving: >-
       {%- set nodes = [] -%}
       {%- for host in groups['retired'] | default([]) | map('extract', hostvars)
-          if host.javacluster_found.running | default(false) -%}
+          if host.javacluster_found.running | default(false) and not host.__javacluster_is_too_old -%}
       {%- set _ = nodes.append({
             'host': host.inventory_hostname, 'id': host.javacluster_id | int, 'role': host.javacluster_role,
-            'members': (host.javacluster_found.config | from_yaml or {}).members | default([]),
-            'is_current': host.javacluster_found.changes_voters}) -%}
+            'members': (host.javacluster_found.config | from_yaml or {}).members | default([])}) -%}
       {%- endfor -%}
       {{ nodes }}
+    nodes_too_old: >-
+      {{ groups['reachable'] | map('extract', hostvars) | selectattr('__javacluster_is_too_old', 'defined')
+         | selectattr('__javacluster_is_too_old') | map(attribute='inventory_hostname') }}
     nodes_run:
       members: "{{ javacluster_members }}"
       unreachable: >-
@@ -82,7 +84,8 @@
         __javacluster_plan: >-
           {{ __javacluster_peers.nodes
              | javacluster_plan_restarts(leaving=nodes_leaving | items2dict('host', 'role'),
-                                         worker_batch=nodes_worker_batch, **nodes_run) }}
+                                         too_old=nodes_too_old, worker_batch=nodes_worker_batch,
+                                         **nodes_run) }}
       run_once: true
 
     - name: Refuse an unsafe plan # noqa run-once[task]
@@ -107,7 +110,7 @@
         label: "{{ item[1] }}: {{ item[0].key }}"
       changed_when: false
 
-- name: Stop the nodes that must not meet the new members
+- name: Stop the nodes that must not meet the new members or the new release
   hosts: "{{ groups['plan_stop'] | default('!all') }}"
   gather_facts: false
   become: true

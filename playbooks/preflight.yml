@@ -31,6 +31,18 @@
         name: javacluster
         tasks_from: survey
 
+    - name: Compare the installed release with the wanted one
+      ansible.builtin.import_role:
+        name: javacluster
+        tasks_from: check_release
+      vars:
+        __javacluster_may_stop: "{{ preflight_may_stop | default(false) }}"
+        # A worker that returns later has no vote and no store, and the leader refuses it.
+        __javacluster_absent: >-
+          {{ groups['cluster'] | difference(groups['reachable']) | difference(groups['retired'] | default([]))
+             | difference(groups['unreachable'] | default([]) | difference(javacluster_peer_hosts)
+                          | difference(groups['gateways'] | default([]))) }}
+
 - name: Compare the controller with the hosts
   hosts: cluster:&remaining
   gather_facts: false

@@ -4,6 +4,8 @@
 # no node of this cluster hears them again.
 - name: Check the inventory and the hosts
   ansible.builtin.import_playbook: preflight.yml
+  vars:
+    preflight_may_stop: true
 
 - name: Find out whether the database has lost its majority
   hosts: "{{ 'jobs_database:&reachable' if 'jobs_database' in groups else '!all' }}"

@@ -3,6 +3,8 @@
 # change needs a common restart. playbooks/README.md describes each step.
 - name: Check the inventory, and read what the hosts have
   ansible.builtin.import_playbook: preflight.yml
+  vars:
+    preflight_may_stop: true
 
 - name: Start the controller's build
   hosts: cluster:&remaining

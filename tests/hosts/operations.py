@@ -39,7 +39,7 @@ INSTALL = "DEBIAN_FRONTEND=noninteractive apt-get -q install -y --no-install-rec
 
 
 def select_source(commit: str) -> tuple[str, str]:
-    """Return the options with which today's playbooks install an earlier release."""
+    """Return the options with which today's playbooks install the release of this commit."""
     return "-e", json.dumps({"javacluster_source": str(source_of(commit))})
 
 

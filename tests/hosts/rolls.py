@@ -2,13 +2,7 @@
 
 from __future__ import annotations
 
-import json
-
-from tests.hosts.fleet import Fleet, eventually
-from tests.hosts.operations import JAVA
-
-NEWER = ("-e", json.dumps({"javacluster_settings": {"java": JAVA}}))
-"""Settings that the first release does not know."""
+from tests.hosts.fleet import Fleet
 
 
 def releases(fleet: Fleet, host: str) -> str:
@@ -39,10 +33,3 @@ def in_turn(fleet: Fleet, said: str, leader: str, *dead: str) -> None:
     assert sorted(turns) == sorted(set(fleet.all) - set(dead))
     assert turns[0] == fleet.group("gateways")[0]
     assert turns[-1] == leader
-
-
-def runs_first_release(fleet: Fleet, said: str) -> None:
-    """Check that all nodes run release 0.1.0, which got a node.yml without the newer setting."""
-    assert {releases(fleet, host).split("/")[1].split("-")[0] for host in fleet.all} == {"0.1.0"}
-    eventually(lambda: fleet.versions() == {"0.1.0"}, "all run it")
-    assert "does not know java.compiler_warmup_rounds" in said

@@ -176,7 +176,7 @@ def test_failover_works_after_a_package_update(fleet: Fleet, address: Address, c
 
 @pytest.mark.usefixtures("address")
 def test_existing_database_gets_the_settings_and_a_time_daemon(fleet: Fleet) -> None:
-    """Release 0.6.0 installed neither. Containers get a time daemon only on request, and can't run it."""
+    """Containers get a time daemon only on request, and can't run it."""
     hosts = fleet.group("jobs_database")
     parameters = {
         "max_slot_wal_keep_size": "1GB",

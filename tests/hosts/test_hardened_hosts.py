@@ -12,7 +12,6 @@ import pytest
 from tests.hosts.fleet import HELLO, ROOT, Fleet, ansible
 from tests.hosts.hardening import ADMIT, CLIENT, CONTROLLER, HARDEN, Campus
 from tests.hosts.operations import INSTALL
-from tests.hosts.rolls import releases
 from tests.support.releases import RELEASES, source_of
 
 OWN_RULES = """
@@ -39,7 +38,7 @@ def campus(fleet: Fleet, tmp_path_factory: pytest.TempPathFactory) -> Campus:
 
 
 def copy_with_other_harness(target: Path) -> Path:
-    for name in ("cluster", "frontend"):
+    for name in ("cluster", "javacluster", "frontend"):
         shutil.copytree(ROOT / name, target / name, ignore=shutil.ignore_patterns("__pycache__"))
     for name in ("pyproject.toml", "setup.py", "constraints.txt", "README.md", "LICENSE"):
         shutil.copy(ROOT / name, target)
@@ -99,27 +98,32 @@ def test_role_that_is_turned_off_leaves_only_the_hosts_rules(fleet: Fleet, campu
     campus.play(inventory, "reset")
 
 
-def test_update_from_0_9_0_in_batches_loses_no_request_and_opens_no_port(
-    fleet: Fleet, campus: Campus, tmp_path: Path
-) -> None:
+def test_migration_of_the_rules_of_0_9_0_opens_no_port(fleet: Fleet, campus: Campus) -> None:
     plain = str(campus.write_inventory(fleet.all, is_plain=True))
     ansible("ansible-playbook", "site.yml", inventories=(plain,), checkout=source_of(RELEASES["0.9.0"]))
     campus.run_script(OWN_RULES, campus.workers[0])
     fleet.healthy()
     inventory = campus.write_inventory(fleet.all)
-    preview = campus.play(inventory, "rolling_update", "--check", f"--limit={campus.names[campus.gateway]}")
-    assert "WARNING: /etc/nftables.d still has" in preview
+    assert "WARNING: /etc/nftables.d still has" in campus.play(inventory, "firewall_migration")
 
     def connect_as_stranger(_label: str) -> None:
         with socket.socket() as stranger:
             stranger.settimeout(0.2)
             assert stranger.connect_ex((fleet.address(campus.peer), 8012)) != 0, "the port was open"
 
+    with campus.refusing_proxy(), fleet.load(others=[connect_as_stranger], slow_clients=0):
+        assert "WARNING" not in campus.play(inventory, "site")
+    assert "WARNING" not in campus.play(inventory, "firewall_migration")
+
+
+def test_update_in_batches_loses_no_request(fleet: Fleet, campus: Campus, tmp_path: Path) -> None:
+    fleet.healthy()
+    inventory = campus.write_inventory(fleet.all)
     source = f"javacluster_source={copy_with_other_harness(tmp_path)}"
     with (
         campus.refusing_proxy(),
         campus.watch_outages("an update in batches of two") as outages,
-        fleet.load(campus.token, [connect_as_stranger]),
+        fleet.load(campus.token),
     ):
         output = campus.play(inventory, "site", "-e", source, "-e", "javacluster_worker_batch=2")
     assert "WARNING" not in output
@@ -156,14 +160,3 @@ def test_run_restores_a_lost_table(fleet: Fleet, campus: Campus) -> None:
     output = campus.play(campus.write_inventory(fleet.all), "provision", "--tags=firewall")
     assert has_our_table(fleet, campus.peer)
     assert sorted(re.findall(r"changed=(\d+)", output)) == ["0"] * (len(fleet.all) - 1) + ["1"]
-
-
-def test_return_to_0_9_0_repairs_its_unreadable_release(fleet: Fleet, campus: Campus) -> None:
-    """That release prepares its JDK files only at its start, as in each of its own updates."""
-    fleet.healthy()
-    installed = set(fleet.run(campus.gateway, "ls /opt/javacluster/releases").split())
-    (old,) = installed - {Path(releases(fleet, campus.gateway)).name}
-    campus.run_script(f"chmod -R go= /opt/javacluster/releases/{old}", campus.gateway)
-    with campus.watch_outages("release 0.9.0"), fleet.load(campus.token):
-        campus.play(campus.write_inventory(fleet.all), "rolling_update", "-e", f"javacluster_release={old}")
-    assert {releases(fleet, host) for host in fleet.all} == {f"releases/{old}"}

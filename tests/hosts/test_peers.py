@@ -14,7 +14,6 @@ from tests.hosts.changing_fleet import MACHINES, ONLINE, ChangingFleet, change, 
 from tests.hosts.fleet import HELLO, eventually
 from tests.hosts.operations import JAVA, overlay
 from tests.hosts.rolls import changes
-from tests.support.releases import RELEASES, source_of
 
 
 @pytest.fixture(scope="module")
@@ -35,7 +34,7 @@ def assert_unchanged(cluster):
 def test_a_new_cluster_and_an_unchanged_run_do_not_stamp(cluster):
     assert_unchanged(cluster)
     cluster.assert_complete()
-    assert not any("voter_list" in cluster.read_record(host) for host in cluster.live)
+    assert not any(cluster.read_record(host).get("voter_list") for host in cluster.live)
 
 
 def test_a_dead_peer_is_replaced_and_returns_without_harm(cluster):
@@ -48,7 +47,7 @@ def test_a_dead_peer_is_replaced_and_returns_without_harm(cluster):
         preview = cluster.playbook("site", "--check")
         assert f"add the voter {after[-1][-1]}" in preview
         assert f"remove the voter {dead[-1]}" in preview
-        assert "voter_list" not in cluster.read_record(cluster.leader())
+        assert not cluster.read_record(cluster.leader()).get("voter_list")
         cluster.edit_inventory(before)
         change(cluster, "replace a dead peer", after)
         epoch = cluster.info()["epoch"]
@@ -123,7 +122,7 @@ def test_a_gateway_is_added_and_removed_while_the_cluster_serves(cluster):
 def test_a_lost_majority_of_stamped_peers_is_recovered(cluster):
     survivors = cluster.members[:1]
     lost = [host for host in cluster.members if host not in survivors]
-    assert "voter_list" in cluster.read_record(survivors[0])
+    assert cluster.read_record(survivors[0]).get("voter_list")
     cluster.edit_inventory(survivors, lost)
     with ExitStack() as stack:
         for host in lost:
@@ -149,11 +148,6 @@ def test_a_peer_moves_to_another_address(cluster):
     assert old_address not in cluster.run(cluster.gateway, "nft list table inet javacluster")
     assert old_address not in cluster.run(leader, "ss --no-header --tcp --numeric 'dport = :8012'")
     assert cluster.read_record(leader)["voter_list"][2] == stamp[2]
-    # A later test returns to 0.6.0, whose nodes dial only from their hosts' first addresses.
-    del cluster.moved[leader]
-    cluster.edit_inventory(cluster.members)
-    cluster.playbook("site")
-    cluster.assert_complete()
 
 
 def measure_common_restart(cluster, task):
@@ -172,12 +166,4 @@ def measure_common_restart(cluster, task):
 def test_other_timings_keep_the_gateways_port_open_and_the_stamped_list(cluster):
     cluster.variables["javacluster_settings"] = {"java": JAVA, "gossip": {"fanout": 4}}
     measure_common_restart(cluster, "change the timings")
-    assert all("voter_list" in cluster.read_record(host) for host in cluster.members)
-
-
-def test_a_stamped_cluster_returns_to_0_6_0_and_changes_its_peers_there(cluster):
-    cluster.variables["javacluster_source"] = str(source_of(RELEASES["0.6.0"]))
-    measure_common_restart(cluster, "return to 0.6.0")
-    assert "voters" not in cluster.info()
-    cluster.edit_inventory(cluster.members[:2], cluster.members[2:])
-    measure_common_restart(cluster, "remove a peer of 0.6.0")
+    assert all(cluster.read_record(host).get("voter_list") for host in cluster.members)

@@ -9,7 +9,7 @@ from pathlib import Path
 from tests.hosts.fleet import ROOT, Fleet
 from tests.hosts.operations import select_source
 from tests.hosts.rolls import in_turn, releases
-from tests.support.releases import RELEASES, has_changed_since
+from tests.support.releases import LAST, RELEASES
 
 
 def changed(tmp_path: Path, suffix: str, service: str = "") -> Path:
@@ -19,7 +19,7 @@ def changed(tmp_path: Path, suffix: str, service: str = "") -> Path:
     for name in ("pyproject.toml", "setup.py", "constraints.txt", "README.md", "LICENSE"):
         shutil.copy(ROOT / name, source)
     ignored = shutil.ignore_patterns("__pycache__", "node_modules")
-    for name in ("cluster", "frontend"):
+    for name in ("cluster", "javacluster", "frontend"):
         shutil.copytree(ROOT / name, source / name, ignore=ignored)
     version = source / "cluster" / "version.py"
     version.write_text(re.sub(r'__version__ = "(.*)"', rf'__version__ = "\1{suffix}"', version.read_text()))
@@ -30,14 +30,12 @@ def changed(tmp_path: Path, suffix: str, service: str = "") -> Path:
 
 def test_a_roll_to_the_last_release_and_back_by_name_loses_no_request(fleet: Fleet) -> None:
     """An update is taken back, and made again with the release that the nodes still have (V1, V4)."""
-    # Just after a release, the working tree is that release, and no node would restart.
-    last = next(version for version in reversed(RELEASES) if has_changed_since(version, "cluster"))
     fleet.healthy()
     before, leader = releases(fleet, fleet.peers[0]), fleet.leader()
     with fleet.load():
-        said = fleet.playbook("rolling_update", *select_source(RELEASES[last]))
+        said = fleet.playbook("rolling_update", *select_source(RELEASES[LAST]))
         (earlier,) = {releases(fleet, host) for host in fleet.all}
-        assert earlier.startswith(f"releases/{last}-")
+        assert earlier.startswith(f"releases/{LAST}-")
         assert earlier != before
         in_turn(fleet, said, leader)
         fleet.playbook("rolling_update", "-e", f"javacluster_release={Path(before).name}")

@@ -22,7 +22,7 @@
     dest: "{{ __database_command }}"
     state: link
     follow: false
-    force: true # 0.6.0 installed a file here
+    force: true # also replaces a plain file
 
 - name: Configure | Render the configuration
   ansible.builtin.template:

@@ -1,5 +1,5 @@
 ---
-# Collects what vars/main.yml needs to choose the JDK.
+# Collects what vars/main/ needs to choose the JDK.
 - name: Survey | Ask which packages there are
   ansible.builtin.import_role:
     name: base

@@ -45,7 +45,7 @@ javacluster_require_move: false
 javacluster_source: "{{ playbook_dir | dirname }}"
 # Where the wheels are kept there.
 javacluster_wheel_directory: "{{ playbook_dir | dirname }}/dist/wheels"
-# A release that is on the nodes already, to go back to; empty: the one that the source makes.
+# The release to go back to, which is on the nodes already; empty: the one that the source makes.
 javacluster_release: ""
 # Releases that stay on a node beside the current one; older ones are removed.
 javacluster_releases_kept: 2

@@ -1,17 +1,14 @@
 """Fit a node.yml to a release, and validate it. Run by a Python that imports that release.
 
-Standard input: `{"document": ..., "installed": ..., "newer": ["java.x", ...]}`. The output has the `document`
-without the newer settings that the release does not know, their names as `left_out`, the release's `problems`
-with it, `has_other_timings`, whether it `changes_voters` online, and whether it `prepares_jdk` files in
-advance. Every other unknown key stays, so that it is a problem. Only in `limits` do nodes accept unknown
-keys: these are `ignored`.
+Standard input: `{"document": ..., "installed": ..., "is_return": ...}`. The output has the `document`, the
+release's `problems` with it, and `has_other_timings`. An unknown key is a problem, except in `limits`, where
+it is `ignored`. In a return, unknown keys are the later release's settings, and are `left_out`.
 """
 
 from __future__ import annotations
 
 import json
 import sys
-from importlib.resources import files
 from typing import Any
 
 import msgspec
@@ -23,34 +20,21 @@ from cluster.errors import ConfigError
 TIMING_KEYS = ("profile", "timing", "gossip")
 
 
-def is_known(path: str) -> bool:
-    """Whether the release has this setting."""
-    kind = NodeConfig
-    for name in path.split("."):
-        types = {field.encode_name: field.type for field in msgspec.structs.fields(kind)}
-        if name not in types:
-            return False
-        kind = types[name]
-    return True
+def list_fields(kind: Any) -> dict[str, Any]:
+    """Return the type of each setting in a section."""
+    return {field.encode_name: field.type for field in msgspec.structs.fields(kind)}
 
 
-def leave_out(document: dict[str, Any], newer: list[str]) -> list[str]:
-    """Remove the newer settings that the release does not know; return their names."""
+def leave_out(section: dict[str, Any], kind: Any, path: str = "") -> list[str]:
+    """Remove the settings that the release does not know; return their names."""
+    known = list_fields(kind)
     left_out = []
-    for path in newer:
-        sections = path.split(".")
-        name = sections.pop()
-        while sections and not is_known(".".join(sections)):  # the release would refuse the empty section too
-            name = sections.pop()
-        unknown = ".".join([*sections, name])
-        section: Any = document
-        for each in sections:
-            section = section.get(each)
-            if not isinstance(section, dict):  # a mistake, which `parse` reports
-                section = {}
-        if name in section and not is_known(unknown):
+    for name, value in list(section.items()):
+        if name not in known:
             del section[name]
-            left_out.append(unknown)
+            left_out.append(f"{path}{name}")
+        elif isinstance(value, dict) and hasattr(known[name], "__struct_fields__"):
+            left_out += leave_out(value, known[name], f"{path}{name}.")
     return left_out
 
 
@@ -67,14 +51,13 @@ def has_other_timings(config: NodeConfig, document: dict[str, Any], installed: d
 given = json.load(sys.stdin)
 result = {
     "document": given["document"],
-    "left_out": leave_out(given["document"], given["newer"]),
+    "left_out": leave_out(given["document"], NodeConfig) if given["is_return"] else [],
     "problems": [],
-    "changes_voters": files("cluster").joinpath("client/voters.py").is_file(),
-    "prepares_jdk": files("cluster").joinpath("cli/prepare_jdk.py").is_file(),
 }
 try:
     wanted = parse(yaml.safe_dump(given["document"]))
-    result["ignored"] = [key for key in given["document"].get("limits", {}) if not is_known(f"limits.{key}")]
+    limits = list_fields(type(wanted.limits))
+    result["ignored"] = [key for key in given["document"].get("limits", {}) if key not in limits]
     installed = given.get("installed")
     result["has_other_timings"] = bool(installed) and has_other_timings(wanted, given["document"], installed)
 except ConfigError as error:

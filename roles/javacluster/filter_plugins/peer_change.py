@@ -26,8 +26,6 @@ class Node:
     """A reachable host. restart_plan.py describes the attributes that are not listed.
 
     Attributes:
-        is_current: whether its installed release can change voters and reload members.
-        stays_current: whether the release that it is to run can.
         voter_list: epoch, version and ids in its record; empty before the first stamp.
         fence_epoch: the highest epoch that it has followed, or that a reset of its voters has excluded.
         view: its `leader`, `voters` and `alive` members; empty if it knows no leader or does not respond.
@@ -43,8 +41,6 @@ class Node:
     has_other_timings: bool = False
     has_other_secrets: bool = False
     may_vote: bool = False
-    is_current: bool = False
-    stays_current: bool = False
     voter_list: Sequence[Any] = ()
     fence_epoch: int = 0
     view: Mapping[str, Any] = field(default_factory=dict)
@@ -144,9 +140,8 @@ class Cluster:
         self.view = max(views, key=self._rank, default={})
         self.newest_list = max((list(node.voter_list) for node in nodes), default=[])
         if self.view:
-            reported = self.view["voters"] or {"ids": [], "stamped": False}
-            self.voters = set(reported["ids"])
-            self.is_stamped = bool(reported["stamped"])
+            self.voters = set(self.view["voters"]["ids"])
+            self.is_stamped = bool(self.view["voters"]["stamped"])
         else:
             self.voters = set(self.newest_list[2]) if self.newest_list else set()
             self.is_stamped = bool(self.newest_list)
@@ -159,7 +154,7 @@ class Cluster:
 
     @staticmethod
     def _rank(view: Mapping[str, Any]) -> tuple[int, int]:
-        return (view["voters"]["epoch"], view["voters"]["version"]) if view["voters"] else (-1, -1)
+        return view["voters"]["epoch"], view["voters"]["version"]
 
     def _has_moved(self, node: Node) -> bool:
         is_peer = node.was_peer and node.id in self.wanted
@@ -209,10 +204,6 @@ class Cluster:
         if not self.view:
             return "no node knows a leader"
         former = [node for node in self.run.retired if node.id in self.view["alive"]]
-        older = [node.host for node in (*self.serving, *former) if not node.is_current]
-        older += [node.host for node in self.nodes if not node.stays_current and node.host not in older]
-        if older or not self.view["voters"]:
-            return f"{_join(older) or 'the leader'}: release 0.6.0 or older"
         listed = [node for node in self.serving if node.role != "worker"]
         if any(node.has_other_timings for node in listed):
             return "the timings change too"
@@ -251,7 +242,7 @@ def _plan_voters(cluster: Cluster, plan: Plan, staying: Peers) -> list[Node]:
     """Add the steps that exchange peers; return the nodes that run afterwards."""
     former = cluster.find_former_peers()
     wide = {**staying, **former}
-    retired = [node for node in cluster.run.retired if node.is_current and node.id not in cluster.wanted]
+    retired = [node for node in cluster.run.retired if node.id not in cluster.wanted]
     others = set(cluster.view["alive"]) - {node.id for node in retired if node.was_peer}
     retired = [node for node in retired if node.id in former or node.id in others]
     leaving = [node for node in (*cluster.serving, *retired) if node.id in former]
@@ -380,7 +371,7 @@ def make_plan(nodes: Sequence[Node], run: Run) -> Plan:
     cluster = Cluster(nodes, run)
     plan = Plan(overrides={node.host: {} for node in nodes})
     obstacle = cluster.find_obstacle()
-    keeps_lists = not run.is_recovery and all(node.stays_current for node in nodes)
+    keeps_lists = not run.is_recovery
     if not obstacle:
         for override in plan.overrides.values():
             override["reloads_peers"] = True

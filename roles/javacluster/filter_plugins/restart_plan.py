@@ -41,7 +41,7 @@ class Node:
         had_database: whether its installed node.yml names a job database.
         has_database: whether its new one does.
         former_state: the state directory of its installed node.yml, if the new one names another.
-        offers: the JDKs and libraries with which it takes jobs now; empty if it has no slot, or does not say.
+        offers: the JDKs and libraries with which it takes jobs now; empty if it has no slot.
     """
 
     host: str
@@ -116,6 +116,7 @@ class Run:
         members: the wanted members.
         unreachable: ids of members whose hosts do not respond.
         leaving: retired hosts whose nodes still run, with their roles.
+        too_old: hosts, also retired ones, whose release can't run beside the new one. They count as stopped.
         is_rolling: whether a common restart is forbidden.
         allows_outage: whether the operator accepts the loss of the quorum.
         is_recovery: whether playbooks/recover_majority.yml has stopped all nodes and fenced the lost ones.
@@ -125,6 +126,7 @@ class Run:
     members: Sequence[Member]
     unreachable: Sequence[int] = ()
     leaving: Mapping[str, str] = field(default_factory=dict)
+    too_old: Sequence[str] = ()
     is_rolling: bool = False
     allows_outage: bool = False
     is_recovery: bool = False
@@ -352,6 +354,9 @@ def make_plan(nodes: Sequence[Node], run: Run) -> Plan:
     plan.held = _hosts(held)
     plan.unknown = _find_unknown_gateways(nodes, [*in_turn, *held], run)
     plan.summary += [f"{host}: stop first (retired)" for host in plan.stop if host in run.leaving]
+    if run.too_old:
+        plan.stop = list(dict.fromkeys([*plan.stop, *run.too_old]))
+        plan.summary.append(f"STOP FIRST, as too old for a rolling update: {', '.join(run.too_old)}.")
     plan.summary += _describe("{} at once", together)
     for batch in batches:
         together_with = f", in a batch of {len(batch)}" if len(batch) > 1 else ""

@@ -23,7 +23,7 @@ from typing import Any
 from ansible.module_utils import javacluster_probes as probes
 from ansible.module_utils.basic import AnsibleModule
 from ansible.module_utils.javacluster_files import MARKER, set_attributes, write
-from ansible.module_utils.javacluster_records import grant_vote, is_stamped, store_voter_list
+from ansible.module_utils.javacluster_records import grant_vote, store_voter_list
 
 DOCUMENTATION = """
 module: javacluster_node
@@ -59,6 +59,7 @@ options:
   record: {description: The path of the durable record., type: path, required: true}
   grant_epoch: {description: A peer that is stopped gets its vote above this epoch., type: int, default: 0}
   restart: {description: Whether to restart an unchanged node., type: bool, default: false}
+  stops_first: {description: Whether the node counts as stopped., type: bool, default: false}
 """
 
 FILE = {
@@ -93,6 +94,7 @@ ARGUMENTS = {
     "record": {"type": "path", "required": True},
     "grant_epoch": {"type": "int", "default": 0},
     "restart": {"type": "bool", "default": False},
+    "stops_first": {"type": "bool", "default": False},
 }
 DROP_IN = Path("/run/systemd/system/javacluster.service.d/accept-voters.conf")
 ELECTION_S = 8.0
@@ -193,6 +195,8 @@ class NodeUpdate:
             self._add(Action.RESTART, "javacluster_restart")
         if not probes.is_running():
             self._add(Action.START, "not running")
+        elif self._params["stops_first"]:
+            self._add(Action.START, "after its stop")
 
     def _list_old_releases(self) -> list[Path]:
         others = [path for path in self._release.parent.glob("*/") if path != self._release]
@@ -245,8 +249,6 @@ class NodeUpdate:
 
     def _restart(self) -> None:
         record = Path(self._params["record"])
-        if self._params["accept_voters"] and is_stamped(record):
-            self._init("--voters")  # by the installed release, as an earlier one can't read this record
         link = self._current.with_name("current.partial")
         link.unlink(missing_ok=True)
         link.symlink_to(Path("releases", self._release.name))
@@ -312,11 +314,11 @@ def read_view(member: probes.Member) -> dict[str, Any]:
     if info["leader"] is None:
         return {}
     alive = [row["id"] for row in info["nodes"] if row["status"] == "ALIVE"]
-    return {"leader": info["leader"], "voters": info.get("voters"), "alive": alive}
+    return {"leader": info["leader"], "voters": info["voters"], "alive": alive}
 
 
 def read_offers(member: probes.Member) -> list[str]:
-    """Return the JDKs and libraries with which the node takes jobs now. Old releases name none."""
+    """Return the JDKs and libraries with which the node takes jobs now."""
     try:
         rows = probes.read_cluster(member)["nodes"]
     except probes.ProbeError:

@@ -3,10 +3,8 @@
 from __future__ import annotations
 
 import hashlib
-import os
 import socket
 import ssl
-import stat
 from pathlib import Path
 from typing import Any
 
@@ -25,11 +23,6 @@ options:
   prefix: {description: The directory of the releases., type: path, required: true}
   address: {description: An address to look for on the host., type: str, default: ""}
 """
-
-VOTERS_MODULE = "cluster/client/voters.py"
-"""Releases with this file change voters and reload members. A stopped node could not be asked."""
-FORMER_TABLES = Path("/etc/nftables.d")
-"""Releases up to 0.9.0 included their tables from here in the host's rules, where a fault affects all."""
 
 
 def read_text(path: Path) -> str:
@@ -64,13 +57,10 @@ def find_pythons(prefix: Path) -> dict[str, str]:
     return {link.parents[1].name: link.resolve().name for link in links if link.exists()}
 
 
-def is_readable(path: str) -> bool:
-    """Whether every user can read the file, or all of the directory."""
-    mode = os.lstat(path).st_mode
-    needed = stat.S_IROTH | (stat.S_IXOTH if mode & stat.S_IXUSR else 0)
-    if mode & needed != needed:
-        return False
-    return not stat.S_ISDIR(mode) or all(is_readable(entry.path) for entry in list(os.scandir(path)))
+def read_version_files(prefix: Path) -> dict[str, str]:
+    """Return the text of each release's `cluster/version.py`, which a stopped node could not tell."""
+    files = prefix.glob("releases/*/lib/python*/site-packages/cluster/version.py")
+    return {file.parents[4].name: read_text(file) for file in files}
 
 
 def has_address(address: str) -> bool:
@@ -81,12 +71,6 @@ def has_address(address: str) -> bool:
     except OSError:
         return False
     return True
-
-
-def has_former_tables(directory: Path) -> bool:
-    """Whether a table is still to be moved. The host's rules may include it in many ways, as by a pattern."""
-    paths = directory.glob("javacluster*.nft")
-    return any(path.is_file() and b"table inet javacluster" in path.read_bytes() for path in paths)
 
 
 def main() -> None:
@@ -106,11 +90,9 @@ def main() -> None:
         "release": current.readlink().name if current.is_symlink() else "",
         "releases": sorted(pythons),
         "pythons": pythons,
-        "unreadable": sorted(name for name in pythons if not is_readable(f"{prefix}/releases/{name}")),
-        "changes_voters": any(current.glob(f"lib/python*/site-packages/{VOTERS_MODULE}")),
+        "version_files": read_version_files(prefix),
         "running": is_running(),
         "has_address": has_address(module.params["address"]),
-        "has_former_tables": has_former_tables(FORMER_TABLES),
     }
     # Not among `ansible_facts`, which a fact cache would keep for later runs.
     module.exit_json(changed=False, found=found)

@@ -10,6 +10,9 @@ argument_specs:
       - >-
         `survey` reads the host. Sets `javacluster_found`, which most others need.
       - >-
+        `check_release` refuses releases that can't share a cluster. Needs `_may_stop` and the `_absent`
+        hosts. Sets `_is_too_old`.
+      - >-
         `protect_gateway` refuses to drop a gateway's tokens or store. Needs `_moves_store` in a move.
       - >-
         `start_build` starts the build. Needs facts.
@@ -175,7 +178,7 @@ argument_specs:
         default: "{{ playbook_dir | dirname }}/dist/wheels"
       javacluster_release:
         type: str
-        description: A release that the nodes have, to go back to. Empty means the source's own.
+        description: The release to go back to, which the nodes have. Empty means the source's own.
         default: ""
       javacluster_releases_kept:
         type: int

@@ -19,11 +19,6 @@ def read_record(path: Path) -> dict[str, Any]:
         return {}  # `javacluster init` makes a missing record, and explains a damaged one
 
 
-def is_stamped(path: Path) -> bool:
-    """Whether the record has a list of voters from a leader."""
-    return bool(read_record(path).get("voter_list"))
-
-
 def grant_vote(path: Path, epoch: int) -> None:
     """Let a peer vote in epochs above this one. It is safe only if no peer has promised a higher one (N5)."""
     record = json.loads(path.read_bytes())["record"]
@@ -36,7 +31,7 @@ def grant_vote(path: Path, epoch: int) -> None:
 def store_voter_list(path: Path, voter_list: list[Any]) -> None:
     """Give a stopped peer another peer's list, as a datagram would (R2). Its vote and promises stay."""
     record = json.loads(path.read_bytes())["record"]
-    if record.get("voter_list", []) >= voter_list:
+    if (record.get("voter_list") or []) >= voter_list:
         return  # it has received a list since the plan was made
     _epoch, _version, voters = voter_list
     hashed = f"{record['cluster']}:{','.join(map(str, voters))}"  # as in `cluster.ids.voters_hash`

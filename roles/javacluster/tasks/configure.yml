@@ -5,7 +5,6 @@
       {{ lookup('ansible.builtin.template', 'node.yml.j2',
                 template_vars={'document': __javacluster_document}) }}
     __javacluster_has_other_timings: false
-    __javacluster_changes_voters: "{{ javacluster_found.changes_voters }}"
     __javacluster_reloads_members: false
 
 - name: Configure | Have the release validate it
@@ -37,8 +36,6 @@
       voter_list: "{{ javacluster_found.record.voter_list | default([]) }}"
       view: "{{ __javacluster_pending.view }}"
       offers: "{{ __javacluster_pending.offers }}"
-      is_current: "{{ javacluster_found.changes_voters }}"
-      stays_current: "{{ __javacluster_changes_voters }}"
       has_other_voters: "{{ __javacluster_has_other_voters }}"
       has_other_timings: "{{ __javacluster_has_other_timings }}"
       has_other_secrets: "{{ __pki_outdated | default(false) }}"

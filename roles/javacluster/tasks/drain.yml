@@ -1,5 +1,5 @@
 ---
-# Drains the node, or undoes that if `__javacluster_drain_method` is DELETE. Release 0.5.0 responds 404.
+# Drains the node, or undoes that if `__javacluster_drain_method` is DELETE.
 - name: Send the request as an operator
   ansible.builtin.include_role:
     name: pki
@@ -11,4 +11,4 @@
       target: >-
         /v1/nodes/{{ javacluster_id }}/drain{{
         '?force=1' if javacluster_allow_outage | bool and __javacluster_drain_method == 'PUT' else '' }}
-      statuses: [200, 404]
+      statuses: [200]

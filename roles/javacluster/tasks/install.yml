@@ -8,12 +8,6 @@
 - name: Install | Build the wheels
   ansible.builtin.import_tasks: build_release.yml
 
-- name: Install | Repair the releases that a umask has left unreadable
-  ansible.builtin.command:
-    argv: [chmod, -R, "u=rwX,go=rX", "{{ javacluster_prefix }}/releases/{{ item }}"]
-  loop: "{{ javacluster_found.unreadable }}"
-  changed_when: true
-
 - name: Install | Put the release beside the running one
   ansible.builtin.include_tasks: install_release.yml
   when: __javacluster_wanted not in javacluster_found.releases or __javacluster_has_other_python

@@ -6,6 +6,12 @@
 - name: Read what is installed
   ansible.builtin.include_tasks: survey.yml
 
+- name: Compare the installed release with the wanted one
+  ansible.builtin.include_tasks: check_release.yml
+  vars:
+    __javacluster_may_stop: "{{ ansible_play_batch | length >= javacluster_members | length }}"
+    __javacluster_absent: []
+
 - name: Install the release, and compare the node's files
   ansible.builtin.include_tasks: prepare.yml
 
@@ -18,9 +24,9 @@
       the list of peers changes, and that needs all of them stopped: run playbooks/site.yml on every host
     quiet: true
 
-- name: Stop, because the list of peers changes
+- name: Stop, because the list of peers changes or the release is too old
   ansible.builtin.include_tasks: stop.yml
-  when: __javacluster_has_other_voters
+  when: __javacluster_has_other_voters or __javacluster_is_too_old
 
 - name: Update the node
   ansible.builtin.include_tasks: update.yml

@@ -46,7 +46,6 @@
         timeout_s: "{{ javacluster_ready_s }}"
         poll_s: "{{ javacluster_poll_s }}"
       failed_when: false
-      when: __pki_response.status | default(404) == 200
 
 # At shutdown the network might go first, and the leader would have to wait for missing heartbeats.
 - name: Stop the node

@@ -20,6 +20,7 @@
     grant_epoch: "{{ __javacluster_plan.grant_epoch | default(0) if javacluster_role == 'peer' else 0 }}"
     restart: >-
       {{ javacluster_restart | bool or inventory_hostname in __javacluster_plan.restart | default([]) }}
+    stops_first: "{{ __javacluster_is_too_old | default(false) }}"
   check_mode: "{{ __javacluster_compares | default(false) or ansible_check_mode }}"
   diff: "{{ ansible_diff_mode and __javacluster_compares | default(false) }}"
   register: __javacluster_pending

@@ -38,7 +38,7 @@
         msg: "{{ ['node.yml would be invalid, so no node was changed:'] + __javacluster_fitted.problems }}"
       when: __javacluster_fitted.problems | length > 0
 
-    # Earlier releases installed such inventories, so a real run refuses only a restart for a new mistake.
+    # Nodes run with such keys, so a real run refuses only a restart for a new mistake.
     - name: Validate | Report misspelt limits
       ansible.builtin.debug:
         msg: unknown keys in `limits` have no effect; correct or remove {{ __javacluster_fitted.ignored }}
@@ -49,7 +49,9 @@
 
     - name: Validate | Name the settings that were left out
       ansible.builtin.debug:
-        msg: "{{ __javacluster_wanted }} does not know {{ __javacluster_fitted.left_out | join(', ') }}"
+        msg: >-
+          WARNING: {{ __javacluster_wanted }} does not know {{ __javacluster_fitted.left_out | join(', ') }},
+          and runs without these settings
       when: __javacluster_fitted.left_out | length > 0
 
     - name: Validate | Keep the fitted node.yml
@@ -58,14 +60,13 @@
           {{ lookup('ansible.builtin.template', 'node.yml.j2',
                     template_vars={'document': __javacluster_fitted.document}) }}
         __javacluster_has_other_timings: "{{ __javacluster_fitted.has_other_timings }}"
-        __javacluster_changes_voters: "{{ __javacluster_fitted.changes_voters }}"
         # Without a plan, nothing would order the steps of a change of the peers.
         __javacluster_reloads_members: >-
-          {{ __javacluster_is_planned | default(false) and javacluster_found.changes_voters
+          {{ __javacluster_is_planned | default(false)
              and __javacluster_installed | javacluster_is_reloadable(__javacluster_fitted.document) }}
 
-    - name: Validate | Prepare the release's JDK files while the old node serves
+    - name: Validate | Prepare the release's JDK files while the node still serves
       ansible.builtin.include_tasks: prepare_jdk.yml
       when:
-        - __javacluster_fitted.prepares_jdk and javacluster_role != 'gateway' and not ansible_check_mode
+        - javacluster_role != 'gateway' and not ansible_check_mode
         - javacluster_found.running and __javacluster_wanted != javacluster_found.release

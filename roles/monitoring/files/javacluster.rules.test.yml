@@ -312,7 +312,9 @@ tests:
   - name: one gateway refuses the renewal of its HTTPS certificate
     interval: 1m
     input_series:
+      - {series: 'javacluster_https_certificate_begins_timestamp_seconds{node="0"}', values: -7000000x20}
       - {series: 'javacluster_https_certificate_ends_timestamp_seconds{node="0"}', values: 500000x20}
+      - {series: 'javacluster_https_certificate_begins_timestamp_seconds{node="4"}', values: -70000000x20}
       - {series: 'javacluster_https_certificate_ends_timestamp_seconds{node="4"}', values: 5000000x20}
       # Two certificates for 160 hours: a new one, and one with 20 hours left.
       - {series: 'javacluster_https_certificate_begins_timestamp_seconds{node="5"}', values: 0x20}

@@ -161,11 +161,10 @@ groups:
           runbook: docs/operate/alerts.md#javaclustercertificateexpiring
 
       - alert: JavaclusterHttpsCertificateExpiring
-        # `unless`, because gateways up to release 0.9.0 do not report the beginning.
         expr: >-
           javacluster_https_certificate_ends_timestamp_seconds - time() < 10 * 86400
-          unless javacluster_https_certificate_ends_timestamp_seconds - time()
-            > (javacluster_https_certificate_ends_timestamp_seconds
+          and javacluster_https_certificate_ends_timestamp_seconds - time()
+            <= (javacluster_https_certificate_ends_timestamp_seconds
                - javacluster_https_certificate_begins_timestamp_seconds) / 4
         for: 10m
         labels: {severity: warning}

@@ -362,19 +362,6 @@ WRONG_FORMAT = "Wrong image format specified for box"
 UNBOOTABLE = {"provider": "libvirt", "format": "none"}
 
 
-@pytest.mark.parametrize(("metadata", "used"), [({}, True), ({"architecture": "s390x"}, False)])
-def test_a_box_from_the_registry_is_still_used(tmp_path, mirror, vagrant, metadata, used):
-    box = tmp_path / "home" / "boxes" / "cloud-image-VAGRANTSLASH-debian-12"
-    (box / "1.0" / "libvirt").mkdir(parents=True)
-    (box / "1.0" / "libvirt" / "metadata.json").write_text(json.dumps({**UNBOOTABLE, **metadata}))
-    (box / "metadata_url").write_text(f"{mirror.url}/registry")
-    (tmp_path / "home" / "setup_version").write_text("1.5")
-    mirror.files.clear()
-    done = vagrant("up", "gateway", "--no-provision")
-    assert (WRONG_FORMAT if used else "can't download") in done.stderr
-    assert mirror.requests == ([] if used else [SUMS])
-
-
 @pytest.mark.parametrize("intact", [True, False])
 def test_an_own_box_is_verified_and_used(mirror, vagrant, intact):
     box = mirror.files["/own.box"] = pack(json.dumps(UNBOOTABLE).encode(), "metadata.json")

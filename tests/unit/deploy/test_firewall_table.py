@@ -14,6 +14,12 @@ from tests.support.repository import ROOT
 pytestmark = [pytest.mark.exhaustive, NEEDS_ANSIBLE]
 
 ROLE = ROOT / "roles/firewall"
+MIGRATION = runpy.run_path(str(ROLE / "module_utils/firewall_migration.py"))
+RUN_MODULE = f"""
+import runpy, ansible.module_utils
+ansible.module_utils.__path__.append({str(ROLE / "module_utils")!r})
+runpy.run_path({str(ROLE / "library/firewall_table.py")!r}, run_name="__main__")
+"""
 PACKAGED = """#!/usr/sbin/nft -f
 
 flush ruleset
@@ -43,7 +49,7 @@ TABLES = ("javacluster", "javacluster_database")
     ids=["empty", "packaged", "policy", "rule", "include"],
 )
 def test_only_empty_chains_count_as_no_rules(configuration, expected):
-    assert runpy.run_path(str(ROLE / "library/firewall_table.py"))["has_rules"](configuration) is expected
+    assert MIGRATION["has_rules"](configuration) is expected
 
 
 def run_module(directory, *calls):
@@ -54,9 +60,9 @@ def run_module(directory, *calls):
     script = ['mount --bind "$0/etc" /etc', "umask 077", 'PATH="$0:$PATH"', "nft add table inet host"]
     for number, arguments in enumerate(calls):
         (directory / f"{number}.json").write_text(json.dumps({"ANSIBLE_MODULE_ARGS": arguments}))
-        script.append(f'"$1" "$2" "$0/{number}.json" >&2')
+        script.append(f'"$1" -c "$2" "$0/{number}.json" >&2')
     command = ["unshare", "--mount", "--net", "sh", "-ec", "; ".join([*script, "nft list tables"])]
-    command += [directory, sys.executable, ROLE / "library/firewall_table.py"]
+    command += [directory, sys.executable, RUN_MODULE]
     done = subprocess.run(command, capture_output=True, text=True)
     assert done.returncode == 0, done.stderr
     return done.stdout.split()[2::3]

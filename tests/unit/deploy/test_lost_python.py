@@ -49,25 +49,9 @@ def test_release_without_its_python_is_installed_again(tmp_path, monkeypatch):
     assert subprocess.check_output([commands / "javacluster"]) == b"runs\n"
 
 
-def test_release_is_readable_whatever_the_umasks_of_controller_and_host(tmp_path, monkeypatch):
-    is_readable = load_survey(monkeypatch)["is_readable"]
+def test_release_is_readable_whatever_the_hosts_umask(tmp_path, monkeypatch):
     monkeypatch.setenv("PATH", str(PYTHON.parent), prepend=os.pathsep)
-    site = tmp_path / "site"
-    pack_release(site)
-    subprocess.run(["chmod", "-R", "go=", site], check=True)
-    assert not is_readable(str(site))
-    archive = shutil.make_archive(str(site), "gztar", site)
+    archive = pack_release(tmp_path / "site")
     command = ["sh", ROLE / "files/install-release", tmp_path / "release", PYTHON.name, archive]
     subprocess.run(command, check=True, umask=0o077, cwd=tmp_path)
-    assert is_readable(str(tmp_path / "release"))
-
-
-def test_survey_reports_a_former_table_until_its_file_has_no_rules(tmp_path, monkeypatch):
-    has_former_tables = load_survey(monkeypatch)["has_former_tables"]
-    assert not has_former_tables(tmp_path / "absent")
-    (tmp_path / "campus.nft").write_text("table inet campus\n")
-    former = tmp_path / "javacluster-database.nft"
-    former.write_text("# Ansible managed\ntable inet javacluster_database\n")
-    assert has_former_tables(tmp_path)
-    former.write_text(runpy.run_path(str(ROOT / "roles/firewall/library/firewall_table.py"))["FORMER_TEXT"])
-    assert not has_former_tables(tmp_path)
+    assert subprocess.check_output(["find", tmp_path / "release", "!", "-perm", "-o=r"]) == b""

@@ -55,8 +55,6 @@ def serving(names, installed=THREE, *, voters=None, version=0, alive=None, **fie
             "members": members(installed),
             "may_vote": name[0] == "p",
             "required_votes": len(voters) // 2 + 1 if name[0] == "p" else 0,
-            "is_current": True,
-            "stays_current": True,
             "voter_list": [1, version, voters] if version and name[0] == "p" else [],
             "view": view,
         }
@@ -306,19 +304,11 @@ def test_a_live_peer_that_the_run_does_not_reach_prevents_only_additions():
     assert plan_online(nodes, "g0 p1 p2")[0]["voters"] == [1, 2]
 
 
-@pytest.mark.parametrize(
-    ("fields", "reason"),
-    [
-        ({"is_current": False}, "release 0.6.0 or older"),
-        ({"stays_current": False}, "release 0.6.0 or older"),
-        ({"has_other_timings": True}, "the timings change too"),
-    ],
-)
 @pytest.mark.parametrize("version", [0, 3])
-def test_older_nodes_and_other_timings_need_the_common_restart(fields, reason, version):
-    nodes = serving(THREE, version=version, has_other_voters=True, **fields) + new("p4")
+def test_other_peers_and_timings_need_the_common_restart(version):
+    nodes = serving(THREE, version=version, has_other_voters=True, has_other_timings=True) + new("p4")
     peers, restarts = plan(nodes, f"{THREE} p4")
-    assert reason in peers["summary"][0]
+    assert "the timings change too" in peers["summary"][0]
     assert not peers["hosts"]
     assert restarts["stop"] == ["p1", "p2", "p3"]
     assert restarts["accept_voters"] == THREE.split()
@@ -332,16 +322,9 @@ def test_other_timings_alone_leave_a_stamped_list_alone():
     assert not restarts["accept_voters"]
 
 
-def test_a_return_to_an_older_release_removes_the_stamps_of_all_peers_or_of_none():
-    nodes = serving(THREE, version=3, action="restart", stays_current=False)
-    assert plan(nodes, THREE)[1]["stop"] == ["p1", "p2", "p3"]
-    assert "needs a common restart" in plan(nodes, THREE, is_rolling=True)[1]["refusal"]
-    assert "the peers [3] do not respond" in plan(nodes[:3], THREE, unreachable=[3])[0]["refusal"]
-
-
-def test_a_cluster_without_stamps_returns_to_an_older_release_in_turn():
-    _, restarts = plan_online(serving(THREE, action="restart", stays_current=False), THREE, is_rolling=True)
-    assert restarts["in_turn"] == ["g0", "p2", "p3", "p1"]
+def test_a_common_restart_removes_the_stamps_of_all_peers_or_of_none():
+    nodes = serving("g0 p1 p2", version=3, action="restart", has_other_timings=True) + new("p4")
+    assert "the peers [3] do not respond" in plan(nodes, f"{THREE} p4", unreachable=[3])[0]["refusal"]
 
 
 def test_a_recovery_removes_the_stamps_also_if_the_peers_stay():
@@ -373,10 +356,3 @@ def test_replacing_the_members_gives_the_text_that_the_template_would():
     assert replaced == dump(node=1, members=members("p1 p4"), tls={"members": 1})
     with pytest.raises(ValueError, match="no section `members`"):
         FILES["replace_members"]('{"members": []}\n', "")
-
-
-def test_the_file_by_which_the_role_recognises_a_release_exists():
-    name = "client/voters.py"
-    assert (ROOT / "cluster" / name).is_file()
-    assert name in (ROLE / "library/javacluster_survey.py").read_text()
-    assert name in (ROLE / "files/fitted_settings.py").read_text()

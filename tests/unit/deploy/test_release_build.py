@@ -16,7 +16,7 @@ PYTHON = """#!/bin/sh
 case "$*" in
   '-m pip wheel'*) echo build >>{work}/builds; timeout 120 sh -c 'until [ -e {work}/go ]; do sleep 1; done' ;;
   '-m pip install'*) while [ "$1" != --target ]; do shift; done; mkdir -p "$2/bin" ;;
-  '-m compileall'*) ;;
+  '-m compileall'* | '-m frontend'*) ;;
   *) exec "{python}" "$@" ;;
 esac
 """
@@ -51,7 +51,7 @@ def describe_host(release, *installed):
 
 
 HOSTS = {
-    "old": describe_host("bookworm", "0.6.0"),
+    "old": describe_host("bookworm", "9.8"),
     "a": describe_host("trixie"),
     "b": describe_host("trixie"),
 }
@@ -60,7 +60,8 @@ HOSTS = {
 @pytest.fixture
 def variables(tmp_path):
     source = tmp_path / "My Projects"
-    (source / "cluster").mkdir(parents=True)
+    for name in ("cluster", "javacluster", "frontend"):
+        (source / name).mkdir(parents=True)
     (source / "cluster/version.py").write_text('__version__ = "9.9"\n')
     for name in ("pyproject.toml", "setup.py", "constraints.txt", "README.md", "LICENSE"):
         (source / name).touch()

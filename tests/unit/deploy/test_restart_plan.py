@@ -71,6 +71,12 @@ def test_a_serving_cluster_restarts_in_turn_with_the_leader_last():
     assert result["together"] == []
 
 
+def test_nodes_that_are_too_old_stop_before_any_node_starts():
+    too_old = [*CLUSTER.split(), "retired"]
+    result = plan(nodes(CLUSTER, action="start", duty="none"), too_old=too_old)
+    assert (result["stop"], result["together"], result["in_turn"]) == (too_old, CLUSTER.split(), [])
+
+
 def test_an_impaired_peer_restarts_before_the_healthy_ones():
     assert plan([*nodes("p1 p2"), node("p3", duty="impaired")])["in_turn"] == ["p3", "p2", "p1"]
 

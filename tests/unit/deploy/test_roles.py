@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import inspect
 import json
 import subprocess
 import sys
@@ -10,12 +9,10 @@ from collections.abc import Iterator
 from pathlib import Path
 from typing import Any
 
-import msgspec
 import pytest
 import yaml
 
-from cluster.config import NodeConfig
-from tests.support.releases import source_of
+from tests.support.releases import LAST, RELEASES, source_of
 
 ROLES = sorted((Path(__file__).resolve().parents[3] / "roles").iterdir())
 
@@ -77,7 +74,7 @@ def test_a_rehearsal_reads_nothing_that_no_command_has_said(role: Path) -> None:
 @pytest.mark.parametrize("role", ROLES, ids=lambda role: role.name)
 def test_no_backreference_is_escaped_twice(role: Path) -> None:
     """Only a double-quoted YAML string needs two backslashes; elsewhere they yield the text `\\1`."""
-    for file in [*role.glob("tasks/*.yml"), *role.glob("vars/*.yml")]:
+    for file in [*role.glob("tasks/*.yml"), *role.glob("vars/**/*.yml")]:
         values = [
             event.value for event in yaml.parse(file.read_text()) if isinstance(event, yaml.ScalarEvent)
         ]
@@ -96,31 +93,11 @@ def test_a_preview_lists_deleted_paths_without_their_contents(role: Path) -> Non
 FITTED = ROLES[0].parent / "javacluster" / "files" / "fitted_settings.py"
 
 
-HEAD = "from __future__ import annotations\nimport msgspec\n"
-PRINTS = "from cluster.config import NodeConfig\nprint(*settings_of(NodeConfig))"
-
-
-def newer() -> list[str]:
-    listed: list[str] = read(ROLES[0].parent / "javacluster" / "vars" / "main.yml")[
-        "__javacluster_newer_settings"
-    ]
-    return listed
-
-
-def settings_of(kind: type[Any], path: str = "") -> Iterator[str]:
-    """Every setting of `node.yml` by its path."""
-    for field in msgspec.structs.fields(kind):
-        if isinstance(field.type, type) and issubclass(field.type, msgspec.Struct):
-            yield from settings_of(field.type, f"{path}{field.encode_name}.")
-        else:
-            yield f"{path}{field.encode_name}"
-
-
-def validate(document: dict[str, Any], source: Path, installed=None) -> dict[str, Any]:
+def validate(document: dict[str, Any], source: Path, installed=None, *, is_return=False) -> dict[str, Any]:
     """Return what the release with this source says about the configuration."""
     done = subprocess.run(
         [sys.executable, str(FITTED)],
-        input=json.dumps({"document": document, "installed": installed, "newer": newer()}),
+        input=json.dumps({"document": document, "installed": installed, "is_return": is_return}),
         env={"PYTHONPATH": str(source)},
         capture_output=True,
         text=True,
@@ -128,48 +105,6 @@ def validate(document: dict[str, Any], source: Path, installed=None) -> dict[str
     )
     told: dict[str, Any] = json.loads(done.stdout)
     return told
-
-
-def fitted(document: dict[str, Any], source: Path) -> dict[str, Any]:
-    """Return the configuration that a release with this source gets, and what was left out of it."""
-    result = validate(document, source)
-    return {key: result[key] for key in ("document", "left_out")}
-
-
-def test_every_setting_since_the_first_release_is_listed_as_newer() -> None:
-    """Else a downgrade would fail: the earlier release refuses a configuration with an unknown setting."""
-    words = subprocess.run(
-        [sys.executable, "-c", f"{HEAD}{inspect.getsource(settings_of)}\n{PRINTS}"],
-        cwd=source_of(),
-        capture_output=True,
-        text=True,
-        check=True,
-    )
-    added = set(settings_of(NodeConfig)) - set(words.stdout.split())
-    listed = newer()
-    place = "`__javacluster_newer_settings` in roles/javacluster/vars/main.yml"
-    recipe = 'see "Add a setting" in docs/internals/architecture.md'
-    missing = sorted(added.difference(listed))
-    assert not missing, f"add {', '.join(missing)} to {place}: {recipe}"
-    needless = sorted({name for name in listed if name not in added or listed.count(name) > 1})
-    assert not needless, f"{place} must list only settings added since 0.1.0, each once: {needless}"
-
-
-def test_an_earlier_release_gets_no_section_that_it_lacks() -> None:
-    document = {"gateway": {"lti": {"url": "https://tool.test"}}, "work": {"dialogues": {"idle_s": 9}}}
-    expected = {"document": {"gateway": {}, "work": {}}, "left_out": ["gateway.lti", "work.dialogues"]}
-    assert fitted(document, source_of()) == expected
-
-
-@pytest.mark.exhaustive
-def test_an_earlier_release_gets_what_it_knows_and_mistakes_stay() -> None:
-    document = {"node": 1, "java": {"compiler_warmup_rounds": 3, "home": "/j"}, "work": {"slotz": 1}}
-    old = fitted(document, source_of())
-    assert old["left_out"] == ["java.compiler_warmup_rounds"]
-    assert old["document"] == {"node": 1, "java": {"home": "/j"}, "work": {"slotz": 1}}
-    for mistake in (None, 5, "text"):
-        assert fitted({"java": mistake}, source_of()) == {"document": {"java": mistake}, "left_out": []}
-    assert fitted(document, FITTED.parents[3]) == {"document": document, "left_out": []}
 
 
 NODE = {
@@ -185,6 +120,15 @@ NODE = {
 def test_a_misspelt_setting_is_a_problem():
     (problem,) = validate(NODE | {"work": {"slotz": 5}}, FITTED.parents[3])["problems"]
     assert "slotz" in problem
+
+
+@pytest.mark.exhaustive
+def test_a_return_leaves_out_the_settings_that_the_last_release_lacks():
+    document = NODE | {"later": {"a": 1}, "work": {"slots": 2, "dialogues": {"later": 1}}}
+    result = validate(document, source_of(RELEASES[LAST]), is_return=True)
+    assert result["left_out"] == ["later", "work.dialogues.later"]
+    assert result["document"] == NODE | {"work": {"slots": 2, "dialogues": {}}}
+    assert result["problems"] == []
 
 
 def test_a_misspelt_limit_is_reported_although_nodes_accept_it():

@@ -6,8 +6,6 @@ __java_releases:
   jammy: [25, 21, 17]
   noble: [25, 21, 17]
   resolute: [25, 21, 17]
-# What javacluster 0.5.0 and earlier installed. A host that has this JDK keeps it, whatever the settings name.
-__java_earlier_releases: {bookworm: [17], trixie: [21], jammy: [17], noble: [21], resolute: []}
 __java_offered: "{{ __java_releases[ansible_facts['distribution_release']] }}"
 __java_package_pattern: openjdk-([0-9]+)-jdk-headless$
 # The arguments are validated before the packages are listed.
