@@ -7,3 +7,8 @@ LEVEL = 11
 
 PROTOCOL_VERSION = 2
 """Carried by every datagram (N6) and by HELLO (W2); another version is refused."""
+
+
+def read_level(version: str) -> int:
+    """Return the level of a release with this version, such as 10 for `0.10.0`."""
+    return int(version.split(".")[1])

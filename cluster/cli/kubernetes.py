@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import os
-from functools import partial
 from pathlib import Path
 from threading import Thread
 
@@ -11,12 +10,13 @@ import click
 
 from cluster import cli
 from cluster.cli.suggestions import Group
-from cluster.kubernetes.api import SecretsApi
+from cluster.kubernetes.api import KubernetesApi
 from cluster.kubernetes.peer_count import read_peer_count
 from cluster.kubernetes.pod import Pod, watch_members
 from cluster.kubernetes.release import parse_release
 from cluster.kubernetes.scaling import Scaling
-from cluster.kubernetes.secrets import require_same_peers, update_secrets
+from cluster.kubernetes.secrets import update_secrets
+from cluster.kubernetes.update_check import require_adjacent_release
 
 _DIRECTORY = click.Path(path_type=Path, exists=True, file_okay=False)
 _release_option = click.option(
@@ -27,8 +27,8 @@ _address_option = click.option("--address", required=True, help="The pod's IP ad
 _output_option = click.option(
     "--output", type=_DIRECTORY, required=True, help="Directory for node.yml and the keys."
 )
-_members_option = partial(
-    click.option, "--members", type=_DIRECTORY, help="Where the Secret with the number of peers is mounted."
+_members_option = click.option(
+    "--members", type=_DIRECTORY, required=True, help="Where the Secret with the number of peers is mounted."
 )
 
 
@@ -42,13 +42,12 @@ def kubernetes() -> None:
 
 @kubernetes.command()
 @_release_option
-@click.option("--scale", is_flag=True, help="Begin a change of the number of peers, instead of refusing it.")
+@click.option("--scale", is_flag=True, help="Also begin a change of the number of peers.")
 def secrets(release: str, *, scale: bool) -> None:
     """Check the settings, and create or renew the Secrets."""
-    api = SecretsApi(os.environ)
+    api = KubernetesApi(os.environ)
     wanted = parse_release(release)
-    if not scale:
-        require_same_peers(api, wanted)
+    require_adjacent_release(api, wanted)
     for line in update_secrets(api, wanted):
         click.echo(line)
     if scale:
@@ -59,7 +58,7 @@ def secrets(release: str, *, scale: bool) -> None:
 @_release_option
 def voters(release: str) -> None:
     """Complete a change of the number of peers."""
-    Scaling(SecretsApi(os.environ), parse_release(release), click.echo).finish()
+    Scaling(KubernetesApi(os.environ), parse_release(release), click.echo).finish()
 
 
 @kubernetes.command()
@@ -68,8 +67,8 @@ def voters(release: str) -> None:
 @_address_option
 @click.option("--secret", type=_DIRECTORY, required=True, help="Where the Secret of its role is mounted.")
 @_output_option
-@_members_option()
-def pod(release: str, name: str, address: str, secret: Path, output: Path, members: Path | None) -> None:
+@_members_option
+def pod(release: str, name: str, address: str, secret: Path, output: Path, members: Path) -> None:
     """Write the settings, keys and state file of one pod."""
     click.echo(_describe_pod(release, name, address, output, members).prepare(secret))
 
@@ -79,7 +78,7 @@ def pod(release: str, name: str, address: str, secret: Path, output: Path, membe
 @_name_option
 @_address_option
 @_output_option
-@_members_option(required=True)
+@_members_option
 @click.pass_context
 def node(ctx: click.Context, release: str, name: str, address: str, output: Path, members: Path) -> None:
     """Run the node of one pod, and let it follow changes of the peers."""
@@ -89,8 +88,8 @@ def node(ctx: click.Context, release: str, name: str, address: str, output: Path
     ctx.invoke(cli.node, config=own.settings_file)
 
 
-def _describe_pod(release: str, name: str, address: str, output: Path, members: Path | None) -> Pod:
-    peers = None if members is None else read_peer_count(members).listed
+def _describe_pod(release: str, name: str, address: str, output: Path, members: Path) -> Pod:
+    peers = read_peer_count(members).listed
     return Pod(parse_release(release, peers), name, address, output, members)
 
 

@@ -1,6 +1,6 @@
 """Prepares a node's JDK files before its restart: `python -m cluster.cli.prepare_jdk DIRECTORY <node.yml`.
 
-The Ansible role runs this. The new node.yml is not in its DIRECTORY yet, because the old node may read it.
+The Ansible role runs this. The new node.yml is not in its DIRECTORY yet, as the running node may read it.
 """
 
 from __future__ import annotations

@@ -29,6 +29,7 @@ from cluster.local.jdks import add_found_jdks, describe_missing_default, list_re
 from cluster.local.lost_layout import restore_layout
 from cluster.local.memory import choose_memory_max, measure_host_memory
 from cluster.local.settings import EXPIRED, RENEWED, TOGETHER, merged, shown
+from cluster.local.update_check import require_adjacent_release
 
 GATEWAYS_MAX = 9
 
@@ -100,6 +101,7 @@ def up(
     are kept when options change.
     """
     cluster = LocalCluster(directory)
+    require_adjacent_release(cluster)
     memory_max = choose_memory_max(measure_host_memory())
     if restore_layout(cluster, memory_max):
         click.echo(f"restored the cluster's options from {cluster.config_file(GATEWAY)}")

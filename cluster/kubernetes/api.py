@@ -1,4 +1,4 @@
-"""Reads and writes Secrets through the Kubernetes API, as the pod's service account."""
+"""The requests to the Kubernetes API, as the pod's service account."""
 
 from __future__ import annotations
 
@@ -24,14 +24,15 @@ class Secret(msgspec.Struct, frozen=True):
     data: dict[str, bytes] = msgspec.field(default_factory=dict)
 
 
-class SecretsApi:
-    """The Secrets of the pod's namespace."""
+class KubernetesApi:
+    """The Secrets and StatefulSets of the pod's namespace."""
 
     def __init__(self, environment: Mapping[str, str]) -> None:
         advice = "this command runs in the setup Job of the Helm chart"
         namespace = read_file(ACCOUNT / "namespace", "service account", advice).decode()
         token = read_file(ACCOUNT / "token", "service account's token", advice).decode()
         self._path = f"/api/v1/namespaces/{namespace}/secrets"
+        self._statefulsets = f"/apis/apps/v1/namespaces/{namespace}/statefulsets"
         self._pool = urllib3.HTTPSConnectionPool(
             environment["KUBERNETES_SERVICE_HOST"],
             int(environment["KUBERNETES_SERVICE_PORT"]),
@@ -46,14 +47,22 @@ class SecretsApi:
         response = self._send("GET", f"{self._path}/{name}")
         if response.status == HTTPStatus.NOT_FOUND:
             return None
-        return msgspec.json.decode(_require_success(response, name), type=Secret)
+        return msgspec.json.decode(_require_success(response, f"Secret {name}"), type=Secret)
 
     def write(self, secret: Secret) -> None:
         """Replace a Secret that was read, or create a new one."""
         name = secret.metadata["name"]
         exists = "resourceVersion" in secret.metadata
         method, path = ("PUT", f"{self._path}/{name}") if exists else ("POST", self._path)
-        _require_success(self._send(method, path, msgspec.json.encode(secret)), name)
+        _require_success(self._send(method, path, msgspec.json.encode(secret)), f"Secret {name}")
+
+    def read_statefulset_labels(self, name: str) -> dict[str, str]:
+        """Return the labels of a StatefulSet; none if it does not exist."""
+        response = self._send("GET", f"{self._statefulsets}/{name}")
+        if response.status == HTTPStatus.NOT_FOUND:
+            return {}
+        found = msgspec.json.decode(_require_success(response, f"StatefulSet {name}"))
+        return dict(found["metadata"].get("labels", {}))
 
     def _send(self, method: str, path: str, body: bytes | None = None) -> urllib3.BaseHTTPResponse:
         try:
@@ -62,8 +71,8 @@ class SecretsApi:
             raise EnvironmentFault(f"the Kubernetes API is unreachable: {error}") from error
 
 
-def _require_success(response: urllib3.BaseHTTPResponse, name: str) -> bytes:
+def _require_success(response: urllib3.BaseHTTPResponse, subject: str) -> bytes:
     if response.status not in {HTTPStatus.OK, HTTPStatus.CREATED}:
         text = response.data[:500].decode(errors="replace")
-        raise EnvironmentFault(f"Secret {name}: the Kubernetes API responded {response.status}: {text}")
+        raise EnvironmentFault(f"{subject}: the Kubernetes API responded {response.status}: {text}")
     return response.data

@@ -17,7 +17,7 @@ TARGET = "target"
 PEERS_MAX = 9
 
 _SCALED = " (scaled)"
-"""The setup Job of 0.6.0 compares the entry with its own number. This suffix makes it refuse a rollback."""
+"""The suffix of the entry `peers` that stores `PeerCount.is_stamped`."""
 
 _ENTRY = re.compile(rf"([1-{PEERS_MAX}])({re.escape(_SCALED)})?")
 
@@ -28,7 +28,7 @@ class PeerCount:
 
     Attributes:
         listed: the number of peers in every node's `members`. No other peer is a voter.
-        is_stamped: a majority has stored the list of voters, so release 0.6.0 can't read their records.
+        is_stamped: a majority has stored the list of voters, which then no longer follows from `members`.
         target: the number that an unfinished change aims at; None if exactly the listed peers vote.
     """
 

@@ -34,14 +34,14 @@ class Pod:
 
     Attributes:
         directory: has `node.yml` and the node's own keys.
-        members: the mounted Secret with the number of peers. The chart 0.6.0 has that number in `release`.
+        members: the mounted Secret with the number of peers.
     """
 
     release: Release
     name: str
     address: str
     directory: Path
-    members: Path | None = None
+    members: Path
 
     @property
     def settings_file(self) -> Path:
@@ -56,7 +56,7 @@ class Pod:
             ConfigError: the pod has no identity, or the settings are invalid.
             EnvironmentFault: a file is missing in a Secret, or the record belongs to another node.
         """
-        role, node = self._resize(self._read_count()).identify(self.name)
+        role, node = self._resize(read_peer_count(self.members)).identify(self.name)
         entries = {file: file for file in (AUTHORITY, CLUSTER_KEY)}
         entries |= {file: name_entry(node, file) for file in (NODE, NODE_KEY)}
         if role is Role.GATEWAY:
@@ -73,7 +73,7 @@ class Pod:
         Raises:
             ConfigError, EnvironmentFault: as `prepare` does.
         """
-        count = self._read_count()
+        count = read_peer_count(self.members)
         self._write_settings(count)
         if recorded := self._find_outdated_count(count):
             count = recorded
@@ -87,7 +87,7 @@ class Pod:
         Raises:
             ConfigError, EnvironmentFault: as `prepare` does; `node.yml` is unchanged then.
         """
-        count = self._read_count()
+        count = read_peer_count(self.members)
         if count == written:
             return written
         recorded = self._find_outdated_count(count)
@@ -113,9 +113,6 @@ class Pod:
         # The record has only a hash of its voters.
         candidates = map(PeerCount, range(1, PEERS_MAX + 1))
         return next(filter(fits_record, candidates), None)
-
-    def _read_count(self) -> PeerCount:
-        return PeerCount(self.release.peers) if self.members is None else read_peer_count(self.members)
 
     def _resize(self, count: PeerCount) -> Release:
         return msgspec.structs.replace(self.release, peers=count.listed)

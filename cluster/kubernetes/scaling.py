@@ -16,7 +16,7 @@ from cryptography.hazmat.primitives.asymmetric.ec import EllipticCurvePrivateKey
 from cryptography.hazmat.primitives.serialization import load_pem_private_key
 
 from cluster.errors import ConfigError, Unavailable
-from cluster.kubernetes.api import Secret, SecretsApi
+from cluster.kubernetes.api import KubernetesApi, Secret
 from cluster.kubernetes.nodes import Nodes
 from cluster.kubernetes.peer_count import PEERS, TARGET, PeerCount, decode_peer_count
 from cluster.kubernetes.release import Release, list_peer_ids
@@ -35,7 +35,7 @@ OUTAGE_S = 30.0
 class Scaling:
     """The change to the number of peers in `release`. The Secrets of the release must exist."""
 
-    def __init__(self, api: SecretsApi, release: Release, report: Callable[[str], None]) -> None:
+    def __init__(self, api: KubernetesApi, release: Release, report: Callable[[str], None]) -> None:
         """`report` gets a line for each step."""
         self._api = api
         self._release = release

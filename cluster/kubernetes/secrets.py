@@ -14,8 +14,8 @@ from pathlib import Path
 from cluster.config import tokens
 from cluster.errors import ConfigError
 from cluster.ids import Role
-from cluster.kubernetes.api import Secret, SecretsApi
-from cluster.kubernetes.peer_count import PEERS, PeerCount, decode_peer_count
+from cluster.kubernetes.api import KubernetesApi, Secret
+from cluster.kubernetes.peer_count import PEERS, PeerCount
 from cluster.kubernetes.release import CLUSTER_KEY, Release
 from cluster.net.disk.atomic_write import SECRET_MODE, make_directory
 from cluster.net.tls import ca
@@ -29,7 +29,7 @@ _KINDS = ("authority", *Role, "tokens")
 Files = Mapping[str, bytes]
 
 
-def update_secrets(api: SecretsApi, release: Release) -> Iterator[str]:
+def update_secrets(api: KubernetesApi, release: Release) -> Iterator[str]:
     """Create or update the Secrets of a release; yield a line for each.
 
     Raises:
@@ -51,23 +51,6 @@ def update_secrets(api: SecretsApi, release: Release) -> Iterator[str]:
 def describe_secret(release: Release, kind: str) -> Secret:
     """Return an empty Secret of the release that does not exist yet."""
     return Secret({"name": f"{release.name}-{kind}", "labels": {"app.kubernetes.io/part-of": release.name}})
-
-
-def require_same_peers(api: SecretsApi, release: Release) -> None:
-    """Refuse another number of peers, for the chart 0.6.0, which has no Jobs that change the voters.
-
-    Raises:
-        ConfigError: the number differs, or a change is unfinished.
-    """
-    authority = api.read(f"{release.name}-authority")
-    if authority is None:
-        return
-    count = decode_peer_count(authority.data)
-    if count.listed != release.peers or count.target is not None:
-        raise ConfigError(
-            f"peers.replicas: the cluster has {count.listed} peers, and this chart can't change their "
-            "number or complete a change: use the chart of the image's version"
-        )
 
 
 def plan_secrets(

@@ -258,8 +258,7 @@ class Life(msgspec.Struct, frozen=True):
 
     Attributes:
         signal: the signal that `kill` sent it, if any.
-        settings: the hashes of the settings that it was started with (`Layout.digests`); empty where an older
-            release started it.
+        settings: the hashes of the settings that it was started with (`Layout.digests`).
         validity: that of the certificates that it was started with, if it is known.
     """
 
@@ -438,11 +437,7 @@ class LocalCluster:
     def _change_settings(self, layout: Layout) -> None:
         from cluster.local import node_files
 
-        old = self.layout
         for node in layout.ids():
-            life = self._life(node)
-            if life is not None and not life.settings:
-                self._remember(node, msgspec.structs.replace(life, settings=old.digests(node)))
             node_files.write_config(self.config_file(node), layout.document(node))
         self.store_layout(layout)
 
@@ -463,7 +458,7 @@ class LocalCluster:
                         node_files.write_config(self.config_file(node), layout.document(node))
                     else:
                         self._make_node(layout, node)
-                    if (life := self._life(node)) and life.settings:  # so that `up` restarts no node for it
+                    if life := self._life(node):  # so that `up` restarts no node for it
                         digests = {**life.settings, "members": layout.digests(node)["members"]}
                         self._remember(node, msgspec.structs.replace(life, settings=digests))
                 self.store_layout(layout)
@@ -482,10 +477,7 @@ class LocalCluster:
             validity = certificates.read_validity(self.config_file(node))
             if validity is None or not certificates.needs_renewal(validity):
                 return False
-            life = self._life(node)
             try:
-                if life is not None and life.validity is None:
-                    self._remember(node, msgspec.structs.replace(life, validity=validity))
                 certificates.renew(self.config_file(node), self.directory / AUTHORITY)
             except OSError as error:
                 raise StorageError(f"can't write {self.directory}: {error.strerror}") from error
@@ -577,7 +569,7 @@ class LocalCluster:
         from cluster.local import certificates
 
         digests = self.layout.digests(node)
-        sections = settings.changed(life.settings or digests, digests)
+        sections = settings.changed(life.settings, digests)
         validity = certificates.read_validity(self.config_file(node))
         if life.validity is None or validity in {None, life.validity}:
             return sections

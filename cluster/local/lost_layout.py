@@ -37,7 +37,7 @@ def restore_layout(cluster: LocalCluster, memory_max: int) -> bool:
 
 
 def _is_provisioned(file: Path) -> bool:
-    """Whether a node has all its files. An interrupted `up` of release 0.8.0 has left no other sign."""
+    """Whether a node has all its files. If not, the next `make` must complete its directory."""
     from cluster.net.disk.state_file import RECORD  # has Twisted, which `up` usually does without
 
     try:

@@ -28,7 +28,7 @@ READ_BY_GATEWAYS = (
 """Settings that mean nothing to a peer; the others in `gateway` also bound a peer's own HTTP server."""
 
 _NEEDS_NO_RESTART = frozenset({"java.serve_early", "java.user_cache"})
-"""These settings affect only a node's start, and the nodes of earlier releases run without them."""
+"""These settings affect only a node's start."""
 
 RENEWED = "renewed certificates"
 EXPIRED = "expired certificates"

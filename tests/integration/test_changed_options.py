@@ -12,7 +12,7 @@ from tests.integration.live import STEADY, Live, javacluster
 from tests.support.exercise_world import build_version
 from tests.support.lti_platform import LearningPlatform
 from tests.support.ports import free_base_port
-from tests.support.releases import RELEASES, runs_release, source_of
+from tests.support.releases import LAST, RELEASES, runs_release, source_of
 from tests.support.waiting import eventually
 
 SOLUTION = """public class Main { public static void main(String[] arguments) {
@@ -70,7 +70,7 @@ def test_turning_tokens_on_warns_until_a_transfer_makes_the_links_work_again(clu
 
 
 @pytest.mark.parametrize(
-    ("release", "one_by_one"), [("", False), pytest.param("0.8.0", True, marks=pytest.mark.lengthy)]
+    ("release", "one_by_one"), [("", False), pytest.param(LAST, True, marks=pytest.mark.lengthy)]
 )
 def test_a_graded_attempt_survives_a_change_of_each_option(cluster, platform, release, one_by_one):
     lti = json.dumps(platform.configure("https://tool.test"))

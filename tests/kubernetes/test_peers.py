@@ -1,4 +1,4 @@
-"""A release of 0.6.0 is upgraded, scales its peers, and returns. Each test continues the one before."""
+"""An old release is upgraded with a stop, and scales its peers. Each test continues the one before."""
 
 from __future__ import annotations
 
@@ -10,22 +10,16 @@ import pytest
 
 from cluster.client import Retry
 from cluster.local.processes import wait_until
-from tests.kubernetes.chart import CHART, READY_S, VALUES, await_rollout, connect
+from tests.kubernetes.chart import CHART, READY_S, ROLES, VALUES, await_rollout, connect
 from tests.kubernetes.components import call, get, kubectl, succeeds
 from tests.kubernetes.images import derive_image
 from tests.kubernetes.load import await_results, running_programs, submit
-from tests.support.releases import RELEASES, source_of
+from tests.support.releases import RELEASES, TOO_OLD, source_of
 
 NAME = "sized"
 NODES = f"--selector=app.kubernetes.io/instance={NAME}"
 
 pytestmark = pytest.mark.usefixtures("release")
-
-
-def install_0_6_0():
-    chart = source_of(RELEASES["0.6.0"]) / "charts/javacluster"
-    call("helm", "install", NAME, chart, VALUES, "--set=image.tag=0.6.0,peers.replicas=1")
-    await_rollout(NAME)
 
 
 def upgrade(peers, *options):
@@ -58,12 +52,13 @@ def without_retries():
 
 @pytest.fixture(scope="module")
 def release(kubernetes):
-    image = kubernetes.work / "0.6.0.tar"
-    source = source_of(RELEASES["0.6.0"])
-    derive_image(kubernetes.cache / "images/javacluster.tar", source, "localhost/javacluster:0.6.0", image)
+    image = kubernetes.work / "old.tar"
+    source = source_of(RELEASES[TOO_OLD])
+    derive_image(kubernetes.cache / "images/javacluster.tar", source, "localhost/javacluster:old", image)
     kubernetes.import_image(image)
     try:
-        install_0_6_0()
+        call("helm", "install", NAME, source / CHART[0], VALUES, "--set=image.tag=old,peers.replicas=1")
+        await_rollout(NAME)
         yield
     finally:
         print(kubectl("get", "pods", "--output=wide"))
@@ -74,22 +69,24 @@ def release(kubernetes):
         call("helm", "uninstall", NAME)
 
 
-def test_a_change_is_refused_while_0_6_0_runs():
+def test_a_rolling_upgrade_is_refused_before_any_change():
     containers = list_containers()
     with pytest.raises(AssertionError, match="pre-upgrade"):
-        upgrade(3)
-    assert "with peers.replicas=1 first" in kubectl("logs", f"job/{NAME}-setup")
+        upgrade(1)
+    assert "kubectl delete statefulset" in kubectl("logs", f"job/{NAME}-setup")
     assert list_containers() == containers
 
 
-def test_an_upgrade_that_keeps_the_number_keeps_the_jobs_and_does_not_stamp_the_voters():
+def test_an_upgrade_after_a_stop_keeps_the_jobs_and_does_not_stamp_the_voters():
     accepted = [submit(connect(NAME), 0)]
+    kubectl("delete", "statefulset", *(f"{NAME}-{role}" for role in ROLES), "--cascade=foreground")
+    assert not list_pods()
     upgrade(1)
     await_rollout(NAME)
     await_results(connect(NAME), [*accepted, submit(connect(NAME), 0)])
     assert_peers([1])
     record = kubectl("exec", f"{NAME}-peer-0", "--", "cat", "/var/lib/javacluster/state/record.json")
-    assert "voter_list" not in json.loads(record)["record"]
+    assert not json.loads(record)["record"].get("voter_list")
 
 
 def test_an_interrupted_growth_is_completed_without_a_failed_request_or_a_restart():
@@ -120,23 +117,3 @@ def test_shrinking_removes_the_leader_without_a_failed_request_or_a_restart():
     assert wait_until(lambda: len(list_pods()) == 3, READY_S, 1)
     assert_peers([1])
     assert list_containers().items() < containers.items()
-
-
-def test_a_rollback_to_0_6_0_is_refused_and_the_documented_return_keeps_the_jobs():
-    accepted = [submit(connect(NAME), 0)]
-    with pytest.raises(AssertionError, match=f"{NAME}-setup"):
-        call("helm", "rollback", NAME, "1")
-    assert "1 (scaled)" in kubectl("logs", f"job/{NAME}-setup")
-
-    kubectl("scale", f"statefulset/{NAME}-peer", "--replicas=0")
-    kubectl("wait", "pod", f"{NODES},app.kubernetes.io/component=peer", "--for=delete", "--timeout=5m")
-    node = {"name": "node", "command": ["sh", "-c", "javacluster init --voters && sleep 150"], "args": []}
-    patch = {"spec": {"replicas": 1, "template": {"spec": {"containers": [node]}}}}
-    kubectl("patch", f"statefulset/{NAME}-peer", f"--patch={json.dumps(patch)}")
-    logs = ("kubectl", "logs", f"{NAME}-peer-0")
-    assert wait_until(lambda: succeeds(*logs) and "accepts the peers" in call(*logs), READY_S, 2)
-    call("helm", "uninstall", NAME)
-    kubectl("wait", "pod", NODES, "--for=delete", "--timeout=5m")
-    kubectl("patch", f"secret/{NAME}-authority", '--patch={"stringData": {"peers": "1"}}')
-    install_0_6_0()
-    await_results(connect(NAME), [*accepted, submit(connect(NAME), 0)])

@@ -34,6 +34,10 @@ rules:
       {{- range list "authority" "peer" "worker" "gateway" "tokens" "members" }}
       - {{ $name }}-{{ . }}
       {{- end }}
+  - apiGroups: [apps]
+    resources: [statefulsets]
+    verbs: [get]  # their labels name the installed release
+    resourceNames: [{{ $name }}-peer, {{ $name }}-worker, {{ $name }}-gateway]
 ---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: RoleBinding

@@ -125,8 +125,9 @@ def test_a_pod_gets_its_own_identity_and_can_restart_at_another_address(role, or
     directory.mkdir()
     for name, data in plan_secrets(RELEASE, {})[role].items():
         (secret / name).write_bytes(data)
+    (tmp_path / "peers").write_text("3")
     for address in ("10.0.0.5", "10.0.0.6"):
-        Pod(RELEASE, f"jc-{role}-{ordinal}", address, directory).prepare(secret)
+        Pod(RELEASE, f"jc-{role}-{ordinal}", address, directory, tmp_path).prepare(secret)
 
     config = load(directory / "node.yml")
     assert config.me.host == (address if role == "worker" else f"jc-{role}-{ordinal}.{RELEASE.domain}")

@@ -15,7 +15,6 @@ from cluster.kubernetes.api import Secret
 from cluster.kubernetes.peer_count import PeerCount, decode_peer_count
 from cluster.kubernetes.release import Release
 from cluster.kubernetes.scaling import Scaling
-from cluster.kubernetes.secrets import require_same_peers
 
 KEY = ec.generate_private_key(ec.SECP256R1()).private_bytes(Encoding.PEM, PrivateFormat.PKCS8, NoEncryption())
 SIZES = (1, 3, 5, 7)
@@ -34,7 +33,7 @@ def first(count):
 
 
 class Model:
-    """The API, nodes and clock of a release that the chart 0.6.0 installed. Each change checks the rule."""
+    """The API, nodes and clock of a release with unstamped voters. Each change checks the rule."""
 
     def __init__(self, peers, monkeypatch):
         self.secrets = {"jc-authority": {"authority.key": KEY, "peers": str(peers).encode()}}
@@ -180,21 +179,6 @@ def test_the_job_of_an_interrupted_upgrade_makes_no_step_after_the_next_has_begu
     with pytest.raises(ConfigError, match="another upgrade"):
         (model.create_job(5) if is_restarted else running).finish()
     assert model.voters == first(3)
-
-
-def test_release_0_6_0_refuses_a_rollback_after_a_change(model):
-    model.upgrade(5)
-    model.upgrade(3)
-    assert model.secrets["jc-authority"]["peers"] != b"3", "its setup Job compares these bytes"
-
-
-def test_the_chart_0_6_0_can_only_keep_the_number(model):
-    require_same_peers(model, describe_release(3))
-    with pytest.raises(ConfigError, match="has 3 peers"):
-        require_same_peers(model, describe_release(5))
-    model.create_job(1).begin()
-    with pytest.raises(ConfigError, match="complete a change"):
-        require_same_peers(model, describe_release(3))
 
 
 @pytest.mark.parametrize("count", [PeerCount(3), PeerCount(5, is_stamped=True, target=1)])

@@ -21,11 +21,8 @@ pytestmark = pytest.mark.exhaustive
 
 @pytest.fixture
 def cluster(tmp_path):
-    """Its peer is this process, as if an earlier release had started it."""
     cluster = LocalCluster(tmp_path / "c")
     cluster.make(Layout(peers=1))
-    life = Life(Process.of(os.getpid()))
-    (cluster.node_directory(1) / "process.json").write_bytes(msgspec.json.encode(life))
     return cluster
 
 
@@ -41,6 +38,8 @@ def cluster(tmp_path):
 )
 def test_a_renewal_lasts_beyond_the_warning_before_next_years_run(cluster, authority_days, node_days, reason):
     age_certificates(cluster, authority_days=authority_days, node_days=node_days)
+    life = Life(Process.of(os.getpid()), "", cluster.layout.digests(1), read_validity(cluster.config_file(1)))
+    (cluster.node_directory(1) / "process.json").write_bytes(msgspec.json.encode(life))
     key = (cluster.directory / "authority/authority.key").read_bytes()
     for node in (0, 1):
         assert cluster.renew_certificates(node)

@@ -52,20 +52,19 @@ def test_settings_are_shown_as_they_are_given() -> None:
     assert shown_now == 'gateway.compat.interfaces=["jobe"], java.home="/jdk", work.slots=2'
 
 
-def _running(directory: Path, layout: Layout, *, by_old_release: bool = False) -> LocalCluster:
+def _running(directory: Path, layout: Layout) -> LocalCluster:
     """Return a cluster all of whose nodes are this process."""
     cluster = LocalCluster(directory)
     cluster.make(layout)
     me = Process.of(os.getpid())
     assert me is not None
     for node in layout.ids():
-        life = Life(me, settings={} if by_old_release else layout.digests(node))
+        life = Life(me, settings=layout.digests(node))
         (cluster.node_directory(node) / "process.json").write_bytes(msgspec.json.encode(life))
     return cluster
 
 
 @pytest.mark.exhaustive
-@pytest.mark.parametrize("by_old_release", [False, True])
 @pytest.mark.parametrize(
     ("setting", "nodes"),
     [
@@ -77,9 +76,9 @@ def _running(directory: Path, layout: Layout, *, by_old_release: bool = False) -
     ],
 )
 def test_a_running_cluster_takes_settings_and_names_the_nodes_that_read_them(
-    tmp_path: Path, setting: dict[str, Any], nodes: list[int], *, by_old_release: bool
+    tmp_path: Path, setting: dict[str, Any], nodes: list[int]
 ) -> None:
-    cluster = _running(tmp_path / "c", Layout(), by_old_release=by_old_release)
+    cluster = _running(tmp_path / "c", Layout())
     log = cluster.node_directory(1) / "output.log"
     log.write_text("kept")
     assert cluster.outdated() == {}
@@ -169,7 +168,7 @@ def test_up_serves_early_unless_a_setting_asks_for_a_complete_start(settings, ex
     assert document["java"].get("serve_early", False) is expected
 
 
-def test_serving_early_restarts_no_node_of_an_earlier_release(tmp_path):
+def test_serving_early_restarts_no_node(tmp_path):
     cluster = _running(tmp_path / "c", Layout())
     cluster.make(Layout(serve_early=True))
     assert cluster.outdated() == {}
