@@ -10,8 +10,22 @@
 
 from __future__ import annotations
 
+from enum import StrEnum
 from http import HTTPStatus
 from typing import Self
+
+
+class ProblemCode(StrEnum):
+    """The `code` of a gateway's problem: a cause on which clients act, and which the status does not show."""
+
+    STORE_UNAVAILABLE = "store_unavailable"
+    NOT_UPLOADED = "not_uploaded"
+    UNKNOWN_FIELD = "unknown_field"
+    UNKNOWN_ROUTE = "unknown_route"
+
+
+OLD_GATEWAY = "if the request is correct, the gateway is too old for this client: update the gateway"
+"""The remedy for a field or a route that a gateway does not know."""
 
 
 class ClusterError(Exception):
@@ -103,11 +117,13 @@ class Unavailable(ClusterError):
 
     Attributes:
         retry_after_s: seconds after which another try makes sense.
+        code: the `code` of the gateway's problem; empty if it has none.
     """
 
-    def __init__(self, message: str, retry_after_s: float = 1.0) -> None:
+    def __init__(self, message: str, retry_after_s: float = 1.0, code: str = "") -> None:
         super().__init__(message)
         self.retry_after_s = retry_after_s
+        self.code = code
 
 
 RETRYABLE = frozenset({429, 503})
@@ -127,12 +143,16 @@ class Rejected(JobError):
     Attributes:
         status: the HTTP status, such as 422.
         path: the JSON path of the rejected value, such as `$.limits.wall_s`; empty if it is unknown.
+        code: the `code` of the gateway's problem, such as `not_uploaded`; empty if it has none.
     """
 
-    def __init__(self, status: int, detail: str, path: str = "") -> None:
+    def __init__(self, status: int, detail: str, path: str = "", code: str = "") -> None:
         source = "; commands read the token from JAVACLUSTER_TOKEN or JAVACLUSTER_TOKEN_FILE"
         hint = source if status == HTTPStatus.UNAUTHORIZED else ""
+        if code in {ProblemCode.UNKNOWN_FIELD, ProblemCode.UNKNOWN_ROUTE}:
+            hint = f"; {OLD_GATEWAY}"
         super().__init__(f"refused ({status}): {detail}{hint}")
         self.status = status
         self.detail = detail
         self.path = path
+        self.code = code

@@ -26,18 +26,14 @@ def find_shortfalls(
     """
     maximum = runtimes.limits_max or runtimes.limits
     request = runtimes.request
-    is_old = request.input_bytes is None
     needs: list[tuple[str, float, float, str]] = []
     for name, value in limits.items():
         setting = "memory_bytes" if name in STACKS else name
         remedy = f"raise `limits_max.{setting}`"
         if value > _CONFIGURABLE_MAX[setting]:
             remedy = f"`limits_max.{setting}` can be at most {written(_CONFIGURABLE_MAX[setting])}"
-        if name == "thread_stack_bytes" and is_old:
-            needs.append((name, value, 0, "update the cluster"))
-        else:
-            needs.append((name, value, getattr(maximum, setting), remedy))
-    remedy = "update the cluster" if is_old else "no setting raises this limit"
+        needs.append((name, value, getattr(maximum, setting), remedy))
+    remedy = "no setting raises this limit"
     needs.append(("input_bytes", input_bytes, request.input_bytes or request.stdin_bytes, remedy))
     if request.uploads_bytes is not None:
         remedy = "raise `gateway.uploads_bytes`, of which one client may use half"

@@ -32,5 +32,5 @@ def choose_display(request: RunRequest, sources: Collection[str]) -> Display:
 
 
 def set_display(request: RunRequest, display: Display) -> RunRequest:
-    """Return a request with this display. `NONE` is omitted, because old gateways refuse the field."""
+    """Return a request with this display. `NONE` is omitted, like every default."""
     return replace(request, display=UNSET if display is Display.NONE else display)

@@ -282,7 +282,7 @@ class GradeChange(msgspec.Struct, frozen=True):
 
     Attributes:
         points, points_max: the new grade; null if there is none any more.
-        cause: `own_rules` is a change for this student; `earlier_release` one through an older gateway.
+        cause: `own_rules` is a change for this student; `earlier_release` one whose cause is unknown.
         description: the cause, for people.
     """
 

@@ -26,7 +26,6 @@ from cluster.api.exercises import (
     Time,
 )
 from cluster.api.exercises import Score as Score
-from cluster.api.positional import InsertedField, ReleasedOrders
 from cluster.api.schemas import END, Asked
 
 COURSES = "/v1/courses"
@@ -65,7 +64,7 @@ class Task(msgspec.Struct, frozen=True):
     files: tuple[str, ...]
 
 
-class CourseRulesAsked(RulesChange, frozen=True, metaclass=ReleasedOrders):
+class CourseRulesAsked(RulesChange, frozen=True):
     """Changes to the rules of an exercise in one course. `practice` is refused: it belongs to no course.
 
     Attributes:
@@ -73,8 +72,6 @@ class CourseRulesAsked(RulesChange, frozen=True, metaclass=ReleasedOrders):
     """
 
     inherit: Annotated[tuple[CourseRule, ...], Meta(max_length=20)] = ()
-
-    _inserted_fields = (InsertedField("dry_run", "0.6.0", lambda rest: isinstance(rest[0], tuple | list)),)
 
 
 class AdjustmentValues(Asked, frozen=True):

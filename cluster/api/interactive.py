@@ -125,7 +125,7 @@ class Frame(ScreenFrame, frozen=True, tag="frame"):
     """The program's windows have changed.
 
     Attributes:
-        key_locations: events may have `location`, which a gateway without this field refuses.
+        key_locations: always true: key events may have `location`.
     """
 
     job: str

@@ -4,9 +4,6 @@ from __future__ import annotations
 
 import msgspec
 
-STORE_UNAVAILABLE = "jobs can't be stored now"
-"""The beginning of a 503's detail while the store fails. Clients of all releases recognise it."""
-
 
 class ReplicationStatus(msgspec.Struct, frozen=True):
     """The standby servers of a PostgreSQL database, as its primary reports them.

@@ -23,7 +23,7 @@ _TOLERATED = (
     "java.lang.System.setErr",
     "java.util.concurrent.locks.LockSupport.getBlocker",
 )
-"""These are reasons, but stop only strict tests: programs that release 0.4.0 accepted must still run."""
+"""These are reasons, but stop only strict tests: honest programs use them too, as in error handling."""
 
 NOT_ALLOWED = "not allowed: "
 """Precedes the reason in the message of a test that reached a forbidden use."""

@@ -1,7 +1,7 @@
 """The one encoder of requests. Callers create a `RunRequest`, and these functions make its JSON.
 
-Defaults are omitted, because a gateway of an earlier release rejects the fields that it does not know.
-Grading hashes this JSON for its cache keys.
+Defaults are omitted, so that a new field does not change the JSON of a request that does not use it: grading
+hashes this JSON for its cache keys, and a gateway rejects the fields that it does not know.
 """
 
 from __future__ import annotations
@@ -86,7 +86,7 @@ def merge(base: S, override: S) -> S:
 
 
 def drop_unsupported(request: RunRequest, gateway: GatewayFeatures) -> RunRequest:
-    """Remove the fields that this gateway may refuse, and that would change nothing there."""
+    """Remove the fields that would change nothing on this gateway, so that they change no cache key."""
     return request if gateway.share_jvm else replace(request, share_jvm=True)
 
 

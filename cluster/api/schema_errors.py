@@ -25,6 +25,7 @@ from cluster.api.schemas import (
     Uploaded,
     VariantsAsked,
 )
+from cluster.errors import ProblemCode
 from cluster.limits import written
 from cluster.wire.jobs import Comparison
 from cluster.wire.windows import Display
@@ -198,6 +199,11 @@ def explain_validation_error(
     if "multiple of" in other:
         return path, "must be a whole number"
     return path, _PATTERNS.get(re.sub(r"\[.*?\]", "", path).rpartition(".")[2], "is not allowed")
+
+
+def classify_validation_error(error: msgspec.ValidationError) -> str:
+    """Return the code of the problem for a request that breaks its schema; empty if it has none."""
+    return ProblemCode.UNKNOWN_FIELD if _UNKNOWN.match(str(error)) else ""
 
 
 def _files(body: bytes, part: str) -> dict[str, msgspec.Raw]:

@@ -7,9 +7,8 @@ refused like every other value of the wrong type.
 from __future__ import annotations
 
 import base64
-from collections.abc import Sequence
 from datetime import datetime
-from typing import Annotated, ClassVar, Literal
+from typing import Annotated, Literal
 
 import msgspec
 from msgspec import UNSET, Meta, UnsetType
@@ -17,7 +16,6 @@ from msgspec import UNSET, Meta, UnsetType
 from cluster.api import returned_files
 from cluster.api.comparisons import FLAGS_MAX, STANDARDS
 from cluster.api.jars import JARS_MAX
-from cluster.api.positional import InsertedField, ReleasedOrders
 from cluster.limits import INPUT_MAX, LIBRARIES_MAX, MIB
 from cluster.wire.hints import Hint
 from cluster.wire.jobs import (
@@ -421,7 +419,7 @@ class UsesAsked(Asked, frozen=True):
         apis: qualified names of packages, classes, methods and fields, such as `java.util.List.sort`.
         provided: sources in `files` that are not searched, because the program's author did not write them.
         check_names: also report the names that do not exist, or that miss uses.
-        optional: also run on an old worker, whose result lacks `uses`.
+        optional: has no effect.
     """
 
     apis: Annotated[
@@ -465,18 +463,6 @@ class TraceAsked(Asked, frozen=True):
     typed_input: bool = False
 
 
-def _omits_share_jvm(rest: Sequence[object]) -> bool:
-    return isinstance(rest[0], UnitTestsAsked) or (len(rest) > 1 and isinstance(rest[1], LimitsAsked))
-
-
-def _omits_uses(rest: Sequence[object]) -> bool:
-    return isinstance(rest[0], bool)
-
-
-def _omits_trace(rest: Sequence[object]) -> bool:
-    return len(rest) > 1 and isinstance(rest[1], str)
-
-
 class _RunKeywords(Asked, frozen=True, kw_only=True):
     """Fields of `RunRequest` that follow those of its subclasses, whose positions therefore stay."""
 
@@ -484,7 +470,7 @@ class _RunKeywords(Asked, frozen=True, kw_only=True):
     display: Display | UnsetType = UNSET
 
 
-class RunRequest(_RunKeywords, frozen=True, metaclass=ReleasedOrders):
+class RunRequest(_RunKeywords, frozen=True):
     """A program with its input and its limits.
 
     Attributes:
@@ -545,12 +531,6 @@ class RunRequest(_RunKeywords, frozen=True, metaclass=ReleasedOrders):
     tenant: Annotated[str, Meta(max_length=64, pattern=rf"^[A-Za-z0-9._-]*{END}")] = ""
     label: Label = ""
 
-    _inserted_fields: ClassVar[tuple[InsertedField, ...]] = (
-        InsertedField("share_jvm", "0.4.0", _omits_share_jvm, is_ambiguous=True),
-        InsertedField("uses", "0.5.0", _omits_uses),
-        InsertedField("trace", "0.6.0", _omits_trace, is_ambiguous=True),
-    )
-
 
 class JobAsked(RunRequest, frozen=True):
     """A program for `/v1/jobs`.
@@ -572,8 +552,6 @@ class BatchedJob(JobAsked, frozen=True):
     """
 
     idempotency_key: Annotated[str, Meta(max_length=KEY_CHARACTERS_MAX, pattern=rf"^[ -~]*{END}")] = ""
-
-    _inserted_fields = (*RunRequest._inserted_fields, InsertedField("callback_method", "0.4.0"))
 
 
 class CompilationResult(msgspec.Struct, frozen=True):
@@ -759,7 +737,7 @@ class ProgramResult(msgspec.Struct, frozen=True, kw_only=True):
             points. `points` is null if a checker failed.
         left_out: files of the program that were ignored, because the tests or a library have them.
         unverified: how the program could have influenced its unit tests; empty if the analysis found no way.
-            Absent if there was no analysis: without unit tests, or with an old node.
+            Absent if there was no analysis, as without unit tests.
         uses: the uses of the APIs in the request's `uses`; present if the program was compiled.
         unit_tests: one result for each test method; present if there are unit tests.
         variants: one result for each of `unit_tests.variants`, in place of `unit_tests`.
@@ -835,6 +813,8 @@ class Problem(msgspec.Struct, frozen=True, kw_only=True, omit_defaults=True):
         host_fault: why the workers failed a job that may be correct: `starved` (it waited for a CPU until a
             time limit expired) or `damaged`. Later releases may add values.
         result: result of the runs that were done, if any.
+        code: a cause that the status does not show: `store_unavailable` (the job store fails), `not_uploaded`
+            (a hash names no upload), `unknown_field` or `unknown_route`. Later releases may add values.
     """
 
     title: str
@@ -846,6 +826,7 @@ class Problem(msgspec.Struct, frozen=True, kw_only=True, omit_defaults=True):
     verdict: str = ""
     result: ProgramResult | None = None
     host_fault: str = ""
+    code: str = ""
 
 
 Status = Literal["pending", "finished", "failed"]
@@ -1014,8 +995,8 @@ class RequestLimits(msgspec.Struct, frozen=True):
     """Maximum sizes and numbers in a request.
 
     Attributes:
-        input_bytes: standard input that consists of several uploads; null from an old gateway.
-        uploads_bytes: the most that one client may upload; null from an old gateway.
+        input_bytes: standard input that consists of several uploads.
+        uploads_bytes: the most that one client may upload.
     """
 
     request_bytes: int
@@ -1065,14 +1046,10 @@ class Runtimes(msgspec.Struct, frozen=True):
 
     Attributes:
         limits: default limits of a run.
-        limits_max: the maximum limits that a request may ask for; null from an old gateway, where
-            they are equal to `limits`.
+        limits_max: the maximum limits that a request may ask for.
         default_java: feature release of the default JDK; null if each node has its own.
         share_jvm: whether the tests of a program may share a JVM.
-        forbidden_stubs: whether the gateway knows `unit_tests.on_forbidden`.
-        uses: whether a request may have `uses`.
-        live_results: whether the gateway knows `unit_tests.live_results`.
-        trace: whether a request may have `trace`.
+        forbidden_stubs, uses, live_results, trace: always true.
         display: whether a request may have `display`.
         preparations: what programs of this gateway wait for now, as text for people, such as
             `Java 25 is being prepared for its first use`.

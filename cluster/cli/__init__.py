@@ -219,7 +219,7 @@ def show_help(ctx: click.Context, words: tuple[str, ...]) -> None:
 
 
 def _warn_of_ignored(file: Path, tokens_file: str) -> None:
-    """Name the values without an effect in a valid node.yml and its tokens: earlier releases accept them."""
+    """Name the values without an effect in a valid node.yml and its tokens. They don't stop a node."""
     from cluster.config import ignored_limits, tokens
     from cluster.config.yaml import warn_of_repeated_keys
 

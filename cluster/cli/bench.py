@@ -29,7 +29,6 @@ from cluster.tools.bench import (
     survival,
     workloads,
 )
-from cluster.tools.bench.earlier import compute, submission, unit_tests
 from cluster.tools.bench.exam import rehearsal
 from cluster.tools.bench.exam.report import format_page as format_exam
 from cluster.tools.bench.exam.scenes import Plan
@@ -46,7 +45,7 @@ SATURATION_MINUTES = 10
 WORKLOADS = "workloads"
 COMPUTE = "compute"
 TESTS = "tests"
-"""The parts that `workloads` replaced. With `--json` they keep their own measurements."""
+"""`compute` and `tests` are other names for `workloads`."""
 JAVA = "java"
 JDKS = "jdks"
 CALLS = "calls"
@@ -92,8 +91,7 @@ def _log(text: str) -> None:
     help="Measure this part. workloads: hello world, tests by input and output, JUnit 4 and 5, an exercise, "
     "a mix with endless loops and compile errors, "
     "and CPU-bound programs beside the fastest plain commands, in nine minutes; "
-    "compute and tests are other names for it, except with --json, "
-    "where they measure only CPU-bound programs, and only tests. java: response times "
+    "compute and tests are other names for it. java: response times "
     "beside plain java. jdks: JDKs and libraries. calls: a thousand calls at the same "
     "time. dialogues: programs that wait for input. survival: the loss of a leader. failover: each kind of "
     "loss, many times. assist: diagnostics and completion beside hello-world runs. jars: a small program "
@@ -221,12 +219,10 @@ def bench(
         if not as_json:
             click.echo(page)
 
-    if WORKLOADS in parts or ({COMPUTE, TESTS} & {*parts} and not as_json):
+    if {WORKLOADS, COMPUTE, TESTS} & {*parts}:
         reports = [workloads.measure(home, programs, base_port, _log) for home in ("", *homes)]
         results[WORKLOADS] = reports
         publish("workloads.md", workloads.format_page(reports))
-    if as_json:
-        results |= _measure_earlier_parts(parts, homes, programs, base_port)
     if JAVA in parts:
         measured = results[JAVA] = java.measure(programs, base_port, _log)
         publish("java.md", report.format_page(measured))
@@ -276,20 +272,6 @@ def bench(
         publish("exam.md", format_exam(rehearsed))
     if as_json:
         click.echo(msgspec.json.format(msgspec.json.encode(results)))
-
-
-def _measure_earlier_parts(
-    parts: tuple[str, ...], homes: tuple[str, ...], programs: int, base_port: int
-) -> dict[str, Any]:
-    """Return the JSON objects of the parts `compute` and `tests`, as far as they are asked for."""
-    results: dict[str, Any] = {}
-    homes = ("", *(homes or engines.find_other_homes()))
-    if COMPUTE in parts:
-        results[COMPUTE] = attrs.asdict(compute.measure(homes, _log))
-    if TESTS in parts:
-        tested = unit_tests.measure(homes, programs, _log)
-        results[TESTS] = {**attrs.asdict(tested), "submission": submission.measure(base_port, _log)}
-    return results
 
 
 def _store_failover(output: Path, recovered: failover.Report) -> failover.Report:

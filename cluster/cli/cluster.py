@@ -14,6 +14,7 @@ from cluster.cli.step_line import StepLine
 from cluster.errors import ConfigError
 from cluster.local.cluster import LocalCluster
 from cluster.local.started import wait_until_started
+from cluster.local.update_check import require_adjacent_release
 
 
 @click.command()
@@ -72,6 +73,7 @@ def start(directory: Path, nodes: tuple[int, ...]) -> None:
     reason.
     """
     cluster = LocalCluster(directory)
+    require_adjacent_release(cluster)
     started = cluster.start(*nodes)
     if not started:
         click.echo("nothing to start: these nodes run already")

@@ -4,7 +4,6 @@ from __future__ import annotations
 
 from collections.abc import Callable
 from functools import partial
-from http import HTTPStatus
 from pathlib import Path
 from time import monotonic, sleep
 
@@ -70,9 +69,6 @@ def drain(
 
     def ask(method: str, *, force: bool = False) -> DrainState:
         response = awaited(partial(send_signed, url, key, method, build_drain_target(node, force=force)))
-        if response.status == HTTPStatus.NOT_FOUND:
-            old = "the gateway" if gateway else f"node {node}"
-            raise ConfigError(f"{old} runs release 0.5.0 or an earlier one, which can't drain: update it")
         raise_for_status(response)
         return decode_json(response.body, DrainState)
 

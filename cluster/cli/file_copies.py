@@ -3,32 +3,22 @@
 from __future__ import annotations
 
 from collections import Counter
-from collections.abc import Callable, Mapping
-from http import HTTPStatus
-from typing import TypeVar
+from collections.abc import Mapping
 
 from msgspec.structs import replace
 
 from cluster.api.requests import Content
 from cluster.api.schemas import COPIES_MAX, SOURCE_ENDING, DataAsked, RunRequest
-from cluster.errors import Rejected
-
-T = TypeVar("T")
 
 _COPY_MIN = 64
 """Characters from which a reference is shorter than the content."""
 
 
-def send_without_copies(send: Callable[[RunRequest], T], request: RunRequest) -> T:
-    """Send a request with `copy_of`, or as it is if the gateway refuses that, as release 0.7.0 does."""
+def replace_copies(request: RunRequest) -> RunRequest:
+    """Return a request in which repeated data files are references (`copy_of`)."""
     files = request.files or {}
-    if copies := _find_copies(files):
-        try:
-            return send(replace(request, files={**files, **copies}))
-        except Rejected as error:
-            if error.status != HTTPStatus.UNPROCESSABLE_ENTITY:
-                raise
-    return send(request)
+    copies = _find_copies(files)
+    return replace(request, files={**files, **copies}) if copies else request
 
 
 def _find_copies(files: Mapping[str, Content]) -> dict[str, DataAsked]:

@@ -40,9 +40,7 @@ def print_hints(result: ProgramResult, restore_name: Callable[[str], str] = str,
 
 def format_hints(result: ProgramResult, fallback: str = "") -> list[str]:
     """Return a line for each hint. The reason why nothing started is an error, in javac's format."""
-    # A gateway of an earlier release has only `hint`.
-    other = result.hint or fallback
-    found = result.hints or ((Hint("", other),) if other else ())
+    found = result.hints or ((Hint("", fallback),) if fallback else ())
     return [
         quote_code(f"{_format_label(hint)} {hint.message} {_format_remedy(hint)}".rstrip()) for hint in found
     ]

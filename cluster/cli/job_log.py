@@ -4,7 +4,6 @@ from __future__ import annotations
 
 from collections.abc import Callable
 from functools import partial
-from http import HTTPStatus
 from pathlib import Path
 
 import click
@@ -111,10 +110,6 @@ def _create_sender(authority: Path | None) -> _Send:
 
 def _fetch(send: _Send, url: str, wanted: str, node: int) -> list[bytes]:
     response = send(url, build_target(wanted, node))
-    if response.status == HTTPStatus.NOT_FOUND:
-        raise ConfigError(
-            f"gateway {node} has no job log: it runs release 0.5.0 or an earlier one; update it"
-        )
     raise_for_status(response)
     return response.body.splitlines()
 

@@ -19,6 +19,7 @@ from msgspec import UNSET
 from msgspec.structs import replace
 
 from cluster import client
+from cluster.api.display_choice import choose_display, set_display
 from cluster.api.entry_point import name_entry_point
 from cluster.api.failure_message import NO_CODE, restore_lines
 from cluster.api.protection import list_refusals
@@ -36,8 +37,8 @@ from cluster.api.schemas import (
 )
 from cluster.cli.announcements import Announcer, print_dry_run, select_named, yes_option
 from cluster.cli.class_path import fetch_project_java, run_with_uploads, unread_build_hint
-from cluster.cli.display import check_display, describe_playground, display_option, run_with_display
-from cluster.cli.file_copies import send_without_copies
+from cluster.cli.display import check_display, describe_playground, display_option
+from cluster.cli.file_copies import replace_copies
 from cluster.cli.hints import explain_file_name, explain_limit, print_hints, read_compiler_text, read_message
 from cluster.cli.interrupt import awaited, interruptible
 from cluster.cli.jdk_wait import explain_jdk_wait
@@ -64,6 +65,7 @@ from cluster.cli.unit_test_notes import describe_passed, describe_skipped
 from cluster.client.cli_requests import follow_events
 from cluster.errors import JobError, Unavailable
 from cluster.wire.jobs import TestVerdict, Verdict
+from cluster.wire.windows import Display
 
 _FILE_NAME = re.compile(r"^(Note: )?[\w$-]+\.java(?=:\d+: | uses )", re.MULTILINE)
 """Matches the file name in a message of the compiler, and in a note about the whole file."""
@@ -300,8 +302,8 @@ def run(
         if not options.keys() & {"version", "release"}:
             planned = fetch_project_java(forms.project, where, token, preview=java["preview"])
         request = _complete_request(form, replace(common, java=JavaAsked(**options | planned)))
-        run_request = partial(send_without_copies, partial(upload_and_run, where, token, form))
-        return run_with_display(run_request, request, form.texts.values(), display, where, token)
+        chosen = Display(display) if display else choose_display(request, form.texts.values())
+        return upload_and_run(where, token, form, replace_copies(set_display(request, chosen)))
 
     with explain_missing_test(tracing):
         form, result = forms.run(send)

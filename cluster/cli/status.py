@@ -112,8 +112,6 @@ def status(
 def _choose_exit_status(report: Report, *, check: bool) -> int:
     if all(row.pid == NO_PROCESS for row in report.nodes):
         return EXIT_NOT_RUNNING
-    if check and not report.health:
-        raise ConfigError("the gateway's release does not report health: update it, or omit --check")
     return EXIT_NOT_HEALTHY if check and report.health != Condition.HEALTHY else 0
 
 

@@ -51,7 +51,7 @@ class Row(msgspec.Struct, frozen=True, kw_only=True):
 
 
 class Report(msgspec.Struct, frozen=True):
-    """The output of `status --json`. The fields of health are empty or null from a gateway of 0.5.0.
+    """The output of `status --json`.
 
     Attributes:
         remark: all `remarks` in one line.
@@ -191,8 +191,6 @@ def list_remarks(view: client.ClusterView) -> Iterator[str]:
     if view.database is not None:
         yield from _list_database_remarks(view.database)
     for node in view.nodes:
-        if not view.health and node.trouble and node.status != "FAILED":  # a gateway of 0.5.0 or earlier
-            yield f"{node.role} {node.id}: {node.trouble}"
         for fault in node.faults:
             is_own_store = fault.cause == Cause.STORE and node.id == view.told_by
             if fault.cause not in _IN_THE_TABLE and not is_own_store:

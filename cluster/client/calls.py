@@ -11,7 +11,6 @@ from urllib.parse import quote, urlencode
 import msgspec
 
 from cluster.api.interactive import CONNECT, Start
-from cluster.api.job_store import STORE_UNAVAILABLE
 from cluster.api.schemas import (
     BatchAnswer,
     DeletedFiles,
@@ -40,7 +39,7 @@ from cluster.client.encoding import (
 from cluster.client.errors import Refused, Unfinished
 from cluster.client.jars import LocalJar, hash_jars
 from cluster.client.retry import Search
-from cluster.errors import ClusterError, JobError, Unavailable
+from cluster.errors import ClusterError, JobError, ProblemCode, Unavailable
 from cluster.wire.jobs import Verdict
 
 T = TypeVar("T")
@@ -76,7 +75,9 @@ class Call(msgspec.Struct, Generic[T], frozen=True):
 
     def without_store(self, error: ClusterError) -> Call[T] | None:
         """Return the request to send instead if the job store has failed: only its key needs the store."""
-        if not (self.optional_key and isinstance(error, Refused) and STORE_UNAVAILABLE in str(error)):
+        if not (
+            self.optional_key and isinstance(error, Refused) and error.code == ProblemCode.STORE_UNAVAILABLE
+        ):
             return None
         headers = {name: value for name, value in self.headers.items() if name != "Idempotency-Key"}
         return msgspec.structs.replace(self, headers=headers, optional_key=False)

@@ -42,8 +42,8 @@ from cluster.client.errors import (
     ResponseLost,
     Unreachable,
     error_detail,
+    problem_error,
     raise_for_status,
-    status_error,
 )
 from cluster.client.retry import Attempts, Gateways, Retry
 from cluster.errors import EnvironmentFault, RemoteProtocolError, Unavailable
@@ -315,7 +315,7 @@ def _encode(request: RunRequest | Mapping[str, Any]) -> bytes:
 
 def _extract_result(job: JobDocument) -> ProgramResult:
     if job.problem is not None:
-        raise status_error(job.problem.status, job.problem.detail, result=job.problem.result)
+        raise problem_error(job.problem)
     if job.result is None:
         raise RemoteProtocolError("not a gateway's response", "the job ended without a result")
     return job.result

@@ -3,8 +3,6 @@
 from __future__ import annotations
 
 from collections.abc import Iterable
-from http import HTTPStatus
-from typing import TypeVar
 
 from msgspec import UNSET
 
@@ -12,7 +10,6 @@ from cluster.api.class_changes import Action, ClassChange, ExerciseRemoval, Stud
 from cluster.api.exercises import Enrolment, Enrolments
 from cluster.api.gradebook import (
     COURSES,
-    LINK_MAX_S,
     LINK_S,
     TEACHER_LINKS,
     Course,
@@ -25,12 +22,7 @@ from cluster.api.gradebook import (
     TeacherLink,
     TeacherLinkAsked,
 )
-from cluster.client.teacher_calls import OutdatedGateway, TeacherCalls, check_id
-from cluster.errors import Rejected
-
-T = TypeVar("T")
-
-_FEATURE = "courses"
+from cluster.client.teacher_calls import TeacherCalls, check_id
 
 
 class Courses(TeacherCalls):
@@ -38,78 +30,59 @@ class Courses(TeacherCalls):
 
     def create(self, name: str) -> Course:
         """Return the course with a class list that has this name; it is created if necessary."""
-        return self._call("POST", COURSES, Course, CourseAsked(name), needs=_FEATURE)
+        return self._call("POST", COURSES, Course, CourseAsked(name))
 
     def list(self) -> tuple[Course, ...]:
         """Return the courses with class lists and those of learning platforms, by name."""
-        return self._call("GET", COURSES, CourseList, needs=_FEATURE).courses
+        return self._call("GET", COURSES, CourseList).courses
 
     def table(self, course: str) -> CourseTable:
         """Return the grades of all students for all exercises."""
-        return self._call("GET", _locate(course), CourseTable, needs=_FEATURE)
+        return self._call("GET", _locate(course), CourseTable)
 
     def enrol(self, course: str, students: Iterable[Enrolment], *, id_column: str = "") -> CourseTable:
         """Give each student one link for all exercises; see `Enrolments` for `id_column`."""
         asked = Enrolments(tuple(students), id_column)
-        return self._call("POST", f"{_locate(course)}/students", CourseTable, asked, needs=_FEATURE)
+        return self._call("POST", f"{_locate(course)}/students", CourseTable, asked)
 
     def revoke(self, course: str, student: int) -> CourseTable:
         """Invalidate all links of the student with this number."""
-        return self._call("DELETE", f"{_locate(course)}/students/{student:d}", CourseTable, needs=_FEATURE)
+        return self._call("DELETE", f"{_locate(course)}/students/{student:d}", CourseTable)
 
     def archive(self, course: str, *, archived: bool = True) -> Course:
         """Freeze the versions, rules and grades of a course, or with `archived=False` release them."""
-        return self._call("PATCH", _locate(course), Course, CourseChange(archived), needs=_FEATURE)
+        return self._call("PATCH", _locate(course), Course, CourseChange(archived))
 
     def list_unfinished(self, course: str) -> tuple[str, ...]:
         """Return the regrades, drafts and extensions that `archive` would leave unfinished, in words."""
         asked = CourseChange(archived=True, dry_run=True)
-        previewed = self._call_with_new_field("PATCH", _locate(course), Course, asked, "list unfinished work")
-        return previewed.warnings or ()
+        return self._call("PATCH", _locate(course), Course, asked).warnings or ()
 
     def copy(self, course: str, name: str, *, days: int, zone: str, dry_run: bool = False) -> CourseCopy:
         """Create a course with another course's exercises and shifted times; see `CourseCopyAsked`."""
         asked = CourseCopyAsked(name, days, zone, dry_run or UNSET)
-        return self._call("POST", f"{_locate(course)}/copies", CourseCopy, asked, needs=_FEATURE)
+        return self._call("POST", f"{_locate(course)}/copies", CourseCopy, asked)
 
     def change_students(
         self, course: str, action: Action, ids: Iterable[str] = (), *, dry_run: bool = False
     ) -> ClassChange:
         """Adopt, drop, readmit or erase the students with these ids; see `StudentsChange`."""
         asked = StudentsChange(action, tuple(ids), dry_run)
-        try:
-            return self._call("PATCH", f"{_locate(course)}/students", ClassChange, asked, needs=_FEATURE)
-        except Rejected as error:
-            if error.status != HTTPStatus.METHOD_NOT_ALLOWED:
-                raise
-            detail = f"the gateway runs release 0.5.0, which can't {action} students: update the gateway"
-            raise OutdatedGateway(error.status, detail) from error
+        return self._call("PATCH", f"{_locate(course)}/students", ClassChange, asked)
 
     def remove_exercise(self, course: str, exercise: str, *, dry_run: bool = False) -> ClassChange:
         """Remove an exercise from a course, and delete the course's attempts and drafts for it."""
         asked = ExerciseRemoval(exercise, dry_run)
-        return self._call("PATCH", f"{_locate(course)}/exercises", ClassChange, asked, needs=_FEATURE)
+        return self._call("PATCH", f"{_locate(course)}/exercises", ClassChange, asked)
 
     def delete(self, course: str) -> Course:
         """Delete a course with its students and their attempts. Its exercises stay."""
-        return self._call("DELETE", _locate(course), Course, needs=_FEATURE)
+        return self._call("DELETE", _locate(course), Course)
 
     def open(self, course: str, *, valid_s: int = LINK_S, assistant: bool = False) -> TeacherLink:
         """Return an expiring credential for the teacher's page of a course; see `TeacherLinkAsked`."""
         asked = TeacherLinkAsked(course=course, valid_s=valid_s, assistant=assistant or UNSET)
-        if assistant and 1 <= valid_s <= LINK_MAX_S:
-            return self._call_with_new_field("POST", TEACHER_LINKS, TeacherLink, asked, "limit a link")
-        return self._call("POST", TEACHER_LINKS, TeacherLink, asked, needs=_FEATURE)
-
-    def _call_with_new_field(self, method: str, path: str, kind: type[T], body: object, action: str) -> T:
-        """Send a valid request with a field that gateways up to release 0.6.0 refuse."""
-        try:
-            return self._call(method, path, kind, body, needs=_FEATURE)
-        except Rejected as error:
-            if error.status != HTTPStatus.UNPROCESSABLE_ENTITY:
-                raise
-            detail = f"the gateway runs release 0.6.0 or older, which can't {action}: update the gateway"
-            raise OutdatedGateway(error.status, detail) from error
+        return self._call("POST", TEACHER_LINKS, TeacherLink, asked)
 
 
 def _locate(course: str) -> str:

@@ -23,11 +23,10 @@ from cluster.client.errors import (
     NotInteractive,
     Response,
     ResponseLost,
+    problem_error,
     raise_for_status,
-    status_error,
 )
 from cluster.errors import ClusterError, JobError, RemoteProtocolError, Unavailable
-from cluster.wire.features import INTERACTIVE
 
 DialogueEvent = api.Compiled | api.Output | api.Waiting | api.Restarted
 
@@ -169,11 +168,7 @@ class DialogueProtocol:
             return
         message = decode_json(data, kind)
         if isinstance(message, api.Error):
-            problem = message.problem
-            # Callers respond to NotInteractive with an ordinary run, which would repeat a started program.
-            if not self.started and problem.verdict == "no_worker" and INTERACTIVE in problem.detail:
-                raise NotInteractive(problem.detail)
-            raise status_error(problem.status, problem.detail, message.retry_after_s or 1.0, problem.result)
+            raise problem_error(message.problem, message.retry_after_s or 1.0)
         self.started = True
         if isinstance(message, api.Result):
             self.result = message.result
@@ -190,8 +185,6 @@ class DialogueProtocol:
             headers = {name.decode().lower(): value.decode("latin-1") for name, value in rejection.headers}
             raise_for_status(Response(status, headers, bytes(self._partial)), api.CONNECT)
         cause = "its proxy does not forward WebSockets"
-        if status == HTTPStatus.NOT_FOUND:
-            cause = "update the gateway"
         raise NotInteractive(f"{self._url} runs no interactive programs ({status}): {cause}")
 
     def _lost(self, reason: str = "") -> ClusterError:

@@ -24,6 +24,7 @@ from cluster.api.schemas import (
     HelperAsked,
     JavaAsked,
     LimitsAsked,
+    Runtimes,
     TestInput,
     TraceAsked,
     UnitTestsAsked,
@@ -33,7 +34,7 @@ from cluster.api.schemas import (
 from cluster.api.voters import VotersInfo
 from cluster.client.errors import UNAVAILABLE, Response, ResponseLost, raise_for_status
 from cluster.client.jars import Jars
-from cluster.errors import JobError, RemoteProtocolError
+from cluster.errors import JobError, ProblemCode, Rejected, RemoteProtocolError
 from cluster.wire.latency import Latency
 from cluster.wire.layout_health import DatabaseHealth, Tolerances
 from cluster.wire.runtimes import MissingFeature
@@ -46,6 +47,9 @@ ANSWER_MAX = 64 * 1024 * 1024
 
 JSON = "application/json"
 KEY_BYTES = 16
+
+_NEWEST_OF_RUNTIMES = "preparations"
+"""A field that all supported gateways send, and no others."""
 
 _OUTSIDE_HEADER = re.compile(r"[^\t -~]")
 
@@ -91,13 +95,13 @@ class ClusterView(msgspec.Struct, frozen=True):
     Attributes:
         told_by: the id of the node that responded.
         job_store: the health and the backlog of its job store; None unless it is a gateway that reports them.
-        health: `healthy`, `degraded` or `unavailable`. Release 0.5.0 reports no field from here on.
+        health: `healthy`, `degraded` or `unavailable`.
         outage: why no job can run.
         tolerated_failures: the number of peers or workers that may still fail; the minimum of `tolerances`.
-        database, tolerances: None unless the layout is replicated, and from release 0.6.0.
-        voters: None from release 0.6.0.
-        load: long jobs, waits and refusals; None without a leader, and from release 0.8.0.
-        missing_features: what does not work with a JDK on at least one worker; empty from release 0.9.0.
+        database, tolerances: None unless the layout is replicated.
+        voters: the peers that vote, and any change of them.
+        load: long jobs, waits and refusals; None without a leader.
+        missing_features: what does not work with a JDK on at least one worker.
     """
 
     leader: int | None = None
@@ -237,7 +241,7 @@ def _collect_fields(keywords: Mapping[str, Any]) -> dict[str, Any]:
         fields.pop("source", None)
     if isinstance(fields.get("stdin"), str) and "stdin_base64" not in fields:
         fields["stdin"] = fields["stdin"].encode()
-    if not fields.get("jars"):  # gateways of earlier releases reject the field
+    if not fields.get("jars"):
         fields.pop("jars", None)
     if (protected := fields.pop("protected", False)) is not False:
         fields["unit_tests"] = (_list_fields(fields.get("unit_tests")) or {}) | {"protected": protected}
@@ -315,7 +319,12 @@ def decode_response(response: Response, kind: type[T], path: str = "") -> T:
         raise_for_status(response, path)
     if kind in {Response, type(None)}:
         return cast(T, response if kind is Response else None)
-    return decode_json(response.body, kind)
+    decoded = decode_json(response.body, kind)
+    # Grading starts with this response, and trusts the results of every gateway that passes.
+    if kind is Runtimes and _NEWEST_OF_RUNTIMES not in decode_json(response.body, dict[str, msgspec.Raw]):
+        detail = "/v1/runtimes lacks fields that this client needs"
+        raise Rejected(HTTPStatus.UPGRADE_REQUIRED, detail, code=ProblemCode.UNKNOWN_FIELD)
+    return decoded
 
 
 def decode_json(data: bytes, kind: type[T]) -> T:

@@ -7,6 +7,7 @@ from http import HTTPStatus
 
 import msgspec
 
+from cluster.api.problem_codes import find_code
 from cluster.api.schemas import Problem, ProgramResult
 from cluster.errors import RETRYABLE, ClusterError, Refused, Rejected, RemoteProtocolError, Unavailable
 
@@ -35,7 +36,7 @@ class NotHttp(Refused):
 
 
 class NotInteractive(Unavailable):
-    """The gateway, its proxy or its workers do not support interactive programs; `run` may work."""
+    """The gateway or its proxy does not support interactive programs; `run` may work."""
 
 
 class Unfinished(Unavailable):
@@ -70,27 +71,25 @@ def raise_for_status(response: Response, path: str = "") -> None:
         return
     if status == HTTPStatus.BAD_GATEWAY and not _problem_detail(response) and "x-job-verdict" not in headers:
         raise ResponseLost("the proxy got no response from the gateway (502)")
-    result = None
-    json_path = ""
+    problem = Problem(title="", status=status, detail="")
     with contextlib.suppress(msgspec.DecodeError, UnicodeDecodeError):
         problem = msgspec.json.decode(response.body, type=Problem)
-        result = problem.result
-        json_path = problem.path or ""
-    retry_after_s = parse_retry_after(headers.get("retry-after", ""))
-    raise status_error(status, error_detail(response), retry_after_s, result, json_path)
+    problem = msgspec.structs.replace(problem, status=status, detail=error_detail(response))
+    raise problem_error(problem, parse_retry_after(headers.get("retry-after", "")))
 
 
-def status_error(
-    status: int, detail: str, retry_after_s: float = 1.0, result: ProgramResult | None = None, path: str = ""
-) -> ClusterError:
-    """Return the exception for a gateway's error status; `result` has the completed runs, if any."""
-    if status == HTTPStatus.GATEWAY_TIMEOUT and result is not None:
-        return Unfinished(detail, result)
+def problem_error(problem: Problem, retry_after_s: float = 1.0) -> ClusterError:
+    """Return the exception for a gateway's problem."""
+    status = problem.status
+    detail = problem.detail
+    code = find_code(problem.code, detail)
+    if status == HTTPStatus.GATEWAY_TIMEOUT and problem.result is not None:
+        return Unfinished(detail, problem.result)
     if status in UNAVAILABLE:
-        return (Refused if status in RETRYABLE else Unavailable)(detail, retry_after_s)
+        return (Refused if status in RETRYABLE else Unavailable)(detail, retry_after_s, code=code)
     if status >= _SERVER_ERROR:
         return RemoteProtocolError("the gateway failed", detail)
-    return Rejected(status, detail, path)
+    return Rejected(status, detail, problem.path, code=code)
 
 
 def error_detail(response: Response) -> str:

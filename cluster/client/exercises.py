@@ -50,10 +50,9 @@ from cluster.api.gradebook import (
 )
 from cluster.api.schemas import ProgramResult
 from cluster.client.calls import PATIENCE_S, POLL_S, Call
-from cluster.client.encoding import build_headers, decode_json, encode_json, new_key
-from cluster.client.errors import Response, raise_for_status
+from cluster.client.encoding import build_headers, encode_json, new_key
 from cluster.client.retry import LONG_RETRY, Attempts, Gateways, Retry
-from cluster.client.teacher_calls import ID, OutdatedGateway, TeacherCalls, check_id
+from cluster.client.teacher_calls import ID, TeacherCalls, check_id
 from cluster.errors import ClusterError, ConfigError, Rejected
 from cluster.limits import MIB
 
@@ -64,9 +63,6 @@ T = TypeVar("T")
 
 _PART_BYTES = 4 * MIB
 _LINK = re.compile(rf"(https?://[^\s#?]+){PAGE}/({ID})/?(?:#([\w.-]*))?", re.ASCII)
-
-_ADJUSTMENTS = "settings for single students"
-_NEW_SETTING = "a setting of this exercise"
 
 
 class Link(NamedTuple):
@@ -136,19 +132,13 @@ class Exercises(TeacherCalls):
         calls = self._calls
         rules = rules or RulesAsked()
         first, *others = (content[at : at + _PART_BYTES] for at in range(0, len(content), _PART_BYTES))
-        needs = "courses" if course else _name_new_rules(rules) or _NEW_SETTING
         hashes: list[str] = []
         try:
             hashes.extend(self._send(calls.upload(part)).sha256 for part in others)
             asked = Publication(
                 name, first, rules, (*hashes,), course or UNSET, dry_run or UNSET, course_id or UNSET
             )
-            return self._call("POST", EXERCISES, Exercise, asked, needs=needs)
-        except Rejected as error:
-            if error.path == "$.content" and version.environment.java.locale:
-                detail = f"an exercise with `locale` needs a gateway newer than 0.9.0 ({error})"
-                raise Rejected(error.status, detail, error.path) from error
-            raise
+            return self._call("POST", EXERCISES, Exercise, asked)
         finally:
             for digest in hashes:  # they have the hidden tests, and would outlast the exercise's deletion
                 with suppress(ClusterError):
@@ -172,7 +162,7 @@ class Exercises(TeacherCalls):
     def find(self, name: str) -> Exercise | None:
         """Return the exercise with this name, if there is one."""
         found = self._call("GET", f"{EXERCISES}?name={quote(name, safe='', errors='replace')}", ExerciseList)
-        return next((each for each in found.exercises if each.name == name), None)  # 0.4.0 returns all
+        return next((each for each in found.exercises if each.name == name), None)
 
     def get(self, exercise: str) -> Exercise:
         """Return an exercise."""
@@ -180,21 +170,19 @@ class Exercises(TeacherCalls):
 
     def task(self, exercise: str, course: str = "") -> Task:
         """Return the title and the files that students edit, as a course or the exercise itself has them."""
-        return self._call(
-            "GET", f"{_locate(exercise)}/task{_select(course)}", Task, needs="the description of a task"
-        )
+        return self._call("GET", f"{_locate(exercise)}/task{_select(course)}", Task)
 
     def change(self, exercise: str, rules: RulesAsked) -> Exercise:
         """Change some rules. For example, `RulesAsked(closed=True)` closes the exercise.
 
         For a dry run, pass a `RulesChange`.
         """
-        return self._call("PATCH", _locate(exercise), Exercise, rules, needs=_name_new_rules(rules))
+        return self._call("PATCH", _locate(exercise), Exercise, rules)
 
     def change_course(self, exercise: str, course: str, rules: CourseRulesAsked) -> Exercise:
         """Change some rules in one course. A course with a class list gets the exercise if it lacks it."""
         path = f"{_locate(exercise)}/courses/{check_id(course, 'a course')}"
-        return self._call("PATCH", path, Exercise, rules, needs="courses")
+        return self._call("PATCH", path, Exercise, rules)
 
     def delete(self, exercise: str) -> Exercise:
         """Delete an exercise with all its submissions."""
@@ -210,17 +198,16 @@ class Exercises(TeacherCalls):
 
     def students(self, exercise: str, course: str = "") -> tuple[Student, ...]:
         """Return the students with their grades."""
-        found = self._call("GET", f"{_locate(exercise)}/students{_select(course)}", StudentList).students
-        return tuple(each for each in found if course in {"", each.course})  # 0.4.0 returns all
+        return self._call("GET", f"{_locate(exercise)}/students{_select(course)}", StudentList).students
 
     def student(self, exercise: str, student: int) -> StudentDetails:
         """Return a student with their rules, their attempts, and the changes of their grade."""
-        return self._call("GET", _locate_student(exercise, student), StudentDetails, needs=_ADJUSTMENTS)
+        return self._call("GET", _locate_student(exercise, student), StudentDetails)
 
     def adjust(self, exercise: str, student: int, changes: AdjustmentsAsked) -> StudentDetails:
         """Set or remove a student's own deadline, attempts, points or comment."""
         path = _locate_student(exercise, student)
-        return self._call("PATCH", path, StudentDetails, changes, needs=_ADJUSTMENTS)
+        return self._call("PATCH", path, StudentDetails, changes)
 
     def erase(self, exercise: str, ids: Iterable[str], *, dry_run: bool = False) -> ClassChange:
         """Delete all data of the students with these ids who are in no course."""
@@ -253,12 +240,7 @@ class Exercises(TeacherCalls):
         if not everything:
             return self._call_regrade("POST", exercise, course)
         path = f"{_locate(exercise)}/regrade{_select(course)}{'&' if course else '?'}all=1"
-        response = self._call("POST", path, Response)
-        raise_for_status(response, path)
-        if "?all" in response.headers.get("x-ignored", "").split(", "):
-            detail = "the gateway runs release 0.5.0, which regrades only older versions: update the gateway"
-            raise OutdatedGateway(HTTPStatus.UNPROCESSABLE_ENTITY, detail)
-        return decode_json(response.body, Regrade)
+        return self._call("POST", path, Regrade)
 
     def get_regrade(self, exercise: str, course: str = "") -> Regrade:
         """Return the progress of a regrade, and its effect on the students whose results are complete."""
@@ -275,11 +257,11 @@ class Exercises(TeacherCalls):
     def open(self, exercise: str, course: str = "", *, valid_s: int = LINK_S) -> TeacherLink:
         """Return an expiring credential for the teacher's page of an exercise."""
         asked = TeacherLinkAsked(exercise, course or UNSET, valid_s)
-        return self._call("POST", TEACHER_LINKS, TeacherLink, asked, needs="the teacher's page")
+        return self._call("POST", TEACHER_LINKS, TeacherLink, asked)
 
     def _call_regrade(self, method: str, exercise: str, course: str, body: object = None) -> Regrade:
         path = f"{_locate(exercise)}/regrade{_select(course)}"
-        return self._call(method, path, Regrade, body, needs="regrades")
+        return self._call(method, path, Regrade, body)
 
 
 def _locate(exercise: str) -> str:
@@ -296,11 +278,6 @@ def _locate_student(exercise: str, student: int) -> str:
 
 def _select(course: str) -> str:
     return f"?course={check_id(course, 'a course')}" if course else ""
-
-
-def _name_new_rules(rules: RulesAsked) -> str:
-    """Name the feature that some rules need; empty if release 0.4.0 has them."""
-    return "" if rules.late_until is UNSET and rules.late_penalty is UNSET else "late work"
 
 
 class StudentClient:

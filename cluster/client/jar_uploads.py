@@ -5,11 +5,13 @@ from __future__ import annotations
 from collections.abc import Generator, Mapping
 from typing import Any, TypeVar
 
+from cluster.api.problem_codes import find_code
 from cluster.api.steps import Send, StepLoop
 from cluster.api.uploads import upload_missing
 from cluster.client.calls import Call
 from cluster.client.errors import Rejected
 from cluster.client.jars import LocalJar
+from cluster.errors import ProblemCode
 
 T = TypeVar("T")
 
@@ -26,12 +28,13 @@ def steps_with_jars(call: Call[T]) -> Generator[Call[Any], Any, T]:
         try:
             response = yield call
         except Rejected as error:
-            if not _names_jar(error.detail, call):
+            if not _lacks_jar(error.code, error.path, call):
                 raise
         else:
             # A batch has a problem for each program. Their keys make it safe to send all of them again.
             answers = response if isinstance(response, tuple) else ()
-            if not any(each.problem and _names_jar(each.problem.detail, call) for each in answers):
+            problems = [each.problem for each in answers if each.problem]
+            if not any(_lacks_jar(find_code(each.code, each.detail), each.path, call) for each in problems):
                 break
         yield from upload_jars(call.jars, call.headers)
     else:
@@ -40,8 +43,8 @@ def steps_with_jars(call: Call[T]) -> Generator[Call[Any], Any, T]:
     return result
 
 
-def _names_jar(detail: str, call: Call[Any]) -> bool:
-    return any(f"/v1/files/{sha256}" in detail for sha256 in call.jars)
+def _lacks_jar(code: str, path: str, call: Call[Any]) -> bool:
+    return bool(call.jars) and code == ProblemCode.NOT_UPLOADED and path.startswith("$.jars")
 
 
 def upload_jars(jars: Mapping[str, LocalJar], headers: Mapping[str, str]) -> Generator[Call[Any], Any, None]:

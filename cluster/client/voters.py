@@ -13,7 +13,7 @@ from cluster.client.cli_requests import look
 from cluster.client.encoding import ClusterView, decode_json
 from cluster.client.errors import error_detail, raise_for_status
 from cluster.client.operators import TIMEOUT_S, send_signed
-from cluster.errors import ConfigError, Unavailable
+from cluster.errors import OLD_GATEWAY, ConfigError, Unavailable
 
 WAIT_S = 120
 POLL_S = 0.25
@@ -26,7 +26,7 @@ def fetch_voters(url: str) -> VotersInfo:
     """Return the voters as the node at `url` knows them.
 
     Raises:
-        ConfigError: its release is too old.
+        ConfigError: it reports no voters.
         Unavailable: no node responds.
     """
     return _get_voters(url, look(url, TIMEOUT_S))
@@ -34,7 +34,7 @@ def fetch_voters(url: str) -> VotersInfo:
 
 def _get_voters(url: str, view: ClusterView) -> VotersInfo:
     if view.voters is None:
-        raise ConfigError(f"{url} runs release 0.6.0 or an earlier one, which can't change voters: update it")
+        raise ConfigError(f"{url} reports no voters; {OLD_GATEWAY}")
     return view.voters
 
 
@@ -84,8 +84,6 @@ def request_step(url: str, key: EllipticCurvePrivateKey, ids: Collection[int] | 
     response = send_signed(_find_endpoint(url), key, "PUT", build_voters_target(ids))
     if response.status == HTTPStatus.CONFLICT:
         raise ConfigError(error_detail(response))
-    if response.status == HTTPStatus.NOT_FOUND:
-        raise ConfigError("the leader runs release 0.6.0 or an earlier one, which can't change voters")
     if response.status in _DURING_ELECTION:
         raise Unavailable(error_detail(response))
     raise_for_status(response)

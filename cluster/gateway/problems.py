@@ -10,7 +10,7 @@ import attrs
 import msgspec
 
 from cluster.api.schemas import Problem
-from cluster.errors import ClusterError, JobError, RemoteProtocolError, Unavailable
+from cluster.errors import ClusterError, JobError, ProblemCode, RemoteProtocolError, Unavailable
 
 TEXT = "text/plain; charset=utf-8"
 JSON = "application/json"
@@ -67,21 +67,29 @@ class HttpProblem(ClusterError):
         status: the HTTP status.
         headers: further headers of the response, such as `Allow`.
         path: the place of the error in the request's JSON, or empty.
+        code: a `ProblemCode`, or empty.
     """
 
     def __init__(
-        self, status: int, detail: str, headers: Mapping[str, str] | None = None, path: str = ""
+        self,
+        status: int,
+        detail: str,
+        headers: Mapping[str, str] | None = None,
+        path: str = "",
+        *,
+        code: str = "",
     ) -> None:
         super().__init__(detail)
         self.status = HTTPStatus(status)
         self.detail = detail
         self.headers = headers or {}
         self.path = path
+        self.code = code
 
 
-def invalid(path: str, message: str) -> HttpProblem:
+def invalid(path: str, message: str, code: str = "") -> HttpProblem:
     """Return the refusal of a JSON request for the value at a path, such as `$.limits.wall_s`."""
-    return HttpProblem(HTTPStatus.UNPROCESSABLE_ENTITY, f"{path}: {message}", path=path)
+    return HttpProblem(HTTPStatus.UNPROCESSABLE_ENTITY, f"{path}: {message}", path=path, code=code)
 
 
 def problem_of(error: ClusterError) -> HttpProblem:
@@ -89,13 +97,11 @@ def problem_of(error: ClusterError) -> HttpProblem:
     if isinstance(error, HttpProblem):
         return error
     status = next(status for kind, status in STATUS_OF_ERROR if isinstance(error, kind))
-    headers = (
-        {"Retry-After": format_retry_after(error.retry_after_s)} if isinstance(error, Unavailable) else {}
-    )
+    if isinstance(error, Unavailable):
+        headers = {"Retry-After": format_retry_after(error.retry_after_s)}
+        return HttpProblem(status, str(error), headers, code=error.code)
     hidden = status == HTTPStatus.INTERNAL_SERVER_ERROR
-    return HttpProblem(
-        status, "internal error: this node's log shows the details" if hidden else str(error), headers
-    )
+    return HttpProblem(status, "internal error: this node's log shows the details" if hidden else str(error))
 
 
 def problem_reply(problem: HttpProblem, plain: bool) -> Reply:
@@ -108,7 +114,11 @@ def problem_reply(problem: HttpProblem, plain: bool) -> Reply:
 
 def problem_document(problem: HttpProblem) -> Problem:
     return Problem(
-        title=problem.status.phrase, status=problem.status, detail=problem.detail, path=problem.path
+        title=problem.status.phrase,
+        status=problem.status,
+        detail=problem.detail,
+        path=problem.path,
+        code=problem.code,
     )
 
 
@@ -132,6 +142,15 @@ class BodyChunks:
     size: int
 
 
+def store_unavailable(cause: object, retry_after_s: float) -> Unavailable:
+    """Return the error for a request that needs the job store while the store fails."""
+    return Unavailable(
+        f"jobs can't be stored now: {cause}", retry_after_s, code=ProblemCode.STORE_UNAVAILABLE
+    )
+
+
 def not_uploaded(path: str, sha256: str) -> HttpProblem:
     """Return the error for a file that the store lacks; clients upload the file that it names."""
-    return invalid(path, f"this file was not uploaded: send it with PUT /v1/files/{sha256}")
+    return invalid(
+        path, f"this file was not uploaded: send it with PUT /v1/files/{sha256}", ProblemCode.NOT_UPLOADED
+    )

@@ -74,10 +74,7 @@ def plan_java(
 
 
 def plan_jvm_options(build: BuildSettings, sources: Iterable[str]) -> dict[str, Any]:
-    """Return the fields of a request's `java` that the build adds to the JVM of the tests in these sources.
-
-    A gateway of an earlier release refuses fields that it does not know, so defaults are left out.
-    """
+    """Return the fields of a request's `java` that the build adds for the tests in these sources."""
     implicit = {
         name: value
         for text in sources

@@ -10,8 +10,6 @@ from typing import Any
 
 import cluster.client
 from cluster import errors
-from cluster.api.gradebook import CourseRulesAsked
-from cluster.api.schemas import BatchedJob, RunRequest
 from cluster.client import Client, ProgramParts, Retry, calls, cli_requests, encoding
 from cluster.client.courses import Courses
 from cluster.client.dialogue import Dialogue
@@ -33,9 +31,7 @@ they return, such as `client.exercises`. Names that start with `_` are not publi
 """
 
 _POSITIONAL = """Prefer keyword arguments. Positional arguments keep their meaning too, because a new
-parameter or field goes last, or is keyword-only. The fields below are exceptions: a release inserted them
-before older fields. Their classes and subclasses tell from the arguments' types which order a caller means.
-In an ambiguous call, the last argument sets the inserted field, with a warning.
+parameter or field goes last, or is keyword-only.
 """
 
 _SECTION = re.compile(r"^(Args|Attributes|Returns|Yields|Raises|Examples):\n", re.MULTILINE)
@@ -58,7 +54,7 @@ def python_page() -> str:
     parts += ["## Twisted\n", *_format_constructor(TwistedClient), _compare_clients()]
     parts += ["## Public imports\n", _PUBLIC, _format_modules(), _MEMBERS]
     parts += ["### Names of `cluster.client`\n", _format_exports()]
-    parts += ["### Positional arguments\n", _POSITIONAL, _format_inserted_fields()]
+    parts += ["### Positional arguments\n", _POSITIONAL]
     return "\n".join(parts)
 
 
@@ -160,15 +156,3 @@ def _format_exports() -> str:
         assert meaning, f"give the public constant `{name}` a docstring below its line, {REGENERATE}"
         rows.append((f"`{name}`", meaning))
     return format_table(("name", "meaning"), rows)
-
-
-def _format_inserted_fields() -> str:
-    rows = {}
-    for kind in (RunRequest, BatchedJob, CourseRulesAsked):
-        names = kind.__struct_fields__
-        for field in kind._inserted_fields:
-            position = names.index(field.name) + 1
-            ambiguous = f"{position} arguments, of which the last is a boolean: it was `{names[position]}`"
-            row = (f"`{kind.__name__}`", f"`{field.name}`", field.release, ambiguous * field.is_ambiguous)
-            rows.setdefault(field, row)
-    return format_table(("class", "field", "since", "ambiguous call"), rows.values())

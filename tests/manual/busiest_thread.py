@@ -1,6 +1,6 @@
 """Calculates how many cores one worker could use, from the CPU times of its threads.
 
-    python -m tests.manual.busiest_thread [--beside 0.8.0] [--seconds 15] [WORKLOAD ...]
+    python -m tests.manual.busiest_thread [--beside 0.10.0] [--seconds 15] [WORKLOAD ...]
 
 A thread uses at most one core. So a worker uses no more cores than a job's whole CPU time, divided by that of
 its busiest lasting thread. Only one cluster runs at a time.

@@ -1,6 +1,6 @@
 """Measures how many jobs and drafts gateways and their store pass, with simulated workers that run nothing.
 
-    python -m tests.manual.request_rates [--delay-ms 2] [--beside 0.7.0] [--seconds 10] [PART ...]
+    python -m tests.manual.request_rates [--delay-ms 2] [--beside 0.10.0] [--seconds 10] [PART ...]
 
 A client of `/v1/jobs` submits one job, and then waits for its result. Both stores sync their commits to disk.
 A proxy delays each response of PostgreSQL, and counts the round trips, also those of background work.

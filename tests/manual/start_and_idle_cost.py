@@ -23,7 +23,6 @@ from tests.integration.live import Live
 from tests.releases.differential.release import Release
 from tests.support.releases import LAST, RELEASES, ROOT, source_of
 
-KEEPING_SPARES = frozenset({"0.4.0", "0.5.0"})
 """Releases whose memory does not shrink while they are idle, so waiting for that is useless."""
 PROGRAMS = 12
 SETTLE_S = SPARE_AFTER_S + 15
@@ -47,18 +46,18 @@ def read_cpu_s(pids):
     return sum(int(file.read_text().split()[0]) for file in files) / 1e9
 
 
-def measure(source, *, ends_spares):
+def measure(source):
     compileall.compile_dir(source / "cluster", quiet=1)  # as pip does at an installation
     with temporary_directory() as work:
         cluster = Live(work / "cluster", PEERS, {})
         release = Release(source, cluster)
         try:
-            return measure_cluster(release, work / "cache", ends_spares=ends_spares)
+            return measure_cluster(release, work / "cache")
         finally:
             release.operate("down")
 
 
-def measure_cluster(release, cache, *, ends_spares):
+def measure_cluster(release, cache):
     cluster = release.cluster
     options = [f"--base-port={cluster.base_port}", f"--http-port={cluster.http_port}"]
     options.append(f"--directory={cluster.directory}")
@@ -81,15 +80,14 @@ def measure_cluster(release, cache, *, ends_spares):
     time.sleep(WINDOW_S)
     nodes_percent = 100 * (read_cpu_s(nodes) - nodes_before_s) / WINDOW_S
     jvms_percent = 100 * (read_cpu_s(jvms) - jvms_before_s) / WINDOW_S
-    if ends_spares:
-        time.sleep(SPARE_IDLE_S - WINDOW_S)
+    time.sleep(SPARE_IDLE_S - WINDOW_S)
     return Cost(first_response_s, first_unit_tests_s, nodes_percent, jvms_percent, memory_mib(nodes))
 
 
 def main(version):
     print(machine(), flush=True)
-    old = measure(source_of(RELEASES[version]), ends_spares=version not in KEEPING_SPARES)
-    today = measure(ROOT, ends_spares=True)
+    old = measure(source_of(RELEASES[version]))
+    today = measure(ROOT)
     print(f"| what | {version} | today | ratio |\n| --- | ---: | ---: | ---: |")
     for field in attrs.fields(Cost):
         before = getattr(old, field.name)

@@ -30,14 +30,14 @@ class GradingGateway:
     Attributes:
         faults: statuses of the next answers, whatever is asked; 0 breaks the connection.
         batch_max: programs of a batch whose uploaded data files fit; the others are too large.
-        is_old: it is of release 0.3.0, which knows nothing of protected tests.
+        refuses_junit: it can't run a JUnit that a request brings.
         ran: the names of the tests that were run, one for each time.
         asked: how often which method and kind of path was asked.
     """
 
     def __init__(self) -> None:
         self.faults: list[int] = []
-        self.is_old = False
+        self.refuses_junit = False
         self.room = 1000
         self.most = 10_000_000
         self.batch_max = 1000
@@ -69,8 +69,9 @@ class GradingGateway:
                     ],
                     "libraries": self.libraries,
                     "limits": self.limits,
-                    "limits_max": self.limits_max,
+                    "limits_max": self.limits_max or self.limits,
                     "request": {"request_bytes": 100_000, "source_bytes": 1},
+                    "preparations": [],
                 }
             if path.startswith("/v1/files/"):
                 name = path.rpartition("/")[2]
@@ -107,8 +108,8 @@ class GradingGateway:
             return {
                 "problem": {"title": "x", "status": 422, "detail": "no node has it", "path": "$.java.version"}
             }
-        if self.is_old and (unknown := sorted(program.get("unit_tests", {}).keys() - {"files"})):
-            return {"problem": {"title": "x", "status": 422, "detail": f'there is no field "{unknown[0]}"'}}
+        if self.refuses_junit and "junit" in program.get("unit_tests", {}):
+            return {"problem": {"title": "x", "status": 422, "detail": "these jars do not fit"}}
         if key not in self._keys:
             try:
                 result = self._result(program)
@@ -165,13 +166,12 @@ class GradingGateway:
                 compilation = {"text": f"{file}:1: error: {message}", "diagnostics": [error]}
                 return {"job": "x", "verdict": "compile_error", "compilation": compilation}
             text += "".join(each for each in sources if "@Test" not in each)
-            result = {"job": "x", "verdict": "ok", "unit_tests": [*self._units(program, text)]}
-            if not self.is_old and "on an old worker" not in text:
-                result["unverified"] = [
-                    {"kind": kind, "file": "Bank.java", "line": 1, "api": api}
-                    for kind, api in _REASON.findall(text)
-                ]
-            return result
+            units = [*self._units(program, text)]
+            reasons = [
+                {"kind": kind, "file": "Bank.java", "line": 1, "api": api}
+                for kind, api in _REASON.findall(text)
+            ]
+            return {"job": "x", "verdict": "ok", "unit_tests": units, "unverified": reasons}
         runs = []
         for test in program["tests"]:
             self.ran[test["name"]] += 1

@@ -3,37 +3,31 @@
 from __future__ import annotations
 
 import json
-import re
 from types import SimpleNamespace
 
-import msgspec
 from click.testing import CliRunner
 
 from cluster import client
 from cluster.cli import main
 from cluster.client.courses import Courses
+from cluster.client.encoding import decode_response
 from cluster.client.errors import Response
 from cluster.client.exercises import Exercises, Link
-from cluster.errors import Rejected
 from tests.support.exercise_world import ExerciseWorld, build_version
 from tests.support.fake_gateway import header
 
 GATEWAY = "http://gateway.test"
-
-_OLD_ROUTE = re.compile(r"/v1/exercises(/\w+(/students(/\d+/attempts/\d+)?)?)?(\?.*)?")
-_NEW_FIELDS = {"course", "late_until", "late_penalty", "id_column", "number", "new"}
 
 
 class Teacher:
     """The owner of the exercise `twice`.
 
     Attributes:
-        is_old: the gateway refuses the routes and fields that release 0.4.0 lacks.
         version: the result of verifying any assignment.
     """
 
     def __init__(self, monkeypatch, **rules):
-        self.world, self.is_old, self.version = ExerciseWorld(**rules), False, build_version()
+        self.world, self.version = ExerciseWorld(**rules), build_version()
         self.link = str(Link(GATEWAY, self.world.exercise["id"]))
         self._monkeypatch, calls = monkeypatch, SimpleNamespace(token="")
         self.exercises, self.courses = Exercises(self._send, calls), Courses(self._send, calls)
@@ -67,14 +61,6 @@ class Teacher:
 
     def _send(self, call):
         body = json.loads(call.body) if call.body else None
-        if self.is_old and not _OLD_ROUTE.fullmatch(call.path):
-            raise Rejected(404, "no such route")
-        if self.is_old and body and _NEW_FIELDS & {*body}.union(*body.get("students", ())):
-            raise Rejected(422, "unknown field")
-        if call.response_type is Response:
-            sent, content = self.world.gateway.result(self.world.send(call.method, call.path, "ann", body))
-            return Response(sent.code, {"x-ignored": header(sent, "X-Ignored") or ""}, content)
-        status, response = self.world.call(call.method, call.path, "ann", body)
-        if status >= 400:
-            raise Rejected(status, response["detail"])
-        return msgspec.convert(response, call.response_type)
+        sent, content = self.world.gateway.result(self.world.send(call.method, call.path, "ann", body))
+        response = Response(sent.code, {"x-ignored": header(sent, "X-Ignored") or ""}, content)
+        return decode_response(response, call.response_type)

@@ -10,7 +10,7 @@ from msgspec import UNSET
 
 from cluster.api.exercises import RulesChange, Student
 from cluster.api.gradebook import AdjustmentsAsked, CourseRule, CourseRulesAsked
-from cluster.cli.exercises.preview import count_changed_grades, print_preview, require_previews
+from cluster.cli.exercises.preview import count_changed_grades, print_preview
 from cluster.cli.exercises.rule_options import (
     NONE,
     describe_exercise,
@@ -75,8 +75,6 @@ def change(
     each of these. Grades that change are sent to the learning platform.
     """
     changes = list_changes({**options, "inherit": tuple(each.replace("-", "_") for each in inherit) or None})
-    if dry_run or "author" in changes:
-        require_previews(target.exercise, "--dry-run" if dry_run else "--author")
     for_student = [each for each in changes if each in _STUDENT_ONLY]
     for_class = [each for each in changes if each not in (*_STUDENT_ONLY, *_OWN_RULES)]
     for_either = [each for each in changes if each in _OWN_RULES]
@@ -156,6 +154,6 @@ def _change_class(
         whom = f" of {label_courses(exercise.courses)[course_id]}" if course_id else ""
         grades = count_changed_grades(exercise, is_dry_run=is_dry_run)
         click.echo(shown(f"{verb} {exercise.name} for all students{whom}{grades}"), err=True)
-    print_preview(target.exercise, exercise, course_id, changes, is_dry_run=is_dry_run)
+    print_preview(exercise, is_dry_run=is_dry_run)
     print_exercise(target.link.gateway, exercise)
     print_json(describe_exercise(target.link.gateway, exercise))

@@ -11,7 +11,6 @@ import click
 from cluster.api.class_changes import Action, ClassChange
 from cluster.api.gradebook import CourseStudent
 from cluster.cli.exercises.course_targets import CourseTarget, course_argument
-from cluster.cli.exercises.preview import require_previews
 from cluster.cli.exercises.tables import format_points
 from cluster.cli.exercises.targets import (
     Target,
@@ -138,7 +137,6 @@ def remove(target: CourseTarget, exercise: str, **options: Any) -> None:
     """Remove an EXERCISE from a course, and delete the course's attempts for it. It stays published."""
     target.refuse_personal("`remove`")
     found = find_target(exercise, target.gateway, target.directory).exercise
-    require_previews(found, "`courses remove`")
     change = partial(target.cluster.courses.remove_exercise, target.table.course.id, found.id)
     _confirm_and_apply(change, needs_students=False, **options)
 
@@ -152,7 +150,6 @@ def erase_from_exercise(target: Target, students: tuple[str, ...], **options: An
 
     For the students of a course, use `courses erase`.
     """
-    require_previews(target.exercise, "`exercises erase`")
     if target.is_personal == bool(students):
         raise click.UsageError("Pass either EXERCISE and the students' IDs, or only one student's link.")
     if target.is_personal:

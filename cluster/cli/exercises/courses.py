@@ -39,7 +39,6 @@ from cluster.cli.grade_output import print_table, print_warnings
 from cluster.cli.json_output import json_option, print_json
 from cluster.cli.options import directory_option, gateway_option, local_cluster
 from cluster.cli.suggestions import Group
-from cluster.client.teacher_calls import OutdatedGateway
 from cluster.errors import ConfigError
 from cluster.formatting import abbreviate, number, pluralize, shown
 from cluster.teaching.class_grading.reports.csv_output import Cell
@@ -99,7 +98,7 @@ def add(directory: Path, gateway: str | None, name: str, exercise: str) -> None:
     added = target.exercises.change_course(target.exercise.id, course.id, CourseRulesAsked())
     students = pluralize(course.students, "student")
     click.echo(shown(f"Added {added.name} to {course.name}, which has {students}"), err=True)
-    print_preview(target.exercise, added, course.id, ())
+    print_preview(added)
     print_exercise(target.link.gateway, added)
     print_json(describe_exercise(target.link.gateway, added))
 
@@ -189,10 +188,7 @@ def archive(target: CourseTarget, *, yes: bool) -> None:
     it asks in a terminal.
     """
     target.refuse_personal("`archive`")
-    try:
-        unfinished = target.cluster.courses.list_unfinished(target.table.course.id)
-    except OutdatedGateway:
-        unfinished = ("This gateway is too old to list unfinished regrades, drafts and extensions",)
+    unfinished = target.cluster.courses.list_unfinished(target.table.course.id)
     print_warnings(unfinished)
     if unfinished and not yes and sys.stdin.isatty():
         click.confirm(shown(f"Archive {target.table.course.name} anyway?"), abort=True)

@@ -5,7 +5,6 @@ from __future__ import annotations
 import click
 
 from cluster.api.times import format_time
-from cluster.cli.exercises.preview import require_previews
 from cluster.cli.exercises.targets import Target, course_option, exercise_argument
 from cluster.cli.grade_output import print_warnings
 from cluster.cli.json_output import confirm, json_option, print_json
@@ -31,7 +30,6 @@ def draft(
         raise click.UsageError("Missing argument 'STUDENT'.")
     if yes and not accept:
         raise click.UsageError("--yes needs --accept.")
-    require_previews(target.exercise, "`exercises draft`")
     owner = target.find_student(student, course)
     found = target.exercises.draft(target.exercise.id, owner.number, punctual=punctual)
     click.echo(shown(f"Draft of {target.name_student(owner)}, last changed {format_time(found.saved)}"))

@@ -5,7 +5,6 @@ from __future__ import annotations
 import sys
 from collections.abc import Callable, Iterable, Mapping, Sequence
 from functools import partial
-from http import HTTPStatus
 from pathlib import Path
 from typing import Any, NoReturn
 from urllib.parse import urlsplit
@@ -21,7 +20,7 @@ from cluster.cli.grade_output import print_warnings
 from cluster.cli.json_output import json_option, print_json, wants_json
 from cluster.client.exercises import Exercises, Link
 from cluster.config.node import is_loopback
-from cluster.errors import ConfigError, EnvironmentFault, Rejected
+from cluster.errors import ConfigError, EnvironmentFault
 from cluster.formatting import abbreviate, shown
 from cluster.teaching.class_grading.reports.csv_output import Dialect, encode_rows
 from cluster.teaching.class_grading.students.class_list import ClassList, read_class_list
@@ -99,7 +98,7 @@ def links(target: Target, **options: Any) -> None:
             ]
         )
     page = str(Link(exercise.public_url or target.link.gateway, exercise.id))
-    enrol = partial(_enrol, cluster, exercise.id, known)
+    enrol = partial(_enrol, cluster, exercise.id)
     give_links(Roster("exercise", page, exercise.id_column, known, enrol), **options)
 
 
@@ -174,7 +173,7 @@ def _ask(
         return answer == "same"
     if sys.stdin.isatty():
         return click.confirm(shown(f"{change}. Is this the same person?"), default=None, err=True)
-    if is_renaming(listed, change):  # scripts for 0.4.0 repeat the command, and cannot confirm
+    if is_renaming(listed, change):  # a script that repeats the command cannot confirm
         _report([f"warning: {change}: the link stays. Check that this is the same person"])
         return True
     if answer is None and is_newcomer(change):
@@ -201,24 +200,11 @@ def _refuse(changes: Sequence[Change], students: int, answer: str | None) -> NoR
 
 
 def _enrol(
-    cluster: Exercises, exercise: str, known: Known, enrolments: Sequence[Enrolment], id_column: str
+    cluster: Exercises, exercise: str, enrolments: Sequence[Enrolment], id_column: str
 ) -> list[Student]:
     """Return the student of each enrolment."""
-    try:
-        found = _select_own(cluster.enrol(exercise, enrolments, id_column=id_column))
-        return [found[each.id] for each in enrolments]
-    except Rejected as error:
-        if error.status != HTTPStatus.UNPROCESSABLE_ENTITY:
-            raise
-    # A gateway of 0.4.0 refuses the new fields. It cannot change an ID, so students keep their old ones.
-    old_ids = {each.number: each.id for each in known.values()}
-    plain = [Enrolment(old_ids.get(each.number, each.id), each.name) for each in enrolments]
-    if len({each.id for each in plain}) < len(plain):
-        raise ConfigError("this gateway cannot give a student's ID to another: update it, or keep the IDs")
-    found = _select_own(cluster.enrol(exercise, plain))
-    if moved := sum(old.id != new.id for old, new in zip(plain, enrolments, strict=True)):
-        print_warnings([f"This gateway cannot change IDs: {moved} keep their old ones until it is updated"])
-    return [found[each.id] for each in plain]
+    found = _select_own(cluster.enrol(exercise, enrolments, id_column=id_column))
+    return [found[each.id] for each in enrolments]
 
 
 def _select_own(students: Iterable[Student]) -> dict[str, Student]:

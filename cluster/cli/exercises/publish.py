@@ -18,7 +18,7 @@ from cluster.api.exercises import Exercise, ExerciseCourse, Rules, RulesAsked
 from cluster.api.gradebook import Task
 from cluster.cli.assignment_files import announce_assignment, pass_source
 from cluster.cli.exercises.kept_files import read_kept_files
-from cluster.cli.exercises.preview import count_changed_grades, has_previews, print_preview
+from cluster.cli.exercises.preview import count_changed_grades, print_preview
 from cluster.cli.exercises.rule_options import (
     ask_rules,
     format_link,
@@ -33,7 +33,6 @@ from cluster.cli.options import directory_option, gateway_option, local_cluster
 from cluster.cli.setting_lines import add_setting_lines
 from cluster.client import Client
 from cluster.client.exercises import Exercises
-from cluster.client.teacher_calls import OutdatedGateway
 from cluster.errors import ConfigError, Rejected
 from cluster.formatting import abbreviate, number, pluralize, shown
 from cluster.projects.named_paths import refuse_outside_paths
@@ -140,7 +139,7 @@ def publish(
     ):
         click.confirm(shown(f"Replace {name}?"), abort=True, err=True)
     exercise = cluster.exercises.publish(name, version, asked, course=selected.name, course_id=selected.id)
-    _report(earlier, exercise, asked, selected, is_dry_run=False)
+    _report(exercise, is_dry_run=False)
     print_exercise(url, exercise)
     print_json({"link": format_link(url, exercise), "exercise": exercise, **_describe_version(version)})
     if exercise.rules.practice or exercise.students:
@@ -208,9 +207,7 @@ def _select_course(cluster: Client, exercise: str, text: str | None) -> _CourseN
         check_course_name(cluster, text)
     except ConfigError:
         earlier = cluster.exercises.find(exercise)
-        found = (
-            [each for each in earlier.courses if each.platform] if earlier and has_previews(earlier) else []
-        )
+        found = [each for each in earlier.courses if each.platform] if earlier else []
         if not text or not any(text in {each.name, each.id, each.id[:SHORT_ID]} for each in found):
             raise
         return _CourseName(id=select_course(found, text, exercise).id)
@@ -226,12 +223,12 @@ def _preview(
     """
     try:
         earlier = cluster.find(name)
-        if earlier and has_previews(earlier):
+        if earlier:
             _warn_of_replacement(cluster, earlier, course, version)
             exercise = cluster.publish(
                 name, version, rules, course=course.name, course_id=course.id, dry_run=True
             )
-            _report(earlier, exercise, rules, course, is_dry_run=True)
+            _report(exercise, is_dry_run=True)
             return exercise
     except Rejected as error:
         print_warnings([f"The gateway would refuse this publication: {error}"])
@@ -250,15 +247,12 @@ def _find_course(exercise: Exercise, course: _CourseName) -> ExerciseCourse | No
     return None
 
 
-def _report(
-    earlier: Exercise | None, exercise: Exercise, rules: RulesAsked, course: _CourseName, *, is_dry_run: bool
-) -> None:
+def _report(exercise: Exercise, *, is_dry_run: bool) -> None:
     if exercise.changed_grades or is_dry_run:
         verb = "Would publish" if is_dry_run else "Published"
         grades = count_changed_grades(exercise, is_dry_run=is_dry_run)
         click.echo(shown(f"{verb} version {exercise.version} of {exercise.name}{grades}"), err=True)
-    found = _find_course(exercise, course)
-    print_preview(earlier, exercise, found.id if found else "", _list_rules(rules), is_dry_run=is_dry_run)
+    print_preview(exercise, is_dry_run=is_dry_run)
 
 
 class _Recipients(NamedTuple):
@@ -271,8 +265,6 @@ class _Recipients(NamedTuple):
 
 
 def _list_recipients(earlier: Exercise, course: _CourseName) -> list[_Recipients]:
-    if not has_previews(earlier):  # one version for all
-        return [_Recipients("", earlier.name, earlier.students, earlier.attempts)]
     labels = label_courses(earlier.courses)
     selected = _find_course(earlier, course)
     found = [
@@ -294,11 +286,7 @@ def _warn_of_replacement(
     for each in _list_recipients(earlier, course):
         if not each.students and not (each.course and len(earlier.courses) > 1 and not course):
             continue
-        try:
-            stored = cluster.task(earlier.id, each.course)
-        except OutdatedGateway:
-            stored = Task(earlier.title, task.files)
-        if differences := _compare_tasks(stored, task):
+        if differences := _compare_tasks(cluster.task(earlier.id, each.course), task):
             use = (
                 pluralize(each.attempts, "attempt") if each.attempts else pluralize(each.students, "student")
             )

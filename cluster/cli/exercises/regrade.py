@@ -146,7 +146,7 @@ def _list_older_versions(exercise: Exercise) -> list[str]:
         if 0 < each.version < exercise.version and not each.archived
     ]
     has_others = exercise.students > sum(each.students for each in exercise.courses)
-    if has_others and 0 < exercise.default_version < exercise.version:
+    if has_others and exercise.default_version < exercise.version:
         warnings.append(
             f"The students in no course have the tests of version {exercise.default_version}, {newest}, and "
             "a regrade keeps them. To update all students, publish without --course, and regrade again"
@@ -167,7 +167,7 @@ def _name_versions(target: Target, course: str, regrade: Regrade) -> str:
 def _restore_higher(target: Target, course: str, regrade: Regrade, *, yes: bool) -> Sequence[RegradedStudent]:
     """Apply `--keep-higher` to an earlier regrade, and return its students.
 
-    Scripts for 0.5.0 expect no refusal here.
+    Without a confirmation it only warns, because the regrade that the caller asked for is done.
     """
     click.echo("An earlier regrade did not keep these higher points:")
     changed = _print_preview(target, regrade.restorable, keep_higher=True)

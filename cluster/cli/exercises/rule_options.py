@@ -117,13 +117,13 @@ def describe_rules(rules: Rules) -> str:
 def print_exercise(gateway: str, exercise: Exercise) -> None:
     """Print an exercise's rules, those of its courses, and last its link."""
     line = f"{exercise.name}, version {exercise.version}: {describe_rules(exercise.rules)}"
-    if exercise.default_version not in {0, exercise.version}:
+    if exercise.default_version != exercise.version:
         line += f"; version {exercise.default_version} outside of courses"
     click.echo(shown(line))
     labels = label_courses(exercise.courses)
     for course in exercise.courses:
         rules = describe_rules(course.rules) if course.own_rules else "the same rules"
-        marks = [f"version {course.version}"] if course.version not in {0, exercise.version} else []
+        marks = [f"version {course.version}"] if course.version != exercise.version else []
         marks += ["archived"] if course.archived else []
         click.echo(shown(f"  course {labels[course.id]}: {'; '.join([rules, *marks])}"))
     click.echo(format_link(gateway, exercise))

@@ -62,7 +62,7 @@ class Target:
         return bool(self.link.credential) and not self.link.credential.startswith(f"{self.exercise.id}.0.")
 
     def warn_of_personal(self) -> None:
-        """Warn of a student's link in a command for the whole exercise. Scripts for 0.4.0 may pass one."""
+        """Warn of a student's link in a command for the whole exercise. It names the exercise too."""
         if self.is_personal:
             print_warnings(["this is one student's link, but the command applies to the whole exercise"])
 
@@ -70,8 +70,6 @@ class Target:
         """Return the id of one of the exercise's courses; empty for None."""
         if text is None:
             return ""
-        if not self.exercise.courses:
-            self.cluster.courses.list()  # raises the better error if the gateway is too old for courses
         return select_course(self.exercise.courses, text, self.exercise.name).id
 
     def find_students(self, identifier: str | None, course: str | None) -> list[Student]:

@@ -13,7 +13,6 @@ from msgspec.structs import replace
 
 from cluster import client
 from cluster.api.compile_only import ADDED_BYTES
-from cluster.api.requests import drop_unsupported
 from cluster.api.schemas import SOURCE_ENDING, JavaAsked, LimitsAsked, RunRequest, Runtimes
 from cluster.cli.announcements import Announcer, select_named
 from cluster.cli.class_path import build_class_path
@@ -244,8 +243,7 @@ class ProjectRun:
         total = done + len(cases)
         runs = ClassRuns(suite, schedule, console, sources, total)
         groups = schedule.split_batches(options.groups or BATCHES)
-        # Without live results, as from a gateway of release 0.5.0, only separate jobs show progress.
-        may_share = options.groups is None and self._runtimes.live_results and not partition.is_needed
+        may_share = options.groups is None and not partition.is_needed
         if not (runs.run_together(groups) if may_share else runs.run_separately(groups, partition)):
             return
         if missing := schedule.list_missing():
@@ -300,7 +298,7 @@ class ProjectRun:
         )
         jars = build_class_path(options.jars, options.coordinates, (), files.class_path)
         options.announcer.announce(jars)
-        return Suite(self._find_gateway(), self._token, files, drop_unsupported(request, runtimes), jars)
+        return Suite(self._find_gateway(), self._token, files, request, jars)
 
     @cached_property
     def _runtimes(self) -> Runtimes:

@@ -24,7 +24,6 @@ from twisted.logger import Logger
 from twisted.python.failure import Failure
 
 from cluster.api.job_log import NO_CORRELATION, PREFIX_DIGITS, Correlation
-from cluster.api.job_store import STORE_UNAVAILABLE
 from cluster.core.events import ProgramScan
 from cluster.core.jobs.gateway.output_assembler import OutputAssembler
 from cluster.core.shared.quota import Quota
@@ -36,6 +35,7 @@ from cluster.gateway.jobs.leader_watch import LeaderWatch
 from cluster.gateway.jobs.long_polls import LongPolls
 from cluster.gateway.jobs.sse import LIVES, EventLog
 from cluster.gateway.jobs.stored_job import ID_DIGITS, LiveOutputQuota, StoredJob, digest_of
+from cluster.gateway.problems import store_unavailable
 from cluster.gateway.server.offloader import weigh_program
 from cluster.gateway.sharding.submitter import ShardingSubmitter
 from cluster.gateway.store.lanes import AsyncStore, Lane
@@ -551,7 +551,7 @@ def _rejection_error(rejection: Rejection) -> Unavailable:
 def unavailable(failure: Failure) -> Failure:
     """Turn a store error into a response that asks the client to retry."""
     if isinstance(failure.value, StorageError):
-        return Failure(Unavailable(f"{STORE_UNAVAILABLE}: {failure.value}", RETRY_DISK_S))
+        return Failure(store_unavailable(failure.value, RETRY_DISK_S))
     return failure
 
 

@@ -94,8 +94,6 @@ def advise_on_errors(result: ProgramResult) -> str:
         return advice
     if result.hints:
         return format_hint(result.hints[0])
-    if result.hint:  # a gateway of an earlier release has no `hints`
-        return result.hint
     codes = {error.code for error in list_errors(result)}
     if any("preview" in code.split(".") for code in codes):
         return "Pass `preview`: true, or a newer JDK as `java`."

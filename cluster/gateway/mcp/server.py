@@ -6,7 +6,6 @@ import asyncio
 import logging
 import re
 from collections.abc import Iterable, Sequence
-from contextlib import suppress
 from pathlib import Path
 from typing import Any, Protocol
 
@@ -56,8 +55,7 @@ from cluster.gateway.mcp.tools import (
 from cluster.gateway.mcp.traces import format_trace
 from cluster.gateway.mcp.windows import select_pictures
 from cluster.version import __version__
-from cluster.wire.hints import BARE_STATEMENTS, OTHER_MAIN
-from cluster.wire.windows import Display
+from cluster.wire.hints import OTHER_MAIN
 
 _log = logging.getLogger(__name__)
 
@@ -125,7 +123,7 @@ def server_of(cluster: Cluster, folder: Folder | None = None) -> Server[Any]:
             request = arguments.request()
             if arguments.jars:
                 request = msgspec.structs.replace(request, jars=await _find_jars(arguments.jars, folder))
-            result = await _run_with_display(cluster, request, arguments, context.request)
+            result = await _run_main(cluster, request, arguments, context.request)
             answer = _format(result, arguments)
             if isinstance(request.trace, TraceAsked):
                 trace = format_trace(result, arguments.texts(), request.trace)
@@ -163,29 +161,20 @@ async def _find_jars(names: Sequence[str], folder: Folder | None) -> dict[str, D
     return jars
 
 
-async def _run_with_display(
+async def _run_main(
     cluster: Cluster, request: RunRequest, arguments: RunJava | RunJUnit, context: Any
 ) -> ProgramResult:
-    """Run a request with the fitting display, unless the call chooses one or the cluster has none."""
-    is_automatic = isinstance(arguments, RunJava) and not (arguments.display or arguments.compile_only)
-    display = choose_display(request, arguments.texts().values()) if is_automatic else Display.NONE
-    if display is not Display.NONE:
-        # Behind a load balancer, an older gateway may refuse the field. Any other refusal is repeated below.
-        with suppress(JobError):
-            if (await cluster.runtimes()).display:
-                return await _run_main(cluster, set_display(request, display), context)
-    return await _run_main(cluster, request, context)
+    """Run a request with the fitting display, unless the call chooses one, and with bare statements allowed.
 
-
-async def _run_main(cluster: Cluster, request: RunRequest, context: Any) -> ProgramResult:
-    """Run a request. If `run()` of a class started although it has a `main`, start that, as `java` does.
-
-    Bare statements are allowed only after their hint: a gateway of an earlier release refuses that field.
+    If `run()` of a class started although it has a `main`, start that, as `java` does.
     """
+    if isinstance(arguments, RunJava) and not (arguments.display or arguments.compile_only):
+        request = set_display(request, choose_display(request, arguments.texts().values()))
+    if not request.unit_tests:
+        request = msgspec.structs.replace(
+            request, java=msgspec.structs.replace(request.java, statements=True)
+        )
     result = await _insisted(cluster, request, context)
-    if not request.unit_tests and any(hint.code == BARE_STATEMENTS for hint in result.hints or ()):
-        java = msgspec.structs.replace(request.java, statements=True)
-        return await _insisted(cluster, msgspec.structs.replace(request, java=java), context)
     started = result.compilation.main_class if result.compilation else ""
     if any(
         hint.code == OTHER_MAIN and hint.parameters["main_class"] == started for hint in result.hints or ()

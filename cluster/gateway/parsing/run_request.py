@@ -8,7 +8,11 @@ from typing import TypeVar
 import msgspec
 from msgspec import UNSET
 
-from cluster.api.schema_errors import explain_syntax_error, explain_validation_error
+from cluster.api.schema_errors import (
+    classify_validation_error,
+    explain_syntax_error,
+    explain_validation_error,
+)
 from cluster.api.schemas import Asked, LimitsAsked, RunRequest, UsesAsked
 from cluster.core.jobs.gateway.library_detector import detect_unit_tests
 from cluster.core.shared.sizes import program_bytes
@@ -71,7 +75,9 @@ def decode_json(body: bytes, schema: type[RequestT]) -> RequestT:
     try:
         return parse_json(body, schema, members_max=MEMBERS_MAX)
     except msgspec.ValidationError as error:
-        raise invalid(*explain_validation_error(error, body, schema)) from error
+        raise invalid(
+            *explain_validation_error(error, body, schema), classify_validation_error(error)
+        ) from error
     except (msgspec.DecodeError, UnicodeDecodeError) as error:
         decode_text(body)  # raises a more specific error if it is not UTF-8
         raise HttpProblem(HTTPStatus.BAD_REQUEST, explain_syntax_error(body, error)) from error

@@ -30,7 +30,7 @@ from cluster.core.effects import Level
 from cluster.core.health.faults import join_faults
 from cluster.core.health.model import NO_VOTE_CAUSES
 from cluster.core.shared.quota import Quota
-from cluster.errors import ClusterError, Unavailable
+from cluster.errors import ClusterError, ProblemCode, Unavailable
 from cluster.gateway.auth.early_check import IGNORED_BODY_BYTES
 from cluster.gateway.auth.tokens import Caller, Header
 from cluster.gateway.context import NodeContext
@@ -157,7 +157,9 @@ class NodeSite:
 
     def explain_unknown(self, _path: str) -> HttpProblem:
         """Return the response to a path that has no endpoint."""
-        return HttpProblem(HTTPStatus.NOT_FOUND, "unknown path: GET / shows the endpoints")
+        return HttpProblem(
+            HTTPStatus.NOT_FOUND, "unknown path: GET / shows the endpoints", code=ProblemCode.UNKNOWN_ROUTE
+        )
 
     def store_status(self) -> JobStoreStatus | None:
         """Return the state of the job store: here None, as only gateways have one."""
@@ -308,7 +310,12 @@ class NodeSite:
         allowed = ", ".join(sorted(self._methods.get(path) or error.valid_methods or ()))
         if request.method == b"OPTIONS" and path != COMPILE_AND_RUN:
             return self._refuse(request, path, Reply(HTTPStatus.NO_CONTENT, headers={"Allow": allowed}))
-        problem = HttpProblem(HTTPStatus.METHOD_NOT_ALLOWED, f"use {allowed} here", {"Allow": allowed})
+        problem = HttpProblem(
+            HTTPStatus.METHOD_NOT_ALLOWED,
+            f"use {allowed} here",
+            {"Allow": allowed},
+            code=ProblemCode.UNKNOWN_ROUTE,
+        )
         return self._refuse(request, path, problem_reply(problem, plain=path == COMPILE_AND_RUN))
 
 

@@ -16,18 +16,16 @@ from msgspec import UNSET
 from twisted.internet.defer import TimeoutError as DeferredTimeout
 from twisted.web.server import Request
 
-from cluster.api.job_store import STORE_UNAVAILABLE
 from cluster.api.schemas import JobDocument, Problem
 from cluster.api.times import round_time
 from cluster.core.shared.quota import Quota
 from cluster.core.shared.sizes import result_bytes
-from cluster.errors import Unavailable
 from cluster.gateway.core_bridge import JobResponse
 from cluster.gateway.jobs.jobs import RETRY_DISK_S, JobRequest, KeyConflict, Unsupported
 from cluster.gateway.jobs.sse import EVENTS, STREAMS_MAX, EventStream
 from cluster.gateway.jobs.stored_job import ID_DIGITS, StoredJob
 from cluster.gateway.parsing.request_parser import ParsedRequest, RequestParser
-from cluster.gateway.problems import JSON, BodyChunks, HttpProblem, Reply, line_reply
+from cluster.gateway.problems import JSON, BodyChunks, HttpProblem, Reply, line_reply, store_unavailable
 from cluster.gateway.routes.context import RouteContext
 from cluster.gateway.routes.endpoint import Endpoint, begin_stream, within_quota
 from cluster.gateway.routes.job_batches import Complete, ManyJobRoutes
@@ -189,7 +187,7 @@ class JobRoutes:
                 await job.wait().addTimeout(STORE_CHECK_S, self._clock)
             except DeferredTimeout:
                 if (store := self._store_status()) is not None and store.shared and not store.ok:
-                    raise Unavailable(f"{STORE_UNAVAILABLE}: {store.error}", RETRY_DISK_S) from None
+                    raise store_unavailable(store.error, RETRY_DISK_S) from None
 
     def _waiting(self, request: Request) -> AbstractContextManager[None]:
         return within_quota(

@@ -12,7 +12,7 @@ from collections.abc import Callable, Collection, Iterator, Sequence
 
 import msgspec
 
-from cluster.api.job_store import STORE_UNAVAILABLE
+from cluster.errors import ProblemCode
 from cluster.tools.bench import Percentiles
 from cluster.tools.drill.audit import Outage, find_violations, name_of, percentiles_of, reason_of
 from cluster.tools.drill.jobs import ACCEPTED, SentJob
@@ -161,7 +161,8 @@ def _miscounted(jobs: Sequence[SentJob], stored: int) -> Iterator[str]:
     least = sum(job.accepted is not None for job in jobs)
     most = least + sum(job.accepted is None and any(not s.status for s in job.sends) for job in jobs)
     most += sum(
-        (job.accepted is None or not job.key) and any(STORE_UNAVAILABLE in s.message for s in job.sends)
+        (job.accepted is None or not job.key)
+        and any(s.code == ProblemCode.STORE_UNAVAILABLE for s in job.sends)
         for job in jobs
     )
     if not least <= stored <= most:

@@ -12,6 +12,8 @@ import time
 
 import msgspec
 
+from cluster.api.problem_codes import find_code
+from cluster.api.schemas import Problem
 from cluster.tools import http_client
 from cluster.tools.http_client import OK, Address
 
@@ -57,6 +59,7 @@ class Attempt(msgspec.Struct, frozen=True):
         job: text of the `X-Job-Id` header.
         connected: whether the connection was made at all.
         outcome: hash of the whole outcome, where the response is a job that has ended.
+        code: the `code` of the response's problem.
     """
 
     gateway: int
@@ -68,6 +71,7 @@ class Attempt(msgspec.Struct, frozen=True):
     job: str = ""
     connected: bool = True
     outcome: str = ""
+    code: str = ""
 
 
 class Request(msgspec.Struct, frozen=True):
@@ -196,9 +200,19 @@ def exchange(
     end = time.monotonic()
     message = response.text.partition("\n")[0]
     retry_after, job = (response.headers.get(name, "") for name in ("Retry-After", "X-Job-Id"))
-    return Attempt(
-        gateway, begin, end, response.status, message, retry_after, job, response.connected
-    ), response.text
+    code = _read_code(message) if response.status in RETRYABLE else ""
+    attempt = Attempt(
+        gateway, begin, end, response.status, message, retry_after, job, response.connected, code=code
+    )
+    return attempt, response.text
+
+
+def _read_code(text: str) -> str:
+    try:
+        problem = msgspec.json.decode(text, type=Problem)
+    except msgspec.DecodeError:
+        return ""
+    return find_code(problem.code, problem.detail)
 
 
 def backoff_after(refused: Attempt) -> float:

@@ -8,8 +8,7 @@ from cluster.api.uploads import PART_BYTES, split_upload
 from cluster.limits import HIGHEST, MIB
 
 LIMITS = LimitsInfo(**msgspec.structs.asdict(HIGHEST))
-NEW = Runtimes((), LIMITS, RequestLimits(1, 1, input_bytes=64 * MIB, uploads_bytes=100), LIMITS)
-OLD = Runtimes((), LIMITS, RequestLimits(1, 1))
+RUNTIMES = Runtimes((), LIMITS, RequestLimits(1, 1, input_bytes=64 * MIB, uploads_bytes=100), LIMITS)
 
 
 def remedies(runtimes, limits, **sizes):
@@ -18,13 +17,13 @@ def remedies(runtimes, limits, **sizes):
 
 def test_each_shortfall_names_its_remedy():
     stack = {"thread_stack_bytes": 64 * MIB}
-    assert remedies(NEW, stack | {"cpu_s": 120}, input_bytes=64 * MIB, upload_bytes=100) == []
-    assert remedies(NEW, {"memory_bytes": 2048 * MIB, "output_bytes": 9 * MIB}, upload_bytes=101) == [
+    assert remedies(RUNTIMES, stack | {"cpu_s": 120}, input_bytes=64 * MIB, upload_bytes=100) == []
+    assert remedies(RUNTIMES, {"memory_bytes": 2048 * MIB, "output_bytes": 9 * MIB}, upload_bytes=101) == [
         "raise `limits_max.memory_bytes`",
         "`limits_max.output_bytes` can be at most 8388608",
         "raise `gateway.uploads_bytes`, of which one client may use half",
     ]
-    assert remedies(OLD, stack, input_bytes=9 * MIB, upload_bytes=101) == ["update the cluster"] * 2
+    assert remedies(RUNTIMES, {}, input_bytes=65 * MIB) == ["no setting raises this limit"]
 
 
 def test_only_large_data_is_split():

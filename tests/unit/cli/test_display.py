@@ -2,14 +2,11 @@
 
 import json
 from pathlib import Path
-from types import SimpleNamespace
 
 import msgspec
 import pytest
 
-from cluster.api.schemas import CompilationResult, ProgramResult, RunRequest, RunResult
-from cluster.cli import display
-from cluster.errors import Rejected
+from cluster.api.schemas import CompilationResult, ProgramResult, RunResult
 from cluster.wire.jobs import Verdict
 from cluster.wire.windows import Picture
 from tests.support.cli import Gateway, invoke, set_response
@@ -21,19 +18,7 @@ SAVED = Path("P-window.png")
 
 
 @pytest.fixture
-def runtimes(monkeypatch):
-    answer = SimpleNamespace(display=True, requests=0)
-
-    def send(*_arguments):
-        answer.requests += 1
-        return answer
-
-    monkeypatch.setattr(display, "send_to", send)
-    return answer
-
-
-@pytest.fixture
-def run(gateway, runtimes, tmp_path, monkeypatch):
+def run(gateway, tmp_path, monkeypatch):
     monkeypatch.chdir(tmp_path)
 
     def start(
@@ -69,26 +54,9 @@ def test_the_display_follows_the_options(run, options, sent):
     assert read_display() == sent
 
 
-def test_a_console_program_needs_no_further_request(run, runtimes):
+def test_a_console_program_gets_no_display(run):
     assert run(source="public class P {}", windows=()).output == ""
     assert read_display() is None
-    assert runtimes.requests == 0
-
-
-def test_an_old_cluster_runs_the_program_unless_a_display_is_demanded(run, runtimes):
-    runtimes.display = False
-    assert run().exit_code == 0
-    assert read_display() is None
-    assert "update its nodes" in run("--display=windows").stderr
-
-
-def test_an_old_gateway_beside_a_new_one_gets_the_request_without_a_display(runtimes):
-    def send(request):
-        if request.display:
-            raise Rejected(422, "unknown field")
-        return "result"
-
-    assert display.run_with_display(send, RunRequest(), [SWING], None, "", None) == "result"
 
 
 @pytest.mark.parametrize("option", ["--trace", "--trace-test=T.t"])

@@ -39,8 +39,7 @@ def test_a_hint_gets_the_terminals_remedy(code, parameters, start, remedy):
     assert format_hints(failed(hints=(hint,)), "unused") == [f"{start} See 'x'.{remedy}"]
 
 
-def test_an_older_gateways_hint_comes_before_the_clients_own():
-    assert format_hints(failed(hint="Use `--java 25`."), "own") == ["hint: Use '--java 25'."]
+def test_the_clients_own_hint_is_shown_if_the_gateway_has_none():
     assert format_hints(failed(), "own") == ["hint: own"]
     assert format_hints(failed()) == []
 

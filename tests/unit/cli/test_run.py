@@ -58,7 +58,7 @@ def test_run_sends_everything_and_prints_what_the_program_wrote(
 def test_run_asks_for_a_jdk_libraries_and_options(
     gateway: str, program: str, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    """Nothing is sent that was not asked for: release 0.1.0 refuses fields that it does not know."""
+    """Nothing is sent that was not asked for: a gateway refuses fields that it does not know."""
     set_response(monkeypatch, 200, _result(java="21.0.5"))
     invoke("run", "--gateway", gateway, program)
     assert not {"java", "libraries"} & json.loads(Gateway.asked[0][1]).keys()

@@ -17,6 +17,7 @@ from cluster.api.load import describe_load
 from cluster.api.schemas import LimitsInfo
 from cluster.cli import main
 from cluster.client import ClusterView, NodeView
+from cluster.client.encoding import FaultView
 from cluster.core.health.database import assess_hosts
 from cluster.errors import Unavailable
 from cluster.local.cluster import Layout, Life, LocalCluster
@@ -35,6 +36,7 @@ def test_runtimes_lists_what_may_be_asked_for(gateway: str, monkeypatch: pytest.
         "limits": limits,
         "request": {"request_bytes": 1, "source_bytes": 1},
         "default_java": 21,
+        "preparations": [],
         "libraries": [
             {
                 "name": "junit4",
@@ -132,7 +134,13 @@ def test_status_names_the_step_of_a_node_that_is_starting_and_nothing_of_a_dead_
 ) -> None:
     LocalCluster(tmp_path / "c").make(Layout(peers=2))
     rows = (
-        NodeView(1, "peer", "FOLLOWING", "ALIVE", trouble="preparing: warming the compiler (3 of 72)"),
+        NodeView(
+            1,
+            "peer",
+            "FOLLOWING",
+            "ALIVE",
+            faults=(FaultView("preparing", "warming the compiler (3 of 72)"),),
+        ),
         NodeView(2, "peer", None, "FAILED", trouble="preparing: finding the JDK"),
     )
     view = ClusterView(leader=1, epoch=1, ready=True, nodes=rows)
@@ -190,7 +198,7 @@ def test_logs_reports_nodes_that_are_starting(tmp_path: Path, monkeypatch: pytes
     cluster.make(Layout(peers=1))
     (cluster.node_directory(0) / "log").mkdir(parents=True)
     (cluster.node_directory(0) / "log" / "summary.log").write_text("t1 one\n", encoding="utf-8")
-    peer = NodeView(1, "peer", "LEADING", "ALIVE", trouble="preparing: finding the JDK")
+    peer = NodeView(1, "peer", "LEADING", "ALIVE", faults=(FaultView("preparing", "finding the JDK"),))
     view = ClusterView(leader=1, epoch=1, ready=True, nodes=(peer,))
     monkeypatch.setattr("cluster.cli.status.client.look", lambda *_: view)
     ran = invoke("logs", "--directory", str(tmp_path / "c"))
@@ -251,7 +259,12 @@ def test_status_fits_80_columns_and_names_the_libraries_once(
         {"id": 0, "role": "gateway", "state": "OBSERVING", "status": "ALIVE"},
         {"id": 1, **peer, "jdks": ["17.0.20.1", "21.0.9", "25.0.1"]},
         {"id": 2, **peer, "jdks": ["17.0.20.1", "21.0.9", "25.0.1"]},
-        {"id": 3, **peer, "jdks": ["17.0.20.1"], "trouble": "[red] is no markup"},
+        {
+            "id": 3,
+            **peer,
+            "jdks": ["17.0.20.1"],
+            "faults": [{"cause": "disk", "detail": "[red] is no markup"}],
+        },
     ]
     set_response(monkeypatch, 200, json.dumps({"leader": 1, "epoch": 1, "ready": True, "nodes": nodes}))
     command = (sys.executable, "-m", "cluster.cli", "status", "--gateway", gateway)
@@ -264,7 +277,7 @@ def test_status_fits_80_columns_and_names_the_libraries_once(
         "java of peers 1, 2: 17.0.20.1 21.0.9 25.0.1",
         "java of peer 3: 17.0.20.1",
         f"libraries: {' '.join(libraries)}",
-        "peer 3: [red] is no markup",
+        "peer 3: disk: [red] is no markup",
     ]
 
 
@@ -284,11 +297,10 @@ def test_status_fails_for_bad_health_only_with_check(gateway, monkeypatch, healt
     assert invoke("status", "--gateway", gateway, "--check", "--json").exit_code == exit_code
 
 
-def test_status_refuses_to_check_a_gateway_that_reports_no_health(gateway, monkeypatch):
+def test_the_check_fails_if_a_gateway_reports_no_health(gateway, monkeypatch):
     set_response(monkeypatch, 200, json.dumps({"ready": True, "nodes": [{"id": 0}]}))
     ran = invoke("status", "--gateway", gateway, "--check")
-    assert ran.exit_code == 78
-    assert "does not report health" in ran.stderr
+    assert ran.exit_code == 1
 
 
 def test_status_keeps_one_line_for_each_node_of_a_healthy_cluster_in_a_pipe(gateway, monkeypatch):

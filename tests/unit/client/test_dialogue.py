@@ -33,14 +33,14 @@ def serve():
 
 
 @pytest.mark.exhaustive
-@pytest.mark.parametrize(("status", "cause"), [(404, "update the gateway"), (426, "forward WebSockets")])
-def test_run_in_a_terminal_falls_back_where_there_is_no_web_socket(serve, tmp_path, status, cause):
+@pytest.mark.parametrize("status", [404, 426])
+def test_run_in_a_terminal_falls_back_where_there_is_no_web_socket(serve, tmp_path, status):
     url, requests = serve(response(status, "{}"), events(("verdict", FINISHED)))
     (tmp_path / "A.java").write_text("class A { Object in = System.in; }")
     command = (sys.executable, "-m", "cluster.cli", "run", "--gateway", f"{url}/java", tmp_path / "A.java")
     with Terminal(*command) as terminal:
         assert terminal.finish() == 0
-    assert (cause in terminal.screen, "--stdin" in terminal.screen) == (True, True)
+    assert ("forward WebSockets" in terminal.screen, "--stdin" in terminal.screen) == (True, True)
     assert [line for line, _ in requests] == ["GET /java/v1/connect", "POST /java/v1/run"]
 
 
@@ -52,16 +52,16 @@ def test_connect_retries_a_busy_gateway_and_reports_a_wrong_token(serve):
 
 
 @pytest.mark.parametrize("started", [False, True])
-def test_an_old_leader_causes_no_fallback_once_the_program_has_started(started):
+def test_a_lack_of_workers_causes_no_fallback_to_an_ordinary_run(started):
     client = DialogueProtocol("http://gateway", Calls("").connect_encoded(b"{}", fresh=False))
     server = WSConnection(ConnectionType.SERVER)
     server.receive_data(client.open())
     client.receive(server.send(AcceptConnection()))
-    detail = "the leader's release does not support interactive"
+    detail = "no worker is alive"
     problem = {"type": "about:blank", "title": "", "status": 503, "detail": detail, "verdict": "no_worker"}
     waiting = [{"type": "waiting", "job": "a", "input_bytes": 0}] if started else []
     for message in (*waiting, {"type": "error", "problem": problem}):
         client.receive(server.send(TextMessage(json.dumps(message))))
     assert isinstance(client.error, Unavailable)
     assert detail in str(client.error)
-    assert isinstance(client.error, NotInteractive) != started
+    assert not isinstance(client.error, NotInteractive)

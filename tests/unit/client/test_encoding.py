@@ -58,9 +58,7 @@ def test_java_and_its_options_are_keywords() -> None:
     asked = msgspec.json.decode(body, type=RunRequest)
     assert asked.java == JavaAsked(version="21.0.5", release=17, lint=("all",), parameters=True)
     assert asked.libraries == ("junit5",)
-    assert "java" not in msgspec.json.decode(encode_request("class A {}", {})), (
-        "release 0.1.0 does not know it"
-    )
+    assert "java" not in msgspec.json.decode(encode_request("class A {}", {}))
 
 
 def _example(kind):

@@ -35,7 +35,7 @@ class Recording(Client):
         jars = json.loads(call.body).get("jars") if call.method == "POST" else None
         for jar in (jars or {}).values():
             if jar["sha256"] not in self.uploads:
-                raise Rejected(422, f"send it with PUT /v1/files/{jar['sha256']}")
+                raise Rejected(422, "", "$.jars", "not_uploaded")
         return jars
 
 
@@ -61,7 +61,7 @@ def test_a_jar_is_uploaded_once_and_again_when_it_changes(tmp_path: Path) -> Non
 def test_a_batch_is_sent_again_with_the_same_keys_after_the_upload() -> None:
     steps = steps_with_jars(Calls("").submit_all([{"source": "A", "jars": {"a.jar": b"1"}}]))
     first = next(steps)
-    problem = {"type": "", "title": "", "status": 422, "detail": f"PUT /v1/files/{sha256(b'1')}"}
+    problem = {"type": "", "title": "", "status": 422, "detail": "", "path": "$.jars", "code": "not_uploaded"}
     assert steps.send((msgspec.convert({"problem": problem}, BatchAnswer),)).method == "HEAD"
     assert steps.throw(Rejected(404, "")).body == b"1"
     assert steps.send(None).body == first.body

@@ -3,7 +3,6 @@
 from pathlib import Path
 
 import pytest
-from msgspec.structs import replace
 
 from cluster.api.exercises import Adjustments
 
@@ -121,15 +120,3 @@ def test_dry_run_shows_the_changed_grades_and_changes_nothing(teacher):
 def test_history_names_the_author(teacher):
     change(teacher, "--student", "s1", "--points", "1", "--author", "Eva")
     assert "Eva set the points" in teacher.command("exercises", "students", "twice", "--student", "s1").stdout
-
-
-def test_gateway_without_previews_gets_no_dry_run_and_the_command_warns_itself(teacher, monkeypatch):
-    for name in ("find", "change"):
-        call = getattr(teacher.exercises, name)
-        monkeypatch.setattr(
-            teacher.exercises,
-            name,
-            lambda *values, call=call: replace(call(*values), default_version=0, warnings=()),
-        )
-    assert "update the gateway" in change(teacher, "--deadline", PAST, "--dry-run", status=78).stderr
-    assert "is in the past" in change(teacher, "--deadline", PAST).stderr

@@ -39,7 +39,6 @@ def teacher(tmp_path, monkeypatch):
 
 
 @pytest.mark.exhaustive
-@pytest.mark.parametrize("is_old", [False, True])
 @pytest.mark.parametrize(
     ("first", "second"),
     [
@@ -50,13 +49,11 @@ def teacher(tmp_path, monkeypatch):
         ("Login,Name\nida,Ida Berg\n", "Login\nida\n"),
     ],
 )
-def test_student_keeps_the_link_when_the_list_changes(teacher, first, second, is_old):
-    teacher.is_old = is_old
+def test_student_keeps_the_link_when_the_list_changes(teacher, first, second):
     assert teacher.run(first).links["Ida Berg"] == teacher.run(second).links["Ida Berg"]
 
 
 @pytest.mark.exhaustive
-@pytest.mark.parametrize("is_old", [False, True])
 @pytest.mark.parametrize(
     ("text", "identifier", "name"),
     [
@@ -67,8 +64,8 @@ def test_student_keeps_the_link_when_the_list_changes(teacher, first, second, is
         ("Benutzername;Vorname;Nachname;Matrikelnummer\nida;Ida;Berg;77\n", "77", "ida Ida Berg"),
     ],
 )
-def test_student_of_0_4_0_keeps_link_and_id_without_a_question(teacher, text, identifier, name, is_old):
-    link, teacher.is_old = teacher.store(identifier, name), is_old
+def test_student_of_0_4_0_keeps_link_and_id_without_a_question(teacher, text, identifier, name):
+    link = teacher.store(identifier, name)
     for _repetition in range(2):
         ran = teacher.run(text)
         assert (ran.ids, ran.links) == ([identifier], {"Ida Berg": link})
@@ -97,10 +94,8 @@ def test_known_id_with_another_name_needs_confirmation(teacher):
 
 
 @pytest.mark.exhaustive
-@pytest.mark.parametrize("is_old", [False, True])
-def test_script_gets_a_new_link_and_a_warning_for_a_known_name_with_a_new_id(teacher, is_old):
+def test_script_gets_a_new_link_and_a_warning_for_a_known_name_with_a_new_id(teacher):
     link = teacher.store("ida", "Ida Berg")
-    teacher.is_old = is_old
     ran = teacher.run("Login,Name\nberg,Ida Berg\n")
     assert ran.exit_code == 0
     assert ran.links["Ida Berg"] != link
@@ -135,9 +130,6 @@ def test_different_person_gets_a_new_link_but_never_a_known_id(teacher):
 def test_links_follow_their_students_when_rows_are_renumbered(teacher):
     link = teacher.run(NUMBERED, "--id", "Number").links["Ida Berg"]
     assert teacher.run(RENUMBERED).exit_code == 78
-    teacher.is_old = True
-    assert "this gateway cannot" in teacher.run(RENUMBERED, "--changed", "same").stderr
-    teacher.is_old = False
     ran = teacher.run(RENUMBERED, "--changed", "same")
     assert (ran.ids, ran.links["Ida Berg"], "seems to number the rows" in ran.stderr) == (
         ["1", "2"],

@@ -41,10 +41,9 @@ def test_another_task_replaces_one_with_attempts_only_after_confirmation(teacher
     assert "version 2" in publish(teacher, "--yes").stdout
 
 
-@pytest.mark.parametrize("is_old", [False, True])
-def test_another_task_gets_a_warning_without_a_terminal(teacher, is_old):
+def test_another_task_gets_a_warning_without_a_terminal(teacher):
     teacher.submit(teacher.world.first, passed=2)
-    teacher.is_old, teacher.version = is_old, build_version(title="Bank")
+    teacher.version = build_version(title="Bank")
     ran = publish(teacher)
     assert ("seems to be another task" in ran.stderr, "version 2" in ran.stdout) == (True, True)
 

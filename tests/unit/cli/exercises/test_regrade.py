@@ -54,7 +54,7 @@ def test_all_fails_at_a_gateway_that_ignores_it(monkeypatch, tmp_path):
     monkeypatch.setattr(Exercises, "query_parameters", known)
     monkeypatch.chdir(tmp_path)
     ran = Teacher(monkeypatch).command("exercises", "regrade", "twice", "--all", status=65)
-    assert "release 0.5.0" in ran.stderr
+    assert "update the gateway" in ran.stderr
 
 
 def test_higher_grade_is_kept_and_attempts_are_given_back(teacher, regrade):

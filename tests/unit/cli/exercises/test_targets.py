@@ -101,21 +101,3 @@ def test_courses_of_one_name_are_selected_by_id():
     assert select_course(courses, "bbbbbbbb", "it") is courses[1]
     with pytest.raises(ConfigError, match="several courses"):
         select_course(courses, "X", "it")
-
-
-@pytest.mark.exhaustive
-@pytest.mark.parametrize(
-    "command",
-    [
-        "exercises regrade twice",
-        "exercises open twice",
-        "exercises change twice --student s1 --points 1",
-        "exercises change twice --late-penalty 5%",
-        "exercises students twice --course winter",
-        "courses list",
-        "publish . --course winter",
-    ],
-)
-def test_new_command_says_that_an_old_gateway_needs_an_update(teacher, command):
-    teacher.is_old = True
-    assert "update the gateway" in teacher.command(*command.split(), status=65).stderr

@@ -111,10 +111,6 @@ def check(answer: msgspec.Struct) -> None:
             "does not compile with Java 17.0.9: one error, the first one in Main.java, line 2.",
         ),
         (
-            msgspec.structs.replace(not_compiled("';' expected"), hint="It needs Java 25."),
-            "2. It needs Java 25.",
-        ),
-        (
             msgspec.structs.replace(
                 not_compiled("';' expected"),
                 hints=(Hint("newer_java", "It is new.", {"java": 25}, remedy="--java"),),

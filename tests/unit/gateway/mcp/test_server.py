@@ -7,14 +7,13 @@ from __future__ import annotations
 
 import asyncio
 from collections.abc import Mapping
-from types import SimpleNamespace
 from typing import Any
 
 import pytest
 
 from cluster.api.schemas import CompilationResult, ProgramResult, ReturnedFile, RunResult
 from cluster.errors import JobError, Unavailable
-from cluster.wire.hints import BARE_STATEMENTS, OTHER_MAIN, Hint
+from cluster.wire.hints import OTHER_MAIN, Hint
 from cluster.wire.jobs import Verdict
 
 pytestmark = pytest.mark.exhaustive
@@ -25,8 +24,7 @@ PROGRAM = {"source": "class A {}"}
 class Cluster:
     """A cluster that raises these errors one after another, then runs each program."""
 
-    def __init__(self, *errors: Exception, has_display: bool = True) -> None:
-        self.has_display = has_display
+    def __init__(self, *errors: Exception) -> None:
         self.errors = list(errors)
         self.requests: list[Mapping[str, Any]] = []
 
@@ -35,9 +33,6 @@ class Cluster:
         if self.errors:
             raise self.errors.pop(0)
         return ProgramResult(job="j", verdict=Verdict.OK, runs=(RunResult(verdict=Verdict.OK, stdout="42"),))
-
-    async def runtimes(self) -> SimpleNamespace:
-        return SimpleNamespace(display=self.has_display)
 
 
 def answer(cluster: Cluster, tool: str, arguments: dict[str, Any]) -> tuple[bool, str]:
@@ -107,11 +102,9 @@ def test_an_unknown_tool_and_an_unknown_argument_are_named() -> None:
         (Cluster(), {"display": "windows"}, ["windows"]),
         (Cluster(), {"display": "none"}, [None]),
         (Cluster(), {"compile_only": True}, [None]),
-        (Cluster(has_display=False), {}, [None]),
-        (Cluster(JobError("unknown field")), {}, ["auto", None]),
     ],
 )
-def test_a_swing_program_gets_the_display_that_call_and_cluster_allow(cluster, arguments, sent):
+def test_a_swing_program_gets_the_display_that_the_call_allows(cluster, arguments, sent):
     failed, text = answer(cluster, "run_java", {"source": "import javax.swing.*; class A {}", **arguments})
     assert not failed, text
     assert [request.display or None for request in cluster.requests] == sent
@@ -179,15 +172,7 @@ def test_only_the_named_tests_are_sent_as_tests() -> None:
     )
 
 
-def test_bare_statements_are_allowed_after_their_hint():
-    class Hinting(Cluster):
-        async def run(self, request, context):
-            result = await super().run(request, context)
-            if request.java.statements:
-                return result
-            return ProgramResult(job="j", verdict=Verdict.COMPILE_ERROR, hints=(Hint(BARE_STATEMENTS, ""),))
-
-    cluster = Hinting()
-    _failed, text = answer(cluster, "run_java", {"source": "System.out.print(42);"})
-    assert "42" in text
-    assert [request.java.statements for request in cluster.requests] == [False, True]
+def test_bare_statements_are_allowed_in_the_first_request():
+    cluster = Cluster()
+    answer(cluster, "run_java", {"source": "System.out.print(42);"})
+    assert [request.java.statements for request in cluster.requests] == [True]

@@ -3,8 +3,7 @@
 import pytest
 
 from cluster.api.schemas import DataAsked, RunRequest
-from cluster.cli.file_copies import send_without_copies
-from cluster.errors import Rejected
+from cluster.cli.file_copies import replace_copies
 from cluster.gateway.parsing.run_request import program_of
 from cluster.gateway.problems import HttpProblem
 from cluster.limits import MIB, Limits
@@ -18,18 +17,9 @@ def parse(request):
 
 
 def test_a_request_with_copies_gives_the_same_program():
-    shorter = send_without_copies(lambda request: request, REPEATED)
+    shorter = replace_copies(REPEATED)
     assert [name for name, content in shorter.files.items() if isinstance(content, str)] == ["a", "e"]
     assert parse(shorter) == parse(REPEATED)
-
-
-def test_an_old_gateway_gets_each_content():
-    def refuse_copies(request):
-        if COPY in request.files.values():
-            raise Rejected(422, "unknown field")
-        return request
-
-    assert send_without_copies(refuse_copies, REPEATED) == REPEATED
 
 
 @pytest.mark.parametrize(

@@ -7,7 +7,6 @@ from click.testing import CliRunner
 
 from cluster.cli import main
 from cluster.tools.bench import workloads
-from cluster.tools.bench.earlier import compute, submission, unit_tests
 from cluster.tools.bench.mistakes import TITLE, Comparison, Measurement
 from cluster.tools.bench.plain import Tool
 from cluster.tools.bench.workloads import CpuTime, Report, Throughput, Workload
@@ -61,30 +60,14 @@ def test_bench_without_a_part_prints_and_stores_the_table(measured_homes, tmp_pa
     assert measured_homes == [""]
 
 
-def test_earlier_part_names_measure_the_workloads_once_for_each_jdk(measured_homes, tmp_path):
+def test_other_part_names_measure_the_workloads_once_for_each_jdk(measured_homes, tmp_path):
     result = CliRunner().invoke(main, ["bench", "--part=tests", "--part=compute", f"--jdk={tmp_path}"])
     assert workloads.format_table(report()) in result.stdout
     assert measured_homes == ["", str(tmp_path)]
 
 
-def test_json_of_earlier_part_names_has_the_objects_of_release_0_3_0(measured_homes, monkeypatch):
-    computed = compute.Report("m", (0, 1), (compute.Row("17", "sieve", False, 1, 2),))
-    tested = unit_tests.Report("m", (0, 1), (unit_tests.Row("17", "commands", (1,), 2, 3),))
-    monkeypatch.setattr(compute, "measure", lambda *_: computed)
-    monkeypatch.setattr(unit_tests, "measure", lambda *_: tested)
-    monkeypatch.setattr(submission, "measure", lambda *_: submission.Submission(1, 2, 3))
-    shown = json.loads(CliRunner().invoke(main, ["bench", "--part=tests", "--part=compute", "--json"]).stdout)
-    host = {"machine": "m", "load": [0, 1]}
-    assert shown == {
-        "compute": host
-        | {"rows": [{"java": "17", "program": "sieve", "reads": False, "engine_s": 1, "plain_s": 2}]},
-        "tests": host
-        | {
-            "rows": [{"java": "17", "method": "commands", "seconds": [1], "per_s": 2, "cpu_s": 3}],
-            "submission": {"cluster": 1, "one_by_one": 2, "at_once": 3},
-        },
-    }
-    assert measured_homes == []
-    assert [
-        len(each) for each in json.loads(CliRunner().invoke(main, ["bench", "--json"]).stdout).values()
-    ] == [1]
+@pytest.mark.parametrize("part", ["workloads", "compute", "tests"])
+def test_json_has_the_workloads_under_each_name_of_the_part(measured_homes, part):
+    shown = json.loads(CliRunner().invoke(main, ["bench", f"--part={part}", "--json"]).stdout)
+    assert [(name, len(reports)) for name, reports in shown.items()] == [("workloads", 1)]
+    assert measured_homes == [""]

@@ -167,6 +167,6 @@ def test_an_upload_is_retried_also_for_a_job_without_a_key(monkeypatch: pytest.M
 
 @pytest.mark.parametrize(("key", "fine"), [("", True), ("k", False)])
 def test_a_commit_in_doubt_excuses_a_second_job_only_without_a_key(key: str, fine: bool) -> None:
-    in_doubt = Attempt(6, 1, 2, 503, "jobs can't be stored now: the database of jobs does not answer", "10")
+    in_doubt = Attempt(6, 1, 2, 503, "the database of jobs does not answer", "10", code="store_unavailable")
     account = audit_jobs([job([in_doubt, accepted()], [ended()], key=key)], [], stored=2)
     assert (account.violations == ()) is fine
