@@ -14,7 +14,6 @@ from cluster.source.lexer import mask_code, normalize, strip_code, strip_comment
 from cluster.source.path_texts import find_path_texts
 from cluster.teaching.scoring.parts.faulty.allowed_api import find_refused
 from cluster.teaching.scoring.parts.faulty.suite import create_suite, list_bodies, remove_copies
-from cluster.teaching.scoring.parts.rules.legacy.code_uses import read_uses
 from cluster.wire.jobs import Compilation, Diagnostic
 from tests.fuzz.target import Target, require
 
@@ -71,8 +70,6 @@ def scan(data: bytes) -> None:
     require(all(new == old or (new == " " and old != "\n") for old, new in pairs), "hiding only blanks text")
     require(len(flatten(source)) <= len(source), "flattening adds nothing")
     require(all(line > 0 for line, _name in find_refused(source, frozenset({"assertj"}))), "uses have lines")
-    uses = read_uses([f"use\tA\tA\t\tA.java\tA\t{line}" for line in (0, 1)], {"A.java": source})
-    require(all(use.api == "A" for use in uses), "a use keeps its class")
     suite = create_suite({"A.java": source}, {})
     suite.without([*suite.places][::2])
     copies = remove_copies(suite, {body for *_test, body in list_bodies(suite.sources)})[1]

@@ -1,7 +1,6 @@
 """`rules` of assignment.yml on a real cluster: forbidden APIs are found, and cost points."""
 
 import pytest
-from msgspec import UNSET
 
 from cluster.client import Client
 from cluster.errors import ConfigError
@@ -72,16 +71,6 @@ def grade(shared, tmp_path):
     return run
 
 
-@pytest.fixture(params=["report", "scanner job"])
-def either_path(request, monkeypatch):
-    """Run a test with the worker's report and no further job, and as with a gateway of release 0.4.0."""
-    if request.param == "report":
-        monkeypatch.delattr("cluster.teaching.scoring.parts.rules.legacy.scanner_job.ScannerJobs.scan")
-    else:
-        monkeypatch.setattr("cluster.teaching.scoring.tasks.requests.choose_uses", lambda *_arguments: UNSET)
-
-
-@pytest.mark.usefixtures("either_path")
 @pytest.mark.parametrize("java", ["", pytest.param("java: {release: 8}\n", marks=pytest.mark.lengthy)])
 def test_rules_find_each_kind_of_use_with_its_line_and_nothing_that_javac_adds(grade, java):
     clean = [line for line, api in USES if api is None]
@@ -116,7 +105,6 @@ def test_a_submission_cannot_hide_a_use_from_the_rules(grade):
     assert all(each.parts[1].forfeits for name, each in grades.items() if name != "own")
 
 
-@pytest.mark.usefixtures("either_path")
 def test_rules_apply_to_input_output_tests_and_warn_of_the_solution(grade):
     program = "public class Main { public static void main(String[] a) {\nSystem.out.println(%s); } }"
     cheat = program % "new java.util.Stack<>().size()"
@@ -133,7 +121,25 @@ def test_rules_apply_to_input_output_tests_and_warn_of_the_solution(grade):
     assert solution == "the solution breaks a rule: Main.java:2: java.util.Stack.size is not allowed"
 
 
-@pytest.mark.usefixtures("either_path")
+def test_rules_apply_to_a_submission_that_lacks_the_called_class_or_does_not_compile(grade):
+    sack = "class Sack {\nObject list = new java.util.ArrayList<String>(); %s }"
+    grades = grade(
+        {"solution/Bag.java": "public class Bag { static int one() { return 1; } }"},
+        "calls: [Bag.one()]\nrules: [{forbid: java.util.ArrayList, penalty: 0.5}]",
+        no_job={"Sack.java": sack % ""},
+        no_job_and_broken={"Sack.java": sack % "int"},
+        broken={"Bag.java": "class Bag { int"},
+        never_compiled={"Bag.java": "import lombok.Data; class Bag { }"},
+    )
+    assert {name: (each.points, each.parts[1].points) for name, each in grades.items()} == {
+        "no_job": (0, -0.5),
+        "no_job_and_broken": (0, -0.5),
+        "broken": (0, 0),
+        "never_compiled": (0, None),
+    }
+    assert list_findings(grades["no_job"]) == [("Sack.java:2", "java.util.ArrayList")]
+
+
 def test_a_name_that_matches_nothing_stops_the_grading(grade):
     unknown = ["ArrayList", "java.util.Arraylist", "java.util.Arrays.srot", "java.utils"]
     known = [

@@ -3,7 +3,6 @@
 import subprocess
 import sys
 
-import attrs
 import pytest
 
 from cluster.teaching.assignments.folder import read_assignment
@@ -35,7 +34,7 @@ except ConfigError:  # its queue then postpones the attempts
 def test_a_gateway_of_0_4_0_loads_an_exercise_without_new_settings(setting, result, tmp_path):
     files = {"Checks.java": TESTS, "solution/Bank.java": FULL, "data/rates.txt": "1"}
     assignment = read_assignment(made(tmp_path, **files, **{"assignment.yml": f"protected: true\n{setting}"}))
-    environment = attrs.evolve(Environment(JavaSettings(), "", 100), forbidden_stubs=True, reports_uses=True)
+    environment = Environment(JavaSettings(), "", 100)
     items, policy = build_items(assignment, None, is_solution=False), create_policy(assignment, [FULL])
     rubric = Rubric(assignment, items, environment=environment, policy=policy)
     content = encode_version(create_version(rubric, 2, ""))

@@ -80,7 +80,7 @@ def _prepare(
     shown = tuple(dict.fromkeys((*assignment.settings.show, *shown)))
     if protected and not assignment.settings.unprotected:
         assignment = protect(assignment)
-    # A gateway of 0.9.0 refuses a version with these keys, and no gateway needs them.
+    # These keys only steer the publication, so they must not make two versions differ.
     settings = msgspec.structs.replace(
         assignment.settings, name="", show=(), unprotected=False, keep_files=False
     )
@@ -110,11 +110,10 @@ def _prepare(
     statement = read_statement(folder, warnings)
     if not assignment.solution and not assignment.problem:
         warnings += _check_without_solution(grade.rubric, statement.markdown)
-    warnings += _check_release(grade.rubric)
     if not (markdown := statement.markdown):
         warnings.append("There is no statement: write it into README.md")
     elif len(markdown) <= STATEMENT_MAX:
-        markdown = remove_comments(markdown, warnings)  # a gateway of 0.4.0 would show them
+        markdown = remove_comments(markdown, warnings)  # they are the teacher's private notes
     version = create_version(grade.rubric, grade.points_max, markdown, shown)
     version = add_empty_starters(version, assignment, folder)
     version, unshown = attach_files(version, grade.rubric, folder, statement)
@@ -125,16 +124,6 @@ def _prepare(
         *describe_exposure(version.rubric),
         *warn_of_idle_program(grade.rubric),
     ]
-
-
-def _check_release(rubric: Rubric) -> Iterator[str]:
-    """Yield a warning if the gateway will refuse a forbidden use that the assignment would stub."""
-    needs_stubs = rubric.assignment.tests and rubric.policy.is_protected and rubric.policy.stubs_forbidden
-    if needs_stubs and rubric.environment and not rubric.environment.forbidden_stubs:
-        yield (
-            "Until the gateway is updated, a forbidden API costs a submission all unit tests, even if no "
-            "test reaches it"
-        )
 
 
 def _check_without_solution(rubric: Rubric, statement: str) -> Iterator[str]:

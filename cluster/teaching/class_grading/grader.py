@@ -18,7 +18,7 @@ from cluster.errors import ConfigError
 from cluster.teaching.assignments.folder import read_assignment
 from cluster.teaching.assignments.steps.environment import prepare_environment
 from cluster.teaching.assignments.steps.idle_program import check_idle_program
-from cluster.teaching.assignments.steps.junit_options import probe_options
+from cluster.teaching.assignments.steps.junit_options import probe_junit
 from cluster.teaching.assignments.steps.solution_outputs import complete_cases
 from cluster.teaching.assignments.steps.solution_runs import SolutionUnfinished
 from cluster.teaching.assignments.steps.strict_settings import propose_settings
@@ -75,7 +75,7 @@ def _grade(model: Assignment, found: list[Submission], kept: Kept | None) -> Ste
             yield Work(cache.finish)
             raise
     else:
-        model, environment = yield from probe_options(model, environment, cache)
+        environment = yield from probe_junit(environment, cache)
         yield from _verify_and_grade(queue, cache, model, environment, runtimes, submissions=found)
     yield Work(cache.finish)
 

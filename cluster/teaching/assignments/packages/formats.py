@@ -177,7 +177,7 @@ def read_files(files: Files, name: str) -> Assignment:
         warnings.append(f"{abbreviate(capitals)} is no test: write `.in` and `.ans` in lower case")
     warnings += list_repeated_keys(file for path, file in files.items() if path.endswith(".yaml"))
     if stated is not None and overrides.counts_tests(problem, settings):
-        # Files written for 0.2.1 rely on this default. `points: 1` would override the points of inline tests.
+        # Each test is then worth 1 point. `points: 1` would override the points of inline tests.
         settings = replace(settings, points={})
         warnings.append(overrides.POINT_PER_TEST)
     problem = overrides.apply_overrides(problem, settings, files)

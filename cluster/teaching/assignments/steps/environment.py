@@ -28,7 +28,6 @@ def prepare_environment(assignment: Assignment, runtimes: Runtimes) -> tuple[Ass
     """
     if assignment.settings.dialogs == "console" and not assignment.cases:
         raise SettingError("dialogs", "it applies to input/output tests, and there are none: remove it")
-    check_dialogs(assignment.settings, runtimes)
     builds = build_options.read_builds(assignment)
     assignment = select_tests(assignment, builds)
     build = build_options.merge_builds(assignment, builds)
@@ -62,8 +61,6 @@ def prepare_environment(assignment: Assignment, runtimes: Runtimes) -> tuple[Ass
         unit=unit,
         missing_preview=missing_preview,
         share_jvm=runtimes.share_jvm,
-        forbidden_stubs=runtimes.forbidden_stubs,
-        reports_uses=runtimes.uses,
     )
 
 

@@ -74,28 +74,17 @@ def _declare_junit(assignment: Assignment, version: str) -> Declarations:
     return Declarations(tuple(wanted), managed=(bom,))
 
 
-def probe_options(
-    assignment: Assignment, environment: Environment, cache: Kept
-) -> Generator[Step, Any, tuple[Assignment, Environment]]:
-    """Drop the options with which the cluster can't run a trivial test, as with nodes of release 0.3.0."""
+def probe_junit(environment: Environment, cache: Kept) -> Generator[Step, Any, Environment]:
+    """Drop the project's own JUnit if the cluster can't run a trivial test with it."""
     unit = environment.unit
-    if unit.junit_jars:
-        error = yield from _probe(environment, UnitOptions(junit_jars=unit.junit_jars), cache)
-        if error:
-            unit = attrs.evolve(unit, junit_jars={}, junit_error=f"the cluster can't run it: {error}")
-    if unit.limits_per_invocation:
-        error = yield from _probe(environment, UnitOptions(limits_per_invocation=True), cache)
-        if error:
-            unit = attrs.evolve(unit, limits_per_invocation=False)
-            assignment = assignment.with_warnings(
-                "the invocations of a test share one time limit, although each has its own timeout: "
-                "update all nodes of the cluster, or set `limits: {cpu_s: …}` in assignment.yml"
-            )
-    return assignment, attrs.evolve(environment, unit=unit)
+    if unit.junit_jars and (error := (yield from _probe(environment, cache))):
+        unit = attrs.evolve(unit, junit_jars={}, junit_error=f"the cluster can't run it: {error}")
+    return attrs.evolve(environment, unit=unit)
 
 
-def _probe(environment: Environment, unit: UnitOptions, cache: Kept) -> Generator[Step, Any, str]:
-    """Return why a trivial test does not pass with these options; empty if it does."""
+def _probe(environment: Environment, cache: Kept) -> Generator[Step, Any, str]:
+    """Return why a trivial test does not pass with the project's JUnit; empty if it does."""
+    unit = UnitOptions(junit_jars=environment.unit.junit_jars)
     test = SourceFile("ProbeTest.java", "ProbeTest.java", _PROBE, frozenset({"ProbeTest"}), Role.TEST, "")
     requests = Requests(Assignment("", Settings(), "", (test,)), attrs.evolve(environment, unit=unit))
     tasks, _notes = requests.tasks(Contents({"Probe.java": "class Probe { }"}, {}, ()))

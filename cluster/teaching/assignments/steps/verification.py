@@ -21,7 +21,6 @@ from cluster.teaching.scoring.points import baseline
 from cluster.teaching.scoring.points.data_size import describe_data_size
 from cluster.teaching.scoring.points.helper_classes import describe_helpers
 from cluster.teaching.scoring.points.protection import (
-    UNSUPPORTED,
     Policy,
     create_policy,
     create_stubs,
@@ -152,7 +151,7 @@ class Verifier:
         """Add the students' classes that the JDK has too: a test passes without them, and not with a stub."""
         empty = _get_unit_result(self._results[_EMPTY])
         passed_without = select_tests(empty, Verdict.PASSED)
-        if not passed_without or empty.unverified is None:
+        if not passed_without:
             return policy
         stubs = {}
         for class_name in sorted(policy.simple_names - policy.namesakes):
@@ -170,12 +169,10 @@ class Verifier:
     def _check_accepted(self, name: str) -> None:
         """Refuse the assignment if the cluster has refused a job of this program."""
         for result in self._results[name]:
-            if result.lacks_protection:
-                raise ConfigError(UNSUPPORTED)
             if result.verdict == Verdict.REFUSED:
                 raise ConfigError(
                     f"the gateway refuses the assignment: {result.message}",
-                    *describe_data_size(self._assignment, result.message),
+                    *(describe_data_size(self._assignment) if result.is_too_large else ()),
                 )
 
     def _check_finished(self, name: str) -> None:

@@ -25,7 +25,7 @@ _HEADINGS_SHOWN = 12
 _CANVAS_HEADING = re.compile(r"SIS (?:Login|User) ID|.+ \(\d+\)")
 _NUMBER = re.compile(r"\d+\Z")
 _COMMON_ID = re.compile(r"\b(?:id|number|login|user ?name|e-?mail)\b|matrikel", re.IGNORECASE)
-"""Headings that are preferred to others of equal quality, so that a list's IDs stay those of 0.4.0."""
+"""Headings that are preferred to others of equal quality, so that a list keeps its stored IDs."""
 
 
 @attrs.frozen

@@ -12,6 +12,7 @@ from cluster.api.exercises import STUDENTS_MAX, Enrolment
 from cluster.api.exercises import Student as Enrolled
 from cluster.api.gradebook import CourseStudent
 from cluster.errors import ConfigError
+from cluster.migrations.class_lists import find_earlier_columns
 from cluster.teaching.class_grading.students.class_list import (
     POINTS_POSSIBLE,
     ClassList,
@@ -20,7 +21,6 @@ from cluster.teaching.class_grading.students.class_list import (
     list_headings,
     rank_id_columns,
 )
-from cluster.teaching.class_grading.students.earlier_ids import find_earlier_columns
 from cluster.teaching.scoring.gradebook.student_identity import (
     Change,
     Entry,
@@ -198,7 +198,7 @@ def _merge_rows(
     exact = {fold_id(entry.id): entry.id for entry in entries.values() if entry.id in known}
     conflicts = []
     for at, entry in entries.items():
-        # Release 0.4.0 made two students of two spellings. Both keep their links.
+        # Two known students whose IDs differ only in spelling stay two, and keep their links.
         key = entry.id if entry.id in known else exact.get(fold_id(entry.id), fold_id(entry.id))
         if (first := first_rows.setdefault(key, at)) == at:
             rows[at] = len(students)
@@ -225,7 +225,7 @@ def _is_same_student(listed: ClassList, first: Entry, second: Entry, rows: tuple
 
 
 def _enrol_known(entry: Entry, student: Enrolled | CourseStudent) -> Enrolment:
-    """Keep the stored spelling of an ID, so that gateways and commands of 0.4.0 find the student too."""
+    """Keep the stored spelling of an ID, so that a list's other spelling changes nothing."""
     identifier = student.id if entry.has_id(student.id) else entry.id
     name = entry.name or student.name
     is_unchanged = (identifier, name) == (student.id, student.name)

@@ -1,8 +1,4 @@
-"""The warnings about a change of an exercise. Pure.
-
-The gateway returns them to the command and to the page. Only for a gateway of an earlier release, which
-returns none, does the command call this itself.
-"""
+"""The warnings about a change of an exercise, which the gateway returns to the command and to the page."""
 
 from __future__ import annotations
 
@@ -204,13 +200,12 @@ def _check_versions(change: ExerciseChange) -> Iterator[str]:
             )
     if after.default_version != after.version:
         kept.append(f"the students in no course and the practice link keep version {after.default_version}")
-    is_limited = bool(change.course and after.default_version)  # earlier releases have one version for all
-    if kept and is_limited:
+    if kept and change.course:
         advice = "If you name no course, all get it"
         if len({each.title for each in after.courses if not each.archived}) > 1:
             advice = "Their titles differ: always name the course, or give another task another name"
         yield f"Only {labels[change.course]} gets version {after.version}: {'; '.join(kept)}. {advice}"
-    course = _find_course(after, change.course) if is_limited else None
+    course = _find_course(after, change.course) if change.course else None
     if outdated := (course or after).outdated:
         option = f" --course {shlex.quote(course.name)}" if course and kept else ""
         yield (

@@ -34,7 +34,7 @@ class Entry:
     """A student of a class list.
 
     Attributes:
-        earlier_id, earlier_name: what release 0.4.0 stored for the same row.
+        earlier_id, earlier_name: what may be stored for the same row (`migrations.class_lists`).
         other_ids: the login, address or number in other columns.
     """
 

@@ -128,7 +128,7 @@ class Case:
         call: replaces the program.
         input_path: the file in which the program finds `stdin`, in place of standard input.
         prompts: the start and the end of each prompt among the characters of `expected`.
-        contains: the output may have further text. Release 0.5.0 would not refuse this mode in the settings.
+        contains: the output may have further text.
         is_derived: the solution defines its expected output, or one of its files.
         ignores_stdout: only `output_files` are compared, so `expected` is None.
         converts_output: a program's outputs are converted as the expected ones were (`legacy_text`).
@@ -363,10 +363,8 @@ class Environment:
         resolution_error: why dependencies were not resolved, even if the cluster's libraries replace them.
             These may lack a module, such as `mockito-junit-jupiter`.
         jdks: the versions of the JDK that the cluster has for it.
-        share_jvm: the cluster lets tests share a JVM. Earlier releases refuse a request with that field.
-        forbidden_stubs: the cluster can replace forbidden uses by stubs. Exercises do not store it.
+        share_jvm: the cluster lets tests share a JVM.
         missing_preview: why the preview features that the build enables are not available.
-        reports_uses: the gateway accepts `uses`. Exercises do not store it: their gateway sets it.
         unresolved_groups: Maven's groups of the missing libraries. Exercises do not store them.
     """
 
@@ -379,6 +377,4 @@ class Environment:
     share_jvm: bool = False
     unit: UnitOptions = attrs.Factory(UnitOptions)
     missing_preview: str = ""
-    forbidden_stubs: bool = False
-    reports_uses: bool = False
     unresolved_groups: tuple[str, ...] = ()

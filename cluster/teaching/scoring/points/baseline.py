@@ -146,7 +146,7 @@ def check_libraries(
     if not unknown:
         return []
     problem = describe_missing_packages(assignment, unknown, solution)
-    # Without submissions there is no evidence, and release 0.4.0 published such exercises.
+    # Without a solution or submissions, as in an exercise, nothing shows that the package is a library.
     if not assignment.solution and not survey.names and _may_be_students(unknown, assignment, environment):
         return [problem]
     if cause := environment.unresolved or environment.resolution_error:

@@ -9,15 +9,14 @@ from cluster.teaching.scoring.model.assignment import Assignment
 from cluster.teaching.scoring.model.files import FILE_MAX
 
 
-def describe_data_size(assignment: Assignment, refusal: str) -> list[str]:
-    """Return the size of the data files and the remedies, if the gateway's `refusal` is about size."""
+def describe_data_size(assignment: Assignment) -> list[str]:
+    """Return the size of the data files and the remedies; nothing if there are no data files."""
     sizes: Counter[str] = Counter()
     for file in assignment.data:
         folder, slash, name = file.paths[-1].rpartition("/")
         place = f"{folder}/" if slash else name
         sizes[file.module + place] += len(file.content)
-    is_about_size = "bytes" in refusal or "too large" in refusal
-    if not sizes or not is_about_size:
+    if not sizes:
         return []
     largest = ", ".join(f"{place} ({size / MIB:.1f} MiB)" for place, size in sizes.most_common(3))
     remedy = "grade the assignment in parts, each with some tests and only their data"

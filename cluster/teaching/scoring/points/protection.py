@@ -1,8 +1,4 @@
-"""Decides what a submission may use and replace, from the assignment's settings and the teacher's own code.
-
-Only nodes after release 0.3.0 know `protected`, `trusted` and `submitted_classes`. An unprotected assignment
-therefore sends none of them until a result has reasons, which shows that the cluster knows them.
-"""
+"""Decides what a submission may use and replace, from the settings and the teacher's own code."""
 
 from __future__ import annotations
 
@@ -37,8 +33,6 @@ from cluster.teaching.scoring.points.java_names import (
 )
 from cluster.teaching.scoring.points.responses import ProgramOutcome, Reason, UnitResult
 from cluster.wire.jobs import UnverifiedKind
-
-UNSUPPORTED = "the cluster's release does not support `protected`: update all its nodes"
 
 JUNIT_FILES = ("junit-platform.properties", "META-INF/", "mockito-extensions/")
 """The starts of the paths that test frameworks read by themselves."""
@@ -297,13 +291,6 @@ def _list_used_jar_classes(policy: Policy, assignment: Assignment, solution: Pro
             continue
         if _is_in_jar(reason.api, assignment):
             yield reason.api
-
-
-def require_analysis(policy: Policy, result: ProgramOutcome) -> ProgramOutcome:
-    """Refuse a result in which protected tests ran without an analysis of the submission."""
-    if policy.is_protected and result.unverified is None and result.unit_tests:
-        return ProgramOutcome(Verdict.REFUSED, UNSUPPORTED, lacks_protection=True)
-    return result
 
 
 def keep_failures(earlier: Iterable[ProgramOutcome], result: ProgramOutcome) -> ProgramOutcome:

@@ -228,15 +228,15 @@ class ProgramOutcome(msgspec.Struct, frozen=True, omit_defaults=True):
     Attributes:
         left_out: names of the program's files that did not count.
         hint: cause and remedy of an error, such as the newer Java release that it calls for.
-        unverified: None if the program was not analyzed, as by a node of release 0.3.0.
+        unverified: None if the program was not analyzed: it has no unit tests, or they did not compile.
         namesakes: its classes that share a name with a JDK class that the tests see. Grading adds them.
         doubtful: those of them for which the assignment does not say which class the tests mean.
         hidden: qualified names of all classes and members that it hides from the tests. Grading adds them.
         report: the output of a tool that `Task.review` kept whole. The tool limits its size.
-        uses: for code rules. None if they were not reported, as by a node of release 0.4.0.
+        uses: for code rules. None if they were not asked for, or if the compiler did not finish.
         public_uses: those of the run without secret files, if `uses` come from another. Grading adds them.
         host_fault: that of the `JobFailure` with which the job ended. Grading adds it.
-        lacks_protection: grading refused it, because an old worker ran protected tests without protection.
+        is_too_large: the gateway refused the job for its size. Grading adds it.
     """
 
     verdict: Verdict
@@ -257,7 +257,7 @@ class ProgramOutcome(msgspec.Struct, frozen=True, omit_defaults=True):
     variants: tuple[VariantResult, ...] = ()
     public_uses: UseReport | None = None
     host_fault: str = ""
-    lacks_protection: bool = False
+    is_too_large: bool = False
 
     @property
     def has_compile_errors(self) -> bool:
@@ -316,6 +316,7 @@ class JobFailure(msgspec.Struct, frozen=True, omit_defaults=True):
 
     Attributes:
         path: the place in the request that is the reason, if any.
+        code: that of the gateway's `Problem`, by which the client finds a missing jar.
     """
 
     detail: str = ""
@@ -323,6 +324,7 @@ class JobFailure(msgspec.Struct, frozen=True, omit_defaults=True):
     path: str = ""
     result: ProgramOutcome | None = None
     host_fault: str = ""
+    code: str = ""
 
 
 class Job(msgspec.Struct, frozen=True):

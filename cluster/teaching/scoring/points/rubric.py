@@ -306,7 +306,7 @@ def _check_reported(assignment: Assignment, declared: Sequence[DeclaredTest], id
     if names := [f"{test.test_class}.{test.method}" for test in missing if not outline.has_runner(test)]:
         raise ConfigError(
             f"the cluster reports no result for {abbreviate(names)}, so no grade would count it",
-            "If it is in a @ParameterizedClass, update all nodes. Otherwise, mark it with @Disabled",
+            "If it is not meant to run, mark it with @Disabled",
         )
 
 

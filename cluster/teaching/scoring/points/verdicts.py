@@ -53,8 +53,6 @@ def _score_unit(item: Item, result: UnitResult | None, job: ProgramOutcome) -> T
     if item.disabled:
         return _create_test(item, Verdict.SKIPPED, 0.0, result.message if result else "")
     result = result or _explain_absence(item, job)
-    if result.verdict in PASSED and job.unverified is None:  # release 0.3.0 ignores a failure in @AfterAll
-        result = _find_class_failure(result.test_class, job) or result
     # Only the assignment may disable a test. One that is skipped because of the submission fails.
     verdict = Verdict.NOT_RUN if result.verdict == Verdict.SKIPPED else result.verdict
     share = _choose_share(verdict)

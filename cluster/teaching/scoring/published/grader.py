@@ -92,7 +92,7 @@ class Grader:
         """`cpu_max_s` is the highest limit of CPU time that the cluster allows."""
         assignment = version.rubric.assignment
         rubric = attrs.evolve(version.rubric, policy=upgrade_policy(version.rubric.policy, assignment))
-        environment = attrs.evolve(version.environment, reports_uses=True, forbidden_stubs=True)
+        environment = version.environment
         self._rubric = rubric
         self._grader: ContestGrader | SubmissionGrader
         if problem := assignment.problem:

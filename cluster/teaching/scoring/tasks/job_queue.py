@@ -31,7 +31,7 @@ from cluster.errors import (
 )
 from cluster.teaching.scoring.model.verdict import Verdict
 from cluster.teaching.scoring.points.grades import Grade
-from cluster.teaching.scoring.points.protection import UNSUPPORTED, keep_failures
+from cluster.teaching.scoring.points.protection import keep_failures
 from cluster.teaching.scoring.points.responses import Accepted, Job, JobFailure, ProgramOutcome
 from cluster.teaching.scoring.tasks.result_cache import Kept
 from cluster.teaching.scoring.tasks.rounds import Rounds
@@ -87,6 +87,8 @@ _ASSIGNMENT_FIELDS = (
     "$.unit_tests.submitted_classes",
 )
 """Request fields that no submission changes."""
+
+_FILE_FIELDS = ("$.files", "$.unit_tests.files")
 
 
 Step = Send[Any] | Pause | Work | Interact | Grade
@@ -334,7 +336,8 @@ class JobQueue:
             self._uploaded -= program.task.uploads.keys()
             self._waiting.append(program)
         else:
-            yield from self._handle_result(program, ProgramOutcome(Verdict.REFUSED, problem.detail))
+            refusal = ProgramOutcome(Verdict.REFUSED, problem.detail, is_too_large=_is_about_size(problem))
+            yield from self._handle_result(program, refusal)
 
     def _upload(self, task: Task) -> Steps:
         """Upload the contents that a request names by their hashes, if the gateway does not have them."""
@@ -342,16 +345,8 @@ class JobQueue:
             if name in self._uploaded:
                 continue
             read = partial(task.uploads.__getitem__, name)
-            try:
-                is_new = yield from _retry_requests(upload_missing(name, read))
-                if is_new:
-                    self._created.add(name)
-            except Rejected as error:
-                if error.status == HTTPStatus.NOT_FOUND:
-                    raise JobError(
-                        "the gateway's release does not support large tests: update the gateway"
-                    ) from error
-                raise
+            if (yield from _retry_requests(upload_missing(name, read))):
+                self._created.add(name)
             self._uploaded.add(name)
 
     def _choose_poll(self) -> tuple[_Program, int]:
@@ -410,22 +405,20 @@ class JobQueue:
         yield from self._advance(program.owner)
 
 
+def _is_about_size(problem: JobFailure) -> bool:
+    """Whether the request is too large, or its files together: an error about one file has a longer path."""
+    return problem.status == HTTPStatus.REQUEST_ENTITY_TOO_LARGE or problem.path in _FILE_FIELDS
+
+
 def _check_assignment(program: _Program, problem: JobFailure) -> None:
     """End the grading if the gateway would reject every submission as it did this program.
 
     Raises:
         ConfigError: the reason is the assignment.
     """
-    is_required = not program.task.is_optional
-    # Old gateways name an unknown field only in words, and a submission chooses the names of its files.
-    detail = "" if problem.path.startswith("$.files") else problem.detail
-    if 'no field "jars"' in detail and is_required:
-        raise ConfigError("the gateway's release does not support jars: update it, or use `leave_out`")
-    if 'no field "protected"' in detail or 'no field "trusted"' in detail:
-        raise ConfigError(UNSUPPORTED)
     if program.tries == 0 and problem.path.startswith("$.jars"):
         return  # the upload may have expired, and the retry repeats it
-    if problem.path.startswith(_ASSIGNMENT_FIELDS) and is_required:
+    if problem.path.startswith(_ASSIGNMENT_FIELDS) and not program.task.is_optional:
         raise ConfigError(f"{problem.path.removeprefix('$.')} of the assignment: {problem.detail}")
 
 

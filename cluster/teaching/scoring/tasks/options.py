@@ -24,10 +24,10 @@ def build_options(assignment: Assignment, environment: Environment, uploads: Upl
     )
 
 
-def choose_uses(assignment: Assignment, environment: Environment) -> UsesAsked | UnsetType:
+def choose_uses(assignment: Assignment) -> UsesAsked | UnsetType:
     """Return `uses` of a request that runs a submission: the names that the code rules forbid."""
     names = sorted({name for rule in assignment.settings.rules for name in rule.forbidden})
-    return UsesAsked(apis=tuple(names), optional=True) if names and environment.reports_uses else UNSET
+    return UsesAsked(apis=tuple(names)) if names else UNSET
 
 
 def add_unit_options(options: RunRequest, environment: Environment) -> RunRequest:

@@ -110,7 +110,7 @@ class Requests:
         self._data = [(file, encode_data(file.content, self._uploads)) for file in assignment.data]
         self.fixed_data = _find_fixed_data(assignment)
         self._common = build_options(assignment, environment, self._uploads)
-        self._common = replace(self._common, uses=choose_uses(assignment, environment))
+        self._common = replace(self._common, uses=choose_uses(assignment))
         self._unit_common = self._build_unit_options()
         self._cases = CaseTasks(assignment, environment, self._common, self._uploads, self._test_classes)
 
@@ -358,7 +358,6 @@ class Requests:
     def _assemble_unit_task(
         self, files: dict[str, Content], tests: dict[str, Content], uploads: Uploads
     ) -> Task:
-        policy = self._policy
         unit = self._environment.unit
         # The worker guards only the tests' files, so the writable ones go with the program.
         guarded = omit_files(tests, self._find_writable_paths())
@@ -366,12 +365,10 @@ class Requests:
         unit_tests = UnitTestsAsked(
             files=guarded, junit=tuple(unit.junit_jars), limits_per_invocation=unit.limits_per_invocation
         )
-        request = replace(self._unit_common, files=files | writable, unit_tests=policy.apply(unit_tests))
-
-        def review(_wanted: Sequence[int], result: ProgramOutcome) -> ProgramOutcome:
-            return protection.require_analysis(policy, result)
-
-        return Task(request, hash_unit_tests(self._environment, request), uploads, review=review)
+        request = replace(
+            self._unit_common, files=files | writable, unit_tests=self._policy.apply(unit_tests)
+        )
+        return Task(request, hash_unit_tests(self._environment, request), uploads)
 
     def _find_writable_paths(self) -> set[str]:
         paths: set[str] = set()

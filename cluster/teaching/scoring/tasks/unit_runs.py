@@ -5,8 +5,6 @@
 | a submitted class has the name of another that the tests see | names the classes that students write |
 | unchanged starter code uses a forbidden API | has these files as the teacher's |
 | the student's code uses a forbidden API | replaces the uses by stubs, so that the other tests run |
-
-Only such a submission needs a worker that knows these fields, so grading goes on during an update.
 """
 
 from __future__ import annotations
@@ -27,7 +25,7 @@ from cluster.teaching.scoring.tasks.starter_code import StarterCode
 from cluster.teaching.scoring.tasks.task import Task, hash_json, omit_files, select_sources
 
 _REVISION = 2
-"""Part of the key of unit tests' results. Those of release 0.3.0 may count a test whose class failed."""
+"""Part of the key of unit tests' results. Raise it when cached results must not count any more."""
 
 
 def hash_unit_tests(environment: Environment, request: RunRequest) -> str:
@@ -62,7 +60,7 @@ class UnitRunner:
             result = yield from self._run_with_names(task)
         result = self._mark_starter(task, result)
 
-        if self._environment.forbidden_stubs and self._policy.needs_stubs(result):
+        if self._policy.needs_stubs(result):
             tests = replace(tests, on_forbidden="stub")
             task = self._vary(task, replace(task.request, unit_tests=tests))
             result = yield from self._run_with_names(task)

@@ -2,15 +2,13 @@
 
 import shutil
 from pathlib import Path
-from types import SimpleNamespace
 
 import pytest
 from click.testing import CliRunner
 
 from cluster.cli import main
 from cluster.client import Client
-from cluster.client.exercises import Exercises
-from cluster.errors import ConfigError, Rejected
+from cluster.errors import ConfigError
 from cluster.teaching.authoring.publication import prepare_version
 from cluster.teaching.scoring.published.version import encode_version
 from tests.support.grading_course import FULL, HALF, TESTS
@@ -90,13 +88,3 @@ def test_a_command_says_that_it_starts_maven(url, tmp_path, monkeypatch, command
     result = CliRunner().invoke(main, [*command, "--gateway", url, str(task)])
     assert "resolving dependencies with Maven" in result.stderr
     assert ("checking the tests" in result.stderr) == (command[0] == "publish")
-
-
-def test_a_gateway_that_cannot_read_a_locale_gets_a_clear_error(url, tmp_path):
-    def refuse(_call):
-        raise Rejected(422, "$.content: it is damaged, or a newer release made it", "$.content")
-
-    made(tmp_path, **TASK, **{"assignment.yml": "java: {locale: de_DE}"})
-    version, _warnings = Client(url).prepare_exercise(tmp_path, protected=False)
-    with pytest.raises(Rejected, match=r"`locale` needs a gateway newer than 0\.9\.0"):
-        Exercises(refuse, SimpleNamespace(token="")).publish("bank", version)

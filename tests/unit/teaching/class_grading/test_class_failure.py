@@ -147,10 +147,7 @@ def test_publish_names_starter_code_whose_class_differs_from_the_solutions(
     assert "no version of Sum.java: if that is starter code" in ran.stderr
 
 
-@pytest.mark.parametrize(
-    ("files", "reason"), [(PAIR, "update its gateways"), ({"BankTest.java": TESTS}, "there are none")]
-)
-def test_dialogs_that_no_test_would_answer_are_refused(run, files, reason):
-    ran = run({**files, "assignment.yml": "dialogs: console"}, PROGRAM % "")
+def test_dialogs_that_no_test_would_answer_are_refused(run):
+    ran = run({"BankTest.java": TESTS, "assignment.yml": "dialogs: console"}, PROGRAM % "")
     assert ran.exit_code == 78
-    assert reason in ran.stderr
+    assert "there are none" in ran.stderr

@@ -23,7 +23,6 @@ from cluster.teaching.scoring.model.settings import FaultySettings
 from cluster.teaching.scoring.parts.faulty.allowed_api import TRUSTED
 from cluster.teaching.scoring.parts.faulty.suite import Suite, TestName, name_test
 from cluster.teaching.scoring.points.grades import split_messages
-from cluster.teaching.scoring.points.protection import Policy, require_analysis
 from cluster.teaching.scoring.points.responses import ProgramOutcome, UnitResult
 from cluster.teaching.scoring.tasks.options import add_unit_options, build_options
 from cluster.teaching.scoring.tasks.task import Task, hash_json
@@ -163,7 +162,7 @@ class Versions:
             files = {**self._data, **self._sources[version], **prelude}
             request = replace(side.request, unit_tests=replace(tests, files=files))
             key = hash_json([self._identity, request])
-            tasks.append(Task(request, key, side.uploads, review=_review, accepts_partial=True))
+            tasks.append(Task(request, key, side.uploads, accepts_partial=True))
         return tasks
 
     def is_variant(self, version: str) -> bool:
@@ -208,10 +207,6 @@ class Versions:
             if packages == {""} or not any(name.startswith(f"{home}.") for name in imports):
                 return home, [name.rpartition(".")[2] for name in suite.classes]
         return max(packages, default=""), suite.classes
-
-
-def _review(_wanted: Sequence[int], result: ProgramOutcome) -> ProgramOutcome:
-    return require_analysis(Policy(protected=True), result)
 
 
 def _create_prelude(package: str, names: Sequence[str], nonce: str) -> dict[str, str]:

@@ -52,7 +52,7 @@ def _run_group(versions: Versions, suite: Suite, faulty: Sequence[str]) -> Round
     names = [CORRECT, *faulty]
     for _try in range(min(_TRIES_MAX, len(faulty))):
         (result,) = yield [versions.build_shared_task(suite, names, plan_shuffled(len(names) - 1))]
-        if len(result.variants) != len(names):  # a node of an earlier release, or a job that failed
+        if len(result.variants) != len(names):  # the job failed
             break
         variants = dict(zip(names, result.variants, strict=True))
         statuses = {each.status for each in result.variants}

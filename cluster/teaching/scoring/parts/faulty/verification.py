@@ -37,7 +37,6 @@ from cluster.teaching.scoring.parts.faulty.folder import FOLDER, is_test
 from cluster.teaching.scoring.parts.faulty.runs import CORRECT, Versions, apply_changes, list_errors
 from cluster.teaching.scoring.parts.faulty.scorer import NAME, TestsScorer
 from cluster.teaching.scoring.parts.faulty.suite import create_suite, read_suite
-from cluster.teaching.scoring.parts.rules.legacy.scanner_job import ScannerJobs
 from cluster.teaching.scoring.points.helper_classes import list_unneeded_helpers
 from cluster.teaching.scoring.points.responses import ProgramOutcome
 from cluster.teaching.scoring.points.rubric import Rubric
@@ -46,7 +45,7 @@ from cluster.teaching.scoring.tasks.rounds import Rounds
 from cluster.teaching.scoring.tasks.secret_data import is_shown_data
 from cluster.teaching.scoring.tasks.task import hash_json
 from cluster.teaching.scoring.tasks.visible_part import find_given, find_visible_part
-from cluster.wire.uses import ApiRemarkKind, UseReport
+from cluster.wire.uses import ApiRemarkKind
 
 _NO_TESTS = create_suite({"NoTests.java": "class NoTests { }"}, {})
 
@@ -166,20 +165,14 @@ def _check_allowed(assignment: Assignment, environment: Environment) -> Rounds[l
     literals = ", ".join(json.dumps(f"{api}.") for api in apis)
     suite = create_suite({"NoTests.java": f"class NoTests {{ String[] names = {{{literals}}}; }}"}, {})
     (task,) = Versions(assignment, environment).build_tasks(suite, [(CORRECT, 0)])
-    report: UseReport | ProgramOutcome | None = None
-    if environment.reports_uses:
-        request = replace(task.request, uses=UsesAsked(apis=tuple(apis), check_names=True, optional=True))
-        (result,) = yield [attrs.evolve(task, request=request, key=hash_json([task.key, request]))]
-        report = result.uses
-    if report is None:
-        scanner = ScannerJobs(tuple(apis), "", environment.identity)
-        report = yield from scanner.scan([task], Contents(suite.sources, {}, ()))
-    if isinstance(report, ProgramOutcome):
-        return [f"{FILE}: faulty.allow cannot be checked: {report.message or report.verdict}"]
+    request = replace(task.request, uses=UsesAsked(apis=tuple(apis), check_names=True))
+    (result,) = yield [attrs.evolve(task, request=request, key=hash_json([task.key, request]))]
+    if result.uses is None:
+        return [f"{FILE}: faulty.allow cannot be checked: {result.message or result.verdict}"]
     return [
         f"{FILE}: faulty.allow: `{apis[each.api]}` is no package, class or member, so it allows nothing: "
         "write a qualified name such as `org.mockito`"
-        for each in report.remarks
+        for each in result.uses.remarks
         if each.kind is ApiRemarkKind.UNKNOWN
     ]
 

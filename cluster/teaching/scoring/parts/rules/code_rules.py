@@ -12,7 +12,7 @@ from msgspec import UNSET
 from msgspec.structs import replace
 
 from cluster.api.protection import is_covered
-from cluster.api.schemas import UsesAsked
+from cluster.api.schemas import LimitsAsked, RunRequest, UnitTestsAsked, UsesAsked
 from cluster.errors import ConfigError, JobError
 from cluster.formatting import abbreviate
 from cluster.teaching.scoring.files.contents import contents_of
@@ -23,13 +23,12 @@ from cluster.teaching.scoring.model.settings_errors import SettingError
 from cluster.teaching.scoring.model.submission import Contents
 from cluster.teaching.scoring.model.verdict import INCONCLUSIVE, Verdict
 from cluster.teaching.scoring.parts.rules.equivalents import find_equivalents
-from cluster.teaching.scoring.parts.rules.legacy.scanner_job import ScannerJobs
 from cluster.teaching.scoring.points.baseline import EMPTY, starter_of
 from cluster.teaching.scoring.points.responses import ProgramOutcome, merge_uses
 from cluster.teaching.scoring.points.rubric import Rubric
 from cluster.teaching.scoring.tasks.modules import ModuleRequests
 from cluster.teaching.scoring.tasks.rounds import Rounds, gather
-from cluster.teaching.scoring.tasks.task import Task, hash_json
+from cluster.teaching.scoring.tasks.task import Task, hash_json, select_sources
 from cluster.wire.uses import ApiRemark, ApiRemarkKind, ApiUse, UseReport
 
 NAME = "Code rules"
@@ -40,6 +39,7 @@ _PROBLEMS = {
     ApiRemarkKind.CONSTANT: "is a constant: the compiler copies its value, so its use cannot be found",
 }
 _HIDDEN = "a forbidden use in code that compiles only with the hidden tests"
+_NO_CLASS = "NoSuchTestClass"
 _TOO_MANY = ProgramOutcome(Verdict.CHECKER_ERROR, "it has too many forbidden uses to list")
 
 _Scan = UseReport | ProgramOutcome
@@ -100,7 +100,6 @@ class RuleScorer:
         self._root = rubric.assignment.source_root
         self._requests = ModuleRequests(rubric.assignment, environment).configure(rubric.policy)
         self._names = tuple(sorted({name for rule in self._rules for name in rule.forbidden + rule.allowed}))
-        self._legacy = ScannerJobs(self._names, self._root, environment.identity)
 
     def score(self, contents: Contents, results: Sequence[ProgramOutcome]) -> Rounds[Part]:
         """Return the deduction for a program whose tests have these results."""
@@ -155,9 +154,20 @@ class RuleScorer:
         if failure := next((each for each in missing if each.verdict in INCONCLUSIVE), None):
             return failure
         report = merge_uses([each.uses for each in results if each.uses is not None])
-        if missing or report is None:
-            return (yield from self._legacy.scan(self._list_tasks(contents), contents))
-        return report if report.complete else _TOO_MANY
+        scan = (yield from self._compile(contents)) if missing or report is None else report
+        return _TOO_MANY if isinstance(scan, UseReport) and not scan.complete else scan
+
+    def _compile(self, contents: Contents) -> Rounds[_Scan]:
+        """Return the uses of a program whose tests report none, as when it lacks each class that they call.
+
+        The rules still apply, because the program may earn the points of other parts.
+        """
+        tasks = self._list_tasks(contents)
+        results = yield [_omit_tests(task) for task in tasks]
+        for task, result in zip(tasks, results, strict=True):
+            if result.uses is None and (task.tests or result.verdict != Verdict.COMPILE_ERROR):
+                return result
+        return merge_uses([each.uses for each in results if each.uses is not None]) or UseReport()
 
     def _list_tasks(self, contents: Contents) -> list[Task]:
         """Return one task for each way in which a program is compiled."""
@@ -172,6 +182,25 @@ class RuleScorer:
         key = hash_json([task.key, self._names])
         keys = tuple(hash_json([key, each]) for each in task.keys[:1])
         return attrs.evolve(task, request=request, key=key, tests=task.tests[:1], keys=keys)
+
+
+def _omit_tests(task: Task) -> Task:
+    """Return a task that only compiles the sources of another.
+
+    It asks for the unit tests of a missing class: then the worker compiles past errors, and runs nothing.
+    """
+    request = task.request
+    tests = UnitTestsAsked() if isinstance(request.unit_tests, bool) else request.unit_tests
+    compilation = RunRequest(
+        files={**select_sources(request.files)},
+        java=request.java,
+        libraries=request.libraries,
+        jars=request.jars,
+        limits=LimitsAsked(compile_s=request.limits.compile_s),
+        uses=request.uses,
+        unit_tests=replace(tests, classes=(_NO_CLASS,)),
+    )
+    return Task(compilation, hash_json([task.key, _NO_CLASS]), task.uploads)
 
 
 def _name_target(use: ApiUse) -> str:

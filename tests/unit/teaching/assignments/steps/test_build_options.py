@@ -114,11 +114,10 @@ def test_explicit_limits_win_over_timeouts(run, gateway):
     )
 
 
-def test_a_timeout_beyond_the_maximum_and_an_old_gateway_are_named(run, gateway):
-    gateway.is_old = True
+def test_a_timeout_beyond_the_maximum_is_named(run, gateway):
     grade, warnings = run({TEST: REPEATED.replace("20", "90")})
     assert (grade.points, gateway.last_program["limits"]) == (1, {"cpu_s": 60, "wall_s": 60})
-    assert ("at most 60 s" in warnings, "share one time limit" in warnings) == (True, True)
+    assert "at most 60 s" in warnings
 
 
 @pytest.mark.usefixtures("maven")
@@ -139,7 +138,7 @@ def test_without_maven_tests_that_fit_the_clusters_junit_are_graded_without_a_wa
 def test_tests_that_need_an_unusable_junit_give_no_grade_and_name_both_versions(
     run, gateway, settings, cause
 ):
-    gateway.is_old = not settings
+    gateway.refuses_junit = not settings
     grade, _warnings = run({**NEWER_JUNIT, "assignment.yml": settings}, NEEDS_NEWER)
     assert grade.points is None
     assert [word in grade.trouble for word in ("JUnit 5.9.2", "JUnit 5.11.4", cause)] == [True] * 3

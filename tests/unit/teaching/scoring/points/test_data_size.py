@@ -13,7 +13,6 @@ from cluster.teaching.scoring.points.data_size import describe_data_size
 @pytest.mark.parametrize(("mebibytes", "fits"), [(20, True), (48, False)])
 def test_the_gateways_limit_is_a_remedy_only_if_the_data_can_fit(mebibytes, fits):
     assignment = Assignment("", Settings(), "", data=(DataFile(("maps/a.bin",), bytes(mebibytes * MIB)),))
-    text = "; ".join(describe_data_size(assignment, "too many bytes"))
+    text = "; ".join(describe_data_size(assignment))
     assert f"maps/ ({mebibytes}.0 MiB)" in text
     assert ("gateway.request_bytes" in text, "in parts" in text) == (fits, True)
-    assert describe_data_size(assignment, "there is no such field") == []

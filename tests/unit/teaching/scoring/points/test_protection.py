@@ -7,7 +7,6 @@ import csv
 import attrs
 import pytest
 
-from cluster.errors import ConfigError
 from cluster.teaching.assignments.folder import read_assignment
 from cluster.teaching.scoring.model.submission import Student, Submission
 from cluster.teaching.scoring.points.protection import (
@@ -49,22 +48,6 @@ def test_a_reason_is_shown_to_the_teacher_and_costs_nothing_by_default(command, 
 def test_a_reason_fails_protected_tests(grade):
     task = {**TASK, "assignment.yml": "protected: true"}
     assert grade(task, ann=REFLECTS, bo=FULL) == {"ann": (0, 2), "bo": (2, 2)}
-
-
-def test_a_protected_result_without_an_analysis_is_neither_accepted_nor_cached(grade, gateway):
-    task, kept = {**TASK, "assignment.yml": "protected: true"}, InMemory()
-    assert grade(task, kept, ann=f"{FULL} // on an old worker") == {"ann": (None, 2)}
-    before = gateway.ran["pays"]
-    grade(task, kept)
-    assert gateway.ran["pays"] == before + 1
-
-
-def test_an_old_gateway_grades_all_but_protected_assignments(grade, gateway):
-    gateway.is_old = True
-    settings = "trusted: [course]\nsubmitted_classes: [Bank]\nhidden: [owes]\n"
-    assert grade({**TASK, "assignment.yml": settings}, ann=FULL) == {"ann": (2, 2)}
-    with pytest.raises(ConfigError, match="update all its nodes"):
-        grade({"assignment.yml": "protected: true"})
 
 
 def test_only_a_clash_sends_the_students_classes_and_both_results_are_cached(grade, gateway):

@@ -34,12 +34,6 @@ def test_a_test_that_is_listed_without_its_parameters_counts_once(grade_with):
     assert (grade.points, grade.points_max, grade.tests[0].message) == (0, 1, "why")
 
 
-def test_a_class_failure_from_an_old_worker_costs_the_points_of_its_tests(grade_with):
-    tests = (UnitResult("T", "t()", "passed"), UnitResult("T", "", "failed", message="in @AfterAll"))
-    grade = grade_with("class T { @Test void t() { } }", ProgramOutcome("tests_failed", unit_tests=tests))
-    assert (grade.points, grade.tests[0].message) == (0, "in @AfterAll")
-
-
 def test_a_test_that_junit_ignores_is_not_in_the_maximum(grade_with):
     warning = "the test T.u does not run: TestNG is not supported"
     compilation = Compilation(f"T.java:1: warning: {warning}\n", (Diagnostic(IGNORED_TEST_CODE, warning),))

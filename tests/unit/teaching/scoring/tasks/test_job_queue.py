@@ -57,6 +57,14 @@ def test_a_request_that_is_too_large_harms_no_other(url: str, gateway: GradingGa
     assert found["cy"].trouble == "too large"
 
 
+def test_an_assignment_that_is_too_large_is_refused_with_its_data_files(url, gateway, tmp_path):
+    gateway.most = 2000
+    tests = "class SumTest { @Test void adds() { } }"
+    made(tmp_path, **{"SumTest.java": tests, "data/large.txt": "x" * 2000})
+    with pytest.raises(ConfigError, match=r"the largest are data/"):
+        list(Client(url).grade(tmp_path, []))
+
+
 def test_large_submissions_are_finished_before_further_ones_are_read(url, gateway, course, monkeypatch):
     monkeypatch.setattr(job_queue, "IN_FLIGHT_BYTES", 5000)
     made(course, **{f"many/s{n}/Sum.java": f"class Sum {{ }} // prints {n}".ljust(3000) for n in range(9)})

@@ -158,8 +158,7 @@ def test_students_test_that_another_class_needs_is_left_out_with_a_remark(tmp_pa
 def test_name_of_a_test_class_exempts_no_source_from_code_rules(tmp_path):
     sources = {"Till.java": "class Till { }", "Demo.java": "class Demo { int TillTest; }"}
     assignment = read(tmp_path, "protected: true\nrules: [{forbid: java.util.Arrays.sort}]")
-    environment = attrs.evolve(ENVIRONMENT, reports_uses=True)
-    requests = Requests(assignment, environment).configure(create_policy(assignment, ()))
+    requests = Requests(assignment, ENVIRONMENT).configure(create_policy(assignment, ()))
     (task,), _notes = requests.tasks(Contents(sources, {}, ()))
     assert [*task.request.files] == ["Till.java"]
     assert task.with_runners.request.files == sources

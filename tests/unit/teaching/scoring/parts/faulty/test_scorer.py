@@ -62,7 +62,7 @@ class Cluster:
         self.tasks.append(task)
         version = read_version(task.request.unit_tests.files)
         result = ProgramOutcome("ok", SECRET, unit_tests=self.run_tests(task, version), unverified=())
-        return task.review((), self.change(version, result))
+        return self.change(version, result)
 
     def run_shared(self, task):
         self.shared.append(task)
@@ -180,9 +180,9 @@ def test_a_test_that_is_not_judged_with_a_version_does_not_catch_it(verdict):
     assert Cluster(lambda *run: catch_own(*run, verdict)).score(3).points == 0
 
 
-@pytest.mark.parametrize("fields", [{"unverified": None}, {"verdict": "worker_lost"}, {"verdict": "expired"}])
+@pytest.mark.parametrize("fields", [{"verdict": "worker_lost"}, {"verdict": "expired"}])
 @pytest.mark.parametrize("affected", [0, 2])
-def test_an_unanalyzed_or_unfinished_result_leaves_the_part_without_points(fields, affected):
+def test_an_unfinished_result_leaves_the_part_without_points(fields, affected):
     cluster = Cluster(catch_own, lambda at, result: replace(result, **fields) if at == affected else result)
     assert cluster.score(3).points is None
 

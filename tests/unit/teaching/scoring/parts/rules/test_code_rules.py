@@ -1,6 +1,5 @@
-"""Code rules read the uses from the results of the tests, and scan bytecode only without a report."""
+"""Code rules read the uses from the results of the tests, and compile the program only without a report."""
 
-import msgspec
 import pytest
 
 from cluster.teaching.scoring.model.assignment import Assignment, Case, Environment, Role, SourceFile
@@ -21,26 +20,21 @@ ASSIGNMENT = Assignment("", Settings(rules=RULES), "", (GIVEN,), cases=(Case("1"
 PROGRAM = Contents({"Main.java": "class Main { }"}, {}, ())
 LIST = ApiUse("java.util", "java.util.ArrayList", "add", "Main.java", 3)
 SCANNER = ApiUse("java.util", "java.util.Scanner", "next", "Main.java", 4)
-
-
-def environment(*, reports_uses=True):
-    return Environment(JavaSettings(), "", 100, reports_uses=reports_uses)
+ENVIRONMENT = Environment(JavaSettings(), "", 100)
 
 
 def score(*results, items=()):
     """Return the part, or the tasks of a further round."""
     try:
-        return next(RuleScorer(Rubric(ASSIGNMENT, items), environment()).score(PROGRAM, results))
+        return next(RuleScorer(Rubric(ASSIGNMENT, items), ENVIRONMENT).score(PROGRAM, results))
     except StopIteration as end:
         return end.value
 
 
-def test_the_tests_job_asks_for_uses_only_if_the_gateway_accepts_the_field():
-    (task,), _notes = Requests(ASSIGNMENT, environment()).tasks(PROGRAM)
+def test_the_tests_job_asks_for_the_uses_outside_the_provided_files():
+    (task,), _notes = Requests(ASSIGNMENT, ENVIRONMENT).tasks(PROGRAM)
     uses = task.request.uses
-    assert (uses.apis, uses.provided, uses.optional) == (("java.util",), ("Given.java",), True)
-    (task,), _notes = Requests(ASSIGNMENT, environment(reports_uses=False)).tasks(PROGRAM)
-    assert task.request.uses is msgspec.UNSET
+    assert (uses.apis, uses.provided) == (("java.util",), ("Given.java",))
 
 
 def test_reported_uses_need_no_further_job():
@@ -62,15 +56,16 @@ def test_a_use_that_only_the_job_with_hidden_tests_has_costs_points_and_shows_no
 
 
 def test_cached_input_output_tests_keep_their_uses():
-    (task,), _notes = Requests(ASSIGNMENT, environment()).tasks(PROGRAM)
+    (task,), _notes = Requests(ASSIGNMENT, ENVIRONMENT).tasks(PROGRAM)
     cache, report = InMemory(), UseReport((LIST,))
     store_result(task, [0], ProgramOutcome("ok", runs=(CaseResult("ok"),), uses=report), cache)
     assert look_up_result(task, cache, {}).uses == report
 
 
-def test_a_result_of_an_old_worker_is_followed_by_the_scanners_job():
-    (task,) = score(ProgramOutcome("ok", uses=UseReport()), ProgramOutcome("ok"))
-    assert task.request.unit_tests.classes[0].startswith("RuleScanner")
+def test_a_program_whose_tests_report_no_uses_is_compiled_without_them():
+    (task,) = score(ProgramOutcome("compile_error"))
+    assert (task.tests, task.request.uses.apis) == ((), ("java.util",))
+    assert task.request.files.keys() == {"Given.java", "Main.java"}
 
 
 @pytest.mark.parametrize(
