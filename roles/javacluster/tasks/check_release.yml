@@ -1,6 +1,6 @@
 ---
-# Needs survey.yml. A release shares a cluster only with the release before it. An older node still votes and
-# writes to a shared job store, so all such nodes must stop before a new one starts.
+# Needs survey.yml. A release shares a cluster only with the release before it. Any other node would still
+# vote and write to a shared job store, so all such nodes must stop before a new one starts.
 # `__javacluster_may_stop`: whether the run can stop them. `__javacluster_absent`: the hosts that it misses.
 - name: Release | Refuse a return by more than one release
   ansible.builtin.fail:
