@@ -15,6 +15,7 @@ from pathlib import Path
 
 from tests.releases.differential.courses import build_course
 from tests.releases.differential.release import start_release
+from tests.releases.stores import kept_files
 from tests.releases.stores.archive import fill_archive
 from tests.releases.stores.calls import call, publish_folder, submit, wait_for_results
 from tests.releases.stores.inferred_fields import fill_inferred_fields, submit_inferred_fields
@@ -54,6 +55,7 @@ FIRST_WITH_WINDOWS = "0.7.0"
 """The first release with windows, `output_file`, assistants' links and changed voters."""
 FIRST_WITH_INFERRED_FIELDS = "0.8.0"
 FIRST_WITH_PUNCTUAL_DRAFTS = "0.9.0"
+FIRST_WITH_KEPT_FILES = "0.10.0"
 
 
 class UnavailablePlatform(LearningPlatform):
@@ -89,6 +91,8 @@ def fill(version, release, platform, work):
     has_windows = is_at_least(version, FIRST_WITH_WINDOWS)
     has_inferred_fields = is_at_least(version, FIRST_WITH_INFERRED_FIELDS)
     has_punctual_drafts = is_at_least(version, FIRST_WITH_PUNCTUAL_DRAFTS)
+    has_kept_files = is_at_least(version, FIRST_WITH_KEPT_FILES)
+    kept_credentials = kept_files.fill_kept_files(release, work) if has_kept_files else {}
     draft_credentials = [fill_punctual_draft(release, work)] if has_punctual_drafts else []
     term, course_credentials = fill_term(release, platform, work) if has_courses else (None, [])
     archive_credentials = fill_archive(release, work) if has_archives else []
@@ -118,8 +122,12 @@ def fill(version, release, platform, work):
     if has_archives:
         submit_traces(cluster, "finished")
         wait_for_traces(cluster)
+    if has_kept_files:
+        kept_files.submit_until_timeout(cluster, kept_credentials["sleeping"])
 
     release.operate("kill", "1")
+    if has_kept_files:
+        submit(cluster, kept_credentials["right"], {"Calc.java": kept_files.SOURCES["right"]})
     if has_archives:
         submit_traces(cluster, "pending")
         submit_output_tests(cluster, output_credentials)
@@ -137,6 +145,7 @@ def fill(version, release, platform, work):
     credentials += file_credentials.values()
     credentials += inferred_credentials.values()
     credentials += draft_credentials
+    credentials += kept_credentials.values()
     return [*credentials, *course_credentials, *archive_credentials, *output_credentials.values()]
 
 
@@ -157,6 +166,8 @@ def read_responses(cluster, credentials, *, has_courses):
                 read(f"{path}/{student['number']}/attempts/{number + 1}")
             if has_courses:
                 read(f"{path}/{student['number']}")
+        if exercise["name"] == kept_files.EXERCISE:
+            read(f"/v1/exercises/{exercise['id']}/files")
         if has_courses:
             for part in ("gradebook", "regrade", "task"):
                 read(f"/v1/exercises/{exercise['id']}/{part}")
