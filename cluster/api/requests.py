@@ -33,7 +33,7 @@ Uploads = dict[str, bytes]
 
 
 class GatewayFeatures(Protocol):
-    """The optional fields that a gateway accepts, as `Runtimes` reports them."""
+    """The settings of a gateway that decide whether a field has an effect, as `Runtimes` reports them."""
 
     @property
     def share_jvm(self) -> bool:

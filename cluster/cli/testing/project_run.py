@@ -51,7 +51,6 @@ from cluster.projects.settings import BuildSettings
 from cluster.source.declarations import read_declarations
 from cluster.source.name_patterns import describe_mismatch, is_named, matches, outermost
 from cluster.source.timeouts import find_timeouts
-from cluster.teaching.assignments.steps.environment import check_dialogs
 from cluster.teaching.scoring.model.settings import Settings
 from cluster.teaching.scoring.points.dialogs import lacks_screen, suggest_dialogs
 from cluster.teaching.scoring.tasks.options import choose_display
@@ -254,7 +253,6 @@ class ProjectRun:
     def _run_cases(self, suite: Suite, cases: Sequence[Pair], sources: Sources, done: int) -> None:
         console = self._console
         settings = self._settings
-        check_dialogs(settings, self._runtimes)
         suite = attrs.evolve(suite, options=replace(suite.options, display=choose_display(settings)))
         folders = list_output_folders(self._project.folder, settings, suite.files.sources.values())
         suite = attrs.evolve(suite, files=attrs.evolve(suite.files, data={**suite.files.data, **folders}))

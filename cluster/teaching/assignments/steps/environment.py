@@ -14,7 +14,7 @@ from cluster.teaching.assignments.steps.libraries import resolve_libraries
 from cluster.teaching.assignments.steps.style_options import prepare_style
 from cluster.teaching.scoring.model.assignment import Assignment, Environment
 from cluster.teaching.scoring.model.offers import offer, offer_section
-from cluster.teaching.scoring.model.settings import JavaSettings, Settings
+from cluster.teaching.scoring.model.settings import JavaSettings
 from cluster.teaching.scoring.model.settings_errors import SettingError
 from cluster.version import __version__
 from cluster.wire.runtimes import feature_release
@@ -80,12 +80,6 @@ def _identify_cluster(jdks: list[str], runtimes: Runtimes) -> object:
         is_on_all_jdks = set(jdks).issubset(library.java)
         libraries.append((library.name, library.versions, library.packages, library.digests, is_on_all_jdks))
     return __version__, jdks, sorted(libraries), msgspec.to_builtins(runtimes.limits)
-
-
-def check_dialogs(settings: Settings, runtimes: Runtimes) -> None:
-    """Raise ConfigError if the cluster is too old for the setting `dialogs`."""
-    if settings.dialogs == "console" and not runtimes.display:
-        raise SettingError("dialogs", "this cluster can't answer dialogs: update its gateways and workers")
 
 
 def _choose_java(assignment: Assignment, runtimes: Runtimes, warnings: list[str]) -> JavaSettings:
