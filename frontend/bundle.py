@@ -24,9 +24,8 @@ from frontend.packages import (
 from frontend.pages import bundle_pages
 
 OUTPUT = HERE.parent / "cluster" / "gateway" / "pages" / "bundle"
-SCRIPT = "libraries.js"
 LICENCES = "licences.txt"
-ENTRIES = (HERE / SCRIPT, HERE / "katex.js", HERE / "dagre.js")
+ENTRIES = (HERE / "libraries.js", HERE / "katex.js", HERE / "dagre.js")
 PAGE_PACKAGES = ("gateway", "teaching/exercise_server")
 TARGETS = "safari16.4,firefox115,chrome117"
 
@@ -64,23 +63,23 @@ def build(output: Path = OUTPUT) -> None:
     sources = list_sources()
     inputs = (LOCK, *ENTRIES, Path(__file__), HERE / "pages.py", *sources)
     digest = hashlib.sha256(b"".join(file.name.encode() + file.read_bytes() for file in inputs))
-    stamp = f"/* Inputs: {digest.hexdigest()} */\n".encode()
-    script = output / SCRIPT
-    if script.is_file() and script.read_bytes().startswith(stamp):
+    stamp = f"Inputs: {digest.hexdigest()}\n".encode()
+    stamped = output / LICENCES
+    if stamped.is_file() and stamped.read_bytes().endswith(stamp):
         return
     try:
         contents = _bundle(sources)
     except (BuildError, OSError):
         shutil.rmtree(output, ignore_errors=True)  # outdated bundles would hide the sources
         raise
-    script.unlink(missing_ok=True)
-    for file in output.glob("*/[!.]*"):
-        if file.relative_to(output).as_posix() not in contents:
+    stamped.unlink(missing_ok=True)
+    for file in output.rglob("[!.]*"):
+        if file.is_file() and file.relative_to(output).as_posix() not in contents:
             file.unlink(missing_ok=True)
-    libraries = contents.pop(SCRIPT)
+    licences = contents.pop(LICENCES)
     for name, content in contents.items():
         write_atomically(output / name, content.encode())
-    write_atomically(script, stamp + libraries.encode())  # last, as it marks the bundles as complete
+    write_atomically(stamped, f"{licences}\n".encode() + stamp)  # last, as it marks the bundles as complete
 
 
 def _bundle(sources: Mapping[Path, str]) -> dict[str, str]:
@@ -101,7 +100,6 @@ def _bundle(sources: Mapping[Path, str]) -> dict[str, str]:
         folders = {file.name: package for file, package in sources.items()}
         return {
             LICENCES: _licences(packages, directory),
-            SCRIPT: bundle(SCRIPT),  # for the unbundled pages of earlier releases, during an update
             **on_demand,
             **{f"{folders[name]}/{name}": content for name, content in pages.items()},
         }

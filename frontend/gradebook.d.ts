@@ -34,9 +34,6 @@ interface TeacherPage {
   owner?: import("../cluster/teaching/exercise_server/pages/owner.js").Owner;
   view: TeacherView;
   createEditor(parent: HTMLElement, hooks: EditorHooks): Editor;
-  /** Comes from the page's entry, which alone may import a module that release 0.8.0 lacks. */
-  giveExtraTime?: typeof import("../cluster/teaching/exercise_server/pages/extra-time.js").giveExtraTime;
-  warnOfLoopback?: typeof import("../cluster/teaching/exercise_server/pages/student-links.js").warnOfLoopback;
   /** Show another screen; with `replace`, without a new entry in the browser's history. */
   go(place: Place, replace?: boolean): void;
   refresh(): Promise<void>;

@@ -1,4 +1,4 @@
-// The entry point of the bundle: everything that the web page takes from npm packages, except KaTeX and dagre.
+// Everything that the pages take from npm packages, except KaTeX and dagre. It exists only inside their bundles.
 
 export {
   acceptCompletion,

@@ -79,7 +79,7 @@ interface SourceLink {
 
 /** A message of the compiler, or a hint that is shown like one. */
 interface EditorDiagnostic extends Diagnostic, Partial<Pick<SourceDiagnostic, "end_line" | "end_column" | "imports">> {
-  /** A release of the cluster with which the error would not occur. */
+  /** A Java release of the cluster with which the error would not occur. */
   java?: number;
 }
 
@@ -99,7 +99,7 @@ type RunEvent =
   | { type: "output"; stream: "stdout" | "stderr"; text?: string; base64?: string }
   | { type: "waiting"; input_bytes: number }
   | { type: "restarted"; reason?: string }
-  | ({ type: "frame"; key_locations?: boolean } & ScreenFrame)
+  | ({ type: "frame" } & ScreenFrame)
   | { type: "input_unavailable" }
   | { type: "waiting_for_capacity" };
 

@@ -269,25 +269,13 @@ def test_a_program_without_swing_asks_for_no_display_and_loads_no_desktop(page):
     assert not page.script("return performance.getEntries().some(one => one.name.includes('/windows'))")
 
 
-def test_a_run_is_repeated_without_a_display_if_no_worker_has_one(page, gateway):
-    problem = {"status": 503, "title": "", "detail": "", "verdict": "no_worker"}
-    gateway.send({"type": "error", "problem": problem})
-    page.until(lambda: len(gateway.list_received("start")) == 2, "the run is repeated")
-    starts = gateway.list_received("start")
-    assert [each["request"].get("display") for each in starts] == ["windows", None]
-    assert [each.get("live_windows") for each in starts] == [True, None]
-
-
-def test_key_locations_are_sent_only_to_a_gateway_that_takes_them(page, gateway):
+def test_key_events_have_their_locations(page, gateway):
     gateway.show(MAIN)
     press = "root.activeElement.dispatchEvent(new KeyboardEvent('keydown', arguments[0]))"
     right_shift = {"key": "Shift", "code": "ShiftRight", "location": 2}
     page.script(press, right_shift)
-    assert "location" not in gateway.list_received("window_events")[-1]["events"][0]
-    gateway.send(gateway.build_frame((MAIN,), ()) | {"key_locations": True})
-    page.script(press, right_shift)
     page.script(press, {"key": "4", "code": "Numpad4", "location": 3})
-    assert [event.location for event in gateway.list_events("key_down")] == [1, 3, 4]
+    assert [event.location for event in gateway.list_events("key_down")] == [3, 4]
 
 
 def test_a_scaled_window_is_offered_its_whole_size_on_a_laptop(page, gateway):
@@ -317,13 +305,13 @@ def test_a_maximised_frame_gets_the_room_or_on_request_its_screen(page, gateway)
     wait_for_size(1280, 1024)
 
 
-@pytest.mark.parametrize("cause", ["old gateway", "second press"])
+@pytest.mark.parametrize("cause", ["error", "second press"])
 def test_a_stop_without_a_result_says_that_files_are_not_returned(page, gateway, cause):
     gateway.send({"type": "compiled", "hints": [{"message": "No sound."}]})
     page.click("Stop")
     page.script("root.querySelector('#run').dispatchEvent(new MouseEvent('click', {detail: 2}))")
     assert page.text("#verdict") == "Stopping", "a double click is one press"
-    if cause == "old gateway":
+    if cause == "error":
         gateway.send({"type": "error", "problem": {"status": 422, "title": "", "detail": ""}})
     else:
         page.click("Stop")

@@ -241,12 +241,12 @@ def test_a_draft_that_release_0_4_0_left_in_the_browser_is_kept(browser, url, ha
 
 
 @pytest.mark.lengthy
-def test_a_gateway_without_drafts_and_a_lost_response_cause_retries_and_no_question(browser, url):
+def test_an_unavailable_gateway_and_a_lost_response_cause_retries_and_no_question(browser, url):
     student = Student(url)
     page = ExercisePage.open(browser, student.link)
-    intercept(page, "() => Response.json({detail: 'no such path'}, {status: 404})")
+    intercept(page, "() => Response.json({detail: 'the gateway stops'}, {status: 503})")
     page.paste(write_code("first"))
-    page.wait_for("#draft-bar", "The server is being updated. Only this browser has your latest changes.")
+    page.wait_for("#draft-bar", "Only this browser has your latest changes.")
     intercept(page, "(send) => send().then(() => Promise.reject(new TypeError('the response was lost')))")
     dispatch(page, "online")
     page.until(lambda: student.read_code() == write_code("first"), "the gateway has stored it")

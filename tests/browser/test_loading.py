@@ -1,13 +1,14 @@
-"""How the pages load: bundled and cached, without bundles, beside an earlier release, and in old browsers."""
+"""How the pages load: bundled and cached, without bundles, beside the last release, and in old browsers."""
 
 from __future__ import annotations
 
 import contextlib
 import http.client
 import mimetypes
+import subprocess
+import sys
 import threading
 import uuid
-import zlib
 from collections.abc import Callable, Iterator
 from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
 from pathlib import Path
@@ -22,7 +23,7 @@ from cluster.client import Client
 from frontend import bundle
 from tests.browser.pages import ExercisePage, Playground, View, list_errors
 from tests.support.exercise_world import build_version
-from tests.support.releases import RELEASES, source_of
+from tests.support.releases import LAST, RELEASES, source_of
 
 BROWSERS = "at least Safari 16.4, Firefox 115 or Chrome 117"
 PAGES = ["", "dashboard", "teach", f"exercises/{'0' * 32}", f"courses/{'0' * 32}"]
@@ -104,25 +105,28 @@ def test_an_exercise_takes_one_script_and_the_next_visit_has_it_cached(browser, 
     assert list_requests(page) == ["student", "draft", "1", "diagnostics"]
 
 
+@pytest.fixture(scope="module")
+def last_bundles(tmp_path_factory) -> list[Path]:
+    """The bundled pages of the last release."""
+    output = tmp_path_factory.mktemp("bundles")
+    build = "import pathlib, sys, frontend.bundle; frontend.bundle.build(pathlib.Path(sys.argv[1]))"
+    subprocess.run([sys.executable, "-c", build, output], cwd=source_of(RELEASES[LAST]), check=True)
+    return list(output.rglob("*.*"))
+
+
 @pytest.mark.parametrize(
-    ("old_names", "parity"),
-    [({"exercise.html"}, 0), ({"exercise.js"}, 0), ({"exercise.html", "exercise.js"}, 1)],
-    ids=["old page", "old script", "both old"],
+    "names",
+    [{"exercise.html"}, {"exercise.js"}, {"exercise.html", "exercise.js"}],
+    ids=["page", "script", "both"],
 )
-def test_an_exercise_loads_while_an_unbundled_release_serves_half_of_its_files(
-    browser, url, link, old_names, parity
+def test_an_exercise_works_while_the_last_release_serves_some_of_its_files(
+    browser, url, link, last_bundles, names
 ):
-    files = list(source_of(RELEASES["0.8.0"]).glob("cluster/*/pages/**/*.*"))
-    files.append(bundle.OUTPUT / bundle.SCRIPT)
-
-    def is_old(name: str) -> bool:
-        if name in {"exercise.html", "exercise.js"}:
-            return name in old_names
-        return zlib.crc32(name.encode()) % 2 == parity
-
-    with balance(url, files, is_old) as balancer:
+    with balance(url, last_bundles, names.__contains__) as balancer:
         page = ExercisePage.open(browser, balancer + link)
         assert page.code()
+        page.click("Submit")
+        page.get("#attempts li")
 
 
 @pytest.mark.lengthy

@@ -104,7 +104,7 @@ def test_the_default_libraries_work():
 def test_the_image_has_the_libraries_of_the_web_page() -> None:
     listing = "ls /opt/javacluster/lib/*/site-packages/cluster/gateway/pages/bundle"
     files = podman("run", "--rm", *CONFINED, IMAGE, "sh", "-c", listing)
-    libraries = {"dagre.js", "katex.css", "katex.js", "libraries.js", "licences.txt"}
+    libraries = {"dagre.js", "katex.css", "katex.js", "licences.txt"}
     assert set(files.split()) == {*libraries, "exercise_server", "gateway"}
 
 

@@ -43,10 +43,6 @@ export class Connection {
   #sent = 0;
   #started = false;
   #stopped = false;
-  #takesKeyLocations = false;
-  /** Whether the last request had `copy_of`, and whether a gateway has refused such a request. */
-  #hasCopies = false;
-  #refusesCopies = false;
 
   /**
    * @param {import("./gateway.js").Gateway} gateway
@@ -114,51 +110,28 @@ export class Connection {
     const withFiles = { ...request, return_files: true };
     const end = await this.#connect(withFiles);
     if (end && this.#stopped) return end;
-    const simpler = end && this.#simplify(request, end);
-    if (simpler) return this.#tryRun(simpler);
-    const oldWorkers = this.#lacksWorker(end);
-    if (end && !oldWorkers) return end;
+    if (end) return this.#mayLackReplays(request, end) ? this.#tryRun(omitReplay(request)) : end;
     this.#socket = null;
     this.#listener({ type: "input_unavailable" });
-    return this.#tryPost(oldWorkers ? request : withFiles);
+    return this.#tryPost(withFiles);
   }
 
   /** @type {(body: object) => Promise<RunEnd>} */
   async #tryPost(body) {
     const end = await this.#fetch(body);
-    const simpler = this.#simplify(body, end);
-    return simpler ? this.#tryPost(simpler) : end;
+    return this.#mayLackReplays(body, end) ? this.#tryPost(omitReplay(body)) : end;
   }
 
   /** @type {(request: object) => object} */
   #encode(request) {
     const adapted = this.#gateway.adapt(request);
-    const shorter = this.#refusesCopies || this.#gateway.restricted ? null : referToOriginals(adapted);
-    this.#hasCopies = shorter !== null;
-    return shorter ?? adapted;
+    return this.#gateway.restricted ? adapted : (referToOriginals(adapted) ?? adapted);
   }
 
-  /** Return a request without a feature that the nodes may lack; null if no such retry can help.
-   * @type {(request: RunFields, end: RunEnd) => RunFields | null} */
-  #simplify(request, end) {
-    if (this.#hasCopies && end.type === "error" && end.problem.status === 422) {
-      this.#refusesCopies = true;
-      return request;
-    }
-    if (this.#mayLackReplays(request, end)) return omitReplay(request);
-    return request.display && this.#lacksWorker(end) ? { ...request, display: undefined } : null;
-  }
-
-  /** @param {RunEnd | null} end */
-  #lacksWorker(end) {
-    return end?.type === "error" && end.problem.verdict === "no_worker" && !this.#started;
-  }
-
-  /** Some workers refuse a seed or `typed_input`. The program then runs without, and Step says if its run differs.
+  /** Some JDKs can't take a seed or `typed_input`. The program then runs without, and Step says if its run differs.
    * @type {(request: ReplayFields, end: RunEnd) => boolean} */
   #mayLackReplays({ seed, trace }, end) {
-    const isRefused =
-      end.type === "error" && ["no_worker", "internal_error"].includes(end.problem.verdict ?? "");
+    const isRefused = end.type === "error" && end.problem.verdict === "internal_error";
     return (seed !== undefined || Boolean(trace?.typed_input)) && isRefused && !this.#started;
   }
 
@@ -206,10 +179,7 @@ export class Connection {
 
   /** @param {WindowEvent[]} events */
   sendWindowEvents(events) {
-    const accepted = this.#takesKeyLocations
-      ? events
-      : events.map((event) => ({ ...event, location: undefined }));
-    this.#send({ type: "window_events", events: accepted });
+    this.#send({ type: "window_events", events });
   }
 
   /** @param {number} number */
@@ -265,7 +235,6 @@ export class Connection {
         const event = JSON.parse(data);
         if (event.type === "result" || event.type === "error") return resolve(event);
         if (event.type === "compiled") this.#started = true;
-        if (event.type === "frame") this.#takesKeyLocations = Boolean(event.key_locations);
         if (event.type === "restarted") {
           this.#sent = 0;
           if (request.stdin) this.endInput();

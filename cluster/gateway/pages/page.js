@@ -32,7 +32,7 @@ const assigned = framedLink ? await fromFragment(location.hash).catch(() => null
 // The header's links would drop the frame's own, and with it the student's work.
 if (framedLink) document.querySelector("nav")?.style.setProperty("visibility", "hidden");
 const saved = new PageProjects(framedLink);
-/** Up to release 0.8.0, all frames saved their work among these projects. */
+/** A frame with its own projects can also open those of the gateway's page. */
 const commonProjects = framedLink ? new PageProjects("").listAll() : [];
 const originals = [...(assigned ? [assigned.project] : []), ...Object.values(EXAMPLES), BLANK];
 const playground = new Playground({ parent, gateway, saved, originals, createEditor });

@@ -11,6 +11,7 @@ import {
   publicTypes,
 } from "./java-text.js";
 import { inModule, isForTests, isIn, isLibrary, isStrayJar, makeLayout, onClassPath } from "./layout.js";
+import { migrateProject } from "./migrations.js";
 import { formatSize, fromBase64, offsetOf } from "./text.js";
 
 export const FILES_MAX = 500;
@@ -44,12 +45,11 @@ export function describeLargest(files) {
   return `The largest files: ${largest.map(({ name, size }) => `${name} (${formatSize(size)})`).join(", ")}`;
 }
 
-/** Validate a stored or shared project. Release 0.2.1 stored one text as `source`.
+/** Validate a stored or shared project.
  * @type {(value: any) => Project} */
 export function parseProject(value) {
-  const source = String(value.source ?? "");
   /** @type {any[]} */
-  const listed = value.files ?? [{ name: fileNameFor(source), text: source }];
+  const listed = migrateProject(value).files;
   if (!listed.length || listed.length > FILES_MAX) throw new Error(`a project has 1 to ${FILES_MAX} files`);
   /** @type {ProjectFile[]} */
   const files = listed.map(({ name, text, base64, access }) => ({
@@ -146,7 +146,7 @@ export function namelessSource(files) {
   return sources.length === 1 && publicTypes(sources[0].text).length > 1 ? sources[0] : null;
 }
 
-/** Return the field `java`. Only a program without `main` allows bare statements: old gateways refuse them.
+/** Return the field `java`. Bare statements can only be in a program without `main`.
  * @type {(project: Project, allowsStatements?: boolean) => object} */
 export function javaField({ java, files }, allowsStatements = true) {
   const statements = allowsStatements && !files.some((file) => isSource(file) && hasEntryPoint(file.text));

@@ -272,8 +272,7 @@ export class Runner extends EventTarget {
       this.#connection === connection &&
       ["Connecting", "Compiling"].includes(this.#verdict.textContent ?? "");
     let note = "";
-    // During an update, gateway.js may be of an earlier release.
-    this.#gateway.explainWait?.(isWaiting, (text) => {
+    this.#gateway.explainWait(isWaiting, (text) => {
       note = text;
       this.#showMessage([text]);
       this.#announce(text);
@@ -622,8 +621,7 @@ export class Runner extends EventTarget {
       evident ? "" : readMessage(result),
       ...(tests.length ? listIgnoredTests(diagnostics) : []),
       ...hints.map((hint) => drawHint(hint, this.#workspace, () => this.start(action, choice))),
-      // A gateway of an earlier release has only `hint`.
-      !hints.some(explainsFailure) && (result.hint || explainFailure(result, files)),
+      !hints.some(explainsFailure) && explainFailure(result, files),
       lacksInput &&
         this.#inputUnavailable &&
         "Typing into a running program is not available here. Use “Arguments and input”.",

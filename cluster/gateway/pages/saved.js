@@ -1,5 +1,6 @@
 // Saved projects: the current one, and those that an example, a link or a folder replaced.
 
+import { listKeys } from "./migrations.js";
 import { contentOf, isSource, isVisible, listMissing, parseProject } from "./project.js";
 import { read, write } from "./storage.js";
 
@@ -47,7 +48,6 @@ export class SavedProjects {
    * @type {string[]} */
   omitted = [];
   #key;
-  #ownPage;
   /** The replaced projects while they do not fit into the storage.
    * @type {Project[] | null} */
   #unsaved = null;
@@ -55,10 +55,9 @@ export class SavedProjects {
    * @type {string | null} */
   #own = null;
 
-  /** @param {string} key empty on the gateway's own page, which also reads the keys of release 0.2.1 */
+  /** @param {string} key empty on the gateway's own page */
   constructor(key) {
     this.#key = `javacluster:project${key}`;
-    this.#ownPage = !key;
   }
 
   /** The JSON from which `load` has just read its project. */
@@ -68,7 +67,7 @@ export class SavedProjects {
 
   /** A reload gives each tab its own project; a new tab gets the one that was changed last. */
   load() {
-    for (const key of this.#ownPage ? [this.#key, "program"] : [this.#key]) {
+    for (const key of listKeys(this.#key)) {
       this.#own = read("sessionStorage", key) ?? read("localStorage", key);
       const project = decode(this.#own, parseProject);
       if (project) return project;
@@ -115,9 +114,8 @@ export class SavedProjects {
   /** List the replaced projects that differ from this one, oldest first.
    * @param {Project} current */
   replaced(current) {
-    const text =
-      read("localStorage", `${this.#key}:replaced`) ??
-      (this.#ownPage ? read("localStorage", "replaced") : null);
+    const texts = listKeys(`${this.#key}:replaced`).map((key) => read("localStorage", key));
+    const text = texts.find((each) => each !== null) ?? null;
     /** @type {Project[]} */
     const all = this.#unsaved ?? decode(text, (list) => list.map(parseProject)) ?? [];
     const content = contentOf(current);

@@ -94,7 +94,7 @@ class Page:
         self._files = dict(read_pages("cluster.gateway"))
         for package in packages:
             self._files |= read_pages(package)
-        if "libraries.js" not in self._files:  # pip hides the build's own warning
+        if "licences.txt" not in self._files:  # pip hides the build's own warning
             self._log.warn(
                 "the web page has a plain text area: its editor was not downloaded during installation. "
                 "Set NPM_CONFIG_REGISTRY to a reachable npm registry, and install again"

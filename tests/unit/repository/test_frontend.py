@@ -143,7 +143,7 @@ def test_a_private_certificate_authority_must_be_configured(registry, tmp_path):
 
 
 def test_a_failed_download_warns_and_leaves_no_outdated_bundle(registry, tmp_path, capsys):
-    packages.write_atomically(script := tmp_path / "bundle" / bundle.SCRIPT, b"from another lock file")
+    packages.write_atomically(script := tmp_path / "bundle" / bundle.LICENCES, b"from another lock file")
     bundle.build_or_warn(script.parent)
     assert "plain text area" in capsys.readouterr().err
     assert not script.exists()
@@ -158,7 +158,7 @@ def test_a_changed_source_is_bundled_again_and_an_unchanged_one_is_not(tmp_path,
 
     def bundle_source(_sources):
         built.append(source.read_text())
-        return {bundle.SCRIPT: "", f"gateway/{source.read_text()}.js": ""}
+        return {bundle.LICENCES: "", f"gateway/{source.read_text()}.js": ""}
 
     monkeypatch.setattr(bundle, "list_sources", lambda: {source: "gateway"})
     monkeypatch.setattr(bundle, "_bundle", bundle_source)

@@ -323,8 +323,7 @@ export class Assignment {
       state?.append(note);
       if (text) this.#announce(text);
     };
-    // During an update, gateway.js may be of an earlier release.
-    this.#gateway.explainWait?.(() => Boolean(state?.isConnected), show);
+    this.#gateway.explainWait(() => Boolean(state?.isConnected), show);
   }
 
   /** Show an attempt, and wait for its result for as long as it is shown.

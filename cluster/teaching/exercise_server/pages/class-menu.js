@@ -6,6 +6,7 @@ import { showDialog } from "./forms.js";
 import { OWN_URL } from "./gateway.js";
 import { formatError, formatShare } from "./grade-notes.js";
 import { drawText } from "./hints.js";
+import { warnOfLoopback } from "./student-links.js";
 
 const LISTED_MAX = 50;
 const TEXT_MAX = 200;
@@ -206,7 +207,7 @@ export class ClassMenu {
         "form",
         { method: "dialog" },
         el("p", {}, `Copy this link now, and send it to the student.${once}`),
-        this.#page.warnOfLoopback?.(course) ?? "",
+        warnOfLoopback(course),
         namesake
           ? el("p", { class: "warn" }, `The student with the ID ${namesake.id} has the same name.`)
           : "",

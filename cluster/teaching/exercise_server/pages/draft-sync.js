@@ -12,7 +12,7 @@ const TYPING_MAX_MS = 10_000;
 const STALL_MS = 10_000;
 const BACKOFF_MS = 500;
 const BACKOFF_MAX_MS = 30_000;
-/** Failures in a row that are not reported: during an update, some gateways have no drafts yet. */
+/** Failures in a row that are not reported: a gateway may be restarting. */
 const FAILURES_TOLERATED = 2;
 /** Unconfirmed revisions that are remembered. A forgotten one causes a needless question. */
 const SENT_MAX = 40;
@@ -162,10 +162,8 @@ export class DraftSync extends EventTarget {
       this.#wait(BACKOFF_MS);
       return;
     }
-    const isMissing = status === 404 || status === 405; // a gateway of release 0.4.0
-    const mayPass = isMissing || (error instanceof GatewayError && error.transient);
-    if (!mayPass || this.#failures >= FAILURES_TOLERATED)
-      this.failure = isMissing ? "the server is being updated" : messageOf(error);
+    const mayPass = error instanceof GatewayError && error.transient;
+    if (!mayPass || this.#failures >= FAILURES_TOLERATED) this.failure = messageOf(error);
     this.#wait(Math.min(BACKOFF_MS * 2 ** this.#failures, BACKOFF_MAX_MS) * (1 + Math.random() / 2));
     this.#failures += 1;
   }

@@ -4,9 +4,9 @@
 import { digest } from "./digest.js";
 import { BLANK } from "./examples.js";
 import { packageOf } from "./java-text.js";
+import { migrateOrigin } from "./migrations.js";
 import { baseName, isSource, parseProject } from "./project.js";
 import { SavedProjects } from "./saved.js";
-import { read } from "./storage.js";
 
 /** @param {{name: string, text: string}} file */
 const identify = ({ name, text }) => `${packageOf(text)}/${baseName(name)}`;
@@ -91,8 +91,7 @@ export class Drafts extends SavedProjects {
     const project = super.load();
     if (!project) return null;
     this.isStored = true;
-    /** @type {DraftOrigin} */
-    const origin = JSON.parse(this.record ?? "{}").origin ?? this.#guessOrigin();
+    const origin = migrateOrigin(JSON.parse(this.record ?? "{}"), this.#link.owner, this.#digestStarter());
     // After a restore, the numbers of lost attempts are used again.
     this.origin = { ...origin, attempt: Math.min(origin.attempt, this.#latestAttempt) };
     return this.complete(project);
@@ -145,13 +144,6 @@ export class Drafts extends SavedProjects {
 
   #digestStarter() {
     return Object.fromEntries(this.#starter.map((file) => [file.name, digestFile(file)]));
-  }
-
-  /** Release 0.4.0 has stored only the names of the starter files that a draft had seen. */
-  #guessOrigin() {
-    const names = read("localStorage", `javacluster:starter:${this.#link.owner}`)?.split("\n");
-    const known = Object.entries(this.#digestStarter()).filter(([name]) => names?.includes(name) ?? true);
-    return { base: "", sent: [], attempt: 0, version: 0, starter: Object.fromEntries(known) };
   }
 }
 

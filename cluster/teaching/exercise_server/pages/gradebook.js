@@ -4,6 +4,7 @@ import { editRules } from "./corrections.js";
 import { exportMenu } from "./csv.js";
 import { Notice } from "./dialogs.js";
 import { button, el, icon, keepFocus } from "./dom.js";
+import { giveExtraTime } from "./extra-time.js";
 import {
   drawFacts,
   findLateEnd,
@@ -90,7 +91,7 @@ export class GradebookScreen {
       owner?.limits ? button({}, () => owner.edit(id), "Edit") : "",
       owner ? button({}, () => owner.showLinks(id), "Links") : "",
       button({}, () => this.#editRules(), "Rules"),
-      page.giveExtraTime ? button({}, () => this.#giveExtraTime(), "Extra time") : "",
+      button({}, () => this.#giveExtraTime(), "Extra time"),
       button({}, () => this.#reviewRegrade(), "Regrade"),
       exportMenu(loadExport, this.#notice),
       el("span", { class: "gap" }),
@@ -267,8 +268,7 @@ export class GradebookScreen {
   }
 
   #giveExtraTime() {
-    const dialog = this.#page.giveExtraTime?.(this.#page, this.#place.exercise ?? "", this.table.listed);
-    if (dialog) this.#finish(dialog);
+    this.#finish(giveExtraTime(this.#page, this.#place.exercise ?? "", this.table.listed));
   }
 
   #reviewRegrade() {

@@ -20,7 +20,7 @@ import { count } from "./text.js";
 /** @param {StudentView} view */
 export function drawRules({ rules, student, attempts_left: left, points_max, grade, comment, history }) {
   const allowed = left === null ? "Any number" : `${left} of ${rules.attempts} left`;
-  const change = history?.at(-1); // a gateway of an earlier release sends none
+  const change = history?.at(-1);
   return drawFacts([
     grade ? ["Your grade", describeGrade(grade)] : ["Points", formatPoints(points_max)],
     [

@@ -14,9 +14,6 @@ const describeFiles = (project) =>
 /** Dispatches `submission` on the workspace when the code's state changes. The detail is `submitted` for the code of
  * the latest attempt, `unsubmitted` for other work, and else empty. */
 export class SubmissionReminder extends EventTarget {
-  /** Only assignment.js of release 0.8.0 uses these two. */
-  tag = "";
-  warn = () => "";
   #gateway;
   #playground;
   #drafts;

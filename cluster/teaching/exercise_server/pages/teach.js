@@ -5,7 +5,6 @@ import { addAnnouncer } from "./announcer.js";
 import { requireBrowser } from "./browser.js";
 import { drawSizeMenu } from "./code-size.js";
 import { $, button, el } from "./dom.js";
-import { giveExtraTime } from "./extra-time.js";
 import { OWN_URL } from "./gateway.js";
 import { formatDate, formatError } from "./grade-notes.js";
 import { GradebookScreen } from "./gradebook.js";
@@ -19,7 +18,6 @@ import { Owner } from "./owner.js";
 import { ReviewScreen } from "./review.js";
 import { drawTokenForm } from "./start-screen.js";
 import { GatewayError } from "./student.js";
-import { warnOfLoopback } from "./student-links.js";
 import { TermScreen } from "./term.js";
 import { TokenGateway } from "./token-gateway.js";
 
@@ -59,8 +57,6 @@ function showFailure(error, retry) {
 class Router {
   root = root;
   createEditor = createEditor;
-  giveExtraTime = giveExtraTime;
-  warnOfLoopback = warnOfLoopback;
   /** @type {Place} */
   #place = {};
   /** @type {TeacherScreen | undefined} */

@@ -120,7 +120,7 @@ def test_methods_and_addresses(gateway: Gateway, method: str, path: str, status:
         assert header(response, "Content-Type") == "application/problem+json"
 
 
-@pytest.mark.parametrize(("files", "warnings"), [({}, 1), ({"libraries.js": b""}, 0)])
+@pytest.mark.parametrize(("files", "warnings"), [({}, 1), ({"licences.txt": b""}, 0)])
 def test_a_gateway_without_the_editor_logs_a_warning(monkeypatch, files, warnings):
     monkeypatch.setattr(assets, "read_pages", lambda _package: files)
     with capturedLogs() as events:
