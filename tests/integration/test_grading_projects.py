@@ -15,7 +15,7 @@ from cluster.cli import main
 from cluster.projects import resolver
 from tests.support.grading_files import made
 from tests.support.maven import offline_maven
-from tests.support.releases import RELEASES, source_of
+from tests.support.releases import LAST, RELEASES, source_of
 
 POM = """<project><dependencies><dependency><groupId>commons-io</groupId><artifactId>commons-io</artifactId>
 <version>debian</version></dependency></dependencies></project>"""
@@ -101,9 +101,9 @@ def test_a_data_file_that_fits_a_request_only_once_is_no_obstacle(arguments, tmp
 
 
 @pytest.mark.lengthy
-@pytest.mark.parametrize("release", ["0.2.1", "0.3.0"])
-def test_a_results_folder_of_an_earlier_release_opens_and_is_regraded(arguments, tmp_path, release):
-    """They let a submission's `Math` hide the JDK's, so they cached a pass for the wrong submission."""
+@pytest.mark.parametrize(("release", "cached"), [("0.2.1", "10"), ("0.3.0", "10"), (LAST, "0")])
+def test_a_results_folder_of_an_earlier_release_opens_and_is_regraded(arguments, tmp_path, release, cached):
+    """Early releases let a submission's `Math` hide the JDK's, and cached a pass for it."""
     test = source_of_test("assert Math.abs(Names.type.length() - 3) == 0;").replace("NamesTest", "NoMathTest")
     math = "class Math { static int abs(int n) { return 0; } }"
     files = {
@@ -122,7 +122,7 @@ def test_a_results_folder_of_an_earlier_release_opens_and_is_regraded(arguments,
         check=False,
     )
     assert old.returncode == 0, old.stderr
-    assert read_points() == {"Ann Lee": "10", "Bo Kim": "10"}
+    assert read_points() == {"Ann Lee": "10", "Bo Kim": cached}
     folder = made(tmp_path / "task-results", **{"Bo Kim/notes.txt": "the teacher's own"})
     before = set(folder.rglob("*"))
 

@@ -71,7 +71,7 @@ def test_an_input_beside_calls_is_not_ignored_silently(read_task):
 @pytest.mark.parametrize(
     ("files", "settings"), [({}, "tests: [{stdin: a}]"), ({**PAIR, "input2.txt": ""}, "")]
 )
-def test_what_earlier_releases_graded_keeps_its_meaning_with_a_warning(read_task, files, settings):
+def test_the_solution_defines_no_output_unasked_and_a_warning_offers_it(read_task, files, settings):
     assignment = read_task(SOLUTION | files, settings)
     assert len(assignment.cases) == 1
     assert list_derived(assignment) == []

@@ -40,7 +40,7 @@ def test_keys_of_assignment_yml_give_the_same_version_as_the_options(url, tmp_pa
     )
     by_keys, _ = prepare_version(tmp_path, Client(url).grade, shown=["b.csv"])
     assert [file.name for file in by_keys.files] == ["Bank.java", "a.csv", "b.csv"]
-    assert encode_version(by_keys) == encode_version(by_options), "a gateway of 0.9.0 must read it"
+    assert encode_version(by_keys) == encode_version(by_options)
 
 
 def test_a_zip_file_gives_the_same_version_and_grade_as_its_folder(url, tmp_path):

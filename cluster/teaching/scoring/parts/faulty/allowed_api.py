@@ -70,7 +70,7 @@ _REFUSED = {
 
 _PATTERNS = {word: re.compile(rf"(?<![\w$])(?:{names})(?![\w$])", re.X) for word, names in _REFUSED.items()}
 _UNUSUAL = re.compile(r"[^\t\n\f\r -~]")
-_IGNORABLE = frozenset({"Cc", "Cf"})
+_DROPPED_CATEGORIES = frozenset({"Cc", "Cf"})
 """Categories of the characters that javac drops from identifiers (JLS 3.8)."""
 
 
@@ -88,7 +88,7 @@ def find_refused(source: str, words: frozenset[str]) -> Iterator[tuple[int, str]
     code = blank_tokens(source).removeprefix("\ufeff").removesuffix("\x1a")
     found: dict[str, int] = {}
     for character in _UNUSUAL.finditer(code):
-        if unicodedata.category(character[0]) in _IGNORABLE:
+        if unicodedata.category(character[0]) in _DROPPED_CATEGORIES:
             found[f"the invisible character U+{ord(character[0]):04X}"] = character.start()
             break
     for word, pattern in _PATTERNS.items():

@@ -52,7 +52,7 @@ def test_the_command_names_the_remedy_once_and_last_and_exits_with_78(command, t
 def test_publish_only_warns_of_a_dependency_that_no_test_reaches(url, tmp_path, files):
     version, warnings = Client(url).prepare_exercise(made(tmp_path / "task", **UNRESOLVED, **files))
     assert any("imports the unresolved dependency gets no grade" in warning for warning in warnings)
-    assert b"unresolved_groups" not in encode_version(version)  # gateways of 0.4.0 lack the field
+    assert b"unresolved_groups" not in encode_version(version)
 
 
 @pytest.mark.parametrize(

@@ -100,7 +100,7 @@ KINDS = {
         is_complete=True,
     ),
     "cases": course(create(cases=CASES)),
-    "cases on an old gateway": course(create("share_jvm: false\ncompare: exact", cases=CASES[:1])),
+    "cases without a shared JVM": course(create("share_jvm: false\ncompare: exact", cases=CASES[:1])),
     "cases with options": course(
         create(
             f"{LIMITS}main_class: Bank\nstop: true\nshare_jvm: false\ncompare: {{absolute: 0.5}}",

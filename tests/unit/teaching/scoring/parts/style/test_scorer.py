@@ -235,8 +235,8 @@ def test_points_follow_the_report_and_only_if_the_assignment_gives_some(prepare,
 
 @pytest.mark.parametrize(
     "problem",
-    [None, JobFailure('there is no field "jars"', 422), JobFailure("too high", 422, "$.limits.cpu_s")],
-    ids=["upload", "old gateway", "limit"],
+    [None, JobFailure("too large", 413), JobFailure("too high", 422, "$.limits.cpu_s")],
+    ids=["upload", "size", "limit"],
 )
 def test_a_gateway_that_refuses_the_job_stops_only_style(prepare, problem):
     assignment, environment = prepare({})
