@@ -82,6 +82,10 @@ class StorageError(EnvironmentFault):
     """The durable record (N4), or another file of a node or local cluster, can't be read or written."""
 
 
+class UpdateIncomplete(ClusterError):
+    """The job store can't take some data before the last release is locked out; the text has the remedy."""
+
+
 class ProtocolError(ClusterError):
     """Abstract base: raise one of its two subclasses, which say which side broke the protocol."""
 

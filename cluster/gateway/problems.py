@@ -10,7 +10,14 @@ import attrs
 import msgspec
 
 from cluster.api.schemas import Problem
-from cluster.errors import ClusterError, JobError, ProblemCode, RemoteProtocolError, Unavailable
+from cluster.errors import (
+    ClusterError,
+    JobError,
+    ProblemCode,
+    RemoteProtocolError,
+    Unavailable,
+    UpdateIncomplete,
+)
 
 TEXT = "text/plain; charset=utf-8"
 JSON = "application/json"
@@ -18,6 +25,7 @@ PROBLEM = "application/problem+json"
 RETRY_AFTER_MAX_S = 60
 STATUS_OF_ERROR: tuple[tuple[type[ClusterError], HTTPStatus], ...] = (
     (JobError, HTTPStatus.BAD_REQUEST),
+    (UpdateIncomplete, HTTPStatus.CONFLICT),
     (Unavailable, HTTPStatus.SERVICE_UNAVAILABLE),
     (RemoteProtocolError, HTTPStatus.BAD_GATEWAY),
     (ClusterError, HTTPStatus.INTERNAL_SERVER_ERROR),

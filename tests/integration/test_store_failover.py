@@ -7,9 +7,9 @@ import psycopg
 
 from tests.support.ports import free_base_port
 from tests.support.postgres import needed, running
-from tests.support.releases import RELEASES, ROOT, source_of
+from tests.support.releases import LAST, RELEASES, ROOT, source_of
 from tests.support.simulated_cluster import simulated_cluster
-from tests.support.store_load import call, survive
+from tests.support.store_load import survive
 from tests.support.waiting import eventually
 
 pytestmark = needed
@@ -23,7 +23,7 @@ def query(server, statement):
         return [value for (value,) in admin.execute(statement)]
 
 
-def test_failover_under_load_fails_no_request_and_loses_nothing_beside_a_gateway_of_0_7_0():
+def test_failover_under_load_fails_no_request_and_loses_nothing_beside_the_last_release():
     with running() as primary, running(primary) as standby:
         primary.run(
             "psql", "-c", "ALTER SYSTEM SET synchronous_standby_names = '*'", "-c", "SELECT pg_reload_conf()"
@@ -39,11 +39,9 @@ def test_failover_under_load_fails_no_request_and_loses_nothing_beside_a_gateway
             wait_for_progress()
 
         database = f"host={primary.folder},{standby.folder} dbname=postgres user=jobs"
-        trees = [ROOT, ROOT, source_of(RELEASES["0.7.0"])]
+        trees = [ROOT, ROOT, source_of(RELEASES[LAST])]
         with simulated_cluster(free_base_port(), trees, database, store_wait_s=50) as gateways:
             addresses = [gateway.address for gateway in gateways]
-            for address in addresses:  # release 0.7.0 refuses students until it has read the store
-                asyncio.run(call(address, "/v1/exercises"))
             jobs = asyncio.run(
                 survive(addresses, fail_over, students=STUDENTS, job_clients=6, period_s=1, label="load")
             )

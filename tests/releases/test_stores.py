@@ -22,6 +22,7 @@ from tests.releases.differential.release import Release
 from tests.releases.stores import (
     archive,
     inferred_fields,
+    kept_files,
     output_files,
     output_tests,
     punctual_drafts,
@@ -35,6 +36,7 @@ from tests.releases.stores.record import (
     EXERCISES,
     FIRST_WITH_ARCHIVES,
     FIRST_WITH_INFERRED_FIELDS,
+    FIRST_WITH_KEPT_FILES,
     FIRST_WITH_PUNCTUAL_DRAFTS,
     FIRST_WITH_WINDOWS,
     HERE,
@@ -49,16 +51,17 @@ from tests.support.prepared import java_settings
 from tests.support.releases import LAST, RELEASES, ROOT, is_at_least, source_of
 
 DECODERS = {
-    "0.4.0": "cluster.teaching.assignments.published.version",
-    "0.5.0": "cluster.teaching.scoring.published.version",
-    "0.6.0": "cluster.teaching.scoring.published.version",
-    "0.7.0": "cluster.teaching.scoring.published.version",
-    "0.8.0": "cluster.teaching.scoring.published.version",
-    "0.9.0": "cluster.teaching.scoring.published.version",
+    "0.4.0": "cluster.grading.published.version",
+    **dict.fromkeys(
+        ("0.5.0", "0.6.0", "0.7.0", "0.8.0", "0.9.0", "0.10.0"), "cluster.assessment.published.version"
+    ),
 }
 """The releases with a recorded store, and their modules with `decode_version`."""
 WITH_ARCHIVES = [version for version in DECODERS if is_at_least(version, FIRST_WITH_ARCHIVES)]
 WITH_WINDOWS = [version for version in DECODERS if is_at_least(version, FIRST_WITH_WINDOWS)]
+
+NEVER_STORED = (".rubric.environment.reports_uses = False", ".rubric.environment.forbidden_stubs = False")
+"""Fields that today's classes lack. Each release reset them before it stored a version."""
 
 MAKE_DUE = """
 UPDATE attempts SET due = 0 WHERE due IS NOT NULL;
@@ -96,6 +99,8 @@ def test_each_field_of_a_stored_exercise_has_the_value_that_its_release_read(ver
         assert rubrics["idle_program_earns_all"].idle_program_earns_all
     if is_at_least(version, FIRST_WITH_PUNCTUAL_DRAFTS):
         names.add(punctual_drafts.EXERCISE)
+    if is_at_least(version, FIRST_WITH_KEPT_FILES):
+        names.add(kept_files.EXERCISE)
     assert {name for name, _number in stored} == names
     done = subprocess.run(
         [sys.executable, "-P", HERE / "fields.py", DECODERS[version]],
@@ -107,7 +112,8 @@ def test_each_field_of_a_stored_exercise_has_the_value_that_its_release_read(ver
     )
     for (name, data), fields in zip(stored.items(), json.loads(done.stdout), strict=True):
         assert len(fields) > 100
-        assert set(fields) - set(list_fields(decode_version(data))) == set(), name
+        lost = set(fields) - set(list_fields(decode_version(data)))
+        assert {line for line in lost if not line.startswith(NEVER_STORED)} == set(), name
 
 
 def restore_sqlite(cluster, dump, changes):
@@ -382,6 +388,16 @@ def check_punctual_draft(cluster):
     assert ask(cluster, "GET", students)["students"][0]["points"] == 3
 
 
+def check_kept_files(cluster):
+    """New attempts have the exercise's locale and limits. The recorded responses have its kept files."""
+    path = f"/v1/exercises/{find_exercises(cluster)[kept_files.EXERCISE]}/students"
+    for student in ask(cluster, "GET", path)["students"]:
+        submit(cluster, student["credential"], {"Calc.java": kept_files.SOURCES[student["id"]]})
+        wait_for_results(cluster)
+        attempts = ask(cluster, "GET", "/v1/student", student["credential"])["attempts"]
+        assert {attempt["points"] for attempt in attempts} == {kept_files.POINTS[student["id"]]}
+
+
 def check_pending_windows(cluster):
     """Each pending request shows what the release stored for the same request."""
     jobs = traces.wait_for_traces(cluster)
@@ -444,6 +460,8 @@ def test_a_store_keeps_its_records_and_its_pending_work_finishes(version, store,
             check_inferred_fields(restored.cluster)
         if is_at_least(version, FIRST_WITH_PUNCTUAL_DRAFTS):
             check_punctual_draft(restored.cluster)
+        if is_at_least(version, FIRST_WITH_KEPT_FILES):
+            check_kept_files(restored.cluster)
 
 
 @pytest.mark.lengthy

@@ -76,7 +76,7 @@ def change_rules(store, name):
     execute = store.engine.execute
     course = find_course(store, name)
     offering = courses.find_offering(execute, course, name)
-    exercises.set_rules(execute, name, Rules(attempts=2))
+    exercises.set_rules(store.engine, name, Rules(attempts=2))
     exercises.pin(execute, name, None)
     exercises.set_id_column(execute, name, "id")
     courses.update(execute, course)
@@ -107,7 +107,7 @@ def grade(store, _name):
 def record_grade(store, name):
     execute = store.engine.execute
     student = find_student(store, name)
-    standings.record(execute, {student.id: standings.RecordedGrade(7.0, 10.0, "source", 1, False)})
+    standings.record(execute, {student.id: standings.RecordedGrade(7.0, 10.0, "source", 1)})
     change = GradeChange(TIME, 7.0, 10.0, "attempt", "attempt 1")
     standings.add_changes(execute, [standings.NewChange(student, 1, change)])
     outcomes = standings.encode_outcomes([standings.Outcome("tests", "first", False, True)])

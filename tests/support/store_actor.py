@@ -1,7 +1,7 @@
 """Random work of one gateway, for the model test of the store.
 
-As a script, it runs with the source of an earlier release:
-`python store_actor.py ADDRESS NODE RELEASE` waits for a line, and prints its history as JSON.
+As a script, it runs with the source of the last release:
+`python store_actor.py ADDRESS NODE` waits for a line, and prints its history as JSON.
 """
 
 import json
@@ -13,6 +13,7 @@ from cluster.config import GatewaySettings
 from cluster.gateway.store import records
 from cluster.gateway.store.postgres import PostgresEngine
 from cluster.gateway.store.postgres_connection import PostgresConnection
+from cluster.gateway.store.postgres_exercises import ExercisesEngine
 from cluster.gateway.store.store import JobStore
 from cluster.gateway.store.work_queue import StoreRequest, WorkQueue
 from cluster.wire.jobs import JobResult, Program, Source, Verdict
@@ -32,11 +33,8 @@ def perform_once(store, work):
     queue = WorkQueue(store, time.monotonic, completions.extend)
     requests = [StoreRequest(work, time.monotonic(), 120, print)]
     while not completions:
-        if hasattr(queue, "add"):
-            queue.add(requests)
-            queue.run()
-        else:  # releases up to 0.8.0
-            queue.run(requests)
+        queue.add(requests)
+        queue.run()
         requests = []
     ((_request, result),) = completions
     if hasattr(result, "raiseException"):
@@ -125,33 +123,11 @@ class Actor:
         return store.end_all([records.Ending(name, RESULT, 0) for name in names])
 
 
-class EarlierActor(Actor):
-    """A gateway of release 0.7.0, whose store takes one job at a time."""
-
-    def claim(self, store, count):
-        return [claimed.record.id for claimed in store.claim(count, 10**9, {})]
-
-    def delete(self, store, names):
-        for name in names:
-            store.delete(name, 0)
-
-    def _add_all(self, store, jobs):
-        return [store.add(job, 0, 1000, at_once=False) for job in jobs]
-
-    def _end_all(self, store, names):
-        return [store.end(name, RESULT, 0) for name in names]
-
-
-def main(address, node, release):
+def main(address, node):
     connection = PostgresConnection(address, time.monotonic, sys.stderr.write)
     store = JobStore(PostgresEngine(connection, SETTINGS, "demo", int(node)))
-    if release == "0.7.0":
-        actor = EarlierActor(int(node), store, store)
-    else:
-        from cluster.gateway.store.postgres_exercises import ExercisesEngine  # 0.7.0 lacks it
-
-        exercises = JobStore(ExercisesEngine(connection.clone(), SETTINGS, "demo", int(node)))
-        actor = Actor(int(node), store, exercises)
+    exercises = JobStore(ExercisesEngine(connection.clone(), SETTINGS, "demo", int(node)))
+    actor = Actor(int(node), store, exercises)
     print("ready", flush=True)
     sys.stdin.readline()
     print(json.dumps(actor.run()))

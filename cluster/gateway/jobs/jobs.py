@@ -13,7 +13,6 @@ from __future__ import annotations
 import hashlib
 import math
 from collections.abc import Callable, Iterable
-from functools import cache
 from typing import Protocol, TypeVar
 from weakref import WeakValueDictionary
 
@@ -106,7 +105,6 @@ class JobRequest:
         note: data to keep with the job.
         label: the client's own name for this job and others, or empty.
         callback: the URL to notify when the job ends, or empty; callback_method: the HTTP method.
-        as_earlier: turns the program into the one that release 0.2 made of the same request.
     """
 
     program: Program
@@ -117,7 +115,6 @@ class JobRequest:
     label: str = ""
     callback: str = ""
     callback_method: str = "PUT"
-    as_earlier: Callable[[Program], Program] = attrs.field(default=lambda program: program, eq=False)
 
 
 class Jobs:
@@ -321,7 +318,6 @@ class Jobs:
             label=request.label,
             callback=request.callback,
             callback_method=request.callback_method,
-            earlier_digest=cache(lambda: digest_of(request.as_earlier(program))),
         )
 
     def ahead_max(self) -> float:
@@ -533,7 +529,7 @@ def require_accepted(found: JobRecord | Rejection, job: NewJob) -> JobRecord:
     """
     if isinstance(found, Rejection):
         raise _rejection_error(found)
-    if not job.is_retry_of(found.digest):
+    if job.digest != found.digest:
         raise KeyConflict("this Idempotency-Key was used for another program: send a new one")
     if found.deleted:
         raise KeyConflict(DELETED)

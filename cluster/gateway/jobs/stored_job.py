@@ -105,7 +105,7 @@ class StoredJob:
 
 
 _FIRST_FIELDS = ("sources", "main_class", "inputs", "limits", "files")
-"""Fields of a program in release 0.1.0."""
+"""The fields that count even with their defaults."""
 _NEWER_FIELDS = tuple(
     (field.name, field.default)
     for field in msgspec.structs.fields(Program)
@@ -116,9 +116,8 @@ _NEWER_FIELDS = tuple(
 def digest_of(program: Program) -> str:
     """Return a hash of a program, from which the id of a job with a key is made.
 
-    Newer fields count only where they differ from their defaults: a client that retries its request while the
-    gateway is updated gets the same job. `assertions_off` does not count, because the request that sets it
-    was stored without it up to release 0.3.0.
+    Stored keys have these hashes, so none may change. A new field counts only where it differs from its
+    default. `assertions_off` does not count, and `return_files.optional` only if it is set.
     """
     options = msgspec.structs.replace(program.options, assertions_off=False)
     program = msgspec.structs.replace(program, options=options)
@@ -127,7 +126,6 @@ def digest_of(program: Program) -> str:
         if (value := getattr(program, name)) != default:
             fields[name] = value
     if program.return_files is not None and not program.return_files.optional:
-        # Release 0.3.0 lacks this field, but encodes the others even with their defaults.
         fields["return_files"] = msgspec.structs.asdict(program.return_files)
         del fields["return_files"]["optional"]
     # A struct's own encoding has a longer header once its class has 16 fields, even if they are omitted.

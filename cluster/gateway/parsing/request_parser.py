@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 from collections.abc import Awaitable, Callable
-from functools import partial
 from http import HTTPStatus
 from typing import Any, TypeVar
 
@@ -18,7 +17,6 @@ from cluster.gateway.auth.access import Access
 from cluster.gateway.auth.tokens import Caller
 from cluster.gateway.core_bridge import SubmitOptions
 from cluster.gateway.jobs.jobs import JobRequest
-from cluster.gateway.parsing.earlier_defaults import apply_earlier_defaults
 from cluster.gateway.parsing.headers import parse_cache_control
 from cluster.gateway.parsing.run_request import decode_json, json_of, program_of, read_request
 from cluster.gateway.problems import HttpProblem, invalid
@@ -146,7 +144,6 @@ class RequestParser:
             asked.progress,
             key,
             label=asked.label,
-            as_earlier=partial(apply_earlier_defaults, asked.limits, self._limits),
             has_tests=asked.tests is not UNSET,
         )
 

@@ -22,7 +22,7 @@ from cluster.gateway.store.records import (
     JobRecord,
     NewJob,
     Rejection,
-    pack_spec,
+    pack,
 )
 from cluster.gateway.store.retention import fetch_after_purge
 from cluster.gateway.store.statements import Query, Row, Rows
@@ -94,7 +94,7 @@ class _Batch:
     def decide(self, addition: Addition) -> JobRecord | Rejection:
         job = addition.job
         if (earlier := self._find_by_key(job.key)) is not None:
-            if not addition.at_once and earlier.ended is None and job.is_retry_of(earlier.digest):
+            if not addition.at_once and earlier.ended is None and job.digest == earlier.digest:
                 self._accepted.append(earlier.id)
             return earlier
         ahead = 0 if addition.at_once else self._estimate_ahead(job, addition.ahead_max)
@@ -110,7 +110,7 @@ class _Batch:
     def write(self) -> None:
         execute = self._engine.execute
         jobs = [addition.job for addition in self._added]
-        programs = [(job.id, pack_spec(job.spec)) for job in jobs]
+        programs = [(job.id, pack(job.spec)) for job in jobs]
         notes = [(job.id, job.note) for job in jobs if job.note]
         self._evictor.flush()
         execute(_INSERT, Rows(_COLUMNS, self._rows))

@@ -12,8 +12,10 @@ from pathlib import Path
 
 from cluster.errors import StorageError
 from cluster.gateway.store import checksums
-from cluster.gateway.store.schema import APPLICATION, FORMAT
+from cluster.gateway.store.schema import APPLICATION
 from cluster.gateway.store.tables import Contents, count_contents
+from cluster.migrations.store.sqlite import read_format
+from cluster.version import LEVEL
 
 _SIDECARS = ("-wal", "-shm", "-journal")
 """Suffixes of the files that SQLite keeps beside a database."""
@@ -142,7 +144,7 @@ def _copy(source: Path, target: Path, finish: _Finish, *, is_rebuilt: bool) -> C
     with closing(open_read_only(source)) as original, closing(sqlite3.connect(target)) as copy:
         if original.execute("PRAGMA application_id").fetchone()[0] != APPLICATION:
             raise StorageError(f"{source}: this is no job store of javacluster")
-        if (found := original.execute("PRAGMA user_version").fetchone()[0]) > FORMAT:
+        if (found := read_format(original.execute)) > LEVEL:
             raise StorageError(f"{source}: written by a newer release (format {found}): use that release")
         if source.stat().st_size % original.execute("PRAGMA page_size").fetchone()[0]:
             raise StorageError(f"{source}: the file is truncated: copy it again, or use an earlier backup")

@@ -1,7 +1,7 @@
 """Verifies a copy of a SQLite job store. SQLite checks only the structure of a file, not its values.
 
 Programs and results have a CRC (`records`), and uploads their SHA-256. A backup also has seals: checksums
-of all other tables. Backups of release 0.3.0 have none.
+of all other tables. A gateway's own file has none, and can be restored too.
 """
 
 from __future__ import annotations
@@ -14,21 +14,16 @@ from typing import NamedTuple
 import msgspec
 
 from cluster.gateway.store.records import is_intact
-from cluster.gateway.store.schema import LATER_TABLES, TABLES
+from cluster.gateway.store.schema import TABLES
 
 _SEALS = {
     "backup_seal": (
-        "jobs",
-        "notes",
-        "calls",
-        "files",
-        "named",
-        "progress",
-        *(name for name in TABLES if name not in LATER_TABLES),
+        *("jobs", "notes", "calls", "files", "named", "progress", "exercise_key", "exercises", "versions"),
+        *("students", "attempts", "submissions", "lti_key", "lti_nonces", "grades"),
     ),
-    "later_seal": LATER_TABLES,
+    "later_seal": tuple(TABLES)[tuple(TABLES).index("courses") :],
 }
-"""The tables of each seal. Release 0.4.0 verifies the first, so it can restore a backup after a rollback."""
+"""The tables of each seal. Their order is part of the format of backups."""
 
 _JOB_BLOBS = {"orders": "ended IS NULL", "endings": "ended IS NOT NULL AND deleted = 0"}
 """The tables of programs and results, and the jobs that must have a row in each."""
@@ -51,7 +46,7 @@ class Damage(NamedTuple):
 
 
 def has_table(database: Connection, name: str) -> bool:
-    """Return whether there is such a table; earlier formats lack some."""
+    """Return whether there is such a table; a backup is verified before it is migrated."""
     return database.execute("SELECT 1 FROM sqlite_master WHERE name = ?", (name,)).fetchone() is not None
 
 
@@ -94,8 +89,8 @@ def add_seal(database: Connection) -> None:
 def remove_seal(database: Connection) -> bool:
     """Drop the seals; return False if one does not match its tables.
 
-    An earlier release leaves a seal that it does not know in a store that it restores, and copies it into its
-    own backups. So a seal counts only if no gateway has opened the file since, which raises `life`.
+    A backup that was copied into place as a store keeps its seals. So a seal counts only if no gateway has
+    opened the file since, which raises `life`.
     """
     is_valid = True
     for seal, tables in _SEALS.items():

@@ -110,6 +110,15 @@ class Engine(Protocol):
     def lock_queue(self) -> None:
         """Allow this transaction to change uploads, although it is in another lane."""
 
+    def lock_out_last_release(self) -> None:
+        """Let the last release refuse this store and its backups, once this transaction has committed.
+
+        Call this in each transaction that stores something which that release would misread.
+
+        Raises:
+            UpdateIncomplete: a gateway of that release shares the store, or a backup delays the change.
+        """
+
     def notify(self, topic: Topic, names: Iterable[str] = ()) -> None:
         """Wake the other gateways when this transaction commits. A name is a short word."""
 

@@ -20,9 +20,10 @@ from cluster.gateway.store import postgres_tuning
 from cluster.gateway.store.engine import CommitOutcome, Topic
 from cluster.gateway.store.postgres_base import PostgresWriter
 from cluster.gateway.store.postgres_connection import Lock, PostgresConnection, Result
+from cluster.gateway.store.postgres_schema import LATER_NEEDS
 from cluster.gateway.store.records import Ownership
 from cluster.gateway.store.statements import Parameters, Query, Row, Rows
-from cluster.wire.features import JUDGING, SUPPORT_FILES, UNIT_TESTS, UPLOADS
+from cluster.version import LEVEL
 
 LEASE_S = 10.0
 
@@ -34,9 +35,6 @@ SHORTEN_LEASES = (
     f"UPDATE gateways SET since = {_CLOCK}, until = {_CLOCK} + {LEASE_S} WHERE until > {_CLOCK} + {LEASE_S}"  # noqa: S608 (constants)
 )
 """Begins those leases again that were renewed before the database's clock was set back."""
-
-_LATER = frozenset({UNIT_TESTS, JUDGING, UPLOADS, SUPPORT_FILES})
-"""Needs that gateways of earlier formats don't know."""
 
 # The conditions with `>= ''` and `>= -1` hold for all rows. They select an index, which skips empty pages.
 _STATE = (
@@ -193,7 +191,7 @@ class PostgresEngine(PostgresWriter):
         later_kinds = []
         for scope, name in sorted(self.usage.changed):
             number, size = self.usage.get((scope, name))
-            if scope == "kind" and not _LATER.isdisjoint(name.split()):
+            if scope == "kind" and not LATER_NEEDS.isdisjoint(name.split()):
                 later_kinds.append((name, number, version))
             else:
                 tallies.append((scope, name, number, size, version))
@@ -238,8 +236,8 @@ class PostgresEngine(PostgresWriter):
         self._wrote = 0
         self.execute("DELETE FROM gateways WHERE node = ?", (self._node,))
         ((self._owner,),) = self.execute(
-            "INSERT INTO gateways (node, since, until, wrote) VALUES (?, ?, ?, 0) RETURNING owner",
-            (self._node, now, now + LEASE_S),
+            "INSERT INTO gateways (node, since, until, wrote, level) VALUES (?, ?, ?, 0, ?) RETURNING owner",
+            (self._node, now, now + LEASE_S, LEVEL),
         )
 
     def renew(self) -> None:

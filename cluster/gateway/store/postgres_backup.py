@@ -23,8 +23,7 @@ from cluster.errors import StorageError
 from cluster.gateway.store import backup as backups
 from cluster.gateway.store.postgres import LEASE_S, SHORTEN_LEASES
 from cluster.gateway.store.postgres_connection import LOCK
-from cluster.gateway.store.postgres_migration import migrate, read_format
-from cluster.gateway.store.postgres_schema import FORMAT, RUNTIME_TABLES
+from cluster.gateway.store.postgres_schema import RUNTIME_TABLES, TABLES
 from cluster.gateway.store.sqlite import SqliteEngine
 from cluster.gateway.store.statements import POSTGRES_TYPES, number_placeholders
 from cluster.gateway.store.tables import (
@@ -37,6 +36,9 @@ from cluster.gateway.store.tables import (
     quote,
     read_tables,
 )
+from cluster.migrations.store import last_release
+from cluster.migrations.store import sqlite as sqlite_migration
+from cluster.migrations.store.postgres import migrate, read_format, reset_format
 
 REPLACED_FILE = "database.sqlite"
 """The name of the backup of what a restore has replaced."""
@@ -133,17 +135,10 @@ def back_up(database: Database, target: Path) -> tuple[Contents, list[str]]:
     database.execute(
         f"BEGIN ISOLATION LEVEL REPEATABLE READ READ ONLY; {_SETTINGS}; LOCK javacluster IN ACCESS SHARE MODE"
     )
-    if (found := read_format(database.execute, database.cluster)) != FORMAT:
-        raise StorageError(
-            f"the database of jobs has format {found}, and this release {FORMAT}: "
-            "run this with the release of the newest gateway"
-        )
     contents = _export(database, target)
-    known = {table: {*columns} for table, columns in list_current_tables().items()}
-    known["jobs"].add("lease")
-    unknown = set(find_unknown(database.list_columns(), known)) - {"javacluster", *RUNTIME_TABLES}
+    unknown = _find_unknown(database.list_columns(), {name: table.columns for name, table in TABLES.items()})
     database.execute("COMMIT")
-    return contents, sorted(unknown)
+    return contents, unknown
 
 
 def restore(
@@ -165,7 +160,7 @@ def restore(
         SqliteEngine(copy, GatewaySettings()).close()  # migrates the copy
         with closing(sqlite3.connect(copy)) as source:
             tables = list_current_tables()
-            if unknown := find_unknown(read_tables(source.execute), tables):
+            if unknown := _find_unknown(read_tables(source.execute), tables):
                 raise StorageError(
                     f"{backup}: written by a newer release (it has {', '.join(unknown)}): use that release"
                 )
@@ -180,10 +175,15 @@ def restore(
                 kept = backups.make_kept_directory(store.parent)
                 _export(database, kept / REPLACED_FILE)
                 backups.inherit_owner(kept / REPLACED_FILE)
+            reset_format(database.execute, sqlite_migration.read_format(source.execute))
             _load(source, database, tables)
             _verify(source, database, tables)
             database.execute("COMMIT")
         return contents, backups.set_aside(store, kept)
+
+
+def _find_unknown(found: Mapping[str, Iterable[str]], known: Mapping[str, Iterable[str]]) -> list[str]:
+    return [name for name in find_unknown(found, known) if tuple(name.split(".")) not in last_release.COLUMNS]
 
 
 def _begin_alone(database: Database) -> None:
@@ -214,9 +214,7 @@ def _wait_for_leases(database: Database) -> None:
 def _load(source: sqlite3.Connection, database: Database, tables: Tables) -> None:
     database.execute(f"TRUNCATE {_join([*tables, *RUNTIME_TABLES])}")
     for table, columns in tables.items():
-        database.execute(f"ALTER TABLE {quote(table)} DISABLE TRIGGER USER")  # the rows have their effects
         database.write_rows(table, columns, _select(source, table, columns))
-        database.execute(f"ALTER TABLE {quote(table)} ENABLE TRIGGER USER")
         for (column,) in database.execute(_IDENTITIES, (table,)).fetchall():
             ((last,),) = source.execute(f"SELECT max({quote(column)}) FROM {quote(table)}")  # noqa: S608 (quoted)
             database.execute(f"ALTER TABLE {quote(table)} ALTER {quote(column)} RESTART {(last or 0) + 1}")
@@ -227,16 +225,18 @@ def _load(source: sqlite3.Connection, database: Database, tables: Tables) -> Non
 
 def _export(database: Database, target: Path) -> Contents:
     """Write a backup of what the current transaction sees."""
-    present = database.list_columns()  # an earlier release may have been the last to use the database
-    tables = {
-        table: {name: kind for name, kind in columns.items() if name in present[table]}
-        for table, columns in list_current_tables().items()
-        if table in present
-    }
+    number = read_format(database.execute, database.cluster)
+    present = database.list_columns()  # a backup does not migrate the database
     with backups.temporary_file(target.parent) as file:
         SqliteEngine(file, GatewaySettings()).close()  # creates the tables
         try:
             with closing(sqlite3.connect(file)) as copy:
+                sqlite_migration.prepare_copy(copy.execute, number)
+                tables = {
+                    table: {name: kind for name, kind in columns.items() if name in present[table]}
+                    for table, columns in read_tables(copy.execute).items()
+                    if table in present
+                }
                 _fill(copy, database, tables)
                 _verify(copy, database, tables)
                 damage = backups.seal(copy).describe()
@@ -249,10 +249,7 @@ def _export(database: Database, target: Path) -> Contents:
 
 def _fill(copy: sqlite3.Connection, database: Database, tables: Tables) -> None:
     copy.execute("PRAGMA journal_mode = DELETE")  # one file, which read-only media can hold
-    triggers = copy.execute("SELECT name FROM sqlite_master WHERE type = 'trigger'").fetchall()
     with copy:
-        for (name,) in triggers:  # the rows have their effects, and a gateway creates the triggers again
-            copy.execute(f"DROP TRIGGER {quote(name)}")
         for table, columns in tables.items():
             copy.execute(f"DELETE FROM {quote(table)}")  # noqa: S608 (quoted)
             values = ", ".join("?" * len(columns))

@@ -15,9 +15,9 @@ from cluster.gateway.store import postgres_notifications
 from cluster.gateway.store.clock_offset import Moment
 from cluster.gateway.store.engine import CommitInDoubt, CommitOutcome, Topic, WriteRefused
 from cluster.gateway.store.postgres_connection import Lock, PostgresConnection, is_connection_lost
-from cluster.gateway.store.postgres_migration import is_current, migrate
 from cluster.gateway.store.statements import Parameters, Query, Row
 from cluster.gateway.store.usage import Usage
+from cluster.migrations.store.postgres import is_current, is_locked_out, lock_out, migrate
 
 
 class PostgresBase:
@@ -59,6 +59,9 @@ class PostgresBase:
         return False
 
     def lock_queue(self) -> None:
+        raise WriteRefused
+
+    def lock_out_last_release(self) -> None:
         raise WriteRefused
 
     def notify(self, topic: Topic, names: Iterable[str] = ()) -> None:
@@ -115,6 +118,11 @@ class PostgresWriter(PostgresBase, ABC):
 
     def lock_queue(self) -> None:
         self._connection.lock(Lock.QUEUE)
+
+    def lock_out_last_release(self) -> None:
+        if not is_locked_out(self.execute):
+            self.lock_queue()
+            lock_out(self.execute)
 
     def notify(self, topic: Topic, names: Iterable[str] = ()) -> None:
         for query in postgres_notifications.build_queries(self._node, topic, list(names)):

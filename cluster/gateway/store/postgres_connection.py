@@ -33,7 +33,7 @@ BACKOFF_S = 1.0
 """Seconds after a failed attempt to connect in which no other one is made."""
 
 LOCK = 0x6A636C6A
-"""The advisory lock of the whole store. Releases up to 0.7.0 take it for each transaction."""
+"""The advisory lock of the whole store."""
 
 
 class Lock(enum.Enum):

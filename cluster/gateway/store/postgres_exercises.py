@@ -11,10 +11,11 @@ from cluster.gateway.store.engine import CommitOutcome
 from cluster.gateway.store.postgres_base import PostgresWriter
 from cluster.gateway.store.postgres_connection import Lock, PostgresConnection
 from cluster.gateway.store.statements import Query
+from cluster.version import LEVEL
 
 _RECORD_COMMIT = (
-    "INSERT INTO tallies VALUES ('commit', ?, ?, 0, -1) ON CONFLICT (kind, name)"
-    " DO UPDATE SET number = excluded.number"
+    "INSERT INTO tallies VALUES ('commit', ?, ?, ?, -1) ON CONFLICT (kind, name)"
+    " DO UPDATE SET number = excluded.number, size = excluded.size"
 )
 _LAST_COMMIT = "SELECT number FROM tallies WHERE kind = 'commit' AND name = ?"
 
@@ -53,7 +54,7 @@ class ExercisesEngine(PostgresWriter):
     def _commit_after(self, previous: int | None) -> None:
         number = secrets.randbits(63)
         self._outcomes = {previous: CommitOutcome.ROLLED_BACK, number: CommitOutcome.COMMITTED}
-        self.execute(_RECORD_COMMIT, (str(self._node), number))
+        self.execute(_RECORD_COMMIT, (str(self._node), number, LEVEL))
         self._commit_once()
 
     def _look_up_commit(self) -> CommitOutcome:

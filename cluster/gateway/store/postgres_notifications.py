@@ -1,7 +1,7 @@
 """Lets gateways wake each other with `NOTIFY` and `LISTEN`.
 
 A notification is only a hint to read the tables. Gateways also poll: notifications are lost with a
-connection, do not pass PgBouncer, and are not sent by releases up to 0.7.0.
+connection, and do not pass PgBouncer.
 
 The payload is words: the sender's node, a `Topic`, and names.
 """

@@ -3,14 +3,58 @@
 from __future__ import annotations
 
 import re
-from itertools import zip_longest
 
 from cluster.gateway.store import schema
+from cluster.gateway.store.schema import Table
 
-FORMAT = schema.FORMAT
+RUNTIME_TABLES = {
+    "gateways": Table(
+        """owner BIGINT GENERATED ALWAYS AS IDENTITY PRIMARY KEY, node INTEGER NOT NULL UNIQUE,
+        since REAL NOT NULL, until REAL NOT NULL, wrote INTEGER NOT NULL, level INTEGER NOT NULL DEFAULT 0"""
+    ),
+    "sent": Table(
+        """job INTEGER PRIMARY KEY REFERENCES jobs ON DELETE CASCADE,
+        owner INTEGER NOT NULL REFERENCES gateways ON DELETE CASCADE, version INTEGER NOT NULL""",
+        indexes={"sent_by_owner": "(owner)"},
+    ),
+    "tallies": Table(
+        """kind TEXT NOT NULL, name TEXT NOT NULL, number INTEGER NOT NULL, size INTEGER NOT NULL,
+        version INTEGER NOT NULL""",
+        "PRIMARY KEY (kind, name)",
+    ),
+    "later_kinds": Table("name TEXT PRIMARY KEY, number INTEGER NOT NULL, version INTEGER NOT NULL"),
+}
+"""The tables that gateways fill again when they start, so that a backup omits them.
 
-OLDEST = 1
-"""The oldest format whose releases can use a database of `FORMAT`, as they do during a rolling update."""
+* `gateways`: the leases. `until` is when one expires, `since` when it was last renewed too late;
+  `wrote` is the number of the gateway's last transaction, `level` its `LEVEL`.
+* `sent`: the claimed jobs, each with its lease (`owner`) and the transaction that claimed it (`version`).
+* `tallies`: the counters of `usage`. Rows of the kind `commit` are those of `postgres_exercises`; their
+  `version` is -1, so that no gateway reads them as counters, and their `size` is the gateway's `LEVEL`.
+* `later_kinds`: the counters of the kinds of jobs that have one of `LATER_NEEDS`.
+"""
+
+LATER_NEEDS = frozenset({"unit-tests", "judging", "uploads", "support-files"})
+"""All gateways of a store must keep a kind's counter in the same table."""
+
+_JOBS = schema.TABLES["jobs"]
+
+TABLES = {
+    **schema.TABLES,
+    "jobs": Table(
+        ", ".join((*map(" ".join, _JOBS.columns.items()), "lease INTEGER NOT NULL DEFAULT 0")),
+        indexes=_JOBS.indexes,
+    ),
+    "javacluster": Table(
+        "cluster TEXT NOT NULL, format INTEGER NOT NULL, oldest INTEGER NOT NULL, version INTEGER NOT NULL"
+    ),
+    **RUNTIME_TABLES,
+}
+"""`jobs.lease` is how often the job was claimed.
+
+`javacluster` has one row. Its `version` is the number of the last transaction that changed something; for
+`format` and `oldest` see `cluster.migrations.store.last_release`.
+"""
 
 _TYPES = {
     "INTEGER PRIMARY KEY REFERENCES": "BIGINT PRIMARY KEY REFERENCES",
@@ -21,83 +65,7 @@ _TYPES = {
 }
 _TYPE = re.compile(r"\b(" + "|".join(_TYPES) + r")\b")
 
-_SHARED = (
-    (
-        "CREATE TABLE javacluster (cluster TEXT NOT NULL, format BIGINT NOT NULL, oldest BIGINT NOT NULL,"
-        " version BIGINT NOT NULL)",
-        "CREATE TABLE gateways (owner BIGINT GENERATED ALWAYS AS IDENTITY PRIMARY KEY,"
-        " node BIGINT NOT NULL UNIQUE, since DOUBLE PRECISION NOT NULL, until DOUBLE PRECISION NOT NULL,"
-        " wrote BIGINT NOT NULL)",
-        "CREATE TABLE sent (job BIGINT PRIMARY KEY REFERENCES jobs ON DELETE CASCADE,"
-        " owner BIGINT NOT NULL REFERENCES gateways ON DELETE CASCADE, version BIGINT NOT NULL)",
-        "ALTER TABLE jobs ADD COLUMN lease BIGINT NOT NULL DEFAULT 0",
-        "CREATE INDEX sent_by_owner ON sent (owner)",
-        "CREATE TABLE tallies (kind TEXT NOT NULL, name TEXT NOT NULL, number BIGINT NOT NULL,"
-        " size BIGINT NOT NULL, version BIGINT NOT NULL, PRIMARY KEY (kind, name))",
-        "CREATE INDEX tallies_by_version ON tallies (version)",
-    ),
-    (),
-    (
-        "CREATE TABLE later_kinds (name TEXT PRIMARY KEY, number BIGINT NOT NULL, version BIGINT NOT NULL)",
-        "CREATE INDEX later_kinds_by_version ON later_kinds (version)",
-    ),
-)
-"""The tables of each format besides those of `schema`.
 
-* `javacluster`: one row; `version` is the number of the last transaction that changed something.
-* `gateways`: the leases. `until` is when one expires, `since` when it was last renewed too late;
-  `wrote` is the number of the gateway's last transaction.
-* `sent`: the claimed jobs, each with its lease (`owner`) and the transaction that claimed it (`version`).
-  `jobs.lease` is how often the job was claimed.
-* `tallies`: the counters of `usage`. Rows of the kind `commit` are those of `postgres_exercises`; their
-  `version` is -1, so that no release reads them as counters.
-* `later_kinds`: the counters of kinds that gateways of earlier formats don't know. Those gateways claim only
-  kinds in `tallies`; they would run a program without its tests.
-"""
-
-RUNTIME_TABLES = ("gateways", "sent", "tallies", "later_kinds")
-"""The tables of `_SHARED` that gateways fill again when they start, so that a backup omits them."""
-
-
-def _translate(definition: str) -> str:
-    return _TYPE.sub(lambda found: _TYPES[found[0]], definition)
-
-
-def _define_trigger(name: str, trigger: schema.Trigger) -> tuple[str, str]:
-    """Put the condition into the function, because `WHEN` allows no subquery."""
-    skip = "RETURN NULL;" if trigger.skips_row else ""
-    row = "OLD" if "DELETE" in trigger.event else "NEW"
-    return (
-        f"CREATE OR REPLACE FUNCTION {name}() RETURNS trigger LANGUAGE plpgsql AS $$ BEGIN"
-        f" IF {trigger.condition} THEN {trigger.statement}; {skip} END IF; RETURN {row}; END $$",
-        f"CREATE TRIGGER {name} {trigger.event} FOR EACH ROW EXECUTE FUNCTION {name}()",
-    )
-
-
-MIGRATIONS = tuple(
-    (*map(_translate, common), *shared)
-    for common, shared in zip_longest(schema.MIGRATIONS, _SHARED, fillvalue=())
-)
-"""The statements that lead from each format to the next."""
-
-_REFERENCE = re.compile(r"(\w+)( [A-Z ]+?) REFERENCES (exercises|students|attempts) ON DELETE CASCADE")
-"""A foreign key to a table of release 0.4.0."""
-
-_CASCADES = {
-    f"delete_{name}": schema.Trigger(
-        f"AFTER DELETE ON {parent}",
-        "TRUE",
-        f"DELETE FROM {name} WHERE {column} = OLD.id",  # noqa: S608 (constants)
-    )
-    for name in schema.LATER_TABLES
-    for column, _type, parent in _REFERENCE.findall(schema.TABLES[name])
-}
-"""Triggers in place of the later tables' foreign keys, with which `pg_restore --clean` could not replace the
-tables by those of a dump of release 0.4.0."""
-
-TABLES = {
-    name: _REFERENCE.sub(r"\1\2", _translate(text)) if name in schema.LATER_TABLES else _translate(text)
-    for name, text in schema.TABLES.items()
-}
-COLUMNS = {column: _translate(definition) for column, definition in schema.COLUMNS.items()}
-TRIGGERS = {name: _define_trigger(name, trigger) for name, trigger in (schema.TRIGGERS | _CASCADES).items()}
+def translate(statement: str) -> str:
+    """Replace SQLite's types by PostgreSQL's."""
+    return _TYPE.sub(lambda found: _TYPES[found[0]], statement)

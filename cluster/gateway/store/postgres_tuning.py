@@ -7,12 +7,10 @@ from __future__ import annotations
 
 from cluster.gateway.store.engine import Execute
 from cluster.gateway.store.postgres_connection import Lock, PostgresConnection
+from cluster.migrations.store.postgres import list_leftovers
 
 _KEYLESS_TABLES = ("javacluster", "progress", "exercise_key", "lti_key")
 """Tables of one row. Under logical replication, they can be changed only with a replica identity."""
-
-_DROPPED_INDEXES = ("tallies_by_version", "later_kinds_by_version")
-"""They prevent heap-only updates, so each update visits all row versions that a backup keeps alive."""
 
 _INDEXES = {"javacluster_row": "javacluster (cluster)", "progress_row": "progress (life)"}
 """After a backup, the only row lies behind many empty pages, which `VACUUM` therefore can't remove."""
@@ -27,7 +25,7 @@ _TRY = "DO $$ BEGIN SET LOCAL lock_timeout = '250ms'; {}; EXCEPTION WHEN OTHERS 
 
 def list_pending(execute: Execute) -> list[str]:
     """Return the statements of the changes that are missing."""
-    names = [*_KEYLESS_TABLES, *_DROPPED_INDEXES, *_INDEXES]
+    names = [*_KEYLESS_TABLES, *_INDEXES]
     has_identity = dict(execute(_RELATIONS, (names,)).fetchall())
     present = has_identity.keys()
     return [
@@ -36,8 +34,8 @@ def list_pending(execute: Execute) -> list[str]:
             for name in _KEYLESS_TABLES
             if not has_identity.get(name)
         ),
-        *(f"DROP INDEX {name}" for name in _DROPPED_INDEXES if name in present),
         *(f"CREATE INDEX {name} ON {text}" for name, text in _INDEXES.items() if name not in present),
+        *list_leftovers(execute),
     ]
 
 

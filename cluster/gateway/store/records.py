@@ -17,8 +17,9 @@ import msgspec
 from cluster.api.job_log import NO_CORRELATION, Correlation
 from cluster.core.shared.sizes import program_bytes, result_bytes
 from cluster.errors import StorageError
-from cluster.wire.features import JUNIT_OPTIONS, PROTECTED_TESTS, list_needs
-from cluster.wire.jobs import JobResult, Program, Sharing
+from cluster.migrations.stored_jobs import upgrade_job
+from cluster.wire.features import list_needs
+from cluster.wire.jobs import JobResult, Program
 
 CHECK_BYTES = 4
 
@@ -43,26 +44,6 @@ class JobSpec(msgspec.Struct, frozen=True):
     progress: bool = False
     slots: int = 0
     correlation: Correlation = NO_CORRELATION
-
-
-class _ProtectedSpec(msgspec.Struct, frozen=True):
-    """The stored form of a job with protected tests, or with other options of tests that 0.3.0 lacks.
-
-    A gateway of release 0.3.0 would skip the fields that it does not know, and run the tests unprotected. It
-    can't decode this form, and fails the job.
-    """
-
-    protected: JobSpec
-
-
-class _ProgramMarker(msgspec.Struct, frozen=True):
-    """Every stored program has the field `sharing` from release 0.4.0 on, also with its default."""
-
-    sharing: Sharing | None = None
-
-
-class _SpecMarker(msgspec.Struct, frozen=True):
-    program: _ProgramMarker
 
 
 class StoredResult(msgspec.Struct, frozen=True):
@@ -91,7 +72,6 @@ class NewJob:
         note: data that another interface keeps with the job.
         label: the client's own name for this job and others, or empty.
         callback: the URL to notify when the job ends, or empty; callback_method: the HTTP method.
-        earlier_digest: returns the digest that release 0.2 stored for the same request.
     """
 
     id: str
@@ -105,11 +85,6 @@ class NewJob:
     label: str = ""
     callback: str = ""
     callback_method: str = "PUT"
-    earlier_digest: Callable[[], str] | None = attrs.field(default=None, eq=False)
-
-    def is_retry_of(self, digest: str) -> bool:
-        """Whether the stored job with this digest came from the same request."""
-        return digest == self.digest or (self.earlier_digest is not None and digest == self.earlier_digest())
 
     @property
     def size(self) -> int:
@@ -258,8 +233,8 @@ def is_intact(data: bytes) -> bool:
     return zlib.crc32(memoryview(data)[CHECK_BYTES:]).to_bytes(CHECK_BYTES) == data[:CHECK_BYTES]
 
 
-def unpack(data: bytes, kind: type[T]) -> T:
-    """Decode a value.
+def unpack(data: bytes, kind: type[T], upgrade: Callable[[memoryview], memoryview] = memoryview) -> T:
+    """Decode a value, whose bytes `upgrade` gives today's form.
 
     Raises:
         StorageError: the bytes are damaged.
@@ -267,34 +242,11 @@ def unpack(data: bytes, kind: type[T]) -> T:
     if not is_intact(data):
         raise StorageError("its stored bytes are damaged")
     try:
-        return msgspec.msgpack.decode(memoryview(data)[CHECK_BYTES:], type=kind)
+        return msgspec.msgpack.decode(upgrade(memoryview(data)[CHECK_BYTES:]), type=kind)
     except (msgspec.MsgspecError, UnicodeDecodeError) as error:
         raise StorageError(f"its stored bytes can't be read ({error})") from error
 
 
-def pack_spec(spec: JobSpec) -> bytes:
-    """Encode a job so that only a gateway that knows all options of its tests reads it."""
-    is_new = {PROTECTED_TESTS, JUNIT_OPTIONS}.intersection(list_needs(spec.program))
-    return pack(_ProtectedSpec(spec) if is_new else spec)
-
-
 def unpack_spec(data: bytes) -> JobSpec:
-    """Decode a job, so that it runs as the release that accepted it would have run it.
-
-    Raises:
-        StorageError: the bytes are damaged.
-    """
-    try:
-        spec = unpack(data, JobSpec)
-    except StorageError:
-        return unpack(data, _ProtectedSpec).protected
-    if unpack(data, _SpecMarker).program.sharing is None:
-        return msgspec.structs.replace(spec, program=_keep_earlier_defaults(spec.program))
-    return spec
-
-
-def _keep_earlier_defaults(program: Program) -> Program:
-    """Up to release 0.3.0, each test had its own JVM, and unit tests checked `assert` only on request."""
-    is_off = program.unit_tests is not None and not program.options.assertions
-    options = msgspec.structs.replace(program.options, assertions_off=is_off)
-    return msgspec.structs.replace(program, options=options, sharing=Sharing.OFF)
+    """Decode a job; see `unpack`."""
+    return unpack(data, JobSpec, upgrade_job)

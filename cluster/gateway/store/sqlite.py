@@ -13,7 +13,6 @@ from cluster.config import GatewaySettings
 from cluster.errors import StorageError
 from cluster.gateway.store.clock_offset import Moment
 from cluster.gateway.store.engine import Topic, WriteRefused
-from cluster.gateway.store.schema import APPLICATION, COLUMNS, FORMAT, INDEXES, MIGRATIONS, TABLES, TRIGGERS
 from cluster.gateway.store.statements import (
     Parameters,
     Query,
@@ -24,6 +23,8 @@ from cluster.gateway.store.statements import (
     is_write,
 )
 from cluster.gateway.store.usage import Usage
+from cluster.migrations.store.sqlite import migrate, raise_format, read_format
+from cluster.version import LEVEL
 
 FILE = "jobs.sqlite"
 FILE_MODE = 0o600
@@ -115,33 +116,13 @@ class SqliteEngine:
         return int(generation)
 
     def _migrate(self) -> None:
-        found = self.execute("PRAGMA user_version").fetchone()[0]
-        if found > FORMAT:
-            raise StorageError(
-                f"{self._name}: written by a newer release (format {found}, this one knows {FORMAT}): "
-                "use that release, or move the file away, and with it the jobs that it holds"
-            )
-        for number, statements in enumerate(MIGRATIONS[found:], found + 1):
-            with self.transaction():
-                for statement in statements:
-                    self.execute(statement)
-                self.execute(f"PRAGMA user_version = {number}")
-                self.execute(f"PRAGMA application_id = {APPLICATION}")
         with self.transaction():
-            for name, definition in TABLES.items():
-                self.execute(f"CREATE TABLE IF NOT EXISTS {name} ({definition})")
-            for (table, name), definition in COLUMNS.items():
-                query = "SELECT 1 FROM pragma_table_info(?) WHERE name = ?"
-                if not self.execute(query, (table, name)).fetchall():
-                    self.execute(f"ALTER TABLE {table} ADD COLUMN {name} {definition}")
-            for name, definition in INDEXES.items():
-                self.execute(f"CREATE INDEX IF NOT EXISTS {name} ON {definition}")
-            for name, trigger in TRIGGERS.items():
-                skip = "SELECT RAISE(IGNORE);" if trigger.skips_row else ""
-                self.execute(
-                    f"CREATE TRIGGER IF NOT EXISTS {name} {trigger.event} WHEN {trigger.condition}"
-                    f" BEGIN {trigger.statement}; {skip} END"
+            if (found := read_format(self.execute)) > LEVEL:
+                raise StorageError(
+                    f"{self._name}: written by a newer release (format {found}, this one knows {LEVEL}): "
+                    "use that release, or restore a backup from before the update"
                 )
+            migrate(self.execute)
 
     @contextmanager
     def transaction(self) -> Iterator[None]:
@@ -226,6 +207,9 @@ class SqliteEngine:
 
     def lock_queue(self) -> None:
         """Do nothing: a transaction locks the whole file."""
+
+    def lock_out_last_release(self) -> None:
+        raise_format(self.execute, LEVEL)
 
     def notify(self, topic: Topic, names: Iterable[str] = ()) -> None:
         """Do nothing: there is no other gateway."""

@@ -69,8 +69,8 @@ VARIABLES = (
 """The ids in paths, and what replaces them in metrics and logs."""
 
 QUERY_PARAMETERS = {
-    ("POST", ATTEMPTS): ("wait",),
-    ("GET", ATTEMPT): ("wait",),
+    ("POST", ATTEMPTS): ("wait", "until_timeout"),
+    ("GET", ATTEMPT): ("wait", "until_timeout"),
     ("GET", GRADEBOOK): ("course", "export"),
     ("GET", COURSE): ("export",),
     ("GET", f"{EXERCISE}/task"): ("course",),

@@ -20,7 +20,6 @@ from cluster.teaching.exercise_server.routes.gradebook_routes import STUDENT, Re
 from cluster.teaching.exercise_server.service import unsubmitted
 from cluster.teaching.exercise_server.service.documents import parse_number
 from cluster.teaching.exercise_server.service.queue import AttemptQueue
-from cluster.teaching.exercise_server.service.recorder import EARLIER_RELEASE
 from cluster.teaching.exercise_server.service.rules import count_left
 from cluster.teaching.exercise_server.service.standings import Standing, read_standing
 from cluster.teaching.exercise_server.service.teachers import QUOTA_FULL, Scope, Teachers, refuse_archived
@@ -140,5 +139,4 @@ def _accept(scope: Scope, find: _Finder, number: int, revision: str) -> AttemptS
     attempt = AttemptSummary(len(standing.attempts) + 1, standing.version.number, draft.time, "pending")
     attempts.add(engine.execute, [attempts.NewAttempt(standing.student, attempt, key, encoded)])
     drafts.mark(engine.execute, number, draft.revision, is_submitted=True)
-    scope.record_grades(EARLIER_RELEASE, standing.student)  # as for a late submission
     return read_standing(engine.execute, scope.exercise, standing.student).attempts[-1]

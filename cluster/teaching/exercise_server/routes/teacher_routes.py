@@ -237,9 +237,8 @@ class TeacherRoutes:
             changed = attrs.evolve(scope.exercise, rules=change_rules(scope.exercise.rules, asked))
             extent = Extent(changed.tenant, [scope.selection])
             with open_change(scope.engine, extent, is_dry_run=bool(asked.dry_run)) as engine:
-                execute = engine.execute
-                before = _begin_change(execute, scope.exercise)
-                exercises.set_rules(execute, changed.id, changed.rules)
+                before = _begin_change(engine.execute, scope.exercise)
+                exercises.set_rules(engine, changed.id, changed.rules)
                 scope = attrs.evolve(scope, engine=engine, exercise=changed)
                 scope.record_grades(RULES_CHANGED)
                 return add_preview(scope.describe(self._sign), before, scope, "", list_overrides(asked))

@@ -53,7 +53,10 @@ def adjust_student(scope: Scope, student: StudentRecord, asked: AdjustmentsAsked
 
 
 def mark_extensions(execute: Execute, grades: Grades) -> None:
-    """Mark the extensions that release 0.5.0 has stored, before the rules of their classes change."""
+    """Before rules change, mark the own deadlines that are extensions by now, so that they stay so.
+
+    An own deadline becomes one when the class gets its first deadline, or an earlier one.
+    """
     for student in grades.students:
         own = student.adjustments
         if not own.is_extension and extends_deadline(grades.find_cohort(student).rules, own.deadline):

@@ -82,7 +82,7 @@ class TeacherCredential:
     Attributes:
         exercise, course: at most one of them is empty.
         expires: Unix time.
-        is_assistant: it can't change the course itself. Gateways up to release 0.6.0 refuse such a link.
+        is_assistant: it can't change the course itself.
     """
 
     exercise: str

@@ -108,7 +108,7 @@ def read_totals(execute: Execute, record: ExerciseRecord, offering: Offering | N
         (each, _count(execute, each.selection, each.version))
         for each in read_cohorts(execute, record).values()
     ]
-    # Students whom release 0.4.0 has admitted are in no cohort until their grades are recorded.
+    # A stale student's course may not be registered yet, so the cohorts may lack some.
     overall = _count(execute, Selection(record.id), record.newest)
     return Totals(record.newest, cohorts, overall._replace(outdated=_count_outdated(cohorts)))
 

@@ -289,8 +289,12 @@ def _finish(
     execute = engine.execute
     regraded = regrades.finish(execute, [graded for graded in results if graded.attempt.is_regrade])
     new = attempts.finish(execute, [graded for graded in results if not graded.attempt.is_regrade])
+    stored = {(graded.attempt.id, graded.attempt.created) for graded in (*regraded, *new)}
     for graded in results:
-        if graded not in new and graded not in regraded:  # the student may have been erased meanwhile
+        if (
+            graded.attempt.id,
+            graded.attempt.created,
+        ) not in stored:  # the student may have been erased meanwhile
             deletions.delete_uploads(engine, graded.attempt.tenant, [graded.attempt.files], uploads_in_use)
     reasons: defaultdict[str, dict[int, Reason]] = defaultdict(dict)
     for graded in (*regraded, *new):

@@ -1,7 +1,7 @@
 """Records the result of the grade function, and queues it for the learning platform.
 
-Each transaction that changes an input of a grade calls `record_grades`. Inputs that a gateway of release
-0.4.0 changes, and confirmed regrades, leave their students marked as stale for `record_stale`.
+Each transaction that changes an input of a grade calls `record_grades`. A migration and a confirmed regrade
+leave their students marked as stale for `record_stale`.
 """
 
 from __future__ import annotations
@@ -139,14 +139,14 @@ class _Recording:
             self._changes.append(standings.NewChange(student, changes, change))
         if source != earlier.source:
             self._counted[student.id] = counted.number if counted else None
-        current = RecordedGrade(points, points_max, source, changes, _is_corrected(self._exercise, standing))
+        current = RecordedGrade(points, points_max, source, changes)
         if current != earlier:
             self._grades[student.id] = current
         if student.platform and points_max != 0:  # platforms refuse a maximum of 0
             self._on_platforms.append(standing)
 
     def _write(self) -> None:
-        """Outcomes are read from the applied results, and a trigger compares scores with the grades."""
+        """Outcomes are read from the applied results."""
         execute = self._execute
         regrades.apply(execute, self._exercise.id, self._replacements)
         standings.add_changes(execute, self._changes)
@@ -171,16 +171,6 @@ def _describe(reason: Reason, grade: StudentGrade | None) -> str:
     if grade and grade.penalty:
         return f"{reason.description}; {grade.penalty:g} deducted for late work"
     return reason.description
-
-
-def _is_corrected(exercise: ExerciseRecord, standing: Standing) -> bool:
-    """Whether release 0.4.0 could compute another grade, now or once a pending attempt has its result."""
-    rules = standing.rules
-    return (
-        standing.student.adjustments.points is not None
-        or rules.counts != exercise.rules.counts
-        or any(each.kept is not None or (each.late and rules.late_penalty) for each in standing.attempts)
-    )
 
 
 def _list_outcomes(result: AttemptResult) -> list[Outcome]:

@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-from collections import defaultdict
 from collections.abc import Sequence
 from datetime import UTC, datetime
 from http import HTTPStatus
@@ -13,13 +12,11 @@ from cluster.gateway.problems import HttpProblem
 from cluster.gateway.store.engine import Engine
 from cluster.limits import MIB
 from cluster.teaching.exercise_server.service import rules
-from cluster.teaching.exercise_server.service.recorder import EARLIER_RELEASE, Reason, record_students
 from cluster.teaching.exercise_server.service.sessions import Call, list_student_ids, read_callers
 from cluster.teaching.exercise_server.service.standings import Standing
 from cluster.teaching.exercise_server.store import attempts, exercises
 from cluster.teaching.exercise_server.store.attempts import NewAttempt
 from cluster.teaching.exercise_server.store.quota import Space
-from cluster.teaching.scoring.gradebook.grades import is_late
 
 PENDING_MAX = 3
 """Attempts of one student that have no result yet."""
@@ -46,7 +43,6 @@ def accept_submissions(engine: Engine, calls: Sequence[Call[Submission]]) -> lis
     stored_bytes = attempts.measure_own(execute, list_student_ids(calls))
     space = Space(engine)
     accepted = []
-    late: defaultdict[str, dict[int, Reason]] = defaultdict(dict)
 
     def accept(call: Call[Submission]) -> int | HttpProblem:
         session, asked = call
@@ -66,14 +62,10 @@ def accept_submissions(engine: Engine, calls: Sequence[Call[Submission]]) -> lis
         created = datetime.fromtimestamp(session.now, UTC)
         attempt = AttemptSummary(len(standing.attempts) + 1, session.exercise.version, created, "pending")
         accepted.append(NewAttempt(student, attempt, asked.key, asked.files))
-        if is_late(attempt, session.rules):  # a gateway of release 0.4.0 may grade it, and knows no penalty
-            late[student.exercise][student.id] = EARLIER_RELEASE
         return attempt.number
 
     results = [accept(call) for call in calls]
     attempts.add(execute, accepted)
-    if late:
-        record_students(execute, late, engine.now(max(call.session.now for call in calls)))
     return results
 
 

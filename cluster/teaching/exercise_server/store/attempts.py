@@ -214,10 +214,7 @@ def read_all(execute: Execute, wanted: Iterable[tuple[int, int]]) -> dict[tuple[
     found = {}
     for student, files, results, location, *row in _query_each(execute, query, set(wanted)):
         summary = _summarize(row)
-        is_pending = summary.status == "pending"  # release 0.9.0 finishes it without clearing the column
-        found[student, summary.number] = StoredAttempt(
-            summary, files, results, location if is_pending else None
-        )
+        found[student, summary.number] = StoredAttempt(summary, files, results, location)
     return found
 
 
@@ -337,18 +334,25 @@ def record_timeout(execute: Execute, attempt: ClaimedAttempt, location: str) -> 
 
 
 def finish(execute: Execute, results: Sequence[GradedAttempt]) -> list[GradedAttempt]:
-    """Store results, even beyond the quota; return them, but not if the attempt has one or was deleted."""
+    """Store results, even beyond the quota; return them, but not if the attempt has one or was deleted.
+
+    Each has its present student, whom an adoption may have changed since the claim.
+    """
     if not results:
         return []
     by_identity = {
         (graded.attempt.id, graded.attempt.created, graded.attempt.exercise): graded for graded in results
     }
     pending = execute(
-        "SELECT attempts.id, created, exercise FROM attempts JOIN students ON students.id = student"
+        "SELECT student, attempts.id, created, exercise FROM attempts JOIN students ON students.id = student"
         " WHERE attempts.id IN ? AND due IS NOT NULL",
         ([graded.attempt.id for graded in results],),
     )
-    stored = [by_identity[identity] for identity in pending if identity in by_identity]
+    stored = [
+        graded._replace(attempt=attrs.evolve(graded.attempt, student=student))
+        for student, *identity in pending
+        if (graded := by_identity.get(tuple(identity)))
+    ]
     points = [(graded.attempt.id, graded.result.points, graded.points_max) for graded in stored]
     execute(
         "UPDATE attempts SET due = NULL, points = given.points, points_max = given.points_max,"

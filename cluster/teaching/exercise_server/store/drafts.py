@@ -13,9 +13,6 @@ from cluster.gateway.store.statements import Rows
 from cluster.teaching.exercise_server.store import exercises
 from cluster.teaching.exercise_server.store.exercises import OVERHEAD, Selection, StudentRecord
 
-_RESAVE_S = 30
-"""The page saves a draft again within this time after submitting it. Release 0.5.0 has not compared them."""
-
 
 @attrs.frozen
 class DraftRecord:
@@ -137,7 +134,7 @@ def write(execute: Execute, drafts: Sequence[NewDraft]) -> None:
 def mark(execute: Execute, student: int, revision: str, *, is_submitted: bool) -> None:
     """Record whether a draft only repeats the last attempt or the starter code, unless it was replaced."""
     execute(
-        "UPDATE drafts SET compared = saved, is_submitted = ? WHERE student = ? AND revision = ?",
+        "UPDATE drafts SET is_submitted = ? WHERE student = ? AND revision = ?",
         (int(is_submitted), student, revision),
     )
 
@@ -167,9 +164,9 @@ def list_unsubmitted_ids(execute: Execute, selections: Sequence[Selection]) -> l
 def _select_unsubmitted(execute: Execute, condition: str, values: Sequence[object]) -> Any:
     return execute(
         "SELECT student, external, saved FROM drafts JOIN students ON students.id = student"  # noqa: S608 (constants)
-        f" WHERE {condition} AND NOT (is_submitted = 1 AND compared = saved)"
+        f" WHERE {condition} AND is_submitted = 0"
         " AND NOT EXISTS (SELECT 1 FROM attempts WHERE attempts.student = drafts.student"
-        f" AND created >= saved - CASE WHEN compared = saved THEN 0 ELSE {_RESAVE_S} END)",
+        " AND created >= saved)",
         values,
     )
 

@@ -12,8 +12,8 @@ import msgspec
 
 from cluster.api.exercises import STUDENTS_MAX, Adjustments, Rules
 from cluster.gateway.store.engine import Engine, Execute
-from cluster.gateway.store.schema import IS_PINNED
 from cluster.gateway.store.statements import Rows
+from cluster.migrations.store.last_release import FORGET_LATE_RULES
 from cluster.teaching.exercise_server.store.quota import has_room
 
 OVERHEAD = 1024
@@ -44,11 +44,11 @@ _SIZES = {
 """The tables with students' data, and the bytes that a row of each counts towards the quota."""
 
 _GENERATIONS = range(10**8, 10**9 - 10**6)
-"""Nine digits, which release 0.4.0 accepts in a credential. It counts revocations upwards from any value."""
+"""Nine digits, which is the most that a credential may have."""
 
 
 class Admission(IntEnum):
-    """The column `revoked` of students and members. Earlier releases take a dropped student as revoked."""
+    """The column `revoked` of students and members."""
 
     ADMITTED = 0
     REVOKED = 1
@@ -111,7 +111,7 @@ class StudentRecord:
             its course, if it has one.
         external: the id in the class list, or on the platform.
         generation: part of each credential. It is random, because a restore gives a student's `id` out
-            again; a revocation replaces it. Release 0.4.0 counted from 0.
+            again; a revocation replaces it.
         manual_max: the exercise's maximum when the manual points were set.
     """
 
@@ -210,9 +210,11 @@ def add_version(engine: Engine, record: ExerciseRecord, content: bytes) -> bool:
     """
     execute = engine.execute
     unused = (
-        "exercise = ? AND NOT EXISTS (SELECT 1 FROM attempts JOIN students ON students.id = student"  # noqa: S608 (constants)
+        "exercise = ? AND NOT EXISTS (SELECT 1 FROM attempts JOIN students ON students.id = student"
         " WHERE due IS NOT NULL AND students.exercise = versions.exercise AND version = versions.number)"
-        f" AND NOT {IS_PINNED.format(row='versions')}"
+        " AND NOT EXISTS (SELECT 1 FROM exercises WHERE id = versions.exercise AND pinned_version = number)"
+        " AND NOT EXISTS (SELECT 1 FROM offerings WHERE offerings.exercise = versions.exercise"
+        " AND pinned_version = number)"
     )
     query = f"SELECT coalesce(sum(length(data) + {OVERHEAD}), 0) FROM versions WHERE {unused}"  # noqa: S608 (constants)
     growth = len(content) + OVERHEAD - int(execute(query, (record.id,)).fetchone()[0])
@@ -234,7 +236,7 @@ def add_version(engine: Engine, record: ExerciseRecord, content: bytes) -> bool:
             msgspec.json.encode(record.rules),
         ),
     )
-    set_rules(execute, record.id, record.rules)
+    set_rules(engine, record.id, record.rules)
     execute("INSERT INTO versions VALUES (?, ?, ?)", (record.id, record.version, content))
     charge(execute, record.id, growth)
     return True
@@ -248,13 +250,11 @@ def read_version(execute: Execute, exercise: str, number: int) -> bytes | None:
     return None if row is None else bytes(row[0])
 
 
-def set_rules(execute: Execute, exercise: str, rules: Rules) -> None:
+def set_rules(engine: Engine, exercise: str, rules: Rules) -> None:
     """Replace the rules of an exercise."""
-    late = {"late_until": rules.late_until, "late_penalty": rules.late_penalty}
-    execute(
-        "UPDATE exercises SET rules = ?, late_rules = ? WHERE id = ?",
-        (msgspec.json.encode(rules), msgspec.json.encode(late), exercise),
-    )
+    engine.execute("UPDATE exercises SET rules = ? WHERE id = ?", (msgspec.json.encode(rules), exercise))
+    if engine.is_shared:
+        engine.execute(FORGET_LATE_RULES)
 
 
 def pin(execute: Execute, exercise: str, version: VersionRecord | None) -> None:
@@ -462,16 +462,12 @@ def revoke(execute: Execute, student: int) -> None:
 
 
 def _select(execute: Execute, condition: str, *values: object) -> list[ExerciseRecord]:
-    query = f"SELECT {_COLUMNS}, late_rules, id_column, pinned FROM exercises WHERE {condition}"  # noqa: S608 (constants)
+    query = f"SELECT {_COLUMNS}, id_column, pinned FROM exercises WHERE {condition}"  # noqa: S608 (constants)
     records = []
-    for *row, rules, late, id_column, pinned in execute(query, values).fetchall():
-        fields = (*row, _decode_rules(rules, late), id_column, decode_pin(pinned))
+    for *row, rules, id_column, pinned in execute(query, values).fetchall():
+        fields = (*row, msgspec.json.decode(rules, type=Rules), id_column, decode_pin(pinned))
         records.append(ExerciseRecord(*fields))
     return records
-
-
-def _decode_rules(rules: bytes, late: bytes | None) -> Rules:
-    return msgspec.convert(msgspec.json.decode(rules) | msgspec.json.decode(late or b"{}"), Rules)
 
 
 def _select_students(execute: Execute, condition: str, *values: object) -> list[StudentRecord]:

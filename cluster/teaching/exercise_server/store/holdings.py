@@ -8,7 +8,7 @@ from typing import NamedTuple
 from cluster.formatting import pluralize
 from cluster.gateway.store.engine import Execute
 
-# `grade_points` alone would miss the students of release 0.4.0 whose grades are not recorded yet.
+# `grade_points` alone would miss stale students, whose grades are not recorded yet.
 _COUNT = (
     "SELECT (SELECT count(*) FROM exercises WHERE tenant IN ?),"
     " (SELECT count(*) FROM courses WHERE tenant IN ?),"

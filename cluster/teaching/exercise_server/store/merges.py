@@ -1,7 +1,7 @@
 """Merges two rows of one student of an exercise, so that the links of both keep working.
 
 `students.merged_links` has a word `NUMBER.GENERATION>OWN` for each link of a deleted row. It is valid while
-the row's own generation is `OWN`, so a revocation ends it, also one by an earlier release.
+the row's own generation is `OWN`, so a revocation ends it.
 """
 
 from __future__ import annotations
@@ -149,7 +149,7 @@ def _merge_histories(execute: Execute, pairs: Sequence[Pair], both: Selection) -
             freed += CHANGE_BYTES * len(own)
             changes += [standings.NewChange(kept, number, change) for number, change in enumerate(history, 1)]
             last = history[-1]
-            recorded = RecordedGrade(last.points, last.points_max, "", len(history), recorded.is_corrected)
+            recorded = RecordedGrade(last.points, last.points_max, "", len(history))
         # The number of the attempt that counts may now be that of another attempt.
         grades[kept.id] = attrs.evolve(recorded, source=standings.OUTDATED_SOURCE)
     exercises.charge(execute, both.exercise, -freed)

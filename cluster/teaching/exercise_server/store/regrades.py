@@ -1,6 +1,6 @@
 """The new results of attempts that are graded again. They wait here until the teacher confirms them.
 
-Gateways claim them as they claim attempts. Release 0.4.0 does not know the table, so it never grades one.
+Gateways claim them as they claim attempts.
 """
 
 from __future__ import annotations

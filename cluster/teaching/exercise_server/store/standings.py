@@ -30,14 +30,12 @@ class RecordedGrade:
     Attributes:
         source: changes whenever the outcomes of the attempt that counts do.
         changes: the number of the newest change in the history.
-        is_corrected: it depends on inputs that release 0.4.0 does not know (`schema.TRIGGERS`).
     """
 
     points: float | None
     points_max: float | None
     source: str
     changes: int
-    is_corrected: bool = attrs.field(converter=bool)
 
 
 class ScoreRow(NamedTuple):
@@ -68,7 +66,7 @@ class NewChange(NamedTuple):
 def list_recorded(execute: Execute, selection: Selection) -> dict[int, RecordedGrade]:
     """Return the grades of some students."""
     rows = execute(
-        "SELECT id, grade_points, grade_max, grade_source, grade_count, is_corrected"  # noqa: S608 (constants)
+        "SELECT id, grade_points, grade_max, grade_source, grade_count"  # noqa: S608 (constants)
         f" FROM students WHERE {selection.condition}",
         selection.values,
     ).fetchall()
@@ -92,16 +90,13 @@ def list_scores(execute: Execute, selections: Sequence[Selection]) -> list[dict[
 def record(execute: Execute, grades: Mapping[int, RecordedGrade]) -> None:
     """Replace some students' grades."""
     values = [
-        (student, grade.points, grade.points_max, grade.source, grade.changes, int(grade.is_corrected))
+        (student, grade.points, grade.points_max, grade.source, grade.changes)
         for student, grade in grades.items()
     ]
     execute(
         "UPDATE students SET grade_points = points, grade_max = points_max, grade_source = source,"
-        " grade_count = changes, is_corrected = corrected FROM given WHERE id = given.student",
-        Rows(
-            "student INTEGER, points REAL, points_max REAL, source TEXT, changes INTEGER, corrected INTEGER",
-            values,
-        ),
+        " grade_count = changes FROM given WHERE id = given.student",
+        Rows("student INTEGER, points REAL, points_max REAL, source TEXT, changes INTEGER", values),
     )
 
 

@@ -12,7 +12,6 @@ from cluster.teaching.scoring.model.paths import matches_pattern
 from cluster.teaching.scoring.model.problem import ContestProblem
 from cluster.teaching.scoring.model.scheme import Launch, Scheme
 from cluster.teaching.scoring.model.settings import JavaSettings, Settings
-from cluster.teaching.scoring.model.storage import IGNORABLE
 from cluster.teaching.scoring.model.style import Style
 
 IN_TEST_FOLDER = "in the folder of the tests"
@@ -148,7 +147,7 @@ class Case:
     input_path: str = ""
     prompts: tuple[tuple[int, int], ...] = ()
     contains: bool = False
-    is_derived: bool = attrs.field(default=False, metadata={IGNORABLE: True})
+    is_derived: bool = False
     output_files: tuple[OutputFile, ...] = ()
     ignores_stdout: bool = False
     converts_output: bool = False

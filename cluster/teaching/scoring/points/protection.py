@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import re
 from collections.abc import Collection, Iterable, Iterator, Sequence
 
 import attrs
@@ -19,10 +18,8 @@ from cluster.source.declarations import (
     list_classes,
     read_declarations,
 )
-from cluster.source.lexer import strip_code
 from cluster.teaching.scoring.model.assignment import Assignment, DataFile, Role
 from cluster.teaching.scoring.model.paths import matches_pattern
-from cluster.teaching.scoring.model.storage import IGNORABLE
 from cluster.teaching.scoring.model.verdict import Verdict
 from cluster.teaching.scoring.points.helper_classes import check_strict, list_students_classes
 from cluster.teaching.scoring.points.java_names import (
@@ -55,8 +52,6 @@ _NEVER_DERIVED = (
 """Packages that reach the tests or reflect for their caller, so a solution's use of them trusts nothing."""
 _HARMLESS = frozenset({"org.junit.jupiter.api.Order", "org.junit.jupiter.api.Tag"})
 """Annotations whose names many tasks use for a class. Hiding them passes no test."""
-_QUALIFIER = re.compile(r"(?<![\w.])((?:[a-z]\w*+\.)*[a-z]\w*+)\.[A-Z*]")
-"""The package of an import or of a qualified name."""
 
 
 @attrs.frozen
@@ -69,13 +64,12 @@ class Policy:
         submitted: simple or qualified names of the classes that students write.
         is_complete: a solution or the setting gave `submitted`. Otherwise the task may ask for more classes.
         namesakes: simple names of the submitted classes that the tests would otherwise get from the JDK.
-        stubs_forbidden: a forbidden use fails only the tests that reach it. Exercises of 0.4.0 lack it,
-            and a gateway of 0.4.0 ignores it.
+        stubs_forbidden: a forbidden use fails only the tests that reach it.
         writable: patterns of the data files that protected tests do not guard.
         guessed: with protection, the names in `submitted` that only the name of a test class suggests.
         in_jars: with protection, qualified names of the jars' classes in whose place the tests must get the
             submission's.
-        is_qualified: `submitted` has the qualified names that may replace a jar's class, unlike in 0.4.0.
+        is_qualified: `submitted` has the qualified names that may replace a jar's class.
         is_strict: the setting `strict`.
         own: if so, qualified names of the students' classes. The stub of a missing one goes with the
             tests' files, where it must be trusted.
@@ -86,11 +80,11 @@ class Policy:
     submitted: frozenset[str] = frozenset()
     is_complete: bool = False
     namesakes: frozenset[str] = frozenset()
-    stubs_forbidden: bool = attrs.field(default=False, metadata={IGNORABLE: True})
+    stubs_forbidden: bool = False
     writable: tuple[str, ...] = ()
-    guessed: frozenset[str] = attrs.field(default=frozenset(), metadata={IGNORABLE: True})
-    in_jars: frozenset[str] = attrs.field(default=frozenset(), metadata={IGNORABLE: True})
-    is_qualified: bool = attrs.field(default=False, metadata={IGNORABLE: True})
+    guessed: frozenset[str] = frozenset()
+    in_jars: frozenset[str] = frozenset()
+    is_qualified: bool = False
     is_strict: bool = False
     own: frozenset[str] = frozenset()
 
@@ -195,7 +189,7 @@ def create_policy(assignment: Assignment, solution: Collection[str]) -> Policy:
         guessed = _guess_tested_classes(tests) - known - tests
     names = known | guessed
     if policy.is_protected and assignment.jars:  # only a qualified name may replace a class of a jar
-        names |= _qualify(names, [*map(read_declarations, solution), *_read_starter(assignment)])
+        names |= _qualify(names, [*map(read_declarations, solution), *read_starter(assignment)])
     return attrs.evolve(
         policy,
         submitted=frozenset(names),
@@ -242,27 +236,17 @@ def narrow_policy(policy: Policy, assignment: Assignment, solution: ProgramOutco
     hiding = set(map(strip_package, solution.hidden))
     names = {name for name in policy.submitted if strip_package(name) in hiding}
     names -= set(map(strip_package, exact))  # the qualified name suffices, and allows less
-    starter = _qualify(policy.simple_names, _read_starter(assignment))
+    starter = _qualify(policy.simple_names, read_starter(assignment))
     return attrs.evolve(policy, submitted=frozenset(names | starter))
 
 
-def upgrade_policy(policy: Policy, assignment: Assignment) -> Policy:
-    """Add qualified names to a policy of release 0.4.0, where a simple name could replace a jar's class."""
-    if policy.is_qualified or not policy.is_protected or not assignment.jars:
-        return policy
-    packages = {source.package for source in _read_starter(assignment)}
-    for text in assignment.tests.values():
-        packages |= {read_declarations(text).package, *_QUALIFIER.findall(strip_code(text))}
-    packages.discard("")
-    names = {f"{package}.{name}" for package in packages for name in policy.submitted}
-    return attrs.evolve(policy, submitted=policy.submitted | _select_in_jars(names, assignment))
-
-
-def _read_starter(assignment: Assignment) -> list[Declarations]:
+def read_starter(assignment: Assignment) -> list[Declarations]:
+    """Return the declarations of the code that students replace."""
     return [read_declarations(source.text) for source in assignment.select(Role.FALLBACK, Role.STUDENT)]
 
 
-def _select_in_jars(names: Iterable[str], assignment: Assignment) -> set[str]:
+def select_in_jars(names: Iterable[str], assignment: Assignment) -> set[str]:
+    """Return the qualified names that a jar of the assignment has."""
     return {name for name in names if _is_in_jar(name, assignment)}
 
 
@@ -279,7 +263,7 @@ def extend_policy(policy: Policy, assignment: Assignment, result: ProgramOutcome
         return policy
     qualified = {name for name in policy.submitted if "." in name}
     qualified |= {name for name in result.hidden if strip_package(name) in policy.simple_names}
-    return attrs.evolve(policy, in_jars=policy.in_jars | _select_in_jars(qualified, assignment))
+    return attrs.evolve(policy, in_jars=policy.in_jars | select_in_jars(qualified, assignment))
 
 
 def _list_used_jar_classes(policy: Policy, assignment: Assignment, solution: ProgramOutcome) -> Iterator[str]:

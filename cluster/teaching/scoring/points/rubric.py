@@ -20,7 +20,6 @@ from cluster.teaching.scoring.model.assignment import Assignment, Case, Environm
 from cluster.teaching.scoring.model.scheme import Selection
 from cluster.teaching.scoring.model.settings import GroupSettings, Settings
 from cluster.teaching.scoring.model.settings_errors import SettingError
-from cluster.teaching.scoring.model.storage import IGNORABLE
 from cluster.teaching.scoring.model.verdict import Verdict
 from cluster.teaching.scoring.points.java_names import (
     get_package,
@@ -75,7 +74,7 @@ class Item:
     hidden: bool = False
     visibility: str = VISIBLE
     tags: frozenset[str] = frozenset()
-    signature: str = attrs.field(default="", metadata={IGNORABLE: True})
+    signature: str = ""
 
     def matches(self, patterns: Iterable[str]) -> bool:
         """Whether one of the patterns names this test."""
@@ -123,11 +122,11 @@ class Rubric:
         lambda self: _build_groups(self.assignment, self.items), takes_self=True
     )
     parts: Mapping[str, float] = attrs.Factory(dict)
-    may_omit_visible_job: bool = attrs.field(default=False, metadata={IGNORABLE: True})
-    is_from_solution: bool = attrs.field(default=False, metadata={IGNORABLE: True})
-    solution_failure: str = attrs.field(default="", metadata={IGNORABLE: True})
-    idle_program_earns_all: bool = attrs.field(default=False, metadata={IGNORABLE: True})
-    starter_earns_all: bool = attrs.field(default=False, metadata={IGNORABLE: True})
+    may_omit_visible_job: bool = False
+    is_from_solution: bool = False
+    solution_failure: str = ""
+    idle_program_earns_all: bool = False
+    starter_earns_all: bool = False
 
     @property
     def has_hidden_units(self) -> bool:

@@ -55,7 +55,7 @@ def review_unit_tests(
         return withhold(grade, describe_doubt(rubric.policy, units.doubtful))
     if limit := find_mock_limit(rubric.assignment, _drop_own_mock_failures(rubric, units)):
         return attrs.evolve(grade, points=None, trouble=limit)
-    if unexpected and not _has_solution(rubric):
+    if unexpected and not rubric.is_from_solution:
         names = [f"{unit.test_class}.{unit.method}" for unit in unexpected]
         trouble = (
             f"JUnit ran {abbreviate(names)}, which the assignment's sources do not show: "
@@ -72,7 +72,7 @@ def find_version_gap(
     if grade.points == grade.points_max:
         return ""
     # The solution showed that the tests fit the cluster's JUnit, so a gap is the submission's doing.
-    is_junit_verified = rubric.policy.is_protected and _has_solution(rubric)
+    is_junit_verified = rubric.policy.is_protected and rubric.is_from_solution
     if not is_junit_verified and (gap := find_junit_gap(rubric.assignment, environment, results.list_all())):
         return gap
     if not _may_depend_on_errors(grade):
@@ -168,18 +168,12 @@ def find_mock_limit(assignment: Assignment, result: ProgramOutcome) -> str:
     return ""
 
 
-def _has_solution(rubric: Rubric) -> bool:
-    """Whether a solution is known to have run. In a version of release 0.4.0, only the policy shows it."""
-    is_derived = rubric.policy.is_complete and rubric.assignment.settings.submitted_classes is msgspec.UNSET
-    return rubric.is_from_solution or is_derived
-
-
 def _drop_own_mock_failures(rubric: Rubric, result: ProgramOutcome) -> ProgramOutcome:
     """Leave out the protected tests that can't mock a class because of the submission: they simply fail."""
     policy = rubric.policy
     if not policy.is_protected:
         return result
-    if _has_solution(rubric):
+    if rubric.is_from_solution:
         return msgspec.structs.replace(result, unit_tests=())  # the solution passed Mockito
     kept = []
     for test in result.unit_tests:

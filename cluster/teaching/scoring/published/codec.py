@@ -1,8 +1,8 @@
 """The stored form of grading's model: MessagePack, in which each container and object begins with its type.
 
 Stored exercises contain the names in `stored_names.py`, the names of fields, and the values of enums. A field
-may be added with a default; to rename one, decode the old name too. An earlier release refuses a value that
-uses such a field, unless the field is `IGNORABLE`.
+may be added with a default; to rename one, decode the old name too. A gateway refuses a value that uses a
+field which it lacks.
 """
 
 from __future__ import annotations
@@ -18,7 +18,7 @@ import msgspec
 
 from cluster.archives.member import Member
 from cluster.errors import ConfigError
-from cluster.teaching.scoring.model.storage import IGNORABLE
+from cluster.migrations.exercise_versions import merge_fields
 
 _CONTAINERS: Mapping[str, Callable[[Any], Any]] = {"tuple": tuple, "list": list, "frozenset": frozenset}
 _FILE = "file"
@@ -72,8 +72,7 @@ class Codec:
             return [_FILE, value.name, b"".join(value.stream())]
         if kind in self._names:
             fields = {name: self._flatten(each) for name, each in _list_fields(value).items()}
-            ignorable = {name: fields.pop(name) for name in _list_ignorable(kind) if name in fields}
-            return [self._names[kind], fields, ignorable] if ignorable else [self._names[kind], fields]
+            return [self._names[kind], fields]
         if isinstance(value, Mapping):
             return [_DICT, *([key, self._flatten(each)] for key, each in value.items())]
         if kind.__name__ not in _CONTAINERS:
@@ -93,10 +92,7 @@ class Codec:
         kind = self._classes[name]
         if issubclass(kind, Enum):
             return kind(parts[0])
-        fields = dict(parts[0].items())
-        if len(parts) > 1:
-            fields |= {field: parts[1][field] for field in _list_ignorable(kind) if field in parts[1]}
-        return kind(**{field: self._build(each) for field, each in fields.items()})
+        return kind(**{field: self._build(each) for field, each in merge_fields(parts).items()})
 
 
 def count_values(data: bytes) -> int:
@@ -124,10 +120,6 @@ def count_values(data: bytes) -> int:
     except (msgspec.DecodeError, IndexError, ValueError, RecursionError) as error:
         raise ConfigError(f"it is damaged, or has too many values ({error!r:.100})") from error
     return count
-
-
-def _list_ignorable(kind: type) -> list[str]:
-    return [each.name for each in attrs.fields(kind) if IGNORABLE in each.metadata] if attrs.has(kind) else []
 
 
 def _list_fields(value: Any) -> dict[str, Any]:

@@ -17,7 +17,6 @@ from cluster.teaching.scoring.model.files import File
 from cluster.teaching.scoring.model.submission import Student, Submission
 from cluster.teaching.scoring.model.verdict import Verdict
 from cluster.teaching.scoring.parts.submission_grader import SubmissionGrader
-from cluster.teaching.scoring.points.protection import upgrade_policy
 from cluster.teaching.scoring.points.responses import JobFailure, ProgramOutcome
 from cluster.teaching.scoring.published.early_timeouts import disclose_timeout
 from cluster.teaching.scoring.published.version import Version
@@ -91,7 +90,7 @@ class Grader:
     def __init__(self, version: Version, cpu_max_s: float) -> None:
         """`cpu_max_s` is the highest limit of CPU time that the cluster allows."""
         assignment = version.rubric.assignment
-        rubric = attrs.evolve(version.rubric, policy=upgrade_policy(version.rubric.policy, assignment))
+        rubric = version.rubric
         environment = version.environment
         self._rubric = rubric
         self._grader: ContestGrader | SubmissionGrader

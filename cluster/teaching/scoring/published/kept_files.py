@@ -1,7 +1,7 @@
 """The folder that a version keeps for editing.
 
 It is a part of the stored version. So it counts against the quota, is backed up, is pinned by courses and is
-deleted with that version, also by gateways of earlier releases, which ignore it.
+deleted with that version.
 """
 
 from __future__ import annotations

@@ -12,10 +12,10 @@ from cluster.api.gradebook import Task
 from cluster.errors import ConfigError
 from cluster.formatting import abbreviate
 from cluster.limits import MIB
+from cluster.migrations.exercise_versions import upgrade_rubric
 from cluster.source.declarations import read_declarations
 from cluster.teaching.scoring.model.assignment import Environment, Role
 from cluster.teaching.scoring.model.paths import matches_pattern
-from cluster.teaching.scoring.model.storage import IGNORABLE
 from cluster.teaching.scoring.points.rubric import Rubric
 from cluster.teaching.scoring.published.codec import Codec, count_values
 from cluster.teaching.scoring.published.stored_names import STORED_CLASSES
@@ -49,16 +49,16 @@ class Version:
         statement: Markdown.
         attachments: the public files that it names, each with the path in its links.
         kept_folder: see `kept_files`; empty if its teacher has kept none.
-        language: the statement's. It is not among the stored settings, where release 0.9.0 would refuse it.
+        language: the statement's. It does not affect results, so it is not among the stored settings.
     """
 
     rubric: Rubric
     statement: str
     files: tuple[PublicFile, ...]
     points_max: float
-    attachments: tuple[tuple[str, bytes], ...] = attrs.field(default=(), metadata={IGNORABLE: True})
-    language: str = attrs.field(default="", metadata={IGNORABLE: True})
-    kept_folder: bytes = attrs.field(default=b"", repr=False, kw_only=True, metadata={IGNORABLE: True})
+    attachments: tuple[tuple[str, bytes], ...] = ()
+    language: str = ""
+    kept_folder: bytes = attrs.field(default=b"", repr=False, kw_only=True)
 
     @property
     def environment(self) -> Environment:
@@ -137,7 +137,10 @@ def decode_version(data: bytes) -> Version:
     version = _CODEC.decode(data[len(_FORMAT) :]) if data.startswith(_FORMAT) else None
     if not isinstance(version, Version):
         raise ConfigError("it is no exercise, or a newer release made it")
-    return version
+    try:
+        return attrs.evolve(version, rubric=upgrade_rubric(version.rubric))
+    except (AttributeError, TypeError, ValueError) as error:  # a field has the wrong type
+        raise ConfigError(f"it is damaged ({type(error).__name__})") from error
 
 
 def _select_public(rubric: Rubric, shown: Sequence[str]) -> Iterator[PublicFile]:

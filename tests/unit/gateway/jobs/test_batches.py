@@ -264,46 +264,33 @@ def test_a_client_that_leaves_before_its_batch_is_stored_leaves_only_jobs_with_k
     assert jobs(gateway) == (["k"], None)
 
 
-@pytest.mark.parametrize("release", [0, 1], ids=["0.2.1", "0.3.0"])
 @pytest.mark.parametrize(
-    ("fields", "digests"),
+    ("fields", "digest"),
     [
         (
             {"limits": {"cpu_s": 20}},
-            (
-                "5035c0ea2ae84bceb1a37fe1ef6429b34d8c972784a942877e07e28241b3cf7a",
-                "f4c46487bfa7eb9c8e733bd42317f730f5888874b0396cf98f90f6588357e05b",
-            ),
+            "f4c46487bfa7eb9c8e733bd42317f730f5888874b0396cf98f90f6588357e05b",
         ),
         (
             {"tests": [{}] * 5},
-            (
-                "6b9298cd51073858b3a8e576880d55c1cbe6759d53b401dead95814b943234d7",
-                "a037f967d5d9495e367e878628bdb6fd2f1a9712d67be697d472fba29d7098a8",
-            ),
+            "a037f967d5d9495e367e878628bdb6fd2f1a9712d67be697d472fba29d7098a8",
         ),
         (
             {"tests": [{"name": "x"}] * 100},
-            (
-                "b7dc511c0360de2e246b3df472413695f96e84b632283f09ef194a168a12be1d",
-                "a0cc8a21bba57a175b89673e7789d9f3838e63843b42837a68cc2919c7e86be5",
-            ),
+            "a0cc8a21bba57a175b89673e7789d9f3838e63843b42837a68cc2919c7e86be5",
         ),
         (
             {"limits": {"cpu_s": 20}, "tests": [{"expected": "1"}] * 5},
-            (
-                "8ba4d279ad7f6d4dc07ed059d07381cc49c2131225b02c568ec5621cd441524b",
-                "d939db2e5c29ed84801755dc9f8f40d5ce91a61e60dd78ec2365b3cad07c3691",
-            ),
+            "d939db2e5c29ed84801755dc9f8f40d5ce91a61e60dd78ec2365b3cad07c3691",
         ),
     ],
 )
 def test_a_key_of_an_earlier_release_still_stands_for_its_request(
-    gateway: Gateway, monkeypatch: pytest.MonkeyPatch, fields, digests, release
+    gateway: Gateway, monkeypatch: pytest.MonkeyPatch, fields, digest
 ) -> None:
-    """The releases have other defaults for these requests; the digests are those that they stored."""
+    """The digests are those that release 0.3.0 stored."""
     with monkeypatch.context() as earlier:
-        earlier.setattr("cluster.gateway.jobs.jobs.digest_of", lambda _program: digests[release])
+        earlier.setattr("cluster.gateway.jobs.jobs.digest_of", lambda _program: digest)
         first = send(gateway, program(**fields), **{"Idempotency-Key": "k"})[1]["job"]
     assert send(gateway, program(**fields), **{"Idempotency-Key": "k"})[1]["job"] == first
     assert send(gateway, [program(**fields, idempotency_key="k")])[1][0]["job"] == first

@@ -4,8 +4,6 @@ import os
 import re
 import sqlite3
 import stat
-import subprocess
-import sys
 import threading
 from contextlib import closing
 from pathlib import Path
@@ -17,13 +15,12 @@ from cluster.api.exercises import Rules
 from cluster.config import GatewaySettings
 from cluster.errors import StorageError
 from cluster.gateway.store.backup import back_up, restore
-from cluster.gateway.store.schema import FORMAT
 from cluster.gateway.store.sqlite import SqliteEngine
 from cluster.gateway.store.store import JobStore
 from cluster.gateway.store.tables import Contents
 from cluster.teaching.exercise_server.store import exercises
+from cluster.version import LEVEL
 from tests.support.job_store import NO_EXPIRY, add, check_release_0_2_1, claim, end_one, ending, hash_of, job
-from tests.support.releases import RELEASES, source_of
 
 
 @pytest.fixture
@@ -97,7 +94,7 @@ DAMAGES = {
     "cut by a byte": (lambda data: data[:-1], "truncated"),
     "overwritten": (lambda data: data[:4096] + bytes(4096) + data[8192:], "malformed|damaged"),
     "foreign": (lambda data: data[:68] + bytes(4) + data[72:], "no job store"),
-    "newer": (lambda data: data[:60] + (FORMAT + 1).to_bytes(4) + data[64:], "newer release"),
+    "newer": (lambda data: data[:60] + (LEVEL + 1).to_bytes(4) + data[64:], "newer release"),
 }
 
 
@@ -173,7 +170,7 @@ def test_the_seal_detects_damage_to_data_without_a_checksum(store, tmp_path):
         restore(tmp_path / "backup", store, skip_damaged=True)
 
 
-def test_a_seal_that_an_earlier_release_carried_along_is_ignored(store, tmp_path):
+def test_the_seal_of_a_backup_that_was_used_as_a_store_is_ignored(store, tmp_path):
     write_backup(store, tmp_path / "backup")
     jobs = open_store(tmp_path / "backup")
     add(jobs, job("later"))
@@ -197,32 +194,13 @@ def test_a_backup_of_format_1_is_verified_and_restored(store, tmp_path):
         restore(tmp_path / "old", store)
 
 
-def run_release_0_3_0(store, statement):
-    """Run a statement with `jobs`, a store that release 0.3.0 has opened; return what it prints."""
-    source = source_of(RELEASES["0.3.0"])
-    packages = [".".join(path.relative_to(source).parts[:-1]) for path in source.glob("cluster/**/sqlite.py")]
-    program = (
-        "import sys, pathlib; from cluster.config import GatewaySettings\n"
-        f"from {packages[0]} import sqlite, store\n"
-        "jobs = store.JobStore(sqlite.SqliteEngine(pathlib.Path(sys.argv[1]), GatewaySettings()))\n"
-        f"with jobs.transaction(): print({statement})"
-    )
-    command = [sys.executable, "-c", program, str(store)]
-    return subprocess.run(command, cwd=source, capture_output=True, text=True, check=True).stdout.strip()
-
-
-@pytest.mark.exhaustive
-def test_a_store_of_0_3_0_gets_exercises_which_survive_a_rollback_and_a_restore(store, tmp_path):
-    assert run_release_0_3_0(store, "jobs.put_file('ann', 'a' * 64, b'', 1.0)") == "True"
+def test_exercises_survive_a_restore_and_are_sealed(store, tmp_path):
     jobs = open_store(store)
     record = exercises.ExerciseRecord("e", "ann", "bank", "Bank", 1, 10.0, True, Rules())
     with jobs.transaction():
-        assert jobs.list_files("ann") == ["a" * 64]
-        jobs.delete_files("ann", ["a" * 64], frozenset())
         exercises.add_version(jobs.engine, record, b"the content")
         key = exercises.read_key(jobs.engine.execute)
     jobs.engine.close()
-    assert run_release_0_3_0(store, "jobs.list_files('ann')") == "[]"
     back_up(store, tmp_path / "backup")
     store.unlink()
     restore(tmp_path / "backup", store)

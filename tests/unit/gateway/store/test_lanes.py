@@ -52,7 +52,7 @@ def test_transaction_blocks_only_the_writers_of_its_own_lane(lanes, lane):
         assert list_blocked(lanes(2)) == {lane} - READING_LANES
 
 
-def test_lock_of_an_earlier_release_blocks_all_writers_and_no_reader(lanes, server):
+def test_lock_of_the_whole_store_blocks_all_writers_and_no_reader(lanes, server):
     lanes(1).do(Lane.QUEUE, count_jobs)
     with psycopg.connect(server.address) as earlier:
         earlier.execute(f"SELECT pg_advisory_xact_lock({LOCK})")

@@ -20,12 +20,11 @@ from tests.support import store_actor
 from tests.support.database_proxy import proxied
 from tests.support.postgres import needed
 from tests.support.postgres_store import lanes_fixture  # noqa: F401 (fixture)
-from tests.support.releases import RELEASES, is_at_least, mark_releases, source_of
+from tests.support.releases import LAST, RELEASES, source_of
 from tests.support.store_actor import SETTINGS, SHARES, Actor
 
 pytestmark = [pytest.mark.exhaustive, needed]
 
-EARLIER = [version for version in RELEASES if is_at_least(version, "0.7.0")]
 CUT_PROBABILITY = 0.02
 
 
@@ -89,7 +88,7 @@ class Model:
 
 def start_earlier_gateway(stack, server, release):
     """Return a function that lets a gateway of a release work, and returns its history."""
-    command = [sys.executable, "-P", store_actor.__file__, server.address, "9", release]
+    command = [sys.executable, "-P", store_actor.__file__, server.address, "9"]
     environment = os.environ | {"PYTHONPATH": str(source_of(RELEASES[release]))}
     process = subprocess.Popen(command, env=environment, stdin=subprocess.PIPE, stdout=subprocess.PIPE)
     stack.enter_context(process)
@@ -97,7 +96,7 @@ def start_earlier_gateway(stack, server, release):
     return lambda: json.loads(process.communicate(b"\n")[0])
 
 
-@pytest.mark.parametrize("earlier", [pytest.param("", id="this release"), *mark_releases(EARLIER)])
+@pytest.mark.parametrize("earlier", [pytest.param("", id="this release"), LAST])
 def test_each_acknowledged_step_has_the_result_of_the_model(lanes, server, monkeypatch, earlier):
     monkeypatch.setattr(postgres_connection, "BACKOFF_S", 0)
     chance = random.Random(0)

@@ -16,7 +16,7 @@ import psycopg
 import pytest
 
 from cluster.errors import ConfigError, StorageError
-from cluster.gateway.store import postgres_connection, postgres_migration, postgres_schema
+from cluster.gateway.store import postgres_connection
 from cluster.gateway.store.engine import UNREACHABLE
 from cluster.gateway.store.postgres import LEASE_S
 from cluster.gateway.store.postgres_connection import PostgresConnection
@@ -24,7 +24,7 @@ from cluster.gateway.store.postgres_session import PostgresSession
 from cluster.gateway.store.records import JobRecord, JobSpec, Ownership
 from cluster.gateway.store.store import JobStore
 from cluster.net.clock import monotonic_seconds
-from cluster.wire.jobs import Judging, TestCase
+from cluster.wire.jobs import UnitTests
 from tests.support.job_store import (
     NO_EXPIRY,
     SETTINGS,
@@ -131,13 +131,13 @@ def test_only_a_dead_gateways_lease_expires_after_the_clock_is_set_back(gateway:
     assert claim(other) == ["a"]
 
 
-def test_older_gateway_claims_no_job_that_it_would_run_without_its_tests(gateway: Open) -> None:
+def test_gateways_share_the_counters_of_both_tables(gateway: Open) -> None:
     one, other = gateway(1), gateway(2)
     plain = job("plain")
-    judged = msgspec.structs.replace(plain.spec.program, judging=Judging((TestCase(b"9"),)))
+    judged = msgspec.structs.replace(plain.spec.program, unit_tests=UnitTests())
     add(one, plain, attrs.evolve(plain, id="judged", spec=JobSpec(judged)))
     known = one.engine._connection.execute("SELECT name FROM tallies WHERE kind = 'kind' AND number > 0")
-    assert known.fetchall() == [("",)], "an older gateway takes jobs of these kinds"
+    assert known.fetchall() == [("",)]
     assert claim(other) == ["plain", "judged"]
     with other.transaction():
         assert end_one(other, "judged", ending(), 0)
@@ -399,17 +399,13 @@ def test_concurrent_starts_create_the_tables_once(gateway: Open) -> None:
 
 
 def test_a_newer_format_and_another_cluster_are_refused_with_the_remedy(
-    gateway: Open, server: Server, monkeypatch: pytest.MonkeyPatch
+    gateway: Open, server: Server
 ) -> None:
     add(gateway(), job("a"))
     with pytest.raises(StorageError, match="belongs to cluster `demo`: give each one its own"):
         add(gateway(cluster="other"), job("b"))
-    newer = (*postgres_schema.MIGRATIONS, ("ALTER TABLE jobs ADD COLUMN wish TEXT",))
-    monkeypatch.setattr(postgres_migration, "MIGRATIONS", newer)
-    monkeypatch.setattr(postgres_migration, "FORMAT", len(newer))
-    assert claim(gateway(2)) == ["a"], "migrated"
-    monkeypatch.undo()
-    add(gateway(), job("c"))  # both releases can use it
+    server.run("psql", "-c", "ALTER TABLE jobs ADD COLUMN wish TEXT; UPDATE javacluster SET format = 99")
+    add(gateway(), job("c"))  # a newer release has not locked it out
     with psycopg.connect(server.address, autocommit=True) as admin:
         admin.execute("UPDATE javacluster SET oldest = 99")
     with pytest.raises(StorageError, match=r"of a newer release .*: update this gateway"):

@@ -108,7 +108,7 @@ def test_each_generated_id_continues_after_the_restored_ones(host, tmp_path):
         assert host.query(f"SELECT {next_id} > coalesce(max({column}), 0) FROM {table}") == [(True,)], table
 
 
-def test_triggers_work_after_a_restore(host, tmp_path):
+def test_deletions_cascade_after_a_restore(host, tmp_path):
     host.restore(write_file(tmp_path / "term", TERM))
     assert host.query("SELECT 1 FROM drafts")
     host.query("DELETE FROM exercises")

@@ -27,9 +27,9 @@ from cluster.gateway.store.records import (
     pack,
     unpack,
 )
-from cluster.gateway.store.schema import FORMAT
 from cluster.gateway.store.sqlite import SqliteEngine
 from cluster.gateway.store.store import JobStore
+from cluster.version import LEVEL
 from cluster.wire.jobs import JobResult, Options, Program, Run, Source, Verdict
 from tests.support.job_store import (
     NO_EXPIRY,
@@ -201,7 +201,7 @@ DAMAGED = "damaged: restore it, or move it away"
     [
         pytest.param(lambda path: path.write_bytes(b"no such file" * 500), DAMAGED, id="header"),
         pytest.param(lambda path: _overwrite(path, 4096, b"\xff" * 4096), DAMAGED, id="page"),
-        pytest.param(lambda path: _set_format(path, FORMAT + 1), "written by a newer release", id="newer"),
+        pytest.param(lambda path: _set_format(path, LEVEL + 1), "written by a newer release", id="newer"),
         pytest.param(lambda path: (path.unlink(), path.mkdir()), "check the file", id="directory"),
         pytest.param(lambda path: (path.unlink(), path.symlink_to("/dev/null")), "check the file", id="link"),
     ],

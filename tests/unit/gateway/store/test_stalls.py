@@ -65,7 +65,7 @@ class Exam(LaneWorld):
         with self.engine.transaction():
             self.engine.execute("DELETE FROM attempts")
             changed = Rules(deadline=datetime.fromtimestamp(deadline, UTC), **rules)
-            exercises.set_rules(self.engine.execute, self.id, changed)
+            exercises.set_rules(self.engine, self.id, changed)
 
     def stall(self, direction, round_trip, until):
         """Hold back the request or the response of a later round trip."""

@@ -2,13 +2,9 @@
 
 from __future__ import annotations
 
-import subprocess
-import sys
-
 import attrs
 import pytest
 
-from cluster.core.jobs.gateway.inventory import Inventory
 from cluster.errors import StorageError
 from cluster.gateway.store.claims import Room
 from cluster.gateway.store.probe import check_writable, read_backlog
@@ -16,13 +12,10 @@ from cluster.gateway.store.records import (
     JobRecord,
     JobSpec,
     Rejection,
-    pack_spec,
-    unpack_spec,
 )
 from cluster.gateway.store.store import JobStore
-from cluster.wire.jobs import Program, Sharing, Source, UnitTests, Verdict
+from cluster.wire.jobs import Program, Source, UnitTests, Verdict
 from tests.support.job_store import add, add_one, claim, end_one, ended, ending, job, perform
-from tests.support.releases import RELEASES, source_of
 
 
 def test_id_with_a_nul_is_not_found(jobs: JobStore) -> None:
@@ -174,46 +167,6 @@ def test_a_protected_job_keeps_its_protection(jobs: JobStore, tests) -> None:
     add(jobs, attrs.evolve(job("a"), spec=spec))
     with jobs.transaction():
         assert [claimed.spec for claimed in jobs.claim(1, 10**9, {}).jobs] == [spec]
-
-
-READS_SPEC = """import sys; from cluster.gateway.jobs.storage.records import JobSpec, unpack
-unpack(sys.stdin.buffer.read(), JobSpec)"""
-
-
-@pytest.mark.parametrize("protected", [True, False])
-def test_release_0_3_0_reads_a_job_unless_it_is_protected(protected) -> None:
-    spec = JobSpec(Program((Source("", "x"),), unit_tests=UnitTests(protected=protected, trusted=("a",))))
-    command, source = [sys.executable, "-c", READS_SPEC], source_of(RELEASES["0.3.0"])
-    done = subprocess.run(command, cwd=source, input=pack_spec(spec), capture_output=True, check=False)
-    assert (bool(done.returncode), b"StorageError" in done.stderr) == (protected, protected)
-
-
-WRITES_SPEC = """import sys; from {}.records import JobSpec, pack
-from cluster.wire.jobs import Options, Program, Source, UnitTests
-program = Program((Source("", "x"),), options=Options({}), unit_tests=UnitTests())
-sys.stdout.buffer.write(pack(JobSpec(program)))"""
-
-
-@pytest.mark.exhaustive
-@pytest.mark.parametrize(
-    ("release", "options", "assertions", "sharing"),
-    [
-        ("0.3.0", "", False, Sharing.OFF),
-        ("0.3.0", "assertions=True", True, Sharing.OFF),
-        ("0.4.0", "", True, Sharing.AUTO),
-        ("0.4.0", "assertions_off=True", False, Sharing.AUTO),
-        ("0.5.0", "", True, Sharing.AUTO),
-        ("0.6.0", "", True, Sharing.AUTO),
-    ],
-)
-def test_a_stored_job_runs_with_the_defaults_of_the_release_that_accepted_it(
-    release, options, assertions, sharing
-):
-    package = "cluster.gateway.jobs.storage" if release in {"0.3.0", "0.4.0"} else "cluster.gateway.store"
-    command = [sys.executable, "-c", WRITES_SPEC.format(package, options)]
-    stored = subprocess.run(command, cwd=source_of(RELEASES[release]), capture_output=True, check=True).stdout
-    program = Inventory().resolve(unpack_spec(stored).program)
-    assert (program.options.assertions, program.sharing) == (assertions, sharing)
 
 
 @pytest.mark.parametrize(

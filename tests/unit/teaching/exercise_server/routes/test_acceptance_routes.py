@@ -1,7 +1,5 @@
 """Drafts that were not submitted: who sees them, and how a teacher accepts one."""
 
-import pytest
-
 from tests.support.class_changes import DoubledClass, save_draft
 from tests.support.gradebook_world import world_fixture  # noqa: F401 (fixture)
 from tests.support.postgres_store import gateway_fixture, server_fixture  # noqa: F401 (fixtures)
@@ -35,14 +33,6 @@ def test_draft_is_unsubmitted_until_it_is_submitted_and_again_after_an_edit(worl
 def test_starter_code_is_no_unsubmitted_work(world):
     save_draft(world, world.first, "", stdin="5")
     assert not is_unsubmitted(world)
-
-
-@pytest.mark.parametrize(("delay_s", "expected"), [(2, False), (120, True)])
-def test_draft_of_an_earlier_release_is_judged_by_its_time(world, delay_s, expected):
-    world.solve(world.first, "v2=3")
-    save_draft(world, world.first, "v2=3")
-    world.query("UPDATE drafts SET saved = saved + ?", delay_s)
-    assert is_unsubmitted(world) == expected
 
 
 def test_course_shows_unsubmitted_work_to_the_student_and_the_teacher(world):

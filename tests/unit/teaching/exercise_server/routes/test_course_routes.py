@@ -133,5 +133,5 @@ def test_a_purge_leaves_no_row_of_the_gradebook(world, course):
     with database.transaction():
         while purge_exercises(database, "ann"):
             pass
-    for table in schema.LATER_TABLES:
+    for table in list(schema.TABLES)[list(schema.TABLES).index("courses") :]:
         assert world.query(f"SELECT count(*) FROM {table}") == [(0,)], table

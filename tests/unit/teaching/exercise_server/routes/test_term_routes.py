@@ -4,7 +4,6 @@ from datetime import datetime, timedelta
 
 import pytest
 
-from cluster.teaching.exercise_server.store.exercises import OVERHEAD
 from tests.support.exercise_world import describe_publication
 from tests.support.gradebook_world import DAY, world_fixture  # noqa: F401 (a fixture)
 from tests.support.postgres_store import gateway_fixture, server_fixture  # noqa: F401 (fixtures)
@@ -54,11 +53,9 @@ def test_regrade_of_all_uses_each_courses_version(world, winter):
     assert summer.list_totals() == [2, 0]
 
 
-def test_pinned_version_survives_the_deletion_by_an_earlier_release(world, winter):
+def test_pinned_version_survives_later_versions_until_its_exercise_is_deleted(world, winter):
     world.publish(course="summer")
-    ((size,),) = world.query("SELECT length(data) FROM versions WHERE number = 2")
-    world.query("DELETE FROM versions WHERE number = 2")
-    world.query("UPDATE exercises SET size = size - ?", size + OVERHEAD)
+    world.publish(course="summer")
     world.service.catalog.forget(world.id)
     assert world.view(winter.credentials[0])["version"] == 2
     world.check_quota()

@@ -27,6 +27,13 @@ def test_extension_gives_way_to_a_later_deadline_of_the_class(world, is_from_0_5
     assert world.view(world.first)["rules"]["deadline"] == extended
 
 
+def test_own_deadline_becomes_an_extension_once_the_class_has_an_earlier_one(world):
+    world.adjust(world.first, deadline=world.format_time(-DAY))
+    for seconds in (-2 * DAY, DAY):
+        world.ask("PATCH", "", {"deadline": world.format_time(seconds)})
+    assert world.view(world.first)["refusal"] == ""
+
+
 def test_earlier_deadline_restricts_a_student_unless_it_is_sent_as_an_extension(world):
     world.ask("PATCH", "", {"deadline": world.format_time(DAY)})
     details = world.adjust(world.first, deadline=world.format_time(-DAY), is_extension=True)

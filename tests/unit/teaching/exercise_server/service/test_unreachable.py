@@ -59,7 +59,7 @@ def test_tenant_without_a_token_and_without_data_causes_no_warning(world):
     assert world.read_warnings() == []
 
 
-def test_grade_that_an_old_release_has_not_recorded_is_counted(world):
+def test_grade_of_a_stale_student_is_counted(world):
     world.teach("ann")
     with world.store.transaction():
         world.store.engine.execute("UPDATE students SET grade_points = NULL, is_stale = 1")

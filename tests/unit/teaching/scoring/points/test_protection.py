@@ -19,7 +19,6 @@ from cluster.teaching.scoring.points.protection import (
     keep_failures,
     narrow_policy,
     settle_clashes,
-    upgrade_policy,
 )
 from cluster.teaching.scoring.points.responses import ProgramOutcome, Reason, UnitResult
 from cluster.teaching.scoring.points.rubric import Rubric, build_items
@@ -200,15 +199,6 @@ def test_a_guessed_name_hides_nothing_from_protected_tests_without_evidence(
     first = ProgramOutcome("tests_failed", unverified=(Reason("hides", "A.java", 1, api),))
     policy = attrs.evolve(policy, namesakes=frozenset(namesakes))
     assert settle_clashes(policy, {name}, first, ProgramOutcome("ok")).doubtful == doubtful
-
-
-@pytest.mark.parametrize("header", ["import my.shop.*;", "package my.shop;", "class A { my.shop.Bank a; }"])
-def test_a_simple_name_of_release_040_still_replaces_the_class_of_a_jar(header, tmp_path):
-    assignment = read_assignment(made(tmp_path, **{"Checks.java": f"{header} {TESTS}"}))
-    assignment = attrs.evolve(assignment, jars={"a.jar": b"my/shop/Bank.class other/Bank.class"})
-    stored = Policy(True, submitted=frozenset({"Bank"}), is_complete=True)
-    assert upgrade_policy(stored, assignment).submitted == {"Bank", "my.shop.Bank"}
-    assert upgrade_policy(attrs.evolve(stored, is_qualified=True), assignment).submitted == {"Bank"}
 
 
 def test_junits_settings_stay_with_the_tests_if_all_data_is_writable(tmp_path):

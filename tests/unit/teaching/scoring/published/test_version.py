@@ -3,7 +3,6 @@
 from pathlib import Path
 
 import attrs
-import msgspec
 import pytest
 
 from cluster.errors import ConfigError
@@ -118,11 +117,8 @@ def test_a_version_in_the_first_stored_form_still_opens():
     assert decode_version(stored) == attrs.evolve(build_version(), attachments=())
 
 
-def test_the_language_is_stored_where_an_earlier_release_skips_it(tmp_path):
+def test_the_language_is_stored(tmp_path):
     version = publish(made(tmp_path, **PROJECT | {"assignment.yml": "language: de"}))
-    _, fields, ignorable = msgspec.msgpack.decode(encode_version(version).partition(b"\n")[2])
-    assert ignorable == {"language": "de"}
-    assert "'language':" not in str(fields)
     assert decode_version(encode_version(version)).language == "de"
 
 

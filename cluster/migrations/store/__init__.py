@@ -1,0 +1,1 @@
+"""Brings a job store of any release to today's schema (docs/internals/migrations.md)."""

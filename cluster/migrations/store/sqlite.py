@@ -1,0 +1,46 @@
+"""Migrates a SQLite job store."""
+
+from __future__ import annotations
+
+from cluster.gateway.store.schema import APPLICATION, TABLES
+from cluster.migrations.store import last_release, steps
+from cluster.migrations.store.steps import Catalog, Execute
+
+_COLUMNS = (
+    "SELECT tables.name, columns.name FROM sqlite_master AS tables"
+    " JOIN pragma_table_info(tables.name) AS columns WHERE tables.type = 'table'"
+)
+_NAMES = "SELECT name FROM sqlite_master WHERE type = ?"
+_LATE_RULES = "SELECT 1 FROM exercises WHERE late_rules IS NOT NULL LIMIT 1"
+
+
+def migrate(execute: Execute) -> None:
+    """Create or migrate the tables, in the caller's transaction. A current store is only read."""
+    found = Catalog(set(execute(_COLUMNS)), {name for (name,) in execute(_NAMES, ("index",))})
+    triggers = [name for (name,) in execute(_NAMES, ("trigger",)) if name in last_release.TRIGGERS]
+    has_late_rules = ("exercises", "late_rules") in found.columns and execute(_LATE_RULES).fetchall()
+    if steps.is_current(TABLES, found) and not triggers and not has_late_rules:  # both are the last release's
+        return
+    for name in triggers:
+        execute(f"DROP TRIGGER {name}")
+    steps.migrate(execute, TABLES, found)
+    execute(f"PRAGMA application_id = {APPLICATION}")
+    raise_format(execute, last_release.FORMAT)
+
+
+def read_format(execute: Execute) -> int:
+    """Return the store's format (`last_release`)."""
+    return int(execute("PRAGMA user_version").fetchone()[0])
+
+
+def raise_format(execute: Execute, number: int) -> None:
+    """Lock out the releases that refuse this format."""
+    if read_format(execute) < number:
+        execute(f"PRAGMA user_version = {number}")
+
+
+def prepare_copy(execute: Execute, number: int) -> None:
+    """Let a new store take the rows of an unmigrated database of this format, and be migrated later."""
+    execute("ALTER TABLE exercises ADD COLUMN late_rules BLOB")
+    execute(f"DROP INDEX {steps.MARK}")
+    raise_format(execute, number)
