@@ -51,7 +51,7 @@ for line in sys.stdin:
 
 @contextlib.contextmanager
 def start_process(database, tree=None):
-    """Yield a function that runs Python with the last release, or a tree, and returns `result` or the error."""
+    """Yield a function that runs code with the last release or a tree, and returns `result` or the error."""
     command = [sys.executable, "-c", _PROCESS, database.address]
     folder = tree or source_of(RELEASES[LAST])
     with subprocess.Popen(command, cwd=folder, stdin=subprocess.PIPE, stdout=subprocess.PIPE) as process:
