@@ -2,12 +2,19 @@
 
 A token is 256 random bits, so its plain SHA-256 can't be reversed; the file holds only that hash. Two entries
 with the same name are one tenant with two tokens, for example while one replaces the other.
+
+A gateway without this file has one token, the owner's, which opens the tenant with the empty name.
 """
 
 from __future__ import annotations
 
+import contextlib
 import hashlib
+import os
+import re
 import secrets
+import stat
+import tempfile
 from pathlib import Path
 from typing import Annotated
 
@@ -26,7 +33,11 @@ PREFIX = "jc_"
 DIGITS_MIN = 8
 """The least number of digits of its hash by which a user may name a token."""
 
+OWNER_FILE = "owner.token"
+"""The file in a gateway's state directory that holds the owner's token."""
+
 _RANDOM_BYTES = 32
+_OWNER_TOKEN = re.compile(f"{PREFIX}[A-Za-z0-9_-]{{32,}}")
 
 Name = Annotated[str, Meta(min_length=1, max_length=TENANT_MAX, pattern=r"^[A-Za-z0-9._-]+$")]
 Rate = Annotated[float, Meta(gt=0, le=1e6)]
@@ -58,6 +69,32 @@ class _File(msgspec.Struct, frozen=True, forbid_unknown_fields=True):
 def new_token() -> str:
     """Make a token."""
     return PREFIX + secrets.token_urlsafe(_RANDOM_BYTES)
+
+
+def ensure_owner_token(state_directory: Path) -> str:
+    """Return the owner's token, and make its file if it is missing. Concurrent callers get the same token.
+
+    Raises:
+        ConfigError: the file can't be made or read, has no token, or is open to other users.
+    """
+    path = state_directory / OWNER_FILE
+    try:
+        if not path.exists():
+            state_directory.mkdir(mode=0o700, parents=True, exist_ok=True)
+            with tempfile.NamedTemporaryFile("w", dir=state_directory, prefix=f"{OWNER_FILE}.") as new:
+                print(new_token(), file=new, flush=True)
+                os.fsync(new.fileno())
+                with contextlib.suppress(FileExistsError):  # unlike a rename, a link replaces nothing
+                    os.link(new.name, path)
+        token = path.read_text(encoding="ascii", errors="replace").strip()
+        mode = path.stat().st_mode
+    except OSError as error:
+        raise ConfigError(f"{path}: the owner's token can't be made or read: {error.strerror}") from error
+    if mode & (stat.S_IWGRP | stat.S_IRWXO):
+        raise ConfigError(f"{path}: the owner's token is open to others: run `chmod 600 {path}`")
+    if not _OWNER_TOKEN.fullmatch(token):
+        raise ConfigError(f"{path}: this is no token: delete the file, and the next start makes a new token")
+    return token
 
 
 def digest_of(token: str) -> str:
