@@ -5,6 +5,7 @@ The embedded cluster, which exists on Linux only, is imported when a command wor
 
 from __future__ import annotations
 
+import contextlib
 import os
 from collections.abc import Callable, Sequence
 from functools import partial
@@ -18,7 +19,7 @@ from cluster.cli.cluster_search import DIRECTORY, advise_of_parent, choose_direc
 from cluster.cli.systems import LINUX, require, system
 from cluster.client.address import normalize_url
 from cluster.client.trust import CA_VARIABLE, read_authorities
-from cluster.errors import ConfigError, RemoteProtocolError, Unavailable
+from cluster.errors import ClusterError, ConfigError, RemoteProtocolError, Unavailable
 
 if TYPE_CHECKING:
     from cluster.local.cluster import LocalCluster
@@ -137,7 +138,27 @@ def choose_for_link(gateway: str | None, of_link: str) -> str:
     """Return the gateway for an argument that is a link: `--gateway` overrides it, but not the variable."""
     ctx = click.get_current_context(silent=True)
     is_stored = ctx is not None and gateway == ctx.meta.get(_STORED_GATEWAY)
-    return gateway if gateway and not is_stored else of_link
+    if gateway and not is_stored:
+        return gateway
+    directory = ctx.params.get("directory") if ctx else None
+    return (directory and _find_behind_proxy(of_link, directory)) or of_link
+
+
+def _find_behind_proxy(url: str, directory: Path) -> str:
+    """Return the local gateway whose public address this is, if it takes the owner's token; else "".
+
+    That token never goes through a proxy.
+    """
+    from cluster.client.owner import find_owner_token  # only links need it
+
+    if system() not in LINUX:
+        return ""
+    with contextlib.suppress(ClusterError):  # such as a missing cluster
+        cluster = local_cluster(directory)
+        public_url = cluster.layout.document(0).get("gateway", {}).get("public_url")
+        if public_url and normalize_url(public_url) == url and find_owner_token(cluster.gateway_url):
+            return cluster.gateway_url
+    return ""
 
 
 def _parse_gateway(text: str, origin: str | None = None) -> str:

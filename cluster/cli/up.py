@@ -16,6 +16,7 @@ from cluster import client
 from cluster.cli.cluster import nodes_of
 from cluster.cli.options import GATEWAY_VARIABLE, directory_option
 from cluster.cli.step_line import StepLine
+from cluster.client.owner import find_owner_token
 from cluster.config import config_of, ignored_limits, load, poor_number
 from cluster.config.yaml import read_yaml
 from cluster.errors import ConfigError, EnvironmentFault
@@ -283,6 +284,8 @@ def _print_next_steps(cluster: LocalCluster, example: Path | None) -> None:
     }
     width = max(map(len, steps))
     click.echo(f"\nWrite Java in the playground:  {cluster.gateway_url}/")
+    if token := find_owner_token(cluster.gateway_url):
+        click.echo(f"Teach (keep this link secret): {cluster.gateway_url}/teach#{token}")
     click.echo(f"Watch the cluster:             {cluster.gateway_url}/dashboard")
     click.echo("Or use the terminal:")
     if os.environ.get(GATEWAY_VARIABLE):

@@ -18,6 +18,7 @@ from cluster.api.schemas import ProgramResult
 from cluster.client.calls import CONNECT_S, Call
 from cluster.client.dialogue_protocol import DialogueEvent, DialogueProtocol
 from cluster.client.errors import NotInteractive, Unreachable
+from cluster.client.owner import authorize
 from cluster.client.proxy import Proxy, find_proxy
 from cluster.client.retry import Attempts
 from cluster.client.trust import ssl_context
@@ -154,10 +155,10 @@ def open_dialogue(
 ) -> Dialogue:
     """Connect and wait until the program is compiled; until then, failures are retried."""
     while True:
-        url = attempts.url
+        url, sent = authorize(attempts.url, call)
         try:
             with contextlib.ExitStack() as cleanup:
-                dialogue = Dialogue(_connect(url, ca_file), DialogueProtocol(url, call), url, timeout_s)
+                dialogue = Dialogue(_connect(url, ca_file), DialogueProtocol(url, sent), url, timeout_s)
                 cleanup.enter_context(dialogue)._start()
                 cleanup.pop_all()
             return dialogue

@@ -46,6 +46,7 @@ from cluster.client.calls import PATIENCE_S, POLL_S, Call, Calls, JobFilter, lis
 from cluster.client.encoding import ANSWER_MAX, BatchedProgram, ClusterView, ProgramParts, decode_response
 from cluster.client.errors import Response, Unreachable
 from cluster.client.jar_uploads import steps_with_jars
+from cluster.client.owner import authorize
 from cluster.client.retry import LONG_RETRY, Attempts, Gateways, Retry
 from cluster.client.twisted_dialogue import TwistedDialogue
 from cluster.client.twisted_proxy import EnvironmentAgent
@@ -88,7 +89,7 @@ class TwistedClient:
     Args:
         reactor: connects and keeps time.
         urls: such as `http://127.0.0.1:8888`; several separated by commas.
-        token: sent as `Authorization: Bearer`; empty for none.
+        token: as for `Client`. With `http`, which may use a proxy, the owner's token is not looked for.
         patience_s: the timeout of one attempt.
         retry: the retry policy.
         ca_file: a PEM file with the CAs that may sign the gateways' certificates; by default
@@ -119,6 +120,8 @@ class TwistedClient:
         self._pool = HTTPConnectionPool(reactor)
         self._agent = EnvironmentAgent(reactor, self._pool, ca_file)
         self._http = http or HTTPClient(self._agent)
+        self._finds_token = http is None
+        self._authorizations: dict[str, str | None] = {}
 
     def run(
         self,
@@ -298,6 +301,13 @@ class TwistedClient:
                     await deferLater(self._reactor, delay_s)
 
     async def _attempt(self, url: str, call: Call[T]) -> T:
+        if self._finds_token:
+            url, call = authorize(url, call)
+            authorization = call.headers.get("Authorization")
+            previous = self._authorizations.get(url, authorization)
+            self._authorizations[url] = authorization
+            if previous != authorization:  # idle connections lead to the server that had the port before
+                await self.close()
         if call.path == CONNECT:
             return cast(T, await self._open_dialogue(url, call))
         exchange: Deferred[Response] = Deferred.fromCoroutine(self._exchange(url, call))

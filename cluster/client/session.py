@@ -58,7 +58,8 @@ class Client:
 
     Args:
         urls: the gateway's URL, such as `http://127.0.0.1:8888`, or several URLs separated by commas.
-        token: the token to send as `Authorization: Bearer`; empty for none.
+        token: the token to send as `Authorization: Bearer`. Without it, a gateway that you run on this host
+            gets its owner's token, and other gateways get none.
         patience_s: the read timeout. The connect timeout is 5 s.
         retry: the number of tries and their backoff, such as `Retry(tries=20)`.
         ca_file: a PEM file with the CAs that may sign the gateways' certificates; by default

@@ -21,6 +21,7 @@ from cluster.client.address import hint_for
 from cluster.client.calls import CONNECT_S, Call
 from cluster.client.encoding import ANSWER_MAX, decode_response
 from cluster.client.errors import NotHttp, Refused, Response, ResponseLost, Unreachable
+from cluster.client.owner import authorize
 from cluster.client.proxy import Proxy, find_proxy
 from cluster.client.retry import Attempts
 from cluster.client.trust import UNTRUSTED_ADVICE, ssl_context
@@ -93,6 +94,7 @@ def open_stream(
     Raises:
         Refused: the connection failed, also while the body was read.
     """
+    url, call = authorize(url, call)
     proxy = find_proxy(url)
     context = ssl_context(ca_file) if url.startswith("https:") else None
     manager = (

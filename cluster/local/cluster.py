@@ -1,9 +1,9 @@
 """The embedded cluster: gateways and peers on this machine, usually on loopback, each in its own process.
 
-One directory holds all its files: its layout (`cluster.json`), the key and the certificate authority that its
-nodes share, and a directory for each node with its `node.yml`, record, logs, and the identity of its process
-(`process.json`). Only processes recorded there are ever signalled, and only if their start time still
-matches.
+One directory holds all its files: its layout (`cluster.json`), the key, the certificate authority and the
+owner's token that its nodes share, and a directory for each node with its `node.yml`, record, logs, and the
+identity of its process (`process.json`). Only processes recorded there are ever signalled, and only if their
+start time still matches.
 """
 
 from __future__ import annotations
@@ -488,6 +488,14 @@ class LocalCluster:
 
         node_files.make_node(self.config_file(node), layout.document(node), self.directory / AUTHORITY)
 
+    def _share_owner_token(self, node: int) -> None:
+        from cluster.local import node_files
+
+        try:
+            node_files.share_owner_token(self.directory, self.config_file(node))
+        except OSError as error:
+            raise StorageError(f"can't write {self.directory}: {error.strerror}") from error
+
     # --- processes ---------------------------------------------------------------------------------
 
     def processes(self) -> list[NodeProcess]:
@@ -514,6 +522,8 @@ class LocalCluster:
             if not self.node_directory(node).exists():
                 # Its disk was lost. A new record has no vote at first (N5).
                 self._make_node(self.layout, node)
+            if node in self.layout.gateway_ids():
+                self._share_owner_token(node)
             # Each start begins a new output file, so that `up` can show the last line of a node that ended.
             self.output_file(node).unlink(missing_ok=True)
         variables = {SHARED_CPUS: str(self.directory)} if self.layout.shares_cpus else {}

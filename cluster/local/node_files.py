@@ -12,7 +12,8 @@ from typing import Any
 import yaml
 
 from cluster.config import NodeConfig, load
-from cluster.net.disk.atomic_write import PUBLIC_MODE, replace_file
+from cluster.config.tokens import OWNER_FILE, ensure_owner_token
+from cluster.net.disk.atomic_write import PUBLIC_MODE, make_directory, replace_file
 
 
 def write_config(file: Path, document: dict[str, Any]) -> None:
@@ -29,6 +30,15 @@ def make_node(file: Path, document: dict[str, Any], authority: Path) -> None:
     config = load(file)
     forget_membership(config)
     provision(config, authority)
+
+
+def share_owner_token(directory: Path, file: Path) -> None:
+    """Give the gateway of a `node.yml` the owner's token of the cluster in `directory`, if it needs one."""
+    config = load(file)
+    if not config.gateway.tokens_file:
+        state = Path(config.state_directory)
+        make_directory(state)
+        replace_file(state / OWNER_FILE, f"{ensure_owner_token(directory)}\n".encode())
 
 
 def forget_membership(config: NodeConfig) -> None:

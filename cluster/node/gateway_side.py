@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Callable, Iterator
+from pathlib import Path
 from typing import Any
 
 import attrs
@@ -11,6 +12,7 @@ from twisted.internet.defer import Deferred
 
 from cluster.api.job_store import JobStoreStatus
 from cluster.config import NodeConfig
+from cluster.config.tokens import OWNER_FILE, ensure_owner_token
 from cluster.core.events import FaultChanged, LayoutObserved, ProgramScan
 from cluster.gateway.auth.access import Access
 from cluster.gateway.capacity import RecentValue, SlotCount, count_cores
@@ -51,6 +53,9 @@ class GatewaySide:
         self._config = config
         self._access = access
         self._node = node
+        if not config.gateway.tokens_file:  # `cluster.client.owner` finds the token among the open files
+            ensure_owner_token(Path(config.state_directory))
+            cleanups.append(("owner", Path(config.state_directory, OWNER_FILE).open("rb").close))
         self._context = create_gateway_context(
             requests=bridge,
             access=access,

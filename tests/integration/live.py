@@ -6,6 +6,7 @@ import contextlib
 import http.client
 import json
 import os
+import re
 import subprocess
 import sys
 from collections.abc import Iterator
@@ -14,6 +15,7 @@ from typing import Any
 
 import attrs
 
+from cluster.client.owner import find_owner_token
 from tests.support.metrics import read_metric
 from tests.support.ports import free_base_port
 from tests.support.prepared import java_settings
@@ -30,6 +32,11 @@ STEADY = {
     "work.queue_timeout_s": 30,
 }
 """Settings with which a busy machine causes neither an election nor a refusal."""
+
+OWNER_REQUESTS = re.compile(
+    r"\w+ /(v1/(exercises|courses|authoring|teacher)|logs/)|(GET|DELETE) /v1/(files|jobs(\?|$))"
+)
+"""The requests to which `Live.request` adds the owner's token: those of a teacher, and lists."""
 
 HELLO = 'package a.b; public class HelloWorld {{ public String run() {{ return "Hello world! {}"; }} }}'
 
@@ -95,6 +102,16 @@ class Live:
         self.base_port = free_base_port()
         self.http_port = self.base_port + 1
         self._seen: set[tuple[int, str]] = set()
+
+    @property
+    def token(self) -> str:
+        """The owner's token, as a script gets it."""
+        return (self.directory / "owner.token").read_text().strip()
+
+    @property
+    def as_owner(self) -> dict[str, str]:
+        """The header with the owner's token."""
+        return {"Authorization": f"Bearer {self.token}"}
 
     def command(self, name: str, *arguments: str) -> Ran:
         """Run a `javacluster` command for this cluster."""
@@ -223,9 +240,13 @@ class Live:
         *,
         node: int = 0,
         seconds: float = ANSWER_S,
+        anonymous: bool = False,
     ) -> Answer:
-        """Any request to a node."""
+        """Any request to a node; see `OWNER_REQUESTS`, unless it is `anonymous` or has a credential."""
         port = self.base_port + 10 * node + 3 if node else self.http_port
+        needs_token = not anonymous and OWNER_REQUESTS.match(f"{method} {path}")
+        if needs_token and (token := find_owner_token(f"http://127.0.0.1:{port}")):
+            headers = {"Authorization": f"Bearer {token}", **(headers or {})}
         connection = http.client.HTTPConnection("127.0.0.1", port, timeout=seconds)
         with contextlib.closing(connection):
             # A gateway may answer and close the connection before it has read a body that is too large.

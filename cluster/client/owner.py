@@ -1,0 +1,96 @@
+"""Finds the owner's token of a gateway that this user runs on this host.
+
+A gateway keeps the file of that token open, and the token is read through `/proc` from the very process that
+listens at the URL. So it goes only to a server that has it already, from whichever directory the client runs.
+"""
+
+from __future__ import annotations
+
+import contextlib
+import ipaddress
+import os
+import sys
+from functools import lru_cache
+from pathlib import Path
+from typing import TypeVar
+from urllib.parse import urlsplit
+
+import msgspec
+
+from cluster.client.address import LOCAL
+from cluster.client.calls import Call
+from cluster.client.encoding import build_authorization
+
+T = TypeVar("T")
+
+_OWNER_FILE = "owner.token"
+"""As in `cluster.config.tokens`, which is slow to import."""
+
+_NODE_ARGUMENTS = frozenset({b"node", b"--config"})
+"""A node's command line has one of these. Other processes are skipped, which is much faster."""
+
+_PROC = Path("/proc")
+_LISTENING = "0A"
+_ANY_ADDRESS = "00000000"
+
+
+def authorize(url: str, call: Call[T]) -> tuple[str, Call[T]]:
+    """Return the URL and the request to send: with the owner's token, if it has no credential of its own."""
+    direct = _replace_localhost(url)
+    if "Authorization" in call.headers or not (token := find_owner_token(direct)):
+        return url, call
+    return direct, msgspec.structs.replace(call, headers={**call.headers, **build_authorization(token)})
+
+
+def find_owner_token(url: str) -> str:
+    """Return the owner's token of the gateway that listens at a loopback address now; empty if none does."""
+    parts = urlsplit(url)
+    try:
+        address = ipaddress.IPv4Address(parts.hostname)
+        if sys.platform != "linux" or not address.is_loopback or parts.port is None:
+            return ""
+        inode = _find_own_listener(address, parts.port)
+        return _read_token(inode) if inode else ""
+    except (OSError, ValueError):
+        return ""
+
+
+def _replace_localhost(url: str) -> str:
+    """The name also leads to `::1`, where another user may listen on the same port."""
+    return url.replace("http://localhost:", f"http://{LOCAL}:", 1)
+
+
+def _find_own_listener(address: ipaddress.IPv4Address, port: int) -> str:
+    """Return the inode of this user's socket that accepts connections there; see proc_net_tcp(5)."""
+    hosts = (f"{int.from_bytes(address.packed, sys.byteorder):08X}", _ANY_ADDRESS)
+    wanted = {f"{host}:{port:04X}" for host in hosts}
+    with (_PROC / "net/tcp").open(encoding="ascii") as table:
+        next(table, "")
+        for line in table:
+            _slot, local, _remote, state, _queue, _timer, _retries, user, _timeout, inode, *_ = line.split()
+            if state == _LISTENING and local in wanted:
+                return inode if int(user) == os.geteuid() else ""
+    return ""
+
+
+@lru_cache(maxsize=64)
+def _read_token(inode: str) -> str:
+    """Return the token of the node that has this socket. It opens the file before it listens."""
+    for process in _PROC.glob("[0-9]*"):
+        with contextlib.suppress(OSError):  # it has ended
+            arguments = (process / "cmdline").read_bytes().split(b"\0")
+            if _NODE_ARGUMENTS.isdisjoint(arguments) or process.stat().st_uid != os.geteuid():
+                continue
+            opened = _list_open_files(process)
+            if f"socket:[{inode}]" in opened and _OWNER_FILE in opened:
+                return opened[_OWNER_FILE].read_text(encoding="ascii").strip()
+    return ""
+
+
+def _list_open_files(process: Path) -> dict[str, Path]:
+    """Return a process's descriptors by their files' names."""
+    opened = {}
+    for descriptor in (process / "fd").iterdir():
+        with contextlib.suppress(OSError):  # it was closed
+            opened[descriptor.readlink().name.removesuffix(" (deleted)")] = descriptor
+    return opened
