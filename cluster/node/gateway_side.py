@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import os
 from collections.abc import Callable, Iterator
 from pathlib import Path
 from typing import Any
@@ -55,7 +56,8 @@ class GatewaySide:
         self._node = node
         if not config.gateway.tokens_file:  # `cluster.client.owner` finds the token among the open files
             ensure_owner_token(Path(config.state_directory))
-            cleanups.append(("owner", Path(config.state_directory, OWNER_FILE).open("rb").close))
+            descriptor = os.open(Path(config.state_directory, OWNER_FILE), os.O_RDONLY)
+            cleanups.append(("owner", lambda: os.close(descriptor)))
         self._context = create_gateway_context(
             requests=bridge,
             access=access,
