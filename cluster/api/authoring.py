@@ -241,7 +241,7 @@ class ClassListAsked(Asked, frozen=True):
     Attributes:
         data: the bytes of a CSV file, or of rows that were copied from a spreadsheet.
         id_column: the heading or the position of the column that identifies the students.
-        answers: whether it is the same person, by the `key` of each question.
+        answers: yes or no, by the `key` of each question.
     """
 
     data: bytes
@@ -250,10 +250,15 @@ class ClassListAsked(Asked, frozen=True):
 
 
 class Question(msgspec.Struct, frozen=True):
-    """A known ID with another name, or a known name with another ID. Is it the same person?"""
+    """A known ID with another name, or a known name with another ID. Is it the same person?
+
+    Attributes:
+        is_return: it asks instead whether to readmit a dropped student.
+    """
 
     key: str
     text: str
+    is_return: bool = False
 
 
 class ClassListPlan(msgspec.Struct, frozen=True):
@@ -261,7 +266,7 @@ class ClassListPlan(msgspec.Struct, frozen=True):
 
     Attributes:
         columns: the possible values of `id_column`.
-        students: without those of `questions`.
+        students: without those of `questions`, and those who stay dropped.
         added: the number of new students.
         errors: why this `id_column` gives no students.
     """

@@ -232,24 +232,30 @@ class Enrolment(Asked, frozen=True, omit_defaults=True):
     """A student of a class list.
 
     Attributes:
-        id: identifies the student in the list, such as a number, a login or an email address.
+        id: identifies the student, in any letter case: a number, a login or an email address.
+        name: if it is empty, a known student keeps their name.
         number: confirms that this is the known student with this `number`, who gets this id and name.
         new: confirms that this is not the known student who has the same name.
+        rename: confirms another name for an unchanged id. With `id_column`, `number` alone does not.
+        readmit: confirms that a dropped student returns.
     """
 
     id: Name
     name: Text = ""
     number: Annotated[int, Meta(ge=0)] = 0
     new: bool = False
+    rename: bool = False
+    readmit: bool = False
 
 
 class Enrolments(Asked, frozen=True, omit_defaults=True):
     """Students who get a personal link. A known one keeps the link, unless it was revoked.
 
+    A known id with another name, a known name with another id, and a dropped student each need a confirmation
+    in their `Enrolment`. Without it, the request gets 409 and changes nothing.
+
     Attributes:
-        id_column: the exercise remembers it. With it, ids ignore case, and a known id with another name or a
-            known name with another id is refused unless `number` or `new` confirms it. Without it, a known
-            id gets the new name, and case is ignored only in addresses and if the names are equal.
+        id_column: the column of the class list that has the ids; the exercise or the course remembers it.
     """
 
     students: Annotated[tuple[Enrolment, ...], Meta(max_length=STUDENTS_MAX)]

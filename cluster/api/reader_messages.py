@@ -59,11 +59,12 @@ class CheckFolder(_Message, frozen=True):
 
 
 class PlanClass(_Message, frozen=True):
-    """Asks for a `ClassListPlan`, given a course's ID column and its students."""
+    """Asks for a `ClassListPlan`, given a course's ID column, its students, and the dropped ones' IDs."""
 
     asked: ClassListAsked
     id_column: str
     known: tuple[CourseStudent, ...]
+    dropped: frozenset[str] = frozenset()
 
 
 Task = OpenFolder | OpenArchive | PackFolder | ChangeSettings | CheckFolder | PlanClass

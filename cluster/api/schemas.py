@@ -800,6 +800,19 @@ class DeletedFiles(msgspec.Struct, frozen=True):
     bytes: int
 
 
+class Unconfirmed(msgspec.Struct, frozen=True):
+    """A question that the teacher must answer before a student is enrolled.
+
+    Attributes:
+        number: that of the known student.
+        is_return: it asks whether to readmit this student, and not whether it is the same person.
+    """
+
+    question: str
+    number: int
+    is_return: bool
+
+
 class Problem(msgspec.Struct, frozen=True, kw_only=True, omit_defaults=True):
     """An error, as RFC 9457 describes it.
 
@@ -815,6 +828,7 @@ class Problem(msgspec.Struct, frozen=True, kw_only=True, omit_defaults=True):
         result: result of the runs that were done, if any.
         code: a cause that the status does not show: `store_unavailable` (the job store fails), `not_uploaded`
             (a hash names no upload), `unknown_field` or `unknown_route`. Later releases may add values.
+        unconfirmed: the first change of an enrolment that lacks its confirmation.
     """
 
     title: str
@@ -827,6 +841,7 @@ class Problem(msgspec.Struct, frozen=True, kw_only=True, omit_defaults=True):
     result: ProgramResult | None = None
     host_fault: str = ""
     code: str = ""
+    unconfirmed: Unconfirmed | None = None
 
 
 Status = Literal["pending", "finished", "failed"]

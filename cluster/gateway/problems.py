@@ -9,7 +9,7 @@ from http import HTTPStatus
 import attrs
 import msgspec
 
-from cluster.api.schemas import Problem
+from cluster.api.schemas import Problem, Unconfirmed
 from cluster.errors import (
     ClusterError,
     JobError,
@@ -76,6 +76,7 @@ class HttpProblem(ClusterError):
         headers: further headers of the response, such as `Allow`.
         path: the place of the error in the request's JSON, or empty.
         code: a `ProblemCode`, or empty.
+        unconfirmed: the question that a refused enrolment raises.
     """
 
     def __init__(
@@ -86,6 +87,7 @@ class HttpProblem(ClusterError):
         path: str = "",
         *,
         code: str = "",
+        unconfirmed: Unconfirmed | None = None,
     ) -> None:
         super().__init__(detail)
         self.status = HTTPStatus(status)
@@ -93,6 +95,7 @@ class HttpProblem(ClusterError):
         self.headers = headers or {}
         self.path = path
         self.code = code
+        self.unconfirmed = unconfirmed
 
 
 def invalid(path: str, message: str, code: str = "") -> HttpProblem:
@@ -127,6 +130,7 @@ def problem_document(problem: HttpProblem) -> Problem:
         detail=problem.detail,
         path=problem.path,
         code=problem.code,
+        unconfirmed=problem.unconfirmed,
     )
 
 

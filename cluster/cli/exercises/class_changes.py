@@ -9,7 +9,6 @@ from typing import Any, Protocol
 import click
 
 from cluster.api.class_changes import Action, ClassChange
-from cluster.api.gradebook import CourseStudent
 from cluster.cli.exercises.course_targets import CourseTarget, course_argument
 from cluster.cli.exercises.tables import format_points
 from cluster.cli.exercises.targets import (
@@ -74,14 +73,7 @@ def _find_ids(target: CourseTarget, students: Sequence[str]) -> list[str]:
     known = [*target.table.students, *target.table.dropped]
     if target.credential:
         return [select_owner(known, target.credential).id]
-    return [_select_one(known, each).id for each in students]
-
-
-def _select_one(known: Sequence[CourseStudent], identifier: str) -> CourseStudent:
-    first, *others = select_students(known, identifier, "courses grades")
-    if others:
-        raise ConfigError(shown(f"several IDs differ from {identifier} only in case: spell it exactly"))
-    return first
+    return [select_students(known, each, "courses grades")[0].id for each in students]
 
 
 def _bind(target: CourseTarget, action: Action, ids: Sequence[str]) -> _Change:

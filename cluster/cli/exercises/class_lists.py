@@ -35,14 +35,12 @@ def load_for_grading(
         if id_label:
             raise click.UsageError("--id names a column of the class list: pass that with --grades.")
         return None, {}
-    listed = read_class_list(path.read_bytes(), str(path), id_label)
-    current_ids = {}
-    if target:
-        known = {each.id: each for each in students if not each.platform}
-        listed = adopt_id_column(
-            listed, _find_id_column(target, {each.course for each in known.values()}), known
-        )
-        current_ids = list_current_ids(listed, known)
+    known = {each.id: each for each in students if not each.platform} if target else {}
+    remembered = _find_id_column(target, {each.course for each in known.values()}) if target else ""
+    listed = adopt_id_column(
+        read_class_list(path.read_bytes(), str(path), id_label, remembered), remembered, known
+    )
+    current_ids = list_current_ids(listed, known)
     click.echo(shown(listed.describe_id()))
     return listed, current_ids
 

@@ -45,7 +45,6 @@ from cluster.teaching.class_grading.reports.csv_output import Cell
 from cluster.teaching.scoring.gradebook.change_warnings import explain_twins
 from cluster.teaching.scoring.gradebook.course_labels import SHORT_ID
 from cluster.teaching.scoring.gradebook.grade_tables import tabulate_term
-from cluster.teaching.scoring.gradebook.student_identity import fold_id
 
 _COURSE_RIGHTS = (
     "It can also erase, drop and enrol students, remove exercises with their attempts, and archive the "
@@ -122,25 +121,24 @@ def links(target: CourseTarget, **options: Any) -> None:
             return found
         table = target.cluster.courses.enrol(course.id, enrolments, id_column=id_column)
         by_id = {each.id: each for each in table.students}
-        if readmitted := [each.id for each in target.table.dropped if each.id in by_id]:
-            print_warnings([f"The list readmits {abbreviate(readmitted)}, whom you had dropped"])
         if table.adoptable:
             print_warnings([explain_twins(table.adoptable, course.name)])
         return [by_id[each.id] for each in enrolments]
 
     known = {each.id: each for each in (*target.table.students, *target.table.dropped)}
     page = f"{target.public_url}{COURSE_PAGE}/{course.id}"
-    give_links(Roster("course", page, course.id_column, known, enrol), **options)
+    dropped = {each.id for each in target.table.dropped}
+    if course.archived:  # it readmits nobody, and prints no link for them
+        dropped.clear()
+    give_links(Roster("course", page, course.id_column, known, enrol, dropped), **options)
 
 
 def _find_known(table: CourseTable, enrolments: Sequence[Enrolment]) -> list[CourseStudent]:
     """Return the student of each enrolment, without changing any; none if one of them is new."""
     known = [*table.students, *(replace(each, credential=UNSET) for each in table.dropped)]
     by_number = {each.number: each for each in known}
-    by_id = {fold_id(each.id): each for each in known} | {each.id: each for each in known}
-    candidates = (
-        by_number.get(each.number) or by_id.get(each.id) or by_id.get(fold_id(each.id)) for each in enrolments
-    )
+    by_id = {each.id: each for each in known}
+    candidates = (by_number.get(each.number) or by_id.get(each.id) for each in enrolments)
     found = [each for each in candidates if each is not None]
     if len({each.number for each in found}) < len(enrolments):
         return []

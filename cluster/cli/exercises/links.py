@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import sys
-from collections.abc import Callable, Iterable, Mapping, Sequence
+from collections.abc import Callable, Collection, Iterable, Mapping, Sequence
 from functools import partial
 from pathlib import Path
 from typing import Any, NoReturn
@@ -28,11 +28,9 @@ from cluster.teaching.class_grading.students.enrolments import (
     Known,
     Plan,
     adopt_id_column,
-    detect_newcomers,
-    is_renaming,
     plan_enrolments,
 )
-from cluster.teaching.scoring.gradebook.student_identity import Change, Judge
+from cluster.teaching.scoring.gradebook.student_identity import Change
 
 _CHANGES_SHOWN = 20
 
@@ -46,6 +44,7 @@ class Roster:
         page: a student's link without its credential.
         id_column: the column of the last class list.
         enrol: takes enrolments and the label of their ID column, and returns the student of each.
+        dropped: the IDs of the dropped students among `known`.
     """
 
     kind: str
@@ -53,6 +52,7 @@ class Roster:
     id_column: str
     known: Known
     enrol: Callable[[Sequence[Enrolment], str], Sequence[Student | CourseStudent]]
+    dropped: Collection[str] = ()
 
 
 def link_options(command: Callable[..., None]) -> Callable[..., None]:
@@ -108,16 +108,12 @@ def give_links(
     """Add the students of a class list to a roster, and print or write their links."""
     remembered = roster.id_column
     known = roster.known
-    listed = read_class_list(class_list.read_bytes(), str(class_list), id_label)
+    listed = read_class_list(class_list.read_bytes(), str(class_list), id_label, remembered)
     listed = adopt_id_column(listed, remembered, known)
     _report([listed.describe_id(), *listed.warnings] if listed.id_column is not None else listed.warnings)
     unanswered: list[Change] = []
-    is_other_column = bool(id_label and remembered) and listed.id_column not in listed.find_columns(
-        remembered
-    )
-    is_newcomer = (lambda _change: False) if is_other_column else detect_newcomers(listed, known)
-    plan = plan_enrolments(listed, known, partial(_ask, listed, changed, is_newcomer, unanswered))
-    decided = {at: each for at, each in enumerate(plan.enrolments) if at not in plan.undecided}
+    plan = plan_enrolments(listed, known, partial(_ask, changed, unanswered), roster.dropped)
+    decided = {at: each for at, each in enumerate(plan.enrolments) if at not in plan.withheld}
     assert listed.id_column is not None  # noqa: S101 (for the type checker: there is a plan)
     students = roster.enrol([*decided.values()], listed.label_column(listed.id_column)) if decided else []
     rows = [[each.id, each.name, ""] for each in plan.enrolments]
@@ -138,7 +134,7 @@ def give_links(
     _report([_summarize(plan, roster), *plan.warnings, *warnings])
     _warn_of_loopback(roster.page)
     if unanswered:
-        _refuse(unanswered, len(plan.undecided), changed)
+        _refuse(unanswered, changed)
 
 
 def _warn_of_loopback(page: str) -> None:
@@ -158,44 +154,40 @@ def _report(lines: Iterable[str]) -> None:
 
 
 def _summarize(plan: Plan, roster: Roster) -> str:
-    kept = len(plan.enrolments) - plan.added - len(plan.undecided)
-    absent = len(roster.known) - kept
+    sent = [each for at, each in enumerate(plan.enrolments) if at not in plan.withheld]
+    kept = len(sent) - plan.added
+    absent = len(roster.known) - len(roster.dropped) - kept + sum(each.readmit for each in sent)
     others = f"; the {roster.kind}'s other {absent} keep their links" if absent > 0 else ""
     return f"Students: {plan.added} new, {kept} known{others}"
 
 
-def _ask(
-    listed: ClassList, answer: str | None, is_newcomer: Judge, unanswered: list[Change], change: Change
-) -> bool | None:
-    """Decide a change by `--changed`, or in a terminal; otherwise add it to `unanswered`."""
-    if answer == "different" or (answer == "same" and not change.is_ambiguous):
+def _ask(answer: str | None, unanswered: list[Change], change: Change) -> bool | None:
+    """Decide a change by `--changed`, or in a terminal; otherwise add it to `unanswered`.
+
+    `--changed` readmits nobody, or a script with that option would undo each drop.
+    """
+    if not change.is_return and (answer == "different" or (answer == "same" and not change.is_ambiguous)):
         _report([f"{change}: {'the same' if answer == 'same' else 'a different'} person"])
         return answer == "same"
     if sys.stdin.isatty():
-        return click.confirm(shown(f"{change}. Is this the same person?"), default=None, err=True)
-    if is_renaming(listed, change):  # a script that repeats the command cannot confirm
-        _report([f"warning: {change}: the link stays. Check that this is the same person"])
-        return True
-    if answer is None and is_newcomer(change):
-        _report(
-            [
-                f"warning: {change}: this ID gets a new link, with separate attempts. "
-                "To keep a student's link when the ID changes, pass --changed same"
-            ]
-        )
-        return False
+        return click.confirm(shown(change.question), default=None, err=True)
     unanswered.append(change)
     return None
 
 
-def _refuse(changes: Sequence[Change], students: int, answer: str | None) -> NoReturn:
+def _refuse(changes: Sequence[Change], answer: str | None) -> NoReturn:
     _report(f"  {each}" for each in changes[:_CHANGES_SHOWN])
     if len(changes) > _CHANGES_SHOWN:
         _report([f"  and {len(changes) - _CHANGES_SHOWN} more"])
-    option = "Several students have such a name." if answer else "Pass --changed same or --changed different."
+    remedies = []
+    if not all(each.is_return for each in changes):
+        option = "Pass --changed same or --changed different."
+        remedies.append("Several students have such a name or ID." if answer else option)
+    if any(each.is_return for each in changes):
+        remedies.append("Remove dropped students from the list, or run `javacluster courses readmit`.")
     raise ConfigError(
-        f"{students} student(s) got no link, because these changes need your confirmation. {option} "
-        "In a terminal, the command asks about each student"
+        f"{len({each.entry for each in changes})} student(s) got no link, because these changes need your "
+        f"confirmation. {' '.join(remedies)} In a terminal, the command asks about each student"
     )
 
 

@@ -150,10 +150,23 @@ def check_course_name(cluster: client.Client, name: str) -> None:
 
 
 def select_students(students: Sequence[StudentT], identifier: str, listing: str) -> list[StudentT]:
-    """Return the students with an ID; an exact spelling has precedence. Errors advise `listing`."""
-    found = [each for each in students if fold_id(each.id) == fold_id(identifier)]
+    """Return the student with an ID in each course. Only a platform's ids have a letter case.
+
+    Errors advise `listing`.
+    """
+    by_course: dict[str, list[StudentT]] = {}
+    for each in students:
+        is_exact = bool(each.platform) if isinstance(each, Student) else not each.number
+        if each.id == identifier or (not is_exact and fold_id(each.id) == fold_id(identifier)):
+            by_course.setdefault(each.course if isinstance(each, Student) else "", []).append(each)
+    found: list[StudentT] = []
+    for alike in by_course.values():
+        exact = [each for each in alike if each.id == identifier]
+        if not exact and len(alike) > 1:
+            raise ConfigError(shown(f"several IDs differ from {identifier} only in case: spell it exactly"))
+        found += exact or alike
     if found:
-        return [each for each in found if each.id == identifier] or found
+        return found
     namesakes = [*dict.fromkeys(each.id for each in students if is_same_name(each.name, identifier))]
     advice = (
         f"this name has the ID {abbreviate(namesakes)}"

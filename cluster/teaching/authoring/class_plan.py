@@ -26,7 +26,8 @@ def plan_class(task: PlanClass) -> ClassListPlan:
     """
     asked = task.asked
     known = {each.id: each for each in task.known}
-    listed = adopt_id_column(read_class_list(asked.data, _NAME, asked.id_column), task.id_column, known)
+    listed = read_class_list(asked.data, _NAME, asked.id_column, task.id_column)
+    listed = adopt_id_column(listed, task.id_column, known)
     listed = attrs.evolve(listed, id_option="")
     columns = tuple(map(listed.label_column, range(len(listed.header))))
     if listed.id_column is None:
@@ -35,14 +36,14 @@ def plan_class(task: PlanClass) -> ClassListPlan:
     questions = []
 
     def ask(change: Change) -> bool | None:
-        subject = (change.entry.id, change.entry.name, change.known_id, change.known_name)
+        subject = (change.entry.id, change.entry.name, change.known_id, change.known_name, change.is_return)
         key = hashlib.sha256(msgspec.json.encode(subject)).hexdigest()[:32]
         if key not in asked.answers:
-            questions.append(Question(key, f"{change}. Is this the same person?"))
+            questions.append(Question(key, change.question, change.is_return))
         return asked.answers.get(key)
 
     try:
-        plan = plan_enrolments(listed, known, ask)
+        plan = plan_enrolments(listed, known, ask, task.dropped)
     except ConfigError as error:
         return ClassListPlan(columns, id_column, warnings=listed.warnings, errors=error.problems)
     warnings = [*listed.warnings, *plan.warnings]
@@ -51,5 +52,5 @@ def plan_class(task: PlanClass) -> ClassListPlan:
             f"{_NAME} has neither the course's ID column `{task.id_column}` nor any of its IDs: "
             "check that no student gets a second link"
         )
-    students = tuple(each for at, each in enumerate(plan.enrolments) if at not in plan.undecided)
+    students = tuple(each for at, each in enumerate(plan.enrolments) if at not in plan.withheld)
     return ClassListPlan(columns, id_column, students, plan.added, tuple(questions), tuple(warnings))

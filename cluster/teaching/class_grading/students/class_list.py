@@ -87,16 +87,17 @@ class ClassList(Table):
         return f"{self.file}: the ID is the column `{self.label_column(self.id_column)}`{origin}{choice}"
 
 
-def read_class_list(data: bytes, name: str, id_label: str = "") -> ClassList:
+def read_class_list(data: bytes, name: str, id_label: str = "", remembered: str = "") -> ClassList:
     """Read a CSV file.
 
     Args:
         id_label: the heading or the position of the ID column; by default `rank_id_columns` decides.
+        remembered: the ID column of the last list, which shows that a row has the headings.
 
     Raises:
         ConfigError: it is not a class list, or has no such column.
     """
-    listed = _classify(read_table(data, name))
+    listed = _classify(read_table(data, name, (id_label, remembered)))
     if not id_label:
         return attrs.evolve(listed, id_column=next(iter(rank_id_columns(listed)), None))
     found = listed.find_columns(id_label)
@@ -163,18 +164,27 @@ def _spell_number(cell: str) -> str:
 
 
 def _find_names(table: Table) -> tuple[int, ...]:
-    """Without a known heading, take the only one with `name` whose cells differ, unlike a course's name."""
+    """Without a known heading, take the only one with `name` whose cells differ, unlike a course's name.
+
+    Without any headings, take the only such column in which most cells have several words.
+    """
     if known := find_name_columns(table.header):
         return known
     found = [
         at
         for at, heading in enumerate(table.header)
-        if "name" in heading.casefold()
+        if ("name" in heading.casefold() if table.has_headings else _has_full_names(table, at))
         and not may_be_id_heading(heading)
         and not is_id_heading(heading)
-        and 2 * len({row[at] for row in table.rows}) > len(table.rows) + 1
+        and 2 * len({row[at] for row in table.rows}) > len(table.rows) + table.has_headings
     ]
     return tuple(found) if len(found) == 1 else ()
+
+
+def _has_full_names(table: Table, column: int) -> bool:
+    cells = [row[column] for row in table.rows]
+    has_only_words = not any(char.isdigit() or char == "@" for cell in cells for char in cell)
+    return has_only_words and 2 * sum(len(cell.split()) > 1 for cell in cells) > len(cells)
 
 
 def rank_id_columns(listed: ClassList) -> list[int]:

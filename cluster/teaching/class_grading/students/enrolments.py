@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import re
-from collections.abc import Collection, Iterable, Iterator, Mapping
+from collections.abc import Collection, Container, Iterable, Iterator, Mapping
 from typing import cast
 
 import attrs
@@ -26,10 +26,10 @@ from cluster.teaching.scoring.gradebook.student_identity import (
     Entry,
     Judge,
     fold_id,
+    fold_name,
     is_same_name,
     match_unchanged,
     reconcile,
-    split_words,
 )
 from cluster.teaching.scoring.model.submission import Platform, Student
 
@@ -47,14 +47,15 @@ class Plan:
         enrolments: one for each student of the list.
         rows: the index of the enrolment of each row that has an ID.
         added: the number of new students.
-        undecided: the indexes of the enrolments that must not be sent, because they lack a confirmation.
+        withheld: the indexes of the enrolments that must not be sent: they lack a confirmation, or their
+            students stay dropped.
         warnings: about rows without an ID, and about the ID column.
     """
 
     enrolments: tuple[Enrolment, ...]
     rows: Mapping[int, int]
     added: int
-    undecided: frozenset[int]
+    withheld: frozenset[int]
     warnings: tuple[str, ...]
 
 
@@ -120,11 +121,12 @@ def _read_entries(listed: ClassList, column: int, others: tuple[int, ...] = ()) 
     }
 
 
-def plan_enrolments(listed: ClassList, known: Known, is_same: Judge) -> Plan:
+def plan_enrolments(listed: ClassList, known: Known, is_same: Judge, dropped: Container[str] = ()) -> Plan:
     """Match a class list with the students of an exercise.
 
     Args:
-        is_same: asks the teacher about a known ID with another name, or a known person with another ID.
+        is_same: asks the teacher each question that the gateway needs an answer to.
+        dropped: the IDs of the dropped students among `known`.
 
     Raises:
         ConfigError: the list has no IDs, or two students have the same.
@@ -143,49 +145,27 @@ def plan_enrolments(listed: ClassList, known: Known, is_same: Judge) -> Plan:
         )
     if len(entries) > STUDENTS_MAX:
         raise ConfigError(f"{listed.file} has {len(entries)} students: an exercise may have {STUDENTS_MAX}")
-    answers: dict[bool | None, set[Entry]] = {True: set(), False: set(), None: set()}
+    rejected: set[Entry] = set()
+    held: set[Entry] = set()
 
     def ask(change: Change) -> bool | None:
-        answers[answer := is_same(change)].add(change.entry)
+        answer = is_same(change)
+        if not answer:
+            (held if answer is None or change.is_return else rejected).add(change.entry)
         return answer
 
-    matches = reconcile(entries, _list_names(known), ask)
+    matches = reconcile(entries, _list_names(known), ask, dropped)
+    withheld = frozenset(at for at, entry in enumerate(entries) if entry in held)
+    # The gateway does not see that the list also has a withheld namesake.
+    unsent = {fold_name(known[matches[at]].name) for at in withheld & matches.keys()}
     enrolments = tuple(
-        _enrol_known(entry, known[matches[at]])
+        _enrol_known(entry, known[matches[at]], is_dropped=matches[at] in dropped)
         if at in matches
-        else Enrolment(entry.id, entry.name, new=entry in answers[False])
+        else Enrolment(entry.id, entry.name, new=entry in rejected or fold_name(entry.name) in unsent)
         for at, entry in enumerate(entries)
     )
-    undecided = frozenset(at for at, entry in enumerate(entries) if entry in answers[None])
-    added = len(entries) - len(undecided | matches.keys())
-    return Plan(enrolments, rows, added, undecided, tuple(_list_warnings(listed, column, rows)))
-
-
-def is_renaming(listed: ClassList, change: Change) -> bool:
-    """Whether a student keeps a reliable ID and a part of the name, and no other row has the old name."""
-    return (
-        listed.id_column is not None
-        and is_reliable_id(listed, listed.id_column)
-        and fold_id(change.entry.id) == fold_id(change.known_id)
-        and not change.is_ambiguous
-        and not set(split_words(change.known_name)).isdisjoint(split_words(change.entry.name))
-    )
-
-
-def detect_newcomers(listed: ClassList, known: Known) -> Judge:
-    """Return a test of whether a change is only a known name with a new ID.
-
-    It is not if the list gives the known student's ID to another row, as after a renumbering.
-    """
-    entries = _read_entries(listed, listed.id_column).values() if listed.id_column is not None else ()
-    listed_ids = {fold_id(each) for entry in entries for each in (entry.id, entry.earlier_id)}
-    known_ids = {fold_id(each) for each in known}
-
-    def is_newcomer(change: Change) -> bool:
-        own_ids = {fold_id(change.entry.id), fold_id(change.entry.earlier_id)}
-        return own_ids.isdisjoint(known_ids) and fold_id(change.known_id) not in listed_ids
-
-    return is_newcomer
+    added = len(entries) - len(withheld | matches.keys())
+    return Plan(enrolments, rows, added, withheld, tuple(_list_warnings(listed, column, rows)))
 
 
 def _merge_rows(
@@ -224,12 +204,18 @@ def _is_same_student(listed: ClassList, first: Entry, second: Entry, rows: tuple
     return next(cells) == next(cells)
 
 
-def _enrol_known(entry: Entry, student: Enrolled | CourseStudent) -> Enrolment:
+def _enrol_known(entry: Entry, student: Enrolled | CourseStudent, *, is_dropped: bool) -> Enrolment:
     """Keep the stored spelling of an ID, so that a list's other spelling changes nothing."""
     identifier = student.id if entry.has_id(student.id) else entry.id
     name = entry.name or student.name
     is_unchanged = (identifier, name) == (student.id, student.name)
-    return Enrolment(identifier, name, number=0 if is_unchanged else student.number)
+    return Enrolment(
+        identifier,
+        name,
+        number=0 if is_unchanged else student.number,
+        rename=identifier == student.id and not Entry(identifier, name).has_name(student.name),
+        readmit=is_dropped,
+    )
 
 
 def _list_warnings(listed: ClassList, column: int, rows: Mapping[int, int]) -> Iterator[str]:

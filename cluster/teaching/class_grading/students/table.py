@@ -5,7 +5,7 @@ from __future__ import annotations
 import csv
 import io
 import re
-from collections.abc import Iterator, Sequence
+from collections.abc import Collection, Iterator, Sequence
 from itertools import islice
 from statistics import median_high
 from typing import NamedTuple
@@ -14,7 +14,11 @@ import attrs
 
 from cluster.api.exercises import TEXT_MAX
 from cluster.errors import ConfigError
-from cluster.teaching.class_grading.students.headings import count_known_headings
+from cluster.teaching.class_grading.students.headings import (
+    count_known_headings,
+    may_be_id_heading,
+    normalize_heading,
+)
 from cluster.text_files import LEGACY_ENCODING, REMEDY, decode_source
 
 Row = list[str]
@@ -39,6 +43,9 @@ _HEAD_ROWS = 40
 
 _QUOTED_MAX = 40
 
+_DIGITS = re.compile(r"\d+")
+_WORD = re.compile(r"\D+(?:\s|\Z)")
+
 
 @attrs.frozen
 class Table:
@@ -49,6 +56,7 @@ class Table:
         lines: the line in which each row starts.
         separator: empty if there is only one column.
         warnings: about the encoding, and about rows that are ignored or may be misread.
+        has_headings: if the file has none, `header` is `Column 1`, `Column 2` and so on.
     """
 
     file: str
@@ -57,6 +65,7 @@ class Table:
     lines: tuple[int, ...]
     separator: str
     warnings: tuple[str, ...]
+    has_headings: bool = True
 
     def describe_row(self, at: int) -> str:
         """Return a row's place and beginning."""
@@ -74,8 +83,11 @@ class _Record(NamedTuple):
         return max(at for at, cell in enumerate(self.cells, 1) if cell.strip())
 
 
-def read_table(data: bytes, file: str) -> Table:
+def read_table(data: bytes, file: str, headings: Collection[str] = ()) -> Table:
     """Read a CSV file.
+
+    Args:
+        headings: column names that the teacher has used.
 
     Raises:
         ConfigError: it is none, has no row below the column names, or has a quote that is not closed.
@@ -93,7 +105,7 @@ def read_table(data: bytes, file: str) -> Table:
     except csv.Error as error:
         raise ConfigError(f"{file}: not a valid CSV file: {error}") from error
     _check_quotes(text, separator, records, file)
-    table = _arrange(records, separator, file)
+    table = _arrange(records, separator, file, headings)
     warnings = [f"{file}{LEGACY_ENCODING}: if names are wrong, {REMEDY}"] if is_legacy else []
     return attrs.evolve(table, warnings=(*warnings, *table.warnings))
 
@@ -151,7 +163,35 @@ def _check_quotes(text: str, separator: str, records: Sequence[_Record], file: s
                 ) from None
 
 
-def _arrange(records: Sequence[_Record], separator: str, file: str) -> Table:
+def _is_header(first: Row, below: Sequence[_Record], headings: Collection[str]) -> bool:
+    """Whether a row is known to have column names. In doubt it is a student's, who must not get lost."""
+    if any(map(ADDRESS.fullmatch, first)):
+        return False
+    rows = [_resize([cell.strip() for cell in each.cells], len(first)) for each in below[:_HEAD_ROWS]]
+    used = {normalize_heading(each) for each in headings if not each.isdecimal()} - {""}
+    for at, cell in enumerate(first[:COLUMNS_MAX]):
+        cells = [row[at] for row in rows if row[at] and row != first]
+        may_be_id = may_be_id_heading(cell) and not _DIGITS.search(cell)
+        is_known = count_known_headings([cell]) or may_be_id or normalize_heading(cell) in used
+        # Each student may have the role `Student`.
+        if (is_known and {*cells} != {cell}) or cell == f"Column {at + 1}" or _stands_out(cell, cells):
+            return True
+    return False
+
+
+def _stands_out(first: str, cells: Sequence[str]) -> bool:
+    """Whether a word stands above addresses, or above numbers of one form, such as `s101` and `s102`."""
+    if not cells or not _WORD.match(first):
+        return False
+    forms = {_DIGITS.sub("0", cell) for cell in cells}
+    if all(map(ADDRESS.fullmatch, cells)) or all(
+        "0" in form and not any(map(str.isalpha, form)) for form in forms
+    ):
+        return True
+    return len(cells) > 1 and len(forms) == 1 and "0" in forms.pop() and not _DIGITS.search(first)
+
+
+def _arrange(records: Sequence[_Record], separator: str, file: str, headings: Collection[str]) -> Table:
     start = _find_header(records[:_HEAD_ROWS]) if records else 0
     header = [cell.strip() for cell in records[start].cells] if records else []
     body = records[start + 1 :]
@@ -159,7 +199,13 @@ def _arrange(records: Sequence[_Record], separator: str, file: str) -> Table:
         f"{file}: line {each.line} ({_quote(each.cells)}) is above the column names, and is ignored"
         for each in records[:start]
     ]
-    if any(map(ADDRESS.fullmatch, header)):  # the first row is a student's
+    has_headings = not records or _is_header(header, body, headings)
+    if not has_headings:
+        if not any(map(ADDRESS.fullmatch, header)):
+            warnings.append(
+                f"{file}: line {records[start].line} ({_quote(header)}) is read as a student. If it has the "
+                "column names, call the column of IDs `ID`"
+            )
         header = [f"Column {at + 1}" for at in range(len(header))]
         body = records[start:]
     rows = []
@@ -180,7 +226,8 @@ def _arrange(records: Sequence[_Record], separator: str, file: str) -> Table:
         raise ConfigError(f"{file}: a class list may have {COLUMNS_MAX} columns and {CELLS_MAX} cells")
     cells = tuple(_resize(each.cells, width) for each in rows)
     lines = tuple(each.line for each in rows)
-    return Table(file, _resize(header, width), cells, lines, separator if width > 1 else "", tuple(warnings))
+    separator = separator if width > 1 else ""
+    return Table(file, _resize(header, width), cells, lines, separator, tuple(warnings), has_headings)
 
 
 def _resize(row: Row, width: int) -> Row:

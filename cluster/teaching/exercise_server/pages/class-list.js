@@ -8,12 +8,13 @@ import { count, listNames, toBase64 } from "./text.js";
 /** @type {(text: string, kind?: string) => HTMLElement} */
 const drawRemark = (text, kind = "remark") => el("p", { class: kind }, ...drawText(capitalize(text)));
 
-/** @type {(question: ClassListPlan["questions"][0], answer: (isSame: boolean) => void) => HTMLElement} */
-function drawQuestion({ key, text }, answer) {
-  const choices = [true, false].map((isSame) => {
+/** @type {(question: ClassListPlan["questions"][0], answer: (isYes: boolean) => void) => HTMLElement} */
+export function drawQuestion({ key, text, is_return: isReturn }, answer) {
+  const labels = isReturn ? ["Readmit", "Leave dropped"] : ["The same person", "Another person"];
+  const choices = labels.map((label, at) => {
     const input = el("input", { type: "radio", name: key, required: true });
-    input.addEventListener("change", () => answer(isSame));
-    return el("label", {}, input, isSame ? "The same person" : "Another person");
+    input.addEventListener("change", () => answer(at === 0));
+    return el("label", {}, input, label);
   });
   return el("fieldset", {}, el("legend", {}, capitalize(text)), el("div", { class: "options" }, ...choices));
 }
@@ -40,21 +41,20 @@ export function importClassList({ root, gateway }, course) {
     const options = columns.map((name) => el("option", { value: name, selected: name === chosen }, name));
     column.replaceChildren(el("option", { value: "" }, "Choose…"), ...options);
     columnField.hidden = false;
-    const unasked = open.filter(({ key }) => !(key in answers));
-    if (!questions.childElementCount)
+    // An answer can raise a further question.
+    const drawn = new Set([...questions.querySelectorAll("input")].map(({ name }) => name));
+    for (const question of open.filter(({ key }) => !drawn.has(key)))
       questions.append(
-        ...unasked.map((question) =>
-          drawQuestion(question, (isSame) => {
-            answers[question.key] = isSame;
-          }),
-        ),
+        drawQuestion(question, (isYes) => {
+          answers[question.key] = isYes;
+        }),
       );
     const names = listNames(students.map(({ id, name }) => (name ? `${name} (${id})` : id)));
     const counts = `${count(students.length, "student")}, ${added} new${names && `: ${names}`}.`;
     summary.replaceChildren(
       ...errors.map((error) => drawRemark(error, "bad")),
       ...warnings.map((warning) => drawRemark(warning)),
-      errors.length ? "" : el("p", {}, counts),
+      errors.length || open.length ? "" : el("p", {}, counts),
     );
   };
   const readPlan = async () => {

@@ -1,11 +1,14 @@
 // Changes a class on the teacher's page: enrol, adopt, drop, readmit or erase students, and remove an exercise.
 
+import { drawQuestion } from "./class-list.js";
 import { menu } from "./dialogs.js";
 import { button, el } from "./dom.js";
+import { showForm } from "./form-dialog.js";
 import { showDialog } from "./forms.js";
 import { OWN_URL } from "./gateway.js";
 import { formatError, formatShare } from "./grade-notes.js";
 import { drawText } from "./hints.js";
+import { GatewayError } from "./student.js";
 import { warnOfLoopback } from "./student-links.js";
 
 const LISTED_MAX = 50;
@@ -172,32 +175,53 @@ export class ClassMenu {
     const name = el("input", { type: "text", maxlength: TEXT_MAX, autocomplete: "off" });
     const column = this.#term?.course.id_column;
     const hint = column ? `Take the ID from the column “${column}” of the class list.` : "";
-    /** @type {CourseTable | null} */
-    const term = await this.ask({
-      title: "Enrol a student",
-      content: [hint && el("p", { class: "muted" }, hint), drawField("ID", id), drawField("Name", name)],
-      action: "Enrol",
-      send: () =>
-        this.#call("POST", "students", { students: [{ id: id.value.trim(), name: name.value.trim() }] }),
-    });
-    // A link gets only the new student's credential, and a token gets all.
-    const known = new Set(this.#term?.students.map((one) => one.id));
-    const linked = term?.students.filter(({ credential }) => credential) ?? [];
-    const student =
-      linked.find((one) => one.id === id.value.trim()) ?? linked.find((one) => !known.has(one.id));
-    if (!term || !student) return;
-    await Promise.all([this.#page.refresh(), this.#showLink(term, student)]);
+    const questions = el("div");
+    /** The teacher's answers to the gateway's questions about this ID and name.
+     * @type {{number?: number, rename?: boolean, new?: boolean, readmit?: boolean}} */
+    let answers = {};
+    for (const input of [id, name])
+      input.addEventListener("input", () => {
+        answers = {};
+        questions.replaceChildren();
+      });
+    const send = async () => {
+      if (answers.readmit === false) return { student: undefined };
+      const asked = { id: id.value.trim(), name: name.value.trim(), ...answers };
+      try {
+        /** @type {CourseTable} */
+        const term = await this.#call("POST", "students", { students: [asked], id_column: column });
+        return { student: term.students.find((one) => one.id === asked.id) };
+      } catch (error) {
+        if (!(error instanceof GatewayError && error.unconfirmed)) throw error;
+        const { question: text, number, is_return } = error.unconfirmed;
+        const key = is_return ? "readmit" : "same";
+        if (questions.querySelector(`[name=${key}]`)) throw error;
+        const question = drawQuestion({ key, text, is_return }, (isYes) => {
+          if (is_return) answers.readmit = isYes;
+          else answers = { ...answers, number: isYes ? number : 0, rename: isYes, new: !isYes };
+        });
+        questions.append(question);
+        question.querySelector("input")?.focus();
+        return null;
+      }
+    };
+    const fields = [drawField("ID", id), drawField("Name", name), questions];
+    const content = [hint && el("p", { class: "muted" }, hint), ...fields];
+    const { student } =
+      (await showForm(this.#page.root, { title: "Enrol a student", content, action: "Enrol", send })) ?? {};
+    if (this.#term && student) await Promise.all([this.#showLink(this.#term, student), this.#page.refresh()]);
   }
 
-  /** @type {(term: CourseTable, student: CourseStudent) => Promise<void>} */
+  /** `term` is the class before the enrolment.
+   * @type {(term: CourseTable, student: CourseStudent) => Promise<void>} */
   #showLink({ course, students }, student) {
     const base = course.public_url ? `${course.public_url}/` : OWN_URL;
     const url = new URL(`courses/${course.id}#${student.credential}`, base).href;
     const link = el("textarea", { rows: 4, readonly: true }, url);
     link.addEventListener("focus", () => link.select());
-    const namesake = students.find(({ id, name }) => name && name === student.name && id !== student.id);
+    const wasEnrolled = students.some(({ number }) => number === student.number);
     const once = this.#page.owner ? "" : " This page shows it only once.";
-    const title = `${nameStudent(student)} is enrolled`;
+    const title = `${nameStudent(student)} ${wasEnrolled ? "was enrolled already" : "is enrolled"}`;
     /** @type {HTMLDialogElement} */
     const dialog = el(
       "dialog",
@@ -208,9 +232,7 @@ export class ClassMenu {
         { method: "dialog" },
         el("p", {}, `Copy this link now, and send it to the student.${once}`),
         warnOfLoopback(course),
-        namesake
-          ? el("p", { class: "warn" }, `The student with the ID ${namesake.id} has the same name.`)
-          : "",
+        wasEnrolled ? el("p", { class: "warn" }, "This link opens that student's work and grades.") : "",
         drawField("Link", link),
         el("div", { class: "actions" }, el("button", { class: "primary" }, "Close")),
       ),

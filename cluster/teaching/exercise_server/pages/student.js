@@ -19,14 +19,15 @@ const BYTES = "application/octet-stream";
 /** A refusal by the gateway; the status is 0 if there was no response. */
 export class GatewayError extends Error {
   /**
-   * @param {Pick<Problem, "status" | "detail">} problem
+   * @param {Pick<Problem, "status" | "detail" | "unconfirmed">} problem
    * @param {number} retryAfter in seconds
    */
-  constructor({ status, detail }, retryAfter = 0) {
+  constructor({ status, detail, unconfirmed }, retryAfter = 0) {
     super(detail);
     this.retryAfter = retryAfter;
     this.status = status;
     this.transient = TRANSIENT.includes(status);
+    this.unconfirmed = unconfirmed;
   }
 }
 

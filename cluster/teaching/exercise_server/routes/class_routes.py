@@ -7,6 +7,7 @@ from collections.abc import Iterable
 from twisted.web.server import Request
 
 from cluster.api.class_changes import ClassChange, Erasure, ExerciseRemoval, StudentsChange
+from cluster.gateway.auth.audience import for_links
 from cluster.gateway.problems import Reply, invalid, line_reply
 from cluster.gateway.routes.context import RouteContext
 from cluster.gateway.routes.endpoint import Endpoint
@@ -37,18 +38,21 @@ class ClassRoutes:
 
     def endpoints(self) -> Iterable[tuple[str, str, Endpoint]]:
         return (
-            (f"{COURSE}/students", "PATCH", self.change_students),
-            (f"{COURSE}/exercises", "PATCH", self.remove_exercise),
+            (f"{COURSE}/students", "PATCH", for_links(self.change_students)),
+            (f"{COURSE}/exercises", "PATCH", for_links(self.remove_exercise)),
             (STUDENTS, "PATCH", self.erase),
         )
 
     async def change_students(self, request: Request, course: str) -> Reply:
         """Adopt, drop, readmit or erase students of a course. An archived one allows only erasure."""
-        teacher, asked = await self._teachers.read(request, StudentsChange, links=True)
+        teacher, asked = await self._teachers.read(request, StudentsChange)
         local = self._jobs.now()
 
         def find_ids(engine: Engine, record: CourseRecord) -> set[str]:
-            return resolve_ids(asked.students, list_ids(engine.execute, record), record.name, "$.students")
+            known = list_ids(engine.execute, record)
+            return resolve_ids(
+                asked.students, known, record.name, "$.students", is_exact=bool(record.platform)
+            )
 
         def plan(engine: Engine, record: CourseRecord) -> tuple[ClassChange, Deletion]:
             return self._create_planner(engine, teacher).erase_from_course(record, find_ids(engine, record))
@@ -74,7 +78,7 @@ class ClassRoutes:
 
     async def remove_exercise(self, request: Request, course: str) -> Reply:
         """Remove an exercise from a course."""
-        teacher, asked = await self._teachers.read(request, ExerciseRemoval, links=True)
+        teacher, asked = await self._teachers.read(request, ExerciseRemoval)
 
         def plan(engine: Engine, record: CourseRecord) -> tuple[ClassChange, Deletion]:
             refuse_archived(record)

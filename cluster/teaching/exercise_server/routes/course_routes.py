@@ -23,6 +23,7 @@ from cluster.api.gradebook import (
     CourseTable,
     Score,
 )
+from cluster.gateway.auth.audience import for_links
 from cluster.gateway.problems import HttpProblem, Reply, line_reply
 from cluster.gateway.routes.context import RouteContext
 from cluster.gateway.routes.endpoint import Endpoint
@@ -36,7 +37,7 @@ from cluster.teaching.exercise_server.service.documents import (
     read_course,
     read_course_exercises,
 )
-from cluster.teaching.exercise_server.service.enrolment import find_changed_ids, list_people, refuse_known
+from cluster.teaching.exercise_server.service.enrolment import identify_students, refuse_known
 from cluster.teaching.exercise_server.service.students import Students
 from cluster.teaching.exercise_server.service.teachers import QUOTA_FULL, Teacher, Teachers, refuse_archived
 from cluster.teaching.exercise_server.store import courses, drafts, rosters, standings
@@ -64,11 +65,11 @@ class CourseRoutes:
         return (
             (COURSES, "POST", self.create),
             (COURSES, "GET", self.list_courses),
-            (COURSE, "GET", self.show),
+            (COURSE, "GET", for_links(self.show)),
             (COURSE, "DELETE", self.delete),
-            (f"{COURSE}/students", "POST", self.enrol),
+            (f"{COURSE}/students", "POST", for_links(self.enrol)),
             (f"{COURSE}/students/<student>", "DELETE", self.revoke),
-            (OWN_COURSE, "GET", self.show_own),
+            (OWN_COURSE, "GET", for_links(self.show_own)),
         )
 
     async def create(self, request: Request) -> Reply:
@@ -95,7 +96,7 @@ class CourseRoutes:
 
     async def show(self, request: Request, course: str) -> Reply:
         """Return the grades of the term."""
-        teacher = self._teachers.authenticate(request, links=True)
+        teacher = self._teachers.authenticate(request)
         tabulate = partial(self._tabulate, teacher, with_export=wants_export(request))
         rendering = await self._teachers.on_course(teacher, course, tabulate, is_reading=True)
         return await self._context.offload(request, *rendering)
@@ -114,8 +115,7 @@ class CourseRoutes:
 
     async def enrol(self, request: Request, course: str) -> Reply:
         """Add students, and list all with their links. A teacher's link adds and gets only new ones."""
-        teacher, asked = await self._teachers.read(request, Enrolments, links=True)
-        people = list_people(asked)
+        teacher, asked = await self._teachers.read(request, Enrolments)
 
         def enrol(engine: Engine, record: CourseRecord) -> Rendering:
             if record.platform:
@@ -126,7 +126,9 @@ class CourseRoutes:
             members = courses.list_members(engine.execute, record)
             if teacher.link:
                 refuse_known(asked, members, rosters.list_outside_ids(engine.execute, record))
-            changed_ids = find_changed_ids(asked, members)
+            people, changed_ids = identify_students(
+                asked, members, rosters.list_dropped(engine.execute, record)
+            )
             if not courses.enrol(engine, record, people, changed_ids):
                 text = f"a course and an exercise may have {STUDENTS_MAX} students, or {QUOTA_FULL}"
                 raise HttpProblem(HTTPStatus.REQUEST_ENTITY_TOO_LARGE, text)

@@ -14,6 +14,7 @@ from twisted.web.server import Request
 
 from cluster.api.exercises import STUDENTS_MAX, Enrolments, Student, StudentList
 from cluster.api.gradebook import AdjustmentsAsked, Gradebook, GradebookRow, StudentDetails
+from cluster.gateway.auth.audience import for_links
 from cluster.gateway.problems import HttpProblem, Reply, line_reply
 from cluster.gateway.routes.context import RouteContext
 from cluster.gateway.routes.endpoint import Endpoint
@@ -25,7 +26,7 @@ from cluster.teaching.exercise_server.service.documents import (
     describe_student,
     parse_number,
 )
-from cluster.teaching.exercise_server.service.enrolment import find_changed_ids, list_people
+from cluster.teaching.exercise_server.service.enrolment import identify_students
 from cluster.teaching.exercise_server.service.outcome_table import tabulate_outcomes
 from cluster.teaching.exercise_server.service.preview import Grades, open_change
 from cluster.teaching.exercise_server.service.rules import check_extension, list_warnings
@@ -75,24 +76,24 @@ class GradebookRoutes:
     def endpoints(self) -> Iterable[tuple[str, str, Endpoint]]:
         return (
             (STUDENTS, "POST", self.enrol),
-            (STUDENTS, "GET", self.list_students),
-            (STUDENT, "GET", self.show_student),
-            (STUDENT, "PATCH", self.adjust),
+            (STUDENTS, "GET", for_links(self.list_students)),
+            (STUDENT, "GET", for_links(self.show_student)),
+            (STUDENT, "PATCH", for_links(self.adjust)),
             (STUDENT, "DELETE", self.revoke),
-            (f"{STUDENT}/attempts/<number>", "GET", self.attempt),
-            (GRADEBOOK, "GET", self.show_gradebook),
+            (f"{STUDENT}/attempts/<number>", "GET", for_links(self.attempt)),
+            (GRADEBOOK, "GET", for_links(self.show_gradebook)),
         )
 
     async def enrol(self, request: Request, exercise: str) -> Reply:
         """Add the students of a class list, and list all with their personal links."""
         teacher, asked = await self._teachers.read(request, Enrolments)
-        people = list_people(asked)
 
         def enrol(scope: Scope) -> None:
             engine = scope.engine
             record = scope.exercise
             known = exercises.select_students(engine.execute, Selection(record.id, exercises.NO_COURSE))
-            if not exercises.enrol(engine, record, people, changed_ids=find_changed_ids(asked, known)):
+            people, changed_ids = identify_students(asked, known)
+            if not exercises.enrol(engine, record, people, changed_ids=changed_ids):
                 text = f"an exercise may have {STUDENTS_MAX} students, or {QUOTA_FULL}"
                 raise HttpProblem(HTTPStatus.REQUEST_ENTITY_TOO_LARGE, text)
             if asked.id_column:
@@ -103,7 +104,7 @@ class GradebookRoutes:
 
     async def list_students(self, request: Request, exercise: str) -> Reply:
         """List the students with their grades."""
-        teacher = self._teachers.authenticate(request, links=True)
+        teacher = self._teachers.authenticate(request)
         return await self._respond_with_list(request, teacher, exercise, select_course(request))
 
     async def _respond_with_list(
@@ -132,7 +133,7 @@ class GradebookRoutes:
 
     async def show_student(self, request: Request, exercise: str, student: str) -> Reply:
         """Return a student with the attempts and the history of the grade."""
-        teacher = self._teachers.authenticate(request, links=True)
+        teacher = self._teachers.authenticate(request)
         number = parse_number(student)
         return line_reply(
             await self._teachers.on_exercise(
@@ -142,7 +143,7 @@ class GradebookRoutes:
 
     async def adjust(self, request: Request, exercise: str, student: str) -> Reply:
         """Change a student's deadline, attempts, manual points or comment."""
-        teacher, asked = await self._teachers.read(request, AdjustmentsAsked, links=True)
+        teacher, asked = await self._teachers.read(request, AdjustmentsAsked)
         number = parse_number(student)
 
         def adjust(scope: Scope) -> StudentDetails:
@@ -163,7 +164,7 @@ class GradebookRoutes:
 
     async def attempt(self, request: Request, exercise: str, student: str, number: str) -> Reply:
         """Return an attempt with its files, and with the details of hidden tests."""
-        teacher = self._teachers.authenticate(request, links=True)
+        teacher = self._teachers.authenticate(request)
         owner = parse_number(student)
         wanted = parse_number(number)
 
@@ -181,7 +182,7 @@ class GradebookRoutes:
 
     async def show_gradebook(self, request: Request, exercise: str) -> Reply:
         """Return the students by the tests."""
-        teacher = self._teachers.authenticate(request, links=True)
+        teacher = self._teachers.authenticate(request)
         with_export = wants_export(request)
 
         def read(scope: Scope) -> Rendering:

@@ -22,12 +22,12 @@ from cluster.limits import MIB
 from cluster.teaching.exercise_server.readers.pool import Readers
 from cluster.teaching.exercise_server.routes.course_routes import COURSE
 from cluster.teaching.exercise_server.routes.teacher_routes import EXERCISE
-from cluster.teaching.exercise_server.service.authors import name_revision, require_private
+from cluster.teaching.exercise_server.service.authors import name_revision
 from cluster.teaching.exercise_server.service.credentials import PRACTICE, Credential
 from cluster.teaching.exercise_server.service.sessions import TRIAL
 from cluster.teaching.exercise_server.service.students import Students
 from cluster.teaching.exercise_server.service.teachers import Teachers, select_course
-from cluster.teaching.exercise_server.store import courses, exercises
+from cluster.teaching.exercise_server.store import courses, exercises, rosters
 from cluster.teaching.scoring.published.kept_files import read_kept_folder
 
 KEPT_FILES = f"{EXERCISE}/files"
@@ -61,7 +61,6 @@ class OwnerRoutes:
     async def show_files(self, request: Request, exercise: str) -> Reply:
         """Return the folder of the newest version, or of a course's version."""
         teacher = self._teachers.authenticate(request)
-        require_private(self._context, request)
         course = select_course(request)
 
         def read(engine: Engine, now: float) -> tuple[bytes, int, str]:
@@ -91,7 +90,8 @@ class OwnerRoutes:
             record = self._teachers.find_course(engine, teacher, course)
             members = courses.list_members(engine.execute, record)
             known = (CourseStudent(each.id, each.external, each.name, each.revoked, ()) for each in members)
-            return PlanClass(asked, record.id_column, tuple(known))
+            dropped = frozenset(rosters.list_dropped(engine.execute, record))
+            return PlanClass(asked, record.id_column, tuple(known), dropped)
 
         task = await self._teachers.transact(read, Lane.REPORTS)
         return line_reply(await self._readers.perform(teacher.tenant, task, ClassListPlan))

@@ -37,19 +37,23 @@ from cluster.teaching.scoring.gradebook.student_identity import fold_id
 _FINAL = "This can't be undone."
 
 
-def resolve_ids(asked: Iterable[str], known: Collection[str], owner: str, field: str) -> set[str]:
-    """Return the stored spellings of ids. An exact one has precedence.
+def resolve_ids(
+    asked: Iterable[str], known: Collection[str], owner: str, field: str, *, is_exact: bool = False
+) -> set[str]:
+    """Return the stored spellings of ids. An exact one has precedence, and a platform's ids must be exact.
 
     Raises:
         HttpProblem: 422 for this field of the request, one is unknown or ambiguous.
     """
     spellings: dict[str, list[str]] = {}
-    for external in known:
+    for external in () if is_exact else known:
         spellings.setdefault(fold_id(external), []).append(external)
     found = set()
     for external in asked:
         candidates = [external] if external in known else spellings.get(fold_id(external), [])
-        if len(candidates) != 1:
+        if len(candidates) > 1:
+            raise invalid(field, f"{owner} has the IDs {abbreviate(sorted(candidates))}: spell one exactly")
+        if not candidates:
             raise invalid(field, f"{owner} has no student with the ID {quoted(external)}")
         found.add(candidates[0])
     return found

@@ -2,11 +2,14 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Mapping, Sequence
+from collections import Counter
+from collections.abc import Container, Iterable, Mapping, Sequence
 from http import HTTPStatus
+from typing import NamedTuple, NoReturn
 
-from cluster.api.exercises import Enrolment, Enrolments
+from cluster.api.exercises import Enrolments
 from cluster.api.schema_errors import quoted
+from cluster.api.schemas import Unconfirmed
 from cluster.gateway.problems import HttpProblem, invalid
 from cluster.teaching.exercise_server.store.courses import MemberRecord
 from cluster.teaching.exercise_server.store.exercises import StudentRecord
@@ -19,17 +22,26 @@ from cluster.teaching.scoring.gradebook.student_identity import (
     reconcile,
 )
 
+_Record = StudentRecord | MemberRecord
 
-def list_people(asked: Enrolments) -> list[tuple[str, str]]:
-    """Return the ids and names.
+_SAME_OR_NEW = "set `number` to {number} if this is the same person, or else `new`"
+_SAME_OR_OTHER_ID = (
+    "if this is the same person, set `number` to {number} and `rename`, as an up-to-date `links --changed "
+    "same` does; or else give the new student another ID"
+)
+_READMIT = "leave this student out, or readmit them with `javacluster courses readmit` or the field `readmit`"
 
-    Raises:
-        HttpProblem: 422, an id is repeated.
+
+class Identified(NamedTuple):
+    """What to store.
+
+    Attributes:
+        people: the id and the name of each student of the request.
+        changed_ids: the new ID of each known student who gets one, also if only its letter case differs.
     """
-    people = [(each.id, each.name) for each in asked.students]
-    if len(dict(people)) < len(people):
-        raise invalid("$.students", "two students have the same id")
-    return people
+
+    people: list[tuple[str, str]]
+    changed_ids: dict[str, str]
 
 
 def refuse_known(asked: Enrolments, known: Sequence[MemberRecord], outside: Iterable[str]) -> None:
@@ -45,7 +57,10 @@ def refuse_known(asked: Enrolments, known: Sequence[MemberRecord], outside: Iter
     ids = {fold_id(each.external) for each in known}
     outside_ids = {fold_id(each) for each in outside}
     for each in asked.students:
-        if each.number or fold_id(each.id) in ids:
+        if each.number:
+            text = "a teacher's link can't change a known student: that needs a token"
+            raise HttpProblem(HTTPStatus.CONFLICT, text)
+        if fold_id(each.id) in ids:
             text = f"the course has a student with the ID {quoted(each.id)} already, perhaps a dropped one"
             raise HttpProblem(HTTPStatus.CONFLICT, text)
         if fold_id(each.id) in outside_ids:
@@ -56,56 +71,104 @@ def refuse_known(asked: Enrolments, known: Sequence[MemberRecord], outside: Iter
             raise HttpProblem(HTTPStatus.CONFLICT, text)
 
 
-def find_changed_ids(asked: Enrolments, known: Sequence[StudentRecord | MemberRecord]) -> dict[str, str]:
-    """Return the new ID of each known student who gets one, also if only its letter case differs.
+def identify_students(
+    asked: Enrolments, known: Sequence[_Record], dropped: Container[str] = ()
+) -> Identified:
+    """Decide who each student of a request is. Call this in the transaction that enrols them.
 
     Args:
         known: the students with personal links.
+        dropped: the IDs of those who were dropped.
 
     Raises:
-        HttpProblem: 422, a `number` is unknown or repeated; 409, a change is unconfirmed, or an ID in use.
+        HttpProblem: 422, an ID is repeated, or a `number` unknown; 409, a change is unconfirmed, or an ID is
+            in use.
     """
-    unconfirmed = {each.id: each for each in known}
-    changed = {}
+    if len({each.id for each in asked.students}) < len(asked.students):
+        raise invalid("$.students", "two students have the same id")
+    matches = _match_numbers(asked, known, dropped)
+    numbers = {each.id for each in matches.values()}
+    matches |= _match_others(
+        asked, {each.external: each for each in known if each.id not in numbers}, dropped
+    )
+    _check_ids(asked, known, matches)
+    people = [
+        (each.id, each.name if each.name.strip() or at not in matches else matches[at].name)
+        for at, each in enumerate(asked.students)
+    ]
+    ids = {record.external: asked.students[at].id for at, record in matches.items()}
+    return Identified(people, {old: new for old, new in ids.items() if old != new})
+
+
+def _refuse(change: Change, record: _Record) -> NoReturn:
+    remedy = _SAME_OR_OTHER_ID if change.entry.has_id(record.external) else _SAME_OR_NEW
+    detail = f"{change}: {_READMIT if change.is_return else remedy.format(number=record.id)}"
+    unconfirmed = Unconfirmed(change.question, record.id, change.is_return)
+    raise HttpProblem(HTTPStatus.CONFLICT, detail, unconfirmed=unconfirmed)
+
+
+def _match_numbers(
+    asked: Enrolments, known: Sequence[_Record], dropped: Container[str]
+) -> dict[int, _Record]:
+    """Return the known student of each enrolment that has a `number`."""
+    free = {each.id: each for each in known}
+    matches = {}
     for at, each in enumerate(asked.students):
-        if each.number:
-            if (record := unconfirmed.pop(each.number, None)) is None:
-                raise invalid(f"$.students[{at}].number", "no student has this number, or it is repeated")
-            changed[record.external] = each.id
-    others = {each.external: each.name for each in unconfirmed.values()}
-    if taken := next((each for each in changed.values() if each in others), ""):
-        raise HttpProblem(HTTPStatus.CONFLICT, f"another student has the id {quoted(taken)}")
-    match = _match_strictly if asked.id_column else _match_spellings
-    changed |= match([each for each in asked.students if not each.number], others)
-    return {old: new for old, new in changed.items() if old != new}
+        if not each.number:
+            continue
+        if (record := free.pop(each.number, None)) is None:
+            raise invalid(f"$.students[{at}].number", "no student has this number, or it is repeated")
+        entry = Entry(each.id, each.name.strip())
+        # The last release's `links` sends `id_column`, and a `number` that nobody confirmed for a new name.
+        if (
+            asked.id_column
+            and not each.rename
+            and entry.has_id(record.external)
+            and not entry.has_name(record.name)
+        ):
+            _refuse(Change(entry, record.external, record.name), record)
+        if record.external in dropped and not each.readmit:
+            _refuse(Change(entry, record.external, record.name, is_return=True), record)
+        matches[at] = record
+    return matches
 
 
-def _match_strictly(students: Sequence[Enrolment], known: Mapping[str, str]) -> dict[str, str]:
-    def refuse(change: Change) -> bool:
-        raise HttpProblem(
-            HTTPStatus.CONFLICT,
-            f"{change}: set `number` if this is the same person, or else `new`",
-        )
+def _match_others(
+    asked: Enrolments, free: Mapping[str, _Record], dropped: Container[str]
+) -> dict[int, _Record]:
+    """Return the known student of each enrolment without a `number` that has one."""
+    others = [(at, each) for at, each in enumerate(asked.students) if not each.number]
+    readmitted = {each.id for _at, each in others if each.readmit}
+
+    def require_confirmed(change: Change) -> bool:
+        if not (change.is_return and change.entry.id in readmitted):
+            _refuse(change, free[change.known_id])
+        return True
 
     # The name of a confirmed namesake is left out, so that only the ID is compared.
-    entries = [Entry(each.id, "" if each.new else each.name) for each in students]
+    entries = [Entry(each.id, "" if each.new else each.name.strip()) for _at, each in others]
+    names = {external: each.name for external, each in free.items()}
+    for at, known_id in match_unchanged(entries, names).items():
+        if not (entry := Entry(entries[at].id, others[at][1].name.strip())).has_name(names[known_id]):
+            raise _describe_taken(entry.id)
     try:
-        matches = reconcile(entries, known, refuse)
+        matches = reconcile(entries, names, require_confirmed, dropped)
     except IdInUse as error:
         raise HttpProblem(HTTPStatus.CONFLICT, str(error)) from error
-    for at, known_id in matches.items():
-        if students[at].new and not Entry(students[at].id, students[at].name).has_name(known[known_id]):
-            raise HttpProblem(HTTPStatus.CONFLICT, f"another student has the id {quoted(known_id)}")
-    return {known_id: students[at].id for at, known_id in matches.items()}
+    return {others[at][0]: free[known_id] for at, known_id in matches.items()}
 
 
-def _match_spellings(students: Sequence[Enrolment], known: Mapping[str, str]) -> dict[str, str]:
-    """Match addresses, and IDs with equal names. Other IDs that differ in case may be those of two people."""
-    ids = {each.id for each in students}
-    absent = {each: name for each, name in known.items() if each not in ids}
-    entries = [Entry(each.id, each.name) for each in students if each.id not in known]
-    return {
-        known_id: entries[at].id
-        for at, known_id in match_unchanged(entries, absent).items()
-        if "@" in known_id or (entries[at].name and absent[known_id])
-    }
+def _check_ids(asked: Enrolments, known: Sequence[_Record], matches: Mapping[int, _Record]) -> None:
+    """Refuse to give a student another's ID. Stored IDs that differ only in case may stay so."""
+    listed = {each.id for each in matches.values()}
+    absent = {each.external for each in known if each.id not in listed}
+    counts = Counter(map(fold_id, (*absent, *(each.id for each in asked.students))))
+    for at, each in enumerate(asked.students):
+        keeps_id = at in matches and fold_id(matches[at].external) == fold_id(each.id)
+        if each.id in absent or (counts[fold_id(each.id)] > 1 and not keeps_id):
+            raise _describe_taken(each.id)
+
+
+def _describe_taken(identifier: str) -> HttpProblem:
+    text = f"another student has the ID {quoted(identifier)}, in any letter case: use another ID"
+    return HttpProblem(HTTPStatus.CONFLICT, text)

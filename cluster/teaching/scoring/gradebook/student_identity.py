@@ -1,13 +1,8 @@
-"""Decides which student of an exercise an entry of a class list is. The command and the gateway share it.
+"""The rule for who a student of a class list is. The gateway enforces it, and previews ask its questions.
 
-A student is an ID. A name never identifies one: it only shows that an ID may have changed its owner.
-
-Without a terminal, `links` refuses changed identities. Two cases then get only a warning:
-- A known name has a new ID, no other row has taken the old ID, and `--id` does not select another column. The
-  student gets a new link.
-- A known ID has a new name that shares a word with the old name, as when `Ann Lee` becomes `Ann Park`. The
-  new name is accepted if no other row has the old name, and the ID column was chosen by a platform's
-  structure or a usual heading.
+A student is an ID, in any letter case. A name never identifies one: it only shows that an ID may have changed
+its owner. So the teacher decides about a known ID with another name, a known name with another ID, and the
+return of a dropped student.
 """
 
 from __future__ import annotations
@@ -15,7 +10,8 @@ from __future__ import annotations
 import re
 import unicodedata
 from collections import Counter, defaultdict
-from collections.abc import Callable, Iterable, Mapping, Sequence
+from collections.abc import Callable, Container, Iterable, Mapping, Sequence
+from operator import attrgetter
 
 import attrs
 
@@ -55,26 +51,35 @@ class Entry:
 
 @attrs.frozen
 class Change:
-    """An entry that has the ID or the name of a known student, but not both.
+    """An entry that has the ID or the name of a known student but not both, or that is a dropped student.
 
     Attributes:
         is_ambiguous: another entry or known student has one of the names too.
+        is_return: the entry is the known student, who was dropped.
     """
 
     entry: Entry
     known_id: str
     known_name: str
     is_ambiguous: bool = False
+    is_return: bool = False
 
     def __str__(self) -> str:
         """Describe the change for the teacher."""
-        if self.entry.has_id(self.known_id):
+        if self.is_return:
+            student = f"{self.known_name} ({self.known_id})" if self.known_name else self.known_id
+            return f"you have dropped {student}"
+        if self.entry.has_id(self.known_id) and not self.entry.has_name(self.known_name):
             return f"the ID {self.entry.id} was {self.known_name}, and is now {self.entry.name}"
         return f"{self.known_name or 'a student'} had the ID {self.known_id}, and now has {self.entry.id}"
 
+    @property
+    def question(self) -> str:
+        return f"{self}. {'Readmit this student' if self.is_return else 'Is this the same person'}?"
+
 
 Judge = Callable[[Change], bool | None]
-"""Says whether the entry and the known student of a change are one person; None if nobody has decided."""
+"""Answers the `question` of a change; None if nobody has decided."""
 
 
 def fold_id(identifier: str) -> str:
@@ -90,10 +95,11 @@ def split_words(text: str) -> list[str]:
 
 def is_same_name(first: str, second: str) -> bool:
     """Whether two names have the same words: `Lee, Ann` is `Ann Lee`."""
-    return first == second or _sort_words(first) == _sort_words(second)
+    return first == second or fold_name(first) == fold_name(second)
 
 
-def _sort_words(name: str) -> str:
+def fold_name(name: str) -> str:
+    """Return a name as it is compared."""
     return " ".join(sorted(split_words(name)))
 
 
@@ -112,25 +118,32 @@ def match_unchanged(entries: Sequence[Entry], known: Mapping[str, str]) -> dict[
     """
     matches: dict[int, str] = {}
     free = dict(known)
-    spellings = {folded: next(iter(ids)) for folded, ids in _group(known, fold_id).items()}
-    lookups: tuple[Callable[[Entry], str], ...] = (
-        lambda entry: entry.id,
-        lambda entry: entry.earlier_id,
-        lambda entry: spellings.get(fold_id(entry.id), ""),
-    )
-    for lookup in lookups:
+    for lookup in (attrgetter("id"), attrgetter("earlier_id")):
         for at, entry in enumerate(entries):
             if at not in matches and (known_id := lookup(entry)) in free and entry.has_name(free[known_id]):
                 matches[at] = known_id
                 del free[known_id]
-    return matches
+    spellings = _group(known, fold_id)
+    fitting = {
+        at: [each for each in spellings.get(fold_id(entry.id), ()) if entry.has_name(known[each])]
+        for at, entry in enumerate(entries)
+        if at not in matches and entry.id not in known
+    }
+    # Stored IDs may differ only in case, and a third spelling does not say which of them is meant.
+    claims = Counter(each for ids in fitting.values() for each in ids)
+    return matches | {
+        at: ids[0] for at, ids in fitting.items() if len(ids) == 1 and claims[ids[0]] == 1 and ids[0] in free
+    }
 
 
-def reconcile(entries: Sequence[Entry], known: Mapping[str, str], is_same: Judge) -> dict[int, str]:
+def reconcile(
+    entries: Sequence[Entry], known: Mapping[str, str], is_same: Judge, dropped: Container[str] = ()
+) -> dict[int, str]:
     """Return the known ID of each entry that is a known student. The others are new, or undecided.
 
     Args:
         known: the names of the exercise's students, by their IDs.
+        is_same: is also asked about each match among the IDs of `dropped`; the caller acts on that answer.
 
     Raises:
         IdInUse: an entry has the ID of a known student who is another person, and keeps that ID.
@@ -139,29 +152,33 @@ def reconcile(entries: Sequence[Entry], known: Mapping[str, str], is_same: Judge
     free = {each: known[each] for each in known.keys() - {*matches.values()}}
     changed = {at: entry for at, entry in enumerate(entries) if at not in matches}
     matches |= _match_people(changed, free, is_same)
-    spellings = {fold_id(each): each for each in free}
-    open_names = {_sort_words(entry.name) for at, entry in changed.items() if at not in matches}
+    spellings = _group(sorted(free), fold_id)
+    open_names = {fold_name(entry.name) for at, entry in changed.items() if at not in matches}
     for at, entry in changed.items():
-        ids = (entry.id, spellings.get(fold_id(entry.id), ""), entry.earlier_id)
+        alike = spellings.get(fold_id(entry.id), {})
+        ids = (entry.id, *alike, entry.earlier_id)
         if (owner := next((each for each in ids if each in free), None)) is None:
             continue
-        change = Change(entry, owner, free[owner], is_ambiguous=_sort_words(free[owner]) in open_names)
-        if answer := at not in matches and is_same(change):
+        is_ambiguous = fold_name(free[owner]) in open_names or (owner != entry.id and len(alike) > 1)
+        if answer := at not in matches and is_same(Change(entry, owner, free[owner], is_ambiguous)):
             matches[at] = owner
             del free[owner]
-        elif answer is not None and fold_id(owner) == fold_id(entry.id):
+        elif answer is not None and owner in alike and (owner == entry.id or matches.get(at) not in alike):
             raise IdInUse(
                 f"{entry.name or 'a student'} cannot get the ID {entry.id}: {free[owner] or 'another'} "
-                "has it, with a link and attempts. Use IDs that are not given out twice"
+                "has it, with a link and attempts. Give the new student another ID"
             )
+    for at, known_id in sorted(matches.items()):
+        if known_id in dropped:
+            is_same(Change(entries[at], known_id, known[known_id], is_return=True))
     return matches
 
 
 def _match_people(entries: Mapping[int, Entry], free: dict[str, str], is_same: Judge) -> dict[int, str]:
     """Find known students with new IDs by their other IDs or their names, and remove them from `free`."""
     by_id = _group(sorted(free), fold_id)
-    by_name = _group(sorted(free), lambda each: _sort_words(free[each]))
-    counts = Counter(_sort_words(entry.name) for entry in entries.values())
+    by_name = _group(sorted(free), lambda each: fold_name(free[each]))
+    counts = Counter(fold_name(entry.name) for entry in entries.values())
     matches: dict[int, str] = {}
     rejected = set()
 
@@ -178,7 +195,7 @@ def _match_people(entries: Mapping[int, Entry], free: dict[str, str], is_same: J
         owners = [each for other in entry.other_ids for each in by_id.get(fold_id(other), ())]
         ask(at, (each for each in owners if each in free and entry.has_name(free[each])), is_ambiguous=False)
     for at, entry in entries.items():
-        for name in dict.fromkeys(filter(None, map(_sort_words, (entry.name, entry.earlier_name)))):
+        for name in dict.fromkeys(filter(None, map(fold_name, (entry.name, entry.earlier_name)))):
             namesakes = by_name.get(name, {})
             ask(at, namesakes, is_ambiguous=len(namesakes) > 1 or counts[name] > 1)
     return matches

@@ -35,12 +35,18 @@ def test_links_name_adopt_which_asks_first(teacher):
     assert "Nobody" in teacher.command("courses", "adopt", "cs101").stdout
 
 
-def test_dropped_student_returns_by_readmit_or_by_a_class_list(teacher):
+def test_dropped_student_returns_by_readmit_or_by_a_confirmed_class_list(teacher):
     teacher.command("courses", "drop", "cs101", "S1", "s2")
     assert "Dropped: s1, s2" in teacher.command("courses", "grades", "cs101").stderr
     teacher.command("courses", "readmit", "cs101", "s2")
     assert [*list_totals(teacher)] == ["s2"]
-    assert "readmits s1" in teacher.command("courses", "links", "cs101", "class.csv").stderr
+    links = ("courses", "links", "cs101", "class.csv")
+    refused = teacher.command(*links, "--changed", "same", status=78)
+    assert ("s1,," in refused.stdout.splitlines(), "courses readmit" in refused.stderr) == (True, True)
+    teacher.use_terminal()
+    teacher.command(*links, answers="n\n")
+    assert [*list_totals(teacher)] == ["s2"]
+    teacher.command(*links, answers="y\n")
     assert [*list_totals(teacher)] == ["s1", "s2"]
 
 

@@ -77,47 +77,43 @@ def test_students_whom_0_4_0_could_not_tell_apart_get_their_own_links(teacher):
     assert (ran.ids, ran.links["Jon Ek"]) == (["A17", "canvas:17"], link)
 
 
-def test_two_spellings_that_0_4_0_stored_keep_their_own_links(teacher):
-    for identifier in ("Ab", "aB"):
-        link = teacher.store(identifier, "Ida Berg")
+def test_stored_ids_that_differ_only_in_case_keep_their_own_links(teacher):
+    links = {"Ab": teacher.store("Ab", "Ida Berg"), "aB": teacher.store("other", "Jon Ek")}
+    teacher.world.gateway.store.database.engine.execute(
+        "UPDATE students SET external = 'aB', name = 'Ida Berg' WHERE external = 'other'", ()
+    )
+    for identifier, link in links.items():
         assert teacher.run(f"Login,Name\n{identifier},Ida Berg\n").links == {"Ida Berg": link}
+    for text in ("Login,Name\nAB,Ida Berg\n", "Login\nAB\n"):
+        unclear = teacher.run(text, "--changed", "same")
+        assert (unclear.exit_code, unclear.links) == (78, {})
+    assert "spell it exactly" in teacher.command("exercises", "revoke", teacher.link, "AB", status=78).stderr
+    assert teacher.command("exercises", "revoke", teacher.link, "aB").stdout == "revoked Ida Berg (aB)\n"
 
 
-def test_known_id_with_another_name_needs_confirmation(teacher):
-    link = teacher.store("ida", "Ida Berg")
+@pytest.mark.parametrize("name", ["Ida Berg", "Ida Lund"])
+def test_known_id_with_another_name_needs_confirmation(teacher, name):
+    link = teacher.store("ida", name)
     refused = teacher.run("Login,Name\nida,Eva Lund\n")
     assert refused.exit_code == 78
     assert refused.links == {}
-    assert "the ID ida was Ida Berg, and is now Eva Lund" in refused.stderr
+    assert f"the ID ida was {name}, and is now Eva Lund" in refused.stderr
     for options in (["--changed", "same"], []):
         assert teacher.run("Login,Name\nida,Eva Lund\n", *options).links == {"Eva Lund": link}
 
 
-@pytest.mark.exhaustive
-def test_script_gets_a_new_link_and_a_warning_for_a_known_name_with_a_new_id(teacher):
-    link = teacher.store("ida", "Ida Berg")
-    ran = teacher.run("Login,Name\nberg,Ida Berg\n")
-    assert ran.exit_code == 0
-    assert ran.links["Ida Berg"] != link
-    assert "warning: Ida Berg had the ID ida, and now has berg" in ran.stderr
-
-
-def test_confirmed_student_keeps_the_link_with_a_new_id(teacher):
-    link = teacher.store("ida", "Ida Berg")
+def test_known_name_with_a_new_id_gets_no_link_until_it_is_confirmed(teacher):
+    link = teacher.store("00417", "Ida Berg")
+    refused = teacher.run("ID,Name\n417,Ida Berg\n")
+    assert (refused.exit_code, refused.links, "--changed same" in refused.stderr) == (78, {}, True)
     for options in (["--changed", "same"], []):
-        assert teacher.run("Login,Name\nberg,Ida Berg\n", *options).links == {"Ida Berg": link}
+        assert teacher.run("ID,Name\n417,Ida Berg\n", *options).links == {"Ida Berg": link}
 
 
-@pytest.mark.exhaustive
-@pytest.mark.parametrize(
-    ("heading", "rows", "status"),
-    [("ID", "71,Ida Lund\n", 0), ("Number", "71,Ida Lund\n", 78), ("ID", "71,Ida Lund\n72,Ida Berg\n", 78)],
-)
-def test_script_gets_only_a_warning_for_a_partly_new_name_with_a_reliable_id(teacher, heading, rows, status):
-    link = teacher.store("71", "Ida Berg")
-    ran = teacher.run(f"{heading},Name\n{rows}")
-    assert (ran.exit_code, ran.links) == (status, {} if status else {"Ida Lund": link})
-    assert "Ida Berg, and is now Ida Lund" in ran.stderr
+def test_list_without_headings_keeps_its_first_student(teacher):
+    for options in (["--id", "2"], []):
+        ran = teacher.run("Ida Berg\t1001\nJon Ek\t1002\n", *options)
+        assert (ran.ids, [*ran.links]) == (["1001", "1002"], ["Ida Berg", "Jon Ek"])
 
 
 def test_different_person_gets_a_new_link_but_never_a_known_id(teacher):

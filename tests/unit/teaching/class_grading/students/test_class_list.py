@@ -104,6 +104,21 @@ def test_plain_list_has_its_ids_as_written(text, identifier, name):
     assert describe(text) == ("", identifier, name)
 
 
+@pytest.mark.parametrize(
+    ("text", "label", "first"),
+    [
+        ("Ann Lee,1001", "2", "Ann Lee"),
+        ("Ann Lee,ann\nBo Kim,bo2", "2", "Ann Lee"),
+        ("Ann Lee,s1,Student\nBo Kim,s2,Student", "2", "Ann Lee"),
+        ("Nimi,Tunnus\nAnn Lee,1001", "2", "Ann Lee"),
+        ("Nimi,Tunnus\nAnn Lee,ann", "Tunnus", "Ann Lee"),
+        ("Column 1,Column 2\nAnn Lee,ann", "2", "Ann Lee"),
+    ],
+)
+def test_first_row_is_a_student_unless_it_is_known_to_have_headings(text, label, first):
+    assert read_class_list(text.encode(), "class.csv", label).rows[0][0] == first
+
+
 @pytest.mark.parametrize(("label", "identifier"), [("", "canvas:4002"), ("sis_login_id", "jg"), ("3", "s2")])
 def test_id_option_chooses_a_column_by_heading_or_position(label, identifier):
     assert describe(GRADEBOOK, label) == ("canvas", identifier, "Groß, Jürgen")

@@ -35,7 +35,7 @@ def test_saved_forms_give_the_same_rows_and_name_ignored_lines(text, ignored):
     [
         ("Class list\nEmail\na@x.test\n", ["Email"], 1),
         ("Name\nLee, Ann\nKim, Bo\n", ["Name"], 2),
-        ("Tunnus;Nimi;Rooli\nann;Ann;Student\nbo;Bo;Student\n", ["Tunnus", "Nimi", "Rooli"], 2),
+        ("Tunnus;Nimi;Rooli\n101;Ann;Student\n102;Bo;Student\n", ["Tunnus", "Nimi", "Rooli"], 2),
         ("Ann,a@x.test\nBo,b@x.test\n", ["Column 1", "Column 2"], 2),
         (",Login\n0,ann\n1,bo\n", ["", "Login"], 2),
     ],

@@ -64,6 +64,16 @@ def test_students_who_exchange_their_ids_keep_their_links_and_attempts(world, co
     )
 
 
+@pytest.mark.parametrize("student", [{"id": "A"}, {"id": "c", "number": 1}])
+def test_dropped_student_is_enrolled_again_only_with_a_confirmation(world, course, student):
+    ann = enrol(world, course)[0]
+    world.ask("PATCH", f"{course}/students", {"action": "drop", "students": ["a"]})
+    status, problem = world.call("POST", f"{course}/students", "ann", {"students": [{"id": "d"}, student]})
+    assert (status, problem["unconfirmed"]["number"], problem["unconfirmed"]["is_return"]) == (409, 1, True)
+    assert [each["id"] for each in enrol(world, course)] == ["b"]
+    assert enrol(world, course, student | {"readmit": True})[0]["credential"] == ann["credential"]
+
+
 @pytest.mark.parametrize("through", ["course", "exercise"])
 def test_a_revocation_ends_all_links_of_a_student(world, course, through):
     publish_second(world, "cs1")

@@ -108,7 +108,11 @@ def enrol(world, *students, **fields):
         ({"id": "ANN", "name": "Lee, Ann"}, [(3, "ANN", "Lee, Ann")]),
         ({"id": "ann", "name": "Bo Kim"}, 409),
         ({"id": "ann", "name": "Bo Kim", "new": True}, 409),
-        ({"id": "ann", "name": "Ann Kim", "number": 3}, [(3, "ann", "Ann Kim")]),
+        ({"id": "ANN"}, [(3, "ANN", "Ann Lee")]),
+        ({"id": "lee", "name": " ", "number": 3}, [(3, "lee", "Ann Lee")]),
+        ({"id": "ANN", "name": "Ann Kim"}, 409),
+        ({"id": "S1", "number": 3}, 409),
+        ({"id": "ann", "name": "Ann Kim", "number": 3, "rename": True}, [(3, "ann", "Ann Kim")]),
         ({"id": "lee", "name": "Ann Lee"}, 409),
         ({"id": "lee", "name": "Ann Lee", "number": 3}, [(3, "lee", "Ann Lee")]),
         ({"id": "lee", "name": "Ann Lee", "new": True}, [(3, "ann", "Ann Lee"), (4, "lee", "Ann Lee")]),
@@ -116,20 +120,25 @@ def enrol(world, *students, **fields):
         ({"id": "lee", "number": 9}, 422),
     ],
 )
-def test_enrolment_with_an_id_column_needs_confirmation_of_changes(student, expected):
+@pytest.mark.parametrize("column", ["", "Login"])
+def test_enrolment_needs_confirmation_of_changes(student, expected, column):
     world = ExerciseWorld()
     enrol(world, {"id": "ann", "name": "Ann Lee"})
-    assert [enrol(world, student, id_column="Login") for _retry in range(2)] == [expected, expected]
+    assert [enrol(world, student, id_column=column) for _retry in range(2)] == [expected, expected]
     republished = world.call("POST", "/v1/exercises", "ann", describe_publication())[1]
-    assert republished["id_column"] == ("" if isinstance(expected, int) else "Login")
+    assert republished["id_column"] == ("" if isinstance(expected, int) else column)
 
 
-def test_enrolment_without_an_id_column_renames_and_ignores_case_only_if_that_is_safe():
+def test_number_from_a_class_list_does_not_confirm_another_name():
     world = ExerciseWorld()
-    enrol(world, {"id": "Ann@x.test"}, {"id": "aB", "name": "Bo"}, {"id": "cy", "name": "Cy"})
-    assert enrol(world, {"id": "ann@x.test"}, {"id": "Ab", "name": "Di"}, {"id": "cy", "name": "Cyd"}) == [
-        (3, "ann@x.test", ""),
-        (4, "aB", "Bo"),
-        (5, "cy", "Cyd"),
-        (6, "Ab", "Di"),
-    ]
+    enrol(world, {"id": "ann", "name": "Ann Lee"})
+    renamed = {"id": "ann", "name": "Bo Lee", "number": 3}
+    assert enrol(world, renamed, id_column="Login") == 409
+    assert enrol(world, renamed) == [(3, "ann", "Bo Lee")]
+
+
+def test_one_request_enrols_namesakes_but_not_two_spellings_of_an_id():
+    world = ExerciseWorld()
+    assert enrol(world, {"id": "ann"}, {"id": "ANN"}) == 409
+    namesakes = [{"id": each, "name": "Ann Lee"} for each in "ab"]
+    assert enrol(world, *namesakes) == [(3, "a", "Ann Lee"), (4, "b", "Ann Lee")]
