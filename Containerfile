@@ -52,5 +52,6 @@ WORKDIR /etc/javacluster
 HEALTHCHECK --interval=10s --timeout=5s --start-period=30m \
     CMD ["python3", "-c", "import http.client, sys; c = http.client.HTTPConnection('127.0.0.1', 8888, timeout=4); c.request('GET', '/readyz'); sys.exit(c.getresponse().status != 200)"]
 
+# A gateway reads the owner's token in its state directory, which the setup of compose.yml can't reach.
 # `exec` makes the node the container's first process, which SIGTERM reaches: it drains, then ends.
-CMD ["sh", "-c", "javacluster init --record-only && exec javacluster node"]
+CMD ["sh", "-c", "[ ! -e owner.token ] || install -m 0600 owner.token /var/lib/javacluster/ && javacluster init --record-only && exec javacluster node"]

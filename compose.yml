@@ -24,6 +24,8 @@ services:
     image: localhost/javacluster
     build: {context: ., dockerfile: Containerfile}
     command: /containers/setup
+    environment: {JAVACLUSTER_PORT: "${JAVACLUSTER_PORT:-8888}"}
+    logging: {driver: json-file}  # its output has the owner's token, which must stay out of the system's log
     user: root:javacluster
     network_mode: none
     cap_drop: [ALL]
@@ -43,7 +45,7 @@ services:
       peer-1: {condition: service_started}
       peer-2: {condition: service_started}
       peer-3: {condition: service_started}
-    ports: ["127.0.0.1:${JAVACLUSTER_PORT:-8888}:8888"]  # for this machine alone, as no tokens are asked for
+    ports: ["127.0.0.1:${JAVACLUSTER_PORT:-8888}:8888"]  # for this machine alone, as programs need no token
     networks: {cluster: {ipv4_address: 10.213.88.10}}
     volumes: ["gateway-etc:/etc/javacluster:ro", "gateway:/var/lib/javacluster"]
 

@@ -119,6 +119,16 @@ def test_a_node_has_no_rights_beyond_its_own_state() -> None:
 
 
 @pytest.mark.usefixtures("cluster")
+def test_the_setup_prints_a_link_with_the_owners_token() -> None:
+    token = podman("exec", "javacluster_gateway_1", "cat", "owner.token").strip()
+    assert podman("logs", "--tail", "1", "javacluster_setup_1").endswith(f" {GATEWAY}/teach#{token}\n")
+    assert token not in podman("logs", "javacluster_gateway_1")
+    assert not client.Client(GATEWAY, token=token).exercises.list()
+    with pytest.raises(client.Rejected, match="401"):
+        client.Client(GATEWAY).exercises.list()
+
+
+@pytest.mark.usefixtures("cluster")
 def test_a_token_made_by_the_setup_is_read_by_the_gateway() -> None:
     compose("run", "--rm", "setup", "javacluster", "keys", "token", "alice", "--file", "/nodes/0/tokens.yml")
     listed = podman("exec", "javacluster_gateway_1", "javacluster", "keys", "list")

@@ -18,4 +18,11 @@
         content: "{{ __pki_cluster_key }}"
         group: "{{ pki_group }}"
         mode: "0640"
+      - path: "{{ pki_directory }}/owner.token"
+        when: "{{ __pki_needs_owner }}"
+        content: >-
+          {{ lookup('ansible.builtin.file', __pki_owner_path, rstrip=false)
+             if __pki_needs_owner and __pki_owner_path is file else '' }}
+        group: "{{ pki_group }}"
+        mode: "0640"
   no_log: true

@@ -24,5 +24,21 @@
     not javacluster_found.certificate
     | pki_is_valid(__pki_authority_certificate, __pki_identity, pki_renew_days, now())
 
+- name: Make the owner's token
+  ansible.builtin.copy:
+    dest: "{{ __pki_owner_path }}"
+    content: "jc_{{ lookup('ansible.builtin.password', '/dev/null', chars=['hexdigits'], length=64) }}\n"
+    force: false
+    mode: "0600"
+  delegate_to: localhost
+  become: false
+  throttle: 1 # all gateways get the same token
+  no_log: true
+  vars:
+    ansible_become: false
+    ansible_python_interpreter: "{{ ansible_playbook_python }}"
+    ansible_connection: local
+  when: __pki_needs_owner and not ansible_check_mode and __pki_owner_path is not file
+
 - name: Hand the files to the role javacluster
   ansible.builtin.include_tasks: list_node_files.yml

@@ -13,6 +13,8 @@ __pki_key_path: "{{ pki_controller_directory }}/authority.key"
 __pki_pem_path: "{{ pki_controller_directory }}/authority.pem"
 __pki_ring_path: "{{ pki_controller_directory }}/cluster.key"
 __pki_replaced_path: "{{ pki_controller_directory }}/replaced.pem"
+__pki_owner_path: "{{ pki_controller_directory }}/owner.token"
+__pki_needs_owner: "{{ pki_role == 'gateway' and javacluster_tokens_file | default('') | length == 0 }}"
 __pki_is_complete: "{{ __pki_key_path is file and __pki_pem_path is file and __pki_ring_path is file }}"
 __pki_files:
   authority.key: "{{ __pki_authority_key }}"
