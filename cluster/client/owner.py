@@ -9,6 +9,7 @@ from __future__ import annotations
 import contextlib
 import ipaddress
 import os
+import re
 import sys
 from functools import lru_cache
 from pathlib import Path
@@ -26,8 +27,8 @@ T = TypeVar("T")
 _OWNER_FILE = "owner.token"
 """As in `cluster.config.tokens`, which is slow to import."""
 
-_NODE_ARGUMENTS = frozenset({b"node", b"--config"})
-"""A node's command line has one of these. Other processes are skipped, which is much faster."""
+_NODE_COMMAND = re.compile(rb"\0node\0|\.nodes\0")
+"""Matches the command lines of nodes and their starters. Skipping other processes saves most of the time."""
 
 _PROC = Path("/proc")
 _LISTENING = "0A"
@@ -78,8 +79,8 @@ def _read_token(inode: str) -> str:
     """Return the token of the node that has this socket. It opens the file before it listens."""
     for process in _PROC.glob("[0-9]*"):
         with contextlib.suppress(OSError):  # it has ended
-            arguments = (process / "cmdline").read_bytes().split(b"\0")
-            if _NODE_ARGUMENTS.isdisjoint(arguments) or process.stat().st_uid != os.geteuid():
+            is_node = _NODE_COMMAND.search((process / "cmdline").read_bytes())
+            if not is_node or process.stat().st_uid != os.geteuid():
                 continue
             opened = _list_open_files(process)
             if f"socket:[{inode}]" in opened and _OWNER_FILE in opened:

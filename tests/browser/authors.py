@@ -9,6 +9,7 @@ import attrs
 from selenium.webdriver import Chrome
 from selenium.webdriver.common.keys import Keys
 
+from cluster.client.owner import find_owner_token
 from tests.browser.pages import ExercisePage, TeacherPage, clear_storage
 
 
@@ -16,9 +17,9 @@ from tests.browser.pages import ExercisePage, TeacherPage, clear_storage
 class AuthorPage(TeacherPage):
     @classmethod
     def start(cls, chrome: Chrome, url: str, token: str = "") -> AuthorPage:
-        """Open the start page as on a first visit."""
+        """Open the start page as on a first visit: enter `token`, or else follow the link that `up` prints."""
         clear_storage(chrome, url)
-        chrome.get(f"{url}teach")
+        chrome.get(f"{url}teach" if token else f"{url}teach#{find_owner_token(url)}")
         page = cls(chrome)
         if token:
             page.get("#token").send_keys(token, Keys.ENTER)

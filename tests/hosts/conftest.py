@@ -11,7 +11,6 @@ from typing import Any
 import pytest
 
 from cluster.api.exercises import Enrolment, RulesAsked
-from cluster.client import Client
 from tests.hosts import promised_times
 from tests.hosts.fleet import HELLO, Fleet
 from tests.hosts.operations import MaintainedFleet
@@ -73,7 +72,7 @@ def exercise(fleet: Fleet, address: Address, tmp_path_factory: pytest.TempPathFa
     (folder / "1.out").write_text("42\n")
     (folder / "assignment.yml").write_text(f"points: {POINTS}\n")
     wait_until_whole(fleet)
-    client = Client(f"http://{address.host}:{PORT}")
+    client = address.connect_as_owner()
     version, _ = client.prepare_exercise(folder)
     return client.exercises.publish(f"twice-{uuid.uuid4().hex}", version, RulesAsked(counts="last")).id
 
@@ -84,7 +83,7 @@ def clients(fleet: Fleet, address: Address, exercise: str) -> Clients:
     wait_until_whole(fleet)
     for gateway in fleet.group("gateways"):  # fills the cache for `curl`
         fleet.request(gateway, PORT, "POST", "/compileandrun", HELLO.format("curl").encode())
-    client = Client(f"http://{address.host}:{PORT}")
+    client = address.connect_as_owner()
     name = uuid.uuid4().hex
     (student,) = (row for row in client.exercises.enrol(exercise, [Enrolment(id=name)]) if row.id == name)
 

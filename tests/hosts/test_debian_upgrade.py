@@ -10,7 +10,6 @@ import attrs
 import pytest
 
 from cluster.api.exercises import Enrolment
-from cluster.client import Client
 from tests.hosts.faults import expect_recovery
 from tests.hosts.fleet import INVENTORY, PLAYBOOK_S, SLOW
 from tests.hosts.operations import MaintainedFleet, javacluster, javas
@@ -48,7 +47,7 @@ def cluster(tmp_path_factory):
 @pytest.fixture(scope="module")
 def acknowledged(address, exercise):
     """The work of all clients so far. The first has a grade from before the upgrade."""
-    (student,) = Client(f"http://{address.host}:{PORT}").exercises.enrol(exercise, [Enrolment(id="first")])
+    (student,) = address.connect_as_owner().exercises.enrol(exercise, [Enrolment(id="first")])
     traffic = Traffic(address, student.credential)
     traffic.send_attempt()
     traffic.send_job()

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import re
 import socket
+from pathlib import Path
 
 import pytest
 
@@ -71,6 +72,14 @@ def test_secrets_are_for_the_service_alone(fleet: Fleet, machine: str) -> None:
     assert host.file("/etc/javacluster").mode == 0o750
     state = host.file("/var/lib/javacluster")
     assert (state.user, state.mode) == ("javacluster", 0o700)
+
+
+def test_each_gateway_takes_the_owners_token_of_the_controller(fleet: Fleet) -> None:
+    token = Path(INVENTORY, "secrets/owner.token").read_text().strip()
+    for gateway in fleet.group("gateways"):
+        assert fleet.request(gateway, 8888, "GET", "/v1/exercises").status == 401
+        assert fleet.request(gateway, 8888, "GET", "/v1/exercises", token=token).status == 200
+        assert token not in fleet.run(gateway, "journalctl -u javacluster --no-pager -o cat")
 
 
 def test_the_configuration_is_valid(fleet: Fleet, machine: str) -> None:

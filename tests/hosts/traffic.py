@@ -16,11 +16,13 @@ from collections.abc import Callable, Iterator
 from concurrent.futures import ThreadPoolExecutor
 from contextlib import contextmanager
 from http import HTTPStatus
+from pathlib import Path
 from typing import Any
 
 import attrs
 
-from tests.hosts.fleet import HELLO, eventually
+from cluster.client import Client, Rejected
+from tests.hosts.fleet import HELLO, INVENTORY, eventually
 
 PORT = 8888
 REQUEST_S = 10.0
@@ -41,6 +43,15 @@ class Address:
 
     host: str
     give_up_s: float = GIVE_UP_S
+
+    def connect_as_owner(self) -> Client:
+        """Return a teacher's client. A gateway of the last release needs no token, and refuses any."""
+        url = f"http://{self.host}:{PORT}"
+        try:
+            Client(url).exercises.list()
+        except Rejected:
+            return Client(url, token=Path(INVENTORY, "secrets/owner.token").read_text().strip())
+        return Client(url)
 
     def send(self, path: str, body: object = None, *, credential: str = "", key: str = "") -> Any:
         """Return the JSON of the first response that is no 429 or 503; it must be a success."""

@@ -35,10 +35,10 @@ DOUBLES = "class Main { public static void main(String[] a) { System.out.println
 @attrs.frozen
 class Author:
     url: str
-    token: str = ""
+    token: str
 
     def send(self, path, body=None, *, status=200, method=""):
-        headers = {"Authorization": f"Bearer {self.token}"} if self.token else {}
+        headers = {"Authorization": f"Bearer {self.token}"}
         method = method or ("GET" if body is None else "POST")
         response = urllib3.request(method, self.url + path, json=body, headers=headers, timeout=300)
         assert response.status == status, response.data
@@ -51,7 +51,7 @@ class Author:
 
 @pytest.fixture
 def author(shared):
-    return Author(f"http://127.0.0.1:{shared.http_port}")
+    return Author(f"http://127.0.0.1:{shared.http_port}", shared.token)
 
 
 def select_solution(folder):

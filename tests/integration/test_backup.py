@@ -24,7 +24,7 @@ ONE_SLOT = {"work__slots": 1, "work__quantum_s": 0, "limits_max__wall_s": 600}
 def check_round_trip(cluster, back_up, restore):
     """The one slot is taken, so that a job with an upload is waiting in the backup."""
     client, stdin = Client(f"http://127.0.0.1:{cluster.http_port}"), Uploaded(SHA256)
-    assert cluster.request("PUT", f"/v1/files/{SHA256}", DATA).status == 201
+    assert cluster.request("PUT", f"/v1/files/{SHA256}", DATA, cluster.as_owner).status == 201
     ended = client.submit(ECHO % 0, key="ended", stdin=stdin).job
     result = client.result(ended)
     blocker = client.submit(ECHO % 500_000, limits={"wall_s": 600}).job
@@ -42,7 +42,7 @@ def check_round_trip(cluster, back_up, restore):
     assert client.result(waiting).runs[0].stdout == DATA.decode()
     assert client.result(ended) == result
     assert client.submit(ECHO % 0, key="ended", stdin=stdin).job == ended
-    assert cluster.request("GET", f"/v1/files/{SHA256}").text == DATA.decode()
+    assert cluster.request("GET", f"/v1/files/{SHA256}", headers=cluster.as_owner).text == DATA.decode()
     with pytest.raises(Rejected, match="no such job"):
         client.job(later)
 

@@ -62,7 +62,7 @@ def check_outage(cluster, outage, error):
         )
         with pytest.raises(Refused, match="can't be stored"):
             Client(url_of(cluster), retry=Retry(1)).submit(PROGRAM % 1)
-        refused = cluster.request("DELETE", f"/v1/jobs/{pending}")
+        refused = cluster.request("DELETE", f"/v1/jobs/{pending}", headers=cluster.as_owner)
         assert (refused.status, "retry-after" in refused.headers) == (503, True)
     eventually(lambda: cluster.metric(0, "job_store_ok") == 1, "the store works again")
     assert cluster.request("GET", "/readyz?store=1").status == 200

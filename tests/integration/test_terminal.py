@@ -44,6 +44,7 @@ def test_up_ends_with_the_playground_and_the_run_command(shared, run):
     assert status == 0
     assert screen.endswith(
         f"Write Java in the playground:  http://127.0.0.1:{shared.http_port}/\n"
+        f"Teach (keep this link secret): http://127.0.0.1:{shared.http_port}/teach#{shared.token}\n"
         f"Watch the cluster:             http://127.0.0.1:{shared.http_port}/dashboard\n"
         "Or use the terminal:\n"
         "  javacluster run Main.java  # run a program\n"

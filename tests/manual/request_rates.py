@@ -24,7 +24,7 @@ from tests.support import postgres
 from tests.support.database_proxy import proxied
 from tests.support.releases import RELEASES, ROOT, source_of
 from tests.support.simulated_cluster import simulated_cluster
-from tests.support.store_load import Client, Student, call, open_exam, run_stored_job
+from tests.support.store_load import Client, Student, call, find_token, open_exam, run_stored_job
 
 BASE_PORT = 23400
 CLIENTS = 32
@@ -133,15 +133,16 @@ class Benchmark:
     async def _print_drafts(self, gateway, count, *, with_export):
         exercise, credentials = await open_exam(gateway.address, count)
         export = f"/v1/exercises/{exercise}/gradebook?export=1"
+        token = find_token(gateway.address)
         if with_export:
             self._store_term()
-            await call(gateway.address, export)  # records the grades
+            await call(gateway.address, export, credential=token)  # records the grades
         deadline = time.perf_counter() + 3 * self._options.seconds
         students = [Student(gateway.address, credential) for credential in credentials]
         typing = asyncio.gather(
             *(student.type_until(lambda: time.perf_counter() > deadline) for student in students)
         )
-        with closing(Client(gateway.address)) as teacher:
+        with closing(Client(gateway.address, token)) as teacher:
             while with_export and time.perf_counter() < deadline:
                 await asyncio.sleep(EXPORT_PAUSE_S)
                 await teacher.call(export)

@@ -18,6 +18,7 @@ USES_CLIENT = re.compile(
     r"cluster\.client|examples/\w+\.py|javacluster (run|test|grade|publish|submit|runtimes)\b"
 )
 REFUSED = re.compile(r"HTTP/1\.1 [45]\d\d")
+LISTS_JOBS = re.compile(r"curl(?=.*/v1/jobs\?label=)")
 END = "=== end of block ==="
 
 PRELUDE = r"""
@@ -25,7 +26,9 @@ set -euo pipefail
 javacluster() {
   case "$1" in
     up) if [ $# != 1 ]; then PYTHONPATH=$TODAY command javacluster "$@"; fi ;;
-    run | test | grade | publish | runtimes) command javacluster "$1" $CLIENT_OPTIONS "${@:2}" ;;
+    run | test | runtimes) command javacluster "$1" $CLIENT_OPTIONS "${@:2}" ;;
+    grade | publish)
+      JAVACLUSTER_TOKEN=${JAVACLUSTER_TOKEN:-$CLIENT_TOKEN} command javacluster "$1" $CLIENT_OPTIONS "${@:2}" ;;
     submit) command javacluster "$@" ;;
     *) PYTHONPATH=$TODAY command javacluster "$@" ;;
   esac
@@ -73,6 +76,10 @@ def run_page(page, cluster, work, *, old_client):
     steps = select_pages(old_client=old_client)[page]
     shutil.copytree(source / "examples", work / "examples")
     script = PRELUDE + "\n".join(_make_script(steps)).replace(":8888", f":{cluster.http_port}")
+    # The changelog's steps: a list needs the owner's token, and so does a client that can't find it.
+    script = LISTS_JOBS.sub(f"curl -H 'Authorization: Bearer {cluster.token}'", script)
+    if old_client:
+        script = script.replace("= Client(gateway)", f"= Client(gateway, token={cluster.token!r})")
     environment = {
         **os.environ,
         "PATH": f"{Path(sys.executable).parent}:{os.environ['PATH']}",
@@ -81,6 +88,7 @@ def run_page(page, cluster, work, *, old_client):
         "PYTHONPATH": str(source if old_client else ROOT),
         # An old command is another machine's, so it does not read the cluster's directory.
         "CLIENT_OPTIONS": f"--gateway http://127.0.0.1:{cluster.http_port}" if old_client else "",
+        "CLIENT_TOKEN": cluster.token if old_client else "",
     }
     try:
         with (work / "output").open("w") as log:

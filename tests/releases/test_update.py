@@ -204,7 +204,7 @@ def check_restoration(cluster):
     stop(cluster, GATEWAY)
     yield
     start(cluster, GATEWAY)
-    assert cluster.request("GET", f"/v1/jobs/{later}").status == 404
+    assert cluster.request("GET", f"/v1/jobs/{later}", headers=cluster.as_owner).status == 404
     assert {exercise.name for exercise in client.exercises.list()} == EXERCISES.keys()
 
 

@@ -8,6 +8,7 @@ import time
 import uuid
 from contextlib import closing
 
+from cluster.client.owner import find_owner_token
 from tests.support.exercise_world import describe_publication
 
 TIMEOUT_S = 90
@@ -74,11 +75,18 @@ async def run_stored_job(submitter, waiter, source=SOURCE, **fields):
     return job
 
 
+def find_token(address):
+    """Return the owner's token of a gateway on this host; empty for one of the last release."""
+    return find_owner_token("http://{}:{}".format(*address))
+
+
 async def open_exam(address, students):
     """Publish an exercise; return its id, and the credentials of its students."""
-    exercise = await call(address, "/v1/exercises", describe_publication(f"exam-{uuid.uuid4().hex[:8]}"))
+    token = find_token(address)
+    publication = describe_publication(f"exam-{uuid.uuid4().hex[:8]}")
+    exercise = await call(address, "/v1/exercises", publication, token)
     people = [{"id": f"s{number}"} for number in range(students)]
-    listed = await call(address, f"/v1/exercises/{exercise['id']}/students", {"students": people})
+    listed = await call(address, f"/v1/exercises/{exercise['id']}/students", {"students": people}, token)
     return exercise["id"], [student["credential"] for student in listed["students"]]
 
 
