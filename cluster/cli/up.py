@@ -284,7 +284,7 @@ def _print_next_steps(cluster: LocalCluster, example: Path | None) -> None:
     }
     width = max(map(len, steps))
     click.echo(f"\nWrite Java in the playground:  {cluster.gateway_url}/")
-    if token := find_owner_token(cluster.gateway_url):
+    if (token := find_owner_token(cluster.gateway_url)) and not _prints_to_journal():
         click.echo(f"Teach (keep this link secret): {cluster.gateway_url}/teach#{token}")
     click.echo(f"Watch the cluster:             {cluster.gateway_url}/dashboard")
     click.echo("Or use the terminal:")
@@ -294,6 +294,14 @@ def _print_next_steps(cluster: LocalCluster, example: Path | None) -> None:
         click.echo(f"  export JAVACLUSTER_DIRECTORY={shlex.quote(str(cluster.directory))}")
     for line, purpose in steps.items():
         click.echo(f"  {line:{width}}  # {purpose}")
+
+
+def _prints_to_journal() -> bool:
+    """Whether standard output is the system's log, as in a service; see systemd.exec(5)."""
+    if not (journal := os.environ.get("JOURNAL_STREAM")):
+        return False
+    output = os.fstat(1)
+    return journal == f"{output.st_dev}:{output.st_ino}"
 
 
 def find_command() -> str:

@@ -17,7 +17,7 @@ from tests.browser.pages import ExercisePage, TeacherPage, clear_storage
 class AuthorPage(TeacherPage):
     @classmethod
     def start(cls, chrome: Chrome, url: str, token: str = "") -> AuthorPage:
-        """Open the start page as on a first visit: enter `token`, or else follow the link that `up` prints."""
+        """Open the start page as on a first visit: enter `token`, or else follow the link of `up`."""
         clear_storage(chrome, url)
         chrome.get(f"{url}teach" if token else f"{url}teach#{find_owner_token(url)}")
         page = cls(chrome)

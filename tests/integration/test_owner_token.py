@@ -4,7 +4,10 @@ from __future__ import annotations
 
 import contextlib
 import json
+import os
 import stat
+import subprocess
+import sys
 import threading
 from collections.abc import Iterator
 from http.server import BaseHTTPRequestHandler, HTTPServer
@@ -62,6 +65,16 @@ def test_a_token_in_the_environment_wins(shared: Live) -> None:
     arguments = ("exercises", "list", "--directory", str(shared.directory))
     ran = javacluster(*arguments, environment={"JAVACLUSTER_TOKEN": "jc_of_another_gateway"})
     assert "refused (401)" in ran.err
+
+
+def test_up_keeps_the_token_out_of_the_journal(shared: Live, tmp_path: Path) -> None:
+    journal = tmp_path / "journal"
+    with journal.open("w") as stream:
+        variables = os.environ | {"JOURNAL_STREAM": f"{journal.stat().st_dev}:{journal.stat().st_ino}"}
+        command = [sys.executable, "-m", "cluster.cli", "up", f"--directory={shared.directory}"]
+        subprocess.run(command, stdout=stream, env=variables, check=True)
+    assert "playground" in journal.read_text()
+    assert shared.token not in journal.read_text()
 
 
 def test_another_server_gets_no_token(shared: Live) -> None:

@@ -28,7 +28,8 @@ javacluster() {
     up) if [ $# != 1 ]; then PYTHONPATH=$TODAY command javacluster "$@"; fi ;;
     run | test | runtimes) command javacluster "$1" $CLIENT_OPTIONS "${@:2}" ;;
     grade | publish)
-      JAVACLUSTER_TOKEN=${JAVACLUSTER_TOKEN:-$CLIENT_TOKEN} command javacluster "$1" $CLIENT_OPTIONS "${@:2}" ;;
+      JAVACLUSTER_TOKEN=${JAVACLUSTER_TOKEN:-$CLIENT_TOKEN} \
+        command javacluster "$1" $CLIENT_OPTIONS "${@:2}" ;;
     submit) command javacluster "$@" ;;
     *) PYTHONPATH=$TODAY command javacluster "$@" ;;
   esac
