@@ -12,6 +12,7 @@ from cluster.cli.json_output import confirm, print_json
 from cluster.config import GatewaySettings, NodeConfig, tokens
 from cluster.errors import ConfigError
 from cluster.formatting import abbreviate, pluralize, shown
+from cluster.gateway.auth.tokens import qualify_tenant
 from cluster.gateway.store import uploads
 from cluster.gateway.store.engine import Engine, Execute
 from cluster.gateway.store.tenant_purge import open_store
@@ -107,12 +108,12 @@ def _ask(engine: Engine, source: str, target: str, suffix: str) -> None:
 def _give(engine: Engine, source: str, target: str, suffix: str) -> None:
     execute = engine.execute
     # Clients without a token still reach their uploads, most of which may belong to no exercise.
-    keeps_uploads = not source and engine.settings.allow_anonymous
+    holders = {qualify_tenant(source)} | (set() if engine.settings.allow_anonymous else {source})
     with engine.transaction():
         plan = _plan(execute, source, target, suffix)
         given = holdings.count(execute, [source])
         plan.apply(execute)
-        files = 0 if keeps_uploads else uploads.transfer(execute, source, target)
+        files = sum(uploads.transfer(execute, holder, target) for holder in holders)
         quota = describe_share(Space(engine).measure_share(target))
     click.echo(f"Gave {given.describe()} to {target}, with {pluralize(files, 'upload')}")
     renamed = {

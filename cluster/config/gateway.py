@@ -166,10 +166,12 @@ class GatewaySettings(Section, frozen=True):
     tls_key_file: str = ""
     """PEM file with the private key of the certificate for HTTPS."""
     tokens_file: str = ""
-    """File with the tokens that clients need. Empty: clients need no token, which is allowed only on loopback
-    or with `allow_anonymous`. See docs/operate/access.md#tokens."""
+    """File with the tokens that clients need. Empty: programs need no token, which is allowed only on
+    loopback or with `allow_anonymous`, and all else needs the owner's token.
+    See docs/operate/access.md#tokens."""
     allow_anonymous: bool = False
-    """Whether to accept requests without a token too, from every client that can reach the port."""
+    """Whether to let every client that can reach the port run programs and fetch their results without a
+    token."""
     local_only: bool = False
     """Whether to prevent DNS rebinding as on loopback, although the node listens on other addresses. Set this
     for a container that publishes its port only on `127.0.0.1`. See docs/operate/containers.md."""
@@ -187,8 +189,8 @@ class GatewaySettings(Section, frozen=True):
     """Addresses and networks of the proxies whose header `X-Forwarded-For` or `Forwarded` gives a client's
     address. See docs/operate/access.md#reverse-proxy."""
     tenant_metrics: bool = True
-    """Whether `/metrics`, which needs no token, names the tenants. With `false`, the metrics show only the
-    sums over all tenants."""
+    """Whether `/metrics` names the tenants to a caller with any valid token. Other callers, and all with
+    `false`, get only the sums over all tenants."""
     share_jvm: bool = True
     """Whether the fast tests of one program may share a JVM. With `false`, each test gets its own JVM. See
     docs/reference/http/tests.md#shared-jvm."""

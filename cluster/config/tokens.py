@@ -3,7 +3,7 @@
 A token is 256 random bits, so its plain SHA-256 can't be reversed; the file holds only that hash. Two entries
 with the same name are one tenant with two tokens, for example while one replaces the other.
 
-A gateway without this file has one token, the owner's, which opens the tenant with the empty name.
+A gateway without this file has one token, the owner's, which opens the exercises of the empty tenant.
 """
 
 from __future__ import annotations
@@ -35,6 +35,13 @@ DIGITS_MIN = 8
 
 OWNER_FILE = "owner.token"
 """The file in a gateway's state directory that holds the owner's token."""
+
+OWNER = "@owner"
+"""The name under which the owner's jobs and uploads are kept; no entry of the file can have it.
+
+Callers without a token have theirs under the empty name, so they share no upload, idempotency key or cached
+result with the owner and its exercises.
+"""
 
 _RANDOM_BYTES = 32
 _OWNER_TOKEN = re.compile(f"{PREFIX}[A-Za-z0-9_-]{{32,}}")

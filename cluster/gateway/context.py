@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable
+from collections.abc import Callable, Sequence
 from typing import Protocol
 
 import attrs
@@ -52,7 +52,8 @@ class NodeContext:
     """The context of the pages that every node serves.
 
     Attributes:
-        exposition: the metrics, in Prometheus's text format.
+        exposition: the metrics, in Prometheus's text format; with True they may name the tenants.
+        node_credentials: the values of `Authorization` by which nodes know each other, the newest last.
         require_operator: given a request's `Authorization`, method and target, raises `HttpProblem` unless
             an operator has signed it.
         request_voters: takes and returns the leader's next step towards these voters, or with None towards a
@@ -61,9 +62,10 @@ class NodeContext:
 
     view: Callable[[], ClusterView]
     logs: Logs
-    exposition: Callable[[], bytes]
+    exposition: Callable[[bool], bytes]
     observer: Observer
     clock: IReactorTime
     require_operator: Callable[[str | None, str, str], None]
     drain_mark: DrainMark
     request_voters: Callable[[frozenset[NodeId] | None], VoterStep | None]
+    node_credentials: Callable[[], Sequence[str]]

@@ -4,6 +4,7 @@
 from __future__ import annotations
 
 from collections.abc import Callable, Collection
+from functools import partial
 from typing import Protocol
 
 from twisted.internet.defer import Deferred
@@ -55,14 +56,15 @@ class Logs(LogSource, Protocol):
 class PublicLogs:
     """A node's logs without the private part of each line, for clients."""
 
-    def __init__(self, logs: LogSource) -> None:
+    def __init__(self, logs: LogSource, *, names_jobs: bool) -> None:
         self._logs = logs
+        self._redact = partial(redact, names_jobs=names_jobs)
 
     def tail(self, kind: Level, lines: int) -> bytes:
-        return redact(self._logs.tail(kind, lines))
+        return self._redact(self._logs.tail(kind, lines))
 
     def follow(self, kind: Level, callback: Callable[[bytes], None]) -> Callable[[], None]:
-        return self._logs.follow(kind, lambda lines: callback(redact(lines)))
+        return self._logs.follow(kind, lambda lines: callback(self._redact(lines)))
 
 
 @implementer(IPushProducer)

@@ -15,9 +15,11 @@ from twisted.web.server import Request
 
 from cluster.api.job_store import JobStoreStatus
 from cluster.core.effects import Level
+from cluster.core.shared.private_text import redact
+from cluster.gateway.auth.audience import Audience, audience_of, for_programs
 from cluster.gateway.auth.early_check import OUR_OWN, EarlyCheck
 from cluster.gateway.auth.origins import Origins
-from cluster.gateway.auth.tokens import Caller, Header
+from cluster.gateway.auth.tokens import Caller, Header, bearer
 from cluster.gateway.compat.routes import OPEN_TO_PAGES, compat_interfaces
 from cluster.gateway.context import NodeContext
 from cluster.gateway.core_bridge import JobResponse, SubmitOptions
@@ -124,9 +126,9 @@ class GatewaySite(NodeSite):
         return (
             *super().endpoints(),
             *self._api.endpoints(),
-            *self._assist.endpoints(),
+            *((path, method, for_programs(each)) for path, method, each in self._assist.endpoints()),
             *(endpoint for extension in self.extensions for endpoint in extension.endpoints()),
-            (COMPILE_AND_RUN, "POST", self.compile_and_run),
+            (COMPILE_AND_RUN, "POST", for_programs(self.compile_and_run)),
             *(endpoint for interface in self._interfaces.values() for endpoint in interface.endpoints()),
             *Description(self._describe, self._gateway.jobs.offloader).endpoints(),
             *self._page.endpoints(),
@@ -134,11 +136,16 @@ class GatewaySite(NodeSite):
 
     def _describe(self) -> bytes:
         gateway = self._gateway
+        programs = {
+            (path, method)
+            for path, method, each in self.endpoints()
+            if audience_of(each) is Audience.PROGRAMS
+        }
         return document(
             gateway.limits_max,
             gateway.settings,
             [extension.describe() for extension in self.extensions],
-            tokens_needed=gateway.access.needed,
+            anonymous=() if gateway.access.needed else programs,
             more=compat_paths(self._interfaces),
             more_schemes=SCHEMES if self._interfaces else {},
         )
@@ -200,6 +207,12 @@ class GatewaySite(NodeSite):
         """Return whether this path takes programs, or files that go with them."""
         return self._early_check.takes_bodies(path)
 
+    def admit(self, request: Request, path: str) -> Reply | None:
+        return self._early_check.require_token(path.encode(), request.getHeader)
+
+    def has_credential(self, request: Request) -> bool:
+        return self._gateway.access.name_of(bearer(request.getHeader)) is not None
+
     def guard(self, request: Request) -> None:
         """Refuse clients that may not send programs, or are over their rate for reading jobs and logs."""
         access = self._gateway.access
@@ -219,13 +232,15 @@ class GatewaySite(NodeSite):
     def holder(self, request: Request) -> str:
         return self._gateway.holder(request)
 
-    async def peer_log(self, node: int, kind: Level, lines: int, authorization: str | None) -> Reply:
+    async def peer_log(self, node: int, kind: Level, lines: int, request: Request) -> Reply:
         """Fetch another node's log from that node; another gateway asks for the same token."""
         known = self._gateway.find_node(node)
         # Send no token to a node that merely claims to be a gateway: it would get the token of every client
         # that reads its log.
-        token = authorization if known.configured and known.role is Role.GATEWAY else None
-        return Reply(HTTPStatus.OK, await self._gateway.peers.tail(known, kind, lines, token))
+        is_gateway = known.configured and known.role is Role.GATEWAY
+        token = bearer(request.getHeader) if is_gateway else self._context.node_credentials()[-1]
+        found = await self._gateway.peers.tail(known, kind, lines, token)
+        return Reply(HTTPStatus.OK, redact(found, names_jobs=self.has_credential(request)))
 
 
 def gateway_resource(

@@ -103,8 +103,7 @@ class GatewaySide:
 
     def read_metrics(self) -> Iterator[Reading]:
         """Yield the metrics of tokens, callbacks, asynchronous jobs, extensions and the job store."""
-        by_tenant = self._config.gateway.tenant_metrics
-        yield from access_readings(len(self._access), self._access.counters, by_tenant=by_tenant)
+        yield from access_readings(len(self._access), self._access.counters)
         yield from callback_readings(self._context.callbacks.results)
         yield from job_readings(*attrs.astuple(self._jobs.totals()))
         for extension in self.resource.site.extensions:

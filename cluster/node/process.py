@@ -11,6 +11,7 @@ programs, channels and sockets are closed.
 
 from __future__ import annotations
 
+import hmac
 import os
 import secrets
 import signal
@@ -44,6 +45,7 @@ from cluster.core.events import (
 )
 from cluster.core.node import NodeCore
 from cluster.core.record import Record
+from cluster.core.shared.private_text import PRIVATE
 from cluster.core.snapshots import NodeSettings, initial_metadata
 from cluster.errors import ClusterError, EnvironmentFault
 from cluster.gateway.auth.access import access_of
@@ -93,6 +95,7 @@ from cluster.telemetry.readings import (
     traffic_readings,
 )
 from cluster.telemetry.refusal_report import RefusalReport
+from cluster.wire.keyring import Keyring
 from cluster.wire.messages import Datagram
 from cluster.wire.sealing import Opener, Sealer
 
@@ -182,7 +185,9 @@ class Node:
             count_dialogue_places=SlotCount(self._count_dialogue_places, self._reactor),
         )
         self._metrics = Metrics(self._read_metrics)
-        self._access = access_of(config.gateway, self._read_clock)
+        has_owner = config.me.role is Role.GATEWAY and not config.gateway.tokens_file
+        owner = tokens_file.ensure_owner_token(self._state_directory) if has_owner else ""
+        self._access = access_of(config.gateway, self._read_clock, owner)
         self._datagrams = self._create_datagram_port(Boot(record.boot))
         self._channels = self._create_channels()
         self._checks = SelfChecks(
@@ -268,7 +273,7 @@ class Node:
 
     def _create_datagram_port(self, boot: Boot) -> DatagramPort:
         config = self._config
-        keyring = load_keyring(Path(config.key_file))
+        keyring = self._load_keyring()
         hosts = _collect_hosts(config)
         self._addresses = Addresses(
             self._reactor, hosts, resolve=self._reactor.resolve, dynamic=config.dynamic_addresses
@@ -335,18 +340,29 @@ class Node:
         )
         return Driver(self._core, self._reactor, adapters)
 
+    def _load_keyring(self) -> Keyring:
+        """Read the cluster keys, and derive from them the credentials that show jobs' ids in nodes' logs."""
+        keyring = load_keyring(Path(self._config.key_file))
+        self._node_credentials = [
+            f"Node {hmac.digest(key, b'reader of logs', 'sha256').hex()}" for key in keyring.keys.values()
+        ]
+        return keyring
+
     def _create_http_server(self) -> HttpServer:
         """Create the server of the status pages; on a gateway, also the API that it serves beside them."""
         operators = OperatorAuth(load_authority_key(self._config.tls), self._read_clock)
         context = NodeContext(
             view=self.view,
             logs=self._logs,
-            exposition=self._metrics.exposition,
+            exposition=lambda named: self._metrics.exposition(
+                by_tenant=named and self._config.gateway.tenant_metrics
+            ),
             observer=self._metrics,
             clock=self._reactor,
             require_operator=operators.require,
             drain_mark=self._drain_mark,
             request_voters=self._request_voters,
+            node_credentials=lambda: self._node_credentials,
         )
         self._gateway = self._create_gateway_side(context)
         return HttpServer(
@@ -466,11 +482,11 @@ class Node:
         """Read members, keys, tokens and HTTPS certificate again after SIGHUP; a bad file changes nothing."""
         if self._config_file is not None:
             self._reload("members", partial(self._reload_members, self._config_file))
-        self._reload("keys", lambda: self._datagrams.rekey(load_keyring(Path(self._config.key_file))))
+        self._reload("keys", lambda: self._datagrams.rekey(self._load_keyring()))
         if name := self._config.gateway.tokens_file:
             self._reload("tokens", lambda: self._access.replace(tokens_file.load(Path(name))))
             for warning in tokens_file.list_warnings(Path(name)):
-                self._log(warning)
+                self._log(f"the tokens file has a warning:{PRIVATE}{warning}")
         if self._http is not None and self._http.certificate is not None:
             self._reload("HTTPS certificate and key", self._http.certificate.reload)
 
@@ -497,7 +513,7 @@ class Node:
             read()
         except ClusterError as error:
             text = "; ".join(str(error).splitlines())
-            self._log(f"{description} not read again, the earlier ones stay valid: {text}")
+            self._log(f"{description} not read again, the earlier ones stay valid:{PRIVATE}{text}")
         else:
             self._log(f"{description} read again")
 

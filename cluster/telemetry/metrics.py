@@ -5,7 +5,7 @@ Each `Metrics` object has a registry of its own, so that several nodes can run i
 
 from __future__ import annotations
 
-from collections.abc import Callable, Iterable, Mapping
+from collections.abc import Callable, Iterable, Iterator, Mapping
 from functools import cache
 from typing import Literal
 
@@ -62,6 +62,7 @@ class _Snapshots(Collector):
 
     def __init__(self, readings: Callable[[], Iterable[Reading]]) -> None:
         self._readings = readings
+        self.by_tenant = False
 
     def describe(self) -> Iterable[GaugeMetricFamily | CounterMetricFamily]:
         """Return nothing: at registration, before the first scrape, the snapshots may not exist yet."""
@@ -70,7 +71,7 @@ class _Snapshots(Collector):
     def collect(self) -> Iterable[GaugeMetricFamily | CounterMetricFamily]:
         """Return one metric family per name, in the order of first appearance."""
         families: dict[str, GaugeMetricFamily | CounterMetricFamily] = {}
-        for reading in self._readings():
+        for reading in self._readings() if self.by_tenant else _sum_tenants(self._readings()):
             family = families.get(reading.name)
             if family is None:
                 kind = GaugeMetricFamily if reading.kind == "gauge" else CounterMetricFamily
@@ -81,13 +82,28 @@ class _Snapshots(Collector):
         return families.values()
 
 
+def _sum_tenants(readings: Iterable[Reading]) -> Iterator[Reading]:
+    """Yield the readings, those with the label `tenant` summed under the empty name."""
+    sums: dict[object, Reading] = {}
+    for reading in readings:
+        if "tenant" not in reading.labels:
+            yield reading
+            continue
+        labels = {**reading.labels, "tenant": ""}
+        key = reading.name, *labels.values()
+        before = sums[key].value if key in sums else 0
+        sums[key] = attrs.evolve(reading, labels=labels, value=before + reading.value)
+    yield from sums.values()
+
+
 class Metrics:
     """Everything that `/metrics` shows of one node."""
 
     def __init__(self, readings: Callable[[], Iterable[Reading]]) -> None:
         """Call `readings` at each scrape."""
         self._registry = CollectorRegistry()
-        self._registry.register(_Snapshots(readings))
+        self._snapshots = _Snapshots(readings)
+        self._registry.register(self._snapshots)
         phases = Histogram(
             "javacluster_job_seconds",
             "Duration of jobs by phase; cached answers count only in `total`.",
@@ -183,6 +199,7 @@ class Metrics:
         self._opened(endpoint).dec()
         self._duration(endpoint).observe(seconds)
 
-    def exposition(self) -> bytes:
-        """Return all metrics in Prometheus's text format, version 0.0.4."""
+    def exposition(self, *, by_tenant: bool = False) -> bytes:
+        """Return all metrics in Prometheus's text format, version 0.0.4; only `by_tenant` names tenants."""
+        self._snapshots.by_tenant = by_tenant
         return generate_latest(self._registry)

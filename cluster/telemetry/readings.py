@@ -114,18 +114,13 @@ def dialogue_readings(parked: int, memory_bytes: int, ended: Mapping[str, int]) 
         yield _counter("dialogues_ended", text, value, {"limit": limit})
 
 
-def access_readings(
-    tokens: int, counters: Mapping[tuple[str, str], int], *, by_tenant: bool = True
-) -> Iterator[Reading]:
-    """Yield a gateway's number of tokens, and its programs by tenant, or summed under the empty name.
+def access_readings(tokens: int, counters: Mapping[tuple[str, str], int]) -> Iterator[Reading]:
+    """Yield a gateway's number of tokens, and its programs by tenant.
 
     Only tenants in the gateway's token file are counted by name, so that they are few.
     """
     yield _gauge("tokens", "Bearer tokens that this gateway accepts.", tokens)
-    shown: Counter[tuple[str, str]] = Counter()
-    for (tenant, result), value in counters.items():
-        shown[tenant if by_tenant else "", result] += value
-    for (tenant, result), value in sorted(shown.items()):
+    for (tenant, result), value in sorted(counters.items()):
         text = "Requests by tenant: taken, limited by its rate, or refused without a valid token."
         yield _counter("tenant_requests", text, value, {"tenant": tenant, "result": result})
 
@@ -218,12 +213,11 @@ def exercise_readings(
     yield _gauge("grades_refused", "Further grades, which their learning platform refuses.", refused)
 
 
-def quota_readings(share: float, held: Mapping[str, int], *, by_tenant: bool) -> Iterator[Reading]:
-    """Yield the use of the quota for exercises, with the bytes by tenant, or summed under the empty name."""
+def quota_readings(share: float, held: Mapping[str, int]) -> Iterator[Reading]:
+    """Yield the use of the quota for exercises, with the bytes by tenant."""
     text = "How full the quota for exercises is for the largest tenant. Students' work is stored up to 1.25."
     yield _gauge("exercises_quota_ratio", text, share)
-    shown = held if by_tenant and held else {"": sum(held.values())}
-    for tenant, size in sorted(shown.items()):
+    for tenant, size in sorted(held.items()) or [("", 0)]:
         text = "Bytes of a tenant's exercises, with their attempts, drafts and courses."
         yield _gauge("stored_exercises_bytes", text, size, {"tenant": tenant})
 

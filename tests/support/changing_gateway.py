@@ -2,8 +2,6 @@
 
 from __future__ import annotations
 
-import json
-
 import psycopg
 import pytest
 import yaml
@@ -20,12 +18,13 @@ from cluster.net.clock import monotonic_seconds
 from cluster.net.disk.atomic_write import read_secret
 from cluster.teaching.exercise_server.service.quota_monitor import POLL_S
 from tests.support.exercise_world import FILES, ExerciseWorld, describe_publication
+from tests.support.fake_gateway import OWNER_TOKEN
 from tests.support.node_config import node_document
 from tests.support.postgres import needed
 
 
 class ChangingGateway(ExerciseWorld):
-    """A gateway with Ann's exercise `twice`. Tenants have their names as tokens; None sends no token."""
+    """A gateway with Ann's exercise `twice`. Tenants have their names as tokens; None is the owner."""
 
     def __init__(self, folder, address=""):
         self.file = folder / "node.yml"
@@ -53,13 +52,10 @@ class ChangingGateway(ExerciseWorld):
     def configure(self, tenants, **settings):
         """Take the tokens of these tenants as after a restart; with None, there is no file of tokens."""
         config = self._write(tenants, settings)
-        vars(self.gateway.access).update(vars(access_of(config.gateway, lambda: 0.0)))
+        vars(self.gateway.access).update(vars(access_of(config.gateway, lambda: 0.0, OWNER_TOKEN)))
 
     def send(self, method, path, token, body=None, key=""):
-        if token is not None:
-            return super().send(method, path, token, body, key)
-        data = None if body is None else json.dumps(body).encode()
-        return self.gateway.send(method, path, data=data, headers={"Content-Type": "application/json"})
+        return super().send(method, path, token or OWNER_TOKEN, body, key)
 
     def ask(self, method, path, token, body=None):
         status, response = self.call(method, path, token, body)

@@ -53,6 +53,8 @@ JOB = "0123456789abcdef0123456789abcdef"
 AUTHORITY_KEY = ec.derive_private_key(1234, ec.SECP256R1())
 T = TypeVar("T")
 
+OWNER_TOKEN = "jc_owner"  # valid until the fake gets tenants
+AS_OWNER = {"Authorization": f"Bearer {OWNER_TOKEN}"}
 JAVA = {"Content-Type": "text/x-java-source"}
 
 
@@ -199,18 +201,19 @@ class Gateway:
         self.callbacks = Callbacks(self.clock, self.settings.compat, b"0123456789abcdef", self.send_callback)
         self._ids = count(1)
         self.requests = CoreBridge(self.events.append, self._new_id)
-        self.access = Access((), lambda: 0.0, anonymous=True)
+        self.access = Access((), lambda: 0.0, anonymous=True, owner=OWNER_TOKEN)
         self.drain_mark = FakeDrainMark()
         operators = OperatorAuth(AUTHORITY_KEY.public_key(), self.clock.seconds)
         self.node_context = NodeContext(
             lambda: self.view,
             self.logs,
-            lambda: b"metric 1\n",
+            lambda by_tenant: b'metric{tenant="ann"} 1\n' if by_tenant else b"metric 1\n",
             self.observer,
             self.clock,
             operators.require,
             self.drain_mark,
             lambda ids: self.request_voters(ids),
+            lambda: ["Node older", "Node newer"],
         )
         self.request_voters = lambda _ids: None
         self.peer = client_of(node_resource(attrs.evolve(self.node_context, view=lambda: a_view(me=1))))

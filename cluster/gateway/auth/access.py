@@ -51,6 +51,7 @@ class Access(Tokens):
         anonymous_rate: float = 0.0,
         has_tenants: bool = False,
         query_rate: float = 0.0,
+        owner: str = "",
     ) -> None:
         self._clock = clock
         self._anonymous_rate = anonymous_rate
@@ -61,7 +62,7 @@ class Access(Tokens):
         self._queries = RateLimiter(ADDRESSES_MAX)
         self._uploads = RateLimiter(ADDRESSES_MAX)
         self._own = RateLimiter(ADDRESSES_MAX)
-        super().__init__(tokens, anonymous=anonymous, has_tenants=has_tenants)
+        super().__init__(tokens, anonymous=anonymous, has_tenants=has_tenants, owner=owner)
 
     def replace(self, tokens: Iterable[Token]) -> None:
         """Replace all tokens; a tenant that still has one keeps what it has used of its rate."""
@@ -143,8 +144,8 @@ class Access(Tokens):
         return _build_refusal(who or name, what, wait_s)
 
 
-def access_of(settings: GatewaySettings, clock: Callable[[], float]) -> Access:
-    """Make the `Access` that the configuration describes.
+def access_of(settings: GatewaySettings, clock: Callable[[], float], owner: str = "") -> Access:
+    """Make the `Access` that the configuration describes, with the owner's token if there is one.
 
     Raises:
         ConfigError: the file of tokens can't be read, or there is no token in it and one is needed.
@@ -159,6 +160,7 @@ def access_of(settings: GatewaySettings, clock: Callable[[], float]) -> Access:
         anonymous_rate=settings.anonymous_rate,
         has_tenants=bool(settings.tokens_file),
         query_rate=settings.assist_rate,
+        owner=owner,
     )
 
 

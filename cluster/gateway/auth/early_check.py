@@ -45,12 +45,11 @@ class GuardedRoute:
     is_own_client: Callable[[Header], bool] = lambda _header: True
 
 
+_OUR_FORMAT = GuardedRoute("", bearer, lambda problem: problem_reply(problem, plain=False))
+
 OUR_OWN = (
     GuardedRoute("/compileandrun", bearer, lambda problem: problem_reply(problem, plain=True)),
-    *(
-        GuardedRoute(path, bearer, lambda problem: problem_reply(problem, plain=False))
-        for path in ("/v1/run", "/v1/jobs", "/v1/files/")
-    ),
+    *(attrs.evolve(_OUR_FORMAT, path=path) for path in ("/v1/run", "/v1/jobs", "/v1/files/")),
 )
 
 
@@ -83,6 +82,15 @@ class EarlyCheck:
         except HttpProblem as problem:
             return route.refusal(problem)
         return caller
+
+    def require_token(self, path: bytes, header: Header) -> Reply | None:
+        """Return the refusal of a request without a valid token, in the format of the path's interface."""
+        route = self._find_route(path) or _OUR_FORMAT
+        try:
+            self._access.require(route.authorization(header))
+        except HttpProblem as problem:
+            return route.refusal(problem)
+        return None
 
     def takes_bodies(self, path: bytes) -> bool:
         """Whether more than `IGNORED_BODY_BYTES` are to be read at this path, given as it was sent."""

@@ -9,14 +9,16 @@ from http import HTTPStatus
 
 import attrs
 
-from cluster.config.tokens import Token, digest_of
+from cluster.config.tokens import OWNER, OWNER_FILE, Token, digest_of
 from cluster.gateway.problems import HttpProblem
 
 Header = Callable[[str], str | None]
 """Gives a request's header by its name; None if the request does not have it."""
 
 _UNKNOWN = "unknown or revoked token: check that it is complete, or ask for a new one"
-_NEEDLESS = "this gateway has no tokens: send the request without a token"
+_MISSING = "send a token: `Authorization: Bearer TOKEN`"
+_OWNERS = f"this gateway's token is in the file {OWNER_FILE} of its state directory"
+_NOT_OWNERS = f"unknown token: {_OWNERS}, and programs need none"
 _SCHEME = "bearer"
 _KEY_DIGITS = 8
 """A token is looked up by the first digits of its hash, and compared by all of them in constant time."""
@@ -27,12 +29,26 @@ def bearer(header: Header) -> str | None:
     return header("Authorization")
 
 
+def qualify_tenant(tenant: str) -> str:
+    """Return the name under which the jobs and uploads of a tenant's exercises are kept."""
+    return tenant or OWNER
+
+
+def show_tenant(kept: str) -> str:
+    """Return the tenant of a job as its client has named it."""
+    return kept.removeprefix(OWNER)
+
+
+class TokenRequired(HttpProblem):
+    """The refusal of a caller that may run programs without a token, but nothing else."""
+
+
 @attrs.frozen
 class Caller:
     """The sender of a request.
 
     Attributes:
-        name: the tenant; None for a client without a token, where that is allowed.
+        name: the tenant, or `OWNER`; None for a client without a token, where that is allowed.
         checked: the `Tokens.generation` that knew the token.
         share: how many of the tenant's jobs are started in each of its turns.
         address: where a client without a token is, for its rate.
@@ -52,15 +68,19 @@ class Tokens:
     """The tokens of a gateway.
 
     Attributes:
-        needed: a request without a token is refused.
+        needed: a program without a token is refused.
         has_tenants: tenants are identified by tokens, even if all of these are revoked now.
         generation: number of the present list of tokens; `replace` raises it.
         counters: for each tenant, programs `taken` and requests over a rate (`limited`); under the empty
             name, requests `refused` for their token, and those of clients without one.
     """
 
-    def __init__(self, tokens: Iterable[Token], *, anonymous: bool, has_tenants: bool) -> None:
-        """With `anonymous`, accept requests without a token, but never one with a wrong token."""
+    def __init__(self, tokens: Iterable[Token], *, anonymous: bool, has_tenants: bool, owner: str) -> None:
+        """With `anonymous`, accept programs without a token, but never with a wrong token.
+
+        `owner` is the token of a gateway without tenants, or empty.
+        """
+        self._owners = [Token(name=OWNER, sha256=digest_of(owner))] if owner else []
         self.needed = not anonymous
         self.has_tenants = has_tenants
         self.counters: Counter[tuple[str, str]] = Counter()
@@ -111,8 +131,11 @@ class Tokens:
         """Whether this tenant's jobs are hidden from the caller.
 
         Where there are tokens, all clients without one are the tenant with the empty name.
+        Elsewhere the owner sees all jobs, and nobody else sees the owner's.
         """
-        return self.has_tenants and tenant != (caller.name or "")
+        if self.has_tenants:
+            return tenant != (caller.name or "")
+        return caller.name is None and tenant.startswith(OWNER)
 
     def caller(self, authorization: str | None, address: str = "") -> Caller:
         """Return the sender of this `Authorization` header, who is at this address.
@@ -123,10 +146,20 @@ class Tokens:
         if authorization is None:
             if not self.needed:
                 return Caller(checked=self.generation, address=address)
-            raise self.refusal("send a token: `Authorization: Bearer TOKEN`")
+            raise self.refusal(_MISSING)
         if (found := self._token(authorization)) is None:
-            raise self.refusal(_UNKNOWN if self.has_tenants else _NEEDLESS, ', error="invalid_token"')
+            raise self.refusal(_UNKNOWN if self.has_tenants else _NOT_OWNERS, ', error="invalid_token"')
         return Caller(found.name, found.share, self.generation, digest=found.sha256)
+
+    def require(self, authorization: str | None) -> None:
+        """Refuse a request without a valid token, even if programs need none.
+
+        Raises:
+            HttpProblem: 401.
+        """
+        if self.caller(authorization).name is None:
+            problem = self.refusal(_MISSING if self.has_tenants else f"{_MISSING}; {_OWNERS}")
+            raise TokenRequired(problem.status, problem.detail, problem.headers)
 
     def name_of(self, authorization: str | None) -> str | None:
         """Return the tenant whose token this is, or None. Nothing is counted, and no request refused."""
@@ -137,7 +170,7 @@ class Tokens:
         scheme, _space, secret = authorization.strip().partition(" ")
         digest = digest_of(secret.strip())
         found = None
-        for token in self._tokens.get(digest[:_KEY_DIGITS], ()):
+        for token in self._tokens.get(digest[:_KEY_DIGITS], ()) if self.has_tenants else self._owners:
             if hmac.compare_digest(token.sha256, digest):
                 found = token
         return found if scheme.lower() == _SCHEME else None

@@ -20,6 +20,7 @@ from twisted.web.server import Request
 from cluster.api.requests import encode_request
 from cluster.api.schemas import Problem, ProgramResult, RunRequest, Runtimes
 from cluster.errors import JobError, Unavailable
+from cluster.gateway.auth.audience import for_programs
 from cluster.gateway.auth.early_check import GuardedRoute
 from cluster.gateway.auth.origins import Origins
 from cluster.gateway.core_bridge import JobResponse, SubmitOptions
@@ -49,13 +50,7 @@ _REFUSED = -32000
 
 
 class Mcp:
-    """The endpoint. `javacluster node` has loaded the SDK before the reactor runs.
-
-    Attributes:
-        open_paths: there are none: every message needs what a program needs.
-    """
-
-    open_paths: frozenset[str] = frozenset()
+    """The endpoint. `javacluster node` has loaded the SDK before the reactor runs."""
 
     _log = Logger()
 
@@ -74,7 +69,7 @@ class Mcp:
             self._bridge = Bridge(context.node.clock, self._application)
 
     def endpoints(self) -> Iterable[tuple[str, str, Endpoint]]:
-        return ((PATH, "POST", self.message),)
+        return ((PATH, "POST", for_programs(self.message)),)
 
     def guarded_routes(self) -> Iterable[GuardedRoute]:
         return (GuardedRoute(PATH, self._context.authorization, refused),)

@@ -13,6 +13,7 @@ from twisted.web.server import Request
 
 from cluster.api.schemas import KEY_CHARACTERS_MAX, BatchedJob, JobAsked, RunRequest
 from cluster.config import GatewaySettings
+from cluster.config.tokens import OWNER
 from cluster.gateway.auth.access import Access
 from cluster.gateway.auth.tokens import Caller
 from cluster.gateway.core_bridge import SubmitOptions
@@ -21,7 +22,7 @@ from cluster.gateway.parsing.headers import parse_cache_control
 from cluster.gateway.parsing.run_request import decode_json, json_of, program_of, read_request
 from cluster.gateway.problems import HttpProblem, invalid
 from cluster.gateway.server.requests import body_of, caller_of, correlation_of, sender_of
-from cluster.limits import Limits
+from cluster.limits import TENANT_MAX, Limits
 from cluster.wire.jobs import Program
 
 RunT = TypeVar("RunT", bound=RunRequest)
@@ -131,6 +132,8 @@ class RequestParser:
             # If the gateway has tokens, all clients without one share a queue: otherwise a client could get
             # more queues by inventing tenant names.
             tenant = "" if self._access.has_tenants else asked.tenant
+        elif tenant == OWNER:
+            tenant = f"{OWNER}{asked.tenant}"[:TENANT_MAX]
         options = SubmitOptions(
             read_cache=read,
             write_cache=write,

@@ -7,6 +7,7 @@ disconnect cancels the method at its `await`.
 
 from __future__ import annotations
 
+import hmac
 import re
 from collections.abc import Callable, Collection, Iterable, Mapping
 from contextlib import AsyncExitStack
@@ -31,8 +32,9 @@ from cluster.core.health.faults import join_faults
 from cluster.core.health.model import NO_VOTE_CAUSES
 from cluster.core.shared.quota import Quota
 from cluster.errors import ClusterError, ProblemCode, Unavailable
+from cluster.gateway.auth.audience import Audience, audience_of, for_operators, for_programs, public
 from cluster.gateway.auth.early_check import IGNORED_BODY_BYTES
-from cluster.gateway.auth.tokens import Caller, Header
+from cluster.gateway.auth.tokens import Caller, Header, bearer
 from cluster.gateway.context import NodeContext
 from cluster.gateway.logs import FOLLOWERS_MAX, LINES_DEFAULT, LINES_MAX, LogStream, PublicLogs, beginning
 from cluster.gateway.parsing.ignored_input import IGNORED_HEADER, ignored_headers, report_unknown
@@ -77,7 +79,6 @@ class NodeSite:
         self._context = context
         self._drain = drain.DrainRoutes(context, self.holder, peers)
         self._voters = VoterRoutes(context, self.holder, peers)
-        self._logs = PublicLogs(context.logs)
         self.unavailable_log = UnavailableLog(context.logs, context.clock)
         self._followers = Quota(FOLLOWERS_MAX)
         self._outgoing = Outgoing(context.clock)
@@ -91,15 +92,15 @@ class NodeSite:
 
     def endpoints(self) -> Iterable[tuple[str, str, Endpoint]]:
         return (
-            ("/cluster-info", "GET", self.cluster_info),
-            ("/v1/cluster", "GET", self.cluster_info),
-            ("/logs/summary", "GET", self.summary_log),
-            ("/logs/verbose", "GET", self.verbose_log),
-            ("/livez", "GET", self.livez),
-            ("/readyz", "GET", self.readyz),
-            ("/metrics", "GET", self.metrics),
+            ("/cluster-info", "GET", public(self.cluster_info)),
+            ("/v1/cluster", "GET", public(self.cluster_info)),
+            ("/logs/summary", "GET", for_programs(self.summary_log)),
+            ("/logs/verbose", "GET", for_programs(self.verbose_log)),
+            ("/livez", "GET", public(self.livez)),
+            ("/readyz", "GET", public(self.readyz)),
+            ("/metrics", "GET", public(self.metrics)),
             *self._drain.endpoints(),
-            (VOTERS, "PUT", self._voters.respond),
+            (VOTERS, "PUT", for_operators(self._voters.respond)),
         )
 
     async def cluster_info(self, request: Request) -> Reply:
@@ -145,8 +146,8 @@ class NodeSite:
             raise Unavailable(f"the job store fails: {store.error}")
         return Reply(HTTPStatus.OK, b"ready\n")
 
-    async def metrics(self, _request: Request) -> Reply:
-        return Reply(HTTPStatus.OK, self._context.exposition(), METRICS)
+    async def metrics(self, request: Request) -> Reply:
+        return Reply(HTTPStatus.OK, self._context.exposition(self.has_credential(request)), METRICS)
 
     def check_early(self, _path: bytes, _header: Header, _address: str = "") -> Reply | Caller | None:
         """Check a request before its body is read: return a refusal, or the sender of a program.
@@ -183,6 +184,15 @@ class NodeSite:
             problem = HttpProblem(HTTPStatus.REQUEST_ENTITY_TOO_LARGE, large)
         return problem_reply(problem, plain=False)
 
+    def admit(self, _request: Request, _path: str) -> Reply | None:
+        """Return the refusal of a request to a route that needs a token: here of every request."""
+        return problem_reply(HttpProblem(HTTPStatus.FORBIDDEN, "ask a gateway"), plain=False)
+
+    def has_credential(self, request: Request) -> bool:
+        """Whether logs and metrics may name jobs and tenants: here only to a gateway that forwards them."""
+        sent = (bearer(request.getHeader) or "").encode()
+        return any(hmac.compare_digest(sent, each.encode()) for each in self._context.node_credentials())
+
     def guard(self, request: Request) -> None:
         """Refuse clients that may not read the logs: here, every client may."""
 
@@ -194,7 +204,7 @@ class NodeSite:
         """Return the name under which quotas count this request: here, the client's address."""
         return address_of(request)
 
-    async def peer_log(self, node: int, _kind: Level, _lines: int, _authorization: str | None) -> Reply:
+    async def peer_log(self, node: int, _kind: Level, _lines: int, _request: Request) -> Reply:
         """Refuse to return another node's log: only a gateway fetches it."""
         raise HttpProblem(
             HTTPStatus.BAD_REQUEST, f"node={node}: this node shows only its own log: ask a gateway"
@@ -211,20 +221,22 @@ class NodeSite:
                 raise HttpProblem(
                     HTTPStatus.BAD_REQUEST, "follow=1 works only for the answering node: leave out node="
                 )
-            return await self.peer_log(node, kind, lines, request.getHeader("Authorization"))
+            return await self.peer_log(node, kind, lines, request)
+        logs = PublicLogs(self._context.logs, names_jobs=self.has_credential(request))
         if not follow or request.method == b"HEAD":
-            return Reply(HTTPStatus.OK, self._logs.tail(kind, lines))
+            return Reply(HTTPStatus.OK, logs.tail(kind, lines))
         with within_quota(self._followers, self.holder(request), "streams of logs"):
             begin_stream(request, TEXT)
-            request.write(beginning(self._logs.tail(kind, lines)))
+            request.write(beginning(logs.tail(kind, lines)))
             self._context.observer.responded(f"/logs/{kind.value}", HTTPStatus.OK)
-            await LogStream(request, self._logs, kind).done
+            await LogStream(request, logs, kind).done
         return None
 
     def _add(self, path: str, methods: set[str], endpoint: Endpoint) -> None:
         observer = self._context.observer
         clock = self._context.clock
         known = self.query_parameters.get((min(methods), path))
+        needs_token = audience_of(endpoint) is Audience.TOKENS
 
         async def handle(request: IRequest, **variables: str) -> bytes | None:
             stop_watching = self.watch(cast(Request, request))
@@ -239,7 +251,8 @@ class NodeSite:
             if known is not None and request.args:
                 _report_parameters(cast(Request, request), known)
             try:
-                reply = await endpoint(cast(Request, request), **variables)
+                refusal = self.admit(cast(Request, request), path) if needs_token else None
+                reply = refusal or await endpoint(cast(Request, request), **variables)
             finally:
                 observer.closed(path, clock.seconds() - began)
             if reply is None:

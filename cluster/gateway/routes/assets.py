@@ -19,6 +19,7 @@ from werkzeug.http import parse_accept_header, parse_etags
 from twisted.logger import Logger
 from twisted.web.server import Request
 
+from cluster.gateway.auth.audience import public
 from cluster.gateway.problems import TEXT, HttpProblem, Reply
 from cluster.gateway.routes.endpoint import Endpoint
 
@@ -103,9 +104,9 @@ class Page:
 
     def endpoints(self) -> Iterable[tuple[str, str, Endpoint]]:
         return (
-            ("/", "GET", self.index),
-            ("/dashboard", "GET", self.dashboard),
-            ("/pages/<name>", "GET", self.asset),
+            ("/", "GET", public(self.index)),
+            ("/dashboard", "GET", public(self.dashboard)),
+            ("/pages/<name>", "GET", public(self.asset)),
         )
 
     async def index(self, request: Request) -> Reply:

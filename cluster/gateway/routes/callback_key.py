@@ -44,12 +44,15 @@ class CallbackKeyRoute:
         """Return the key of the request's token."""
         caller = caller_of(request, self._access)
         self._access.read(caller)
-        if caller.name is None:
-            raise self._access.refusal("a callback key needs a token: `Authorization: Bearer TOKEN`")
         if not self._enabled:
             text = "this gateway sends no callbacks: `gateway.compat.callback_allow` lists permitted hosts"
             raise HttpProblem(HTTPStatus.NOT_FOUND, text)
-        if (key := self._signer.export_key(caller.name, caller.digest)) is None:
+        if not self._access.has_tenants:
+            text = (
+                "without `gateway.tokens_file`, the key in `gateway.compat.callback_key_file` signs callbacks"
+            )
+            raise HttpProblem(HTTPStatus.NOT_FOUND, text)
+        if (key := self._signer.export_key(caller.name or "", caller.digest)) is None:
             text = f"only the newest {KEYS_MAX} tokens of a tenant have a callback key: use one of them"
             raise HttpProblem(HTTPStatus.NOT_FOUND, text)
         return line_reply(CallbackKey(key))

@@ -67,11 +67,6 @@ class RouteContext(GatewayContext):
     node: NodeContext
     stats: RollingStats
 
-    @property
-    def is_open(self) -> bool:
-        """Whether everybody here may list all jobs: such a gateway listens on loopback alone."""
-        return not (self.settings.tokens_file or self.settings.allow_anonymous)
-
     def find_node(self, node: int) -> NodeView:
         """Return another node, to which a request is to be forwarded.
 
@@ -141,15 +136,16 @@ class RouteContext(GatewayContext):
         caller: Caller | None = getattr(request, "caller", None)
         if caller is not None:
             return caller.address if caller.is_student else caller.name or address_of(request)
-        name = self.access.name_of(authorization_of(request.getHeader)) if len(self.access) else None
+        name = self.access.name_of(authorization_of(request.getHeader))
         return name or address_of(request)
 
     def authorization(self, header: Header) -> str | None:
-        """Return the token of a request to an optional API; None at a gateway that has no tokens.
+        """Return the token of a request to an optional API; without tenants, only the owner's.
 
         The other systems ignore a key where they need none, and some clients send one by default.
         """
-        return authorization_of(header) if self.access.needed or len(self.access) else None
+        sent = authorization_of(header)
+        return sent if self.access.needed or len(self.access) or self.access.name_of(sent) else None
 
     def caller(self, request: Request) -> Caller:
         """`caller_of` for an optional API."""

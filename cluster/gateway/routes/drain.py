@@ -18,6 +18,7 @@ from cluster.api.operators import DRAIN, DrainState, build_drain_target, is_oper
 from cluster.core.health.model import ClusterHealth
 from cluster.core.shared.quota import Quota
 from cluster.errors import StorageError, Unavailable
+from cluster.gateway.auth.audience import for_operators
 from cluster.gateway.cluster_view import NodeView
 from cluster.gateway.context import NodeContext
 from cluster.gateway.problems import JSON, HttpProblem, Reply, line_reply
@@ -60,7 +61,7 @@ class DrainRoutes:
         self._forwards = Quota(FORWARDS_MAX)
 
     def endpoints(self) -> Iterable[tuple[str, str, Endpoint]]:
-        return ((DRAIN, method, self.respond) for method in METHODS)
+        return ((DRAIN, method, for_operators(self.respond)) for method in METHODS)
 
     async def respond(self, request: Request, node: str) -> Reply:
         """Set the mark (PUT) or remove it (DELETE), and return the node's state."""

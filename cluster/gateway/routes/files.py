@@ -21,8 +21,10 @@ from twisted.web.server import Request
 from cluster.api.schema_errors import quoted
 from cluster.api.schemas import STDIN_MAX, DeletedFiles, FileInfo, UploadUsage
 from cluster.config import GatewaySettings
+from cluster.config.tokens import OWNER
 from cluster.core.shared.sizes import program_bytes
 from cluster.gateway.auth.access import Access
+from cluster.gateway.auth.audience import for_programs
 from cluster.gateway.jobs.jobs import Jobs, shielded, unavailable
 from cluster.gateway.parsing.data_files import disk_usage
 from cluster.gateway.parsing.request_parser import ParsedRequest
@@ -60,7 +62,6 @@ class FileRoutes:
     def __init__(self, jobs: Jobs, access: Access, limits_max: Limits, settings: GatewaySettings) -> None:
         """Store files in the database of `jobs`; inlined files count towards `request_bytes`."""
         self._request_bytes = settings.request_bytes
-        self._is_open = not (settings.tokens_file or settings.allow_anonymous)
         self._reading = DeferredLock()
         """One file is read at a time, so that many requests don't fill the memory."""
         self._jobs = jobs
@@ -71,10 +72,10 @@ class FileRoutes:
     def endpoints(self) -> Iterable[tuple[str, str, Endpoint]]:
         """Return the path, method and handler of each endpoint."""
         return (
-            (FILE, "PUT", self.put),
-            (FILE, "GET", self.get),
-            (FILE, "DELETE", self.delete),
-            (FILES, "GET", self.usage),
+            (FILE, "PUT", for_programs(self.put)),
+            (FILE, "GET", for_programs(self.get)),
+            (FILE, "DELETE", for_programs(self.delete)),
+            (FILES, "GET", for_programs(self.usage)),
             (FILES, "DELETE", self.delete_unused),
         )
 
@@ -113,7 +114,7 @@ class FileRoutes:
         now = self._jobs.now()
 
         def read(database: JobStore) -> tuple[int, bytes] | None:
-            sizes = database.file_sizes(caller.name or "", [name], now)
+            sizes = _find_sizes(caller.name or "", [name], now, database)
             if name not in sizes:
                 return None
             data = b"" if request.method == b"HEAD" else database.read_files([name])[0]
@@ -149,9 +150,11 @@ class FileRoutes:
     async def delete_unused(self, request: Request) -> Reply:
         """Delete all files of the caller's that no unfinished job needs."""
         tenant = self._authorize(request)
-        if not tenant and not self._is_open:  # the clients without a token share their uploads
-            raise self._access.refusal("deleting all uploads needs a token: `Authorization: Bearer TOKEN`")
-        hashes = await self._look_up(lambda database: database.list_files(tenant))
+        hashes = await self._look_up(
+            lambda database: list(
+                {name for each in _list_holders(tenant) for name in database.list_files(each)}
+            )
+        )
         sizes: list[int] = []
         for start in range(0, len(hashes), DELETE_BATCH):
             found = await self._delete(tenant, hashes[start : start + DELETE_BATCH])
@@ -165,7 +168,14 @@ class FileRoutes:
 
     def _delete(self, tenant: str, hashes: Sequence[str]) -> Deferred[Mapping[str, int | None]]:
         in_use = frozenset(name for name in hashes if name in self._jobs.requests.uploads_in_use)
-        return self._do(lambda database: database.delete_files(tenant, hashes, in_use))
+
+        def delete(database: JobStore) -> Mapping[str, int | None]:
+            found: dict[str, int | None] = {}
+            for holder in _list_holders(tenant):
+                found |= database.delete_files(holder, hashes, in_use)
+            return found
+
+        return self._do(delete)
 
     async def _explain_quota(self, tenant: str, size: int) -> HttpProblem:
         """Return the error for a full quota: 413, which no client retries. Waiting may take an hour."""
@@ -198,7 +208,7 @@ class FileRoutes:
             if await self._do(partial(_store, tenant, data, now)) is None:
                 raise await self._explain_quota(tenant, len(data))
         hashes = [upload.sha256 for upload in uploads]
-        sizes = await self._look_up(lambda database: database.file_sizes(tenant, hashes, now))
+        sizes = await self._look_up(partial(_find_sizes, tenant, hashes, now))
         for upload in uploads:
             if upload.sha256 not in sizes:
                 raise not_uploaded(_path_of(upload, parsed.has_tests), upload.sha256)
@@ -270,6 +280,22 @@ class FileRoutes:
 
     def _do(self, work: Callable[[JobStore], T]) -> Deferred[T]:
         return shielded(self._jobs.store.do(work).addErrback(unavailable))
+
+
+def _find_sizes(tenant: str, hashes: Sequence[str], now: float, database: JobStore) -> Mapping[str, int]:
+    """Return the sizes of the tenant's files. The owner gets a copy of those uploaded without a token."""
+    sizes = dict(database.file_sizes(tenant, hashes, now))
+    if tenant == OWNER and (missing := set(hashes) - sizes.keys()):
+        for name in database.file_sizes("", missing, now):
+            (data,) = database.read_files([name])
+            if data is not None and database.put_file(OWNER, name, data, now) is not None:
+                sizes[name] = len(data)
+    return sizes
+
+
+def _list_holders(tenant: str) -> tuple[str, ...]:
+    """Return whose uploads a tenant deletes: the owner also those that were uploaded without a token."""
+    return ("", OWNER) if tenant == OWNER else (tenant,)
 
 
 def _store(tenant: str, data: bytes, now: float, database: JobStore) -> bool | None:

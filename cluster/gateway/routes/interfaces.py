@@ -12,13 +12,7 @@ from cluster.gateway.routes.endpoint import Endpoint
 
 
 class Interface(Protocol):
-    """One drop-in interface.
-
-    Attributes:
-        open_paths: paths that describe the service itself, and need no token.
-    """
-
-    open_paths: frozenset[str]
+    """One drop-in interface."""
 
     def endpoints(self) -> Iterable[tuple[str, str, Endpoint]]:
         """Return the path, the method and the handler of each endpoint."""
@@ -36,7 +30,6 @@ class WithSlashes:
     def __init__(self, interface: Interface) -> None:
         """Serve the paths of `interface`, none of which ends in a slash."""
         self._interface = interface
-        self.open_paths = frozenset(path for one in interface.open_paths for path in _spellings(one))
 
     def endpoints(self) -> Iterable[tuple[str, str, Endpoint]]:
         """Return each endpoint twice: with its path, and with a slash after that."""

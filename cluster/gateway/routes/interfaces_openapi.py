@@ -12,6 +12,7 @@ from collections import Counter
 from collections.abc import Mapping
 from typing import Any
 
+from cluster.gateway.auth.audience import Audience, audience_of
 from cluster.gateway.auth.token_headers import OTHER_HEADERS
 from cluster.gateway.problems import JSON
 from cluster.gateway.routes.interfaces import Interface
@@ -54,7 +55,7 @@ def compat_paths(interfaces: Mapping[str, Interface]) -> dict[str, Any]:
             }
             if method in _BODIES:
                 operation["requestBody"] = {"content": {JSON: {"schema": {"type": "object"}}}}
-            if path not in interface.open_paths:
+            if audience_of(endpoint) is not Audience.PUBLIC:
                 operation["security"] = [{"bearer": []}, *({scheme: []} for scheme in SCHEMES)]
             described = paths.setdefault(_VARIABLE.sub(r"{\1}", path), {})
             described[method.lower()] = operation

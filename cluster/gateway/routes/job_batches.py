@@ -27,7 +27,9 @@ from cluster.api.schemas import (
     Problem,
     Status,
 )
+from cluster.config.tokens import OWNER
 from cluster.errors import ClusterError, Unavailable
+from cluster.gateway.auth.tokens import show_tenant
 from cluster.gateway.core_bridge import JobResponse
 from cluster.gateway.jobs.batches import JobBatches
 from cluster.gateway.jobs.jobs import KeyConflict, Unsupported
@@ -80,7 +82,6 @@ class ManyJobRoutes:
         self._complete = complete
         self._access = context.access
         self._offload = context.offload
-        self._open = context.is_open
 
     # --- batches --------------------------------------------------------------------------------------
 
@@ -130,12 +131,10 @@ class ManyJobRoutes:
         """Return which jobs a request is about; `others` are parameters that it may have, too.
 
         Raises:
-            HttpProblem: 401, the request has no token and the gateway is not open; 400 for a wrong parameter.
+            HttpProblem: 400 for a wrong parameter.
         """
         caller = caller_of(request, self._access)
         self._access.read(caller)
-        if caller.name is None and not self._open:
-            raise self._access.refusal("a list of jobs needs a token: `Authorization: Bearer TOKEN`")
         _check_names(request, *_CHOICE, *others)
         label = argument(request, b"label")
         if label is not None and not (
@@ -144,7 +143,7 @@ class ManyJobRoutes:
             text = f"label=: 1 to {LABEL_CHARACTERS_MAX} characters, none of them a control character"
             raise HttpProblem(HTTPStatus.BAD_REQUEST, text)
         return JobFilter(
-            caller.name,
+            None if caller.name == OWNER else caller.name or "",
             label,
             _moment(request, b"created_after", 0.0),
             _moment(request, b"created_before", math.inf),
@@ -187,7 +186,7 @@ def _row(job: JobSummary) -> JobRow:
         status=status,
         verdict=Verdict(job.verdict) if job.verdict else None,
         label=job.label,
-        tenant=job.tenant,
+        tenant=show_tenant(job.tenant),
         created=datetime.fromtimestamp(job.created, UTC),
         ended=None if job.ended is None else datetime.fromtimestamp(job.ended, UTC),
     )

@@ -5,6 +5,7 @@ from __future__ import annotations
 import msgspec
 
 from cluster.api.job_log import Correlation, JobLine
+from cluster.gateway.auth.tokens import show_tenant
 from cluster.gateway.core_bridge import JobResponse
 from cluster.wire.jobs import Refusal, describe_verdict
 
@@ -41,7 +42,7 @@ def format_job_line(
     placement = response.find_placement()
     line = JobLine(
         job=job,
-        tenant=tenant,
+        tenant=show_tenant(tenant),
         verdict=verdict,
         workers=placement.workers[:LISTED_MAX],
         retries=len(placement.retries),

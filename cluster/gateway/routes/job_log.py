@@ -2,15 +2,16 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Iterable
+from collections.abc import Iterable
 from http import HTTPStatus
 
 from twisted.web.server import Request
 
 from cluster.api import job_log
-from cluster.api.job_log import JOB_DIGITS, JobLine, JobQuery
+from cluster.api.job_log import JobQuery
 from cluster.api.operators import is_operator_scheme
 from cluster.core.shared.quota import Quota
+from cluster.gateway.auth.audience import for_operators
 from cluster.gateway.problems import HttpProblem, Reply
 from cluster.gateway.routes.context import RouteContext
 from cluster.gateway.routes.endpoint import Endpoint, within_quota
@@ -30,15 +31,17 @@ class JobLogRoute:
         self._searches = Quota(SEARCHES_MAX)
 
     def endpoints(self) -> Iterable[tuple[str, str, Endpoint]]:
-        return ((job_log.PATH, "GET", self.search),)
+        return ((job_log.PATH, "GET", for_operators(self.search)),)
 
     async def search(self, request: Request) -> Reply:
         """Return the lines with an id, from this gateway's log or from that of the gateway `node`."""
         context = self._context
         authorization = request.getHeader("Authorization")
-        is_operator = is_operator_scheme(authorization)
-        if not is_operator:
-            context.access.read(caller_of(request, context.access))
+        caller = None
+        if not is_operator_scheme(authorization):
+            context.access.require(authorization)
+            caller = caller_of(request, context.access)
+            context.access.read(caller)
         wanted = argument(request, b"id")
         if not wanted:
             raise HttpProblem(HTTPStatus.BAD_REQUEST, "id=: name a job's id, a request id or a trace id")
@@ -49,32 +52,18 @@ class JobLogRoute:
             if node != me:
                 return await self._forward(node, target, authorization)
             query = JobQuery(wanted)
-            if is_operator:
+            if caller is None:
                 context.node.require_operator(authorization, "GET", target)
-            is_visible = query.matches if is_operator else self._restrict(request, query)
 
             def accept(line: bytes) -> bool:
                 fields = job_log.decode_line(line)
-                return fields is not None and is_visible(fields)
+                if fields is None or not query.matches(fields):
+                    return False
+                return caller is None or not context.access.hides(fields.tenant, caller)
 
             search = context.node.logs.prepare_job_search(query.needles, accept)
             lines = await context.jobs.offloader.run_large(context.holder(request), search)
         return Reply(HTTPStatus.OK, b"".join(lines))
-
-    def _restrict(self, request: Request, query: JobQuery) -> Callable[[JobLine], bool]:
-        """Return a test for the matching lines that a client may see.
-
-        Without a token, a job's id is all that protects the job. So a client that may not list jobs
-        must know the whole id already.
-        """
-        access = self._context.access
-        caller = caller_of(request, access)
-        matches = query.matches
-        if caller.name is None and not self._context.is_open:
-            if len(query.job) != JOB_DIGITS:
-                raise access.refusal("without a token, only a job's whole id finds its line")
-            matches = query.matches_job
-        return lambda line: not access.hides(line.tenant, caller) and matches(line)
 
     async def _forward(self, node: int, target: str, authorization: str | None) -> Reply:
         context = self._context

@@ -20,6 +20,7 @@ from cluster.api.schemas import JobDocument, Problem
 from cluster.api.times import round_time
 from cluster.core.shared.quota import Quota
 from cluster.core.shared.sizes import result_bytes
+from cluster.gateway.auth.audience import for_programs
 from cluster.gateway.core_bridge import JobResponse
 from cluster.gateway.jobs.jobs import RETRY_DISK_S, JobRequest, KeyConflict, Unsupported
 from cluster.gateway.jobs.sse import EVENTS, STREAMS_MAX, EventStream
@@ -72,12 +73,12 @@ class JobRoutes:
 
     def endpoints(self) -> Iterable[tuple[str, str, Endpoint]]:
         return (
-            ("/v1/jobs", "POST", self.send_job),
+            ("/v1/jobs", "POST", for_programs(self.send_job)),
             ("/v1/jobs", "GET", self._many.jobs),
             ("/v1/jobs", "DELETE", self._many.delete),
-            (_JOB, "GET", self.job),
-            (_JOB, "DELETE", self.cancel_job),
-            (_EVENTS, "GET", self.job_events),
+            (_JOB, "GET", for_programs(self.job)),
+            (_JOB, "DELETE", for_programs(self.cancel_job)),
+            (_EVENTS, "GET", for_programs(self.job_events)),
         )
 
     async def run(self, request: Request, sent: ParsedRequest) -> Reply:
@@ -195,7 +196,7 @@ class JobRoutes:
         )
 
     async def _find(self, request: Request, job: str) -> StoredJob:
-        """Return a job of the caller; without a token, any job whose tenant has no token.
+        """Return a job that the caller may see (`Tokens.hides`).
 
         Each look-up counts towards a separate rate, as the job may be large.
         """

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Collection, Iterable, Mapping, Sequence
+from collections.abc import Callable, Iterable, Mapping, Sequence
 from functools import cache
 from http import HTTPStatus
 from itertools import combinations
@@ -44,6 +44,7 @@ from cluster.api.schemas import (
 )
 from cluster.api.voters import VOTERS, VoterProgress
 from cluster.config import GatewaySettings
+from cluster.gateway.auth.audience import public
 from cluster.gateway.logs import LINES_MAX
 from cluster.gateway.parsing.compare_request import NOT_WITH_STANDARD
 from cluster.gateway.parsing.tests_request import JUDGING_FIELDS, NOT_FOR_UNIT_TESTS
@@ -354,7 +355,7 @@ def paths_of(settings: GatewaySettings, parts: Sequence[ApiPart] = ()) -> dict[s
             path: {"get": describe_operation(name, text, {"200": describe_raw(text, _TEXT)})}
             for path, name, text in (
                 ("/livez", "livez", "Show whether the process answers."),
-                ("/metrics", "metrics", "Return metrics for Prometheus."),
+                ("/metrics", "metrics", "Return metrics for Prometheus. Only a token shows tenants."),
             )
         },
         "/readyz": {
@@ -550,7 +551,11 @@ def _request_headers() -> list[dict[str, Any]]:
 
 
 SCHEMES = {
-    "bearer": {"type": "http", "scheme": "bearer", "description": "A token of `javacluster keys token`."},
+    "bearer": {
+        "type": "http",
+        "scheme": "bearer",
+        "description": "A token of `javacluster keys token`, or the owner's token.",
+    },
 }
 
 
@@ -564,7 +569,7 @@ class Description:
         self._document = b""
 
     def endpoints(self) -> Iterable[tuple[str, str, Endpoint]]:
-        return (("/openapi.json", "GET", self.openapi),)
+        return (("/openapi.json", "GET", public(self.openapi)),)
 
     async def openapi(self, _request: Request) -> Reply:
         """Return the description of this gateway's interface, with the schemas that decode its requests."""
@@ -577,13 +582,14 @@ def document(
     settings: GatewaySettings,
     parts: Sequence[ApiPart] = (),
     *,
-    tokens_needed: bool = False,
+    anonymous: Iterable[tuple[str, str]] = (),
     more: Mapping[str, Any] | None = None,
     more_schemes: Mapping[str, Any] | None = None,
 ) -> bytes:
-    """Build the whole description, with this gateway's own limits, and whether it asks for tokens.
+    """Build the whole description, with this gateway's own limits.
 
-    `more` has the paths of the drop-in interfaces, `more_schemes` the ways their clients send tokens.
+    `anonymous` has the paths and methods at which the token is optional. `more` has the paths of the drop-in
+    interfaces, `more_schemes` the ways their clients send tokens.
     """
     types = [*TYPES, *(kind for part in parts for kind in part.types)]
     own_schemes = {name: scheme for part in parts for name, scheme in part.schemes.items()}
@@ -599,7 +605,7 @@ def document(
                 "summary": "Compiles and runs Java on a cluster that survives the loss of hosts.",
                 "license": {"name": "Apache-2.0", "identifier": "Apache-2.0"},
             },
-            "paths": paths if tokens_needed else _make_tokens_optional(paths, own_schemes),
+            "paths": _make_tokens_optional(paths, anonymous),
             "components": {
                 "schemas": components,
                 "securitySchemes": {**SCHEMES, **own_schemes, **(more_schemes or {})},
@@ -718,11 +724,9 @@ def _describe_display(unit_tests: dict[str, Any]) -> dict[str, Any]:
     }
 
 
-def _make_tokens_optional(paths: dict[str, Any], own_schemes: Collection[str]) -> dict[str, Any]:
-    """Mark tokens as optional: a client may still send one. Extensions' own credentials stay required."""
-    for path in paths.values():
-        for operation in path.values():
-            schemes = operation.get("security", ()) if isinstance(operation, dict) else ()
-            if any(name not in own_schemes for scheme in schemes for name in scheme):
-                operation["security"].append({})
+def _make_tokens_optional(paths: dict[str, Any], routes: Iterable[tuple[str, str]]) -> dict[str, Any]:
+    """Mark the token as optional at these paths and methods: a client may still send one."""
+    for path, method in routes:
+        if described := paths.get(path.replace("<", "{").replace(">", "}")):
+            described[method.lower()]["security"].append({})
     return paths

@@ -13,6 +13,7 @@ import msgspec
 from twisted.web.server import Request
 
 from cluster.api.interactive import CONNECT
+from cluster.gateway.auth.audience import for_programs, public
 from cluster.gateway.auth.tokens import Caller, bearer
 from cluster.gateway.jobs.sse import EVENTS
 from cluster.gateway.parsing.request_parser import ParsedRequest, RequestParser
@@ -55,14 +56,14 @@ class Api:
 
     def endpoints(self) -> Iterable[tuple[str, str, Endpoint]]:
         return (
-            (RUN, "POST", self.run),
-            (CONNECT, "GET", self._connect.connect),
+            (RUN, "POST", for_programs(self.run)),
+            (CONNECT, "GET", for_programs(self._connect.connect)),
             *self._job_routes.endpoints(),
             *self._job_log.endpoints(),
             *self._files.endpoints(),
             *self._callback_key.endpoints(),
-            ("/v1/runtimes", "GET", self.runtimes),
-            ("/v1/stats", "GET", self.stats),
+            ("/v1/runtimes", "GET", public(self.runtimes)),
+            ("/v1/stats", "GET", public(self.stats)),
         )
 
     async def run(self, request: Request) -> Reply | None:

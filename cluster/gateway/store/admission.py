@@ -11,6 +11,7 @@ from collections.abc import Sequence
 
 import attrs
 
+from cluster.config.tokens import OWNER
 from cluster.gateway.store import callbacks, job_rows, uploads
 from cluster.gateway.store.engine import Engine, Topic
 from cluster.gateway.store.eviction import Evictor
@@ -75,6 +76,7 @@ class _Batch:
         tenants = {addition.job.tenant for addition in additions}
         queries = [Query(_LAST_TURN, (tenant,)) for tenant in tenants]
         keys = [addition.job.key for addition in additions if addition.job.key]
+        keys += [key.removeprefix(OWNER) for key in keys if key.startswith(OWNER)]
         if keys:
             queries.append(job_rows.build_query(engine, "key IN ?", keys, whole_bytes=LARGE))
         results = fetch_after_purge(engine, now, queries)
@@ -93,7 +95,7 @@ class _Batch:
 
     def decide(self, addition: Addition) -> JobRecord | Rejection:
         job = addition.job
-        if (earlier := self._find_by_key(job.key)) is not None:
+        if (earlier := self._find_earlier(job)) is not None:
             if not addition.at_once and earlier.ended is None and job.digest == earlier.digest:
                 self._accepted.append(earlier.id)
             return earlier
@@ -125,6 +127,18 @@ class _Batch:
             self._engine.acquire(running)
         if len(running) < len(jobs):
             self._engine.notify(Topic.QUEUED)
+
+    def _find_earlier(self, job: NewJob) -> JobRecord | None:
+        """Return the job that has this job's key.
+
+        The owner's retry also finds a job that was sent without the token, if it has the same program.
+        Another program is no conflict, or anybody could use up the owner's keys.
+        """
+        found = self._find_by_key(job.key)
+        if found is not None or not job.key.startswith(OWNER):
+            return found
+        found = self._find_by_key(job.key.removeprefix(OWNER))
+        return found if found is not None and found.digest == job.digest and not found.deleted else None
 
     def _find_by_key(self, key: str) -> JobRecord | None:
         if key in self._added_by_key:

@@ -7,6 +7,7 @@ from collections.abc import Callable, Sequence
 from pathlib import Path
 
 from cluster.config import NodeConfig
+from cluster.config.tokens import OWNER
 from cluster.errors import ConfigError
 from cluster.gateway.store.engine import Engine
 from cluster.gateway.store.postgres_config import connect_shared_engine
@@ -56,9 +57,10 @@ def purge_tenant(
         extensions: they delete what extensions store, whether or not a gateway serves these.
     """
     total: Counter[str] = Counter()
+    names = (tenant,) if tenant else (tenant, OWNER)
     while True:
         with store.transaction():
-            batches = (purge(store, tenant) for purge in (JobStore.purge_tenant, *extensions))
+            batches = (purge(store, name) for name in names for purge in (JobStore.purge_tenant, *extensions))
             if (deleted := next(filter(None, batches), None)) is None:
                 store.engine.scrub()
                 return total

@@ -156,6 +156,4 @@ class Exercises(Extension):
 
     def read_metrics(self) -> Iterable[Reading]:
         yield from exercise_readings(*attrs.astuple(self.lti.sender.backlog))
-        yield from quota_readings(
-            self._quota.share, self._quota.held, by_tenant=self._settings.tenant_metrics
-        )
+        yield from quota_readings(self._quota.share, self._quota.held)

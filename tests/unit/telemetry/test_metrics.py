@@ -116,5 +116,6 @@ def test_two_nodes_in_one_process_do_not_mix() -> None:
 @pytest.mark.parametrize(("by_tenant", "expected"), [(True, {"": 1, "ann": 2, "bob": 4}), (False, {"": 7})])
 def test_tenants_are_named_or_summed(by_tenant, expected):
     counters = {("", "taken"): 1, ("ann", "taken"): 2, ("bob", "taken"): 4}
-    _tokens, *requests = access_readings(2, counters, by_tenant=by_tenant)
-    assert {reading.labels["tenant"]: reading.value for reading in requests} == expected
+    text = Metrics(lambda: access_readings(2, counters)).exposition(by_tenant=by_tenant).decode()
+    (requests,) = (each for each in text_string_to_metric_families(text) if "tenant" in each.name)
+    assert {sample.labels["tenant"]: sample.value for sample in requests.samples} == expected

@@ -7,6 +7,7 @@ from cluster.core.events import ChannelId
 from cluster.core.jobs.leader.context import LeaderContext
 from cluster.core.jobs.leader.worker import NodeConnection, Worker
 from cluster.core.shared.flow_control import is_large
+from cluster.core.shared.private_text import PRIVATE
 from cluster.ids import NodeId
 from cluster.limits import measure_remaining
 from cluster.wire.features import EXPRESS_SLOTS
@@ -33,7 +34,7 @@ class ResultDelivery:
     def refuse(self, gateway: NodeId, job: str, refusal: Refusal) -> None:
         """Notify a gateway that this job gets no result."""
         self._counters.refused += 1
-        self._outbox.log(f"job {job[:8]} refused, {refusal.reason}: {refusal.message}", Level.VERBOSE)
+        self._outbox.log(f"job {job[:8]} refused, {refusal.reason}:{PRIVATE}{refusal.message}", Level.VERBOSE)
         self.send(gateway, Refused(self._epoch, job, refusal))
 
     def report_prolonged(self, job: str, now: float) -> None:

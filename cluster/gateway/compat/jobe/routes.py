@@ -16,6 +16,7 @@ from twisted.web.server import Request
 from cluster.api.schemas import FILES_MAX
 from cluster.core.shared.quota import Quota
 from cluster.gateway.auth.access import Access
+from cluster.gateway.auth.audience import for_programs, public
 from cluster.gateway.auth.early_check import GuardedRoute
 from cluster.gateway.compat.context import CompatContext
 from cluster.gateway.compat.jobe import translate as jobe
@@ -95,8 +96,6 @@ def _size(key: tuple[str | None, str], data: bytes) -> int:
 class Jobe:
     """The endpoints. A refusal is a JSON string, as CodeRunner expects."""
 
-    open_paths = frozenset({f"{BASE}/languages"})
-
     def __init__(self, context: CompatContext) -> None:
         self._context = context
         self._files = Files(context.settings.compat.files_bytes)
@@ -110,10 +109,10 @@ class Jobe:
 
     def endpoints(self) -> Iterable[tuple[str, str, Endpoint]]:
         return (
-            (f"{BASE}/languages", "GET", self.languages),
-            (f"{BASE}/runs", "POST", self.runs),
-            (f"{BASE}/files/<file>", "PUT", self.put_file),
-            (f"{BASE}/files/<file>", "GET", self.has_file),
+            (f"{BASE}/languages", "GET", public(self.languages)),
+            (f"{BASE}/runs", "POST", for_programs(self.runs)),
+            (f"{BASE}/files/<file>", "PUT", for_programs(self.put_file)),
+            (f"{BASE}/files/<file>", "GET", for_programs(self.has_file)),
         )
 
     async def languages(self, _request: Request) -> Reply:

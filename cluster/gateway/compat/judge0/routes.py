@@ -17,8 +17,9 @@ from twisted.web.server import Request
 
 from cluster.api.schemas import URL_MAX
 from cluster.errors import Unavailable
+from cluster.gateway.auth.audience import for_programs, public
 from cluster.gateway.auth.early_check import GuardedRoute
-from cluster.gateway.auth.tokens import Caller, Header
+from cluster.gateway.auth.tokens import Caller, Header, TokenRequired
 from cluster.gateway.compat.context import CompatContext
 from cluster.gateway.compat.judge0 import about as judge0_info
 from cluster.gateway.compat.judge0 import attributes as judge0
@@ -51,7 +52,6 @@ The same submission may be in it twenty times.
 FIELDS_CHARACTERS_MAX = 4096
 """Characters of the parameter `fields`; the names of all have 500."""
 
-_NOBODY = {"error": "a list of submissions needs a token, and has only those of its tenant"}
 _FULL = {"error": "queue is full"}
 _ENOUGH = "there should be at least one submission in a batch"
 _TOO_LARGE = "these submissions are too large to be shown together: ask for fewer at once"
@@ -97,7 +97,6 @@ class Judge0:
         self._own = OwnSubmissions(context.jobs)
         self._statistics = Statistics()
         self._about = Judge0About(context, self._statistics)
-        self.open_paths = frozenset(path for path, _method, _endpoint in self._about.endpoints())
 
     def guarded_routes(self) -> Iterable[GuardedRoute]:
         authorization = self._context.authorization
@@ -107,15 +106,15 @@ class Judge0:
 
     def endpoints(self) -> Iterable[tuple[str, str, Endpoint]]:
         return (
-            ("/submissions", "POST", self.create),
+            ("/submissions", "POST", for_programs(self.create)),
             ("/submissions", "GET", self.index),
-            ("/submissions/batch", "POST", self.create_batch),
-            ("/submissions/batch", "GET", self.show_batch),
-            ("/submissions/<token>", "GET", self.show),
-            ("/submissions/<token>", "DELETE", self.destroy),
-            ("/authenticate", "POST", self.authenticate),
-            ("/authorize", "POST", self.authorize),
-            *self._about.endpoints(),
+            ("/submissions/batch", "POST", for_programs(self.create_batch)),
+            ("/submissions/batch", "GET", for_programs(self.show_batch)),
+            ("/submissions/<token>", "GET", for_programs(self.show)),
+            ("/submissions/<token>", "DELETE", for_programs(self.destroy)),
+            ("/authenticate", "POST", for_programs(self.authenticate)),
+            ("/authorize", "POST", for_programs(self.authorize)),
+            *((path, method, public(each)) for path, method, each in self._about.endpoints()),
         )
 
     # --- submissions --------------------------------------------------------------------------------
@@ -181,11 +180,9 @@ class Judge0:
         try:
             fields = _fields(given)
             caller = self._caller(request)
-            if caller.name is None:
-                raise Refused(_NOBODY, HTTPStatus.FORBIDDEN)
             with _in_its_words():
                 self._context.access.read(caller)
-            page = await self._own.page(caller.name, given)
+            page = await self._own.page(caller.name or "", given)
             found = await _together(self._context.jobs.get(job) for job in page.jobs)
             jobs = [job for job in found if job is not None]
             return await self._reply_with_all(jobs, fields, {"meta": page.meta}, base64=base64)
@@ -495,4 +492,6 @@ def _as_user(known: CompatContext, sent: Header) -> str | None:
 
 
 def _refused(problem: HttpProblem) -> Reply:
-    return encode_reply({"error": problem.detail}, problem.status, problem.headers)
+    """Judge0 refuses a client that may submit, but not list, with 403."""
+    status = HTTPStatus.FORBIDDEN if isinstance(problem, TokenRequired) else problem.status
+    return encode_reply({"error": problem.detail}, status, problem.headers)

@@ -8,6 +8,7 @@ from http import HTTPStatus
 
 from twisted.web.server import Request
 
+from cluster.gateway.auth.audience import for_programs, public
 from cluster.gateway.auth.early_check import GuardedRoute
 from cluster.gateway.compat.context import CompatContext
 from cluster.gateway.compat.piston import translate as piston
@@ -29,8 +30,6 @@ BASES = (BASE, f"{BASE}/piston")
 class Piston:
     """The endpoints. A refusal is an object with a `message`."""
 
-    open_paths = frozenset(f"{base}/{name}" for base in BASES for name in ("runtimes", "packages"))
-
     def __init__(self, context: CompatContext) -> None:
         """Serve requests with `context`; no data is kept between them."""
         self._context = context
@@ -44,11 +43,11 @@ class Piston:
             (f"{base}/{name}", method, endpoint)
             for base in BASES
             for name, method, endpoint in (
-                ("runtimes", "GET", self.runtimes),
-                ("packages", "GET", self.packages),
-                ("packages", "POST", self.install),
-                ("execute", "POST", self.execute),
-                ("connect", "GET", self._socket.connect),
+                ("runtimes", "GET", public(self.runtimes)),
+                ("packages", "GET", public(self.packages)),
+                ("packages", "POST", public(self.install)),
+                ("execute", "POST", for_programs(self.execute)),
+                ("connect", "GET", for_programs(self._socket.connect)),
             )
         )
 

@@ -14,6 +14,7 @@ from twisted.internet.defer import Deferred
 from twisted.internet.task import deferLater
 from twisted.web.server import Request
 
+from cluster.gateway.auth.audience import for_programs, public
 from cluster.gateway.auth.early_check import GuardedRoute
 from cluster.gateway.auth.tokens import Header
 from cluster.gateway.backlog_window import PATIENCE_S, BacklogWindow, WindowSemaphore
@@ -53,8 +54,6 @@ _FAULTS = frozenset({Verdict.EXPIRED, Verdict.INTERNAL_ERROR})
 class SandboxFusion:
     """The endpoints. What is wrong with a request is in `detail`."""
 
-    open_paths = frozenset({"/v1/ping"})
-
     def __init__(self, context: CompatContext) -> None:
         self._context = context
         self._kept = DetachedCalls(context.node.clock)
@@ -68,7 +67,7 @@ class SandboxFusion:
         return (GuardedRoute("/run_code", self._authorization, _refused),)
 
     def endpoints(self) -> Iterable[tuple[str, str, Endpoint]]:
-        return (("/run_code", "POST", self.run_code), ("/v1/ping", "GET", self.ping))
+        return (("/run_code", "POST", for_programs(self.run_code)), ("/v1/ping", "GET", public(self.ping)))
 
     async def ping(self, _request: Request) -> Reply:
         """Confirm that the service responds."""

@@ -13,6 +13,7 @@ from twisted.internet.defer import DeferredLock
 from twisted.logger import Logger
 
 from cluster.backoff import compute_backoff
+from cluster.core.shared.private_text import PRIVATE
 from cluster.errors import Unavailable
 from cluster.gateway.callbacks.backoff import RETRY_AFTER_MAX_S, parse_retry_after
 from cluster.gateway.routes.context import RouteContext
@@ -88,7 +89,9 @@ class GradebookClient:
         if not self._remaining_s:
             if not self._failures:
                 self._log.warn(
-                    "grades for {issuer} wait: {why}", issuer=self._platform.issuer, why=str(error)
+                    "grades for a learning platform wait:" + PRIVATE + "{issuer}: {why}",
+                    issuer=self._platform.issuer,
+                    why=str(error),
                 )
             backoff_s = compute_backoff(self._failures, first_s=BACKOFF_S, max_s=BACKOFF_MAX_S)
             delay_s = max(delay_s, backoff_s)

@@ -16,6 +16,7 @@ from twisted.internet.defer import Deferred, DeferredLock
 from twisted.logger import Logger
 
 from cluster.config.lti import Platform
+from cluster.core.shared.private_text import PRIVATE
 from cluster.errors import Unavailable
 from cluster.gateway.jobs.jobs import shielded
 from cluster.gateway.routes.context import RouteContext
@@ -99,7 +100,9 @@ class PlatformClient:
                     self._keys_until = self._clock.seconds() + KEYS_S
             self._refetch_at = self._clock.seconds() + REFETCH_S
             if self._keys_error:
-                self._log.warn("the keys of a learning platform can't be read: {why}", why=self._keys_error)
+                self._log.warn(
+                    "the keys of a learning platform can't be read:" + PRIVATE + "{why}", why=self._keys_error
+                )
 
 
 def parse_key_set(body: bytes) -> dict[str, RSAPublicKey]:

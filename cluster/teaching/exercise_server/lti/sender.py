@@ -14,6 +14,7 @@ from twisted.python.failure import Failure
 
 from cluster.backoff import compute_backoff
 from cluster.config.lti import Platform
+from cluster.core.shared.private_text import PRIVATE
 from cluster.gateway.callbacks.backoff import RETRY_AFTER_MAX_S
 from cluster.gateway.claim_loop import Claim, ClaimLoop
 from cluster.gateway.routes.context import RouteContext
@@ -115,7 +116,9 @@ class GradeSender:
         if not self._loop.is_running:
             return
         if failure and not failure.pause_s and not grade.tries:  # the client logs its platform's outages
-            self._log.warn("a grade for student {id} waits: {why}", id=grade.student, why=failure.reason)
+            self._log.warn(
+                "a grade waits:" + PRIVATE + "student {id}: {why}", id=grade.student, why=failure.reason
+            )
         delay_s = _choose_delay(grade, failure) if failure else 0.0
         local = self._jobs.now()
         await self._jobs.store.do_in(

@@ -11,6 +11,7 @@ from urllib.parse import urlencode
 from twisted.web.server import Request
 
 from cluster.errors import Unavailable
+from cluster.gateway.auth.audience import public
 from cluster.gateway.auth.early_check import GuardedRoute
 from cluster.gateway.auth.tokens import Caller, bearer
 from cluster.gateway.jobs.jobs import shielded, unavailable
@@ -58,7 +59,7 @@ class Lti:
 
     def endpoints(self) -> Iterable[tuple[str, str, Endpoint]]:
         return (
-            (path, method, partial(self._serve, handle))
+            (path, method, public(partial(self._serve, handle)))
             for path, method, handle in (
                 (LOGIN, "GET", self._login),
                 (LOGIN, "POST", self._login),

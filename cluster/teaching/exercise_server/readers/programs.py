@@ -11,6 +11,7 @@ import msgspec
 from cluster.api.reader_messages import Need, NeedRun, Supply
 from cluster.api.schemas import Problem, RunRequest
 from cluster.errors import Unavailable
+from cluster.gateway.auth.tokens import qualify_tenant
 from cluster.gateway.core_bridge import JobResponse, SubmitOptions
 from cluster.gateway.jobs.jobs import RETRY_FULL_S
 from cluster.gateway.parsing.run_request import decode_json
@@ -55,7 +56,9 @@ class CheckPrograms:
         except HttpProblem as problem:
             return Supply(msgspec.json.encode(problem_document(problem)), "refused")
         share = context.access.charge(tenant)
-        options = attrs.evolve(self._options, share=share, backlog=_BACKLOG, shards_max=1)
+        options = attrs.evolve(
+            self._options, tenant=qualify_tenant(tenant), share=share, backlog=_BACKLOG, shards_max=1
+        )
         response = await context.run(program, options)
         outcome = response.result
         if isinstance(outcome, Refusal) and outcome.reason is not RefusalReason.UNSUPPORTED:

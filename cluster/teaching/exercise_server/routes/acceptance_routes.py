@@ -12,6 +12,7 @@ from cluster.api.drafts import DraftAcceptance, ReviewedDraft
 from cluster.api.exercises import ATTEMPTS_MAX, AttemptSummary, SubmittedFiles
 from cluster.api.schema_errors import quoted
 from cluster.api.times import format_time
+from cluster.gateway.auth.audience import for_links
 from cluster.gateway.problems import HttpProblem, Reply, line_reply
 from cluster.gateway.routes.context import RouteContext
 from cluster.gateway.routes.endpoint import Endpoint
@@ -44,12 +45,12 @@ class AcceptanceRoutes:
 
     def endpoints(self) -> Iterable[tuple[str, str, Endpoint]]:
         for path, find in ((STUDENT_DRAFT, _find_latest), (PUNCTUAL_DRAFT, _find_punctual)):
-            yield path, "GET", partial(self.show, find)
-            yield path, "POST", partial(self.accept, find)
+            yield path, "GET", for_links(partial(self.show, find))
+            yield path, "POST", for_links(partial(self.accept, find))
 
     async def show(self, find: _Finder, request: Request, exercise: str, student: str) -> Reply:
         """Return a student's draft, with the warnings about accepting it."""
-        teacher = self._teachers.authenticate(request, links=True)
+        teacher = self._teachers.authenticate(request)
         number = parse_number(student)
 
         def read(scope: Scope) -> Rendering:
@@ -65,7 +66,7 @@ class AcceptanceRoutes:
 
     async def accept(self, find: _Finder, request: Request, exercise: str, student: str) -> Reply:
         """Store a student's draft as an attempt with the draft's time, whatever the rules allow now."""
-        teacher, asked = await self._teachers.read(request, DraftAcceptance, links=True)
+        teacher, asked = await self._teachers.read(request, DraftAcceptance)
         number = parse_number(student)
         attempt = await self._teachers.on_exercise(
             teacher, exercise, lambda scope: _accept(scope, find, number, asked.revision)

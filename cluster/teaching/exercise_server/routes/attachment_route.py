@@ -8,6 +8,7 @@ from http import HTTPStatus
 from twisted.web.server import Request
 
 from cluster.api.exercises import ATTACHMENTS
+from cluster.gateway.auth.audience import for_links
 from cluster.gateway.auth.early_check import GuardedRoute
 from cluster.gateway.problems import HttpProblem, Reply
 from cluster.gateway.routes.endpoint import Endpoint
@@ -38,7 +39,7 @@ class AttachmentRoute:
         self._catalog = catalog
 
     def endpoints(self) -> Iterable[tuple[str, str, Endpoint]]:
-        return ((ATTACHMENT, "GET", self.download),)
+        return ((ATTACHMENT, "GET", for_links(self.download)),)
 
     def guarded_routes(self) -> Iterable[GuardedRoute]:
         return ()

@@ -30,31 +30,30 @@ TYPES = (
 
 _EXERCISE = f"{EXERCISES}/{{exercise}}"
 _COURSE = f"{COURSES}/{{course}}"
-_PRIVATE = (403,)
 
 
 def extend_paths(paths: dict[str, Any]) -> dict[str, Any]:
     """Add the operations to the paths of exercises and courses."""
     limits = describe_guarded(
-        "getAuthoringLimits", "List the templates and a folder's limits.", api.AuthoringLimits, None, _PRIVATE
+        "getAuthoringLimits", "List the templates and a folder's limits.", api.AuthoringLimits, None, ()
     )
     folder = describe_guarded(
-        "openFolder", "Open a template, a zip file or a folder.", api.OpenedFolder, api.FolderAsked, _PRIVATE
+        "openFolder", "Open a template, a zip file or a folder.", api.OpenedFolder, api.FolderAsked, ()
     )
     settings = describe_guarded(
-        "changeSettings", "Read or change an assignment.yml.", api.SettingsText, api.SettingsChange, _PRIVATE
+        "changeSettings", "Read or change an assignment.yml.", api.SettingsText, api.SettingsChange, ()
     )
     statement = describe_guarded(
-        "previewStatement", "Render a statement.", api.StatementPreview, api.StatementAsked, _PRIVATE
+        "previewStatement", "Render a statement.", api.StatementPreview, api.StatementAsked, ()
     )
     publish = describe_guarded(
-        "publishFolder", "Check and publish a folder.", api.PublishedFolder, api.FolderPublication, (403, 409)
+        "publishFolder", "Check and publish a folder.", api.PublishedFolder, api.FolderPublication, (409,)
     )
     publish["responses"]["201"] = describe_response("The exercise is new.", api.PublishedFolder)
-    pack = describe_guarded("packFolder", "Pack a folder.", api.Folder, api.ArchiveAsked, _PRIVATE)
+    pack = describe_guarded("packFolder", "Pack a folder.", api.Folder, api.ArchiveAsked, ())
     pack["responses"]["200"] = describe_raw("A zip file.", ZIP)
     files = describe_guarded(
-        "getKeptFiles", "Return the kept files, with the solution.", api.KeptFiles, None, (403, 404, 409)
+        "getKeptFiles", "Return the kept files, with the solution.", api.KeptFiles, None, (404, 409)
     )
     files["parameters"] = [describe_parameter("query", "course", {"type": "string"})]
     trial = describe_guarded("createTrial", "Get a link to try it as a student.", api.TrialLink)

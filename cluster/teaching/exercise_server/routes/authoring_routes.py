@@ -28,9 +28,9 @@ from cluster.limits import MIB
 from cluster.teaching.exercise_server.readers.pool import Readers
 from cluster.teaching.exercise_server.readers.programs import CheckPrograms
 from cluster.teaching.exercise_server.routes.teacher_routes import TeacherRoutes
-from cluster.teaching.exercise_server.service.authors import check_revision, name_revision, require_private
+from cluster.teaching.exercise_server.service.authors import check_revision, name_revision
 from cluster.teaching.exercise_server.service.runner import Runner
-from cluster.teaching.exercise_server.service.teachers import Teacher, Teachers
+from cluster.teaching.exercise_server.service.teachers import Teachers
 from cluster.teaching.exercise_server.store import exercises
 from cluster.teaching.scoring.files.folders import FolderTooLarge, check_folder, check_size
 from cluster.teaching.scoring.published.version import STATEMENT_MAX
@@ -76,12 +76,11 @@ class AuthoringRoutes:
     async def show_limits(self, request: Request) -> Reply:
         """Return the templates and limits, if the caller may use the other endpoints."""
         self._teachers.authenticate(request)
-        require_private(self._context, request)
         return line_reply(api.AuthoringLimits(tuple(KINDS), api.FOLDER_FILES_MAX, api.FOLDER_BYTES_MAX))
 
     async def open_folder(self, request: Request) -> Reply:
         """Return the files of a template, a zip file or a folder, with their roles."""
-        teacher, asked = await self._read(request, api.FolderAsked)
+        teacher, asked = await self._teachers.read(request, api.FolderAsked)
         if [asked.template, asked.archive, asked.folder].count(UNSET) != 2:
             raise invalid("$", "send exactly one of `template`, `archive` and `folder`")
         task: messages.Task
@@ -100,7 +99,7 @@ class AuthoringRoutes:
 
     async def change_settings(self, request: Request) -> Reply:
         """Return the text and the values of an assignment.yml after some changes."""
-        teacher, asked = await self._read(request, api.SettingsChange)
+        teacher, asked = await self._teachers.read(request, api.SettingsChange)
         task = messages.ChangeSettings(asked)
         try:
             messages.encode_message(task)
@@ -110,7 +109,7 @@ class AuthoringRoutes:
 
     async def preview_statement(self, request: Request) -> Reply:
         """Render a statement, as the gateway does for students."""
-        _teacher, asked = await self._read(request, api.StatementAsked)
+        _teacher, asked = await self._teachers.read(request, api.StatementAsked)
         if len(asked.markdown) > STATEMENT_MAX:
             raise invalid("$.markdown", f"a statement may have {STATEMENT_MAX} characters")
         try:
@@ -120,7 +119,7 @@ class AuthoringRoutes:
 
     async def publish(self, request: Request) -> Reply:
         """Verify a folder as `javacluster publish` does, and store its version with its files."""
-        teacher, asked = await self._read(request, api.FolderPublication)
+        teacher, asked = await self._teachers.read(request, api.FolderPublication)
         await self._check(request, partial(check_folder, asked.folder))
         check_earlier = partial(check_revision, asked.name, revision=asked.revision)
 
@@ -147,14 +146,10 @@ class AuthoringRoutes:
 
     async def pack_folder(self, request: Request) -> Reply:
         """Return a folder as a zip file."""
-        teacher, asked = await self._read(request, api.ArchiveAsked)
+        teacher, asked = await self._teachers.read(request, api.ArchiveAsked)
         await self._check(request, partial(check_folder, asked.folder))
         packed = await self._readers.perform(teacher.tenant, messages.PackFolder(asked.folder), bytes)
         return Reply(HTTPStatus.OK, packed, ZIP, {"Content-Disposition": "attachment"})
-
-    async def _read(self, request: Request, schema: type[AskedT]) -> tuple[Teacher, AskedT]:
-        require_private(self._context, request)
-        return await self._teachers.read(request, schema)
 
     async def _check(self, request: Request, check: Callable[[], None]) -> None:
         """Refuse a folder before it takes a reader."""

@@ -14,6 +14,7 @@ from twisted.web.server import Request
 
 from cluster.api.drafts import DRAFT, DraftAsked, StoredDraft
 from cluster.errors import ConfigError, Unavailable
+from cluster.gateway.auth.audience import for_links
 from cluster.gateway.auth.early_check import GuardedRoute
 from cluster.gateway.parsing.run_request import decode_json, json_of
 from cluster.gateway.problems import HttpProblem, Reply, line_reply
@@ -59,7 +60,7 @@ class DraftRoutes:
         self._catalog = catalog
 
     def endpoints(self) -> Iterable[tuple[str, str, Endpoint]]:
-        return ((DRAFT, "GET", self.show), (DRAFT, "POST", self.save))
+        return ((DRAFT, "GET", for_links(self.show)), (DRAFT, "POST", for_links(self.save)))
 
     def guarded_routes(self) -> Iterable[GuardedRoute]:
         return (self._students.guard(DRAFT, DRAFTS),)

@@ -11,6 +11,7 @@ from msgspec import UNSET
 from twisted.web.server import Request
 
 from cluster.api.gradebook import TEACHER, TEACHER_LINKS, TeacherLink, TeacherLinkAsked, TeacherView
+from cluster.gateway.auth.audience import for_links
 from cluster.gateway.problems import HttpProblem, Reply, invalid, line_reply
 from cluster.gateway.routes.context import RouteContext
 from cluster.gateway.routes.endpoint import Endpoint
@@ -33,7 +34,7 @@ class LinkRoutes:
         self._students = students
 
     def endpoints(self) -> Iterable[tuple[str, str, Endpoint]]:
-        return ((TEACHER_LINKS, "POST", self.create), (TEACHER, "GET", self.show))
+        return ((TEACHER_LINKS, "POST", self.create), (TEACHER, "GET", for_links(self.show)))
 
     async def create(self, request: Request) -> Reply:
         """Return a link for an exercise or a course of the tenant."""
@@ -53,7 +54,7 @@ class LinkRoutes:
 
     async def show(self, request: Request) -> Reply:
         """Return the exercises that the request's link opens."""
-        teacher = self._teachers.authenticate(request, links=True)
+        teacher = self._teachers.authenticate(request)
         if (link := teacher.link) is None:
             raise self._teachers.refuse_link()
 

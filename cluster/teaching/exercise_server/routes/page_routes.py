@@ -10,6 +10,7 @@ from twisted.web.server import Request
 
 from cluster.api.exercises import ID_DIGITS, PAGE
 from cluster.api.gradebook import COURSE_PAGE, TEACHER_PAGE
+from cluster.gateway.auth.audience import public
 from cluster.gateway.problems import HttpProblem, Reply
 from cluster.gateway.routes.assets import prepare_page, read_pages
 from cluster.gateway.routes.endpoint import Endpoint
@@ -31,9 +32,9 @@ class PageRoutes:
 
     def endpoints(self) -> Iterable[tuple[str, str, Endpoint]]:
         return (
-            (EXERCISE_PAGE, "GET", self.exercise),
-            (OWN_COURSE_PAGE, "GET", self.course),
-            (TEACHER_PAGE, "GET", self.teacher),
+            (EXERCISE_PAGE, "GET", public(self.exercise)),
+            (OWN_COURSE_PAGE, "GET", public(self.course)),
+            (TEACHER_PAGE, "GET", public(self.teacher)),
         )
 
     async def exercise(self, _request: Request, exercise: str) -> Reply:

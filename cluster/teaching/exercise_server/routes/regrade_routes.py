@@ -12,6 +12,7 @@ from twisted.web.server import Request
 
 from cluster.api.exercises import StudentGrade
 from cluster.api.gradebook import Regrade, RegradeConfirmation, RegradedStudent
+from cluster.gateway.auth.audience import for_links
 from cluster.gateway.problems import HttpProblem, Reply, line_reply
 from cluster.gateway.routes.context import RouteContext
 from cluster.gateway.routes.endpoint import Endpoint
@@ -49,15 +50,15 @@ class RegradeRoutes:
 
     def endpoints(self) -> Iterable[tuple[str, str, Endpoint]]:
         return (
-            (REGRADE, "POST", self.start),
-            (REGRADE, "GET", self.show),
-            (REGRADE, "PATCH", self.confirm),
-            (REGRADE, "DELETE", self.discard),
+            (REGRADE, "POST", for_links(self.start)),
+            (REGRADE, "GET", for_links(self.show)),
+            (REGRADE, "PATCH", for_links(self.confirm)),
+            (REGRADE, "DELETE", for_links(self.discard)),
         )
 
     async def start(self, request: Request, exercise: str) -> Reply:
         """Queue the attempts that an older version has graded, and those without points; or all."""
-        teacher = self._teachers.authenticate(request, links=True)
+        teacher = self._teachers.authenticate(request)
         everything = bool(integer(request, b"all", 0, 1))
 
         def start(scope: Scope) -> None:
@@ -70,11 +71,11 @@ class RegradeRoutes:
 
     async def show(self, request: Request, exercise: str) -> Reply:
         """Return the progress, and who gains and loses."""
-        return await self._show(request, self._teachers.authenticate(request, links=True), exercise)
+        return await self._show(request, self._teachers.authenticate(request), exercise)
 
     async def confirm(self, request: Request, exercise: str) -> Reply:
         """Apply the new results. Any gateway of the store continues if this one dies."""
-        teacher, asked = await self._teachers.read(request, RegradeConfirmation, links=True)
+        teacher, asked = await self._teachers.read(request, RegradeConfirmation)
 
         def confirm(scope: Scope) -> None:
             if asked.version != scope.version.number:
@@ -92,7 +93,7 @@ class RegradeRoutes:
 
     async def discard(self, request: Request, exercise: str) -> Reply:
         """Delete the new results that are not applied."""
-        teacher = self._teachers.authenticate(request, links=True)
+        teacher = self._teachers.authenticate(request)
         return await self._change(
             request, teacher, exercise, lambda scope: regrades.discard(scope.engine.execute, scope.selection)
         )

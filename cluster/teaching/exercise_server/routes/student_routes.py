@@ -15,6 +15,7 @@ from twisted.web.server import Request
 
 from cluster.api.exercises import ATTEMPTS, STUDENT, Attempt, GradeChange, StudentView, SubmittedFiles
 from cluster.core.shared.quota import Quota
+from cluster.gateway.auth.audience import for_links
 from cluster.gateway.auth.early_check import GuardedRoute
 from cluster.gateway.core_bridge import SubmitOptions
 from cluster.gateway.parsing.request_parser import key_of
@@ -78,7 +79,11 @@ class StudentRoutes:
         self._practice = PracticeQuota()
 
     def endpoints(self) -> Iterable[tuple[str, str, Endpoint]]:
-        return ((STUDENT, "GET", self.show), (ATTEMPTS, "POST", self.submit), (ATTEMPT, "GET", self.attempt))
+        return (
+            (STUDENT, "GET", for_links(self.show)),
+            (ATTEMPTS, "POST", for_links(self.submit)),
+            (ATTEMPT, "GET", for_links(self.attempt)),
+        )
 
     def guarded_routes(self) -> Iterable[GuardedRoute]:
         return (self._students.guard(ATTEMPTS, PROGRAMS),)

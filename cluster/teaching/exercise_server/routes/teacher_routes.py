@@ -29,6 +29,8 @@ from cluster.api.exercises import (
 )
 from cluster.api.gradebook import CourseRulesAsked
 from cluster.errors import ConfigError, Unavailable
+from cluster.gateway.auth.audience import for_links
+from cluster.gateway.auth.tokens import qualify_tenant
 from cluster.gateway.jobs.jobs import shielded, unavailable
 from cluster.gateway.problems import HttpProblem, Reply, invalid, line_reply
 from cluster.gateway.routes.context import RouteContext
@@ -80,11 +82,11 @@ class TeacherRoutes:
         return (
             (EXERCISES, "POST", self.publish),
             (EXERCISES, "GET", self.list_exercises),
-            (EXERCISE, "GET", self.show),
-            (EXERCISE, "PATCH", self.change),
+            (EXERCISE, "GET", for_links(self.show)),
+            (EXERCISE, "PATCH", for_links(self.change)),
             (EXERCISE, "DELETE", self.delete),
             (f"{EXERCISE}/task", "GET", self.show_task),
-            (f"{EXERCISE}/courses/<course>", "PATCH", self.change_in_course),
+            (f"{EXERCISE}/courses/<course>", "PATCH", for_links(self.change_in_course)),
         )
 
     async def publish(self, request: Request) -> Reply:
@@ -168,7 +170,7 @@ class TeacherRoutes:
         now = jobs.now()
 
         def join(store: JobStore) -> bytes | HttpProblem:
-            sizes = store.file_sizes(tenant, hashes, now)
+            sizes = store.file_sizes(qualify_tenant(tenant), hashes, now)
             size = len(asked.content) + sum(sizes.get(each, 0) for each in hashes)
             if size > size_max:
                 return HttpProblem(
@@ -202,7 +204,7 @@ class TeacherRoutes:
 
     async def show(self, request: Request, exercise: str) -> Reply:
         """Return an exercise."""
-        teacher = self._teachers.authenticate(request, links=True)
+        teacher = self._teachers.authenticate(request)
         return line_reply(
             await self._teachers.on_exercise(
                 teacher, exercise, lambda scope: scope.describe(self._sign), is_reading=True
@@ -229,7 +231,7 @@ class TeacherRoutes:
 
     async def change(self, request: Request, exercise: str) -> Reply:
         """Change the rules of an exercise."""
-        teacher, asked = await self._teachers.read(request, RulesChange, links=True)
+        teacher, asked = await self._teachers.read(request, RulesChange)
 
         def change(scope: Scope) -> Exercise:
             if scope.offering:
@@ -249,7 +251,7 @@ class TeacherRoutes:
 
     async def change_in_course(self, request: Request, exercise: str, course: str) -> Reply:
         """Change the rules of an exercise in one course. A token also adds it to a class list's course."""
-        teacher, asked = await self._teachers.read(request, CourseRulesAsked, links=True)
+        teacher, asked = await self._teachers.read(request, CourseRulesAsked)
         if asked.practice is not UNSET:
             raise invalid("$.practice", "the practice link belongs to no course: change the exercise")
 

@@ -12,6 +12,7 @@ from msgspec.structs import replace
 from twisted.web.server import Request
 
 from cluster.api.gradebook import Course, CourseChange, CourseCopy, CourseCopyAsked
+from cluster.gateway.auth.audience import for_links
 from cluster.gateway.problems import Reply, invalid, line_reply
 from cluster.gateway.routes.context import RouteContext
 from cluster.gateway.routes.endpoint import Endpoint
@@ -35,11 +36,11 @@ class TermRoutes:
         self._teachers = teachers
 
     def endpoints(self) -> Iterable[tuple[str, str, Endpoint]]:
-        return ((COURSE, "PATCH", self.change), (f"{COURSE}/copies", "POST", self.copy))
+        return ((COURSE, "PATCH", for_links(self.change)), (f"{COURSE}/copies", "POST", self.copy))
 
     async def change(self, request: Request, course: str) -> Reply:
         """Archive or unarchive a course."""
-        teacher, asked = await self._teachers.read(request, CourseChange, links=True)
+        teacher, asked = await self._teachers.read(request, CourseChange)
         local = self._jobs.now()
 
         def change(engine: Engine, record: CourseRecord) -> Course:

@@ -12,8 +12,9 @@ from twisted.web.server import Request
 from cluster.api import exercises as api
 from cluster.api.assist import CompletionsRequest, DiagnosticsRequest
 from cluster.api.schemas import RunRequest
+from cluster.gateway.auth.audience import for_links
 from cluster.gateway.auth.early_check import GuardedRoute
-from cluster.gateway.auth.tokens import Caller, bearer
+from cluster.gateway.auth.tokens import Caller, bearer, qualify_tenant
 from cluster.gateway.core_bridge import SubmitOptions
 from cluster.gateway.parsing.request_parser import ParsedRequest
 from cluster.gateway.parsing.run_request import decode_json, json_of
@@ -71,9 +72,9 @@ class TrialRoutes:
 
     def endpoints(self) -> Iterable[tuple[str, str, Endpoint]]:
         return (
-            (api.RUN, "POST", self.run),
-            (api.CONNECT, "GET", self._connect.connect),
-            *self._assist.endpoints(),
+            (api.RUN, "POST", for_links(self.run)),
+            (api.CONNECT, "GET", for_links(self._connect.connect)),
+            *((path, method, for_links(each)) for path, method, each in self._assist.endpoints()),
         )
 
     def guarded_routes(self) -> Iterable[GuardedRoute]:
@@ -109,7 +110,7 @@ class TrialRoutes:
         options = SubmitOptions(
             read_cache=False,
             write_cache=False,
-            tenant=tenant,
+            tenant=qualify_tenant(tenant),
             share=share,
             student=self._context.holder(request),
             correlation=correlation_of(request),
@@ -127,7 +128,7 @@ class TrialRoutes:
             own = decode_json(text, _OWN_SCHEMAS[schema])
             return decode_json(msgspec.json.encode(trial.build_query(own)), schema)
 
-        return Asker(tenant, decode, trial.size)
+        return Asker(qualify_tenant(tenant), decode, trial.size)
 
     async def _open(self, credential: Credential) -> tuple[str, LoadedVersion]:
         """Return the tenant and the current version of an exercise in which students may run code now."""

@@ -19,6 +19,7 @@ from twisted.logger import Logger
 
 from cluster.api.job_log import Correlation
 from cluster.backoff import compute_backoff
+from cluster.core.shared.private_text import PRIVATE
 from cluster.errors import ConfigError, StorageError, Unavailable
 from cluster.gateway.backlog_window import EVERYONE, PATIENCE_S, BacklogWindow, Place
 from cluster.gateway.claim_loop import Claim, ClaimLoop
@@ -220,7 +221,9 @@ class AttemptQueue:
             return
         if graded.trouble:  # only ids: the reason may name a hidden test
             self._log.warn(
-                "attempt {id} of exercise {exercise} has no points", id=attempt.id, exercise=attempt.exercise
+                "an attempt has no points:" + PRIVATE + "{id} of exercise {exercise}",
+                id=attempt.id,
+                exercise=attempt.exercise,
             )
 
         encoded = msgspec.msgpack.encode(graded.results)

@@ -18,6 +18,7 @@ from cluster.api.exercises import AttemptResult, SubmittedFiles
 from cluster.api.requests import encode_request
 from cluster.api.steps import StepLoop, Work
 from cluster.errors import Unavailable
+from cluster.gateway.auth.tokens import qualify_tenant
 from cluster.gateway.core_bridge import SubmitOptions
 from cluster.gateway.jobs.jobs import RETRY_FULL_S, shielded, unavailable
 from cluster.gateway.parsing.request_parser import ParsedRequest
@@ -150,6 +151,7 @@ class Runner:
 
         program = await self._offload(weight, tenant, parse)
         if program.uploads:  # they expire, and the exercise does not
+            tenant = qualify_tenant(tenant)
             hashes = {each.sha256 for each in program.uploads} & uploads.keys()
             restore = partial(_restore_uploads, tenant, hashes, uploads, known.jobs.now())
             await shielded(read_mostly(known.jobs.store, restore).addErrback(unavailable))
@@ -177,7 +179,9 @@ class Runner:
         except HttpProblem as problem:
             return JobFailure(problem.detail, problem.status), 0
         known = self._context
-        options = attrs.evolve(options, share=known.access.charge(tenant), on_timeout=report)
+        options = attrs.evolve(
+            options, tenant=qualify_tenant(tenant), share=known.access.charge(tenant), on_timeout=report
+        )
         response = await known.run(program, options)
         outcome = response.result
         if isinstance(outcome, Refusal):

@@ -18,7 +18,7 @@ from cluster.api.schemas import Asked
 from cluster.errors import Unavailable
 from cluster.gateway.auth.access import Access
 from cluster.gateway.auth.early_check import GuardedRoute
-from cluster.gateway.auth.tokens import Caller, Header, bearer
+from cluster.gateway.auth.tokens import Caller, Header, bearer, show_tenant
 from cluster.gateway.jobs.jobs import shielded, unavailable
 from cluster.gateway.parsing.run_request import decode_json, json_of
 from cluster.gateway.problems import HttpProblem, problem_reply
@@ -196,24 +196,22 @@ class Teachers:
             is_own_client=_presents_link,
         )
 
-    def authenticate(self, request: Request, *, links: bool = False) -> Teacher:
-        """Return the sender of a request without a body. `links` admits the holder of a link too."""
-        if links and _presents_link(request.getHeader):
+    def authenticate(self, request: Request) -> Teacher:
+        """Return the sender of a request without a body. Links reach only the routes `for_links`."""
+        if _presents_link(request.getHeader):
             is_counted = getattr(request, "caller", None) is not None
             teacher, request.caller = self._admit(request.getHeader, is_counted=is_counted)  # type: ignore[attr-defined]  # `BoundedRequest` has it
             return teacher
         caller = caller_of(request, self._access)
         self._access.read(caller)
-        return self._require_tenant(caller)
+        return self._require_tenant(request, caller)
 
-    async def read(
-        self, request: Request, schema: type[AskedT], *, links: bool = False
-    ) -> tuple[Teacher, AskedT]:
+    async def read(self, request: Request, schema: type[AskedT]) -> tuple[Teacher, AskedT]:
         """Return the sender of a request, and its body."""
-        if links and _presents_link(request.getHeader):
-            teacher = self.authenticate(request, links=True)
+        if _presents_link(request.getHeader):
+            teacher = self.authenticate(request)
         else:
-            teacher = self._require_tenant(sender_of(request, self._access))
+            teacher = self._require_tenant(request, sender_of(request, self._access))
         body = body_of(request)
         kind = (request.getHeader("Content-Type"), request.getHeader("Content-Encoding"))
         asked = await self._context.offload(
@@ -395,8 +393,7 @@ class Teachers:
             self._access.spend_own(caller, "requests", LINK_RATE, LINK_BURST)
         return Teacher(link=link), caller
 
-    def _require_tenant(self, caller: Caller) -> Teacher:
-        """Refuse clients without a token where others have one: all of them, students too, are one tenant."""
-        if caller.name is None and self._access.has_tenants:
-            raise self._access.refusal("exercises need a token: `Authorization: Bearer TOKEN`")
-        return Teacher(caller.name or "")
+    def _require_tenant(self, request: Request, caller: Caller) -> Teacher:
+        """Without a link, a route `for_links` needs a token. The owner's exercises have no tenant."""
+        self._access.require(bearer(request.getHeader))
+        return Teacher(show_tenant(caller.name or ""))

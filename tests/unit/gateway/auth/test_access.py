@@ -74,7 +74,9 @@ def test_where_anybody_may_a_wrong_token_is_still_wrong() -> None:
         access(anonymous=True).caller("Bearer wrong")
 
 
-@pytest.mark.parametrize(("tokens", "cause"), [((), "has no tokens"), (TOKENS, "unknown or revoked")])
+@pytest.mark.parametrize(
+    ("tokens", "cause"), [((), "in the file owner.token"), (TOKENS, "unknown or revoked")]
+)
 def test_refusal_of_a_token_says_whether_the_gateway_has_tokens(tokens, cause):
     with pytest.raises(HttpProblem, match=cause):
         Access(tokens, Clock().seconds, anonymous=True).caller("Bearer wrong")
@@ -302,7 +304,7 @@ def test_a_job_of_nobody_in_particular_is_found_without_a_token(guarded: Gateway
 
 
 def test_a_token_goes_to_other_gateways_and_to_nobody_else(guarded: Gateway) -> None:
-    """Other gateways require the same token; a peer does not need it."""
+    """Other gateways require the same token; the other nodes get the gateway's own credential."""
     seen: list[Any] = []
 
     async def tail(node: Any, _kind: Any, _lines: int, authorization: str | None = None) -> bytes:
@@ -315,7 +317,9 @@ def test_a_token_goes_to_other_gateways_and_to_nobody_else(guarded: Gateway) -> 
     guarded.view = attrs.evolve(view, nodes=(*view.nodes, pretender))
     for node in (0, 1, 55):
         assert guarded.fetch("GET", f"/logs/summary?node={node}", headers=bearer(BOB))[0].code == 200
-    assert seen == [(0, f"Bearer {BOB}"), (1, None), (55, None)], "nor to one that calls itself a gateway"
+    assert seen == [(0, f"Bearer {BOB}"), (1, "Node newer"), (55, "Node newer")], (
+        "nor to one that calls itself a gateway"
+    )
 
 
 @pytest.mark.parametrize(

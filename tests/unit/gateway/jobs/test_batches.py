@@ -18,7 +18,7 @@ from cluster.gateway.jobs.batches import JobBatches
 from cluster.gateway.jobs.jobs import JobRequest
 from cluster.wire.jobs import JobResult, Program, Refusal, RefusalReason, Source, Verdict
 from tests.support.deferreds import failure_result_of, success_result_of
-from tests.support.fake_gateway import Gateway, header, returned
+from tests.support.fake_gateway import AS_OWNER, Gateway, header, returned
 
 SENT = {"Content-Type": "application/json"}
 ANN = {"Authorization": "Bearer ann"}
@@ -43,7 +43,7 @@ def program(label: str = "", source: str = "class A {}", **more: Any) -> dict[st
 
 def jobs(gateway: Gateway, query: str = "", **headers: str) -> tuple[list[str], str | None]:
     """The labels of a page, and where the next one begins."""
-    response, text = gateway.fetch("GET", f"/v1/jobs?{query}", headers=headers)
+    response, text = gateway.fetch("GET", f"/v1/jobs?{query}", headers=headers or AS_OWNER)
     assert response.code == 200, text
     told = json.loads(text)
     return [row["label"] for row in told["jobs"]], told["next"]

@@ -12,7 +12,7 @@ from cluster.config import GatewaySettings
 from cluster.config.tokens import Token, digest_of
 from cluster.gateway.store import uploads
 from cluster.wire.jobs import DataFile, JobResult, Upload, Verdict
-from tests.support.fake_gateway import Gateway, header, returned
+from tests.support.fake_gateway import AS_OWNER, Gateway, header, returned
 from tests.support.jars import make_jar
 from tests.support.upload_requests import DATA, PROGRAM, put, send
 
@@ -148,7 +148,7 @@ def test_a_file_can_be_deleted_once_its_job_has_ended(gateway, path):
     put(gateway, b"other")
     assert send(gateway, path, stdin={"sha256": HASH}) is None
     assert gateway.fetch("DELETE", f"/v1/files/{HASH}")[0].code == 409
-    assert json.loads(gateway.fetch("DELETE", "/v1/files")[1]) == {"deleted": 1, "bytes": 5}
+    assert json.loads(gateway.fetch("DELETE", "/v1/files", headers=AS_OWNER)[1]) == {"deleted": 1, "bytes": 5}
     gateway.answer(returned(b""))
     assert [gateway.fetch("DELETE", f"/v1/files/{HASH}")[0].code for _ in range(2)] == [200, 404]
     assert json.loads(gateway.fetch("GET", "/v1/files")[1])["files"] == 0
@@ -160,7 +160,7 @@ def test_a_full_quota_is_a_final_error_that_names_the_setting():
     response, body = gateway.fetch("PUT", f"/v1/files/{HASH}", data=DATA)
     assert (response.code, response.headers.hasHeader("Retry-After")) == (413, False)
     assert "gateway.uploads_bytes" in json.loads(body)["detail"]
-    gateway.fetch("DELETE", "/v1/files")
+    gateway.fetch("DELETE", "/v1/files", headers=AS_OWNER)
     assert put(gateway) == 201
 
 

@@ -21,7 +21,7 @@ from cluster.wire.jobs import (
     Source,
     Verdict,
 )
-from tests.support.fake_gateway import JAVA, JOB, Gateway, header, returned
+from tests.support.fake_gateway import AS_OWNER, JAVA, JOB, Gateway, header, returned
 from tests.support.v1_requests import PROGRAM, SENT, document, post
 
 PROBLEM = "application/problem+json"
@@ -197,8 +197,8 @@ TABLE = [
     ("POST", "/v1/jobs", b"{", SENT, 400, PROBLEM),
     ("POST", "/v1/jobs", PROGRAM, SENT, 202, "application/json"),
     ("POST", "/v1/jobs", PROGRAM, JAVA, 415, PROBLEM),
-    ("GET", "/v1/jobs", b"", {}, 200, "application/json"),
-    ("DELETE", "/v1/jobs", b"", {}, 400, PROBLEM),
+    ("GET", "/v1/jobs", b"", AS_OWNER, 200, "application/json"),
+    ("DELETE", "/v1/jobs", b"", AS_OWNER, 400, PROBLEM),
     ("PUT", "/v1/jobs", b"", {}, 405, PROBLEM),
     ("GET", f"/v1/jobs/{NOBODY}", b"", {}, 404, PROBLEM),
     ("GET", f"/v1/jobs/{NOBODY}?wait=1", b"", {}, 404, PROBLEM),

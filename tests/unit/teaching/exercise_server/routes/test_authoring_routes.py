@@ -14,12 +14,10 @@ from twisted.internet.error import ProcessTerminated
 
 from cluster.api import authoring as api
 from cluster.api import reader_messages as messages
-from cluster.config import GatewaySettings
 from cluster.teaching.exercise_server.readers.pool import PROCESSES_MAX, TASKS_MAX, WALL_S
 from cluster.teaching.scoring.published.version import encode_version
 from tests.support.deferreds import assert_no_result
 from tests.support.exercise_world import ExerciseWorld, build_version, describe_publication
-from tests.support.fake_gateway import Gateway
 from tests.support.problem_packages import icpc
 from tests.support.readers import SilentProcess, attach_readers
 
@@ -46,27 +44,6 @@ def silent(world):
 
 def describe(files=TESTS, name="new", **fields):
     return {"name": name, "folder": {"name": "task", "files": files}, **fields}
-
-
-@pytest.mark.parametrize(
-    ("settings", "headers", "status"),
-    [
-        ({}, {}, 200),
-        ({"allow_anonymous": True}, {}, 403),
-        ({"public_url": "https://java.example.org"}, {}, 403),
-        ({"trusted_proxies": ("127.0.0.1",)}, {}, 403),
-        ({}, {"X-Forwarded-For": "192.0.2.1"}, 403),
-        ({"cors_origins": ("*",)}, {"Origin": "https://other.example"}, 403),
-    ],
-)
-def test_without_tokens_only_a_private_gateway_reads_folders_or_returns_them(settings, headers, status):
-    gateway = Gateway(GatewaySettings(**settings))
-    headers = {"Content-Type": "application/json", **headers}
-    assert gateway.fetch("GET", api.AUTHORING, headers=headers)[0].code == status
-    paths = (api.FOLDERS, api.SETTINGS, api.STATEMENTS, api.PUBLICATIONS, api.ARCHIVES)
-    responses = [gateway.fetch("POST", path, data=b"{}", headers=headers)[0] for path in paths]
-    responses.append(gateway.fetch("GET", f"/v1/exercises/{'e' * 32}/files", headers=headers)[0])
-    assert {each.code == 403 for each in responses} == {status == 403}
 
 
 @pytest.mark.parametrize(

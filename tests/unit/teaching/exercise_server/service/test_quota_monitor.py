@@ -65,11 +65,10 @@ def test_a_platforms_student_can_begin_an_exercise_in_the_reserve():
     assert world.submit(world.admit())[0] == 202
 
 
-@pytest.mark.parametrize(("is_named", "tenant"), [(True, "ann"), (False, "")])
-def test_metrics_have_the_share_and_name_tenants_only_if_that_is_allowed(is_named, tenant):
-    world = ExerciseWorld(GatewaySettings(tenant_metrics=is_named))
+def test_metrics_have_the_share_and_the_bytes_of_each_tenant():
+    world = ExerciseWorld()
     fill(world, 0.5)
     readings = {reading.name: reading for reading in world.service.read_metrics()}
     assert readings["javacluster_exercises_quota_ratio"].value == 0.5
     stored = readings["javacluster_stored_exercises_bytes"]
-    assert (stored.value, dict(stored.labels)) == (2**30, {"tenant": tenant})
+    assert (stored.value, dict(stored.labels)) == (2**30, {"tenant": "ann"})

@@ -71,7 +71,7 @@ def test_grade_of_a_stale_student_is_counted(world):
     ("owner", "tenants", "settings", "readers"),
     [
         (None, BOTH, {}, set()),
-        (None, BOTH, {"allow_anonymous": True}, {None}),
+        (None, BOTH, {"allow_anonymous": True}, set()),
         ("ann", BOTH, {"allow_anonymous": True}, {"ann"}),
         ("ann", ["bob"], {"allow_anonymous": True}, set()),
         ("ann", None, {}, {None}),
