@@ -18,7 +18,7 @@ class VotersInfo(msgspec.Struct, frozen=True):
     Attributes:
         ids: the peers that vote.
         peers: the peers in this node's `members`. They differ from `ids` during a change.
-        stamped: the peers' records have the list, so release 0.6.0 can't read them.
+        stamped: the peers' records have the list, so `members` no longer decides it.
         epoch: the epoch of the leader that stamped the list last; 0 without a stamp.
         version: number of changes of the list.
     """

@@ -56,7 +56,6 @@ from cluster.core.quorum import VoterSet
 from cluster.core.record import Record
 from cluster.core.snapshots import NodeSettings, NodeSnapshot
 from cluster.ids import Boot, NodeId, Role, Status, voters_hash
-from cluster.wire.features import VOTER_CHANGES
 from cluster.wire.health import Cause
 from cluster.wire.jobs import Program
 from cluster.wire.messages import (
@@ -323,7 +322,7 @@ class NodeCore:
             reply = FactsReply(self.membership.metadata_newer_than(frame.known))
             return (SendFrame(event.channel, reply),)
         if isinstance(frame, FactsReply):
-            return self.membership.merge_metadata(frame.facts, now)
+            return self.membership.merge_metadata(frame.facts)
         steps = self.work.on_frame(event, now, may_act=may_act)
         if self._settings.role is Role.GATEWAY and peer == self.consensus.follower.leader:
             self._health_monitor.on_channel_traffic(now)
@@ -507,11 +506,7 @@ class NodeCore:
         """Return what `VotersRequested` would do now; None unless this node may act. Changes nothing."""
         if not self.consensus.may_act(now):
             return None
-        view = self.consensus.build_leader_view(
-            now,
-            outdated=self.work.list_without_feature(VOTER_CHANGES),
-            with_other_peers=self._list_nodes_with_other_peers(),
-        )
+        view = self.consensus.build_leader_view(now, with_other_peers=self._list_nodes_with_other_peers())
         return plan_voter_step(view, target)
 
     def _list_nodes_with_other_peers(self) -> frozenset[NodeId]:

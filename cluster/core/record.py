@@ -42,7 +42,7 @@ class Record(msgspec.Struct, frozen=True, forbid_unknown_fields=True):
 
 
 def encode_record(record: Record) -> bytes:
-    """Return the record as JSON. It has `voter_list` only if that is set, as release 0.6.0 refuses it."""
+    """Return the record as JSON. It has `voter_list` only if that is set: the roles read the file too."""
     fields = msgspec.structs.asdict(record)
     if record.voter_list is None:
         del fields["voter_list"]

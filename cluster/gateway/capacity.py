@@ -4,7 +4,6 @@ from __future__ import annotations
 
 import math
 from collections.abc import Callable
-from typing import Generic, TypeVar
 
 from twisted.internet.interfaces import IReactorTime
 
@@ -15,8 +14,6 @@ JOBS_PER_SLOT = 2
 """Queued jobs that are in flight per slot: no slot idles, and other clients wait behind only these few."""
 
 SLOTS_CACHE_S = 1.0
-
-T = TypeVar("T")
 
 
 def count_cores(view: ClusterView, own_cores: int) -> int:
@@ -32,23 +29,17 @@ def count_cores(view: ClusterView, own_cores: int) -> int:
     return view.slots - max(local_slots - own_cores, 0) if view.slots else 0
 
 
-class RecentValue(Generic[T]):
-    """A fact about the cluster that each job needs. It is cached, as a view costs more than a job."""
+class SlotCount:
+    """A count of slots or cores that each job needs. It is cached, as a view costs more than a job."""
 
-    def __init__(self, read: Callable[[], T], clock: IReactorTime) -> None:
+    def __init__(self, read: Callable[[], int], clock: IReactorTime) -> None:
         self._read = read
         self._clock = clock
         self._expires = -math.inf
 
-    def __call__(self) -> T:
+    def __call__(self) -> int:
+        """Return at least 1, so that a job is sent and gets its refusal."""
         if (now := self._clock.seconds()) >= self._expires:
-            self._value = self._read()
+            self._count = max(1, self._read())
             self._expires = now + SLOTS_CACHE_S
-        return self._value
-
-
-class SlotCount(RecentValue[int]):
-    """A cached count of slots or cores; at least 1, so that a job is sent and gets its refusal."""
-
-    def __init__(self, read: Callable[[], int], clock: IReactorTime) -> None:
-        super().__init__(lambda: max(1, read()), clock)
+        return self._count

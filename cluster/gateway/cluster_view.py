@@ -102,7 +102,6 @@ class ClusterView:
         not_ready_reason: what is missing, as text for people; empty when ready.
         offers: the distinct sets of JDKs and libraries that workers have, as this gateway knows them.
         default_java: feature release of the JDK for programs that ask for none; 0: each worker's own.
-        display: programs can have dialogs and windows now (D12).
         lacks_vote: this node is a peer whose state is new, and it can't vote yet (N5).
         health: the faults and usable slots of each node, and the condition of the cluster (G8).
         load: the leader's long jobs, waits and refusals; None if they are unknown.
@@ -121,7 +120,6 @@ class ClusterView:
     not_ready_reason: str = ""
     offers: tuple[Offer, ...] = ()
     default_java: int = 0
-    display: bool = False
     lacks_vote: bool = False
     health: ClusterHealth = attrs.field(factory=ClusterHealth)
     voters: VotersInfo | None = None
@@ -150,12 +148,6 @@ class ClusterView:
         """The faults of this node."""
         own = self.health.nodes.get(NodeId(self.me))
         return () if own is None else own.faults
-
-    @property
-    def has_mixed_releases(self) -> bool:
-        """Whether the live nodes run different releases, as during an update."""
-        live = (node for node in self.nodes if node.status in LIVE)
-        return len({node.software for node in live} - {""}) > 1
 
     def node(self, node_id: int) -> NodeView | None:
         return next((node for node in self.nodes if node.id == node_id), None)
@@ -239,7 +231,6 @@ def view_of(
         not_ready_reason=reason,
         offers=requests.offers if requests is not None else (),
         default_java=requests.default_java if requests is not None else 0,
-        display=requests is not None and requests.display,
         lacks_vote=snapshot.rejoin is not None,
         health=snapshot.health,
         voters=_describe_voters(snapshot.voter_set),

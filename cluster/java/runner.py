@@ -11,7 +11,6 @@ import msgspec
 
 from twisted.internet.defer import CancelledError, Deferred
 from twisted.internet.defer import TimeoutError as DeferredTimeoutError
-from twisted.internet.task import deferLater
 from twisted.logger import Logger
 
 from cluster.config import JavaSettings, SandboxSettings
@@ -52,10 +51,6 @@ from cluster.wire.runtimes import Offer
 
 UPLOADS = "uploads"
 """Name of the directory, in the state directory, with what jobs name by its hash."""
-
-SEED_WAIT_S = 0.25
-"""Seconds after which a job with a seed returns to its gateway, while the JDK is prepared again. A
-gateway of 0.9.0 sends it again without a pause."""
 
 
 class JavaRunner:
@@ -197,7 +192,7 @@ class JavaRunner:
         except WorkerUnavailable:
             return None
         if job.program.options.seed is not None and not work.can_seed:
-            return await self._refuse_seed(job, work)
+            return self._refuse_seed(work)
         return await self._run_until_fair(generation, job, work)
 
     async def _run_until_fair(self, generation: Generation, job: Job, work: JobRun) -> JobResult | None:
@@ -259,14 +254,12 @@ class JavaRunner:
             message = "internal error of the worker: its log shows why (`javacluster logs ID`)"
             return JobResult(Verdict.INTERNAL_ERROR, message)
 
-    async def _refuse_seed(self, job: Job, work: JobRun) -> JobResult:
+    def _refuse_seed(self, work: JobRun) -> JobResult:
         if not work.toolchain.sandbox.launch.dropped:
             message = "a seed needs a worker with a sandbox, and a JDK with `jlink`: leave out `seed`"
             return JobResult(Verdict.INTERNAL_ERROR, message, request_fault=True)
         if trouble := self._generations.renewal.trouble:
             return build_host_fault(HostFault.DAMAGED, trouble)
-        if not job.can_return:
-            await deferLater(self._reactor, SEED_WAIT_S)
         message = "a seed needs the JDK's prepared files, which are being made again: retry"
         return JobResult(Verdict.EXPIRED, message, preparing=True)
 

@@ -5,4 +5,4 @@ from __future__ import annotations
 import signal
 
 SKIP_DRAIN = signal.SIGURG
-"""Makes the next SIGTERM stop a node without waiting for its jobs. Earlier releases ignore this signal."""
+"""Makes the next SIGTERM stop a node without waiting for its jobs."""

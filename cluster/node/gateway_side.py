@@ -13,7 +13,7 @@ from cluster.api.job_store import JobStoreStatus
 from cluster.config import NodeConfig
 from cluster.core.events import FaultChanged, LayoutObserved, ProgramScan
 from cluster.gateway.auth.access import Access
-from cluster.gateway.capacity import RecentValue, SlotCount, count_cores
+from cluster.gateway.capacity import SlotCount, count_cores
 from cluster.gateway.components import create_gateway_context
 from cluster.gateway.context import NodeContext
 from cluster.gateway.core_bridge import CoreBridge
@@ -67,7 +67,6 @@ class GatewaySide:
         self._jobs.use_scanner(scan_program)
         own_cores = count_cpus()
         self._jobs.requests.cores = SlotCount(lambda: count_cores(node.view(), own_cores), reactor)
-        self._jobs.requests.has_mixed_releases = RecentValue(lambda: node.view().has_mixed_releases, reactor)
         extensions = select_extensions(config.gateway, reactor)
         self.resource = gateway_resource(node, self._context, extensions)
 

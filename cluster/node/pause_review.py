@@ -53,7 +53,7 @@ def review_pauses(job: Job, result: JobResult, times: RunTimes, *, is_repeat: bo
 
 
 def build_pause_fault(paused_s: float) -> JobResult:
-    """Return the result of a job that pauses have failed. Leaders of all releases retry a starved job."""
+    """Return the result of a job that pauses have failed. The leader retries a starved job."""
     message = f"the worker's host stood still for {paused_s:.1f} s while the job ran; retry later"
     return build_host_fault(HostFault.STARVED, message)
 

@@ -37,7 +37,7 @@ class DialogueState(msgspec.Struct, frozen=True, omit_defaults=True):
         ended: the run has accepted the end of input.
         stdout, stderr: bytes of output that were sent, including those of this message.
         waiting: the program has read all its input and waits for more, and all its output was sent.
-        can_stop: the run obeys `Feed.stop`. A leader that would drop that field drops this one too (D13).
+        can_stop: the run has begun, so it obeys `Feed.stop` (D13).
     """
 
     run: int

@@ -8,7 +8,6 @@ import attrs
 
 from cluster.limits import LARGE_FRAME_BYTES
 from cluster.wire import messages
-from cluster.wire.features import CHUNKED_FRAMES
 from cluster.wire.framing import encode_chunk_prefix, encode_length_prefix
 
 CHUNK_BYTES = 65536
@@ -46,7 +45,6 @@ class FrameQueue:
     def __init__(self) -> None:
         self.size = 0
         self.large_size = 0
-        self._peer_reads_chunks = False
         self._ready: deque[bytes | _LargeFrame] = deque()
         self._large_frames: deque[_LargeFrame] = deque()
         self._last_by_job: dict[str, _LargeFrame] = {}
@@ -55,14 +53,9 @@ class FrameQueue:
         self._large_count = 0
         self._credit_bytes = 0
 
-    def on_frame_received(self, frame: messages.Frame) -> None:
-        """Begin to send chunks once the other end has said that it reads them (V2)."""
-        if isinstance(frame, messages.Hello | messages.Welcome) and CHUNKED_FRAMES in frame.features:
-            self._peer_reads_chunks = True
-
     def push(self, frame: messages.Frame, body: bytes) -> None:
         """Queue a frame, whose encoded form is `body`."""
-        if self._peer_reads_chunks and len(body) > LARGE_FRAME_BYTES:
+        if len(body) > LARGE_FRAME_BYTES:
             self._hold_back_related(frame, self._push_large(body))
             return
         parts = [encode_length_prefix(body) + body[:CHUNK_BYTES]]

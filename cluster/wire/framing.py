@@ -13,7 +13,7 @@ from cluster.limits import FRAME_MAX, MIB
 from cluster.wire.jobs import JARS_BYTES_MAX
 
 FRAME_WITH_JARS_MAX = FRAME_MAX + JARS_BYTES_MAX
-"""Bytes of a frame. Only a job that carries jars exceeds `FRAME_MAX`, and no old node receives one."""
+"""Bytes of a frame. Only a job that carries jars exceeds `FRAME_MAX`."""
 
 FIRST_FRAME_MAX = MIB
 """Bytes of a channel's first frame: a HELLO, which lists its sender's running jobs and stored results."""

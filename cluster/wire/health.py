@@ -9,7 +9,7 @@ class Cause(enum.StrEnum):
     """Why a node lacks slots or its vote. The faults of a node are listed in this order."""
 
     HOST = "host"
-    """The host can't start a compiler or JVM. It has no tag in `trouble`, as in earlier releases."""
+    """The host can't start a compiler or JVM. It has no tag in `trouble`."""
     JDK = "jdk"
     DISK = "disk"
     SLOW_DISK = "slow_disk"

@@ -50,7 +50,7 @@ def truncate_interleaving(sizes: Iterable[int], bytes_max: int) -> tuple[int, ..
 def split_output(run: Run) -> Iterator[tuple[Stream, bytes]]:
     """Yield the non-empty segments of both streams in the order in which they were written.
 
-    Bytes that `Run.interleaving` does not cover come last, stdout first: workers of 0.2.1 record no order.
+    Bytes that `Run.interleaving` does not cover come last, stdout first.
     """
     data = {Stream.STDOUT: run.stdout, Stream.STDERR: run.stderr}
     offsets = dict.fromkeys(Stream, 0)

@@ -94,8 +94,7 @@ class Options(msgspec.Struct, frozen=True, omit_defaults=True):
         assertions_off: the client has switched off `assert` statements. Otherwise its gateway sets
             `assertions` for unit tests, and a program gets a hint.
         uses: the APIs whose uses the compiler reports.
-        statements: bare statements run as the body of `main`. It needs no feature: an old node reports the
-            compile errors of its release.
+        statements: bare statements run as the body of `main`.
         trace: the steps that the run records.
         seed: fixes the random numbers of each run; from 0 to `SEED_MAX`.
         display: where dialogs and windows appear.
@@ -144,8 +143,7 @@ class UnitTests(msgspec.Struct, frozen=True, omit_defaults=True):
         limits_per_invocation: the limits apply separately to each invocation of a test.
         stubs_forbidden: with `protected`, the use of an API fails only the tests that reach it.
         variants: for each, the sources that replace or add to `sources`. The result then has `variants` in
-            place of `unit_tests`. A node of an earlier release drops the field, and the job is an ordinary
-            one, so no feature is needed.
+            place of `unit_tests`.
         variant_repeats: the runs of each variant.
         strict: with `protected`, only `allowed` reasons run, the program may use only the `trusted` classes
             of `sources`, and a test fails if the heap fills up.
@@ -283,7 +281,7 @@ class ReturnFiles(msgspec.Struct, frozen=True):
     Attributes:
         bytes_max, count_max: limits for the files of one run.
         patterns: paths with wildcards; empty: all new or changed files.
-        optional: the program may also run on a worker of a release that returns no files.
+        optional: the client has not asked for the files by name.
     """
 
     bytes_max: int
@@ -314,7 +312,7 @@ class Sharing(enum.StrEnum):
     """Whether the tests of a program may share a JVM.
 
     A client's program has `auto` or `off`. Workers share only with `on` and `while_fast`, which the gateway
-    sets. So a node of an earlier release, which drops the field, turns sharing off, and no feature is needed.
+    sets.
 
     With `while_fast`, the worker may return the runs of only the first tests. The gateway shards the others.
     """
@@ -384,11 +382,10 @@ class Job(msgspec.Struct, frozen=True, omit_defaults=True):
         progress: whether a client wants to see live output; without one, none is sent and it costs nothing.
         needs: features that its leader and its worker must have (`cluster.wire.features`).
         interactive: its client sends standard input while it runs (D1).
-        tenant: its owner, for the worker's caches (C5) and limits on waiting programs (D7). Empty: unknown,
-            because a gateway or leader of an earlier release did not pass it on.
+        tenant: its owner, for the worker's caches (C5) and limits on waiting programs (D7), if any.
         worker: the preferred worker (W3), which has asked for the job's uploads; -1: any.
         can_return: its gateway sends it again after a pause if its result has `preparing`, so it need not
-            wait in a slot. A gateway or leader of 0.9.0 does not pass this on.
+            wait in a slot. Probes and benchmarks have no gateway.
     """
 
     id: str
@@ -458,8 +455,7 @@ class Compilation(msgspec.Struct, frozen=True):
         entry: the method to start, `"run"` or `"main"`, or empty.
         crashed: the compiler failed without a result, for lack of memory or stack or by a bug of its own.
         varies: the program may be nondeterministic: its classes can use random numbers, time or threads.
-        java: version of the JDK that compiled the program and runs it, such as `21.0.5`; empty from a worker
-            of release 0.1.0.
+        java: version of the JDK that compiled the program and runs it, such as `21.0.5`.
         hints: those that only a worker can find, as about the entry point or something that a library lacks.
         uses: the result of `Options.uses`.
     """
@@ -569,7 +565,7 @@ class UnitTest(msgspec.Struct, frozen=True, omit_defaults=True):
         points, points_max: what it earned, and what it is worth.
         stderr: the end of what was written to standard error while it ran, if it did not pass.
         stack: where its threads were when the worker stopped it at its time limit.
-        cpu_s: CPU time of the JVM while it ran; 0 from a worker of release 0.4.0 or earlier.
+        cpu_s: CPU time of the JVM while it ran.
     """
 
     test_class: str
@@ -766,7 +762,7 @@ class JobResult(msgspec.Struct, frozen=True):
         missing: hashes of uploads that the worker does not have: it ran nothing, and another job with their
             bytes is needed.
         query: the result of `Program.query`.
-        unverified: of a program with unit tests. None: it was not analyzed, as by an old node.
+        unverified: of a program with unit tests. None: it was not analyzed.
         preparing: it is `expired` and ran nothing, because the worker still prepares the program's JDK.
         variants: a result for each of `UnitTests.variants`.
         host_fault: not empty if the worker's host decided the result, and not the program, so that another
@@ -808,10 +804,7 @@ def build_host_fault(fault: HostFault, message: str, worker: int = -1) -> JobRes
 
 
 def describe_verdict(result: JobResult) -> str:
-    """Return the verdict for logs.
-
-    A request for uploads travels as `internal_error`, because earlier releases can't decode a new verdict.
-    """
+    """Return the verdict for logs. A request for uploads travels as `internal_error`."""
     return "missing_uploads" if result.missing else result.verdict.value
 
 

@@ -220,13 +220,12 @@ class NodeMetadata(msgspec.Struct, frozen=True):
         draining: the node takes no new work.
         trouble: the node's own faults, as `core.health.faults` encodes them (G8); empty without any.
         leader_slots: the slots that it uses as the leader while other workers have slots too (W3).
-        findings: the faults that it sees in other nodes; None if it, or a node that relayed this, is of
-            release 0.5.0 or older.
-        holds_address: set while this gateway has the virtual address. Release 0.6.0 does not relay it.
-        peers: hash of the peers in its `members` (R1). Release 0.6.0 does not relay it.
-        latency: how slow it is (G10). Release 0.7.0 does not relay it.
-        expiry: that of the certificates that it has loaded. Release 0.8.0 does not relay it.
-        load: set while it leads. Release 0.8.0 does not relay it.
+        findings: the faults that it sees in other nodes; None until it first publishes them.
+        holds_address: set while this gateway has the virtual address.
+        peers: hash of the peers in its `members` (R1).
+        latency: how slow it is (G10).
+        expiry: that of the certificates that it has loaded.
+        load: set while it leads.
     """
 
     node: int
@@ -347,7 +346,7 @@ class Hello(Message, tag="hello", frozen=True):
         slots: how many jobs the sender can run at once now; 0 while its compiler warms up.
         running: dispatches that run now; kept: dispatches whose results are stored until a `Release`.
         java: the version of its default JDK; empty until its Java side has started.
-        features: those of the sender's release (`cluster.wire.features`); release 0.1.0 sends none.
+        features: those of the sender's release (`cluster.wire.features`).
         offer: the sender's JDKs and libraries; empty until its Java side has started.
     """
 
@@ -563,7 +562,7 @@ class Feed(Message, tag="feed", frozen=True, omit_defaults=True):
         offset: bytes of input before `data`.
         end: the input ends after `data`.
         screen: credit and events for live windows, instead of input.
-        stop: end the program, and return its result (D13). Old nodes could not decode a further action.
+        stop: end the program, and return its result (D13).
     """
 
     epoch: int
@@ -607,7 +606,7 @@ class Slots(Message, tag="slots", frozen=True):
     """A worker's capacity or its offer changed (its compiler became ready, it drains, it has another JDK).
 
     Attributes:
-        offer: all its JDKs and libraries from now on; release 0.1.0 sends none, and its JDK stays the same.
+        offer: all its JDKs and libraries from now on; empty until its Java side has started.
     """
 
     slots: NumberOfSlots

@@ -22,7 +22,7 @@ class Library(msgspec.Struct, frozen=True, omit_defaults=True):
         packages: the shortest names that all its packages begin with, such as `org.junit.jupiter`.
         digest: of the jars' contents: results with different digests are cached apart.
         services: types that it has service providers for, such as `java.sql.Driver`.
-        version: such as `5.9.2`; empty if its jars state none, and from nodes up to release 0.3.0.
+        version: such as `5.9.2`; empty if its jars state none.
     """
 
     name: LibraryName
@@ -56,8 +56,8 @@ class Offer(msgspec.Struct, frozen=True, omit_defaults=True):
     Attributes:
         java: versions of its JDKs, such as `17.0.15`, its own default first; one for each feature release.
         libraries: sorted by name.
-        display: it has the feature `display`. A leader without that feature drops this field (D12).
-        missing_features: what its JDKs are known to lack. A leader of 0.9.0 drops this field.
+        display: always set. A gateway of 0.10.0 offers dialogs and windows only then.
+        missing_features: what its JDKs are known to lack.
     """
 
     java: Annotated[tuple[Version, ...], Meta(max_length=JDKS_MAX)] = ()
@@ -98,9 +98,9 @@ def library_need(name: str) -> str:
 
 
 def format_need(need: str) -> str:
-    """Return a need as text for people: `Java 21`, `the library junit5`, or the name of a feature."""
+    """Return a JDK or library as text for people: `Java 21` or `the library junit5`."""
     kind, _, name = need.partition(":")
-    return {"java": f"Java {name}", "library": f"the library {name}"}.get(kind, need)
+    return f"Java {name}" if kind == "java" else f"the library {name}"
 
 
 def is_runtime_need(need: str) -> bool:
@@ -108,16 +108,9 @@ def is_runtime_need(need: str) -> bool:
     return ":" in need
 
 
-def collect_capabilities(features: Iterable[str], java: str, offer: Offer) -> frozenset[str]:
-    """Return everything that jobs may ask of a worker.
-
-    Args:
-        features: those of its release (`cluster.wire.features`).
-        java: the version of its default JDK; a worker of release 0.1.0 reports nothing else.
-        offer: its JDKs and libraries.
-    """
-    versions = offer.java or ((java,) if java else ())
-    jdks = (java_need(feature_release(version)) for version in versions)
+def collect_capabilities(features: Iterable[str], offer: Offer) -> frozenset[str]:
+    """Return everything that jobs may ask of a worker with these features (`cluster.wire.features`)."""
+    jdks = (java_need(feature_release(version)) for version in offer.java)
     libraries = (library_need(library.name) for library in offer.libraries)
     return frozenset((*features, *jdks, *libraries))
 

@@ -14,7 +14,7 @@ class UseSearch(msgspec.Struct, frozen=True, omit_defaults=True):
         apis: qualified names of packages, classes, methods and fields, sorted.
         provided: names of the program's sources that its author did not write, sorted.
         check_names: the report has remarks on `apis`.
-        optional: the program may also run on a worker of a release that reports no uses.
+        optional: has no effect, but is part of the digests that stored idempotency keys have.
     """
 
     apis: tuple[str, ...]

@@ -51,10 +51,10 @@ def events(steps):
 class Gateway:
     """A gateway with the interactive job `a`."""
 
-    def __init__(self, features=FEATURES, **limits):
+    def __init__(self, **limits):
         work = WorkSettings(dialogues=DialogueSettings(**limits))
         self.requests = ClientRequests(work, GatewaySettings(), CacheSettings(), GATEWAY)
-        self.requests.on_welcome(CHANNEL, LEADER, EPOCH, 0.0, frozenset(features))
+        self.requests.on_welcome(CHANNEL, LEADER, EPOCH, 0.0, frozenset(FEATURES))
         self.first = self.ask(1, "a")
 
     def ask(self, number, name, interactive=True, **flags):
@@ -203,24 +203,6 @@ def test_d7_only_default_limits_follow_the_workers_places(limits, places, admitt
     assert [first, *(fill(f"t{other}") for other in range(1, len(admitted)))] == admitted
 
 
-def test_v3_old_leader_gets_neither_job_nor_input_and_the_client_the_reason():
-    gateway = Gateway(features=set(FEATURES) - {INTERACTIVE})
-    assert not frames(gateway.first, Submit)
-    assert "does not support interactive: update" in list_responses(gateway.first)[0].result.message
-    gateway.requests.validate()
-
-
-def test_v3_running_dialogue_waits_for_a_newer_leader_before_it_fails():
-    gateway = Gateway()
-    gateway.report(waiting=True)
-    steps = gateway.requests.on_welcome(CHANNEL + 1, LEADER, EPOCH, 0.0, frozenset(FEATURES) - {INTERACTIVE})
-    steps = (*steps, *gateway.type(b"x"), *gateway.requests.tick(2.0))
-    assert not list_responses(steps)
-    steps = (*steps, *gateway.requests.tick(10.0))
-    assert not frames(steps, Submit) + frames(steps, Feed)
-    assert "does not support interactive: update" in list_responses(steps)[0].result.message
-
-
 def interactive(name):
     return replace(job(name), progress=True, interactive=True, needs=(INTERACTIVE,))
 
@@ -228,7 +210,7 @@ def interactive(name):
 def test_d2_d6_leader_forwards_input_of_its_epoch_and_reuses_a_parked_slot():
     scheduler = Scheduler(WorkSettings(), LEADER, EPOCH, 0.0, awaited=frozenset())
     worker = 20
-    scheduler.on_hello(worker, NodeId(2), Role.WORKER, replace(hello(2, slots=1), features=FEATURES), 0.0)
+    scheduler.on_hello(worker, NodeId(2), Role.WORKER, hello(2, slots=1), 0.0)
     gateway = welcome_gateway(scheduler)[0].channel
     scheduler.on_frame(gateway, replace(submit("a"), job=interactive("a")), 0.0)
     assert not list_dispatches(scheduler.on_frame(gateway, submit("b"), 0.0))
@@ -299,15 +281,6 @@ def test_d13_stop_is_repeated_once_a_second_until_the_result_arrives():
     assert list_responses(gateway.end(b""))
 
 
-def test_d13_stop_is_refused_if_an_old_node_would_ignore_it():
+def test_d13_stop_is_refused_before_the_run_has_reported():
     gateway = Gateway()
-    gateway.report()
     assert events(gateway.stop()) == [StopRefused()]
-
-
-def test_d13_pending_stop_is_refused_once_an_old_leader_relays_the_reports():
-    gateway = Gateway()
-    gateway.report(can_stop=True)
-    gateway.stop()
-    gateway.report()
-    assert events(gateway.requests.tick(1.0)) == [StopRefused()]

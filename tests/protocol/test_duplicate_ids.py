@@ -23,6 +23,7 @@ from cluster.net.udp.addresses import Addresses
 from cluster.net.udp.flood_guard import FloodGuard
 from cluster.net.udp.socket import DatagramPort
 from cluster.version import PROTOCOL_VERSION
+from cluster.wire.features import FEATURES
 from cluster.wire.health import Cause
 from cluster.wire.keyring import KEY_BYTES, Keyring
 from cluster.wire.messages import Hello, NodeMetadata
@@ -248,7 +249,9 @@ def test_g9_channel_is_replaced_neither_without_hello_nor_by_an_older_boot(netwo
 
     def hello(channel, boot):
         voters = voters_hash("c", PEERS)
-        frame = Hello(PROTOCOL_VERSION, "c", WORKER, boot, Role.WORKER, epoch, voters, "same")
+        frame = Hello(
+            PROTOCOL_VERSION, "c", WORKER, boot, Role.WORKER, epoch, voters, "same", features=FEATURES
+        )
         return FrameArrived(channel, frame)
 
     for channel in (1, 2, 3):

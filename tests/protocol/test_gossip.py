@@ -455,7 +455,7 @@ def test_g5_a_gap_larger_than_a_datagram_is_fetched_over_a_channel() -> None:
     assert isinstance(round_trip(wanted), FactsWanted)
     assert 3 < len(wanted.known) < 12, "what one datagram can answer is asked for all the same"
     everything = [metadata_of(node) for node in range(1, 60)]
-    membership.merge_metadata(everything, 0.2)
+    membership.merge_metadata(everything)
     assert membership.metadata_newer_than(fetches[0].known) == tuple(everything[1:])
     assert not membership.metadata_newer_than([(f.node, f.boot, f.version) for f in everything])
 
@@ -463,7 +463,7 @@ def test_g5_a_gap_larger_than_a_datagram_is_fetched_over_a_channel() -> None:
 def test_g5_a_delta_is_cut_to_one_datagram() -> None:
     membership = member(1, range(2, 40))
     membership.on_direct_contact(NodeId(2), BOOT, 0.0)
-    membership.merge_metadata([metadata_of(node, host="h" * 200) for node in range(2, 40)], 0.0)
+    membership.merge_metadata([metadata_of(node, host="h" * 200) for node in range(2, 40)])
     asked = FactsWanted(tuple((node, 0, 0) for node in range(2, 40)))
     (send,) = list_sends(membership.on_gossip_datagram(NodeId(2), BOOT, asked, 0.1))
     delta = round_trip(send.message)
@@ -475,7 +475,7 @@ def test_g5_a_delta_is_cut_to_one_datagram() -> None:
 def test_g5_metadata_that_is_older_or_of_a_non_member_or_of_the_node_itself_is_ignored() -> None:
     membership = member(1, (2,))
     new = metadata_of(2, version=5, slots=4)
-    membership.merge_metadata([new], 0.0)
+    membership.merge_metadata([new])
     membership.merge_metadata(
         [
             metadata_of(2, version=4),
@@ -484,8 +484,7 @@ def test_g5_metadata_that_is_older_or_of_a_non_member_or_of_the_node_itself_is_i
             metadata_of(2, version=6, host="x" * FACTS_MAX),
             metadata_of(1, version=9, slots=7),
             metadata_of(77),
-        ],
-        0.0,
+        ]
     )
     assert [view.metadata for view in membership.snapshot(0.0).members] == [metadata_of(1), new]
     assert membership.snapshot(0.0).counters["facts_ignored"] == 6

@@ -42,7 +42,6 @@ def test_leader_with_a_host_fault_keeps_leading_and_publishes_the_fault() -> Non
 
 @pytest.mark.exhaustive
 def test_node_publishes_its_host_fault_before_its_startup_progress() -> None:
-    """G5: the text travels where old nodes expect what a host lacks."""
     world = World(3)
     world.run(3.0)
     node = NodeId(2)

@@ -7,11 +7,9 @@ import pytest
 from cluster.config import TimingSettings
 from cluster.core.consensus.handover import FLAPPING_S, Handover, Priority
 from cluster.core.effects import CheckLink
-from cluster.core.events import FrameArrived
 from cluster.wire.health import Cause
-from cluster.wire.messages import Welcome
 from tests.simulation import link_sweep
-from tests.support.scenarios import cut_both, epoch_of, followers_of, keeps_leader, leader_of, settled
+from tests.support.scenarios import cut_both, followers_of, keeps_leader, leader_of, settled
 
 
 def unreached(world):
@@ -81,15 +79,12 @@ def test_l8_drained_peer_leads_until_the_link_of_the_only_other_peer_stops_flapp
     assert world.run_until(lambda: world.leader() == flapping, FLAPPING_S)
 
 
-@pytest.mark.parametrize(("features", "is_checked"), [((), False), (("link-checks",), True)])
-def test_l9_silent_leader_is_checked_only_if_its_channel_survives_that(features, is_checked):
+def test_l9_silent_leader_is_checked_like_the_other_peers():
     world, leader = settled(3)
     world.run(0.5)
     gateway = world.gateways[0]
-    [channel] = [channel for node, channel in world.connections if node == gateway]
-    world.feed(gateway, FrameArrived(channel, Welcome(epoch_of(world), features)))
     effects = world.core(gateway)._link_monitor.tick(world.now + 2)
-    assert (CheckLink(leader) in effects) is is_checked
+    assert CheckLink(leader) in effects
     assert CheckLink(followers_of(world)[0]) in effects
 
 

@@ -26,10 +26,9 @@ from cluster.java.dialogues.monitor import DialogueMonitor
 from cluster.java.dialogues.probes import Footprint
 from cluster.java.vm.one_shot import RunOptions
 from cluster.wire.dialogues import SlotUse
-from cluster.wire.features import DISPLAY, FEATURES
+from cluster.wire.features import FEATURES
 from cluster.wire.jobs import Compilation, Job, JobResult, Options, Program, Run, Source, Verdict
-from cluster.wire.messages import DispatchKey, Feed, Offers, Progressed, Result, Submit
-from cluster.wire.runtimes import Offer
+from cluster.wire.messages import DispatchKey, Feed, Progressed, Result
 from cluster.wire.windows import (
     BUFFERED_EVENTS_MAX,
     EVENTS_MAX,
@@ -53,9 +52,6 @@ REQUEST = replace(request(1, "a", "", interactive=True), program=PROGRAM)
 WINDOW = Window(1, WindowKind.FRAME, "", 0, 0, 10, 10)
 STEP_S = 0.02
 IDLE_S = 20.0
-OLD_FEATURES = frozenset(FEATURES) - {DISPLAY}
-OLD_OFFER = Offer(("17",))
-NEW_OFFER = Offer(("17",), display=True)
 
 
 def press(key):
@@ -66,9 +62,9 @@ def move(x, window=1):
     return WindowEvent(EventKind.MOUSE_MOVE, window, x)
 
 
-def connect_gateway(features=frozenset(FEATURES)):
+def connect_gateway():
     gateway = ClientRequests(WorkSettings(), GatewaySettings(), CacheSettings(), GATEWAY)
-    gateway.on_welcome(CHANNEL, LEADER, EPOCH, 0.0, features)
+    gateway.on_welcome(CHANNEL, LEADER, EPOCH, 0.0, frozenset(FEATURES))
     return gateway
 
 
@@ -361,28 +357,3 @@ def test_d11_a_result_with_live_windows_is_not_cached(world):
     result = JobResult(Verdict.OK, "", Compilation(), (Run(Verdict.OK),))
     assert list_responses(world.gateway.on_frame(CHANNEL, Result(EPOCH, "a", result), 0.0))
     assert world.gateway.snapshot().cache.entries == 0
-
-
-def test_d12_display_follows_the_latest_offers_and_outlasts_an_election():
-    gateway = connect_gateway()
-    gateway.on_frame(CHANNEL, Offers(EPOCH, (OLD_OFFER, NEW_OFFER)), 0.0)
-    gateway.on_disconnected(0.0)
-    assert gateway.snapshot().display
-    gateway.on_welcome(CHANNEL, LEADER, EPOCH, 0.0, OLD_FEATURES)
-    assert not gateway.snapshot().display
-    gateway.on_welcome(CHANNEL, LEADER, EPOCH, 0.0, frozenset(FEATURES))
-    gateway.on_frame(CHANNEL, Offers(EPOCH, (OLD_OFFER,)), 0.0)
-    assert not gateway.snapshot().display
-
-
-def test_d12_display_is_not_reported_while_only_an_old_worker_has_some_jdk():
-    gateway = connect_gateway()
-    gateway.on_frame(CHANNEL, Offers(EPOCH, (Offer(("17", "21")), NEW_OFFER)), 0.0)
-    assert not gateway.snapshot().display
-
-
-def test_d12_an_old_leader_gets_no_job_with_windows_and_the_refusal_names_the_feature():
-    gateway = connect_gateway(OLD_FEATURES)
-    assert not frames(gateway.on_request(REQUEST, 0.0), Submit)
-    (response,) = list_responses(gateway.tick(WorkSettings().queue_timeout_s))
-    assert "does not support display" in response.result.message

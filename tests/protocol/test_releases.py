@@ -1,4 +1,4 @@
-"""Old and new nodes in one cluster: a job goes only through nodes that know all its features (V1-V4)."""
+"""Only adjacent releases share a cluster, and a job goes only through nodes of its level (V1-V4)."""
 
 from __future__ import annotations
 
@@ -10,13 +10,15 @@ from cluster.core.events import OWN_CHANNEL
 from cluster.core.jobs.gateway.requests import ClientRequests
 from cluster.core.jobs.leader.scheduler import Scheduler
 from cluster.ids import Epoch, NodeId, Role
-from cluster.version import PROTOCOL_VERSION
-from cluster.wire.features import ASSERTIONS, FEATURES
+from cluster.version import LEVEL, PROTOCOL_VERSION
+from cluster.wire.features import FEATURES, level_need
 from cluster.wire.jobs import Options, Refusal, RefusalReason
 from cluster.wire.messages import DispatchKey, Finished, Refused, Slots, Submit, Welcome, Withdraw
+from tests.simulation.releases import require_level_for_new_field
 from tests.support.work import (
     EPOCH,
     GATEWAY,
+    LAST_FEATURES,
     LEADER,
     build_result,
     frames,
@@ -28,10 +30,19 @@ from tests.support.work import (
     welcome_gateway,
     welcome_worker,
 )
+from tests.support.world import World
 
 SETTINGS = WorkSettings()
 NEW = frozenset(FEATURES)
-OLD: frozenset[str] = frozenset()
+OLD = frozenset(LAST_FEATURES)
+TOO_OLD = ("express-slots",)
+NEW_LEVEL = level_need(LEVEL)
+
+
+@pytest.fixture
+def new_field():
+    with require_level_for_new_field():
+        yield
 
 
 def gateway() -> ClientRequests:
@@ -45,7 +56,7 @@ def build_request(number: int, name: str, *, assertions: bool):
 
 def build_submit_with_feature(name: str) -> Submit:
     frame = submit(name)
-    return replace(frame, job=replace(frame.job, needs=(ASSERTIONS,)))
+    return replace(frame, job=replace(frame.job, needs=(NEW_LEVEL,)))
 
 
 def test_v1_the_version_of_the_protocol_stays() -> None:
@@ -57,8 +68,34 @@ def test_v2_leader_sends_its_features_in_welcome() -> None:
     assert frames(welcome_worker(scheduler, 1), Welcome) == [Welcome(EPOCH, FEATURES)]
 
 
+def count_lines(world: World, text: str) -> int:
+    return sum(text in line for _at, _node, line in world.logs)
+
+
+def test_v2_leader_refuses_a_release_that_is_too_old_and_logs_each_node_once(monkeypatch) -> None:
+    monkeypatch.setattr("cluster.core.jobs.handshake.FEATURES", TOO_OLD)
+    world = World(3)
+    world.run(5.0)
+    assert not world.core(world.gateways[0]).work.is_welcomed
+    assert count_lines(world, f"refusing node {world.gateways[0]}: its release is older than 0.10") == 1
+
+
+def test_v2_node_refuses_a_leader_that_is_too_old_until_the_next_election(monkeypatch) -> None:
+    monkeypatch.setattr("cluster.core.jobs.leader.scheduler.FEATURES", TOO_OLD)
+    world = World(3)
+    world.run(25.0)
+    leader, gateway = world.leader(), world.gateways[0]
+    assert not world.core(gateway).work.is_welcomed
+    assert count_lines(world, f"{gateway}: refusing leader {leader}: its release is older than 0.10") == 1
+    assert "update with all nodes stopped" in world.core(gateway).health.trouble
+    monkeypatch.undo()
+    world.crash(leader)
+    assert world.run_until(lambda: world.core(gateway).work.is_welcomed, 5.0)
+
+
+@pytest.mark.usefixtures("new_field")
 def test_v3_job_waits_for_a_leader_with_its_features() -> None:
-    """A leader of an earlier release would pass the job on without the fields that it does not know."""
+    """A leader of the last release would pass the job on without the fields that it does not know."""
     client_requests = gateway()
     client_requests.on_welcome(4, LEADER, EPOCH, 0.0, OLD)
     assert frames(client_requests.on_request(build_request(1, "new", assertions=True), 0.0), Submit) == []
@@ -71,18 +108,19 @@ def test_v3_job_waits_for_a_leader_with_its_features() -> None:
         for frame in frames(client_requests.on_welcome(5, NodeId(3), Epoch(2), 1.0, NEW), Submit)
         if frame.job.id == "new"
     )
-    assert sent.job.needs == (ASSERTIONS,)
+    assert sent.job.needs == (NEW_LEVEL,)
     client_requests.validate()
 
 
-def test_v3_refusal_names_the_feature_that_the_leader_lacks() -> None:
+@pytest.mark.usefixtures("new_field")
+def test_v3_refusal_blames_the_release_of_the_leader() -> None:
     client_requests = gateway()
     client_requests.on_welcome(4, LEADER, EPOCH, 0.0, OLD)
     client_requests.on_request(build_request(1, "new", assertions=True), 0.0)
     (answer,) = list_responses(client_requests.tick(SETTINGS.queue_timeout_s))
     assert isinstance(answer.result, Refusal)
     assert answer.result.reason is RefusalReason.NO_WORKER
-    assert "the leader's release does not support assertions" in answer.result.message
+    assert "the leader's release does not support this request" in answer.result.message
 
 
 def build_scheduler(*workers: tuple[int, frozenset[str]]) -> Scheduler:
@@ -106,7 +144,7 @@ def test_v4_job_goes_to_a_worker_with_its_features() -> None:
 @pytest.mark.parametrize(
     ("known", "reason"), [(OLD, RefusalReason.NO_WORKER), (NEW, RefusalReason.QUEUE_TIMEOUT)]
 )
-def test_v4_refusal_names_the_feature_that_all_workers_lack(
+def test_v4_refusal_blames_the_release_only_if_all_workers_are_old(
     known: frozenset[str], reason: RefusalReason
 ) -> None:
     scheduler = build_scheduler((1, known))
@@ -114,7 +152,7 @@ def test_v4_refusal_names_the_feature_that_all_workers_lack(
     scheduler.on_frame(90, build_submit_with_feature("new"), 0.0)
     (refused,) = frames(scheduler.tick(SETTINGS.queue_timeout_s), Refused)
     assert refused.refusal.reason is reason
-    assert ("no worker's release supports assertions" in refused.refusal.message) == (known == OLD)
+    assert ("no worker's release supports this request" in refused.refusal.message) == (known == OLD)
     scheduler.validate()
 
 
@@ -126,7 +164,7 @@ def test_v4_features_of_a_leader_without_slots_do_not_count() -> None:
     scheduler.on_frame(90, build_submit_with_feature("new"), 0.0)
     (refused,) = frames(scheduler.tick(SETTINGS.queue_timeout_s), Refused)
     assert refused.refusal.reason is RefusalReason.NO_WORKER
-    assert "no worker's release supports assertions" in refused.refusal.message
+    assert "no worker's release supports this request" in refused.refusal.message
 
 
 def test_v4_jobs_that_wait_for_a_new_worker_cause_no_refusal_of_others() -> None:

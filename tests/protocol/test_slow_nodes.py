@@ -138,7 +138,6 @@ def test_l1_the_write_wait_grows_until_an_election_ends_on_very_slow_disks():
 
 @pytest.mark.exhaustive
 def test_g10_a_gateway_is_unavailable_under_a_leader_that_neither_acts_nor_resigns(monkeypatch):
-    """A leader of release 0.7.0 behaves so."""
     world = start_world()
     monkeypatch.setattr(Leadership, "_step_down", lambda self, _reason: self._send_heartbeats(world.now))
     world.delay_s = (0.25, 0.25)

@@ -8,7 +8,7 @@ import pytest
 from cluster.core import events as ev
 from cluster.core.consensus.voter_plan import VoterAction
 from cluster.ids import NodeId
-from cluster.wire.health import Cause, Condition
+from cluster.wire.health import Condition
 from cluster.wire.jobs import JobResult, Verdict
 from cluster.wire.messages import Notification, Promise, Propose, Refuse
 from cluster.wire.voters import VoterList
@@ -181,25 +181,6 @@ def test_r1_a_peer_is_not_added_while_a_gateway_does_not_know_it():
     assert f"node {gateway} " in step.description
     world.set_members((1, 2, 3, 4))
     assert world.set_voters((1, 2, 3, 4), within_s=2).action is VoterAction.DONE
-
-
-def test_r1_a_connected_node_of_an_earlier_release_prevents_a_stamp(monkeypatch):
-    monkeypatch.setattr("cluster.core.jobs.handshake.FEATURES", ())
-    step = ChangingWorld(3).set_voters(None)
-    assert step.action is VoterAction.REFUSE
-    assert "update node 1, 2, 100" in step.description
-
-
-def test_r2_a_voter_of_an_earlier_release_that_missed_the_stamp_counts_for_no_tolerance(monkeypatch):
-    world = ChangingWorld(3)
-    world.crash(1)
-    world.set_voters(None)
-    monkeypatch.setattr("cluster.core.jobs.handshake.FEATURES", ())
-    world.start(NodeId(1))
-    world.run(3)
-    health = world.snapshot().health
-    assert health.nodes[1].causes == {Cause.NO_VOTE}
-    assert health.tolerated_failures == 0
 
 
 @pytest.mark.exhaustive

@@ -21,6 +21,7 @@ from cluster.wire.messages import (
     Fenced,
     Finished,
     LossCounted,
+    Offers,
     Ping,
     Refused,
     Release,
@@ -343,7 +344,7 @@ def test_w6_worker_that_responds_to_pings_stays() -> None:
     scheduler = make_leader(1)
     for tenth in range(1, 200):
         for channel, frame in list_sent(scheduler.tick(tenth / 10)):
-            assert isinstance(frame, Ping)
+            assert isinstance(frame, Ping | Offers)
             scheduler.on_frame(channel, Slots(1), tenth / 10 + 0.05)
     assert len(scheduler.snapshot().workers) == 1
 

@@ -11,7 +11,6 @@ from cluster.core.jobs.gateway.requests import ClientRequests
 from cluster.core.jobs.leader.scheduler import Scheduler
 from cluster.core.jobs.worker.executor import Executor
 from cluster.limits import MIB
-from cluster.wire.features import FEATURES
 from cluster.wire.jobs import Compilation, Job
 from cluster.wire.messages import (
     Assign,
@@ -102,17 +101,15 @@ def test_w19_leader_lets_a_small_result_pass_a_large_one_that_waits_for_the_wind
     assert [frame.job for frame in frames(steps, Result)] == ["a", "c"]
 
 
-@pytest.mark.parametrize(("features", "expected"), [(FEATURES, [True, True, False]), ((), [])])
-def test_w19_worker_frees_slots_ahead_of_large_results_until_they_pile_up(features, expected):
+def test_w19_worker_frees_slots_ahead_of_large_results_until_they_pile_up():
     executor = Executor(WorkSettings(), 1, durable_state(fence=1, leader=LEADER))
     executor.on_capacity_changed(1, 0.0)
-    executor.leader_features = frozenset(features)
     executor.on_welcome(1, EPOCH, 0.0)
     steps = []
     for name, stdout in (("a", PAYLOAD), ("b", PAYLOAD), ("c", PAYLOAD), ("d", b"")):
         executor.on_frame(1, LEADER, BOOT, Assign(1, 1, job(name), 60.0), 0.0)
         steps += executor.on_run_finished(name, build_result(stdout=stdout), 0.0)
-    assert [frame.frees_slot for frame in frames(steps, RunEnded)] == expected
+    assert [frame.frees_slot for frame in frames(steps, RunEnded)] == [True, True, False]
     assert [frame.key.job for frame in frames(steps, Finished)] == ["a", "d"]
 
 
@@ -130,7 +127,6 @@ def test_w19_slot_is_freed_once_if_the_job_is_cancelled_while_its_result_travels
 def test_w7_job_runs_again_only_if_its_large_result_can_no_longer_reach_the_new_leader(is_worker_lost):
     executor = Executor(WorkSettings(), 1, durable_state(fence=1, leader=LEADER))
     executor.on_capacity_changed(1, 0.0)
-    executor.leader_features = frozenset(FEATURES)
     executor.on_frame(1, LEADER, BOOT, Assign(1, 1, job("a"), 60.0), 0.0)
     executor.on_run_finished("a", build_result(stdout=PAYLOAD), 0.0)
     scheduler = make_leader(2, slots=1)

@@ -17,9 +17,8 @@ from cluster.core.shared.queue_names import name_queue
 from cluster.ids import Role
 from cluster.limits import TENANT_MAX
 from cluster.wire.dialogues import DialogueState, SlotUse
-from cluster.wire.features import QUERIES
 from cluster.wire.jobs import HostFault, RefusalReason, Verdict, build_host_fault
-from cluster.wire.messages import Assign, Progress, Prolonged, RunClassified
+from cluster.wire.messages import Assign, Progress
 from cluster.wire.queries import Query
 from tests.support.express_scene import ExpressScene
 from tests.support.work import (
@@ -186,14 +185,6 @@ def test_t5_a_long_job_overflows_only_near_its_refusal(patience_s, overflows):
     assert scheduler.queued == (not overflows)
 
 
-def test_v3_an_old_gateway_gets_no_new_frame():
-    scene = block(features=())
-    scene.send(5)
-    scene.advance(3)
-    assert scene.counters["preempted"] == 1
-    assert not [frame for frame in scene.sent if isinstance(frame, Prolonged)]
-
-
 def test_t6_a_job_that_starved_beside_an_express_run_runs_again_alone():
     scene = block(3)
     scene.send(0.1)
@@ -326,7 +317,7 @@ def test_q2_waiting_long_jobs_do_not_stop_editors():
     scene = block()
     scene.send(30)
     scene.advance(3)
-    query = replace(job("q"), program=replace(job("q").program, query=Query()), needs=(QUERIES,))
+    query = replace(job("q"), program=replace(job("q").program, query=Query()))
     effects = scene.leader.on_frame(GATEWAY_CHANNEL, replace(submit("q"), job=query), scene.now)
     assert list_dispatches(effects) == [(1, "q")]
 
@@ -336,7 +327,7 @@ def test_t4_a_dialogue_passes_a_long_run_after_each_input_and_is_never_started_a
     executor.on_capacity_changed(1, 0.0)
     executor.on_welcome(7, EPOCH, 0.0)
     executor.on_frame(7, LEADER, BOOT, Assign(EPOCH, 1, job("loop"), 60.0), 0.0)
-    assert not frames(executor.on_quantum_ended("loop", 1.0), RunClassified), "the leader is old"
+    executor.on_quantum_ended("loop", 1.0)
     dialogue = replace(job("d"), interactive=True, progress=True)
     executor.on_frame(7, LEADER, BOOT, Assign(EPOCH, 1, dialogue, 60.0, is_express=True), 1.0)
 

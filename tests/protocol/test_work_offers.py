@@ -5,7 +5,6 @@ from __future__ import annotations
 from msgspec.structs import replace
 
 from cluster.config import CacheSettings, GatewaySettings, WorkSettings
-from cluster.core.effects import CloseChannel
 from cluster.core.events import OWN_CHANNEL
 from cluster.core.jobs.gateway.inventory import OFFER_RETENTION_S
 from cluster.core.jobs.gateway.requests import ClientRequests
@@ -56,16 +55,16 @@ def make_leader(**workers: Offer) -> Scheduler:
     scheduler = Scheduler(SETTINGS, LEADER, EPOCH, 0.0, awaited=frozenset())
     for name, offer in workers.items():
         node = int(name[1:])
-        told = replace(hello(node), features=FEATURES, java=offer.java[0], offer=offer)
+        told = replace(hello(node), java=offer.java[0], offer=offer)
         scheduler.on_hello(10 * node, NodeId(node), Role.WORKER, told, 0.0)
-    scheduler.on_hello(GATEWAY_CHANNEL, GATEWAY, Role.GATEWAY, gateway_hello(), 0.0)
+    scheduler.on_hello(GATEWAY_CHANNEL, GATEWAY, Role.GATEWAY, hello(GATEWAY, Role.GATEWAY), 0.0)
     return scheduler
 
 
 def make_leader_with_java_25(**workers: Offer) -> Scheduler:
     """A leader whose host alone has JDK 25, with a slot of its own."""
     scheduler = make_leader(**workers)
-    itself = replace(hello(LEADER, Role.PEER), features=FEATURES, java=J25.java[0], offer=J25)
+    itself = replace(hello(LEADER, Role.PEER), java=J25.java[0], offer=J25)
     scheduler.on_hello(OWN_CHANNEL, LEADER, Role.PEER, itself, 0.0)
     return scheduler
 
@@ -103,10 +102,6 @@ def test_w4_full_queue_for_other_workers_does_not_delay_the_leaders_jobs() -> No
     ]
     assert frames(scheduler.on_frame(90, build_submit("waits", java=25), 5.0), Refused) == []
     scheduler.validate()
-
-
-def gateway_hello(features: tuple[str, ...] = FEATURES):
-    return replace(hello(GATEWAY, Role.GATEWAY), features=features)
 
 
 def build_submit(name: str, **options: object) -> Submit:
@@ -200,7 +195,7 @@ def test_w15_job_whose_only_worker_stays_away_is_refused_with_its_unmet_needs() 
 
 def test_w15_leader_announces_the_distinct_offers_and_each_change() -> None:
     scheduler = make_leader(w1=J17, w2=J25, w3=J17)
-    again = scheduler.on_hello(GATEWAY_CHANNEL, GATEWAY, Role.GATEWAY, gateway_hello(), 0.0)
+    again = scheduler.on_hello(GATEWAY_CHANNEL, GATEWAY, Role.GATEWAY, hello(GATEWAY, Role.GATEWAY), 0.0)
     assert frames(again, Offers, GATEWAY_CHANNEL) == [Offers(EPOCH, (J17, J25))]
     assert len(frames(scheduler.tick(OFFERS_S), Offers)) == 1
     assert frames(scheduler.on_channel_closed(10, "gone", 1.0), Offers) == []
@@ -213,7 +208,7 @@ def test_w15_leader_announces_the_distinct_offers_and_each_change() -> None:
 
 def test_w15_offers_are_not_announced_before_the_workers_have_reported() -> None:
     scheduler = Scheduler(SETTINGS, LEADER, EPOCH, 0.0, awaited=frozenset({NodeId(1), NodeId(2)}))
-    scheduler.on_hello(GATEWAY_CHANNEL, GATEWAY, Role.GATEWAY, gateway_hello(), 0.0)
+    scheduler.on_hello(GATEWAY_CHANNEL, GATEWAY, Role.GATEWAY, hello(GATEWAY, Role.GATEWAY), 0.0)
     scheduler.on_hello(10, NodeId(1), Role.WORKER, replace(hello(1), offer=J17), 0.0)
     assert frames(scheduler.tick(0.5), Offers) == []
     scheduler.on_hello(20, NodeId(2), Role.WORKER, replace(hello(2), offer=J25), 0.6)
@@ -222,9 +217,7 @@ def test_w15_offers_are_not_announced_before_the_workers_have_reported() -> None
 
 def test_w15_starting_worker_causes_no_announcement_of_empty_offers() -> None:
     scheduler = make_leader()
-    scheduler.on_hello(
-        10, NodeId(1), Role.WORKER, replace(hello(1, slots=0), java="", features=FEATURES), 0.0
-    )
+    scheduler.on_hello(10, NodeId(1), Role.WORKER, replace(hello(1, slots=0), java="", offer=Offer()), 0.0)
     assert frames(scheduler.tick(1.0), Offers) == []
     scheduler.on_frame(10, Slots(0, offer=J17), 2.0)
     assert frames(scheduler.tick(2.0 + OFFERS_S), Offers) == [Offers(EPOCH, (J17,))]
@@ -357,54 +350,3 @@ def test_c1_cache_key_covers_the_versions_of_libraries() -> None:
     newer = replace(J25, libraries=(replace(JUNIT5, digest="6"),))
     client_requests.on_frame(4, Offers(EPOCH, (newer,)), 1.0)
     assert list_responses(client_requests.on_request(replace(event, request=3, job_id="c"), 1.1)) == []
-
-
-# --- old nodes -----------------------------------------------------------------------------------------
-
-
-def test_v3_leader_of_the_first_release_gets_only_jobs_that_it_supports() -> None:
-    """An old leader gives a program for the default JDK to any worker, as it gives all programs."""
-    client_requests = gateway(default_java=17)
-    client_requests.on_welcome(4, LEADER, EPOCH, 0.0, frozenset())
-    steps = [
-        *client_requests.on_request(build_request(1, "plain"), 0.0),
-        *client_requests.on_request(build_request(2, "default", java=17), 0.0),
-        *client_requests.on_request(build_request(3, "imports", IMPORTS), 0.0),
-        *client_requests.on_request(build_request(4, "newer", java=25), 0.0),
-        *client_requests.on_request(build_request(5, "checked", IMPORTS, assertions=True), 0.0),
-    ]
-    assert [frame.job.id for frame in frames(steps, Submit)] == ["plain", "default", "imports"]
-    waited = {response.request: response.result for response in list_responses(client_requests.tick(10.0))}
-    assert waited.keys() == {4, 5}
-    assert waited[4].message.startswith("the leader's release does not support runtimes")
-    assert waited[5].message.startswith("the leader's release does not support assertions")
-    client_requests.validate()
-
-
-def test_v3_gateway_of_the_first_release_gets_no_offers() -> None:
-    scheduler = make_leader(w1=J17)
-    steps = scheduler.on_hello(80, NodeId(8), Role.GATEWAY, replace(gateway_hello(()), node=8), 0.0)
-    assert frames((*steps, *scheduler.tick(OFFERS_S)), Offers, 80) == []
-
-
-def test_v4_worker_of_the_first_release_has_the_jdk_that_its_hello_names() -> None:
-    scheduler = make_leader(w2=J25)
-    scheduler.on_hello(10, NodeId(1), Role.WORKER, replace(hello(1), java="17.0.9"), 0.0)
-    assert list_dispatches(scheduler.on_frame(90, build_submit("a", java=17, lint=("all",)), 0.0)) == [
-        (20, "a")
-    ]
-    assert list_dispatches(scheduler.on_frame(90, build_submit("b", java=25), 0.0)) == []
-    assert list_dispatches(scheduler.on_frame(90, build_submit("c", java=17), 0.0)) == [(10, "c")]
-    scheduler.validate()
-
-
-def test_v4_worker_of_the_first_release_says_hello_again_once_it_knows_its_jdk() -> None:
-    """Its first HELLO comes before its Java side has started, and no other message of it names a JDK."""
-    scheduler = make_leader()
-    scheduler.on_hello(10, NodeId(1), Role.WORKER, replace(hello(1, slots=0), java=""), 0.0)
-    assert [
-        step.channel for step in scheduler.on_frame(10, Slots(1), 5.0) if isinstance(step, CloseChannel)
-    ] == [10]
-    scheduler.on_hello(11, NodeId(1), Role.WORKER, replace(hello(1), java="17.0.9"), 5.1)
-    assert list_dispatches(scheduler.on_frame(90, build_submit("a", java=17), 5.2)) == [(11, "a")]
-    scheduler.validate()

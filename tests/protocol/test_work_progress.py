@@ -95,7 +95,7 @@ def build_progress(attempt: int = 1, epoch: int = 1, key_epoch: int = 1) -> Prog
 # --- live output costs nothing when no client asks for it --------------------------------------------
 
 
-def test_w13_job_without_progress_is_encoded_as_in_earlier_releases() -> None:
+def test_w13_job_without_progress_omits_the_field() -> None:
     assert b"progress" not in encode_frame(Submit(job("a"), False, 0, 10.0, 60.0))
     assert b"progress" in encode_frame(build_submit("a"))
 

@@ -13,7 +13,6 @@ from cluster.core.jobs.leader.scheduler import Scheduler
 from cluster.core.jobs.worker import yields
 from cluster.core.jobs.worker.executor import Executor
 from cluster.ids import Role
-from cluster.wire.features import EXPRESS_SLOTS, FEATURES
 from cluster.wire.jobs import Verdict
 from cluster.wire.messages import Assign, DispatchKey, Finished, Resume, RunClassified
 from tests.support.express_scene import ExpressScene
@@ -146,18 +145,16 @@ def test_t11_a_leader_resumes_its_own_runs_within_its_shared_slots():
     assert frames(effects, Resume) == [Resume(EPOCH, "b")]
 
 
-def start_long_run(features=FEATURES, yield_s=60.0):
+def start_long_run(yield_s=60.0):
     executor = Executor(WorkSettings(), 1, durable_state(EPOCH, LEADER))
     executor.on_capacity_changed(1, 0.0)
-    executor.leader_features = frozenset(features)
     executor.on_welcome(7, EPOCH, 0.0)
     executor.on_frame(7, LEADER, BOOT, Assign(EPOCH, 1, job("a"), 60.0, is_long=True, yield_s=yield_s), 0.0)
     return executor
 
 
-@pytest.mark.parametrize("options", [{"features": (EXPRESS_SLOTS,)}, {"yield_s": 0.0}])
-def test_v3_no_run_yields_under_an_old_leader_or_for_an_old_gateway(options):
-    assert start_long_run(**options).on_yield_offered("a", 5.0) == (ResumeRun("a"),)
+def test_t11_no_run_yields_without_time_to_wait():
+    assert start_long_run(yield_s=0.0).on_yield_offered("a", 5.0) == (ResumeRun("a"),)
 
 
 def test_t11_a_worker_without_a_leader_resumes_its_runs():

@@ -45,7 +45,6 @@ from cluster.wire.messages import (
     Resign,
     Result,
     Resume,
-    RunClassified,
     Submit,
     Welcome,
 )
@@ -301,10 +300,6 @@ class Checks:
         if isinstance(frame, FRAMES_THAT_NEED_LEASE):
             self._require_lease(host, incarnation, frame, frame.epoch)
         elif isinstance(frame, Feed) and link is not None:
-            to = link.other(link.end_of(host.id)).node
-            require(
-                to not in self._cluster.schedule.old_nodes, f"V3 node {host.id} sends input to old node {to}"
-            )
             if link.ends[1].node == host.id:
                 self._require_lease(host, incarnation, frame, frame.epoch)
         elif isinstance(frame, FROM_BOTH_ENDS):
@@ -321,9 +316,6 @@ class Checks:
             self._cluster.degraded.check_delivery(host, incarnation, frame.job, frame.outcome)
         elif isinstance(frame, LossCounted):
             self.clients.check_loss_count(host, incarnation, frame)
-        elif isinstance(frame, RunClassified) and link is not None:
-            leader = link.other(link.end_of(host.id)).node
-            require(leader not in self._cluster.schedule.old_nodes, f"V3 old node {leader} gets a new frame")
         elif isinstance(frame, CancelRun):
             self.probes["run cancelled by the leader"] += 1
         elif isinstance(frame, Submit):

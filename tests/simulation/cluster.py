@@ -39,7 +39,6 @@ from tests.simulation.host import LAG_S, SPIN_MAX, SPIN_NS, Host, Incarnation, R
 from tests.simulation.network import Network, Packet, Path
 from tests.simulation.processor import Processor
 from tests.simulation.regained_votes import RegainedVotes
-from tests.simulation.releases import strip_findings
 from tests.simulation.request import is_nondeterministic
 from tests.simulation.response_watch import ResponseWatch
 from tests.simulation.runtimes import USUAL, build_offer
@@ -484,8 +483,7 @@ class Cluster:
             return
         incarnation.senders.accept(sender, incarnation.senders.get_state(sender, boot), sequence)
         self.checks.check_sender_boot(to, incarnation, sender, boot)
-        message = strip_findings(packet.open()) if to.id in self.schedule.old_nodes else packet.open()
-        event = ev.DatagramArrived(NodeId(sender), boot, sequence, message)
+        event = ev.DatagramArrived(NodeId(sender), boot, sequence, packet.open())
         self.deliver(to, incarnation, event, datagram=True)
 
     def _persist(self, host: Host, incarnation: Incarnation, effect: fx.Persist) -> None:
@@ -575,7 +573,7 @@ class Cluster:
                 self.call_at(moment, self._write_output, host, incarnation, effect.job.id, run)
         self._compute(host, incarnation, effect.job.id, run, length)
         processor = self._processors[host.id]
-        quantum = self.get_quantum_ms(host) * self.degraded.get_slowdown(host) * MS
+        quantum = self.schedule.knobs.quantum_ms * self.degraded.get_slowdown(host) * MS
         if 0 < quantum < length:
             processor.call_after(quantum, partial(self._end_quantum, host, incarnation, effect.job.id, run))
 
@@ -583,7 +581,7 @@ class Cluster:
         """Let a program run until its end, or until its next timeout."""
         self._share_processor(host, incarnation)
         processor = self._processors[host.id]
-        timeout = self.schedule.knobs.timeout_ms * MS if self.get_quantum_ms(host) else 0
+        timeout = self.schedule.knobs.timeout_ms * MS if self.schedule.knobs.quantum_ms else 0
         if 0 < timeout < length:
             processor.call_after(
                 timeout, partial(self._offer_slot, host, incarnation, job, run, length - timeout)
@@ -604,10 +602,6 @@ class Cluster:
         if run is not None and (rest_ns := run.rest_ns):
             run.rest_ns = 0
             self._compute(host, incarnation, job, run, rest_ns)
-
-    def get_quantum_ms(self, host: Host) -> int:
-        """Return after which running time a host's runner reports a job as long; 0 if it never does."""
-        return 0 if host.id in self.schedule.old_nodes else self.schedule.knobs.quantum_ms
 
     def _end_quantum(self, host: Host, incarnation: Incarnation, job: str, run: Run) -> None:
         if not incarnation.is_over() and incarnation.running.get(job) is run:

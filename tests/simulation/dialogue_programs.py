@@ -74,7 +74,7 @@ class DialogueProgram:
             self._update(slot=SlotUse.HELD)
             self._report()
             self._respond_later(self._think_ms)
-            quantum_ms = self._cluster.get_quantum_ms(self._host)
+            quantum_ms = self._cluster.schedule.knobs.quantum_ms
             if 0 < quantum_ms < self._think_ms:
                 self._cluster.call_at(self._cluster.now + quantum_ms * MS, self._end_quantum, self.state.run)
 

@@ -182,7 +182,6 @@ class Dialogues:
         return self._runs
 
     def start(self, host: Host, incarnation: Incarnation, job: Job) -> None:
-        require(host.id not in self._cluster.schedule.old_nodes, f"V4 old node {host.id} runs a dialogue")
         client = self._clients[int(job.id, 16)]
         if client.dialogue.kind == STEADY and client.waited_at > 0:
             self._cluster.probes["dialogue replayed"] += 1

@@ -98,23 +98,15 @@ def _other_link(draw, shape, at_ms):
     return replace(shape, workers=1, faults=(cut,), link_rules=LinkRules((GATEWAY,), 0))
 
 
-def _old_nodes(draw, shape, at_ms):
-    """Nodes of earlier releases may keep the leader from handing over, but not from staying."""
-    old = draw.sample(shape.peer_ids, draw.between(1, shape.peers - 1))
-    cut = _break(draw, at_ms, GATEWAY, (LEADER,))
-    return replace(shape, old_nodes=old, faults=(cut,), link_rules=LinkRules((), 1))
-
-
 SCENARIOS = (
     _gateway_to_leader,
     _one_of_two_gateways,
     _gateway_without_tcp,
     _gateway_to_minority,
     _last_of_two_gateways,
-    _flapping_link,
     _other_link,
     _no_live_gateway,
-    _old_nodes,
+    _flapping_link,
 )
 
 

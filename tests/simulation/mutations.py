@@ -16,7 +16,7 @@ from cluster.core.consensus.rejoin import Rejoin
 from cluster.core.durable_state import DurableState
 from cluster.core.effects import Dial, Effect, Effects, Log, Persist, Respond, SendDatagram, SendFrame, Steps
 from cluster.core.jobs.connections import Connections
-from cluster.core.jobs.gateway.job_sender import JobSender
+from cluster.core.jobs.gateway.job_sender import _NEEDS_OFFERS, JobSender
 from cluster.core.jobs.gateway.pending_job import PendingJob
 from cluster.core.jobs.gateway.requests import ClientRequests
 from cluster.core.jobs.gateway.timer_keys import SendTimeout
@@ -501,9 +501,9 @@ def _verdict_copied(
     return update
 
 
-def _ignore_leader_features(_self: JobSender, _needs: Any) -> bool:
-    """Any leader is given any job."""
-    return True
+def _ignore_leader_features(_self: JobSender, kind: Any) -> bool:
+    """A leader of any release is given any job."""
+    return _NEEDS_OFFERS not in kind
 
 
 def _ignore_worker_features(self: WorkerTable, job: str, *_wishes: Any, **_named: Any) -> Worker | None:

@@ -1,17 +1,24 @@
-"""Some seeds mix releases: nodes of release 0.1.0 know nothing of what has come since (V1-V4).
+"""Some seeds mix this release with the last one, and have jobs that only this release can run (V2-V4).
 
-Such a node is simulated by a core of today, whose channels drop what that release would not have decoded.
+An old node is a core of today whose channels drop what the last release does not know. `Options.assertions`
+stands for a field that is new in this release.
 """
 
 from __future__ import annotations
 
+from contextlib import AbstractContextManager
+from unittest.mock import patch
+
 import msgspec
 
-from cluster.wire.jobs import Job, Options
-from cluster.wire.messages import Assign, Datagram, FactsDelta, Frame, Hello, Progress, Slots, Submit, Welcome
-from cluster.wire.runtimes import NO_OFFER
+from cluster.core.jobs.gateway import requests
+from cluster.version import LEVEL
+from cluster.wire.features import level_need, list_needs
+from cluster.wire.jobs import Features, Program
+from cluster.wire.messages import Assign, Frame, Hello, Submit, Welcome
 from tests.simulation.chance import Chance
 from tests.simulation.schedule import Schedule
+from tests.support.work import LAST_FEATURES
 
 SHARE = 0.15
 
@@ -23,37 +30,28 @@ def mix(chance: Chance, schedule: Schedule) -> Schedule:
         return schedule
     nodes = (*schedule.peer_ids, *schedule.worker_ids)
     old = draw.sample(nodes, draw.between(1, len(nodes) - 1))
-    requests = tuple(
+    marked = tuple(
         msgspec.structs.replace(request, needs_new_release=draw.flip(0.4)) for request in schedule.requests
     )
-    return msgspec.structs.replace(schedule, old_nodes=old, requests=requests)
+    return msgspec.structs.replace(schedule, old_nodes=old, requests=marked)
+
+
+def require_level_for_new_field() -> AbstractContextManager[object]:
+    """Let gateways treat the stand-in as V3 demands of a new field."""
+    return patch.object(requests, "list_needs", _list_needs)
+
+
+def _list_needs(program: Program, *, interactive: bool) -> Features:
+    needs = list_needs(program, interactive=interactive)
+    return (level_need(LEVEL), *needs) if program.options.assertions else needs
 
 
 def strip_new_fields(frame: Frame) -> Frame:
-    """Return a frame as release 0.1.0 would decode it."""
-    if isinstance(frame, Hello):
-        return msgspec.structs.replace(frame, features=(), offer=NO_OFFER)
-    if isinstance(frame, Welcome):
-        return msgspec.structs.replace(frame, features=())
-    if isinstance(frame, Slots):
-        return msgspec.structs.replace(frame, offer=NO_OFFER)
-    if isinstance(frame, Progress):
-        return msgspec.structs.replace(frame, dialogue=None)
-    if isinstance(frame, Assign):
-        frame = msgspec.structs.replace(frame, yield_s=0.0)
+    """Return a frame as the last release would send or decode it."""
+    if isinstance(frame, Hello | Welcome):
+        return msgspec.structs.replace(frame, features=LAST_FEATURES)
     if isinstance(frame, Submit | Assign):
-        frame = msgspec.structs.replace(frame, is_long=False, may_extend=False)
-        return msgspec.structs.replace(frame, job=_strip_new_job_fields(frame.job))
+        options = msgspec.structs.replace(frame.job.program.options, assertions=False)
+        program = msgspec.structs.replace(frame.job.program, options=options)
+        return msgspec.structs.replace(frame, job=msgspec.structs.replace(frame.job, program=program))
     return frame
-
-
-def strip_findings(message: Datagram) -> Datagram:
-    """Return a datagram without the findings in its metadata, which old nodes neither read nor relay."""
-    if not isinstance(message, FactsDelta):
-        return message
-    return FactsDelta(tuple(msgspec.structs.replace(facts, findings=None) for facts in message.facts))
-
-
-def _strip_new_job_fields(job: Job) -> Job:
-    program = msgspec.structs.replace(job.program, options=Options())
-    return msgspec.structs.replace(job, program=program, needs=())

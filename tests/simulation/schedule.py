@@ -210,7 +210,7 @@ class ScheduledRequest(msgspec.Struct, frozen=True, forbid_unknown_fields=True):
     Attributes:
         disconnect_ms: the client leaves after this long; 0: it waits.
         cache_group: clients with the same number send the same program, which may be shared; 0: its own.
-        needs_new_release: the program needs what release 0.1.0 does not know.
+        needs_new_release: the program needs what the last release does not know.
         java: the JDK that it asks for; 0: the default one; library: it needs the library.
         lease: the gateway has the job under the lease of this number; 0: it shares no database of jobs.
         takes_over: it has the job of this request, counted from 1, whose gateway has died; 0: a new one.
@@ -309,7 +309,7 @@ class Schedule(msgspec.Struct, frozen=True, forbid_unknown_fields=True):
             of voters that may vote.
         bounded: clocks keep to rho, so that I6 is promised; else only I5 is.
         new: the records are fresh; the voters gain their votes by N5 (a).
-        old_nodes: nodes of release 0.1.0 among those of this one.
+        old_nodes: nodes of the last release among those of this one.
         runtimes: what hosts have; those that are not named, and all where this is empty, have the usual JDK.
         first_voters: the peers that vote at first; empty: all.
         stamped: the records have that list, and all peers have passed N5. Otherwise the others are new, and

@@ -14,6 +14,7 @@ from tests.simulation import link_watch, progress_watch
 from tests.simulation.clock import MS, SECOND
 from tests.simulation.cluster import Cluster
 from tests.simulation.faults import Faults
+from tests.simulation.releases import require_level_for_new_field
 from tests.simulation.runtimes import USUAL
 from tests.simulation.schedule import RuntimeChange, Schedule, ScheduledRequest
 from tests.simulation.violation import Violation, require
@@ -91,10 +92,11 @@ class Simulation:
         violation = ""
         where = ""
         try:
-            self._run_faults()
-            self._converge()
-            self._finish_voter_change()
-            self._run_quiet_phase()
+            with require_level_for_new_field():
+                self._run_faults()
+                self._converge()
+                self._finish_voter_change()
+                self._run_quiet_phase()
         except AssertionError as error:
             violation = str(error) or "an assertion without words"
             if not isinstance(error, Violation):
@@ -209,12 +211,7 @@ class Simulation:
             and self._quiet_ns >= QUIET_NS
         ):
             cluster.call_at(cluster.now + CONTENTION_AT_NS, self._overload_one_worker)
-        elif (
-            self.schedule.dialogues
-            and not self.schedule.old_nodes
-            and checks.strict
-            and self._quiet_ns >= QUIET_NS
-        ):
+        elif self.schedule.dialogues and checks.strict and self._quiet_ns >= QUIET_NS:
             cluster.call_at(cluster.now + CONTENTION_AT_NS, cluster.dialogues.start_more_than_slots)
         end = cluster.now + self._quiet_ns
         while cluster.now < end:

@@ -61,7 +61,3 @@ class SlowChannels(ChannelNetwork):
         if not bodies and far.open:
             cluster.deliver(cluster.hosts[far.node], far.incarnation, ChannelProgressed(far.channel))
         self._send_next(link, far)
-
-    def _deliver_frame(self, link: Link, far: End, body: bytes) -> None:
-        self._directions[link.other(far)].queue.on_frame_received(decode_frame(body))
-        super()._deliver_frame(link, far, body)

@@ -6,7 +6,6 @@ import pytest
 
 from cluster.core.jobs.worker.executor import Executor
 from cluster.gateway.sharding.transfer_table import TransferTable
-from cluster.wire.frame_queue import FrameQueue
 from tests.simulation import transfer_sweep
 from tests.simulation.slow_channels import INTERRUPTED
 
@@ -21,7 +20,6 @@ def test_each_load_is_served_with_each_fault_in_the_middle_of_transfers():
 @pytest.mark.parametrize(
     ("owner", "method", "result", "seed", "rule"),
     [
-        (FrameQueue, "on_frame_received", None, 0, "W19"),
         (Executor, "_announce_result", (), 4, "W19"),
         (TransferTable, "wait", None, 8, "W20"),
     ],
@@ -29,3 +27,8 @@ def test_each_load_is_served_with_each_fault_in_the_middle_of_transfers():
 def test_the_sweep_finds_a_missing_mechanism(monkeypatch, owner, method, result, seed, rule):
     monkeypatch.setattr(owner, method, lambda *_arguments: result)
     assert transfer_sweep.run_seed(seed).startswith(rule)
+
+
+def test_the_sweep_finds_large_frames_that_are_sent_whole(monkeypatch):
+    monkeypatch.setattr("cluster.wire.frame_queue.LARGE_FRAME_BYTES", float("inf"))
+    assert transfer_sweep.run_seed(0).startswith("W19")

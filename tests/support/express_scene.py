@@ -54,7 +54,7 @@ class ScriptedJob:
 class ExpressScene:
     """Each worker has a core for each slot. The channel of a worker is its id."""
 
-    def __init__(self, workers=1, slots=1, features=FEATURES, **settings):
+    def __init__(self, workers=1, slots=1, **settings):
         self.settings = WorkSettings(**settings)
         self.now = 0.0
         self.jobs = {}
@@ -63,11 +63,9 @@ class ExpressScene:
         self.workers = {}
         self.running = {}
         self.yielded = set()
-        self._features = features
         for node in range(1, workers + 1):
             self.workers[node] = Executor(self.settings, node, durable_state(EPOCH, LEADER))
             self.workers[node].on_capacity_changed(slots, 0.0)
-            self.workers[node].leader_features = frozenset(FEATURES)
             self.running[node] = []
         self.replace_leader()
 
@@ -77,9 +75,9 @@ class ExpressScene:
         for node, worker in self.workers.items():
             worker.on_disconnected(self.now)
             state = worker.prepare_hello()
-            frame = hello(node, slots=state.slots, running=state.running, features=FEATURES)
+            frame = hello(node, slots=state.slots, running=state.running)
             self.perform(None, self.leader.on_hello(node, node, Role.WORKER, frame, self.now))
-        frame = hello(GATEWAY, Role.GATEWAY, features=self._features)
+        frame = hello(GATEWAY, Role.GATEWAY)
         self.perform(None, self.leader.on_hello(GATEWAY_CHANNEL, GATEWAY, Role.GATEWAY, frame, self.now))
 
     def send(self, length_s, verdict=Verdict.OK, tenant="", tests=1, **fields):

@@ -11,12 +11,17 @@ from cluster.core.events import ChannelId, RequestArrived
 from cluster.core.jobs.leader.scheduler import Scheduler
 from cluster.core.record import Record
 from cluster.ids import Boot, Epoch, NodeId, Role
+from cluster.version import LEVEL
+from cluster.wire.features import FEATURES, level_need
 from cluster.wire.jobs import Input, Job, JobResult, Program, Run, Source, Verdict
 from cluster.wire.messages import Assign, DispatchKey, Frame, Hello, Submit
+from cluster.wire.runtimes import NO_OFFER, Offer
 
 GATEWAY = NodeId(9)
 LEADER = NodeId(5)
 GATEWAY_CHANNEL: ChannelId = 90
+LAST_FEATURES = tuple(name for name in FEATURES if name != level_need(LEVEL))
+"""What a node of the last release supports."""
 
 F = TypeVar("F")
 
@@ -52,7 +57,7 @@ def hello(
     running: Iterable[DispatchKey] = (),
     kept: Iterable[DispatchKey] = (),
     draining: bool = False,
-    features: tuple[str, ...] = (),
+    features: tuple[str, ...] = FEATURES,
 ) -> Hello:
     return Hello(
         1,
@@ -69,6 +74,7 @@ def hello(
         tuple(kept),
         draining,
         features=features,
+        offer=Offer(("17",)) if role is not Role.GATEWAY else NO_OFFER,
     )
 
 
@@ -121,4 +127,6 @@ def welcome_gateway(scheduler: Scheduler, now: float = 0.0, boot: int = 1) -> tu
 
 
 BOOT = Boot(1)
+LAST_FEATURES = tuple(name for name in FEATURES if name != level_need(LEVEL))
+"""As a node of the last release lists them."""
 EPOCH = Epoch(1)

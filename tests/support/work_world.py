@@ -37,6 +37,7 @@ from cluster.wire.messages import (
     Frame,
     Hello,
     LossCounted,
+    Offers,
     Ping,
     Placed,
     Pong,
@@ -273,7 +274,7 @@ class WorkWorld:
                     self.client_requests.on_welcome(channel, self.leader, Epoch(frame.epoch), self.now)
                 )
             else:
-                assert isinstance(frame, Result | Refused | LossCounted | Placed | Progressed | Pong)
+                assert isinstance(frame, Result | Refused | LossCounted | Placed | Progressed | Pong | Offers)
                 self._perform_gateway_effects(self.client_requests.on_frame(channel, frame, self.now))
         else:
             worker = self.workers[node]

@@ -312,10 +312,8 @@ class Consensus:
             *self.election.set_voters(voter_set, now),
         )
 
-    def build_leader_view(
-        self, now: float, *, outdated: frozenset[NodeId], with_other_peers: frozenset[NodeId]
-    ) -> LeaderView:
-        """Return what this leader knows for a change of the voters; `LeaderView` explains the arguments."""
+    def build_leader_view(self, now: float, *, with_other_peers: frozenset[NodeId]) -> LeaderView:
+        """Return what this leader knows for a change of the voters; `LeaderView` explains the argument."""
         return LeaderView(
             leader=self._me,
             voters=frozenset(self.voter_set.voters),
@@ -323,7 +321,6 @@ class Consensus:
             peers=frozenset(self.voter_set.peers),
             acknowledging=self.leadership.list_acknowledging(now),
             silent=self.leadership.list_silent_voters(now),
-            outdated=outdated,
             with_other_peers=with_other_peers,
         )
 

@@ -35,8 +35,7 @@ leader does not resign for it."""
 class Priority(enum.IntEnum):
     """How well a peer suits as the leader.
 
-    The lower values are negative, because they replace the epoch by which candidates are ordered: so voters
-    of earlier releases order the candidates in the same way.
+    The lower values are negative, because they replace the epoch by which candidates are ordered.
     """
 
     NORMAL = 0
@@ -47,7 +46,7 @@ class Priority(enum.IntEnum):
 
 @attrs.frozen
 class _FollowerReport:
-    """The priority in a follower's last acknowledgement. One of an earlier release always reports NORMAL."""
+    """The priority in a follower's last acknowledgement."""
 
     priority: int
     received_at: float

@@ -57,7 +57,6 @@ class LeaderView:
         peers: the peers in the leader's `members`.
         acknowledging: the peers whose acknowledgements would give a lease now, and the leader.
         silent: the voters that have acknowledged nothing for long, as they are dead or have lost their disk.
-        outdated: the connected nodes whose release can't follow a change.
         with_other_peers: the live nodes whose `members` has other peers than the leader's.
     """
 
@@ -67,14 +66,13 @@ class LeaderView:
     peers: frozenset[NodeId]
     acknowledging: frozenset[NodeId]
     silent: frozenset[NodeId] = frozenset()
-    outdated: frozenset[NodeId] = frozenset()
     with_other_peers: frozenset[NodeId] = frozenset()
 
 
 def plan_voter_step(view: LeaderView, target: frozenset[NodeId] | None) -> VoterStep:
     """Return the next step towards `target`; with None, towards a confirmed stamp of the present list."""
     if target == view.voters and view.list_state is ListState.UNSTAMPED:
-        return VoterStep(VoterAction.DONE)  # without a stamp, release 0.6.0 can still read the records
+        return VoterStep(VoterAction.DONE)  # nothing changes, so `members` goes on naming the voters
     if target is None:
         target = view.voters
     is_done = target == view.voters and view.list_state is ListState.CONFIRMED
@@ -100,8 +98,6 @@ def _find_refusal(view: LeaderView, target: frozenset[NodeId]) -> str:
             f"the leader's `members` has no peer {format_ids(unknown)}: add it to node.yml on all nodes, "
             "and send them SIGHUP"
         )
-    if view.outdated:
-        return f"release 0.6.0 and earlier can't change voters: update node {format_ids(view.outdated)} first"
     dead = target & view.voters & view.silent
     if len(target - dead) < compute_quorum(len(target)):
         return (

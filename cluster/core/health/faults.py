@@ -1,7 +1,6 @@
 """The faults of a node, and their encoding in node metadata (G8).
 
-A node's own faults travel in the text field `trouble`, as `CAUSE: detail; CAUSE: detail`. Nodes of earlier
-releases relay and show that field, whereas they would drop a new one.
+A node's own faults travel in the text field `trouble`, as `CAUSE: detail; CAUSE: detail`.
 """
 
 from __future__ import annotations

@@ -263,13 +263,11 @@ def has_replacement(observation: Observation, offer: Offer) -> bool:
         metadata = member.metadata
         if metadata is None or member.node == observation.me:
             continue
-        # A leader of release 0.5.0 runs no jobs in place of a worker that has withdrawn its slots (W3).
-        is_old_leader = member.node == observation.leader and metadata.findings is None
         node = nodes[member.node]
         is_usable = node.offered_slots > 0 and not node.causes & (DAMAGE_CAUSES | SLOW_CAUSES)
         has_jdks = releases <= set(map(feature_release, metadata.jdks or (metadata.java,)))
         has_libraries = libraries <= set(metadata.libraries)
-        if is_usable and has_jdks and has_libraries and not is_old_leader:
+        if is_usable and has_jdks and has_libraries:
             return True
     return False
 

@@ -26,7 +26,6 @@ from cluster.core.membership.membership import Membership
 from cluster.core.membership.snapshot import MemberView
 from cluster.core.snapshots import NodeSettings
 from cluster.ids import NodeId, Role, State, Status
-from cluster.wire.features import VOTER_CHANGES
 from cluster.wire.health import Cause
 from cluster.wire.jobs import Refusal, RefusalReason
 
@@ -102,7 +101,6 @@ class HealthMonitor:
         if self._is_withdrawn and self._reporter.has_fault(Cause.SLOW_DISK):
             steps += self._work.hand_back_unstarted(now)
         self._reporter.set_observed_faults(Cause.NO_HEARTBEATS, self._find_silent_voters(now))
-        self._reporter.set_observed_faults(Cause.NO_VOTE, self._find_outdated_voters())
         self._publish_leader_state(now)
         if self._layout is not None:
             self._check_address(now)
@@ -191,15 +189,6 @@ class HealthMonitor:
                 silent[voter] = "the leader gets no datagrams (UDP) from it"
         return silent
 
-    def _find_outdated_voters(self) -> dict[NodeId, str]:
-        """Return this leader's voters whose release stores no list, as they were away when it was stamped."""
-        voter_set = self._consensus.voter_set
-        if voter_set.stamped is None:
-            return {}
-        outdated = sorted(self._work.list_without_feature(VOTER_CHANGES))
-        detail = "its release can't store the list of voters, so it may fail an election: update it"
-        return {node: detail for node in outdated if node in voter_set}
-
     def _publish_leader_state(self, now: float) -> None:
         """Publish this leader's ejected workers (W17), how many own slots it uses (W3), and its load."""
         scheduler = self._work.scheduler
@@ -223,7 +212,8 @@ class HealthMonitor:
             return ""
         hears_leader = self._consensus.follower.leader is not None
         silence = "TCP gets no response" if hears_leader else "its heartbeats (UDP) do not arrive"
-        return f"it is not connected to leader {leader}: {self.channel_error or silence}"
+        reason = self._work.leader_problem or self.channel_error or silence
+        return f"it is not connected to leader {leader}: {reason}"
 
     def _is_connected(self) -> bool:
         """Whether this node can exchange jobs with the leader. Only a gateway also needs heartbeats (W2)."""

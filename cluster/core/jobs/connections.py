@@ -92,11 +92,6 @@ class Connections:
         """Return an open channel to this node, if there is one."""
         return next((channel for channel, peer in self._peers.items() if peer.node == node), None)
 
-    def list_without_feature(self, feature: str) -> frozenset[NodeId]:
-        """Return the connected nodes whose release lacks a feature (V2)."""
-        hellos = self._hellos.values()
-        return frozenset(NodeId(hello.node) for hello in hellos if feature not in hello.features)
-
     def list_inbound(self) -> list[ChannelId]:
         """Return the channels that others dialled."""
         return [channel for channel, peer in self._peers.items() if not peer.dialled]

@@ -9,7 +9,7 @@ import attrs
 from cluster.core.quorum import VoterSet
 from cluster.ids import NodeId, Role
 from cluster.version import PROTOCOL_VERSION
-from cluster.wire.features import FEATURES
+from cluster.wire.features import FEATURES, check_release
 from cluster.wire.messages import DispatchKey, Hello
 from cluster.wire.runtimes import NO_OFFER, Offer
 
@@ -88,6 +88,8 @@ class Handshake:
         if hello.protocol != PROTOCOL_VERSION:
             versions = f"protocol {hello.protocol}, and this node {PROTOCOL_VERSION}"
             return f"it speaks {versions}: update the older one"
+        if problem := check_release(hello.features):
+            return problem
         if hello.cluster != self.cluster:
             return f"it belongs to cluster {hello.cluster}, and this node to {self.cluster}"
         if (hello.node, hello.role) != (peer.node, peer.role):

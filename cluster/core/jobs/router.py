@@ -54,6 +54,7 @@ from cluster.core.jobs.worker.executor import Executor, ExecutorSnapshot
 from cluster.core.quorum import VoterSet
 from cluster.core.shared.timers import find_earliest
 from cluster.ids import Boot, Epoch, NodeId, Role
+from cluster.wire.features import check_release
 from cluster.wire.messages import (
     Assign,
     CancelRun,
@@ -126,7 +127,11 @@ class JobsSnapshot:
 
 
 class JobRouter:
-    """Routes frames between channels and the worker, gateway and leader sides that this node has."""
+    """Routes frames between channels and the worker, gateway and leader sides that this node has.
+
+    Attributes:
+        leader_problem: why this node has refused the leader that it follows (V2); empty if it has not.
+    """
 
     def __init__(
         self,
@@ -152,6 +157,7 @@ class JobRouter:
         self._lease_gate = LeaseGate(handshake, durable_state, settings, self._connections)
         self._leader_boot = Boot(0)
         self._is_welcomed = False
+        self.leader_problem = ""
 
     @property
     def scheduler(self) -> Scheduler | None:
@@ -187,16 +193,13 @@ class JobRouter:
         if self.scheduler is not None:
             self.scheduler.set_only_voter(is_only_voter=len(voter_set.voters) == 1)
 
-    def list_without_feature(self, feature: str) -> frozenset[NodeId]:
-        """Return the nodes that are connected to this leader, and whose release lacks a feature (V2)."""
-        return self._connections.list_without_feature(feature)
-
     def on_leader_lost(self, now: float) -> Steps:
         """Handle a lost leader: a worker keeps its jobs, results and channel (W2), clients wait (W11)."""
         return self.client_requests.on_disconnected(now) if self.client_requests is not None else ()
 
     def _on_disconnected(self, now: float) -> Steps:
         self._is_welcomed = False
+        self.leader_problem = ""
         steps: Steps = ()
         if self.executor is not None:
             steps = self.executor.on_disconnected(now)
@@ -244,7 +247,7 @@ class JobRouter:
                 self._lease_gate.on_frame(event, now, may_act=may_act), now, may_act=may_act
             )
         peer = self._connections.get_peer(event.channel)
-        if peer is None:
+        if peer is None or (peer.dialled and self.leader_problem):
             return ()
         if peer.dialled:
             steps = self._on_leader_frame(event.channel, peer.node, event.frame, now)
@@ -288,10 +291,14 @@ class JobRouter:
         target = self._connections.target
         if target is None or frame.epoch != target.epoch or channel != self._connections.dialled:
             return ()
-        self._is_welcomed = True
         leader, epoch = target
+        if problem := check_release(frame.features):
+            # The release of a running leader can't change, so `follow` makes the next attempt.
+            self.leader_problem = problem
+            log = Log(Level.SUMMARY, f"{self._me}: refusing leader {leader}: {problem}")
+            return (log, *self._connections.stop_dialling(problem))
+        self._is_welcomed = True
         if self.executor is not None:
-            self.executor.leader_features = frozenset(frame.features)
             return self.executor.on_welcome(channel, epoch, now)
         assert self.client_requests is not None
         return self.client_requests.on_welcome(channel, leader, epoch, now, frozenset(frame.features))

@@ -42,8 +42,7 @@ class LinkSnapshot:
 class LinkProber:
     """Has a meter for each peer that replies to this node.
 
-    Its requests are the probes of N5, which peers of all releases reply to. Their nonces are negative, so
-    that no reply counts for that rule.
+    Its requests are the probes of N5. Their nonces are negative, so that no reply counts for that rule.
 
     Args:
         doubtful_s: a longer round trip is measured more often.

@@ -18,7 +18,6 @@ from cluster.core.health.reporter import HealthReporter
 from cluster.core.membership.membership import Membership
 from cluster.core.snapshots import NodeSettings
 from cluster.ids import NodeId, Status
-from cluster.wire.features import LINK_CHECKS
 from cluster.wire.health import Cause
 from cluster.wire.messages import Frame, Ping, Pong, Welcome
 
@@ -59,15 +58,10 @@ class _LinkCheck:
 
 @attrs.frozen
 class _LeaderChannel:
-    """The channel on which a leader has welcomed this gateway.
-
-    Attributes:
-        survives_checks: false for a leader of an earlier release, which closes it when a check connects.
-    """
+    """The channel on which a leader has welcomed this gateway."""
 
     channel: ChannelId
     leader: NodeId
-    survives_checks: bool
 
 
 class LinkMonitor:
@@ -102,7 +96,7 @@ class LinkMonitor:
         if not isinstance(frame, Welcome | Pong):
             return ()
         if isinstance(frame, Welcome):
-            self._channel = _LeaderChannel(channel, peer, LINK_CHECKS in frame.features)
+            self._channel = _LeaderChannel(channel, peer)
         self._responded_at = now
         self.on_tls_handshake(peer)
         self.on_datagram(peer)
@@ -155,7 +149,7 @@ class LinkMonitor:
 
     def _start_check(self, now: float, *, is_leader_responsive: bool) -> list[Effect]:
         peers = {peer for peer in self._peers if self._membership.status(peer) in LIVE}
-        if self._channel is not None and (is_leader_responsive or not self._channel.survives_checks):
+        if self._channel is not None and is_leader_responsive:
             peers.discard(self._channel.leader)
         self._next_routine_check_at = now + ROUTINE_CHECKS * self._check_s
         self._check = _LinkCheck(

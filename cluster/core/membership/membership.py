@@ -149,7 +149,7 @@ class Membership:
             return self._on_gossip(sender, boot, message, now)
         steps = self.on_direct_contact(sender, boot, now)
         if isinstance(message, FactsDelta):
-            return steps + self.merge_metadata(message.facts, now)
+            return steps + self.merge_metadata(message.facts)
         return steps + self._on_metadata_request(sender, message, now)
 
     def on_direct_contact(self, node: NodeId, boot: Boot, now: float) -> Steps:
@@ -434,18 +434,14 @@ class Membership:
             self._next_round_at = min(self._next_round_at, earliest)
         return ()
 
-    def merge_metadata(self, received: Iterable[NodeMetadata], now: float) -> Steps:
+    def merge_metadata(self, received: Iterable[NodeMetadata]) -> Steps:
         """Keep the newer metadata of other members, from a datagram or a channel's reply (G5)."""
-        steps: list[Step] = []
         for metadata in received:
             node = NodeId(metadata.node)
             is_of_member = node in self._table.members and 0 < metadata.boot <= BOOT_MAX
             if not (is_of_member and self._metadata.accept(metadata)):
                 self._counters["facts_ignored"] += 1
-            elif self._metadata.lacks(node, metadata.boot, metadata.version):
-                # An earlier release has dropped fields, and may get the request of each further round too.
-                steps += self._request_metadata(node, [node], now)
-        return tuple(steps)
+        return ()
 
     def metadata_newer_than(self, known: Iterable[MetadataVersion]) -> tuple[NodeMetadata, ...]:
         """Respond to a channel's `FactsRequest`: nodes that it does not list are unknown to its sender."""

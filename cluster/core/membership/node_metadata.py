@@ -96,13 +96,6 @@ class MetadataStore:
         node = NodeId(metadata.node)
         if not self.lacks(node, metadata.boot, metadata.version):
             return False
-        held = self._others.get(node)
-        if held and held.boot == metadata.boot and held.findings is not None and metadata.findings is None:
-            # An earlier release has relayed it, without the fields that it does not know. The lower version
-            # makes this node go on asking for a whole copy.
-            metadata = msgspec.structs.replace(
-                metadata, version=metadata.version - 1, leader_slots=held.leader_slots, findings=held.findings
-            )
         self._others[node] = trim(metadata)
         return True
 

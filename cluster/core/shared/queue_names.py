@@ -1,6 +1,6 @@
 """Names a tenant's queues at the leader (T8).
 
-A job's frame has the name in the place of its tenant, so an old leader keeps the queues apart too.
+A job's frame has the name in the place of its tenant.
 """
 
 from __future__ import annotations

@@ -1,6 +1,6 @@
-"""Signatures of callbacks: those of Standard Webhooks, and the header of earlier releases.
+"""Signatures of callbacks: those of Standard Webhooks, and the header `X-Javacluster-Signature`.
 
-Receivers of the earlier header know the gateway's key. So a tenant's key also depends on the hash of its
+Receivers of the latter know the gateway's key. So a tenant's key also depends on the hash of its
 token, which they do not know. Replacing a token thereby rotates the key: both sign while both are valid.
 """
 

@@ -3,9 +3,9 @@
 from __future__ import annotations
 
 import re
-from collections.abc import Iterable, Sequence
+from collections.abc import Sequence
 
-from cluster.wire.runtimes import VersionNumbers, feature_release, parse_version
+from cluster.wire.runtimes import VersionNumbers, parse_version
 
 _SELECTOR = re.compile(
     r"(\^|~|>=|<=|>|<|=|v)?\s*([0-9]{1,9}(?:\.(?:[0-9]{1,9}|[xX*])){0,9}|[*xX])(?:[-+].*)?"
@@ -66,15 +66,6 @@ def _is_in(numbers: VersionNumbers, selector: str) -> bool:
 def is_any(selector: str) -> bool:
     """Whether a selector names no version, so that the JDK is that for programs that ask for none."""
     return selector.strip() in {"*", "x", "X"}
-
-
-def release_to_ask(version: str, versions: Iterable[str]) -> int:
-    """Return the feature release by which a program asks for a version; 0 if there is no other one.
-
-    A program that asks for none also runs on nodes of release 0.1.0, which don't tell their JDKs apart.
-    """
-    others = {feature_release(other) for other in versions}
-    return feature_release(version) if len(others) > 1 else 0
 
 
 def _meets(numbers: VersionNumbers, sign: str, fixed: VersionNumbers) -> bool:

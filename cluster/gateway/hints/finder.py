@@ -23,7 +23,7 @@ View = Callable[[], ClusterView] | None
 """Returns the cluster's state, for the remedy in a hint; None for responses without compiler output."""
 
 IN_HINT = frozenset({hints.NEWER_JAVA, hints.RELEASE_TOO_LOW, hints.NULL_CONSOLE})
-"""Codes for the field `hint`. Add none: the `grade` of release 0.3.0 takes any `hint` for a wrong JDK."""
+"""Codes for the field `hint`. Clients rely on this documented list: new codes go only into `hints`."""
 IN_LIBRARY_HINT = frozenset({hints.LIBRARY_LACKS, hints.JUNIT_LACKS})
 
 _NULL_CONSOLE = 'java.lang.NullPointerException: Cannot invoke "java.io.Console.'
@@ -50,7 +50,7 @@ def find_hints(outcome: JobResult, view: View) -> tuple[Hint, ...]:
 
 def add_remedies(found: Iterable[Hint], view: View) -> tuple[Hint, ...]:
     """Return the hints with `remedy`, and with the parameter `java` if the cluster has a suitable JDK."""
-    offered = (_limit_display(_offer_jdk(hint, view), view) for hint in found)
+    offered = (_offer_jdk(hint, view) for hint in found)
     return tuple(msgspec.structs.replace(hint, remedy=_format_remedy(hint)) for hint in offered)
 
 
@@ -78,20 +78,12 @@ def _offer_jdk(hint: Hint, view: View) -> Hint:
     return msgspec.structs.replace(hint, parameters={**hint.parameters, "java": min(suitable)})
 
 
-def _limit_display(hint: Hint, view: View) -> Hint:
-    if "display" not in hint.parameters or view is None or view().display:
-        return hint
-    return msgspec.structs.replace(hint, parameters={**hint.parameters, "display": Display.NONE.value})
-
-
 def _format_display_remedy(hint: Hint) -> str:
     match hint.parameters:
         case {"display": Display.WINDOWS}:
             return "Set `display` to `windows`. With `tests`, only `console` is possible, for `JOptionPane`."
         case {"display": Display.CONSOLE}:
             return "For `JOptionPane`, set `display` to `console`. `tests` and `trace` allow no windows."
-        case {"display": Display.NONE}:
-            return "This cluster has no display: ask its operator to update its nodes."
         case {"cause": "fonts"}:
             return "Ask the cluster's operator to install fonts: `javacluster doctor` names the packages."
         case {"cause": _}:

@@ -97,11 +97,6 @@ class DrainRoutes:
             text = f"node {node.id} has no HTTP port: give it one in its node.yml, or stop it instead"
             raise HttpProblem(HTTPStatus.CONFLICT, text)
         reply = await self._peers.forward(node, method, target, authorization)
-        if reply.status == HTTPStatus.NOT_FOUND:
-            text = (
-                f"node {node.id} runs release 0.5.0 or an earlier one, which can't drain: update or stop it"
-            )
-            raise HttpProblem(HTTPStatus.CONFLICT, text)
         return attrs.evolve(reply, content_type=JSON) if reply.status == HTTPStatus.OK else reply
 
     def _describe(self) -> DrainState:

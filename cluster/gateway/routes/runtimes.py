@@ -33,7 +33,7 @@ def runtimes_of(view: ClusterView, settings: GatewaySettings, default: Limits, m
         uses=True,
         live_results=True,
         trace=True,
-        display=view.display,
+        display=True,
         limits=LimitsInfo(**msgspec.structs.asdict(default)),
         request=RequestLimits(
             settings.request_bytes,

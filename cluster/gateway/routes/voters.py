@@ -72,9 +72,6 @@ class VoterRoutes:
             text = f"leader {leader.id} has no HTTP port: give it one in `members`"
             raise HttpProblem(HTTPStatus.CONFLICT, text)
         reply = await self._peers.forward(leader, "PUT", target, authorization)
-        if reply.status == HTTPStatus.NOT_FOUND:
-            text = f"release 0.6.0 and earlier can't change voters: update node {leader.id} first"
-            raise HttpProblem(HTTPStatus.CONFLICT, text)
         return attrs.evolve(reply, content_type=JSON) if reply.status == HTTPStatus.OK else reply
 
 

@@ -116,8 +116,6 @@ class ShardingSubmitter:
         self._share_jvm = share_jvm
         self.has_quantum = has_quantum
         """Whether `work.quantum_s` lets short jobs pass long ones."""
-        self.has_mixed_releases: Callable[[], bool] = lambda: False
-        """An old worker would run a large shard to its end, however slow its tests are."""
         self.core = core
         self.clock = clock
         self.contents = contents
@@ -186,11 +184,10 @@ class ShardingSubmitter:
 
     def _split(self, program: Program, options: SubmitOptions) -> Deferred[list[_Shard]]:
         plan = self._choose_plan(program, options)
-        can_return = not self.has_mixed_releases()
-        if can_return and self._share_jvm and allows_sharing(program):
+        if self._share_jvm and allows_sharing(program):
             shared = msgspec.structs.replace(program, sharing=Sharing.ON)
             work = partial(_make_fewest_shards, shared, plan, self.very_long_s)
-        elif can_return and plan.is_busy:
+        elif plan.is_busy:
             work = partial(_make_fewest_shards, program, plan, self.very_long_s)
         else:
             work = partial(_make_shards, program, plan.shards)

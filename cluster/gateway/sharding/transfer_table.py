@@ -13,7 +13,7 @@ from twisted.internet.interfaces import IDelayedCall, IReactorTime
 
 RECHECK_S = 5.0
 """Seconds after which a waiting job is sent again, still without the uploads. Another worker may have them by
-then, and the report of their arrival may be lost, or omitted by an earlier release."""
+then, and the report of their arrival may be lost."""
 
 ARRIVALS_MAX = 4096
 """Arrivals that are remembered, to recognize a request for uploads that has crossed one."""

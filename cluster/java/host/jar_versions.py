@@ -19,7 +19,7 @@ _IN_NAME = re.compile(rf"-({_VERSION})\.jar$", re.ASCII)
 def read_version(jar: Path) -> str:
     """Return the version that the jar or one of its file names states, or an empty string.
 
-    `Bundle-Version` does not count: in Debian's jars it is often that of an earlier release.
+    `Bundle-Version` does not count: in Debian's jars it is often out of date.
 
     Raises:
         OSError: the jar can't be read.

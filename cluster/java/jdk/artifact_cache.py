@@ -43,8 +43,7 @@ JUNIT_LOCK = "junit-lock"
 """The lock of JUnit's archives and linked jars. Other nodes can start while one makes these."""
 _CHECKSUM = ".sha256"
 _FORMAT = 2
-"""Part of each digest, so that no artifact has the name of one that an earlier release left without a
-checksum."""
+"""Part of each digest, so that no artifact in another format has the same name."""
 _NAME = re.compile(r"(?P<kind>[a-z]+)-[0-9a-f]{16}(?P<suffix>(\.[a-z]+)?)")
 _OTHERS_WRITE = stat.S_IWGRP | stat.S_IWOTH
 

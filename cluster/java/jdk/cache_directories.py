@@ -47,7 +47,7 @@ ENTRY_BYTES = 256 * MIB
 
 _ENTRY = "entry"
 _PREPARED = "prepared"
-"""Earlier releases use `SHARED` itself, and remove the artifacts of other releases from it."""
+"""Keeps the user's cache apart from `SHARED` itself, where a node removes all artifacts but its own."""
 
 
 class CacheDirectories:

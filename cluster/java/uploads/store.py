@@ -30,7 +30,7 @@ _UNFINISHED = ".new"
 def scoped_key(sha256: str, tenant: str) -> str:
     """Return the key of a tenant's own copy of a file: a hit must not show what another has sent (C5).
 
-    Jobs whose tenant is unknown use the plain hash, as earlier releases do.
+    Jobs without a tenant use the plain hash.
     """
     return hashlib.sha256(f"{tenant}\n{sha256}".encode()).hexdigest() if tenant else sha256
 

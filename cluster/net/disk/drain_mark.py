@@ -1,7 +1,4 @@
-"""The file that says that an operator has drained this node, so that it stays drained after a restart.
-
-It is a file of its own, which earlier releases ignore: they refuse a record with an unknown field.
-"""
+"""The file that says that an operator has drained this node, so that it stays drained after a restart."""
 
 from __future__ import annotations
 

@@ -205,7 +205,6 @@ class Channel(Protocol):
                 if not self.has_received:
                     self.has_received = True
                     self._clear_abort_timer()
-                self._queue.on_frame_received(frame)
                 owner.on_frame(self, frame)
         except RemoteProtocolError as error:
             self.abort(str(error), error.reason)

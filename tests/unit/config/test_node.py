@@ -24,7 +24,7 @@ def test_voters_are_the_peers_in_order() -> None:
     assert parse_node().me.role is Role.PEER
 
 
-def test_a_file_of_the_first_release_opens_with_unknown_limits() -> None:
+def test_a_file_with_unknown_limits_opens_with_warnings() -> None:
     """That release ignored them, so an update must not keep such a node from its start."""
     text = yaml.safe_dump(node_document(limits={"wall_s": 7, "wal_s": 5, "note": "x"}))
     assert (parse(text).limits.wall_s, parse(text).limits_max.wall_s) == (7, 7)

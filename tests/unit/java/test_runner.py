@@ -269,7 +269,6 @@ def test_what_is_kept_of_where_a_program_starts_is_bounded() -> None:
     ("first", "second", "hits"), [("ann", "ann", 1), ("ann", "bob", 0), ("ann", "", 0), ("", "", 0)]
 )
 def test_c5_only_jobs_of_one_known_tenant_share_classes(work, first, second, hits) -> None:
-    """A gateway or leader of an earlier release does not pass the tenant on."""
     for number, tenant in enumerate((first, second)):
         work.java.run(Job(f"{number:032x}", 1, Program((Source("", "class A {}"),)), tenant=tenant), 60.0)
     assert work.java._generations.current.own.classes.hits == hits

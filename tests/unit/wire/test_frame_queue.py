@@ -8,9 +8,8 @@ import pytest
 
 from cluster.limits import LARGE_FRAME_BYTES
 from cluster.wire.codec import decode_frame, encode_frame
-from cluster.wire.features import FEATURES
 from cluster.wire.frame_queue import CHUNK_BYTES, FrameQueue, list_jobs
-from cluster.wire.framing import FrameDecoder, encode_length_prefix
+from cluster.wire.framing import FrameDecoder
 from cluster.wire.messages import CancelRun, Feed, Fenced, Hello, Ping, Pong, Welcome
 from tests.support.messages import FRAMES
 
@@ -19,9 +18,8 @@ def build_large(job, number=0):
     return Feed(1, job, number, data=bytes(LARGE_FRAME_BYTES))
 
 
-def fill_queue(*frames, features=FEATURES):
+def fill_queue(*frames):
     queue = FrameQueue()
-    queue.on_frame_received(Welcome(1, features))
     for frame in frames:
         queue.push(frame, encode_frame(frame))
     return queue
@@ -48,12 +46,6 @@ def test_frame_waits_for_its_own_large_frame_and_no_later_one():
     cancel = CancelRun(1, ("a",))
     queue = fill_queue(build_large("a"), Ping(-1), build_large("b"), cancel)
     assert decode(drain(queue)) == [build_large("a"), Ping(-1), cancel, build_large("b")]
-
-
-def test_peer_without_the_feature_gets_whole_frames_in_order():
-    frames = (build_large("a"), Ping(0))
-    expected = b"".join(encode_length_prefix(body) + body for body in map(encode_frame, frames))
-    assert drain(fill_queue(*frames, features=())) == expected
 
 
 def test_large_frame_gets_half_of_a_channel_that_small_ones_flood():

@@ -1,4 +1,4 @@
-"""This release and earlier ones read each other ("Old and new nodes" in docs/internals/protocol.md)."""
+"""This release and the last one read each other ("Old and new nodes" in docs/internals/protocol.md)."""
 
 from __future__ import annotations
 
@@ -13,35 +13,12 @@ import pytest
 from msgspec.structs import replace
 
 from cluster.wire import codec
-from cluster.wire.features import FEATURES, list_needs
-from cluster.wire.jobs import Options
-from cluster.wire.messages import Feed, IdInUse, Offers, Prolonged, Resume, RunClassified, RunEnded
-from tests.support.messages import DATAGRAMS, FRAMES, JOB
-from tests.support.releases import RELEASES, source_of
-
-RECORDED = json.loads((Path(__file__).parent / "recorded" / "release-0.1.0.json").read_text())
-"""One of each message and of each value of its enumerations: its bytes in release 0.1.0, and its fields."""
-
-RECENT_KINDS = (RunEnded, RunClassified, Prolonged, Resume)
-NEW_KINDS = {
-    "0.1.0": (Feed, Offers, *RECENT_KINDS),
-    "0.2.1": (Feed, *RECENT_KINDS),
-    "0.8.0": (RunClassified, Prolonged, Resume),
-    "0.9.0": (Resume,),
-}
-"""Messages that came after a release; each is sent only to a node that told the feature (V3)."""
-
-KNOWN_DATAGRAMS = [message for message in DATAGRAMS if not isinstance(message, IdInUse)]
-"""`IdInUse` goes only to a refused duplicate of any release. Releases up to 0.5.0 drop it (G9)."""
-
-WRITES = """
-import msgspec
-from cluster.wire import codec
+from cluster.wire.features import FEATURES, check_release
 from tests.support.messages import DATAGRAMS, FRAMES
-for kind, messages in (("datagram", DATAGRAMS), ("frame", FRAMES)):
-    for message in messages:
-        print(kind, getattr(codec, f"encode_{kind}")(message).hex(), msgspec.json.encode(message).decode())
-"""
+from tests.support.releases import LAST, RELEASES, source_of
+
+RECORDED = json.loads((Path(__file__).parent / "recorded" / f"release-{LAST}.json").read_text())
+"""One of each message of the last release, some with several verdicts or states: its bytes and its fields."""
 
 READS = """
 import json, sys
@@ -75,14 +52,14 @@ def fields_of(message: object) -> Any:
         for number, row in enumerate(RECORDED[kind])
     ],
 )
-def test_a_message_of_the_first_release_is_read(decode: Any, row: dict[str, Any]) -> None:
+def test_a_message_of_the_last_release_is_read(decode: Any, row: dict[str, Any]) -> None:
     assert known(fields_of(decode(bytes.fromhex(row["bytes"]))), row["fields"]) == row["fields"]
 
 
-def run_in_release(version: str, script: str, stdin: str = "") -> list[str]:
-    source = source_of(RELEASES[version])
+def read_in_last_release(stdin: str) -> list[str]:
+    source = source_of(RELEASES[LAST])
     done = subprocess.run(
-        [sys.executable, "-c", script],
+        [sys.executable, "-c", READS],
         input=stdin,
         cwd=source,
         env={"PYTHONPATH": str(source)},
@@ -94,34 +71,17 @@ def run_in_release(version: str, script: str, stdin: str = "") -> list[str]:
     return done.stdout.splitlines()
 
 
-@pytest.mark.exhaustive
-@pytest.mark.parametrize("version", RELEASES)
-def test_this_release_reads_each_message_of_an_earlier_one(version: str) -> None:
-    lines = run_in_release(version, WRITES)
-    assert lines
-    for line in lines:
-        kind, data, text = line.split(" ", 2)
-        decode = codec.decode_datagram if kind == "datagram" else codec.decode_frame
-        theirs = json.loads(text)
-        assert known(fields_of(decode(bytes.fromhex(data))), theirs) == theirs
+def test_the_last_release_reads_each_message_of_this_one() -> None:
+    """A kind of message that is new in this release must be left out here, and never be sent to it (V3)."""
+    frames = [replace(frame, features=FEATURES) if hasattr(frame, "features") else frame for frame in FRAMES]
+    lines = [f"datagram {codec.encode_datagram(message).hex()}" for message in DATAGRAMS]
+    lines += [f"frame {codec.encode_frame(frame).hex()}" for frame in frames]
+    read = [json.loads(line) for line in read_in_last_release("\n".join(lines))]
+    sent = [*DATAGRAMS, *frames]
+    assert read == [known(fields_of(message), theirs) for message, theirs in zip(sent, read, strict=True)]
 
 
-@pytest.mark.parametrize("version", RELEASES)
-def test_an_earlier_release_reads_each_message_of_this_one(version: str) -> None:
-    """Some messages have all fields set that were added since then; new kinds are never sent to it."""
-    options = Options(True, 21, ("junit5",), 17, True, ("all",), True, 1 << 20)
-    program = replace(JOB.program, options=options)
-    new = replace(JOB, program=program, needs=list_needs(program))
-    frames = [replace(frame, job=new) if hasattr(frame, "job") else frame for frame in FRAMES[:6]]
-    frames = [replace(frame, features=FEATURES) if hasattr(frame, "features") else frame for frame in frames]
-    known_kinds = [frame for frame in FRAMES if not isinstance(frame, NEW_KINDS.get(version, RECENT_KINDS))]
-    messages = [*KNOWN_DATAGRAMS, *known_kinds, *(frame for frame in frames if frame not in FRAMES)]
-    assert len(messages) > len(KNOWN_DATAGRAMS) + len(known_kinds)
-    lines = [
-        f"datagram {codec.encode_datagram(message).hex()}"
-        if message in DATAGRAMS
-        else f"frame {codec.encode_frame(message).hex()}"
-        for message in messages
-    ]
-    read = [json.loads(line) for line in run_in_release(version, READS, "\n".join(lines))]
-    assert read == [known(fields_of(message), theirs) for message, theirs in zip(messages, read, strict=True)]
+def test_the_last_release_is_accepted_and_finds_each_feature_that_it_looks_for() -> None:
+    theirs = next(row["fields"]["features"] for row in RECORDED["frames"] if row["kind"] == "Hello")
+    assert check_release(theirs) == ""
+    assert set(theirs) <= set(FEATURES)

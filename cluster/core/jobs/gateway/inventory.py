@@ -31,8 +31,6 @@ class Inventory:
     def __init__(self, default_java: int = 0) -> None:
         """Start without offers; `default_java` is the release of the JDK for programs that ask for none."""
         self.default_java = default_java
-        self.has_display = False
-        """Whether any job can have `display`, by the latest report that listed offers (D12)."""
         self._known_until = -inf
         self._expires_at: dict[Offer, float] = {}
         self._capabilities: dict[Offer, frozenset[str]] = {}
@@ -52,8 +50,6 @@ class Inventory:
         """Record the offers that the present leader reports; those that it leaves out count for a while."""
         self.on_leader_lost(now)
         self._known_until = inf
-        if offers:
-            self.has_display = _has_display_for_all(offers)
         self._expires_at = self._expires_at | dict.fromkeys(offers, inf)
         self._rebuild_indexes()
 
@@ -79,7 +75,7 @@ class Inventory:
         return min(expiries, default=None)
 
     def _rebuild_indexes(self) -> None:
-        self._capabilities = {offer: collect_capabilities((), "", offer) for offer in self._expires_at}
+        self._capabilities = {offer: collect_capabilities((), offer) for offer in self._expires_at}
         self._detector = LibraryDetector(library for offer in self._expires_at for library in offer.libraries)
 
     # --- programs ----------------------------------------------------------------------------------
@@ -182,16 +178,6 @@ class Inventory:
             )
             found.add((asked if options.java else own, digests))
         return sorted(found)
-
-
-def _has_display_for_all(offers: Collection[Offer]) -> bool:
-    """Return whether, for each offer, a worker with `display` has all its JDKs and libraries.
-
-    Clients add the option by themselves, which must not leave a job without a worker.
-    """
-    with_display = [collect_capabilities((), "", offer) for offer in offers if offer.display]
-    without_display = [collect_capabilities((), "", offer) for offer in offers if not offer.display]
-    return all(any(new.issuperset(old) for new in with_display) for old in without_display)
 
 
 def _choose_libraries(asked: Iterable[str], packages: Iterable[frozenset[str]]) -> set[str]:

@@ -14,13 +14,12 @@ from cluster.core.jobs.gateway.pending_job_table import PendingJobTable
 from cluster.core.shared.fair_queue import FairQueue, Kind
 from cluster.core.shared.flow_control import LARGE, SendWindow, is_large, mark_if_large
 from cluster.core.shared.timers import Timers
-from cluster.wire.features import RUNTIMES
 from cluster.wire.jobs import Refusal, RefusalReason
 from cluster.wire.messages import Frame, Withdraw
 from cluster.wire.runtimes import is_runtime_need
 
 _NEEDS_OFFERS = "?"
-"""The last entry in the kind of a job that awaits the offers. No feature has this name."""
+"""The last entry in the kind of a job that awaits the offers. No leader lists it, so the job is not sent."""
 
 
 class JobSender:
@@ -29,7 +28,6 @@ class JobSender:
     Invariants: every job that is not SENT has a send timeout, and is in the queue while there is a channel.
 
     Attributes:
-        leader_features: the features of the last leader's release.
         no_leader_reason: the reason and message with which a job is refused if no leader appears (W11).
     """
 
@@ -44,7 +42,7 @@ class JobSender:
         self._queue = FairQueue()
         self._large_job_moved_at = -inf
         self._cancellations = Cancellations()
-        self.leader_features: frozenset[str] = frozenset()
+        self._leader_features: frozenset[str] = frozenset()
         self.no_leader_reason = (RefusalReason.NO_LEADER, "no leader is known")
 
     # --- the channel -------------------------------------------------------------------------------
@@ -57,7 +55,7 @@ class JobSender:
     def on_connected(self, channel: ChannelId, features: frozenset[str], now: float) -> None:
         """Queue all jobs for a new leader, the oldest first."""
         self._channel = channel
-        self.leader_features = features
+        self._leader_features = features
         self._window = SendWindow(self._settings.window_bytes)
         for pending in self._table.jobs.values():
             pending.offered_at = now
@@ -143,8 +141,7 @@ class JobSender:
         kind = _classify(pending)
         if self._leader_supports(kind):
             return refusals.refuse_slow_leader()
-        missing = tuple(need for need in kind if need != _NEEDS_OFFERS and need not in self.leader_features)
-        return refusals.refuse_old_leader(missing) if missing else refusals.refuse_no_worker()
+        return refusals.refuse_no_worker() if _NEEDS_OFFERS in kind else refusals.refuse_leader_release()
 
     def _enqueue(self, pending: PendingJob) -> None:
         if self.is_connected:
@@ -165,11 +162,7 @@ class JobSender:
 
     def _leader_supports(self, kind: Kind) -> bool:
         """Whether jobs of this kind can be sent: a leader drops the fields that its release does not know."""
-        if _NEEDS_OFFERS not in kind:
-            return self.leader_features.issuperset(kind)
-        # Under a leader that never reports offers, waiting for them would be in vain.
-        reports_offers = RUNTIMES in self.leader_features
-        return not reports_offers and self.leader_features.issuperset(kind[:-1])
+        return self._leader_features.issuperset(kind)
 
     # --- cancellations -----------------------------------------------------------------------------
 

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Collection, Sequence
 
-from cluster.wire.jobs import Features, Options, Refusal, RefusalReason
+from cluster.wire.jobs import Options, Refusal, RefusalReason
 from cluster.wire.runtimes import Offer, feature_release
 
 RETRY_LEADER_S = 1.0
@@ -45,9 +45,9 @@ def refuse_no_leader(cause: tuple[RefusalReason, str], waited_s: float) -> Refus
     return Refusal(reason, f"waited {waited_s:g} s for a leader: {text}", RETRY_LEADER_S)
 
 
-def refuse_old_leader(needs: Features) -> Refusal:
-    """Refuse because the leader's release lacks features that the job needs, and no other leader came."""
-    text = f"the leader's release does not support {', '.join(needs)}: update that node, or leave this out"
+def refuse_leader_release() -> Refusal:
+    """Refuse because the job needs a higher level than the leader's, and no other leader came (V3)."""
+    text = "the leader's release does not support this request: finish the update of the cluster"
     return Refusal(RefusalReason.NO_WORKER, text, RETRY_UNAVAILABLE_S)
 
 

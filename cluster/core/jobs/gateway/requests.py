@@ -38,10 +38,9 @@ from cluster.core.shared.sizes import program_bytes
 from cluster.core.shared.timers import Timers, find_earliest
 from cluster.ids import NO_EPOCH, Epoch, NodeId
 from cluster.limits import SHARE_MAX, TENANT_MAX
-from cluster.wire.features import DISPLAY, INTERACTIVE, list_needs
+from cluster.wire.features import INTERACTIVE, list_needs
 from cluster.wire.jobs import (
     ANONYMOUS,
-    Features,
     Job,
     JobResult,
     Program,
@@ -80,7 +79,6 @@ class RequestsSnapshot:
         offers: the distinct sets of JDKs and libraries that workers have, as far as they are known.
         default_java: feature release of the JDK for programs that ask for none; 0: each worker's own.
         dialogues: interactive jobs now; restarts: those announced to their clients so far (D4).
-        display: any job can have this feature (D12).
     """
 
     requests: int
@@ -99,7 +97,6 @@ class RequestsSnapshot:
     default_java: int = 0
     dialogues: int = 0
     restarts: int = 0
-    display: bool = False
 
 
 @attrs.define
@@ -245,7 +242,7 @@ class ClientRequests:
             gateway=self._me,
             program=program,
             progress=event.progress or event.interactive,
-            needs=self._list_needs(program, interactive=event.interactive),
+            needs=list_needs(program, interactive=event.interactive),
             interactive=event.interactive,
             tenant=_get_cache_owner(event),
             worker=event.worker,
@@ -276,9 +273,6 @@ class ClientRequests:
     def _create_interactive_job(
         self, event: RequestArrived, program: Program, key: CacheKey | None, now: float
     ) -> Effects:
-        if self._sender.is_connected and INTERACTIVE not in self._sender.leader_features:
-            # Terminals and the page ask for every program, and then fall back: waiting would delay each run.
-            return self._refuse(event, refusals.refuse_old_leader((INTERACTIVE,)))
         if refusal := self._dialogues.check_capacity(event):
             return self._refuse(event, refusal)
         self._dialogues.open(event, now)
@@ -303,10 +297,6 @@ class ClientRequests:
         """Return the cache key of a program whose JDK and libraries are filled in."""
         runtimes = self._inventory.list_runtimes(program.options) or self.java
         return cache_key(program, (runtimes, INTERACTIVE) if interactive else runtimes, owner)
-
-    def _list_needs(self, program: Program, *, interactive: bool) -> Features:
-        needs = list_needs(program, self._inventory.default_java)
-        return (*needs, INTERACTIVE) if interactive else needs
 
     def _request_timeout_s(self, program: Program) -> float:
         return request_timeout_s(program, self._settings.deadline_s)
@@ -482,7 +472,7 @@ class ClientRequests:
         if isinstance(program, Refusal):
             return self._respond(pending, program)
         interactive = pending.job.interactive
-        needs = self._list_needs(program, interactive=interactive)
+        needs = list_needs(program, interactive=interactive)
         pending.job = msgspec.structs.replace(pending.job, program=program, needs=needs)
         if pending.cache_key is not None:
             key = self._compute_cache_key(program, pending.job.tenant, interactive=interactive)
@@ -501,7 +491,7 @@ class ClientRequests:
             self._timers.set(timer_keys.OfferExpiry(), expiry)
 
     def _send_feed(self, feed: Feed) -> Effects:
-        """Send input only to a leader that was sent its job: an older release can't decode the frame (V3)."""
+        """Send input only to a leader that was sent its job."""
         if self._table.jobs[feed.job].state is not PendingJobState.SENT:
             return ()
         return (self._sender.send_frame(msgspec.structs.replace(feed, epoch=self._epoch)),)
@@ -592,7 +582,6 @@ class ClientRequests:
 
     def snapshot(self) -> RequestsSnapshot:
         """Return the figures for status and metrics."""
-        has_old_leader = self._sender.is_connected and DISPLAY not in self._sender.leader_features
         return RequestsSnapshot(
             offers=self._inventory.offers,
             default_java=self._inventory.default_java,
@@ -610,7 +599,6 @@ class ClientRequests:
             cache=self._cache.snapshot(),
             dialogues=len(self._dialogues),
             restarts=self._dialogues.restarts,
-            display=self._inventory.has_display and not has_old_leader,
         )
 
     def validate(self) -> None:

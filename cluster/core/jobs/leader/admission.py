@@ -7,7 +7,6 @@ import enum
 from cluster.core.jobs.leader.context import LeaderContext
 from cluster.core.jobs.leader.pools import ASSUMED_SLOT_TIME_S, estimate_wait
 from cluster.core.shared.fair_queue import Kind
-from cluster.wire.features import RUNTIMES
 from cluster.wire.jobs import Features, Refusal, RefusalReason
 from cluster.wire.messages import Submit
 from cluster.wire.runtimes import format_need, is_runtime_need
@@ -105,13 +104,9 @@ class AdmissionControl:
         return Refusal(RefusalReason.OVERLOADED, text, self._estimate_retry_after(needs))
 
     def _describe_unmet_needs(self, needs: Features) -> str:
-        unsupported = [
-            need for need in needs if not is_runtime_need(need) and not self._workers.list_pools((need,))
-        ]
-        if unsupported:
-            names = ", ".join(unsupported)
-            return f"no worker's release supports {names}: update the workers, or leave this out"
-        runtimes = " and ".join(format_need(need) for need in needs if need != RUNTIMES)
+        if not self._workers.list_pools(tuple(need for need in needs if not is_runtime_need(need))):
+            return "no worker's release supports this request: finish the update of the cluster"
+        runtimes = " and ".join(format_need(need) for need in needs if is_runtime_need(need))
         return f"no running worker has {runtimes}: try again later"
 
     def _estimate_retry_after(self, needs: Features) -> float:

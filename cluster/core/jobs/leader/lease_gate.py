@@ -13,7 +13,7 @@ from cluster.core.durable_state import DurableState
 from cluster.core.effects import CloseChannel, HigherEpochProven, Level, Log, SendFrame, Steps
 from cluster.core.events import OWN_CHANNEL, ChannelClosed, ChannelId, FrameArrived
 from cluster.core.jobs.connections import Connections
-from cluster.core.jobs.handshake import Handshake
+from cluster.core.jobs.handshake import ChannelPeer, Handshake
 from cluster.core.jobs.leader.scheduler import Scheduler
 from cluster.ids import MAX_EPOCH_JUMP, Epoch, NodeId, Role
 from cluster.wire.messages import (
@@ -32,6 +32,9 @@ from cluster.wire.messages import (
     Submit,
     Withdraw,
 )
+
+REFUSAL_LOG_S = 60.0
+"""Seconds until the same refusal of a node is logged again. The node says HELLO every second."""
 
 
 class LeaseGate:
@@ -54,6 +57,7 @@ class LeaseGate:
         self._settings = settings
         self._connections = connections
         self._buffered: deque[FrameArrived | ChannelClosed] = deque()
+        self._logged_refusals: dict[NodeId, tuple[str, float]] = {}
         self.scheduler: Scheduler | None = None
         self.epoch = Epoch(0)
         self.refused = 0
@@ -157,19 +161,24 @@ class LeaseGate:
         peer = self._connections.get_peer(channel)
         if peer is None and channel != OWN_CHANNEL:
             return ()
-        problem = ""
-        if peer is not None:
-            problem = self._handshake.check_hello(peer, hello)
-            problem = problem or self._connections.check_boot(channel, hello)
-        if problem:
+        if peer is not None and (problem := self._find_problem(channel, peer, hello)):
             self.refused += 1
-            text = f"{self._handshake.me}: refusing node {hello.node}: {problem}"
-            return (Log(Level.SUMMARY, text), CloseChannel(channel, problem))
+            return (*self._log_refusal(peer.node, problem, now), CloseChannel(channel, problem))
         if hello.epoch > self.epoch:
             return self._on_higher_epoch_claimed(channel, hello.epoch)
         if hello.epoch < self.epoch:
             return (SendFrame(channel, Fenced(self.epoch)),)
         return scheduler.on_hello(channel, NodeId(hello.node), hello.role, hello, now)
+
+    def _find_problem(self, channel: ChannelId, peer: ChannelPeer, hello: Hello) -> str:
+        return self._handshake.check_hello(peer, hello) or self._connections.check_boot(channel, hello)
+
+    def _log_refusal(self, node: NodeId, problem: str, now: float) -> Steps:
+        logged, logged_at = self._logged_refusals.get(node, ("", now))
+        if problem == logged and now < logged_at + REFUSAL_LOG_S:
+            return ()
+        self._logged_refusals[node] = (problem, now)
+        return (Log(Level.SUMMARY, f"{self._handshake.me}: refusing node {node}: {problem}"),)
 
     def _on_higher_epoch_claimed(self, channel: ChannelId, epoch: int) -> Steps:
         """Handle a claim that a later epoch is established: believe it of a voter, of no other node (L5).

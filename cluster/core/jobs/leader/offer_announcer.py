@@ -7,7 +7,6 @@ from cluster.core.jobs.leader.timer_keys import AnnounceOffers
 from cluster.core.jobs.leader.worker import NodeConnection
 from cluster.ids import Role
 from cluster.limits import OFFERS_MAX
-from cluster.wire.features import RUNTIMES
 from cluster.wire.messages import Offers
 
 OFFERS_S = 0.1
@@ -31,7 +30,7 @@ class OfferAnnouncer:
     def on_gateway_connected(self, gateway: NodeConnection) -> None:
         """Send the offers to a new gateway, if they are known."""
         if self._workers.offers_version and not self._workers.awaits_hellos:
-            self._send(gateway, self._build_frame())
+            self._outbox.send(gateway.channel, self._build_frame())
 
     def schedule_if_changed(self, now: float) -> None:
         """Schedule an announcement if the offers have changed; called after every event."""
@@ -45,13 +44,9 @@ class OfferAnnouncer:
         frame = self._build_frame()
         for connection in self._workers.list_connections():
             if connection.role is Role.GATEWAY:
-                self._send(connection, frame)
+                self._outbox.send(connection.channel, frame)
 
     def _build_frame(self) -> Offers:
         """Return the message. More offers than fit are sent as none, which gateways read as unknown."""
         offers = self._workers.list_distinct_offers()
         return Offers(self._epoch, offers if len(offers) <= OFFERS_MAX else ())
-
-    def _send(self, gateway: NodeConnection, frame: Offers) -> None:
-        if RUNTIMES in gateway.features:
-            self._outbox.send(gateway.channel, frame)

@@ -1,6 +1,6 @@
 """Probes: jobs of the leader itself, which measure the share of a CPU that a program gets on a worker (W17).
 
-A probe is an ordinary job, so workers of all releases run it, and no client depends on its result.
+A probe is an ordinary job, and no client depends on its result.
 """
 
 from __future__ import annotations

@@ -9,7 +9,6 @@ from cluster.core.jobs.leader.worker import NodeConnection, Worker
 from cluster.core.shared.flow_control import is_large
 from cluster.ids import NodeId
 from cluster.limits import measure_remaining
-from cluster.wire.features import EXPRESS_SLOTS
 from cluster.wire.jobs import Refusal
 from cluster.wire.messages import Frame, Progress, Progressed, Prolonged, Refused, Result
 
@@ -42,10 +41,8 @@ class ResultDelivery:
         request = entry.request
         if request is None or (channel := self._workers.get_channel(request.gateway)) is None:
             return
-        gateway = self._workers.get_connection(channel)
-        if gateway is not None and EXPRESS_SLOTS in gateway.features:
-            remaining_s = measure_remaining(request.deadline, now) if request.is_extended else 0.0
-            self._outbox.send(channel, Prolonged(self._epoch, job, entry.is_long, remaining_s))
+        remaining_s = measure_remaining(request.deadline, now) if request.is_extended else 0.0
+        self._outbox.send(channel, Prolonged(self._epoch, job, entry.is_long, remaining_s))
 
     def forward_progress(self, worker: Worker, frame: Progress) -> None:
         """Forward a run's live output, if a gateway has requested the job and the run still counts (W13)."""

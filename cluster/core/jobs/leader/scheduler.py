@@ -457,10 +457,6 @@ class Scheduler:
                 self._reports.on_returned(worker, frame, now)
             case RunClassified():
                 self._reports.on_run_classified(worker, frame, now)
-            case Slots() if worker.reports_jdk_only_in_hello and frame.slots and not worker.dispatches:
-                # The worker's HELLO came before its Java side had started, so its JDK is still unknown.
-                self._outbox.do(CloseChannel(worker.channel, "say HELLO again, with the JDK"))
-                self._remove_connection(worker.channel, "it says HELLO again, with its JDK", now)
             case Slots():
                 self._workers.on_slots(worker, frame)
             case Pong():

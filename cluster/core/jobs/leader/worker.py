@@ -13,7 +13,6 @@ from cluster.core.shared.express import count_express_slots
 from cluster.core.shared.fair_queue import Kind
 from cluster.core.shared.flow_control import LARGE, SendWindow, UnsentResults
 from cluster.ids import NodeId, Role
-from cluster.wire.features import RUNTIMES
 from cluster.wire.jobs import Features
 from cluster.wire.runtimes import NO_OFFER, Offer
 
@@ -31,7 +30,7 @@ class NodeConnection:
         pings_missed: the pings that were sent since then.
         window: flow control of the jobs or results that are sent on the channel (W14).
         unsent_results: jobs whose results wait until a gateway has read more, the oldest first.
-        features: what the node's release can do beyond 0.1.0.
+        features: those of its HELLO (V2).
     """
 
     node: NodeId
@@ -57,7 +56,7 @@ class Worker:
         dispatches: by job, the oldest first.
         running: the number of ordinary slots in use.
         long_runs, express_runs, repeated_runs, yielded_runs: the numbers of such runs; see `RunClassified`.
-        classifies_runs: it has sent that frame, so its release and its settings allow express slots.
+        classifies_runs: it has sent that frame, so its settings allow express slots.
         paused: it gets no jobs for a moment, because it handed one back or waits for a probe.
         dispatch_count: the programs that this leader has sent to it.
         last_listed_result_at: when the last of the results arrived that its HELLO has listed.
@@ -98,11 +97,6 @@ class Worker:
     def usable_slots(self) -> int:
         """Its slots, or none while it drains."""
         return 0 if self.draining else self.slots
-
-    @property
-    def reports_jdk_only_in_hello(self) -> bool:
-        """Whether it has reported no JDK, and will do so only in a HELLO, as it is of release 0.1.0."""
-        return self.offer == NO_OFFER and RUNTIMES not in self.features
 
     def has_failed_recently(self, now: float) -> bool:
         """Return whether retries should prefer other workers."""

@@ -19,7 +19,7 @@ from cluster.core.shared.express import LONG
 from cluster.core.shared.flow_control import LARGE, SendWindow
 from cluster.core.shared.timers import Timers
 from cluster.ids import NodeId, Role
-from cluster.wire.features import LARGE_INPUTS, RUNTIMES
+from cluster.wire.features import LARGE_INPUTS
 from cluster.wire.jobs import Features
 from cluster.wire.messages import Hello, Ping, RunClassified, Slots
 from cluster.wire.runtimes import NO_OFFER, Offer, collect_capabilities
@@ -102,10 +102,7 @@ class WorkerTable:
         return connection
 
     def add_worker(self, connection: NodeConnection, hello: Hello) -> Worker:
-        """Add a connected node to the workers. One of release 0.1.0 has the JDK that its HELLO names."""
-        offer = hello.offer
-        if offer == NO_OFFER and hello.java:
-            offer = Offer((hello.java,))
+        """Add a connected node to the workers."""
         worker = Worker(
             node=connection.node,
             boot=connection.boot,
@@ -117,7 +114,7 @@ class WorkerTable:
         self._workers[worker.node] = worker
         insort(self._sorted_ids, worker.node)
         self._join_pools(worker)
-        self.on_slots(worker, Slots(hello.slots, hello.draining, offer))
+        self.on_slots(worker, Slots(hello.slots, hello.draining, hello.offer))
         return worker
 
     def remove_connection(self, connection: NodeConnection) -> Worker | None:
@@ -465,8 +462,7 @@ class WorkerTable:
     def on_slots(self, worker: Worker, report: Slots) -> None:
         """Record a worker's slots, whether it is draining, and its JDKs and libraries.
 
-        A report without an offer leaves the offer as it is: the worker has not started its Java side yet, or
-        runs release 0.1.0.
+        A report without an offer leaves the offer as it is: the worker has not started its Java side yet.
         """
         self._count_slots_in_pools(worker, -1)
         worker.slots = report.slots
@@ -552,8 +548,7 @@ class WorkerTable:
             pool.record_slot_time(slot_time_s, short_time_s)
 
     def _join_pools(self, worker: Worker) -> None:
-        # The feature `runtimes` asks only the leader to choose by JDK and libraries, so any worker meets it.
-        capabilities = collect_capabilities((*worker.features, RUNTIMES, LARGE, LONG), "", worker.offer)
+        capabilities = collect_capabilities((*worker.features, LARGE, LONG), worker.offer)
         if worker.ejected:
             tier = Tier.EJECTED
         elif worker.channel == OWN_CHANNEL and not self._is_only_voter:

@@ -43,7 +43,7 @@ from cluster.core.shared.sizes import result_bytes
 from cluster.core.shared.timers import Timers, find_earliest
 from cluster.ids import MAX_EPOCH_JUMP, Boot, Epoch, NodeId
 from cluster.limits import measure_remaining
-from cluster.wire.features import CHUNKED_FRAMES, EXPRESS_SLOTS, FEATURES, YIELDS
+from cluster.wire.features import FEATURES
 from cluster.wire.jobs import HostFault, JobResult, Verdict, describe_verdict
 from cluster.wire.messages import (
     Assign,
@@ -111,7 +111,6 @@ class Executor:
 
     Attributes:
         offer: the JDKs and libraries of this host.
-        leader_features: those of the last remote leader that accepted this node.
     """
 
     def __init__(self, settings: WorkSettings, me: NodeId, durable_state: DurableState) -> None:
@@ -119,8 +118,7 @@ class Executor:
         self._me = me
         self._durable_state = durable_state
         self.offer = NO_OFFER
-        self.leader_features: frozenset[str] = frozenset()
-        self._capabilities = collect_capabilities(FEATURES, "", NO_OFFER)
+        self._capabilities = collect_capabilities(FEATURES, NO_OFFER)
         self._reported_capacity = Slots(0)
         self._channel: ChannelId | None = None
         self._slot_table = SlotTable()
@@ -314,7 +312,7 @@ class Executor:
         if offer == self.offer:
             return ()
         self.offer = offer
-        self._capabilities = collect_capabilities(FEATURES, "", offer)
+        self._capabilities = collect_capabilities(FEATURES, offer)
         return self._report_capacity()
 
     def on_run_progressed(self, event: RunProgressed, now: float) -> Effects:
@@ -515,12 +513,8 @@ class Executor:
     def _schedule_deadline(self, run: ActiveRun) -> None:
         self._timers.set(timer_keys.RunDeadline(run.key.job), run.stops_at + run.extension_s)
 
-    def _is_understood(self, feature: str) -> bool:
-        """Return whether there is a leader, and it has this feature."""
-        return self._channel == OWN_CHANNEL or (self._channel is not None and feature in self.leader_features)
-
     def _report_classes(self, now: float) -> Effects:
-        if not self._is_understood(EXPRESS_SLOTS) or not self._settings.quantum_s:
+        if self._channel is None or not self._settings.quantum_s:
             return ()
         effects: list[Effect] = []
         for run in self._runs.values():
@@ -589,7 +583,7 @@ class Executor:
 
     def _can_yield(self) -> bool:
         """Return whether a leader would give a free slot to another job, and later to a yielded run."""
-        return self._is_understood(YIELDS) and self.slots > 0 and not self._drain.is_active
+        return self._channel is not None and self.slots > 0 and not self._drain.is_active
 
     def _on_resume(self, job: str, now: float) -> Effects:
         if (run := self._runs.get(job)) is not None:
@@ -659,7 +653,7 @@ class Executor:
     def _announce_result(self, stored: StoredRunResult) -> Effects:
         """Report the end of a run ahead of a result that may take long to arrive (W19)."""
         is_remote = self._channel not in {None, OWN_CHANNEL}
-        if not (is_remote and is_large(stored.size) and CHUNKED_FRAMES in self.leader_features):
+        if not (is_remote and is_large(stored.size)):
             return ()
         return (self._send_frame(RunEnded(stored.key, frees_slot=not self._results.has_backlog)),)
 

@@ -165,7 +165,7 @@ def submission_of(
     if not start.main_class and any(name == own.name for name, _ in files):
         ignored(f"{own.name} in additional_files")
         files = [(name, data) for name, data in files if name != own.name]
-    # Workers of 0.2.1 ignore `expected_class`, and might start a class from the other files.
+    # Judge0 starts only `Main`, so a class from the other files must not take its place.
     main_class = MAIN if files and own.name else ""
     runs = int(reader.number("number_of_runs", 1, 1, RUNS_MAX) or 1)
     share = min(limits.output_bytes, OUTPUTS_MAX // (STREAMS * runs))

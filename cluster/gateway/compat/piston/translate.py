@@ -16,7 +16,7 @@ from cluster.gateway.compat.base64_text import from_base64
 from cluster.gateway.compat.output import merged_output, printed_output
 from cluster.gateway.compat.submitted_files import as_text, size_error
 from cluster.gateway.compat.support_files import with_files
-from cluster.gateway.compat.versions import is_any, newest_matching, release_to_ask
+from cluster.gateway.compat.versions import is_any, newest_matching
 from cluster.gateway.core_bridge import JobResponse
 from cluster.gateway.parsing.data_files import PATH_MAX, InvalidFiles
 from cluster.gateway.parsing.default_limits import default_wall_s
@@ -38,6 +38,7 @@ from cluster.wire.jobs import (
     Source,
     Verdict,
 )
+from cluster.wire.runtimes import feature_release
 
 LANGUAGE = "java"
 ALIASES: tuple[str, ...] = ()
@@ -149,7 +150,7 @@ def program_of(
     if len(stdin.encode()) > STDIN_MAX:
         raise PistonError(f"stdin is larger than {STDIN_MAX} bytes")
     given = Input(_args(asked.get("args")), stdin.encode())
-    options = Options(java=0 if is_any(selector) else release_to_ask(version, versions))
+    options = Options(java=0 if is_any(selector) else feature_release(version))
     program = Program((source,), inputs=(given,), limits=limits, options=options)
     try:
         program = with_files(program, others)

@@ -24,6 +24,6 @@ def test_a_short_detail_leaves_its_room_to_a_long_one():
     assert decode_trouble(trouble) == (Fault(Cause.JDK, "x" * 143), Fault(Cause.DISK, "full"))
 
 
-def test_the_trouble_of_an_earlier_release_is_decoded():
+def test_trouble_without_a_tag_is_a_fault_of_the_host():
     assert decode_trouble("no memory; trying again") == (Fault(Cause.HOST, "no memory; trying again"),)
     assert decode_trouble("preparing: finding the JDK") == (Fault(Cause.PREPARING, "finding the JDK"),)

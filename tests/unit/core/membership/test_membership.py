@@ -10,7 +10,7 @@ from cluster.config import GossipSettings
 from cluster.core.effects import Level
 from cluster.core.membership.membership import Membership
 from cluster.ids import Boot, NodeId, Role, Status
-from cluster.wire.messages import FactsWanted, NodeMetadata
+from cluster.wire.messages import NodeMetadata
 from tests.support.gossip_net import GossipNet
 
 
@@ -214,19 +214,3 @@ def test_aligned_rounds_are_due_at_multiples_of_the_interval_g1() -> None:
         membership.tick(now)
         deadlines.append(membership.next_deadline())
     assert deadlines == [1.0, 2.0, 3.0]
-
-
-@pytest.mark.parametrize(("findings", "requested_from"), [(None, [2]), ((), [])])
-def test_metadata_that_an_earlier_release_has_relayed_is_requested_from_its_own_node_g8(
-    findings, requested_from
-) -> None:
-    gateway = NodeId(2)
-    own = NodeMetadata(NodeId(1), Boot(1), 1, Role.PEER)
-    membership = Membership(GossipSettings(), own, frozenset({gateway}), random.Random(1), 0.0)
-    membership.on_direct_contact(gateway, Boot(1), 1.0)
-    membership.merge_metadata([NodeMetadata(gateway, Boot(1), 1, Role.GATEWAY, findings=())], 1.0)
-
-    relayed = NodeMetadata(gateway, Boot(1), 2, Role.GATEWAY, findings=findings)
-    steps = membership.merge_metadata([relayed], 2.0)
-
-    assert [step.to for step in steps if isinstance(step.message, FactsWanted)] == requested_from

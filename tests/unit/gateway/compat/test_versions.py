@@ -113,14 +113,6 @@ def test_an_old_version_is_met_by_the_default_jdk_before_a_newer_one() -> None:
     assert newest_matching(versions, "17.0.99", "21.0.5") == "17.0.15"
 
 
-def test_a_client_of_a_cluster_with_one_jdk_asks_for_none() -> None:
-    """Its programs also run on nodes of release 0.1.0, which can't be asked for one."""
-    gateway = a_gateway()
-    nodes = tuple(attrs.evolve(node, jdks=(), java="17.0.15") for node in gateway.view.nodes)
-    gateway.view = a_view(nodes=nodes)
-    assert send(gateway, "/api/v2/execute", piston("15.0.2"))[0].options == Options(expected_class="Main")
-
-
 def test_jobe_has_a_language_for_each_jdk() -> None:
     gateway = a_gateway()
     languages = listed(gateway, f"{JOBE}/languages")

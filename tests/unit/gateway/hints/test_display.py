@@ -1,7 +1,5 @@
 """The hints about windows, with the remedies of each interface."""
 
-from types import SimpleNamespace
-
 import msgspec
 import pytest
 
@@ -17,10 +15,8 @@ STACK = b'Exception in thread "AWT-EventQueue-0" java.awt.HeadlessException\n\ta
 HEADLESS = Run(Verdict.OK, stderr=STACK)
 
 
-def find(*runs, has_display=True, **fields):
-    return find_hints(
-        JobResult(Verdict.OK, runs=runs, **fields), lambda: SimpleNamespace(display=has_display)
-    )
+def find(*runs, **fields):
+    return find_hints(JobResult(Verdict.OK, runs=runs, **fields), None)
 
 
 def fail_self_test(cause):
@@ -39,7 +35,6 @@ def miss_packages(*names):
     [
         ({}, "`display` to `windows`", "--display windows", '`display`: "windows"'),
         ({"trace": b"{}"}, "`display` to `console`", "--display console", '`display`: "console"'),
-        ({"has_display": False}, "update its nodes", "update its nodes", "BufferedImage"),
         (
             {"compilation": fail_self_test("fonts")},
             "javacluster doctor",

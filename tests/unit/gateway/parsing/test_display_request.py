@@ -5,7 +5,6 @@ from __future__ import annotations
 import pytest
 
 from cluster.gateway.problems import HttpProblem
-from cluster.wire.features import DISPLAY, list_needs
 from cluster.wire.windows import Display
 from tests.support.described_requests import DESCRIBED, SOURCE, parse
 
@@ -26,10 +25,9 @@ UNIT_TEST = "import org.junit.jupiter.api.Test; class ATest { @Test void adds() 
         ({"display": "console", "trace": True}, Display.CONSOLE),
     ],
 )
-def test_a_display_becomes_an_option_that_needs_its_feature(fields, display):
+def test_a_display_becomes_an_option(fields, display):
     program = parse(fields)
     assert program.options.display is display
-    assert (DISPLAY in list_needs(program)) == (display is not Display.NONE)
     assert DESCRIBED.is_valid(SOURCE | fields)
 
 

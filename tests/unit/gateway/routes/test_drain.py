@@ -6,12 +6,11 @@ import pytest
 from cryptography.hazmat.primitives.asymmetric import ec
 
 from twisted.internet.defer import fail
-from twisted.web.pages import notFound
 
 from cluster.config.tokens import Token, digest_of
 from cluster.errors import StorageError
 from cluster.gateway.auth.operators import CHALLENGE_S, SIGNING_S
-from tests.support.operators import fetch_signed, set_peer, set_peer_view, sign_request
+from tests.support.operators import fetch_signed, set_peer_view, sign_request
 
 TARGET = "/v1/nodes/1/drain"
 OPERATOR = {"Authorization": "Operator"}
@@ -106,13 +105,6 @@ def test_the_last_node_with_slots_is_drained_only_by_force(gateway):
 @pytest.mark.parametrize(("node", "status"), [("0", 409), ("77", 404), ("x", 404)])
 def test_gateways_and_unknown_nodes_are_refused(gateway, node, status):
     assert gateway.fetch("PUT", f"/v1/nodes/{node}/drain", headers=OPERATOR)[0].code == status
-
-
-def test_a_node_without_the_route_is_named_as_too_old(gateway):
-    set_peer(gateway, notFound())
-    response, body = gateway.fetch("PUT", TARGET, headers=OPERATOR)
-    assert response.code == 409
-    assert b"0.5.0" in body
 
 
 def test_a_mark_that_cannot_be_stored_is_not_acknowledged(gateway):

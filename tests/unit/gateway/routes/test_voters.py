@@ -6,8 +6,6 @@ import attrs
 import pytest
 from cryptography.hazmat.primitives.asymmetric import ec
 
-from twisted.web.pages import notFound
-
 from cluster.api.voters import VotersInfo
 from cluster.config.tokens import Token, digest_of
 from cluster.core.consensus.voter_plan import VoterAction, VoterStep
@@ -77,10 +75,3 @@ def test_a_malformed_list_is_refused(gateway, requests, query):
 def test_a_refusal_is_final_and_a_lost_lease_is_temporary(gateway, requests, step, status):
     gateway.step = step
     assert fetch_signed(gateway, "PUT", TARGET)[0].code == status
-
-
-def test_a_leader_of_an_earlier_release_is_named(gateway, requests):
-    set_peer(gateway, notFound())
-    response, body = gateway.fetch("PUT", TARGET, headers=OPERATOR)
-    assert response.code == 409
-    assert b"update node 1" in body

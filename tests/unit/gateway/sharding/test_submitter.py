@@ -598,13 +598,6 @@ def test_the_setting_and_the_request_each_turn_sharing_off(setting: bool, asked:
     assert [shard.program.sharing for shard in scene.shards] == [asked] * 3
 
 
-def test_no_jvm_is_shared_while_nodes_run_different_releases() -> None:
-    scene = Scene(3, share_jvm=True)
-    scene.submissions.has_mixed_releases = lambda: True
-    scene.submit(program())
-    assert [shard.program.sharing for shard in scene.shards] == [Sharing.AUTO] * 3
-
-
 def _occupy(scene: Scene, jobs: int) -> None:
     """Submit other programs, which do not appear in `scene.shards`."""
     events = len(scene.events)
@@ -677,14 +670,6 @@ def test_an_equal_program_gets_the_same_shards_after_the_cores_were_taken() -> N
         programs.append([shard.program for shard in scene.shards])
     assert scene.submissions.is_busy()
     assert programs[0] == programs[1]
-
-
-def test_tests_are_split_at_once_while_an_old_worker_could_not_return_them() -> None:
-    scene = _make_local_scene()
-    scene.submissions.has_mixed_releases = lambda: True
-    _occupy(scene, 3)
-    scene.submit(program(50))
-    assert len(scene.shards) == 8
 
 
 @pytest.mark.parametrize(("extension_s", "run_s"), [(0.0, 9.0), (20.0, 29.0)])

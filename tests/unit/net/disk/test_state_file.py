@@ -570,14 +570,6 @@ def read_fields(directory: Path) -> dict[str, object]:
     return msgspec.json.decode((directory / RECORD).read_bytes())["record"]
 
 
-def test_r1_a_record_without_a_stamp_has_only_the_fields_of_release_0_6_0(directory: Path) -> None:
-    rewrite(directory, may_vote=True)
-    released = (
-        "cluster node voters boot may_vote accepted promised_node promised_boot fence_epoch fence_leader"
-    )
-    assert list(read_fields(directory)) == released.split()
-
-
 def test_r1_a_stamped_record_opens_with_any_members(directory: Path) -> None:
     rewrite(directory, may_vote=True, voter_list=VOTER_LIST)
     assert store_in(directory).load("c", 1, "0000", UTC).voter_list == VOTER_LIST

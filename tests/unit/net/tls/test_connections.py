@@ -29,7 +29,6 @@ from cluster.ids import NodeId, Role
 from cluster.limits import FRAME_MAX, MIB
 from cluster.net.tls import connection, connections
 from cluster.wire.codec import encode_frame
-from cluster.wire.features import FEATURES
 from cluster.wire.framing import encode_length_prefix
 from cluster.wire.jobs import Input, Job, Piece, Program, Source, Stream
 from cluster.wire.messages import (
@@ -42,7 +41,6 @@ from cluster.wire.messages import (
     Progress,
     ResultAck,
     Submit,
-    Welcome,
 )
 from tests.support.channels import Certificates, Net, Node, Raw
 
@@ -460,8 +458,6 @@ def test_w13_a_congested_channel_drops_only_progress(net: Net) -> None:
 
 def test_w19_live_output_passes_a_large_frame_and_is_not_dropped_for_it(net: Net) -> None:
     leader, worker = speaking(net)
-    leader.channels.send(1, Welcome(1, FEATURES))
-    net.settle()
     channel = worker.channels._open[1]
     channel.pauseProducing()
     large = five_large_jobs()[0]

@@ -10,7 +10,6 @@ import pytest
 
 from cluster.gateway.compat.judge0.results import DEFAULT_FIELDS
 from cluster.limits import MIB
-from cluster.wire.features import RETURNED_FILES, list_needs
 from cluster.wire.jobs import (
     DataFile,
     OmissionReason,
@@ -49,16 +48,16 @@ def test_files_beyond_the_limit_are_listed_and_do_not_change_the_status(gateway:
 
 
 @pytest.mark.parametrize(
-    ("query", "size", "needs_feature"),
+    ("query", "size"),
     [
-        ("", MIB, False),
-        ("?fields=*", MIB, False),
-        ("?fields=status,post_execution_filesystem", 8 * MIB, True),
+        ("", MIB),
+        ("?fields=*", MIB),
+        ("?fields=status,post_execution_filesystem", 8 * MIB),
     ],
 )
-def test_only_a_submission_that_names_the_filesystem_needs_an_updated_worker(
-    gateway: Gateway, query: str, size: int, needs_feature: bool
+def test_only_a_submission_that_names_the_filesystem_gets_the_full_size(
+    gateway: Gateway, query: str, size: int
 ) -> None:
     gateway.result(post(gateway, body(), query))
     program = gateway.arrived().program
-    assert (program.return_files.bytes_max, RETURNED_FILES in list_needs(program)) == (size, needs_feature)
+    assert program.return_files.bytes_max == size
