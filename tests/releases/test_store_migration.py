@@ -124,3 +124,12 @@ def test_only_a_pending_attempt_keeps_its_timeout(database):
     open_store(database)
     found = database.query("SELECT due IS NULL, timeout_location FROM attempts")
     assert set(found) == {(True, None), (False, "A.java:1")}
+
+
+@postgres.needed
+@pytest.mark.parametrize("database", ["postgres"], indirect=True)
+def test_tables_that_a_restored_dump_of_0_4_0_did_not_replace_are_emptied(database):
+    database.load(HERE / "0.4.0-postgres.sql")
+    database.query("CREATE TABLE outcomes AS SELECT id AS student, ''::bytea AS data FROM students")
+    open_store(database)
+    assert database.query("SELECT student FROM outcomes") == []
