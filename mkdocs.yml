@@ -131,6 +131,7 @@ nav:
   - Internals:
       - Architecture: internals/architecture.md
       - The protocol: internals/protocol.md
+      - Migrations: internals/migrations.md
       - Failure model: internals/failure-model.md
       - Scheduling: internals/scheduling.md
       - The Java engine: internals/engine.md
@@ -158,7 +159,7 @@ nav:
           - Tests share a JVM: internals/decisions/0017-tests-share-a-jvm.md
           - Link JUnit's lambdas ahead of time: internals/decisions/0018-link-junit-ahead-of-time.md
           - Attempts have their own queue: internals/decisions/0019-attempts-have-their-own-queue.md
-          - Triggers guard corrected grades: internals/decisions/0020-triggers-guard-corrected-grades.md
+          - Data locks out the last release: internals/decisions/0020-data-locks-out-the-last-release.md
           - Faulty versions share a JVM: internals/decisions/0021-faulty-versions-share-a-jvm.md
           - Patroni replicates the store: internals/decisions/0022-patroni-replicates-the-store.md
           - One Ansible module updates a node: internals/decisions/0023-one-module-updates-a-node.md

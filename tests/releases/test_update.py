@@ -298,6 +298,7 @@ def test_an_update_fails_no_request_and_the_old_store_and_backup_open_whole(stor
 
         if server:
             with check_restoration(cluster):
+                server.run("psql", "-c", "DROP SCHEMA public CASCADE; CREATE SCHEMA public")
                 server.run("pg_restore", "--clean", "--if-exists", "--no-owner", "--single-transaction", dump)
             check_store(cluster, requests, documents, pending)
         with check_restoration(cluster):
