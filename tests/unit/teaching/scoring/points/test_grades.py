@@ -99,7 +99,8 @@ def test_only_mockitos_own_exception_shows_a_limit_of_the_mock_maker(imports, tr
 )
 def test_a_final_class_of_a_protected_submission_does_not_withhold_the_grade(policy, points, tmp_path):
     assignment = read_assignment(made(tmp_path, **{"Checks.java": "import org.mockito.Mock;" + TESTS}))
-    rubric = Rubric(assignment, build_items(assignment, None, is_solution=False), policy=policy)
+    items = build_items(assignment, None, is_solution=False)
+    rubric = Rubric(assignment, items, policy=policy, is_from_solution=policy.is_complete)
     result = ProgramOutcome(
         "tests_failed", unit_tests=(UnitResult("Checks", "pays()", "error", trace=LIMIT),)
     )
@@ -120,7 +121,7 @@ def test_newer_java_withholds_the_grade_only_if_a_test_reached_it(verdict, point
 def test_protected_tests_that_a_solution_passed_need_no_newer_junit(has_solution, points, tmp_path):
     assignment = read_assignment(made(tmp_path, **{"Checks.java": TESTS}))
     items = build_items(assignment, None, is_solution=False)
-    rubric = Rubric(assignment, items, policy=Policy(True, is_complete=has_solution))
+    rubric = Rubric(assignment, items, policy=Policy(True), is_from_solution=has_solution)
     result = ProgramOutcome("compile_error", hints=(Hint("junit_lacks", "No `size`.", file="Checks.java"),))
     environment = Environment(JavaSettings(), None, 1)
     assert grade_submission(rubric, environment, Submission(Student(""), ()), (), [result]).points == points
