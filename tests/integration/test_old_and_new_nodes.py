@@ -26,6 +26,9 @@ NEW = 1
 OLD = 3
 PEERS = {1, 2, OLD}
 
+START = """import pathlib, sys
+from cluster.local.cluster import LocalCluster
+LocalCluster(pathlib.Path(sys.argv[1])).start(int(sys.argv[2]))"""
 RESOURCE = """public class Resource { public static void main(String[] a) throws Exception {
     Resource.class.getResourceAsStream("/label.txt").transferTo(System.out); System.out.flush();
 } }"""
@@ -65,6 +68,8 @@ def start_release(cluster: Live, node: int, release: str) -> None:
     document["java"] = {"cache_directory": str(locate_jdk_cache(release))}
     file.write_text(yaml.safe_dump(document))
     command = [sys.executable, "-m", "cluster.cli", "start", "--directory", str(cluster.directory), str(node)]
+    if release == TOO_OLD:  # its command would wait until the node serves
+        command = [sys.executable, "-c", START, str(cluster.directory), str(node)]
     source = source_of(RELEASES[release])
     environment = {**os.environ, "PYTHONPATH": str(source)}
     done = subprocess.run(
