@@ -17,6 +17,7 @@ from cluster.api.exercises import AttemptSummary, Rules, SubmittedFiles
 from cluster.config import CompatSettings, GatewaySettings
 from cluster.config.tokens import Token, digest_of
 from cluster.core.events import RequestArrived
+from cluster.gateway.auth.access import access_of
 from cluster.gateway.compat.routes import INTERFACES
 from cluster.teaching.exercise_server.service.credentials import (
     CourseCredential,
@@ -132,6 +133,7 @@ ROUTES = {
     ("GET", f"{ONE}/students/<student>/draft/punctual"): Row(200, 404, 401),
     ("POST", f"{ONE}/students/<student>/draft/punctual"): Row(200, 404, 401, {"revision": "a"}),
     ("POST", "/v1/teacher/links"): Row(200, 404, 401, {"exercise": EXERCISE}),
+    ("POST", "/v1/teacher/offers"): Row(200, 404, 401, {"exercises": [EXERCISE]}),
     ("GET", f"{ONE}/files"): Row(200, 404, 401),
     ("POST", f"{ONE}/trials"): Row(200, 404, 401),
     ("POST", "/v1/courses/<course>/class-lists"): Row(200, 404, 401, {"data": "SUQKczEK"}),
@@ -146,6 +148,7 @@ ROUTES = {
     ("GET", "/v1/teacher"): Row(401, 401, 401),  # only a link opens it
     ("GET", "/v1/student/course"): Row(401, 401, 401),  # as above
     ("GET", "/v1/callback-key"): Row(200, 200, 401),
+    ("GET", "/logs/jobs"): Row(200, 200, 401, query=f"id={JOB}"),
     ("GET", "/logs/summary"): Row(200, 200, 200),
     ("GET", "/logs/verbose"): Row(200, 200, 200),
     ("POST", "/mcp"): Row(501, 501, 501, {}),  # the SDK is switched off here
@@ -246,13 +249,13 @@ LINK_ROUTES = {
 """The routes that take a teacher's link, with a status for each of `LINKS`."""
 
 
-def add_exercises(gateway):
-    """Give ann two exercises, the first in two courses. The first student's data has the secret."""
+def add_exercises(gateway, tenant="ann"):
+    """Give a tenant two exercises, the first in two courses. The first student's data has the secret."""
     store, execute = gateway.store.database, gateway.store.database.engine.execute
     gateway.exercises.students.key = KEY
     with store.transaction():
         first, second = (
-            exercises.ExerciseRecord(name, "ann", name, "Twice", 1, 2.0, False, Rules())
+            exercises.ExerciseRecord(name, tenant, name, "Twice", 1, 2.0, False, Rules())
             for name in (EXERCISE, "f" * 32)
         )
         version = keep_folder(build_version(), Folder("twice", {"solution/Main.java": SECRET}))
@@ -260,7 +263,7 @@ def add_exercises(gateway):
             exercises.add_version(store.engine, record, encode_version(version))
         for name, person in ((COURSE, ("s1", SECRET)), (OTHER_COURSE, ("s2", ""))):
             columns = "id, tenant, platform, context, name, size"
-            execute(f"INSERT INTO courses ({columns}) VALUES (?, 'ann', '', ?, ?, 0)", (name,) * 3)
+            execute(f"INSERT INTO courses ({columns}) VALUES (?, ?, '', ?, ?, 0)", (name, tenant, name, name))
             course = courses.find(execute, name)
             courses.offer(execute, course, EXERCISE)
             courses.enrol(store.engine, course, [person], {})
@@ -304,6 +307,11 @@ def call(gateway, token, method, path, body=None, content_type="application/json
 @pytest.fixture(name="gateway")
 def gateway_of_ann(monkeypatch):
     """A gateway with all interfaces, where ann has a job, a submission, files, exercises and a log line."""
+    return build_gateway(monkeypatch, tokens_file="tokens.yml")
+
+
+def build_gateway(monkeypatch, **settings):
+    """See `gateway_of_ann`. Without a `tokens_file`, `ann` is the owner's token."""
     monkeypatch.setitem(sys.modules, "mcp", None)
     compat = CompatSettings(
         interfaces=tuple(INTERFACES),
@@ -311,13 +319,16 @@ def gateway_of_ann(monkeypatch):
         callback_tries=1,
         callback_key_file="key",
     )
-    gateway = Gateway(GatewaySettings(compat=compat, mcp=True, tokens_file="tokens.yml"))
+    gateway = Gateway(GatewaySettings(compat=compat, mcp=True, **settings))
     gateway.view = a_view(nodes=tuple(attrs.evolve(node, java="17.0.15") for node in gateway.view.nodes))
-    gateway.access.replace(TOKENS.values())
-    add_exercises(gateway)
+    if has_tenants := bool(gateway.settings.tokens_file):
+        gateway.access.replace(TOKENS.values())
+    else:
+        vars(gateway.access).update(vars(access_of(gateway.settings, lambda: 0.0, "ann")))
+    add_exercises(gateway, "ann" if has_tenants else "")
     attach_readers(gateway)
     for level in gateway.logs.text:
-        gateway.logs.text[level] += f"a line [private] {SECRET}\n".encode()
+        gateway.logs.text[level] += f"job {JOB[:8]} has a line [private] {SECRET}\n".encode()
     for request in (
         ("POST", "/v1/jobs", {"source": SOURCE, "label": SECRET}),
         ("POST", "/submissions", JUDGE0 | {"stdin": SECRET}),
@@ -325,5 +336,6 @@ def gateway_of_ann(monkeypatch):
         ("PUT", f"{JOBE}/files/<file>", {"file_contents": "YQ=="}),
     ):
         assert call(gateway, "ann", *request)[0] < 300
-    gateway.access.replace([TOKENS["ann"], TOKENS["bob"]])
+    if has_tenants:
+        gateway.access.replace([TOKENS["ann"], TOKENS["bob"]])
     return gateway

@@ -6,13 +6,17 @@ A new route needs a row in `ROUTES`, or an entry in `PUBLIC` if it shows nothing
 from __future__ import annotations
 
 import json
+from collections import defaultdict
 
 import pytest
 
+from cluster.gateway.auth.audience import Audience, audience_of
+from tests.support.fake_gateway import JOB
 from tests.support.tenant_routes import (
     ASSISTANT,
     COURSE,
     CREDENTIALS,
+    EXERCISE,
     JOBE,
     LINK_ROUTES,
     LINKS,
@@ -24,6 +28,7 @@ from tests.support.tenant_routes import (
     STUDENT_ROUTES,
     SUBMISSION,
     TOKENS,
+    build_gateway,
     call,
     gateway_of_ann,  # noqa: F401 (a fixture)
 )
@@ -51,11 +56,58 @@ def call_route(gateway, token, route):
 def test_every_route_is_in_the_table(gateway):
     routes = {(method, path.rstrip("/") or "/") for path, method, _ in gateway.resource.site.endpoints()}
     routes.remove(("GET", "/v1/student/connect"))  # a WebSocket: see `exercises/test_trials.py`
-    routes.remove(("GET", "/logs/jobs"))  # `routes/test_job_log.py` checks its tenants
     for method in ("GET", "PUT", "DELETE"):
         routes.remove((method, "/v1/nodes/<node>/drain"))  # refuses all tenants: see `routes/test_drain.py`
     routes.remove(("PUT", "/v1/voters"))  # refuses all tenants: see `routes/test_voters.py`
     assert routes == ROUTES.keys() | STUDENT_ROUTES.keys() | PUBLIC
+
+
+def test_only_the_known_routes_are_declared_as_public_or_for_links(gateway):
+    declared = defaultdict(set)
+    for path, method, endpoint in gateway.resource.site.endpoints():
+        declared[audience_of(endpoint)].add((method, path.rstrip("/") or "/"))
+    assert declared[Audience.PUBLIC] == PUBLIC | {
+        route for route, row in ROUTES.items() if row.refused == 200
+    }
+    others = {("GET", "/v1/student/connect"), ("GET", "/v1/student/course")}
+    assert declared[Audience.LINKS] == LINK_ROUTES.keys() | STUDENT_ROUTES.keys() | others
+
+
+WITHOUT_TOKENS_FILE = pytest.mark.parametrize("allow_anonymous", [False, True], ids=["local", "anonymous"])
+
+
+def check_anonymous(gateway, route):
+    """Neither a missing token, nor a wrong one, nor a student's link reaches the owner's data."""
+    row = ROUTES[route]
+    for token in (None, "bob", CREDENTIALS["another student"]):
+        status, body = call_route(gateway, token, route)
+        assert status == row.anonymous or (token and status == 401), (route, token)
+        assert not any(secret.encode() in body for secret in (SECRET, SUBMISSION, EXERCISE, COURSE)), route
+        assert JOB[:8].encode() not in body, route
+
+
+@WITHOUT_TOKENS_FILE
+def test_without_a_tokens_file_no_route_shows_or_changes_the_owners_data(monkeypatch, allow_anonymous):
+    gateway = build_gateway(monkeypatch, allow_anonymous=allow_anonymous)
+    for route in sorted(ROUTES, key=lambda each: each[0] == "PUT"):  # an upload would be the caller's own
+        check_anonymous(gateway, route)
+    for route, row in STUDENT_ROUTES.items():
+        assert [call_route(gateway, token, route)[0] for token in (None, "ann")] == [row.anonymous] * 2
+    for method, path in PUBLIC:
+        body = call(gateway, None, method, path)[1]
+        assert not any(secret.encode() in body for secret in (SECRET, JOB, 'tenant="ann"')), path
+    for path in ("/v1/jobs/<job>", "/submissions/<token>?fields=*", "/v1/files/<sha256>", f"{ONE}/files"):
+        assert SECRET.encode() in call(gateway, "ann", "GET", path)[1]
+    assert SECRET.encode() in call(gateway, CREDENTIALS["student"], "GET", "/v1/student/draft")[1]
+
+
+@pytest.mark.exhaustive
+@WITHOUT_TOKENS_FILE
+@pytest.mark.parametrize("route", ROUTES, ids=" ".join)
+def test_without_a_tokens_file_the_owners_token_opens_every_route(monkeypatch, allow_anonymous, route):
+    gateway = build_gateway(monkeypatch, allow_anonymous=allow_anonymous)
+    expected = 404 if route[1] == "/v1/callback-key" else ROUTES[route].owner  # the gateway's own key signs
+    assert call_route(gateway, "ann", route)[0] == expected
 
 
 @pytest.mark.exhaustive

@@ -73,7 +73,7 @@ def test_pages_stay_right_while_jobs_come_and_go(gateway: Gateway) -> None:
 def test_a_row_reports_how_a_job_is_and_nothing_that_it_wrote(gateway: Gateway) -> None:
     job = send(gateway, program("ann"))[1]["job"]
     gateway.answer(returned(b"secret"))
-    _, text = gateway.fetch("GET", "/v1/jobs")
+    _, text = gateway.fetch("GET", "/v1/jobs", headers=AS_OWNER)
     (row,) = json.loads(text)["jobs"]
     assert (row["job"], row["status"], row["verdict"]) == (job, "finished", "ok")
     assert row["created"] == row["ended"] == "2023-11-14T22:13:20.500000Z"
@@ -126,7 +126,7 @@ def test_jobs_are_found_by_what_is_known_of_them(gateway: Gateway, query: str, f
     ],
 )
 def test_a_wrong_parameter_is_named(gateway: Gateway, query: str) -> None:
-    response, text = gateway.fetch("GET", f"/v1/jobs?{query}")
+    response, text = gateway.fetch("GET", f"/v1/jobs?{query}", headers=AS_OWNER)
     assert response.code == 400
     assert json.loads(text)["detail"].startswith(query.partition("=")[0])
 
@@ -158,7 +158,7 @@ def test_all_jobs_of_a_label_are_deleted_and_those_that_run_are_cancelled(gatewa
     gateway.answer(returned(b"old"))
     send(gateway, program("ann", "class B {}"))
     running = send(gateway, program("bob", "class C {}"), **{"Idempotency-Key": "k"})[1]["job"]
-    _, text = gateway.fetch("DELETE", "/v1/jobs?label=bob")
+    _, text = gateway.fetch("DELETE", "/v1/jobs?label=bob", headers=AS_OWNER)
     assert json.loads(text) == {"deleted": 2}
     assert isinstance(gateway.events[-1], RequestAbandoned)
     assert jobs(gateway) == (["ann"], None)
