@@ -32,7 +32,8 @@ from cluster.cli.status_report import (
 )
 from cluster.cli.status_table import build_table, echo_aligned, show_report
 from cluster.cli.tail import followed
-from cluster.errors import ConfigError, EnvironmentFault, RemoteProtocolError, Unavailable
+from cluster.client.owner import find_owner_token
+from cluster.errors import ClusterError, ConfigError, EnvironmentFault, RemoteProtocolError, Unavailable
 from cluster.formatting import shown
 from cluster.wire.health import Condition
 from cluster.wire.runtimes import describe_missing_feature
@@ -218,8 +219,13 @@ def _local_log(cluster: LocalCluster, node: int, level: str, lines: int, *, foll
     """Return the log of a node on this machine: from the node itself, or else from its file."""
     if node not in cluster.layout.ids():
         raise ConfigError(f"there is no node {node}: the nodes are {cluster.layout.describe_ids()}")
+    is_gateway = node in cluster.layout.gateway_ids()
     if any(process.pid for process in cluster.processes() if process.id == node):
-        token = client.token_of_environment() if node in cluster.layout.gateway_ids() else None
+        if not (is_gateway or follow) and find_owner_token(cluster.gateway_url):
+            with suppress(ClusterError):  # a peer's own port masks the ids of jobs, and needs no gateway
+                yield from client.log_lines(cluster.gateway_url, level, lines, follow=False, of=node)
+                return
+        token = client.token_of_environment() if is_gateway else None
         try:
             yield from client.log_lines(cluster.http_url(node), level, lines, follow=follow, token=token)
             return

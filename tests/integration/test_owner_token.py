@@ -17,7 +17,7 @@ import pytest
 
 from cluster.client import Client, Rejected, Retry
 from cluster.client.owner import find_owner_token
-from tests.integration.live import Live, javacluster, live_cluster
+from tests.integration.live import HELLO, Live, eventually, javacluster, live_cluster
 from tests.support.exercise_world import describe_publication
 
 
@@ -75,6 +75,11 @@ def test_up_keeps_the_token_out_of_the_journal(shared: Live, tmp_path: Path) -> 
         subprocess.run(command, stdout=stream, env=variables, check=True)
     assert "playground" in journal.read_text()
     assert shared.token not in journal.read_text()
+
+
+def test_the_owner_sees_the_ids_of_jobs_in_a_peers_log(shared: Live) -> None:
+    job = shared.run(HELLO.format("to the owner")).headers["x-job-id"][:8]
+    eventually(lambda: job in shared.command("logs", "1", "--verbose").out, "the log names the job")
 
 
 def test_another_server_gets_no_token(shared: Live) -> None:
