@@ -33,7 +33,7 @@
       ansible.builtin.command:
         argv: [mv, "{{ item }}", "{{ item }}.before-{{ now(utc=true, fmt='%Y%m%dT%H%M%SZ') }}"]
         removes: "{{ item }}"
-      loop: ["{{ __pki_key_path }}", "{{ __pki_pem_path }}", "{{ __pki_ring_path }}", "{{ __pki_owner_path }}"]
+      loop: "{{ [__pki_key_path, __pki_pem_path, __pki_ring_path, __pki_owner_path] }}"
 
 - name: Make new secrets
   ansible.builtin.include_tasks: make_authority.yml
