@@ -163,6 +163,14 @@ def test_revocation_leaves_a_student_dropped(world):
     assert read_status(world, course.first) == 401
 
 
+def test_ids_of_a_platform_keep_their_case_and_need_no_confirmation(world):
+    world.admit("u1")
+    path = "/v1/courses/" + world.ask("GET", "/v1/courses")["courses"][0]["id"]
+    assert world.call("PATCH", f"{path}/students", "ann", {"action": "drop", "students": ["U1"]})[0] == 422
+    world.admit("U1")
+    assert [each["id"] for each in world.ask("GET", path)["students"]] == ["u1", "U1"]
+
+
 def test_dropped_student_of_a_platform_can_launch_no_exercise(world):
     world.admit("u1")
     path = "/v1/courses/" + world.ask("GET", "/v1/courses")["courses"][0]["id"]
