@@ -60,11 +60,16 @@ class Folder(Asked, frozen=True):
 
 
 class AuthoringLimits(msgspec.Struct, frozen=True):
-    """The names of the templates, and the limits of a folder."""
+    """The names of the templates, and the limits of a folder.
+
+    Attributes:
+        has_platform: a learning platform is registered for your tenant.
+    """
 
     templates: tuple[str, ...]
     files_max: int
     bytes_max: int
+    has_platform: bool = False
 
 
 class FolderAsked(Asked, frozen=True):

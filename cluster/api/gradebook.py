@@ -31,6 +31,7 @@ from cluster.api.schemas import END, Asked
 COURSES = "/v1/courses"
 TEACHER = "/v1/teacher"
 TEACHER_LINKS = f"{TEACHER}/links"
+OFFERS = f"{TEACHER}/offers"
 OWN_COURSE = f"{STUDENT}/course"
 TEACHER_PAGE = "/teach"
 """A teacher's link is the gateway's URL, this path, and after `#` the credential."""
@@ -393,6 +394,26 @@ class TeacherLink(msgspec.Struct, frozen=True):
     """The credential of a teacher's link."""
 
     credential: str
+    expires: datetime
+
+
+OFFERED_MAX = 200
+"""Exercises of one offer."""
+
+
+class OfferAsked(Asked, frozen=True):
+    """The exercises that one course of a learning platform may use."""
+
+    exercises: Annotated[tuple[Id, ...], Meta(min_length=1, max_length=OFFERED_MAX)]
+
+
+class Offer(msgspec.Struct, frozen=True):
+    """A code that an instructor enters in a learning platform. It works once, and only until it `expires`.
+
+    The instructor's course keeps the exercises until they are removed from it.
+    """
+
+    code: str
     expires: datetime
 
 

@@ -25,6 +25,7 @@ EXAMPLES = {
     "exercises change": ("week1 --attempts 5 --dry-run", "week1 --student s1001 --points 7.5"),
     "exercises regrade": ("week1 --keep-higher",),
     "exercises export": ("week1 week1-export",),
+    "exercises offer": ("week1 week2",),
     "exercises open": ("week1 --hours 2",),
     "courses": ("list", "links cs101 class.csv", "grades cs101"),
     "courses add": ("cs101 week1",),

@@ -38,9 +38,12 @@ from cluster.api.exercises import (
 from cluster.api.gradebook import (
     COURSE_PAGE,
     LINK_S,
+    OFFERS,
     TEACHER_LINKS,
     AdjustmentsAsked,
     CourseRulesAsked,
+    Offer,
+    OfferAsked,
     Regrade,
     RegradeConfirmation,
     StudentDetails,
@@ -258,6 +261,10 @@ class Exercises(TeacherCalls):
         """Return an expiring credential for the teacher's page of an exercise."""
         asked = TeacherLinkAsked(exercise, course or UNSET, valid_s)
         return self._call("POST", TEACHER_LINKS, TeacherLink, asked)
+
+    def offer(self, *exercises: str) -> Offer:
+        """Return a code with which an instructor brings exercises into one course of a learning platform."""
+        return self._call("POST", OFFERS, Offer, OfferAsked(exercises))
 
     def _call_regrade(self, method: str, exercise: str, course: str, body: object = None) -> Regrade:
         path = f"{_locate(exercise)}/regrade{_select(course)}"

@@ -9,7 +9,7 @@ import pytest
 from selenium.webdriver.common.keys import Keys
 
 from cluster.client import Client
-from cluster.teaching.exercise_server.lti.pages import render_choice
+from cluster.teaching.exercise_server.lti.pages import CodeForm, render_choice
 from tests.browser.accessibility import (
     ZOOMS,
     count_lines,
@@ -196,10 +196,10 @@ def test_the_pages_of_a_launch_have_no_barriers(browser, url):
     page = View(browser)
     assert list_barriers(page) == []
     exercise = SimpleNamespace(title="A bank account with overdrafts", name="bank-account", points_max=10)
-    html = render_choice(url, [(exercise, "token")]).body.decode()
+    html = render_choice(url, [(exercise, "token")], CodeForm(url, "state", "launch")).body.decode()
     # Only a platform's signed launch leads to this page, which has the same address and style sheets.
     page.script("root.querySelector('main').outerHTML = arguments[0].match(/<main.*main>/s)[0]", html)
-    assert (page.texts("button"), list_barriers(page)) == (["Add"], [])
+    assert (page.texts("button"), list_barriers(page)) == (["Add", "Continue"], [])
 
 
 @pytest.mark.lengthy

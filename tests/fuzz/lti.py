@@ -15,7 +15,12 @@ from tests.fuzz.target import Target, require
 from tests.support.lti_platform import FORM, INSTRUCTOR, LearningPlatform, create_key
 from tests.support.lti_world import TOOL, LtiWorld
 
-_create_world = cache(LtiWorld)
+
+@cache
+def _create_world() -> LtiWorld:
+    world = LtiWorld()
+    world.offer()
+    return world
 
 
 def _post(world: LtiWorld, body: bytes) -> int:

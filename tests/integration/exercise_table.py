@@ -82,6 +82,7 @@ _OF_ANN = [
     Row(f"{COURSE}/exercises", (*PATCH, *JSON, *data(REMOVAL)), 200, (), '"description"'),
     Row("/v1/courses/{spare_course}", DELETE, 200),
     Row(LINKS, (*JSON, *data('{"exercise": "{exercise}"}')), 200, (), '"credential":"teacher.'),
+    Row("/v1/teacher/offers", (*JSON, *data('{"exercises": ["{exercise}"]}')), 200, (), '"code":"offer.'),
 ]
 FOLDER = {"name": "authored", "files": {"1.in": "1", "1.out": "2"}}
 _AUTHORING = {
@@ -94,7 +95,7 @@ _AUTHORING = {
 _WITH_BODIES = (
     *((path, ()) for path in (*_AUTHORING, f"{COURSE}/class-lists")),
     *((path, PATCH) for path in (IN_COURSE, f"{ONE}/students/{{student}}", f"{ONE}/regrade")),
-    *((path, ()) for path in ("/v1/courses", f"{COURSE}/students", LINKS)),
+    *((path, ()) for path in ("/v1/courses", f"{COURSE}/students", LINKS, "/v1/teacher/offers")),
     (COURSE, PATCH),
     (f"{COURSE}/copies", ()),
     (f"{COURSE}/students", PATCH),

@@ -624,6 +624,7 @@ def use_gradebook(route, client):
         f"POST {EXERCISE}/students/<student>/draft": {"revision": "a"},
         f"POST {EXERCISE}/students/<student>/draft/punctual": {"revision": "a"},
         "POST /v1/teacher/links": scope,
+        "POST /v1/teacher/offers": {"exercises": [exercise["id"]]},
     }.get(route)
     token = {"/v1/teacher": link, "/v1/student/course": member["credential"]}.get(target, "")
     client.restart_measurement()
@@ -639,7 +640,7 @@ for _route in (
     *(f"{_method} {EXERCISE}/regrade" for _method in ("POST", "GET", "PATCH", "DELETE")),
     *("POST /v1/courses", "GET /v1/courses", f"GET {COURSE}", f"DELETE {COURSE}"),
     *(f"POST {COURSE}/students", f"DELETE {COURSE}/students/<student>"),
-    *("POST /v1/teacher/links", "GET /v1/teacher", "GET /v1/student/course"),
+    *("POST /v1/teacher/links", "POST /v1/teacher/offers", "GET /v1/teacher", "GET /v1/student/course"),
     f"PATCH {COURSE}",
     f"POST {COURSE}/copies",
     f"PATCH {COURSE}/students",

@@ -10,6 +10,7 @@ On fakes, `handle` takes a gateway's requests. With real gateways it is a loopba
 """
 
 import json
+import re
 import secrets
 import threading
 import time
@@ -22,6 +23,8 @@ import jwt
 import urllib3
 from cryptography.hazmat.primitives.asymmetric import rsa
 from jwt.algorithms import RSAAlgorithm
+
+from cluster.client import Client
 
 CLAIM = "https://purl.imsglobal.org/spec/lti/claim/"
 LINKING = "https://purl.imsglobal.org/spec/lti-dl/claim/"
@@ -141,10 +144,19 @@ class LearningPlatform:
         return self.send("POST", f"{tool}/lti/launch", self.prepare(tool, *arguments, **keywords))
 
     def admit(self, tool, exercise, user, **keywords):
-        """Launch an exercise as a student, and return the credential."""
+        """Launch an exercise as a student, and return the credential. It is offered first if necessary."""
         status, location, text = self.launch(tool, exercise, user, **keywords)
+        if "has not been offered" in text:
+            page = self.launch(tool, exercise, "t", role=INSTRUCTOR, course=keywords.get("course", "c1"))[2]
+            self.enter_code(tool, page, Client(tool).exercises.offer(exercise).code)
+            status, location, text = self.launch(tool, exercise, user, **keywords)
         assert status == 303, text
         return location.partition("#")[2]
+
+    def enter_code(self, tool, page, code):
+        """Send the form for the code of an offer."""
+        hidden = dict(re.findall(r'type="hidden" name="(\w+)" value="([^"]*)"', page))
+        return self.send("POST", f"{tool}/lti/launch", hidden | {"code": code})
 
     def verify(self, token, audience):
         """Return the claims of a JWT from the tool."""

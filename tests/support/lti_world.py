@@ -9,6 +9,7 @@ from twisted.internet.defer import execute
 
 from cluster.config import GatewaySettings
 from cluster.teaching.exercise_server.lti import keys
+from cluster.teaching.exercise_server.store import courses, exercises
 from cluster.teaching.exercise_server.store.lti import read_key
 from tests.support.exercise_world import ExerciseWorld
 from tests.support.fake_gateway import header
@@ -42,11 +43,23 @@ class LtiWorld(ExerciseWorld):
         assert header(response, "Set-Cookie") is None
         return response.code, header(response, "Location"), body.decode()
 
-    def launch(self, user="u1", changes=None, **keywords):
-        return self.platform.launch(TOOL, self.id, user, changes, **keywords)
+    def offer(self, course="c1"):
+        """Give a course the exercise, without the launches and the code that an instructor needs for that."""
 
-    def admit(self, user="u1", **keywords):
-        return self.platform.admit(TOOL, self.id, user, **keywords)
+        def register(store):
+            exercise = exercises.find(store.engine.execute, self.id)
+            if exercise:
+                courses.register(store.engine.execute, exercise, self.platform.url, f"1\t{course}")
+
+        self.gateway.store.do(register)
+
+    def launch(self, user="u1", changes=None, course="c1", **keywords):
+        self.offer(course)
+        return self.platform.launch(TOOL, self.id, user, changes, course=course, **keywords)
+
+    def admit(self, user="u1", course="c1", **keywords):
+        self.offer(course)
+        return self.platform.admit(TOOL, self.id, user, course=course, **keywords)
 
     def earn(self, credential, points):
         assert self.submit(credential)[0] == 202

@@ -152,7 +152,7 @@ def publish(
     else:
         click.echo(
             "Nobody can open it yet: add --practice, run `javacluster exercises links LINK CLASS.csv`,"
-            " or select it in your learning platform"
+            " or offer it to a learning platform with `javacluster exercises offer`"
         )
 
 

@@ -142,7 +142,7 @@ def check_course_name(cluster: client.Client, name: str) -> None:
         return
     if any(each.platform for each in found):
         raise ConfigError(
-            shown(f"{name} is a learning platform's course: add the exercise there, ")
+            shown(f"{name} is a learning platform's course: use `exercises offer`, add the exercise there, ")
             + "and set its rules with `exercises change --course`"
         )
     if found:

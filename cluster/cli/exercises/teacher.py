@@ -6,15 +6,16 @@ from pathlib import Path
 
 import click
 
+from cluster.api.times import format_time
 from cluster.cli.exercises.change import change, close, reopen
 from cluster.cli.exercises.class_changes import erase_from_exercise
 from cluster.cli.exercises.drafts import draft
 from cluster.cli.exercises.export import export
 from cluster.cli.exercises.links import links
 from cluster.cli.exercises.regrade import regrade
-from cluster.cli.exercises.rule_options import describe_exercise, print_exercise
+from cluster.cli.exercises.rule_options import describe_exercise, describe_rules, print_exercise
 from cluster.cli.exercises.students import students
-from cluster.cli.exercises.targets import Target, connect, course_option, exercise_argument
+from cluster.cli.exercises.targets import Target, connect, course_option, exercise_argument, find_target
 from cluster.cli.exercises.teacher_links import hours_option, print_teacher_link
 from cluster.cli.json_output import json_option, print_json
 from cluster.cli.options import directory_option, gateway_option, local_cluster
@@ -57,6 +58,31 @@ def open_page(target: Target, course: str | None, hours: int) -> None:
     target.warn_of_personal()
     link = target.exercises.open(target.exercise.id, target.find_course(course), valid_s=hours * 3600)
     print_teacher_link(target.exercise.public_url or target.link.gateway, link)
+
+
+@exercises.command()
+@directory_option
+@gateway_option
+@json_option
+@click.argument("names", metavar="EXERCISE...", nargs=-1, required=True)
+def offer(directory: Path, gateway: str | None, names: tuple[str, ...]) -> None:
+    """Print a code that brings exercises into one course of a learning platform.
+
+    An instructor enters the code there, when adding or opening the activity. The code works once.
+    """
+    targets = [find_target(each, gateway, directory) for each in names]
+    offered = targets[0].exercises.offer(*(each.exercise.id for each in targets))
+    for target in targets:
+        rules = target.exercise.rules
+        opening = "" if rules.opens or rules.closed else "open at once, "
+        click.echo(shown(f"{target.exercise.name}: {opening}{describe_rules(rules)}"), err=True)
+    click.echo(
+        "The course's instructors can change these rules there, and so read the task at any time.\n"
+        f"Until {format_time(offered.expires)}, one instructor can enter this code in one course:",
+        err=True,
+    )
+    click.echo(offered.code)
+    print_json({"code": offered.code, "expires": offered.expires})
 
 
 @exercises.command()

@@ -13,7 +13,7 @@ from twisted.web.server import Request
 from cluster.api.authoring import AUTHORING
 from cluster.api.drafts import DRAFT
 from cluster.api.exercises import ATTEMPTS, COMPLETIONS, DIAGNOSTICS, EXERCISES, PAGE, RUN
-from cluster.api.gradebook import COURSE_PAGE, COURSES, TEACHER_LINKS
+from cluster.api.gradebook import COURSE_PAGE, COURSES, OFFERS, TEACHER_LINKS
 from cluster.gateway.auth.early_check import GuardedRoute
 from cluster.gateway.extension import Extension
 from cluster.gateway.problems import Reply
@@ -141,7 +141,7 @@ class Exercises(Extension):
         return handle
 
     def guarded_routes(self) -> Iterable[GuardedRoute]:
-        paths = (EXERCISES, f"{EXERCISES}/", COURSES, f"{COURSES}/", TEACHER_LINKS, f"{AUTHORING}/")
+        paths = (EXERCISES, f"{EXERCISES}/", COURSES, f"{COURSES}/", TEACHER_LINKS, OFFERS, f"{AUTHORING}/")
         return (
             *map(self._teachers.guard, paths),
             *(route for routes in self._routes for route in routes.guarded_routes()),

@@ -1,9 +1,13 @@
-"""Acts on a verified launch, within the transaction that uses up its nonce."""
+"""Acts on a verified launch, within the transaction that uses up its nonce.
+
+A platform's course reaches only the exercises that it has, and gets them only by the code of an offer. The
+activity holds no secret: students can read its parameters, and instructors can edit them.
+"""
 
 from __future__ import annotations
 
 import re
-from collections.abc import Callable
+from collections.abc import Callable, Sequence
 from http import HTTPStatus
 
 import attrs
@@ -15,9 +19,20 @@ from cluster.gateway.problems import HttpProblem, Reply
 from cluster.gateway.store.engine import Engine
 from cluster.limits import MIB
 from cluster.teaching.exercise_server.lti.keys import ToolKey
-from cluster.teaching.exercise_server.lti.messages import Launch, Login, describe_choice, refuse_launch
-from cluster.teaching.exercise_server.lti.pages import render_choice
-from cluster.teaching.exercise_server.service.credentials import Credential, TeacherCredential
+from cluster.teaching.exercise_server.lti.messages import (
+    CHOICE_S,
+    Launch,
+    Login,
+    describe_choice,
+    refuse_launch,
+    seal_launch,
+)
+from cluster.teaching.exercise_server.lti.pages import CodeForm, render_choice, render_code_request
+from cluster.teaching.exercise_server.service.credentials import (
+    Credential,
+    OfferCredential,
+    TeacherCredential,
+)
 from cluster.teaching.exercise_server.service.recorder import EARLIER_RELEASE, record_grades
 from cluster.teaching.exercise_server.store import courses, exercises, lti, rosters
 from cluster.teaching.exercise_server.store.courses import CourseRecord
@@ -28,13 +43,15 @@ LAUNCH = "/lti/launch"
 
 SESSION_S = 12 * 3600
 """Lifetime of a student's or an instructor's credential."""
-CHOICE_S = 3600
-"""Time in which an instructor must choose an exercise."""
 
 _ID = re.compile(rf"[0-9a-f]{{{ID_DIGITS}}}")
 _NAME_MAX = 200
 _ARCHIVED = "this course is archived, and takes no new students or exercises"
 _FULL = "this exercise has too many students or activities, or its quota is full: tell your teacher"
+_NOT_OFFERED = (
+    "this exercise has not been offered to this course: "
+    "a teacher of the course must open the activity, and enter a code from the exercise's owner"
+)
 
 Rendering = tuple[int, Callable[[], Reply]]
 """The size of the work that remains after the transaction, and that work."""
@@ -52,24 +69,86 @@ class VerifiedLaunch:
     local: float
 
     def perform(self, engine: Engine) -> Rendering:
-        """Offer the exercises, or admit an instructor or a student.
+        """List the course's exercises, or admit an instructor or a student.
 
         Raises:
             HttpProblem: the launch is refused.
         """
-        launch = self.launch
         if not lti.use_nonce(engine.execute, self.login.nonce, self.login.expires, engine.now(self.local)):
             raise refuse_launch("it was used before, or has expired")
-        if launch.kind == "LtiDeepLinkingRequest":
-            return self._offer(engine)
+        return self._proceed(engine)
+
+    def accept(self, engine: Engine, code: str) -> Rendering:
+        """Give the course the exercises of an offer, and go on with the launch that has asked for its code.
+
+        Raises:
+            HttpProblem: the launch is refused.
+        """
+        offer = OfferCredential.verify("".join(code.split()), self.key.secret)  # mail breaks long lines
+        if offer is None:
+            return self._ask_for_code("This is no code of this server. Copy all of it, from “offer” on.")
+        found = exercises.find_all(engine.execute, offer.exercises)
+        offered = [found[each] for each in offer.exercises if each in found]
+        if not offered or any(each.tenant != self.platform.tenant for each in offered):
+            return self._ask_for_code("The exercises of this code were deleted, or belong to another tool.")
+        if not self._is_linking and self._find_exercise(engine) not in offered:
+            return self._ask_for_code("This code is for another exercise than this activity's.")
+        if missing := [each for each in offered if not self._has(engine, each)]:
+            self._require_room(engine, missing)
+            if not lti.use_nonce(
+                engine.execute, f"offer.{offer.nonce}", offer.expires, engine.now(self.local)
+            ):
+                return self._ask_for_code("This code was used before, or has expired. Ask for a new one.")
+        for each in missing:
+            self._register_course(engine, each)
+        return self._proceed(engine)
+
+    @property
+    def _is_linking(self) -> bool:
+        return self.launch.kind == "LtiDeepLinkingRequest"
+
+    def _proceed(self, engine: Engine) -> Rendering:
+        launch = self.launch
+        if self._is_linking:
+            return self._list_choices(engine)
         exercise = self._find_exercise(engine)
         if launch.line_item:
             self._require_own(launch.line_item, "gradebook")
+        is_offered = self._has(engine, exercise)
         if launch.has_role("Instructor"):
-            return self._admit_instructor(engine, exercise)
+            return self._admit_instructor(engine, exercise) if is_offered else self._ask_for_code()
         if not launch.has_role("Learner"):
             raise HttpProblem(HTTPStatus.FORBIDDEN, "only the course's students and teachers can open this")
+        if not is_offered:
+            raise HttpProblem(HTTPStatus.FORBIDDEN, _NOT_OFFERED)
         return self._admit(engine, exercise)
+
+    def _find_course(self, engine: Engine) -> CourseRecord | None:
+        platform = self.platform
+        return courses.find_on_platform(engine.execute, platform.tenant, platform.issuer, self.launch.course)
+
+    def _has(self, engine: Engine, exercise: ExerciseRecord) -> bool:
+        """Whether the launch's course has an exercise. That of stale students may not be registered yet."""
+        course = self._find_course(engine)
+        if course and courses.find_offering(engine.execute, course, exercise.id):
+            return True
+        students = Selection(exercise.id, (self.platform.issuer, self.launch.course))
+        return exercises.count_students(engine.execute, students) > 0
+
+    def _require_room(self, engine: Engine, added: Sequence[ExerciseRecord]) -> None:
+        course = self._find_course(engine)
+        if course and course.is_archived:
+            raise HttpProblem(HTTPStatus.FORBIDDEN, _ARCHIVED)
+        if not has_room(engine, self.platform.tenant, (len(added) + 1) * OVERHEAD, with_reserve=True):
+            raise HttpProblem(HTTPStatus.REQUEST_ENTITY_TOO_LARGE, _FULL)
+
+    def _prepare_form(self) -> CodeForm:
+        """Only those who may enter a code must get it: `accept` checks no role."""
+        state = self.login.sign(self.platform, self.key.secret)
+        return CodeForm(self.url + LAUNCH, state, seal_launch(self.launch, state, self.key.secret))
+
+    def _ask_for_code(self, refusal: str = "") -> Rendering:
+        return 0, lambda: render_code_request(self._prepare_form(), refusal)
 
     def _find_exercise(self, engine: Engine) -> ExerciseRecord:
         """Return the activity's exercise. Another tenant's looks like a deleted one."""
@@ -86,7 +165,7 @@ class VerifiedLaunch:
             raise HttpProblem(HTTPStatus.NOT_FOUND, text)
         return exercise
 
-    def _offer(self, engine: Engine) -> Rendering:
+    def _list_choices(self, engine: Engine) -> Rendering:
         launch = self.launch
         linking = self.launch.linking
         if not (launch.has_role("Instructor") or launch.has_role("ContentDeveloper")):
@@ -94,14 +173,23 @@ class VerifiedLaunch:
         if linking is None or "ltiResourceLink" not in linking.accept_types:
             raise HttpProblem(HTTPStatus.BAD_REQUEST, "this place accepts no links to tools: add an activity")
         self._require_own(linking.deep_link_return_url, "return address")
-        found = exercises.list_all(engine.execute, self.platform.tenant)
+        if launch.context is None:
+            raise HttpProblem(
+                HTTPStatus.BAD_REQUEST, "this place is in no course: add the activity in a course"
+            )
+        course = self._find_course(engine)
+        found = [each for _offering, each in courses.list_exercises(engine.execute, course)] if course else []
+        if not found:
+            return self._ask_for_code()
 
         def sign(exercise: ExerciseRecord) -> str:
             claims = describe_choice(launch, exercise, self.url + LAUNCH)
             return self.key.sign(self.platform, claims, self.local, CHOICE_S)
 
         return MIB, lambda: render_choice(
-            linking.deep_link_return_url, [(each, sign(each)) for each in found]
+            linking.deep_link_return_url,
+            [(each, sign(each)) for each in reversed(found)],
+            self._prepare_form(),
         )
 
     def _admit_instructor(self, engine: Engine, exercise: ExerciseRecord) -> Rendering:
@@ -136,17 +224,9 @@ class VerifiedLaunch:
 
     def _register_course(self, engine: Engine, exercise: ExerciseRecord) -> CourseRecord:
         """Return the launch's course, which has the exercise from now on."""
-        execute = engine.execute
         launch = self.launch
-        issuer = self.platform.issuer
-        known = courses.find_on_platform(execute, exercise.tenant, issuer, launch.course)
-        is_new = known is None or courses.find_offering(execute, known, exercise.id) is None
-        if is_new and known and known.is_archived:
-            raise HttpProblem(HTTPStatus.FORBIDDEN, _ARCHIVED)
-        if is_new and not has_room(engine, exercise.tenant, 2 * OVERHEAD, with_reserve=True):
-            raise HttpProblem(HTTPStatus.REQUEST_ENTITY_TOO_LARGE, _FULL)
         title = _clean(launch.context.title if launch.context else None)
-        return courses.register(execute, exercise, issuer, launch.course, title).course
+        return courses.register(engine.execute, exercise, self.platform.issuer, launch.course, title).course
 
     def _sign(self, credential: Credential | TeacherCredential) -> str:
         return credential.sign(self.key.secret)

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import base64
 import hmac
 import re
 from collections.abc import Mapping
@@ -27,6 +28,8 @@ LOGIN_S = 600
 """Time from a login to its launch."""
 LEEWAY_S = 30
 """Tolerated difference between the clocks of a platform and a gateway."""
+CHOICE_S = 3600
+"""Time in which an instructor must enter a code, or choose an exercise."""
 FIELDS_MAX = 50
 
 _CLAIM = "https://purl.imsglobal.org/spec/lti/claim/"
@@ -143,6 +146,15 @@ def parse_form(data: bytes, *required: str) -> dict[str, str]:
     if "error" in form:
         code = form["error"] if re.fullmatch("[a-z_]{1,40}", form["error"]) else "an error"
         raise HttpProblem(HTTPStatus.BAD_REQUEST, f"the platform reports {code}: log in there, and try again")
+    return require_fields(form, *required)
+
+
+def require_fields(form: dict[str, str], *required: str) -> dict[str, str]:
+    """Return a form that has these fields.
+
+    Raises:
+        HttpProblem: 400.
+    """
     if missing := [name for name in required if name not in form]:
         text = f"`{missing[0]}` is missing: open the activity in your course, with a tool of version LTI 1.3"
         raise HttpProblem(HTTPStatus.BAD_REQUEST, text)
@@ -209,6 +221,29 @@ def verify_launch(token: str, key: RSAPublicKey, platform: Platform, login: Logi
         if not is_valid:
             raise refuse_launch(reason)
     return launch
+
+
+def seal_launch(launch: Launch, state: str, secret: bytes) -> str:
+    """Return a verified launch for the form of a code, as the platform's token expires within a minute."""
+    return _seal(base64.urlsafe_b64encode(msgspec.json.encode(launch)).decode(), state, secret)
+
+
+def unseal_launch(sealed: str, state: str, login: Login, secret: bytes, now: float) -> Launch:
+    """Return the launch that a gateway has verified for this state and its login.
+
+    Raises:
+        HttpProblem: 401.
+    """
+    text = sealed.partition(".")[0]
+    if not hmac.compare_digest(_seal(text, state, secret).encode(), sealed.encode()):
+        raise refuse_launch("its form did not come from here")
+    if now > login.expires + CHOICE_S:
+        raise refuse_launch("its form has expired")
+    return msgspec.json.decode(base64.urlsafe_b64decode(text), type=Launch)
+
+
+def _seal(text: str, state: str, secret: bytes) -> str:
+    return f"{text}.{hmac.digest(secret, msgspec.json.encode(('launch', state, text)), 'sha256').hex()}"
 
 
 def describe_choice(launch: Launch, exercise: ExerciseRecord, url: str) -> Mapping[str, object]:

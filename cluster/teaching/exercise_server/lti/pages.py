@@ -1,4 +1,4 @@
-"""The pages of a launch: the choice of an exercise, and a refusal. They have no scripts."""
+"""The pages of a launch: the choice of an exercise, the form for a code, a refusal. They have no scripts."""
 
 from __future__ import annotations
 
@@ -19,7 +19,16 @@ _HEADERS = {
 }
 
 
-def render_choice(return_url: str, choices: Sequence[tuple[ExerciseRecord, str]]) -> Reply:
+@attrs.frozen
+class CodeForm:
+    """The address to which a code is posted, and the fields that prove its launch."""
+
+    url: str
+    state: str
+    launch: str
+
+
+def render_choice(return_url: str, choices: Sequence[tuple[ExerciseRecord, str]], code: CodeForm) -> Reply:
     """Return a form whose buttons post the signed response for each exercise to the platform."""
     rows = (
         (
@@ -33,11 +42,27 @@ def render_choice(return_url: str, choices: Sequence[tuple[ExerciseRecord, str]]
     # The responses are signed now, and Canvas refuses one whose `iat` is five minutes old.
     note = "<p>Canvas accepts a choice for four minutes. After that, open this list again.</p>"
     form = f'<form method="post" action="{escape(return_url)}">{table}</form>{note}'
-    empty = (
-        "<p>There is no exercise yet. Make one on this server's page <code>/teach</code>, with your token, "
-        "or with <code>javacluster publish</code>. Then open this list again.</p>"
+    return _render_page("Choose an exercise", f"{form}<h2>Another exercise</h2>{_render_code_form(code)}")
+
+
+def render_code_request(code: CodeForm, refusal: str) -> Reply:
+    """Return the form for a code, with the reason why the last code was refused."""
+    alert = refusal and f'<p class="bad" role="alert">{escape(refusal)}</p>'
+    page = _render_page("Enter the exercise's code", alert + _render_code_form(code))
+    return attrs.evolve(page, status=HTTPStatus.FORBIDDEN, cause=refusal) if refusal else page
+
+
+def _render_code_form(code: CodeForm) -> str:
+    return (
+        "<p>This course can use an exercise only after the exercise's owner has offered it. "
+        "The owner gets a code on this server's page <code>/teach</code>, with <b>Links</b> and "
+        "<b>Offer</b>, or with <code>javacluster exercises offer</code>.</p>"
+        f'<form id="code" method="post" action="{escape(code.url)}">'
+        f'<input type="hidden" name="state" value="{escape(code.state)}">'
+        f'<input type="hidden" name="launch" value="{escape(code.launch)}">'
+        '<label>Code <input name="code" required autocomplete="off" spellcheck="false"></label>'
+        "<button>Continue</button></form>"
     )
-    return _render_page("Choose an exercise", form if choices else empty)
 
 
 def render_refusal(problem: HttpProblem) -> Reply:

@@ -134,17 +134,27 @@ class Lti:
         return Reply(HTTPStatus.SEE_OTHER, headers={"Location": location})
 
     async def _launch(self, request: Request, key: ToolKey) -> Reply:
-        form = messages.parse_form(body_of(request), "id_token", "state")
-        platform, login = messages.verify_state(form["state"], self._settings.platforms, key.secret)
-        public = await self._clients[platform].find_key(messages.read_key_id(form["id_token"]))
-        launch = messages.verify_launch(form["id_token"], public, platform, login, self._jobs.now())
+        """Take a platform's launch, or the code that an instructor has entered on the page of a launch."""
+        form = messages.parse_form(body_of(request))
+        is_entry = "launch" in form
+        state = messages.require_fields(form, "code" if is_entry else "id_token", "state")["state"]
+        platform, login = messages.verify_state(state, self._settings.platforms, key.secret)
+        if is_entry:
+            launch = messages.unseal_launch(form["launch"], state, login, key.secret, self._jobs.now())
+        else:
+            public = await self._clients[platform].find_key(messages.read_key_id(form["id_token"]))
+            launch = messages.verify_launch(form["id_token"], public, platform, login, self._jobs.now())
         if not self._context.access.has_tenant(platform.tenant):
             raise HttpProblem(HTTPStatus.FORBIDDEN, "this platform's tenant has no token: ask the operator")
         verified = VerifiedLaunch(launch, login, platform, key, self._url, self._jobs.now())
 
         def perform(store: JobStore) -> Rendering | HttpProblem:
             try:
-                return verified.perform(store.engine)
+                return (
+                    verified.accept(store.engine, form["code"])
+                    if is_entry
+                    else verified.perform(store.engine)
+                )
             except HttpProblem as problem:  # commit, so that the nonce is used up
                 return problem
 

@@ -75,8 +75,11 @@ class AuthoringRoutes:
 
     async def show_limits(self, request: Request) -> Reply:
         """Return the templates and limits, if the caller may use the other endpoints."""
-        self._teachers.authenticate(request)
-        return line_reply(api.AuthoringLimits(tuple(KINDS), api.FOLDER_FILES_MAX, api.FOLDER_BYTES_MAX))
+        tenant = self._teachers.authenticate(request).tenant
+        has_platform = any(each.tenant == tenant for each in self._context.settings.lti.platforms)
+        return line_reply(
+            api.AuthoringLimits(tuple(KINDS), api.FOLDER_FILES_MAX, api.FOLDER_BYTES_MAX, has_platform)
+        )
 
     async def open_folder(self, request: Request) -> Reply:
         """Return the files of a template, a zip file or a folder, with their roles."""

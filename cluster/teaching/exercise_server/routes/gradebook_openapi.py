@@ -27,6 +27,8 @@ TYPES = (
     api.CourseView,
     api.TeacherLinkAsked,
     api.TeacherLink,
+    api.OfferAsked,
+    api.Offer,
     api.TeacherView,
     api.CourseChange,
     api.CourseCopyAsked,
@@ -124,6 +126,11 @@ def _describe_students() -> dict[str, Any]:
                 "Get a link to the teacher's page.",
                 api.TeacherLink,
                 api.TeacherLinkAsked,
+            )
+        },
+        api.OFFERS: {
+            "post": describe_guarded(
+                "createOffer", "Offer exercises to a learning platform's course.", api.Offer, api.OfferAsked
             )
         },
         api.TEACHER: {

@@ -1,7 +1,8 @@
-"""The endpoints below `/v1/teacher`, which give out teachers' links and say what one opens."""
+"""The endpoints below `/v1/teacher`, which give out links and offers, and say what a link opens."""
 
 from __future__ import annotations
 
+import secrets
 from collections.abc import Iterable
 from datetime import UTC, datetime
 from http import HTTPStatus
@@ -10,19 +11,32 @@ from msgspec import UNSET
 
 from twisted.web.server import Request
 
-from cluster.api.gradebook import TEACHER, TEACHER_LINKS, TeacherLink, TeacherLinkAsked, TeacherView
+from cluster.api.exercises import ID_DIGITS
+from cluster.api.gradebook import (
+    OFFERS,
+    TEACHER,
+    TEACHER_LINKS,
+    Offer,
+    OfferAsked,
+    TeacherLink,
+    TeacherLinkAsked,
+    TeacherView,
+)
 from cluster.gateway.auth.audience import for_links
 from cluster.gateway.problems import HttpProblem, Reply, invalid, line_reply
 from cluster.gateway.routes.context import RouteContext
 from cluster.gateway.routes.endpoint import Endpoint
 from cluster.gateway.store.engine import Engine
 from cluster.gateway.store.lanes import Lane
-from cluster.teaching.exercise_server.service.credentials import TeacherCredential
+from cluster.teaching.exercise_server.service.credentials import OfferCredential, TeacherCredential
 from cluster.teaching.exercise_server.service.documents import read_course
 from cluster.teaching.exercise_server.service.students import Students
 from cluster.teaching.exercise_server.service.teachers import Teachers
 from cluster.teaching.exercise_server.store import courses
 from cluster.teaching.exercise_server.store.quota import list_quota_warnings
+
+OFFER_S = 30 * 24 * 3600
+"""Time in which an instructor must enter the code of an offer."""
 
 
 class LinkRoutes:
@@ -34,7 +48,11 @@ class LinkRoutes:
         self._students = students
 
     def endpoints(self) -> Iterable[tuple[str, str, Endpoint]]:
-        return ((TEACHER_LINKS, "POST", self.create), (TEACHER, "GET", for_links(self.show)))
+        return (
+            (TEACHER_LINKS, "POST", self.create),
+            (OFFERS, "POST", self.offer),
+            (TEACHER, "GET", for_links(self.show)),
+        )
 
     async def create(self, request: Request) -> Reply:
         """Return a link for an exercise or a course of the tenant."""
@@ -51,6 +69,19 @@ class LinkRoutes:
             exercise, course, int(self._jobs.now()) + asked.valid_s, bool(asked.assistant)
         )
         return line_reply(TeacherLink(self._students.sign(link), datetime.fromtimestamp(link.expires, UTC)))
+
+    async def offer(self, request: Request) -> Reply:
+        """Return a code for exercises of the tenant. Nothing is stored until an instructor enters it."""
+        teacher, asked = await self._teachers.read(request, OfferAsked)
+        offered = tuple(dict.fromkeys(asked.exercises))
+
+        def check(engine: Engine, _now: float) -> None:
+            for each in offered:
+                self._teachers.find_exercise(engine, teacher, each)
+
+        await self._teachers.transact(check, Lane.REPORTS)
+        code = OfferCredential(offered, secrets.token_hex(ID_DIGITS // 2), int(self._jobs.now()) + OFFER_S)
+        return line_reply(Offer(self._students.sign(code), datetime.fromtimestamp(code.expires, UTC)))
 
     async def show(self, request: Request) -> Reply:
         """Return the exercises that the request's link opens."""

@@ -25,6 +25,7 @@ _STUDENT_FORM = re.compile(
     rf"({_ID})\.([0-9]{{1,18}})\.([0-9]{{1,9}})\.([0-9]{{1,12}})\.[\w-]{{32}}", re.ASCII
 )
 _TEACHER_FORM = re.compile(rf"teacher\.({_ID}|)\.({_ID}|)\.([0-9]{{1,12}})\.[\w-]{{32}}", re.ASCII)
+_OFFER_FORM = re.compile(rf"offer\.((?:{_ID}\.)+)({_ID})\.([0-9]{{1,12}})\.[\w-]{{32}}", re.ASCII)
 
 
 @attrs.frozen
@@ -104,7 +105,33 @@ class TeacherCredential:
         return next((each for each in candidates if hmac.compare_digest(each.sign(key), text)), None)
 
 
-AnyCredential = Credential | CourseCredential | TeacherCredential
+@attrs.frozen
+class OfferCredential:
+    """The right to bring exercises into one course of a learning platform.
+
+    Attributes:
+        nonce: the course that gets the exercises uses it up.
+        expires: Unix time.
+    """
+
+    exercises: tuple[str, ...]
+    nonce: str
+    expires: int
+
+    def sign(self, key: bytes) -> str:
+        """Return the code that an instructor enters."""
+        return _sign(key, "offer", ".".join(("offer", *self.exercises, self.nonce, str(self.expires))))
+
+    @classmethod
+    def verify(cls, text: str, key: bytes) -> OfferCredential | None:
+        """Return what a text grants, even if it is used or has expired; None unless this key signed it."""
+        if (found := _OFFER_FORM.fullmatch(text)) is None:
+            return None
+        credential = cls(tuple(found[1].split(".")[:-1]), found[2], int(found[3]))
+        return credential if hmac.compare_digest(credential.sign(key), text) else None
+
+
+AnyCredential = Credential | CourseCredential | TeacherCredential | OfferCredential
 Sign = Callable[[AnyCredential], str]
 
 

@@ -40,6 +40,7 @@ def course(teacher):
     [
         ("exercises list", "exercises"),
         ("exercises open twice", "expires"),
+        ("exercises offer twice", "code"),
         ("exercises change twice --attempts 3", "link"),
         ("exercises change twice --course cs101 --student s1 --points 1", "history"),
         ("exercises close twice", "rules"),

@@ -46,7 +46,7 @@ ENTRANCES = [
         ("POST", path, 401, 429, "application/problem+json")
         for path in (
             *("/v1/exercises", "/v1/exercises/e/students", "/v1/exercises/e/regrade"),
-            *("/v1/courses", "/v1/courses/e/students", "/v1/teacher/links"),
+            *("/v1/courses", "/v1/courses/e/students", "/v1/teacher/links", "/v1/teacher/offers"),
             *("/v1/courses/e/class-lists", "/v1/exercises/e/trials"),
             *(f"/v1/authoring/{name}" for name in ("folders", "settings", "statements")),
             *(f"/v1/authoring/{name}" for name in ("publications", "archives")),

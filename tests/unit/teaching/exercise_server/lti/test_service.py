@@ -99,6 +99,7 @@ def test_a_forged_launch_is_refused(world, sign):
 
 
 def test_a_launch_works_once_and_only_with_its_own_recent_state(world):
+    world.offer()
     form, other = (world.platform.prepare(TOOL, world.id, "u1", {"exp": 2e9}) for _ in range(2))
     for state in (other["state"], "9" + form["state"], "é"):
         assert world.browse("POST", LAUNCH, form | {"state": state})[0] == 401
@@ -110,7 +111,7 @@ def test_a_launch_works_once_and_only_with_its_own_recent_state(world):
 def test_the_exercise_of_another_tenant_is_not_found():
     world = LtiWorld(tenant="bob")
     assert world.launch()[0] == world.launch(role=INSTRUCTOR)[0] == 404
-    assert "no exercise yet" in world.platform.launch(TOOL, None, "t", role=INSTRUCTOR)[2]
+    assert "Twice" not in world.platform.launch(TOOL, None, "t", role=INSTRUCTOR)[2]
 
 
 @pytest.mark.exhaustive
@@ -154,8 +155,11 @@ def test_a_revoked_learner_is_not_admitted_again(world):
 
 
 def test_deep_linking_returns_the_exercise_with_its_maximum(world):
-    world.call("POST", "/v1/exercises", "ann", describe_publication("z", build_version(title=MARKUP)))
+    publication = describe_publication("z", build_version(title=MARKUP))
+    offered = [world.call("POST", "/v1/exercises", "ann", publication)[1]["id"], world.id]
+    code = world.call("POST", "/v1/teacher/offers", "ann", {"exercises": offered})[1]["code"]
     page = world.platform.launch(TOOL, None, "t", role=INSTRUCTOR)[2]
+    page = world.platform.enter_code(TOOL, page, code)[2]
     assert 'action="https://lms.test/chosen"' in page
     assert "<img" not in page
     first, _second = re.findall(r'name="JWT" value="([^"]+)"', page)
