@@ -191,7 +191,7 @@ def offer(execute: Execute, course: CourseRecord, exercise: str) -> Offering:
     execute(
         "INSERT INTO offerings (course, exercise, own_rules) VALUES (?, ?, ?)", (course.id, exercise, b"{}")
     )
-    _copy_members(execute, course, exercise)
+    _copy_members(execute, course, exercise, exercises.draw_numbers(execute, "students"))
     exercises.charge(execute, exercise, (count_members(execute, course) + 1) * OVERHEAD)
     return Offering(course, exercise, RulesAsked())
 
@@ -285,17 +285,19 @@ def enrol(
         execute(f"UPDATE students SET external = ? WHERE {_OF_MEMBER}", (external, course.id, course.id, old))  # noqa: S608 (constants)
 
     exercises.change_ids(changed_ids, rename)
+    numbered = enumerate(people, exercises.draw_numbers(execute, "members"))
     execute(
-        "INSERT INTO members (course, external, name, generation) SELECT * FROM given WHERE TRUE"
+        "INSERT INTO members (id, course, external, name, generation) SELECT * FROM given WHERE TRUE"
         " ON CONFLICT (course, external) DO UPDATE SET name = excluded.name, revoked = 0",
         Rows(
-            "course TEXT, external TEXT, name TEXT, generation INTEGER",
-            [(course.id, external, name, exercises.draw_generation()) for external, name in people],
+            "id INTEGER, course TEXT, external TEXT, name TEXT, generation INTEGER",
+            [(number, course.id, *person, exercises.draw_generation()) for number, person in numbered],
         ),
     )
     execute("UPDATE courses SET size = size + ? WHERE id = ?", (new * OVERHEAD, course.id))
-    for exercise in offered:
-        _copy_members(execute, course, exercise)
+    first = exercises.draw_numbers(execute, "students")
+    for at, exercise in enumerate(offered):
+        _copy_members(execute, course, exercise, first + at * (len(known) + new))
         exercises.charge(execute, exercise, new * OVERHEAD)
     return True
 
@@ -313,14 +315,15 @@ def revoke(execute: Execute, course: str, external: str) -> None:
     )
 
 
-def _copy_members(execute: Execute, course: CourseRecord, exercise: str) -> None:
+def _copy_members(execute: Execute, course: CourseRecord, exercise: str, first_number: int) -> None:
     execute(
-        "INSERT INTO students (exercise, platform, context, external, name, generation, revoked, is_stale)"
-        " SELECT ?, '', course, external, name, generation, revoked, 0 FROM members WHERE course = ?"
-        " ORDER BY id ON CONFLICT (exercise, platform, context, external)"
+        "INSERT INTO students"
+        " (id, exercise, platform, context, external, name, generation, revoked, is_stale)"
+        " SELECT row_number() OVER (ORDER BY id) + ?, ?, '', course, external, name, generation, revoked, 0"
+        " FROM members WHERE course = ? ON CONFLICT (exercise, platform, context, external)"
         " DO UPDATE SET name = excluded.name, revoked = excluded.revoked"
         " WHERE students.name <> excluded.name OR students.revoked <> excluded.revoked",
-        (exercise, course.id),
+        (first_number - 1, exercise, course.id),
     )
 
 

@@ -3,9 +3,11 @@
 from __future__ import annotations
 
 import secrets
+import time
 from collections import Counter
 from collections.abc import Callable, Iterable, Mapping, Sequence
 from enum import IntEnum
+from typing import Literal
 
 import attrs
 import msgspec
@@ -45,6 +47,10 @@ _SIZES = {
 
 _GENERATIONS = range(10**8, 10**9 - 10**6)
 """Nine digits, which is the most that a credential may have."""
+
+_NUMBERS_BEGIN_S = 1_700_000_000
+"""The Unix time from which numbers count. Until 2055 they have 15 digits, the most that a path may have."""
+_NUMBER_GAP_MAX = 10**6
 
 
 class Admission(IntEnum):
@@ -110,8 +116,8 @@ class StudentRecord:
         platform, context: the learning platform and its course; for a class list, only `context` is set, to
             its course, if it has one.
         external: the id in the class list, or on the platform.
-        generation: part of each credential. It is random, because a restore gives a student's `id` out
-            again; a revocation replaces it.
+        generation: part of each credential. It is random, because the last release may give a student's
+            `id` out again; a revocation replaces it.
         manual_max: the exercise's maximum when the manual points were set.
     """
 
@@ -136,7 +142,7 @@ class Selection:
     """The students of an exercise: all, those of a course by its platform and context, or some by number.
 
     Attributes:
-        externals: only those with these ids. Unlike a number, an id is not given out again after a deletion.
+        externals: only those with these ids.
     """
 
     exercise: str
@@ -172,6 +178,17 @@ class Selection:
 def draw_generation() -> int:
     """Return a random value for a student's credentials."""
     return secrets.choice(_GENERATIONS)
+
+
+def draw_numbers(execute: Execute, table: Literal["students", "members"]) -> int:
+    """Return the first of some consecutive numbers for new rows, which no earlier row has had.
+
+    No counter would survive the restore of an older backup, so numbers follow the clock, in microseconds:
+    storing a row takes longer. If the clock is behind the rows, a random gap skips those that were deleted.
+    """
+    (last,) = execute(f"SELECT coalesce(max(id), 0) FROM {table}", ()).fetchone()  # noqa: S608 (constants)
+    now = time.time_ns() // 1000 - _NUMBERS_BEGIN_S * 10**6
+    return now if now > last else int(last) + 1 + secrets.randbelow(_NUMBER_GAP_MAX)
 
 
 def read_key(execute: Execute) -> bytes:
@@ -360,14 +377,16 @@ def enrol(
         return False
     update = f"UPDATE students SET external = ? WHERE {where}"  # noqa: S608 (constants)
     change_ids(changed_ids, lambda old, external: execute(update, (external, *source, old)))
+    numbered = enumerate(names.items(), draw_numbers(execute, "students"))
     execute(
-        "INSERT INTO students (exercise, platform, context, external, name, generation, is_stale)"
+        "INSERT INTO students (id, exercise, platform, context, external, name, generation, is_stale)"
         " SELECT *, 0 FROM given WHERE TRUE ON CONFLICT (exercise, platform, context, external) DO UPDATE"
-        " SET name = excluded.name,"
+        " SET name = coalesce(nullif(excluded.name, ''), students.name),"
         " revoked = CASE excluded.platform WHEN '' THEN 0 ELSE students.revoked END",
         Rows(
-            "exercise TEXT, platform TEXT, context TEXT, external TEXT, name TEXT, generation INTEGER",
-            [(*source, external, name, draw_generation()) for external, name in names.items()],
+            "id INTEGER, exercise TEXT, platform TEXT, context TEXT, external TEXT, name TEXT,"
+            " generation INTEGER",
+            [(number, *source, *person, draw_generation()) for number, person in numbered],
         ),
     )
     charge(execute, exercise.id, len(new) * OVERHEAD)
