@@ -228,8 +228,10 @@ def test_a_draft_that_release_0_4_0_left_in_the_browser_is_kept(browser, url, ha
         browser.execute_script(
             "localStorage.setItem(...arguments)", f"javacluster:{key}:{student.owner}", text
         )
-    page = ExercisePage.open(browser, student.link)
-    assert page.code() == write_code("old")
+    browser.get(student.link)
+    View(browser).click("It is mine")
+    page = ExercisePage(browser)
+    wait_for_code(page, "old")
     if has_other:
         page.click("Use the other draft")
         wait_for_code(page, "other")

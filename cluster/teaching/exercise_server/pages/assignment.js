@@ -191,6 +191,10 @@ export class Assignment {
     for (const one of this.#switches) one.setAttribute("aria-current", String(one.dataset.view === name));
   }
 
+  get isSubmitting() {
+    return this.#submitting;
+  }
+
   /** A wide screen always shows the code. */
   showCode() {
     if (!this.#playground.element.offsetParent) this.switchTo("code");

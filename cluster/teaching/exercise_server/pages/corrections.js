@@ -6,11 +6,11 @@ import { capitalize } from "./hints.js";
 import { exercisePath } from "./link-gateway.js";
 import { read, write } from "./storage.js";
 import { GatewayError } from "./student.js";
+import { nameItem } from "./teacher-storage.js";
 
 const ATTEMPTS = { min: 1, max: 1000 };
 const COMMENT_MAX = 4000;
 const NAME_MAX = 200;
-const AUTHOR_KEY = "javacluster.author";
 const ZONE = `Times are in your time zone, ${new Intl.DateTimeFormat().resolvedOptions().timeZone}.`;
 
 /** @param {Rules} rules */
@@ -59,7 +59,7 @@ const createAuthorField = () =>
   lineField(
     "author",
     "Your name",
-    read("sessionStorage", AUTHOR_KEY) ?? "",
+    read("sessionStorage", nameItem("author")) ?? "",
     NAME_MAX,
     "Optional, for the history of the grade",
   );
@@ -70,7 +70,7 @@ const createAuthorField = () =>
 function guardAgainstOverwriting(call, student, names) {
   let seen = student.adjustments;
   return async (changes) => {
-    write("sessionStorage", AUTHOR_KEY, String(changes.author));
+    write("sessionStorage", nameItem("author"), String(changes.author));
     const expected = Object.fromEntries(names.map((name) => [name, seen[name]]));
     try {
       return await call("PATCH", { ...changes, expected });

@@ -2,6 +2,7 @@
 
 import { requireBrowser } from "./browser.js";
 import { $, button, el } from "./dom.js";
+import { nameOwner } from "./exercise-link.js";
 import { OWN_URL } from "./gateway.js";
 import {
   drawComment,
@@ -21,7 +22,11 @@ import { setUpTheme } from "./header.js";
 import { capitalize } from "./hints.js";
 import { LinkGateway } from "./link-gateway.js";
 import { offerOwnTab } from "./own-tab.js";
+import { AFTER_SIGN_OUT, beginSession, isSignedOut, SIGNED_OUT } from "./sign-out.js";
 import { GatewayError } from "./student.js";
+import { noteCourse, Student } from "./student-storage.js";
+
+const credential = /^#([0-9a-f]{32}\.[\w.-]+)$/.exec(location.hash)?.[1];
 
 /** @type {(exercise: OwnExercise, now: string) => HTMLElement} */
 function drawStatus({ rules, refusal, attempts, attempts_left: left, unsubmitted }, now) {
@@ -85,8 +90,8 @@ const drawState = (title, text, ...more) =>
   );
 
 async function load() {
-  const credential = location.hash.slice(1);
-  if (!/^[0-9a-f]{32}\.[\w.-]+$/.test(credential))
+  if (isSignedOut()) return [drawState(SIGNED_OUT, AFTER_SIGN_OUT)];
+  if (!credential)
     return [drawState("This link is incomplete", "Copy your whole link, including the part after #.")];
   try {
     /** @type {CourseView} */
@@ -94,6 +99,8 @@ async function load() {
     $("title").textContent = view.name;
     $("student").textContent = view.student;
     document.title = `${view.name} · javacluster`;
+    const titles = view.exercises.map((exercise) => [nameOwner(exercise.credential), exercise.title]);
+    noteCourse(nameOwner(credential), Object.fromEntries(titles));
     return drawCourse(view);
   } catch (error) {
     if (error instanceof GatewayError && error.status === 401)
@@ -112,4 +119,4 @@ offerOwnTab();
 window.addEventListener("hashchange", () => location.reload());
 // The browser restores this page from its cache after the student has earned points.
 window.addEventListener("pageshow", ({ persisted }) => persisted && show());
-await show();
+if (!credential || beginSession(new Student(nameOwner(credential)))) await show();

@@ -67,6 +67,12 @@ export class DraftPanel {
     return this.#offer?.text ?? "";
   }
 
+  /** Save the code now, and return whether the gateway has all of it. */
+  async save() {
+    await this.#sync?.flush();
+    return this.#sync ? this.#sync.isSaved : !this.#playground.modified;
+  }
+
   /** Record an attempt that this page has submitted.
    * @param {number} number */
   noteSubmission(number) {

@@ -96,6 +96,16 @@ export class DraftSync extends EventTarget {
     this.#wait(Math.min(IDLE_MS, this.#deadline - performance.now()));
   }
 
+  /** Save now, and wait until that has succeeded or failed. */
+  async flush() {
+    while (!this.isSaved && !this.conflict && !(this.failure && this.#isBusy)) {
+      const changed = new Promise((resolve) => this.addEventListener("change", resolve, { once: true }));
+      this.#synchronize();
+      await changed;
+      if (this.#failures) return;
+    }
+  }
+
   /** End the conflict with the gateway's draft. */
   takeOther() {
     if (this.conflict) this.#adopt(this.conflict);

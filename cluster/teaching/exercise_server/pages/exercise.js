@@ -16,8 +16,10 @@ import { capitalize } from "./hints.js";
 import { mount } from "./mount.js";
 import { offerOwnTab } from "./own-tab.js";
 import { Playground } from "./playground.js";
+import { AFTER_SIGN_OUT, beginSession, isSignedOut, SIGNED_OUT } from "./sign-out.js";
 import { addHeightSplitter } from "./splitter.js";
 import { GatewayError, StudentGateway } from "./student.js";
+import { claimDrafts, Student } from "./student-storage.js";
 import { messageOf } from "./text.js";
 
 const OPENING_POLL_MS = 60_000;
@@ -66,6 +68,8 @@ async function waitForOpening(gateway) {
 
 /** @param {NonNullable<ReturnType<typeof parseLink>>} link */
 async function start(link) {
+  const student = new Student(link.owner);
+  if (!beginSession(student)) return;
   const gateway = new StudentGateway(OWN_URL, link);
   const countdown = new Countdown(root, gateway);
   const view = await waitForOpening(gateway);
@@ -74,6 +78,7 @@ async function start(link) {
   gateway.addsJars = view.has_jars;
   const drafts = new Drafts(link, view);
   const stored = link.practice ? null : await gateway.draft().catch(() => null); // the panel tries again
+  await claimDrafts(link.owner, drafts, stored?.draft ?? null);
   // Without a draft, the student goes on from the last attempt.
   const last = drafts.load() || stored?.draft ? undefined : view.attempts.at(-1);
   const resumed = last ? [drafts.fromAttempt(await gateway.attempt(last.number))] : [];
@@ -92,6 +97,7 @@ async function start(link) {
   addHeightSplitter(playground.runner.element);
   const draftPanel = new DraftPanel({ gateway, playground, drafts, stored, practice: link.practice });
   const assignment = new Assignment({ root, gateway, playground, drafts, draftPanel, view });
+  student.saveEditor = async () => (await draftPanel.save()) && !assignment.isSubmitting;
   countdown.watch(playground.workspace);
   root.querySelector("#saving")?.prepend(countdown.element);
   root.querySelector("#views")?.append(countdown.copy);
@@ -118,7 +124,8 @@ if (link) {
         button({}, () => location.reload(), "Try again"),
       );
   });
-} else {
+} else if (isSignedOut()) showState(SIGNED_OUT, AFTER_SIGN_OUT, "empty");
+else {
   const text = "Open the exercise in your course, or copy your whole link, including the part after #.";
   showState("This link is incomplete", text, "caution");
 }

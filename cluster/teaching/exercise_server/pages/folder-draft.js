@@ -2,6 +2,7 @@
 // A draft has the solution, so it is kept like the token: until the tab closes.
 
 import { read, write } from "./storage.js";
+import { nameItem } from "./teacher-storage.js";
 import { formatSize, toBase64 } from "./text.js";
 
 /** @typedef {import("./token-gateway.js").TokenGateway} TokenGateway */
@@ -36,8 +37,8 @@ const PARTS = {
   test: "junit",
 };
 
-/** @type {(gateway: TokenGateway, key: string) => string} */
-const nameItem = (gateway, key) => `javacluster:folder:${gateway.url}:${key}`;
+/** @param {string} key */
+const nameFolder = (key) => nameItem(`folder:${key}`);
 
 /** Return a file of the disk with its exact bytes.
  * @type {(name: string, content?: Blob) => Promise<ProjectFile>} */
@@ -107,7 +108,7 @@ export class FolderDraft extends EventTarget {
 
   /** @type {(gateway: TokenGateway, key: string) => FolderDraft | null} */
   static restore(gateway, key) {
-    const stored = read("sessionStorage", nameItem(gateway, key));
+    const stored = read("sessionStorage", nameFolder(key));
     if (!stored) return null;
     return Object.assign(new FolderDraft(gateway, JSON.parse(stored)), { isUnfinished: true });
   }
@@ -236,7 +237,7 @@ export class FolderDraft extends EventTarget {
 
   changed() {
     this.isUnfinished = true;
-    const item = nameItem(this.#gateway, this.key);
+    const item = nameFolder(this.key);
     this.isStored = write("sessionStorage", item, JSON.stringify(this.state));
     if (!this.isStored) write("sessionStorage", item, null); // an older state would look like the latest
     this.dispatchEvent(new Event("change"));
@@ -244,6 +245,6 @@ export class FolderDraft extends EventTarget {
 
   forget() {
     this.isUnfinished = false;
-    write("sessionStorage", nameItem(this.#gateway, this.key), null);
+    write("sessionStorage", nameFolder(this.key), null);
   }
 }

@@ -30,6 +30,13 @@ export function drawTokenForm(wasRefused, enter) {
       el("button", { class: "primary" }, "Continue"),
     ),
     el("p", { id: "token-error", role: "alert" }, wasRefused ? "This server does not know that token." : ""),
+    el(
+      "p",
+      {},
+      ...drawText(
+        "If you run this server, open the link that `javacluster up` prints, or copy the token from the file `owner.token` in the gateway's state directory.",
+      ),
+    ),
     el("p", {}, "If you were sent a link, open the whole link, including the part after #."),
   );
   form.addEventListener("submit", (event) => {

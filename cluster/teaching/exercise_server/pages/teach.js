@@ -16,13 +16,23 @@ import { mount } from "./mount.js";
 import { offerOwnTab } from "./own-tab.js";
 import { Owner } from "./owner.js";
 import { ReviewScreen } from "./review.js";
+import { AFTER_SIGN_OUT, beginSession, isSignedOut, SIGNED_OUT } from "./sign-out.js";
 import { drawTokenForm } from "./start-screen.js";
 import { GatewayError } from "./student.js";
+import {
+  assignUnowned,
+  forgetTeacher,
+  hasUnpublished,
+  offerUnowned,
+  selectTeacher,
+} from "./teacher-storage.js";
 import { TermScreen } from "./term.js";
 import { TokenGateway } from "./token-gateway.js";
 
 const REFRESH_MS = 60_000;
 const BUSY_REFRESH_MS = 4000;
+const UNPUBLISHED =
+  "You have changes that are not published. To keep them, cancel, and publish or download them.";
 
 requireBrowser();
 setUpTheme();
@@ -68,6 +78,8 @@ class Router {
    * @type {{key: string, screen: GradebookScreen} | undefined} */
   #exercise;
   #visits = 0;
+  /** Each entry of the history has it, so that a sign-out ends them all. */
+  #session = history.state?.session;
   /** Whether the first screen takes the focus, because it replaces the token's form. */
   #followsForm = Boolean(root.querySelector("#sign-in"));
   #timer = 0;
@@ -84,14 +96,15 @@ class Router {
     this.view = view;
     const first = { exercise: view.exercise || new URLSearchParams(location.search).get("exercise") || "" };
     if (!view.exercises.some(({ id }) => id === first.exercise)) first.exercise = "";
-    window.addEventListener("popstate", () => this.#visit(history.state ?? first));
+    const visitEntry = () => this.#visit("scope" in (history.state ?? {}) ? history.state : first);
+    window.addEventListener("popstate", visitEntry);
     document.addEventListener("visibilitychange", () => document.hidden || this.refresh());
-    this.#visit(history.state ?? first);
+    visitEntry();
   }
 
   /** @type {(place: Place, replace?: boolean) => void} */
   go(target, replace = false) {
-    const place = { scope: this.#place.scope, ...target };
+    const place = { scope: this.#place.scope, ...target, session: this.#session };
     if (replace) history.replaceState(place, "");
     else history.pushState(place, "");
     this.#visit(place);
@@ -183,6 +196,8 @@ $("skip").addEventListener("click", (event) => {
 
 /** @param {string} credential */
 async function openLink(credential) {
+  selectTeacher(credential);
+  if (!beginSession({ name: credential, save: async () => "", forget: forgetTeacher })) return;
   showState("Loading the grades", "", "busy");
   const gateway = new LinkGateway(OWN_URL, credential);
   /** @type {TeacherView} */
@@ -192,10 +207,11 @@ async function openLink(credential) {
   new Router(gateway, view);
 }
 
-/** Show the start page, after asking for the token if the gateway needs one.
+/** Show the start page, after asking for the token if it is missing or refused.
  * @param {TokenGateway} gateway */
 async function openStartPage(gateway) {
   $("title").textContent = "For teachers";
+  if (!gateway.token) return askForToken(gateway);
   let owner;
   try {
     owner = new Owner(gateway, await gateway.call("GET", "v1/authoring"));
@@ -204,16 +220,31 @@ async function openStartPage(gateway) {
     if (error.status === 401) return askForToken(gateway);
     owner = new Owner(gateway, null, error.message);
   }
+  selectTeacher(gateway.token);
+  const isSignedIn = beginSession({
+    name: gateway.token,
+    save: async () => (owner.hasUnfinished || hasUnpublished() ? UNPUBLISHED : ""),
+    forget: (keepsUnpublished) => {
+      gateway.useToken("");
+      forgetTeacher(keepsUnpublished);
+    },
+  });
+  if (!isSignedIn) return;
+  await offerUnowned();
   new Router(gateway, { course: null, exercise: "", exercises: [], expires: "", now: "" }, owner);
 }
 
 /** @param {TokenGateway} gateway */
 function askForToken(gateway) {
   const form = drawTokenForm(Boolean(gateway.token), (token) => {
+    form.inert = true; // until the gateway has responded
+    history.replaceState(null, ""); // the place may be another teacher's
     gateway.useToken(token);
     openStartPage(gateway).catch(offerReload);
   });
   gateway.useToken("");
+  if (isSignedOut())
+    form.prepend(el("p", { role: "status" }, el("b", {}, `${SIGNED_OUT}.`), ` ${AFTER_SIGN_OUT}`));
   root.replaceChildren(form);
   form.querySelector("input")?.focus();
 }
@@ -221,8 +252,20 @@ function askForToken(gateway) {
 /** @param {unknown} error */
 const offerReload = (error) => showFailure(error, () => location.reload());
 
+/** @param {string} token from the link that `up` prints, or empty */
+function openWithToken(token) {
+  const gateway = new TokenGateway();
+  assignUnowned(gateway.token);
+  if (token) gateway.useToken(token);
+  return openStartPage(gateway);
+}
+
 const credential = location.hash.slice(1);
+const isToken = /^jc_[!-~]+$/.test(credential);
+if (isToken) history.replaceState(null, "", location.pathname + location.search);
 if (/^teacher\.[\w.-]+$/.test(credential)) await openLink(credential).catch(offerReload);
 // Any site may frame this page, and could then trick a teacher into clicks. A link is a secret; /teach is not.
-else if (!credential && window.top === window) await openStartPage(new TokenGateway()).catch(offerReload);
+else if ((isToken || !credential) && window.top === window)
+  await openWithToken(credential).catch(offerReload);
+else if (isSignedOut()) showState(SIGNED_OUT, AFTER_SIGN_OUT, "empty");
 else showState("This link is incomplete", "Copy your whole link, including the part after #.", "caution");

@@ -1,4 +1,4 @@
-// Requests with a tenant's token, or with none if the gateway has no tokens.
+// Requests with the token of a tenant, or of the gateway's owner.
 
 import { Gateway, OWN_URL, problemOf } from "./gateway.js";
 import { write } from "./storage.js";

@@ -1,0 +1,49 @@
+// What a tab keeps for a teacher. It belongs to the token or link, as a tenant's name may pass to another person.
+
+import { confirm } from "./dialogs.js";
+import { digest } from "./digest.js";
+import { OWN_URL } from "./gateway.js";
+import { listUnownedItems, UNOWNED_AUTHOR } from "./migrations.js";
+import { findKeys, move, write } from "./storage.js";
+import { forgetTrials } from "./student-storage.js";
+
+/** @param {string} credential */
+const namePrefix = (credential) => `javacluster:teacher:${OWN_URL}:${digest(credential)}:`;
+
+const UNKNOWN = namePrefix("");
+
+let prefix = "";
+
+/** @param {string} credential the token, or the credential of a link */
+export function selectTeacher(credential) {
+  prefix = namePrefix(credential);
+}
+
+/** Return the key of one of the teacher's items in `sessionStorage`.
+ * @param {string} name */
+export const nameItem = (name) => prefix + name;
+
+export const hasUnpublished = () => findKeys("sessionStorage", nameItem("folder:")).length > 0;
+
+/** Give unpublished exercises without an owner to the token that the tab had with them, if any.
+ * @param {string} token */
+export function assignUnowned(token) {
+  const owner = token ? namePrefix(token) : UNKNOWN;
+  for (const [key, name] of listUnownedItems(OWN_URL)) move("sessionStorage", key, owner + name);
+}
+
+export async function offerUnowned() {
+  const keys = findKeys("sessionStorage", UNKNOWN);
+  if (!keys.length) return;
+  const text =
+    "This tab has an unpublished exercise, and does not know who wrote it. Take it only if you did.";
+  if (await confirm(document.body, "Is this work yours?", text, "It is mine"))
+    for (const key of keys) move("sessionStorage", key, nameItem(key.slice(UNKNOWN.length)));
+}
+
+/** @param {boolean} keepsUnpublished */
+export function forgetTeacher(keepsUnpublished) {
+  const keys = findKeys("sessionStorage", keepsUnpublished ? nameItem("author") : prefix);
+  for (const key of [...keys, UNOWNED_AUTHOR]) write("sessionStorage", key, null);
+  forgetTrials();
+}
