@@ -1,5 +1,6 @@
 // What a token can do on the teacher's page, beyond a teacher's link: the start page, the editor, and classes.
 
+import { createOpening, findNamed, listViewers, nameClass } from "./audience.js";
 import { AuthorScreen } from "./author-screen.js";
 import { importClassList } from "./class-list.js";
 import { button, el, icon } from "./dom.js";
@@ -8,6 +9,7 @@ import { FolderDraft, NEW } from "./folder-draft.js";
 import { createNameInput, labelField, showForm, showMessage } from "./form-dialog.js";
 import { formatError } from "./grade-notes.js";
 import { exercisePath } from "./link-gateway.js";
+import { showOffer } from "./offer.js";
 import { showLinks } from "./publication.js";
 import { reviewRegrade } from "./regrade.js";
 import { StartScreen } from "./start-screen.js";
@@ -38,9 +40,11 @@ export class Owner {
     this.gateway = gateway;
     this.limits = limits;
     this.refusal = refusal;
-    window.addEventListener("beforeunload", (event) => {
-      if ([...this.#editors.values()].some(({ draft }) => draft.isUnfinished)) event.preventDefault();
-    });
+    window.addEventListener("beforeunload", (event) => this.hasUnfinished && event.preventDefault());
+  }
+
+  get hasUnfinished() {
+    return [...this.#editors.values()].some(({ draft }) => draft.isUnfinished);
   }
 
   /** Select the course of a place, and return the place's screen unless a teacher's link has it too.
@@ -203,13 +207,20 @@ export class Owner {
       };
       select.addEventListener("change", follow);
       follow();
+      const opening = createOpening((rules) => [
+        { who: nameClass(courses[select.selectedIndex] ?? findNamed(courses, name.value)), rules },
+        ...listViewers(exercise),
+      ]);
+      opening.follow(select, name);
+      opening.inherit(exercise.rules);
       const send = async () => {
+        const rules = opening.readChange();
         const id =
           select.value || (await this.gateway.call("POST", "v1/courses", { name: name.value.trim() })).id;
-        await this.gateway.call("PATCH", `v1/exercises/${exercise.id}/courses/${id}`, {});
+        await this.gateway.call("PATCH", `v1/exercises/${exercise.id}/courses/${id}`, rules);
         return id;
       };
-      const content = [labelField("course", "Course", select), nameField];
+      const content = [labelField("course", "Course", select), nameField, opening.field, opening.notice];
       const scope = await showForm(this.page.root, {
         title: `Add ${exercise.title} to a course`,
         content,
@@ -229,13 +240,24 @@ export class Owner {
         .filter(({ id }) => !present.some((other) => other.id === id))
         .map(({ id, name, title }) => el("option", { value: id }, `${title} (${name})`));
       const select = el("select", { required: true }, el("option", { value: "" }, "Choose…"), ...options);
-      const send = () => this.gateway.call("PATCH", `v1/exercises/${select.value}/courses/${course.id}`, {});
-      const content = [
-        labelField("exercise", "Exercise", select, "Students see it at once, unless it opens later."),
-      ];
+      const findChosen = () => exercises.find(({ id }) => id === select.value);
+      const opening = createOpening((rules) => {
+        const chosen = findChosen();
+        return [{ who: nameClass(course), rules }, ...(chosen ? listViewers(chosen) : [])];
+      });
+      opening.follow();
+      select.addEventListener("change", () => opening.inherit(findChosen()?.rules ?? { opens: null }));
+      const send = () =>
+        this.gateway.call("PATCH", `v1/exercises/${select.value}/courses/${course.id}`, opening.readChange());
+      const content = [labelField("exercise", "Exercise", select), opening.field, opening.notice];
       const title = `Add an exercise to ${course.name}`;
       if (await showForm(this.page.root, { title, content, action: "Add", send })) await this.page.refresh();
     });
+  }
+
+  /** @param {string[]} ids */
+  offer(ids) {
+    return this.#attempt(() => showOffer(this, ids));
   }
 
   /** Open the students' page in a new tab. Browsers allow that only during the click.

@@ -1,5 +1,6 @@
 // The dialogs before and after Publish.
 
+import { createOpening, drawAudience, findNamed, listViewers, nameClass, PRACTISING } from "./audience.js";
 import { drawRemarks, mentionWarnings, summarizeReport } from "./check-report.js";
 import { button, el } from "./dom.js";
 import { createNameInput, labelField, showForm, showMessage } from "./form-dialog.js";
@@ -26,7 +27,7 @@ function drawWarnings(report) {
 
 /** Ask for the name, the course and the main rules of a new exercise, and publish it.
  * @type {(owner: Owner, checked: PublishedFolder, publish: Publish) => Promise<PublishedFolder | null>} */
-export async function publishFirstVersion({ page, gateway }, { report }, publish) {
+export async function publishFirstVersion({ page, gateway, limits }, { report }, publish) {
   /** @type {CourseList} */
   const { courses: all } = await gateway.call("GET", "v1/courses");
   const courses = all.filter(({ platform, archived }) => !platform && !archived);
@@ -54,13 +55,20 @@ export async function publishFirstVersion({ page, gateway }, { report }, publish
   };
   course.addEventListener("change", followCourse);
   followCourse();
+  const findCourse = () =>
+    courseName.disabled ? courses[course.selectedIndex - 1] : findNamed(courses, courseName.value);
+  const opening = createOpening((rules) => {
+    const chosen = findCourse();
+    const groups = [chosen ? nameClass(chosen) : "", practice.checked ? PRACTISING : ""];
+    return groups.filter(Boolean).map((who) => ({ who, rules }));
+  });
+  opening.follow(course, courseName, practice);
   const send = () => {
-    const chosen = courseName.disabled ? courses[course.selectedIndex - 1]?.name : courseName.value.trim();
     const values = Object.fromEntries(rules.map((rule) => [rule.name, rule.read()]));
     return publish({
       name: name.value.trim(),
-      course: chosen,
-      rules: { ...values, practice: practice.checked },
+      course: findCourse()?.name,
+      rules: { ...values, opens: opening.read(), practice: practice.checked },
     });
   };
   const practiceText = "Practice link: anyone who has it can submit, and nothing is recorded";
@@ -70,8 +78,11 @@ export async function publishFirstVersion({ page, gateway }, { report }, publish
     labelField("name", "Short name", name, "For exports and commands. Students see the title."),
     labelField("course", "Course", course, "Its students get personal links, and their grades are kept."),
     courseField,
+    opening.field,
     ...rules.map((rule) => labelField(rule.name, rule.label, rule.control, rule.hint)),
     el("div", { class: "options" }, el("label", {}, practice, practiceText)),
+    opening.notice,
+    limits?.has_platform ? el("p", {}, "Nobody in a learning platform can see it until you offer it.") : "",
   ];
   return showForm(page.root, { title: `Publish ${report.title}`, content, action: "Publish now", send });
 }
@@ -82,6 +93,7 @@ export function publishNextVersion({ page }, { exercise, report }, publish) {
     "All its courses get the new version, unless they are archived. Links, rules and attempts stay. Earlier attempts keep their results until you regrade them.";
   const content = [
     el("p", {}, text),
+    el("div", { id: "audience" }, ...drawAudience(listViewers(exercise))),
     drawWarnings(report),
     el("div", { id: "preview" }, ...drawPreview(exercise)),
   ];
@@ -127,6 +139,12 @@ export function showLinks(owner, exercise, title) {
           "To keep grades, it needs a course.",
           drawStep("Add to a course…", () => owner.addToCourse(exercise)),
         ),
+    owner.limits?.has_platform
+      ? drawRow(
+          "A learning platform's course needs a code.",
+          drawStep("Offer…", () => owner.offer([id])),
+        )
+      : "",
     drawRow(
       "A trial uses no attempt, and gives no grade.",
       button({}, () => owner.tryExercise(id), "Try as a student"),
@@ -140,6 +158,7 @@ export function showLinks(owner, exercise, title) {
     root,
     title,
     el("div", { id: "preview" }, ...drawRemarks(exercise.warnings)),
+    el("div", { id: "audience" }, ...drawAudience(listViewers(exercise))),
     credential ? drawLinkField("Practice link", linkExercise(exercise, credential), hint).field : "",
     credential ? warnOfLoopback(exercise) : "",
     el("ul", { id: "next-steps" }, ...steps),

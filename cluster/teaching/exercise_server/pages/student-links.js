@@ -30,17 +30,17 @@ export function warnOfLoopback(owner) {
 
 /** A link in a field, with a button that copies it.
  * @param {string} label */
-export function drawLinkField(label, url = "", hint = "") {
+export function drawLinkField(label, url = "", hint = "", noun = "link") {
   const input = el("input", { type: "url", readonly: true, value: url });
-  const field = labelField("link", label, input, hint);
+  const field = labelField(noun, label, input, hint);
   const status = el("span", { class: "good", role: "status" });
   const copy = async () => {
     input.select();
     try {
       await navigator.clipboard.writeText(input.value);
-      status.textContent = "The link was copied.";
+      status.textContent = `The ${noun} was copied.`;
     } catch {
-      status.textContent = "The link is selected. Press Ctrl+C to copy it."; // plain HTTP has no clipboard
+      status.textContent = `The ${noun} is selected. Press Ctrl+C to copy it.`; // plain HTTP has no clipboard
     }
   };
   input.after(button({}, copy, "Copy"));

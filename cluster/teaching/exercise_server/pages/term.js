@@ -99,7 +99,10 @@ export class TermScreen {
   #drawActions(term) {
     const { owner } = this.#page;
     const { course, students } = term;
-    if (!owner || course.platform) return [];
+    if (!owner) return [];
+    const ids = term.exercises.map(({ id }) => id);
+    if (course.platform)
+      return ids.length ? [button({}, () => owner.offer(ids), "Offer to another course")] : [];
     const links = students.length ? button({}, () => owner.showClassLinks(course), "Students' links") : "";
     if (course.archived) return [links];
     return [

@@ -1,0 +1,75 @@
+// The opening time in the dialogs that bring an exercise to a class, and who can see the exercise at once.
+
+import { el } from "./dom.js";
+import { labelField } from "./form-dialog.js";
+import { timeField } from "./forms.js";
+import { formatDate } from "./grade-notes.js";
+import { count } from "./text.js";
+
+/** @typedef {Pick<Rules, "opens">} Opening */
+/** @typedef {{who: string, rules: Opening}} Viewers */
+
+/** @type {(course: {name: string, students: number}) => string} */
+export const nameClass = ({ name, students }) =>
+  students ? `The ${count(students, "student")} of ${name}` : `Students who join ${name || "the course"}`;
+
+export const PRACTISING = "Anyone with the practice link";
+
+/** Return all who get an exercise's new versions.
+ * @type {(exercise: Exercise) => Viewers[]} */
+export function listViewers({ courses, students, rules }) {
+  const others = courses.reduce((rest, course) => rest - course.students, students);
+  return [
+    ...courses.flatMap((course) => (course.archived ? [] : { who: nameClass(course), rules: course.rules })),
+    ...(others > 0 ? [{ who: `The ${count(others, "student")} in no course`, rules }] : []),
+    ...(rules.practice ? [{ who: PRACTISING, rules }] : []),
+  ];
+}
+
+/** A new course with the name of a known one is that course.
+ * @type {(courses: Course[], name: string) => {name: string, students: number}} */
+export const findNamed = (courses, name) =>
+  courses.find((each) => each.name.toLowerCase() === name.trim().toLowerCase()) ?? {
+    name: name.trim(),
+    students: 0,
+  };
+
+/** Say for each group from when it can read the task. A closed exercise can still be read.
+ * @param {Viewers[]} groups */
+export function drawAudience(groups) {
+  /** @param {Viewers} viewers */
+  const draw = ({ who, rules: { opens } }) =>
+    opens && Date.parse(opens) > Date.now()
+      ? el("p", {}, `${who} can see only the title until ${formatDate(opens)}.`)
+      : el("p", { class: "remark" }, `${who} can see it at once.`);
+  return groups.length ? groups.map(draw) : [el("p", {}, "No student can see it yet.")];
+}
+
+/** The field Opens, and a notice that follows all fields of its dialog.
+ * @param {(rules: Opening) => Viewers[]} listGroups */
+export function createOpening(listGroups) {
+  const { control, read } = timeField("opens", "Opens", null);
+  const field = labelField("opens", "Opens", control, "Optional, in your time zone. Set it for an exam.");
+  const notice = el("div", { id: "audience", role: "status" });
+  const update = () => {
+    notice.replaceChildren(...drawAudience(listGroups({ opens: control.value || null })));
+  };
+  /** @param {HTMLElement[]} controls */
+  const follow = (...controls) => {
+    for (const each of [control, ...controls])
+      for (const event of ["input", "change"]) each.addEventListener(event, update);
+    update();
+  };
+  let inherited = "";
+  /** Show the time that a course gets from its exercise, unless the teacher has entered another one.
+   * @param {Opening} rules */
+  const inherit = ({ opens }) => {
+    const isEdited = control.value !== inherited;
+    inherited = timeField("opens", "Opens", opens).control.value;
+    if (!isEdited) control.value = inherited;
+    control.dispatchEvent(new Event("input"));
+  };
+  /** A course that sets no time follows later changes of the exercise's. */
+  const readChange = () => (control.value === inherited ? {} : { opens: read() });
+  return { field, notice, read, follow, inherit, readChange };
+}
