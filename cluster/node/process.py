@@ -513,7 +513,8 @@ class Node:
             read()
         except ClusterError as error:
             text = "; ".join(str(error).splitlines())
-            self._log(f"{description} not read again, the earlier ones stay valid:{PRIVATE}{text}")
+            separator = PRIVATE if description == "tokens" else " "  # that file names tenants
+            self._log(f"{description} not read again, the earlier ones stay valid:{separator}{text}")
         else:
             self._log(f"{description} read again")
 

@@ -34,9 +34,9 @@ STEADY = {
 """Settings with which a busy machine causes neither an election nor a refusal."""
 
 OWNER_REQUESTS = re.compile(
-    r"\w+ /(v1/(exercises|courses|authoring|teacher)|logs/)|(GET|DELETE) /v1/(files|jobs)(\?|$)"
+    r"\w+ /(v1/(exercises|courses|authoring|teacher)|logs/)|(GET|DELETE) /v1/(files|jobs)"
 )
-"""The requests to which `Live.request` adds the owner's token: those of a teacher, and lists."""
+"""The requests to which `Live.request` adds the owner's token: those of a teacher, lists and results."""
 
 HELLO = 'package a.b; public class HelloWorld {{ public String run() {{ return "Hello world! {}"; }} }}'
 

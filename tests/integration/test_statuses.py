@@ -407,4 +407,8 @@ def test_every_number_is_in_the_metrics(cluster: Live, what: str) -> None:
     if what == "drops by reason":
         with socket.socket(socket.AF_INET, socket.SOCK_DGRAM) as stranger:
             stranger.sendto(b"nonsense", ("127.0.0.1", cluster.base_port + 10))
-    eventually(lambda: re.search(pattern, cluster.request("GET", "/metrics", node=node).text), what)
+    headers = dict([AS_ANN[1].split(": ")])
+    eventually(
+        lambda: re.search(pattern, cluster.request("GET", "/metrics", b"", headers, node=node).text), what
+    )
+    assert "eve" not in re.findall(r'tenant="(\w*)"', cluster.request("GET", "/metrics", node=node).text)

@@ -107,8 +107,9 @@ groups:
           summary: More programs come in than the workers finish.
           description: >-
             Jobs wait at the leader, or are refused. If `javacluster status` shows that all slots are busy,
-            add workers or slots. `javacluster_tenant_requests_total` shows who sends the jobs, and
-            `javacluster_long_jobs` whether long jobs hold the slots. If slots are free and the job log has a
+            add workers or slots. `javacluster_tenant_requests_total` shows who sends the jobs if Prometheus
+            has a token, and `javacluster_long_jobs` whether long jobs hold the slots.
+            If slots are free and the job log has a
             high `transfer_s`, the network is the limit. See docs/operate/incidents.md#long-jobs-and-the-wait.
           runbook: docs/operate/alerts.md#javaclusterqueuegrowing
 

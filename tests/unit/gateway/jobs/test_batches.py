@@ -169,7 +169,7 @@ def test_all_jobs_of_a_label_are_deleted_and_those_that_run_are_cancelled(gatewa
 def test_without_a_label_nothing_is_deleted(gateway: Gateway) -> None:
     send(gateway, program())
     for query in ("", "?label=", "?status=pending", "?label=bob&statsu=pending", "?label=bob&limit=1"):
-        assert gateway.fetch("DELETE", f"/v1/jobs{query}")[0].code == 400
+        assert gateway.fetch("DELETE", f"/v1/jobs{query}", headers=AS_OWNER)[0].code == 400
     assert jobs(gateway) == ([""], None)
 
 
