@@ -24,18 +24,16 @@ def merge_fields(encoded: list[Any]) -> dict[str, Any]:
 
 
 def upgrade_rubric(rubric: Rubric) -> Rubric:
-    """Add what protected tests of release 0.4.0 lack: qualified names, and whether a solution has run."""
+    """Add what a rubric of release 0.4.0 lacks: qualified names, and whether a solution has run."""
     policy = rubric.policy
-    if policy.is_qualified or not policy.is_protected:
+    if policy.is_qualified:
         return rubric
     assignment = rubric.assignment
-    submitted = policy.submitted | _list_replaceable(policy.submitted, assignment)
+    if policy.is_protected:
+        submitted = policy.submitted | _list_replaceable(policy.submitted, assignment)
+        policy = attrs.evolve(policy, submitted=submitted, is_qualified=True)
     is_derived = policy.is_complete and assignment.settings.submitted_classes is msgspec.UNSET
-    return attrs.evolve(
-        rubric,
-        policy=attrs.evolve(policy, submitted=submitted, is_qualified=True),
-        is_from_solution=rubric.is_from_solution or is_derived,
-    )
+    return attrs.evolve(rubric, policy=policy, is_from_solution=rubric.is_from_solution or is_derived)
 
 
 def _list_replaceable(simple_names: frozenset[str], assignment: Assignment) -> set[str]:
