@@ -10,6 +10,6 @@ def small_numbers(monkeypatch):
     """Number students and members from 1, so that a test can name them. `test_numbers.py` does without."""
 
     def count_on(execute, table):
-        return execute(f"SELECT coalesce(max(id), 0) + 1 FROM {table}", ()).fetchone()[0]  # noqa: S608 (constants)
+        return execute(f"SELECT coalesce(max(id), 0) + 1 FROM {table}", ()).fetchone()[0]
 
     monkeypatch.setattr(exercises, "draw_numbers", count_on)

@@ -42,14 +42,14 @@ def enrol(engine, course, *ids):
         return {
             (table, number): external
             for table in ("students", "members")
-            for number, external in engine.execute(f"SELECT id, external FROM {table}").fetchall()  # noqa: S608 (constants)
+            for number, external in engine.execute(f"SELECT id, external FROM {table}").fetchall()
         }
 
 
 def erase(engine, external):
     with engine.transaction():
         for table in ("students", "members"):
-            engine.execute(f"DELETE FROM {table} WHERE external = ?", (external,))  # noqa: S608 (constants)
+            engine.execute(f"DELETE FROM {table} WHERE external = ?", (external,))
 
 
 @pytest.mark.parametrize("step_s", [0, -3600], ids=["steady clock", "clock set back"])
