@@ -1,4 +1,4 @@
-"""The rules of live windows (D8-D12): a gateway's core and a worker's run, with a lossy channel between."""
+"""The rules of live windows (D8-D11): a gateway's core and a worker's run, with a lossy channel between."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Queries take no slot, never wait in the queue, and are limited while jobs wait (Q1, Q2)."""
+"""Queries take no slot, never wait in the queue, and are limited while jobs wait (Q2)."""
 
 from __future__ import annotations
 

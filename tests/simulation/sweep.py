@@ -39,6 +39,8 @@ _CODE = (
         for folder in ("api", "config", "core", "gateway", "net", "source", "wire")
     ),
     "tests/simulation/*.py",
+    "tests/support/__init__.py",
+    "tests/support/work.py",
 )
 """Patterns for all files that a run loads; simulated nodes use the product's record store and submitter."""
 

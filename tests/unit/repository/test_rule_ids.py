@@ -59,7 +59,7 @@ def test_every_rule_of_the_protocol_has_a_test_that_is_named_after_it() -> None:
     W12 is about processes, which the core does not know; X1 to X4 are about the wire.
     """
     rules = set(_rules())
-    named = set(_ids_in_test_names("protocol/test_*.py"))
+    named = {*_ids_in_test_names("protocol/test_*.py"), *_ids_in_test_names("unit/gateway/routes/test_*.py")}
     assert {"N1", "E1", "L1", "G1", "W1", "C1", "X1"} <= rules
     assert {rule for rule in rules - named if not rule.startswith("X")} == {"W12"}
 

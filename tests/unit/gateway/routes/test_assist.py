@@ -28,7 +28,7 @@ def post(gateway, path, result=None, **fields):
     return response.code, json.loads(content)
 
 
-def test_a_query_bypasses_the_cache_the_store_and_the_statistics():
+def test_q1_a_query_bypasses_the_cache_the_store_and_the_statistics():
     gateway = Gateway()
     found = RangeDiagnostic("error", "unknown", "code", "A.java", 1, 2, 1, 3, ("java.util.List",))
     status, body = post(gateway, DIAGNOSTICS, QueryResult((found,)), java={"version": 21})
