@@ -12,10 +12,10 @@ from cluster.config.tokens import Token, digest_of, new_token, render
 from frontend import bundle
 from tests.browser.accessibility import list_barriers
 from tests.browser.authors import AuthorPage
+from tests.browser.drafts import Student, intercept, save, wait_for_code, write_code
 from tests.browser.pages import ExercisePage, View, clear_storage
 from tests.browser.proxy import course_site
 from tests.browser.students import Class
-from tests.browser.test_drafts import Student, intercept, save, wait_for_code, write_code
 from tests.integration.live import live_cluster
 from tests.support import nginx
 

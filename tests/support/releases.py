@@ -4,7 +4,6 @@ from __future__ import annotations
 
 import fcntl
 import subprocess
-from collections.abc import Iterable
 from pathlib import Path
 
 import pytest
@@ -22,23 +21,17 @@ RELEASES = {
     "0.9.0": "45cb68ab",
     "0.10.0": "9364d148",
 }
-"""Each release's commit, oldest first. The stored data of each is tested; only the last one's programs run."""
+"""Each release's commit, oldest first. Tests open the data of each, and run the programs of the last."""
 FIRST = RELEASES["0.1.0"]
 LAST = list(RELEASES)[-1]
 TOO_OLD = list(RELEASES)[-2]
 """The newest release that shares no cluster with the working tree."""
-MIXED = (LAST,)
 
 
 def is_at_least(version: str, first: str) -> bool:
     """Whether a release is `first` or a later one."""
     order = list(RELEASES)
     return order.index(version) >= order.index(first)
-
-
-def mark_releases(versions: Iterable[str]) -> list[object]:
-    """Return a parameter for each release, which is `lengthy` for all but the last release."""
-    return [pytest.param(each, marks=[] if each == LAST else [pytest.mark.lengthy]) for each in versions]
 
 
 def source_of(commit: str = FIRST) -> Path:

@@ -35,7 +35,7 @@ def assert_private(logs, lines):
     """Check that the operator's file has the secret in that many lines, and clients get it in none."""
     assert sum(SECRET.encode() in line for line in logs.tail(Level.VERBOSE, 100).splitlines()) == lines
     for level in Level:
-        assert SECRET.encode() not in PublicLogs(logs).tail(level, 100)
+        assert SECRET.encode() not in PublicLogs(logs, names_jobs=True).tail(level, 100)
 
 
 def test_the_path_and_query_of_a_callback_are_in_no_log(gateway, logs):
@@ -45,7 +45,7 @@ def test_the_path_and_query_of_a_callback_are_in_no_log(gateway, logs):
     call(gateway, "ann", "POST", "/v1/jobs", {"source": SOURCE, "callback": f"http://{SECRET}?key=password"})
     assert_private(logs, 2)
     assert b"password" not in logs.tail(Level.VERBOSE, 100)
-    assert b"grader" not in PublicLogs(logs).tail(Level.VERBOSE, 100)
+    assert b"grader" not in PublicLogs(logs, names_jobs=True).tail(Level.VERBOSE, 100)
 
 
 def test_ignored_options_and_fields_are_private(gateway, logs):
@@ -58,7 +58,7 @@ def test_exceptions_are_private_but_for_their_type(logs):
     failure = Failure(ValueError(f"first\n{SECRET}"))
     LogObserver(logs)({"log_level": LogLevel.critical, "log_failure": failure})
     assert_private(logs, 2)
-    assert b"ValueError" in PublicLogs(logs).tail(Level.SUMMARY, 1)
+    assert b"ValueError" in PublicLogs(logs, names_jobs=True).tail(Level.SUMMARY, 1)
 
 
 @pytest.mark.parametrize(

@@ -132,7 +132,9 @@ def test_the_table_the_role_and_the_image_have_the_packages_of_all_libraries():
 
 def test_the_table_the_role_and_the_image_have_the_same_fonts():
     wanted = packages.look_up("fonts", RELEASES["trixie"])
-    assert yaml.safe_load((ROOT / "roles/java/vars/main/main.yml").read_text())["__java_fonts"] == wanted.split()
+    assert (
+        yaml.safe_load((ROOT / "roles/java/vars/main/main.yml").read_text())["__java_fonts"] == wanted.split()
+    )
     assert wanted in (ROOT / "Containerfile").read_text()
 
 

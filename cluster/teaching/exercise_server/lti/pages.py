@@ -55,8 +55,8 @@ def render_code_request(code: CodeForm, refusal: str) -> Reply:
 def _render_code_form(code: CodeForm) -> str:
     return (
         "<p>This course can use an exercise only after the exercise's owner has offered it. "
-        "The owner gets a code on this server's page <code>/teach</code>, with <b>Links</b> and "
-        "<b>Offer</b>, or with <code>javacluster exercises offer</code>.</p>"
+        "The owner gets a code on this server's page <code>/teach</code>, with <strong>Links</strong> and "
+        "<strong>Offer</strong>, or with <code>javacluster exercises offer</code>.</p>"
         f'<form id="code" method="post" action="{escape(code.url)}">'
         f'<input type="hidden" name="state" value="{escape(code.state)}">'
         f'<input type="hidden" name="launch" value="{escape(code.launch)}">'
