@@ -28,13 +28,13 @@ def steps_with_jars(call: Call[T]) -> Generator[Call[Any], Any, T]:
         try:
             response = yield call
         except Rejected as error:
-            if not _lacks_jar(error.code, error.path, call):
+            if not _lacks_jar(error.code, call):
                 raise
         else:
             # A batch has a problem for each program. Their keys make it safe to send all of them again.
             answers = response if isinstance(response, tuple) else ()
             problems = [each.problem for each in answers if each.problem]
-            if not any(_lacks_jar(find_code(each.code, each.detail), each.path, call) for each in problems):
+            if not any(_lacks_jar(find_code(each.code, each.detail), call) for each in problems):
                 break
         yield from upload_jars(call.jars, call.headers)
     else:
@@ -43,8 +43,9 @@ def steps_with_jars(call: Call[T]) -> Generator[Call[Any], Any, T]:
     return result
 
 
-def _lacks_jar(code: str, path: str, call: Call[Any]) -> bool:
-    return bool(call.jars) and code == ProblemCode.NOT_UPLOADED and path.startswith("$.jars")
+def _lacks_jar(code: str, call: Call[Any]) -> bool:
+    """The problem's path decides nothing, because a jar may also be a data file."""
+    return bool(call.jars) and code == ProblemCode.NOT_UPLOADED
 
 
 def upload_jars(jars: Mapping[str, LocalJar], headers: Mapping[str, str]) -> Generator[Call[Any], Any, None]:

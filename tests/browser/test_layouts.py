@@ -13,10 +13,10 @@ from tests.browser.pages import Playground
 
 LAYOUTS = json.loads((Path(__file__).parents[1] / "support/project_layouts.json").read_text(encoding="utf-8"))
 
-OPEN = """const [bytes, done] = arguments;
+OPEN = """const [files, done] = arguments;
     const {openFiles} = await import('/pages/disk.js');
     const projects = await import('/pages/project.js');
-    const opened = await openFiles([{name: 'lab.zip', file: new Blob([new Uint8Array(bytes)])}]);
+    const opened = await openFiles(files.map(([name, text]) => ({name, file: new Blob([text])})));
     const project = projects.parseProject(JSON.parse(JSON.stringify(opened)));
     done([opened, projects.runRequest(project), projects.testRequest(project)])"""
 
@@ -30,25 +30,25 @@ def zip_files(files, root=""):
 
 
 @pytest.mark.parametrize("row", LAYOUTS, ids=[row["name"] for row in LAYOUTS])
-def test_an_archive_gives_the_sources_tests_resources_jars_and_java_version_of_its_layout(browser, url, row):
+def test_a_folder_gives_the_sources_tests_resources_jars_and_java_version_of_its_layout(browser, url, row):
     browser.get(f"{url}livez")
-    for root in ("", "lab/"):
-        opened, run, test = browser.execute_async_script(OPEN, list(zip_files(row["files"], root)))
-        assert (opened["layout"]["name"], opened["release"]) == (row["layout"], row["java"])
-        kept = {file["name"] for file in opened["files"]}
-        for request, sources, resources in (
-            (run, ["sources"], ["resources"]),
-            (test, ["sources", "tests"], ["resources", "test_resources"]),
-        ):
-            sent = request["files"]
-            assert list(request.get("jars", ())) == row["jars"]
-            paths = {path for module in row["modules"] for key in sources for path in module[key]}
-            assert {name for name in sent if name.endswith(".java")} == paths
-            names = dict(item for one in row["modules"] for key in resources for item in one[key].items())
-            in_modules = {path.removeprefix(module["folder"]) for module in row["modules"] for path in kept}
-            aliases = {name: text for name, text in sent.items() if name not in kept | in_modules}
-            assert aliases == {name: row["files"][path] for name, path in names.items()}
-        assert "old" not in test["files"].values(), "build output is skipped"
+    files = [(f"lab/{name}", text) for name, text in row["files"].items()]
+    opened, run, test = browser.execute_async_script(OPEN, files)
+    assert (opened["layout"]["name"], opened["release"]) == (row["layout"], row["java"])
+    kept = {file["name"] for file in opened["files"]}
+    for request, sources, resources in (
+        (run, ["sources"], ["resources"]),
+        (test, ["sources", "tests"], ["resources", "test_resources"]),
+    ):
+        sent = request["files"]
+        assert list(request.get("jars", ())) == row["jars"]
+        paths = {path for module in row["modules"] for key in sources for path in module[key]}
+        assert {name for name in sent if name.endswith(".java")} == paths
+        names = dict(item for one in row["modules"] for key in resources for item in one[key].items())
+        in_modules = {path.removeprefix(module["folder"]) for module in row["modules"] for path in kept}
+        aliases = {name: text for name, text in sent.items() if name not in kept | in_modules}
+        assert aliases == {name: row["files"][path] for name, path in names.items()}
+    assert "old" not in test["files"].values(), "build output is skipped"
 
 
 def test_an_eclipse_archive_runs_with_its_resources_after_a_reload(page: Playground, tmp_path):

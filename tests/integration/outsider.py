@@ -15,6 +15,7 @@ from cluster.ids import Boot, NodeId, Role, voters_hash
 from cluster.net.tls.identity import load_keyring
 from cluster.version import PROTOCOL_VERSION
 from cluster.wire.codec import encode_frame
+from cluster.wire.features import FEATURES
 from cluster.wire.framing import FrameDecoder, encode_length_prefix
 from cluster.wire.keyring import Keyring
 from cluster.wire.messages import Datagram, Frame, Hello
@@ -128,6 +129,7 @@ class Outsider:
             voters=voters_hash(self.config.cluster, self.config.voters),
             timing=self.config.timing_digest(),
             slots=4,
+            features=FEATURES,
         )
 
 

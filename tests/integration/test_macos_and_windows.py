@@ -95,8 +95,9 @@ def test_commands_and_client_work_without_what_only_linux_has(
 
 @pytest.mark.parametrize("system", ["darwin", "win32"])
 def test_exercise_with_a_named_zone_is_published_and_solved(
-    three_peers: Live, tmp_path: Path, system: str
+    three_peers: Live, tmp_path: Path, system: str, monkeypatch: pytest.MonkeyPatch
 ) -> None:
+    monkeypatch.setenv("JAVACLUSTER_TOKEN", three_peers.token)  # such a client is on another host
     script = tmp_path / "exercise.py"
     script.write_text(EXERCISE)
     source = "class Six { public static void main(String[] a) { System.out.print(6 * 7); } }"

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import asyncio
+import hashlib
 import io
 import subprocess
 import sys
@@ -133,13 +134,15 @@ def make_jar() -> bytes:
 
 
 def test_an_assistant_compiles_uses_an_uploaded_jar_and_runs_one_test(shared: Live) -> None:
-    upload = client.Client(f"http://127.0.0.1:{shared.http_port}").upload(make_jar())
+    jar = make_jar()
+    sha256 = hashlib.sha256(jar).hexdigest()
+    assert shared.request("PUT", f"/v1/files/{sha256}", jar).status in {200, 201}
 
     async def use(assistant: Client) -> None:
         async def call(tool: str, **arguments: Any) -> Any:
             return (await assistant.call_tool(tool, arguments)).structured_content
 
-        assert (await call("run_java", source=READS_JAR, jars=[upload.sha256]))["stdout"] == "from the jar"
+        assert (await call("run_java", source=READS_JAR, jars=[sha256]))["stdout"] == "from the jar"
         files = {"Sum.java": SUM, "SumTest.java": SUM_TEST}
         assert (await call("run_java", files=files, compile_only=True))["verdict"] == "ok"
         assert (

@@ -24,7 +24,7 @@ from cluster.config import GatewaySettings
 from cluster.gateway.store.postgres import PostgresEngine
 from cluster.gateway.store.postgres_connection import PostgresConnection
 from cluster.gateway.store.tenant_purge import NO_NODE
-from cluster.teaching.exercise_server.store import attempts, exercises
+from cluster.teaching.exercise_server.store import attempts, exercises, standings
 from tests.integration.live import Live, eventually
 from tests.releases.stores.record import configure_store
 from tests.support.doubling import RIGHT, WRONG, build_doubling, write_solution
@@ -92,6 +92,8 @@ def store_graded_attempts(address, exercise):
                     (claimed,) = attempts.claim(engine.execute, 1, 0.0, 0.0, ())
                     encoded = msgspec.msgpack.encode(attempts.StoredResults(result))
                     attempts.finish(engine.execute, [attempts.GradedAttempt(claimed, result, encoded)])
+        with engine.transaction():
+            standings.set_stale(engine.execute, exercises.Selection(exercise), is_stale=True)
 
 
 def time_submission(student):

@@ -163,20 +163,33 @@ def _check_quotes(text: str, separator: str, records: Sequence[_Record], file: s
                 ) from None
 
 
-def _is_header(first: Row, below: Sequence[_Record], headings: Collection[str]) -> bool:
-    """Whether a row is known to have column names. In doubt it is a student's, who must not get lost."""
-    if any(map(ADDRESS.fullmatch, first)):
-        return False
+def _list_columns(first: Row, below: Sequence[_Record]) -> list[tuple[str, list[str]]]:
+    """Return each cell of the first row with the filled cells below it."""
     rows = [_resize([cell.strip() for cell in each.cells], len(first)) for each in below[:_HEAD_ROWS]]
+    return [
+        (cell, [row[at] for row in rows if row[at] and row != first])
+        for at, cell in enumerate(first[:COLUMNS_MAX])
+    ]
+
+
+def _has_known_heading(columns: Sequence[tuple[str, list[str]]], headings: Collection[str]) -> bool:
     used = {normalize_heading(each) for each in headings if not each.isdecimal()} - {""}
-    for at, cell in enumerate(first[:COLUMNS_MAX]):
-        cells = [row[at] for row in rows if row[at] and row != first]
+    for at, (cell, cells) in enumerate(columns):
         may_be_id = may_be_id_heading(cell) and not _DIGITS.search(cell)
         is_known = count_known_headings([cell]) or may_be_id or normalize_heading(cell) in used
         # Each student may have the role `Student`.
-        if (is_known and {*cells} != {cell}) or cell == f"Column {at + 1}" or _stands_out(cell, cells):
+        if (is_known and {*cells} != {cell}) or cell == f"Column {at + 1}":
             return True
     return False
+
+
+def _looks_like_headings(columns: Sequence[tuple[str, list[str]]]) -> bool:
+    """Whether a cell stands out, and none is a number like those below. In doubt it is a student's row."""
+    has_own_number = any(
+        _DIGITS.search(cell) and {_DIGITS.sub("0", each) for each in cells} == {_DIGITS.sub("0", cell)}
+        for cell, cells in columns
+    )
+    return not has_own_number and any(_stands_out(cell, cells) for cell, cells in columns)
 
 
 def _stands_out(first: str, cells: Sequence[str]) -> bool:
@@ -199,9 +212,16 @@ def _arrange(records: Sequence[_Record], separator: str, file: str, headings: Co
         f"{file}: line {each.line} ({_quote(each.cells)}) is above the column names, and is ignored"
         for each in records[:start]
     ]
-    has_headings = not records or _is_header(header, body, headings)
+    columns = [] if any(map(ADDRESS.fullmatch, header)) else _list_columns(header, body)
+    has_headings = not records or _has_known_heading(columns, headings)
+    if not has_headings and _looks_like_headings(columns):
+        has_headings = True
+        warnings.append(
+            f"{file}: line {records[start].line} ({_quote(header)}) is read as the column names. If it is a "
+            "student, add a row above it that calls the column of IDs `ID`"
+        )
     if not has_headings:
-        if not any(map(ADDRESS.fullmatch, header)):
+        if columns:
             warnings.append(
                 f"{file}: line {records[start].line} ({_quote(header)}) is read as a student. If it has the "
                 "column names, call the column of IDs `ID`"

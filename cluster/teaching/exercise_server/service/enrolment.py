@@ -84,6 +84,10 @@ def identify_students(
         HttpProblem: 422, an ID is repeated, or a `number` unknown; 409, a change is unconfirmed, or an ID is
             in use.
     """
+    stored = {each.external for each in known}
+    for at, each in enumerate(asked.students):
+        if each.id != each.id.strip() and each.id not in stored:  # it would pass for a new student's
+            raise invalid(f"$.students[{at}].id", "remove the white space around this id")
     if len({each.id for each in asked.students}) < len(asked.students):
         raise invalid("$.students", "two students have the same id")
     matches = _match_numbers(asked, known, dropped)

@@ -110,6 +110,8 @@ def test_plain_list_has_its_ids_as_written(text, identifier, name):
         ("Ann Lee,1001", "2", "Ann Lee"),
         ("Ann Lee,ann\nBo Kim,bo2", "2", "Ann Lee"),
         ("Ann Lee,s1,Student\nBo Kim,s2,Student", "2", "Ann Lee"),
+        ("Ann Lee,s1,absent\nBo Kim,s2,12\nCy Do,s3,14", "2", "Ann Lee"),
+        ("Ann Lee,s1,none\nBo Kim,s2,bo@x.org", "2", "Ann Lee"),
         ("Nimi,Tunnus\nAnn Lee,1001", "2", "Ann Lee"),
         ("Nimi,Tunnus\nAnn Lee,ann", "Tunnus", "Ann Lee"),
         ("Column 1,Column 2\nAnn Lee,ann", "2", "Ann Lee"),
@@ -117,6 +119,11 @@ def test_plain_list_has_its_ids_as_written(text, identifier, name):
 )
 def test_first_row_is_a_student_unless_it_is_known_to_have_headings(text, label, first):
     assert read_class_list(text.encode(), "class.csv", label).rows[0][0] == first
+
+
+def test_first_row_that_only_looks_like_headings_is_reported():
+    listed = read_class_list(b"Ann Lee,guest\nBo Kim,1002\nCy Do,1003", "class.csv", "2")
+    assert "line 1 (Ann Lee, guest) is read as the column names" in listed.warnings[0]
 
 
 @pytest.mark.parametrize(("label", "identifier"), [("", "canvas:4002"), ("sis_login_id", "jg"), ("3", "s2")])
