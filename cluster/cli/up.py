@@ -284,7 +284,8 @@ def _print_next_steps(cluster: LocalCluster, example: Path | None) -> None:
     }
     width = max(map(len, steps))
     click.echo(f"\nWrite Java in the playground:  {cluster.gateway_url}/")
-    if (token := find_owner_token(cluster.gateway_url)) and not _prints_to_journal():
+    token = find_owner_token(cluster.gateway_url)
+    if token and cluster.layout.settings.get("gateway.exercises", True) and not _prints_to_journal():
         click.echo(f"Teach (keep this link secret): {cluster.gateway_url}/teach#{token}")
     click.echo(f"Watch the cluster:             {cluster.gateway_url}/dashboard")
     click.echo("Or use the terminal:")

@@ -74,6 +74,12 @@ def test_dropped_student_is_enrolled_again_only_with_a_confirmation(world, cours
     assert enrol(world, course, student | {"readmit": True})[0]["credential"] == ann["credential"]
 
 
+def test_id_with_white_space_around_it_makes_no_second_student(world, course):
+    enrol(world, course)
+    status, problem = world.call("POST", f"{course}/students", "ann", {"students": [{"id": " a"}]})
+    assert (status, problem["path"]) == (422, "$.students[0].id")
+
+
 @pytest.mark.parametrize("through", ["course", "exercise"])
 def test_a_revocation_ends_all_links_of_a_student(world, course, through):
     publish_second(world, "cs1")
