@@ -31,6 +31,7 @@ javacluster() {
       JAVACLUSTER_TOKEN=${JAVACLUSTER_TOKEN:-$CLIENT_TOKEN} \
         command javacluster "$1" $CLIENT_OPTIONS "${@:2}" ;;
     submit) command javacluster "$@" ;;
+    new) if [ "$2" = examples ]; then rm -r examples; fi; PYTHONPATH=$TODAY command javacluster "$@" ;;
     *) PYTHONPATH=$TODAY command javacluster "$@" ;;
   esac
 }
