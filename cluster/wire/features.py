@@ -1,4 +1,4 @@
-"""What a node lists in HELLO and WELCOME, and what a job needs of its leader and its worker (V2-V4).
+"""The features that a node lists in HELLO and WELCOME, and those that a job requires (V2-V4).
 
 Only adjacent releases share a cluster (docs/internals/protocol.md, "Old and new nodes").
 """

@@ -1,4 +1,4 @@
-"""How the pages load: bundled and cached, without bundles, beside the last release, and in old browsers."""
+"""The pages load bundled and cached, without bundles, beside the last release, and in old browsers."""
 
 from __future__ import annotations
 

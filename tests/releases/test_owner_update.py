@@ -1,4 +1,4 @@
-"""What the last release's gateway stored without a token is the owner's after the update."""
+"""Exercises that the last release stored without a token belong to the owner after the update."""
 
 import contextlib
 

@@ -21,7 +21,7 @@ GATEWAY = NodeId(9)
 LEADER = NodeId(5)
 GATEWAY_CHANNEL: ChannelId = 90
 LAST_FEATURES = tuple(name for name in FEATURES if name != level_need(LEVEL))
-"""What a node of the last release supports."""
+"""The features of a node of the last release."""
 
 F = TypeVar("F")
 

@@ -1,4 +1,4 @@
-"""Who may call a route. A route needs a token, unless its endpoint is wrapped by one of these functions.
+"""Access control for routes. A route needs a token, unless one of these functions wraps its endpoint.
 
 `NodeSite.admit` enforces that before the endpoint runs. The other credentials differ in their form and in
 their refusals, so the endpoint verifies the one that it has declared.

@@ -1,4 +1,4 @@
-"""What release 0.10.0 checks in a store, and what it adds to one.
+"""The store format that release 0.10.0 accepts, and the schema objects that it adds.
 
 A store's format is the oldest `LEVEL` that may open it: SQLite's `user_version`, and `javacluster.oldest` in
 PostgreSQL. Each release refuses a higher format than its own.

@@ -16,7 +16,7 @@ _RESAVE_S = 30
 
 
 class Catalog(NamedTuple):
-    """What a store has: its columns as pairs of a table and a name, and the names of its indexes."""
+    """A store's schema: its columns as pairs of a table and a name, and the names of its indexes."""
 
     columns: Collection[tuple[str, str]]
     indexes: Collection[str]

@@ -1,4 +1,4 @@
-"""Which installed and wanted releases the playbooks accept."""
+"""The playbooks' checks of the installed release and of the target release."""
 
 import re
 import runpy

@@ -1,4 +1,4 @@
-"""What a job needs of its worker, and which releases a node accepts."""
+"""The features that a job requires of its worker, and the releases that a node accepts."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-// What a tab keeps for a teacher. It belongs to the token or link, as a tenant's name may pass to another person.
+// A teacher's storage in a tab. It belongs to the token or link, as a tenant's name may pass to another person.
 
 import { confirm } from "./dialogs.js";
 import { digest } from "./digest.js";

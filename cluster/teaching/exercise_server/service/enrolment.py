@@ -33,7 +33,7 @@ _READMIT = "leave this student out, or readmit them with `javacluster courses re
 
 
 class Identified(NamedTuple):
-    """What to store.
+    """The students to enrol, and the changes of their IDs.
 
     Attributes:
         people: the id and the name of each student of the request.
