@@ -46,8 +46,10 @@ from cluster.teaching.class_grading.students.submissions import find_submissions
 from cluster.teaching.scoring.contest.judging import submission_of
 from cluster.teaching.scoring.feedback import points_of
 from cluster.teaching.scoring.model.assignment import Assignment, Role
+from cluster.teaching.scoring.model.doubts import list_notes
 from cluster.teaching.scoring.model.problem import ContestProblem
 from cluster.teaching.scoring.model.submission import Student, Submission
+from cluster.teaching.scoring.points.gate import collect_doubts, require_certainty
 from cluster.teaching.scoring.points.grades import Grade
 from cluster.teaching.scoring.tasks.result_cache import Store
 
@@ -202,7 +204,7 @@ def grade(
         if rubric := grades[0].rubric:
             if not roles_are_known:
                 output.print_roles(model, rubric.assignment)
-            warnings += rubric.warnings
+            warnings += list_notes(rubric.warnings)
             if model.problem:
                 grade_package.print_limits(rubric.limits)
             else:
@@ -218,6 +220,7 @@ def grade(
         warnings += write_results(
             folder, model.title, grades, listed, select_dialect(decimal), [*last, *warnings]
         )
+        doubts = collect_doubts(grades)
         output.print_grades(grades, remarks)
         print_grades_as_json(model, folder, grades)
     if target:
@@ -227,6 +230,7 @@ def grade(
     for line in remarks.list_ungraded():
         click.echo(shown(line), err=True)
     output.print_warnings(last)
+    require_certainty(doubts, model.settings)
     if remarks.unfinished:
         ctx.exit(EXIT_UNFINISHED)
     if remarks.lacks_library:
@@ -269,6 +273,7 @@ def _check(gateway: str, assignment: Assignment, folder: Path, *, again: bool) -
             ["There is no solution to verify the tests: put yours into the folder `solution`"]
         )
     output.print_warnings(warn_of_idle_program(result.rubric))
+    require_certainty(result.doubts, assignment.settings)
     return EXIT_CHECK_FAILED if assignment.solution and result.points != result.points_max else 0
 
 
@@ -290,6 +295,7 @@ def _check_package(
     _print_time_advice(gateway, grades[0])
     print_grades_as_json(assignment, folder, grades)
     output.print_warnings(grades[0].rubric.warnings if grades[0].rubric else ())
+    require_certainty(grades[0].doubts, assignment.settings)
     return 0 if agree else EXIT_CHECK_FAILED
 
 

@@ -16,6 +16,7 @@ from cluster.cli.grade_remarks import ClassRemarks
 from cluster.formatting import abbreviate, number, pluralize, shown
 from cluster.teaching.scoring.feedback import points_of
 from cluster.teaching.scoring.model.assignment import Assignment, Role
+from cluster.teaching.scoring.model.doubts import Notice, list_notes
 from cluster.teaching.scoring.model.submission import Submission
 from cluster.teaching.scoring.model.verdict import Verdict
 from cluster.teaching.scoring.points.grades import Grade
@@ -71,9 +72,9 @@ def print_roles(planned: Assignment, final: Assignment) -> None:
             click.echo(shown(f"  {label}: {abbreviate(names)}"))
 
 
-def print_warnings(warnings: Iterable[str]) -> None:
-    """Print each warning once, to standard error."""
-    for warning in dict.fromkeys(warnings):
+def print_warnings(warnings: Iterable[Notice]) -> None:
+    """Print each note once, to standard error. The gate reports the doubts."""
+    for warning in list_notes(warnings):
         click.echo(shown(f"warning: {warning}"), err=True)
 
 

@@ -88,6 +88,7 @@ matches no file is an error, except in `leave_out`. See
         ("protected", "strict", "on_forbidden", "trusted", "writable_files"),
         "See [protected tests](protected-tests.md#allow-what-a-task-needs).",
     ),
+    "Doubts": (("confirmed",), "See [doubts](assignments.md#doubts)."),
     "Publishing": (
         ("name", "show", "unprotected", "keep_files"),
         """These keys stand for the options of `publish` that a new version does not keep. See

@@ -20,9 +20,11 @@ from cluster.teaching.assignments.student_files import add_empty_starters, selec
 from cluster.teaching.assignments.zipped import name_origin, unpack_assignment
 from cluster.teaching.class_grading.class_failure import warn_of_idle_program
 from cluster.teaching.scoring.model.assignment import Assignment
+from cluster.teaching.scoring.model.doubts import Notice, list_notes
 from cluster.teaching.scoring.model.submission import Student, Submission
 from cluster.teaching.scoring.points.baseline import describe_solved_starter
 from cluster.teaching.scoring.points.evidence import list_missing_driver_users
+from cluster.teaching.scoring.points.gate import require_certainty
 from cluster.teaching.scoring.points.grades import RESOLVE_DEPENDENCY, Grade
 from cluster.teaching.scoring.points.rubric import Rubric
 from cluster.teaching.scoring.published.version import STATEMENT_MAX, Version, create_version
@@ -96,8 +98,9 @@ def _prepare(
 
     grade = grade_reference(assignment)
     assert grade.rubric is not None  # noqa: S101 (for the type checker)
-    warnings = list(grade.rubric.warnings)
+    warnings = list_notes(grade.rubric.warnings)
     if assignment.solution and grade.points != grade.points_max:
+        require_certainty(grade.doubts, assignment.settings)
         lines = [*warnings, grade.trouble, *explain_failures(assignment, grade, grade_reference)]
         raise DetailedConfigError(
             "the solution must earn every point before you publish", *filter(None, lines)
@@ -117,13 +120,16 @@ def _prepare(
     version = create_version(grade.rubric, grade.points_max, markdown, shown)
     version = add_empty_starters(version, assignment, folder)
     version, unshown = attach_files(version, grade.rubric, folder, statement)
-    return version, [
+    notices: list[Notice] = [
+        *grade.doubts,
         *warnings,
         *unshown,
         *describe_missing_in_run(version.rubric.assignment, read_solution(assignment)),
         *describe_exposure(version.rubric),
         *warn_of_idle_program(grade.rubric),
     ]
+    require_certainty(notices, assignment.settings)
+    return version, list_notes(notices)
 
 
 def _check_without_solution(rubric: Rubric, statement: str) -> Iterator[str]:

@@ -6,7 +6,7 @@ This module sends nothing itself: it yields steps, which the blocking client and
 from __future__ import annotations
 
 from collections.abc import Generator, Sequence
-from contextlib import ExitStack
+from contextlib import ExitStack, closing, suppress
 from pathlib import Path
 from typing import Any
 
@@ -34,6 +34,7 @@ from cluster.teaching.scoring.parts.registry import verify_parts
 from cluster.teaching.scoring.parts.submission_grader import SubmissionGrader
 from cluster.teaching.scoring.parts.visible_run import verify_visible_part
 from cluster.teaching.scoring.points.evidence import Evidence
+from cluster.teaching.scoring.points.gate import withhold
 from cluster.teaching.scoring.points.grades import Grade
 from cluster.teaching.scoring.points.replaceable_files import describe_replaceable_files
 from cluster.teaching.scoring.points.rubric import Rubric
@@ -60,7 +61,20 @@ def grading_steps(
     """
     with ExitStack() as stack:
         model, found = yield from _read_arguments(assignment, submissions, stack)
-        yield from _grade(model, found, kept)
+        yield from _pass_gate(_grade(model, found, kept))
+
+
+def _pass_gate(steps: Steps) -> Steps:
+    """Act as `yield from steps`, but let each grade pass the gate for doubts."""
+    with closing(steps), suppress(StopIteration):
+        step = next(steps)
+        while True:
+            try:
+                result = yield withhold(step) if isinstance(step, Grade) else step
+            except Exception as error:
+                step = steps.throw(error)
+            else:
+                step = steps.send(result)
 
 
 def _grade(model: Assignment, found: list[Submission], kept: Kept | None) -> Steps:

@@ -7,6 +7,7 @@ from enum import StrEnum
 
 import attrs
 
+from cluster.teaching.scoring.model.doubts import Notice
 from cluster.teaching.scoring.model.files import Entry
 from cluster.teaching.scoring.model.paths import matches_pattern
 from cluster.teaching.scoring.model.problem import ContestProblem
@@ -262,7 +263,7 @@ class Assignment:
     interactor: ProvidedFiles | None = None
     solution: tuple[Entry, ...] = ()
     other_files: tuple[FileRole, ...] = ()
-    warnings: tuple[str, ...] = ()
+    warnings: tuple[Notice, ...] = ()
     problem: ContestProblem | None = None
     scheme: Scheme | None = None
     folder: str = ""
@@ -281,9 +282,9 @@ class Assignment:
         """Return the simple names of the classes whose sources have one of these roles."""
         return {name for source in self.select(*roles) for name in source.types}
 
-    def with_warnings(self, *warnings: str) -> Assignment:
+    def with_warnings(self, *warnings: Notice) -> Assignment:
         """Return the assignment with further warnings. Empty ones are skipped."""
-        return attrs.evolve(self, warnings=(*self.warnings, *filter(None, warnings)))
+        return attrs.evolve(self, warnings=(*self.warnings, *(each for each in warnings if each)))
 
     def with_cases(self, changed: Iterable[Case]) -> Assignment:
         """Return the assignment with these tests in place of those of the same names."""

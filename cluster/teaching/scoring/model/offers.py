@@ -16,7 +16,12 @@ _PLAIN = re.compile(r"(?!(?i:null)\Z)\w[\w./$-]*")
 
 def offer(key: str, value: object) -> str:
     """Return a key with its value, in backticks."""
-    return f"`{key}: {_format(value)}`"
+    return f"`{format_setting(key, value)}`"
+
+
+def format_setting(key: str, value: object) -> str:
+    """Return a key with its value, as one line of the file."""
+    return f"{key}: {_format(value)}"
 
 
 def offer_list(key: str, present: Iterable[str], added: Iterable[str]) -> str:
@@ -33,7 +38,7 @@ def offer_section(key: str, present: msgspec.Struct, **changed: object) -> str:
 def _format(value: object) -> str:
     if isinstance(value, Mapping):
         return "{" + ", ".join(f"{_format(key)}: {_format(each)}" for key, each in value.items()) + "}"
-    if isinstance(value, tuple):
+    if isinstance(value, list | tuple):
         return "[" + ", ".join(map(_format, value)) + "]"
     if isinstance(value, float) and value.is_integer():
         return str(int(value))

@@ -290,6 +290,8 @@ class Settings(Section, frozen=True):
         points: the points of each test, or the points by the tests' names, of which the first match counts.
             Default: those of the test's tag or annotation, else 1.
         groups: tests that earn points only together.
+        confirmed: the subjects of doubts for which you confirm that all is as you intend. Each doubt that
+            can be confirmed prints its subject.
         out_of: the maximum grade. The total of all tests and other parts is scaled to it. Default: no
             scaling.
         files: the data files that programs get. Default: all that have no other role.
@@ -374,6 +376,7 @@ class Settings(Section, frozen=True):
     show: Names = ()
     unprotected: bool = False
     keep_files: bool = False
+    confirmed: Names = ()
 
     @property
     def outputs(self) -> tuple[str, ...]:

@@ -7,6 +7,7 @@ from typing import Literal
 
 import attrs
 
+from cluster.api.doubts import Doubt
 from cluster.teaching.scoring.model.files import Entry, Tree
 
 Platform = Literal["", "moodle", "canvas", "blackboard", "ilias", "lti"]
@@ -42,6 +43,7 @@ class Submission:
         notes: remarks for the teacher.
         is_reference: it is the teacher's own, and no evidence of what students submit.
         status: the platform's words for a draft or late work, for the teacher; empty if it is neither.
+        doubts: about its author or its version.
     """
 
     student: Student
@@ -49,6 +51,7 @@ class Submission:
     notes: tuple[str, ...] = ()
     is_reference: bool = False
     status: str = ""
+    doubts: tuple[Doubt, ...] = attrs.field(default=(), hash=False)
 
 
 @attrs.frozen
@@ -63,6 +66,7 @@ class Contents:
         jars: paths of its jars, which are never on the class path.
         modules: the program for the tests of each of the assignment's modules, if it has several.
         originals: the files that `sources` were read from, by the same names.
+        doubts: about the choice of its files.
     """
 
     sources: Mapping[str, str]
@@ -72,3 +76,4 @@ class Contents:
     jars: tuple[str, ...] = ()
     modules: Mapping[str, Contents] = attrs.Factory(dict)
     originals: Mapping[str, Entry] = attrs.field(factory=dict, eq=False)
+    doubts: tuple[Doubt, ...] = ()

@@ -90,9 +90,9 @@ class SubmissionGrader:
             grade = attrs.evolve(grade, notes=notes)
         unverified = (*replaced.values(), *grade.unverified)
         changed_tests = self._find_changed_tests(submission, contents)
-        return add_parts(
-            rubric, attrs.evolve(grade, changed_tests=changed_tests, unverified=unverified), parts
-        )
+        doubts = (*contents.doubts, *grade.doubts)
+        grade = attrs.evolve(grade, changed_tests=changed_tests, unverified=unverified, doubts=doubts)
+        return add_parts(rubric, grade, parts)
 
     def _find_changed_tests(self, submission: Submission, contents: Contents) -> tuple[str, ...]:
         """Return the test files whose version in a submission is ignored, although it differs."""

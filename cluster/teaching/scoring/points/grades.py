@@ -9,6 +9,7 @@ from typing import NamedTuple
 import attrs
 from msgspec import UnsetType
 
+from cluster.api.doubts import Doubt
 from cluster.teaching.scoring.model.part import Part
 from cluster.teaching.scoring.model.problem import Judgement
 from cluster.teaching.scoring.model.submission import Submission
@@ -117,6 +118,7 @@ class Grade:
         changed_tests: names of the assignment's test files of which it has another version.
         lacks_library: it has no points because a dependency is unresolved.
         hint_codes: those of its results' hints.
+        doubts: why its points may be wrong. After the gate, it has no points if there is one.
     """
 
     submission: Submission
@@ -134,6 +136,7 @@ class Grade:
     changed_tests: tuple[str, ...] = ()
     lacks_library: bool = False
     hint_codes: frozenset[str] = frozenset()
+    doubts: tuple[Doubt, ...] = attrs.field(default=(), hash=False)
 
     @property
     def name(self) -> str:

@@ -17,6 +17,7 @@ from cluster.formatting import abbreviate
 from cluster.source.declarations import read_declarations
 from cluster.source.junit_source import DeclaredTest, Outline, find_tests
 from cluster.teaching.scoring.model.assignment import Assignment, Case, Environment, Role
+from cluster.teaching.scoring.model.doubts import Notice
 from cluster.teaching.scoring.model.scheme import Selection
 from cluster.teaching.scoring.model.settings import GroupSettings, Settings
 from cluster.teaching.scoring.model.settings_errors import SettingError
@@ -98,7 +99,7 @@ class Rubric:
         assignment: with its final roles and its resolved libraries.
         items: the unit tests, then the input/output tests.
         private_files: names of the sources whose compiler messages only the teacher may see.
-        warnings: for the teacher.
+        warnings: notes for the teacher, and doubts about all grades.
         limits: those with which the tests ran.
         policy: what submissions may use and replace.
         environment: the JDK and the libraries with which they ran.
@@ -114,7 +115,7 @@ class Rubric:
     assignment: Assignment
     items: tuple[Item, ...]
     private_files: frozenset[str] = frozenset()
-    warnings: tuple[str, ...] = ()
+    warnings: tuple[Notice, ...] = ()
     limits: Mapping[str, float] = attrs.Factory(dict)
     policy: Policy = attrs.Factory(Policy)
     environment: Environment | None = None
