@@ -38,7 +38,8 @@ from cluster.teaching.assignments.folder import read_assignment
 from cluster.teaching.assignments.packages.expectations import needs_all_tests
 from cluster.teaching.assignments.statement_files import label_statement_files
 from cluster.teaching.authoring.publication import protect
-from cluster.teaching.class_grading.class_failure import check_class, warn_of_idle_program
+from cluster.teaching.class_grading.class_failure import warn_of_idle_program
+from cluster.teaching.class_grading.reports.platform_scale import adopt_scale
 from cluster.teaching.class_grading.reports.results_folder import STATE, retire_import_files, write_results
 from cluster.teaching.class_grading.reports.spool import GradeSpool
 from cluster.teaching.class_grading.students.matching import add_statuses
@@ -88,7 +89,7 @@ class _PathOrLink(click.Path):
     type=click.Path(path_type=Path, exists=True, dir_okay=False),
     metavar="FILE",
     help="List of the class, as Moodle or Canvas exports it, or another CSV file. The results get its rows "
-    "with the points.",
+    "with the points, on the platform's scale.",
 )
 @id_option
 @decimal_option
@@ -138,9 +139,12 @@ def grade(
 
     SUBMISSIONS are files, folders and zip files with one submission or with those of a whole class, also as
     Moodle, Canvas, Blackboard, ILIAS and GitHub Classroom export them. The folder of results gets
-    report.html, tables (results.csv, moodle.csv, canvas.csv), moodle-feedback.zip, and for each student
+    report.html, results.csv, with --grades the file that your platform imports, and for each student
     feedback.txt, junit.xml and Gradescope's results.json. In place of files, give the link of an exercise to
     grade its attempts by its rules. That changes no grade on the gateway: see `exercises regrade`.
+
+    If points may be wrong, the affected students get none. The command then prints each doubt with the
+    settings that decide it, and exits with 78.
 
     Tests that have a result are not run again. So the same command continues after an interruption, and after
     a change it runs only what has changed. If the gateway requires a token, set $JAVACLUSTER_TOKEN, or name a
@@ -167,6 +171,7 @@ def grade(
         found = [each for own in work for each in own.submissions]
         model = protect(model) if target.exercise.protected else model
     if listed:
+        model = adopt_scale(model, listed)
         found = add_statuses(listed, found)
         warnings = [*listed.warnings, *warnings]
     output.print_summary(model, found)
@@ -196,7 +201,6 @@ def grade(
                 if student and each.points is not None:
                     scores.append((student, Score(each.points, each.points_max)))
             grades.sort_by_name()
-            class_failure = check_class(grades)
         except ConfigError:
             unprinted = grades[0].rubric.warnings if grades and grades[0].rubric else ()
             output.print_warnings([*unprinted, *retire_import_files(folder)])
@@ -210,17 +214,14 @@ def grade(
             else:
                 output.print_points(rubric)
         remarks = ClassRemarks(grades)
-        is_verified = model.solution and not (rubric and rubric.assignment.is_solution_suspect)
-        if not is_verified and not class_failure:
-            warnings += remarks.find_unpassed()
         warnings += remarks.find_changed_tests()
         warnings += remarks.find_reworded_prompts()
-        last = [class_failure] if class_failure else []
-        last += warn_of_idle_program(rubric)
-        warnings += write_results(
-            folder, model.title, grades, listed, select_dialect(decimal), [*last, *warnings]
-        )
+        last = warn_of_idle_program(rubric)
         doubts = collect_doubts(grades)
+        causes = [f"No grades until you decide this: {each.cause}" for each in doubts if not each.students]
+        warnings += write_results(
+            folder, model.title, grades, listed, select_dialect(decimal), [*causes, *last, *warnings]
+        )
         output.print_grades(grades, remarks)
         print_grades_as_json(model, folder, grades)
     if target:

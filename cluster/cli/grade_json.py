@@ -5,6 +5,8 @@ from __future__ import annotations
 from collections.abc import Iterable
 from pathlib import Path
 
+import msgspec
+
 from cluster.cli.json_output import print_json, wants_json
 from cluster.teaching.assignments.statement_files import label_statement_files
 from cluster.teaching.scoring.model.assignment import Assignment
@@ -44,6 +46,7 @@ def _describe_grade(grade: Grade) -> dict[str, object]:
         "points_max": grade.points_max,
         "verdict": grade.judgement.code.value if grade.judgement else None,
         "remarks": grade.remarks,
+        "doubts": msgspec.to_builtins(grade.doubts),
         "compiler": grade.compiler,
         "tests": [_describe_test(each) for each in grade.tests],
         "parts": parts,

@@ -147,7 +147,7 @@ def _list_own_notes(grade: Grade, remarks: ClassRemarks) -> list[str]:
 
 def _grade_row(grade: Grade, remarks: ClassRemarks) -> tuple[str, str, str, str]:
     points = "-" if grade.points is None else f"{number(grade.points)}/{number(grade.points_max)}"
-    trouble = "no grade: see below" if remarks.is_shared(grade.trouble) else grade.trouble
+    trouble = "no grade: see below" if grade.doubts or remarks.is_shared(grade.trouble) else grade.trouble
     remark = trouble or _first_failure(grade) or "; ".join(_list_own_notes(grade, remarks))
     parts = [part.describe() for part in grade.further_parts if part.is_failure or part.findings]
     remark = "; ".join(filter(None, (grade.submission.status, grade.suspicion, *parts, remark)))

@@ -2,12 +2,11 @@
 
 from __future__ import annotations
 
-from collections import Counter, defaultdict
+from collections import defaultdict
 from collections.abc import Iterable, Iterator, Sequence
 
 from cluster.formatting import NAMED_MAX, abbreviate
 from cluster.teaching.scoring.points.grades import Grade
-from cluster.teaching.scoring.points.locales import suggest_locale
 from cluster.teaching.scoring.points.prompt_hints import describe_setting, find_reworded_prompts
 
 
@@ -15,13 +14,11 @@ class ClassRemarks:
     """Collects the remarks of all grades in one pass, since these are read from a file."""
 
     def __init__(self, grades: Iterable[Grade]) -> None:
-        self._count = self._tested = 0
-        self._failures: Counter[str] = Counter()
+        self._count = 0
         self._notes: defaultdict[str, list[str]] = defaultdict(list)
         self._troubles: defaultdict[str, list[str]] = defaultdict(list)
         self._changed_tests: defaultdict[str, list[str]] = defaultdict(list)
         self._reworded: dict[str, list[str]] = {}
-        self._locale_advice = ""
         self.unfinished: list[str] = []
         """The students with a test that the cluster did not finish."""
         self.lacks_library = False
@@ -30,19 +27,13 @@ class ClassRemarks:
 
     def _add(self, grade: Grade) -> None:
         self._count += 1
-        if grade.tests:
-            self._tested += 1
-        self._failures.update(test.key for test in grade.tests if test.is_failure)
         for note in dict.fromkeys(grade.notes):
             self._notes[note].append(grade.name)
         for file in grade.changed_tests:
             self._changed_tests[file].append(grade.name)
         if prompts := find_reworded_prompts(grade):
             self._reworded[grade.name] = prompts
-        if grade.rubric and any(test.is_locale_suspect for test in grade.tests):
-            is_reported = grade.rubric.is_from_solution  # the solution's own failure has this advice
-            self._locale_advice = "" if is_reported else suggest_locale(grade.rubric.assignment.settings)
-        if grade.points is None:
+        if grade.points is None and not grade.doubts:
             self._troubles[grade.trouble].append(grade.name)
             if grade.inconclusive:
                 self.unfinished.append(grade.name)
@@ -57,15 +48,6 @@ class ClassRemarks:
         for note, names in self._notes.items():
             if len(names) > 1:
                 yield f"{self._name(names)}: {note}"
-
-    def find_unpassed(self) -> Iterator[str]:
-        """Yield a warning if several submissions ran and all fail some test, which may be wrong itself."""
-        keys = [key for key, count in self._failures.items() if count == self._tested]
-        if self._tested > 1 and keys:
-            tests = "this test" if len(keys) == 1 else "these tests"
-            yield f"no submission passes {abbreviate(keys)}: check {tests}"
-        if keys and self._locale_advice:
-            yield self._locale_advice
 
     def find_changed_tests(self) -> Iterator[str]:
         """Yield a warning if submissions have other versions of the assignment's test classes."""

@@ -128,11 +128,10 @@ def test_a_results_folder_of_an_earlier_release_opens_and_is_regraded(arguments,
 
     result = CliRunner().invoke(main, arguments)
     assert result.exit_code == 0, result.output
-    assert (
-        read_points() == read_points("moodle.csv", "Full name", "Grade") == {"Ann Lee": "10", "Bo Kim": "0"}
-    )
+    assert read_points() == {"Ann Lee": "10", "Bo Kim": "0"}
     assert "\n0 of 10 points" in (folder / "Bo Kim/feedback.txt").read_text()
-    assert before <= set(folder.rglob("*"))
+    assert before - set(folder.rglob("*")) == {folder / "moodle.csv"}
+    assert (folder / "moodle.csv.outdated").exists()
 
 
 def test_classrooms_comparisons_judge_the_output_of_the_class_that_each_command_starts(arguments, tmp_path):

@@ -15,7 +15,7 @@ PEOPLE = [(11, "Ann Mary Lee", "Red"), (12, "Bo Kim", "Blue"), (13, "Cy Roe", "R
 def worksheet(header=HEADER, step=1, separator=",", encoding="utf-8", feedback="a; b; &lt;" * 50):
     cells = [
         header.split("|"),
-        *([f"Participant {n}", *rest, "", "10", "-", feedback] for n, *rest in PEOPLE),
+        *([f"Participant {n}", *rest, "", "10", "-", "" if n == 12 else feedback] for n, *rest in PEOPLE),
     ]
     text = b"".join(encode_rows([row[::step] for row in cells], Dialect(separator))).decode("utf-8-sig")
     return read_class_list(text.replace("'", "").encode(encoding), "worksheet.csv")

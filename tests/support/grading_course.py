@@ -13,3 +13,7 @@ HALF = "class Bank { void pays() { } }"
 
 
 STUB = "class Bank { }"
+
+
+NOBODY_OWES = {"assignment.yml": "confirmed: [nobody passes Checks.owes]"}
+"""Lets a class without a solution get its grades, although no submission is `FULL`."""

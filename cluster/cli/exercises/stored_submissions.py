@@ -139,7 +139,9 @@ def _decide(work: StoredWork, grades: Sequence[Grade]) -> Grade:
         notes.append("the points before a regrade were kept")
     if result.penalty:
         notes.append(f"{number(result.penalty)} deducted for late work")
-    return attrs.evolve(counted, points=result.points, notes=(*counted.notes, *notes)) if notes else counted
+    if not notes:
+        return counted
+    return attrs.evolve(counted, points=result.points, notes=(*counted.notes, *notes), doubts=())
 
 
 def _replace_points(attempt: AttemptSummary, grade: Grade) -> AttemptSummary:
@@ -157,8 +159,12 @@ def _replace_points(attempt: AttemptSummary, grade: Grade) -> AttemptSummary:
 
 def print_differences(target: Target, results: Iterable[tuple[Student, Score]]) -> None:
     """Print the students whose points in the results are not those of the gateway."""
-    rows = [(each, (format_points(each), format_points(score))) for each, score in results]
-    if rows := [row for row in rows if len({*row[1]}) > 1]:
+    rows = [
+        (each, (format_points(each), format_points(score)))
+        for each, score in results
+        if each.points is None or scale_points(each.points, each.points_max, score.points_max) != score.points
+    ]
+    if rows:
         print_student_table(target, ("GATEWAY", "RESULTS"), rows)
         print_warnings(
             [

@@ -23,9 +23,9 @@ from cluster.teaching.scoring.model.assignment import Assignment
 from cluster.teaching.scoring.model.doubts import Notice, list_notes
 from cluster.teaching.scoring.model.submission import Student, Submission
 from cluster.teaching.scoring.points.baseline import describe_solved_starter
-from cluster.teaching.scoring.points.evidence import list_missing_driver_users
 from cluster.teaching.scoring.points.gate import require_certainty
 from cluster.teaching.scoring.points.grades import RESOLVE_DEPENDENCY, Grade
+from cluster.teaching.scoring.points.jdbc_drivers import list_missing_driver_users
 from cluster.teaching.scoring.points.rubric import Rubric
 from cluster.teaching.scoring.published.version import STATEMENT_MAX, Version, create_version
 from cluster.teaching.scoring.statement.parser import remove_comments

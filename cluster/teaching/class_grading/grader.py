@@ -27,13 +27,13 @@ from cluster.teaching.assignments.steps.trusted_sources import describe_reflecti
 from cluster.teaching.assignments.steps.verification import Verifier, survey_class
 from cluster.teaching.assignments.zipped import unpack_assignment
 from cluster.teaching.class_grading.students.submissions import submissions_in
+from cluster.teaching.class_grading.unproven_tests import UnprovenTests
 from cluster.teaching.scoring.contest.judging import judging_steps
 from cluster.teaching.scoring.model.assignment import Assignment, Environment
-from cluster.teaching.scoring.model.submission import Student, Submission
+from cluster.teaching.scoring.model.submission import Submission
 from cluster.teaching.scoring.parts.registry import verify_parts
 from cluster.teaching.scoring.parts.submission_grader import SubmissionGrader
 from cluster.teaching.scoring.parts.visible_run import verify_visible_part
-from cluster.teaching.scoring.points.evidence import Evidence
 from cluster.teaching.scoring.points.gate import withhold
 from cluster.teaching.scoring.points.grades import Grade
 from cluster.teaching.scoring.points.replaceable_files import describe_replaceable_files
@@ -44,7 +44,6 @@ from cluster.teaching.scoring.tasks.exposure import describe_exposure
 from cluster.teaching.scoring.tasks.job_queue import JobQueue, Step, Steps
 from cluster.teaching.scoring.tasks.modules import ModuleRequests
 from cluster.teaching.scoring.tasks.result_cache import InMemory, Kept
-from cluster.teaching.scoring.tasks.rounds import Rounds
 
 
 def grading_steps(
@@ -65,16 +64,22 @@ def grading_steps(
 
 
 def _pass_gate(steps: Steps) -> Steps:
-    """Act as `yield from steps`, but let each grade pass the gate for doubts."""
+    """Act as `yield from steps`, but yield a grade only after the class's evidence and the gate for doubts."""
+    unproven = UnprovenTests()
     with closing(steps), suppress(StopIteration):
         step = next(steps)
         while True:
+            if isinstance(step, Grade):
+                yield from (withhold(grade) for grade in unproven.admit(step))
+                step = next(steps)
+                continue
             try:
-                result = yield withhold(step) if isinstance(step, Grade) else step
+                result = yield step
             except Exception as error:
                 step = steps.throw(error)
             else:
                 step = steps.send(result)
+    yield from (withhold(grade) for grade in unproven.finish())
 
 
 def _grade(model: Assignment, found: list[Submission], kept: Kept | None) -> Steps:
@@ -153,34 +158,9 @@ def _verify_and_grade(
     requests = yield Work(lambda: requests.for_submissions(rubric))
     rubric = attrs.evolve(rubric, environment=environment, limits=requests.list_limits(runtimes.limits))
     grader = yield Work(lambda: SubmissionGrader(requests, rubric, environment))
-    yield from _grade_class(queue, grader, rubric.assignment, environment, submissions)
-
-
-def _grade_class(
-    queue: JobQueue,
-    grader: SubmissionGrader,
-    assignment: Assignment,
-    environment: Environment,
-    submissions: Sequence[Submission],
-) -> Steps:
-    """Yield each grade as soon as there is evidence that its failed tests can pass.
-
-    Evidence is needed only if a dependency is unresolved: a test may then fail for every program.
-    """
-    evidence = Evidence(environment.unresolved)
-    if environment.unresolved and assignment.solution:
-        solution = Submission(Student("the solution"), assignment.solution, is_reference=True)
-        solution_grade = yield from queue.run(grader.grade(solution))
-        evidence.record(solution_grade)
-
-    def grade_or_withhold(submission: Submission) -> Rounds[Grade | None]:
-        grade = yield from grader.grade(submission)
-        return evidence.admit(grade)
-
     for submission in submissions:
-        yield from queue.add(grade_or_withhold(submission))
+        yield from queue.add(grader.grade(submission))
     yield from queue.drain()
-    yield from evidence.release()
 
 
 def _review(rubric: Rubric) -> Rubric:

@@ -43,7 +43,8 @@ def redact_trouble(grade: Grade) -> str:
     has_secrets = rubric is not None and (
         any(item.hidden for item in rubric.items) or rubric.assignment.faulty
     )
-    return _ASK_TEACHER if grade.trouble and has_secrets and not grade.is_unreadable else grade.trouble
+    is_private = grade.doubts or (has_secrets and not grade.is_unreadable)
+    return _ASK_TEACHER if grade.trouble and is_private else grade.trouble
 
 
 def gradescope_json(grade: Grade) -> bytes:

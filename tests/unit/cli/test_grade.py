@@ -55,7 +55,7 @@ def test_it_grades_and_writes_what_it_found(url: str, course: Path) -> None:
     assert "solution has" not in ran.stderr
     results = course / "bank-results"
     assert {path.name for path in results.iterdir()} == {
-        *("answers.sqlite", "results.csv", "moodle.csv", "canvas.csv", "report.html", "ann", "Jürgen"),
+        *("answers.sqlite", "results.csv", "report.html", "ann", "Jürgen"),
     }
     assert {path.name for path in (results / "ann").iterdir()} == {
         "junit.xml",
@@ -89,19 +89,6 @@ def test_points_that_no_test_gets_are_reported(url: str, course: Path) -> None:
     ran = CliRunner().invoke(main, ["grade", "--gateway", url, str(course / "bank"), str(course / "class")])
     told = [line for line in ran.stderr.splitlines() if "`" in line]
     assert [line.split("`")[1] for line in told] == ["points = 3", "points=two", "BankTest.payz", "loans"]
-
-
-def test_a_test_that_nobody_passes_is_reported(url: str, course: Path) -> None:
-    """The test may be wrong itself; a solution that passes it shows that it is right."""
-    files = {
-        "bank/BankTest.java": TEST.replace("@Test", "@Test void owes() { } @Test"),
-        "bank/solution/Bank.java": "class Bank { void pays() { } }",
-    }
-    made(course, **files)
-    arguments = ["grade", "--gateway", url, str(course / "bank"), str(course / "class")]
-    assert "no submission passes BankTest.owes: check this test" in CliRunner().invoke(main, arguments).stderr
-    made(course, **{"bank/solution/Bank.java": "class Bank { void pays() { } void owes() { } }"})
-    assert "no submission passes" not in CliRunner().invoke(main, arguments).stderr
 
 
 def test_roles_are_printed_once_with_those_that_the_submissions_decide(url: str, course: Path) -> None:

@@ -7,14 +7,14 @@ from collections.abc import Iterator, Sequence
 
 from cluster.formatting import number
 from cluster.teaching.class_grading.reports.csv_output import Cell
+from cluster.teaching.class_grading.reports.import_record import ImportRecord
 from cluster.teaching.class_grading.students.class_list import ClassList
 from cluster.teaching.class_grading.students.matching import match_rows
-from cluster.teaching.scoring.points.grades import DECIMALS, Grade
+from cluster.teaching.scoring.points.grades import Grade
 
 Table = Iterator[list[Cell]]
 
-_QUOTE_MAX = 60
-"""Characters of a replaced comment that a warning shows."""
+_LISTS = {"moodle": "grading worksheet", "canvas": "exported gradebook"}
 
 
 class Gradebook:
@@ -22,26 +22,33 @@ class Gradebook:
 
     Attributes:
         platforms: `moodle` and `canvas`, if the submissions or the class list come from them.
-        is_lti_only: all students came by LTI, which tells no login for an import file.
+        record: gets the cells of the tables while these are consumed.
+        kept: the students whose rows are left out, because a person has graded them on the platform.
         warnings: for the teacher; complete when the tables have been consumed.
     """
 
-    def __init__(self, title: str, grades: Sequence[Grade], class_list: ClassList | None) -> None:
-        self._grades = grades
+    def __init__(
+        self, title: str, grades: Sequence[Grade], class_list: ClassList | None, record: ImportRecord
+    ) -> None:
+        self.grades = grades
         self.title = title
         self.class_list = class_list
+        self.record = record
         self.students = [grade.submission.student for grade in grades]
         self.maximum = grades[0].points_max if grades else 0.0
         platforms = {each.platform for each in self.students} | {class_list.platform if class_list else ""}
         self.platforms = platforms & {"moodle", "canvas"}
-        self.is_lti_only = bool(self.students) and all(each.platform == "lti" for each in self.students)
+        self.kept: list[str] = []
         self.warnings: list[str] = []
-        if class_list is None and any(each.platform == "lti" for each in self.students):
-            self.warnings.append("no import file has a platform's students: the gateway sends their grades")
+        if class_list is None:  # without the platform's present grades and scale, no import is safe
+            self.warnings += [
+                f"for a file that {name.title()} imports, pass its {_LISTS[name]} with --grades"
+                for name in sorted(self.platforms)
+            ]
 
     def graded(self) -> Iterator[Grade]:
         """Yield the grades that have points, and that the gateway does not send to a platform."""
-        graded = (grade for grade in self._grades if grade.points is not None)
+        graded = (grade for grade in self.grades if grade.points is not None)
         return (grade for grade in graded if grade.submission.student.platform != "lti")
 
     def match(self, listed: ClassList) -> Iterator[tuple[list[str], Grade | None]]:
@@ -49,31 +56,30 @@ class Gradebook:
         matches, warnings = match_rows(listed, self.students)
         self.warnings += warnings
         for at, row in enumerate(listed.rows):
-            grade = self._grades[matches[at]] if at in matches else None
+            grade = self.grades[matches[at]] if at in matches else None
             yield row, grade if grade and grade.points is not None else None
 
-    def report_replaced(self, file: str, who: str, grade: Grade, old: str, old_comment: str = "") -> None:
-        """Warn if importing a row changes an existing grade, or replaces `old_comment`."""
-        points = number(grade.points or 0.0)
-        previous = parse_number(old)
-        changes = []
-        if old.strip() and number(previous) != points:
-            changes.append(
-                f"the grade {old.strip() if math.isinf(previous) else number(previous)} with {points}"
-            )
-        if text := " ".join(old_comment.split()):
-            ellipsis = "..." if len(text) > _QUOTE_MAX else ""
-            changes.append(f'the comment "{text[:_QUOTE_MAX]}{ellipsis}"')
-        if changes:
-            self.warnings.append(f"{who}: {file} replaces {', and '.join(changes)}")
+    def claim_row(self, key: str, who: str, present: Sequence[str], new: Sequence[str]) -> bool:
+        """Return whether a row may be imported, and then record its new cells.
 
-    def compare_maximum(self, maximum: float, platform: str) -> None:
-        """Warn if the maxima differ. Grades are not scaled: a teacher may add points for other work."""
-        if self.maximum and 0 < maximum < math.inf and round(maximum, DECIMALS) != self.maximum:
-            self.warnings.append(
-                f"the maximum grade in {platform} is {number(maximum)}, and the tests are worth "
-                f"{number(self.maximum)}: set `out_of: {number(maximum)}` in assignment.yml"
-            )
+        Args:
+            present, new: the grade and any comment, each in the form in which equal values are equal texts.
+        """
+        for old, cell in zip(present, new, strict=True):
+            if old != cell and not self.record.may_replace(key, old):
+                self.kept.append(who)
+                return False
+        for cell in new:
+            self.record.add(key, cell)
+        return True
+
+    def list_warnings(self) -> list[str]:
+        """Return the warnings, after the tables have been consumed."""
+        kept = (
+            f"the import file lacks {', '.join(self.kept)}: a person may have entered their grades or "
+            "comments. To replace those, empty their cells in the class list, and repeat the command"
+        )
+        return [*self.warnings, kept] if self.kept else self.warnings
 
 
 def fill_plain_list(book: Gradebook) -> Table | None:
@@ -96,3 +102,9 @@ def parse_number(cell: str) -> float:
         return float(cell.replace(",", ".").replace("\u066b", "."))
     except ValueError:
         return math.inf
+
+
+def normalize_grade(cell: str) -> str:
+    """Return a platform's grade as `number` writes it, unless it is a word such as Canvas' `EX`."""
+    points = parse_number(cell)
+    return number(points) if math.isfinite(points) else cell.strip()

@@ -7,7 +7,7 @@ from collections.abc import Iterable, Iterator, Sequence
 from pathlib import Path
 
 from cluster.errors import EnvironmentFault
-from cluster.teaching.class_grading.reports import canvas_import, moodle_import
+from cluster.teaching.class_grading.reports import canvas_import, import_record, moodle_import
 from cluster.teaching.class_grading.reports.csv_output import Cell, Dialect, encode_rows
 from cluster.teaching.class_grading.reports.gradebooks import Gradebook, fill_plain_list
 from cluster.teaching.class_grading.reports.html_report import render_report
@@ -24,7 +24,7 @@ _DEVICES = re.compile(r"(?:con|prn|aux|nul|com\d|lpt\d)(?:\..*)?", re.IGNORECASE
 _NAME_MAX = 80
 _PLAIN_LIST = "class.csv"
 _IMPORT_FILES = (moodle_import.TABLE, canvas_import.TABLE, _PLAIN_LIST, moodle_import.FEEDBACK_ZIP)
-_OWN_FILES = (STATE, "results.csv", "report.html", *_IMPORT_FILES)
+_OWN_FILES = (STATE, import_record.FILE, "results.csv", "report.html", *_IMPORT_FILES)
 
 
 def write_results(
@@ -48,7 +48,9 @@ def write_results(
         _write(folder / name / "feedback.txt", [feedback(grade, title).encode()])
         _write(folder / name / "results.json", [gradescope_json(grade)])
     _write(folder / "results.csv", encode_rows(_overview(grades), dialect))
-    added = _write_import_files(folder, Gradebook(title, grades, listed), dialect)
+    added = _write_import_files(
+        folder, Gradebook(title, grades, listed, import_record.ImportRecord(folder)), dialect
+    )
     page = render_report(title, grades, [*warnings, *added])
     _write(folder / "report.html", (part.encode(errors="replace") for part in page))
     return added
@@ -56,6 +58,8 @@ def write_results(
 
 def _write_import_files(folder: Path, book: Gradebook, dialect: Dialect) -> list[str]:
     """Write the files for the platforms, and return warnings."""
+    if not any(grade.points is not None for grade in book.grades):
+        return retire_import_files(folder)
     tables = {
         _PLAIN_LIST: fill_plain_list(book),
         moodle_import.TABLE: moodle_import.build_table(book),
@@ -67,10 +71,12 @@ def _write_import_files(folder: Path, book: Gradebook, dialect: Dialect) -> list
         if rows is not None:
             _write(folder / name, encode_rows(rows, dialect if name == _PLAIN_LIST else Dialect()))
             written.append(name)
+    if moodle_import.TABLE in written or canvas_import.TABLE in written:
+        _write(folder / import_record.FILE, [book.record.encode()])
     if archive := moodle_import.build_feedback_zip(book):
         _write(folder / moodle_import.FEEDBACK_ZIP, [archive])
         written.append(moodle_import.FEEDBACK_ZIP)
-    return [*book.warnings, *retire_import_files(folder, written)]
+    return [*book.list_warnings(), *retire_import_files(folder, written)]
 
 
 def retire_import_files(folder: Path, current: Iterable[str] = ()) -> list[str]:

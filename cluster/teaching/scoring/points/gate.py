@@ -57,6 +57,7 @@ def withhold(grade: Grade) -> Grade:
         notes=grade.submission.notes,
         trouble=f"in doubt: {causes}" if causes else "the assignment is in doubt",
         rubric=grade.rubric,
+        changed_tests=grade.changed_tests,
         doubts=doubts,
     )
 

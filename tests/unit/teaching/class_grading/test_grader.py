@@ -16,7 +16,7 @@ def test_three_lines_grade_a_class(url: str, course: Path) -> None:
 
 
 def test_nothing_after_the_first_failure_is_run(url: str, gateway: GradingGateway, course: Path) -> None:
-    made(course, **{"sum/assignment.yml": "stop: true"})
+    made(course, **{"sum/assignment.yml": "stop: true\nconfirmed: [nobody passes 3]"})
     found = {each.name: each for each in Client(url).grade(course / "sum", course / "class")}
     assert [test.verdict for test in found["bo"].tests] == ["wrong_answer", "not_run", "not_run"]
     assert gateway.ran == {"1": 2, "2": 1, "3": 1}
@@ -37,6 +37,7 @@ def test_a_solution_beside_the_tests_is_no_part_of_them(url: str, course: Path) 
     made(course, **{"sum/Sum.java": "class Sum { } // prints 9"})
     made(course, **{"class/ann/Sum.java": "class Sum { int a; } // prints 8"})
     made(course, **{"class/bo/Sum.java": "class Sum { int b; } // prints 7"})
+    made(course, **{"sum/assignment.yml": "confirmed: [nobody passes 1, nobody passes 2]"})
     assert points(Client(url).grade(course / "sum", course / "class")) == {"ann": 1, "bo": 0}
 
 

@@ -22,7 +22,11 @@ def test_only_the_teacher_sees_why_a_hidden_test_failed(command, tmp_path):
         "class/ann/Bank.java": source,
     }
     made(tmp_path, **files)
-    assert command("task", "class").exit_code == 0
+    (tmp_path / "list.csv").write_text(
+        "Identifier,Full name,Grade,Maximum grade,Last modified (grade),Feedback comments\n"
+        "Participant 1,ann,,2,-,\n"
+    )
+    assert command("task", "class", "--grades", "list.csv").exit_code == 0
     results = tmp_path / "task-results"
     for path in [*(results / "ann").iterdir(), results / "moodle.csv"]:
         assert "owes" in path.read_text()

@@ -1,4 +1,4 @@
-"""An import into Canvas changes only what the teacher was told."""
+"""An import into Canvas changes only grades that an earlier import has written."""
 
 from __future__ import annotations
 
@@ -11,22 +11,43 @@ from cluster.teaching.scoring.model.submission import Student
 from tests.support.grading_reports import GRADEBOOK, grade, rows
 
 
-def write(folder, gradebook=GRADEBOOK, name="leeann", title="Bank"):
-    listed = read_class_list(gradebook.encode(), "gradebook.csv") if gradebook else None
-    return write_results(folder, title, [grade(Student(name, "4001", platform="canvas"))], listed, Dialect())
+def write(folder, gradebook=GRADEBOOK, name="leeann", title="Bank", points=7.5):
+    listed = read_class_list(gradebook.encode(), "gradebook.csv")
+    grades = [grade(Student(name, "4001", platform="canvas"), points)]
+    return write_results(folder, title, grades, listed, Dialect())
+
+
+def list_imported(folder):
+    return [row[-1] for row in rows(folder / "canvas.csv")[2:]]
 
 
 @pytest.mark.parametrize(
-    ("old", "warnings"),
+    ("old", "imported", "note"),
     [
-        ("7.50", []),
-        ("9.00", ["Lee, Ann (4001): canvas.csv replaces the grade 9 with 7.5"]),
-        ("EX", ["Lee, Ann (4001): canvas.csv replaces the grade EX with 7.5"]),
-        ("N/A", ["Canvas may skip Lee, Ann (4001): the assignment is not assigned, or still anonymous"]),
+        ("7.50", ["7.5"], ""),
+        ("9.00", [], "the import file lacks Lee, Ann (4001)"),
+        ("EX", [], "the import file lacks Lee, Ann (4001)"),
+        ("N/A", ["7.5"], "Canvas may skip Lee, Ann (4001)"),
     ],
 )
-def test_replaced_grades_are_named(tmp_path, old, warnings):
-    assert write(tmp_path, GRADEBOOK.replace("4,,80", f"4,{old},80")) == warnings
+def test_a_row_with_a_persons_grade_is_left_out_and_named(tmp_path, old, imported, note):
+    notes = write(tmp_path, GRADEBOOK.replace("4,,80", f"4,{old},80"))
+    assert ("".join(notes).partition(":")[0], list_imported(tmp_path)) == (note, imported)
+
+
+def test_a_regrade_replaces_an_earlier_import(tmp_path):
+    write(tmp_path)
+    assert write(tmp_path, GRADEBOOK.replace("4,,80", "4,7.50,80"), points=9) == []
+    assert list_imported(tmp_path) == ["9"]
+
+
+def test_a_group_is_left_out_while_a_possible_member_has_a_persons_grade(tmp_path):
+    (note,) = write(tmp_path, name="redpandas")
+    assert (note.startswith("canvas.csv lacks redpandas"), list_imported(tmp_path)) == (True, [])
+    assert write(tmp_path, GRADEBOOK.replace(",5,1,", ",5,,"), name="redpandas") == []
+    imported = GRADEBOOK.replace(",5,1,", ",5,7.5,").replace("4,,80", "4,7.5,80")
+    assert write(tmp_path, imported, name="redpandas", points=9) == []
+    assert list_imported(tmp_path) == ["9"]
 
 
 def test_two_assignments_of_the_same_name_need_an_id(tmp_path):
@@ -44,13 +65,5 @@ def test_identity_columns_are_written_as_canvas_requires(tmp_path):
     assert ann == ["Lee, Ann", "4001", "", "", "7.5"]
 
 
-@pytest.mark.parametrize(
-    ("arguments", "warning"),
-    [
-        ({"name": "redpandas"}, "also replaces their other members' grades: redpandas"),
-        ({"gradebook": ""}, "may replace grades unnoticed"),
-        ({"title": "Lab Final Grade"}, "imports no assignment with `Final Grade` in its name"),
-    ],
-)
-def test_effects_that_the_table_does_not_show_are_reported(tmp_path, arguments, warning):
-    assert warning in write(tmp_path, **arguments)[0]
+def test_a_title_that_canvas_takes_for_a_total_is_reported(tmp_path):
+    assert "no assignment with `Final Grade` in its name" in write(tmp_path, title="Lab Final Grade")[0]

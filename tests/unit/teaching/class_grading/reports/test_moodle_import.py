@@ -1,4 +1,4 @@
-"""An import into Moodle changes only what the teacher was told."""
+"""An import into Moodle changes only grades and comments that an earlier import has written."""
 
 from __future__ import annotations
 
@@ -6,6 +6,7 @@ import html
 import re
 import zipfile
 
+import attrs
 import pytest
 
 from cluster.teaching.class_grading.reports.csv_output import Dialect
@@ -30,25 +31,42 @@ def test_other_rows_and_feedback_columns_are_omitted(tmp_path):
     assert warnings == []
 
 
+def export_comment(folder):
+    """Return the imported comment as Moodle's next worksheet has it."""
+    text = re.sub("<[^>]*>", "", rows(folder / "moodle.csv")[1][-1])
+    return html.unescape(text).replace("'", "&#x27;")
+
+
 @pytest.mark.parametrize(
-    ("cells", "replaced"),
-    [
-        ({"grade": "8,00"}, "the grade 8 with 7.5"),
-        ({"grade": "0.00", "comment": "Too  late"}, 'the grade 0 with 7.5, and the comment "Too late"'),
-        ({"grade": "7.50", "comment": "x" * 61}, f'the comment "{"x" * 60}..."'),
-    ],
+    "cells",
+    [{"grade": "8,00"}, {"grade": "0.00"}, {"comment": "See me"}, {"grade": "7.50", "comment": "Late"}],
 )
-def test_replaced_grades_and_comments_are_named(tmp_path, cells, replaced):
-    assert write(tmp_path, participant(1, **cells)) == [
-        f"Ann Lee (Participant 1): moodle.csv replaces {replaced}"
-    ]
+def test_a_row_with_a_persons_grade_or_comment_is_left_out_and_named(tmp_path, cells):
+    (note,) = write(tmp_path, participant(1, **cells))
+    assert note.startswith("the import file lacks Ann Lee (Participant 1): a person")
+    assert rows(tmp_path / "moodle.csv")[1:] == []
 
 
-def test_an_unchanged_import_is_not_reported(tmp_path):
+def test_an_unchanged_import_needs_no_record_of_the_earlier_one(tmp_path):
     write(tmp_path, participant(1))
-    text = re.sub("<[^>]*>", "", rows(tmp_path / "moodle.csv")[1][-1])
-    exported = html.unescape(text).replace("'", "&#x27;")
-    assert write(tmp_path, participant(1, grade="7.50", comment=exported)) == []
+    assert write(tmp_path / "other", participant(1, grade="7.50", comment=export_comment(tmp_path))) == []
+
+
+def test_a_regrade_replaces_any_earlier_import_but_no_edit_of_it(tmp_path):
+    write(tmp_path, participant(1))
+    imported = {"grade": "7,50", "comment": export_comment(tmp_path)}
+    for points in (8, 9):
+        assert write(tmp_path, participant(1, **imported), grades=[attrs.evolve(ANN, points=points)]) == []
+        assert str(points) in rows(tmp_path / "moodle.csv")[1]
+    for edit in ({"grade": "6"}, {"comment": imported["comment"] + " Well done"}):
+        write(tmp_path, participant(1, **imported | edit))
+        assert rows(tmp_path / "moodle.csv")[1:] == []
+
+
+def test_one_students_imported_grade_says_nothing_about_anothers(tmp_path):
+    write(tmp_path, participant(1))
+    write(tmp_path, participant(2, "Bo Kim", grade="7.5"), grades=[grade(moodle("Bo Kim", 2), 3)])
+    assert rows(tmp_path / "moodle.csv")[1:] == []
 
 
 def test_a_locked_grade_keeps_its_comment(tmp_path):

@@ -6,12 +6,14 @@ from pathlib import Path
 
 from cluster.teaching.class_grading.reports.csv_output import Dialect
 from cluster.teaching.class_grading.reports.results_folder import folder_names, write_results
+from cluster.teaching.class_grading.students.class_list import read_class_list
 from cluster.teaching.scoring.model.submission import Student
-from tests.support.grading_reports import ANN, grade
+from tests.support.grading_reports import ANN, GRADEBOOK, grade
 
 
 def test_a_table_of_an_earlier_grading_is_reported(tmp_path: Path) -> None:
-    write_results(tmp_path, "Bank", [grade(Student("Ann"))], None, Dialect())
+    listed = read_class_list(GRADEBOOK.encode(), "gradebook.csv")
+    write_results(tmp_path, "Bank", [grade(Student("Ann Lee"))], listed, Dialect())
     notes = write_results(tmp_path, "Bank", [grade(ANN)], None, Dialect())
     assert notes[-1] == "canvas.csv has the points of an earlier grading: it is now canvas.csv.outdated"
     write_results(tmp_path, "Bank", [grade(Student("Ann"))], None, Dialect())

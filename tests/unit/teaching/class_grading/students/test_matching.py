@@ -40,8 +40,8 @@ def test_rows_without_a_new_grade_are_omitted(tmp_path):
     assert [row[1] for row in rows(tmp_path / "moodle.csv")[1:]] == ["Bo Kim"]
 
 
-@pytest.mark.parametrize("listed", [None, worksheet(HEADER.replace("Maximum grade", "Scale"))])
-def test_groups_without_a_worksheet_and_scales_get_no_import_file(tmp_path, listed):
+def test_a_worksheet_with_a_scale_gets_no_import_file(tmp_path):
+    listed = worksheet(HEADER.replace("Maximum grade", "Scale"))
     grades = [grade(moodle("Red", 12)), grade(moodle("Blue", 11))]
     assert write_results(tmp_path, "Bank", grades, listed, Dialect())[0].startswith("no moodle.csv")
     assert not (tmp_path / "moodle.csv").exists()
@@ -50,7 +50,7 @@ def test_groups_without_a_worksheet_and_scales_get_no_import_file(tmp_path, list
 def test_canvas_keeps_its_maximum_and_manual_grades(tmp_path):
     listed = read_class_list(GRADEBOOK.replace(",10,(", ",50,(").encode(), "canvas.csv")
     grades = [
-        grade(Student("a", "4001", platform="canvas")),
+        grade(Student("leeann", "4001", platform="canvas")),
         grade(Student("b", "4002", platform="canvas"), None),
     ]
     write_results(tmp_path, "Bank", grades, listed, Dialect())

@@ -40,12 +40,12 @@ def test_no_evidence_is_needed_once_the_teacher_drops_the_dependency(grade):
     assert grade({**UNRESOLVED, "assignment.yml": "dependencies: []"}, ann=HALF) == {"ann": (1, 2)}
 
 
-def test_the_command_names_the_remedy_once_and_last_and_exits_with_78(command, tmp_path):
+def test_the_command_names_the_remedy_once_and_exits_with_78(command, tmp_path):
     made(tmp_path / "task", **UNRESOLVED)
     made(tmp_path / "class", **{f"{name}/Bank.java": HALF for name in ("ann", "bo")})
     result = command("task", "class")
     assert (result.exit_code, result.output.count("`dependencies: []`")) == (78, 1)
-    assert result.output.splitlines()[-1].startswith("No grade for ann, bo: no solution and no submission")
+    assert "affects: ann, bo\n   a) An unresolved dependency may be the cause" in result.stderr
 
 
 @pytest.mark.parametrize("files", [{}, {"src/main/java/Unused.java": f"class Unused {{ {CONNECTS} }}"}])

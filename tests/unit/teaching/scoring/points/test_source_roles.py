@@ -8,14 +8,14 @@ from cluster.errors import ConfigError
 from cluster.teaching.scoring.model.assignment import Assignment, Role, SourceFile
 from cluster.teaching.scoring.model.settings import Settings
 from cluster.teaching.scoring.points.source_roles import Survey, resolve_roles
-from tests.support.grading_course import FULL, HALF, STUB, TESTS
+from tests.support.grading_course import FULL, HALF, NOBODY_OWES, STUB, TESTS
 from tests.support.grading_files import made
 
 
 @pytest.mark.parametrize("folder", ["", "src/", "src/main/java/"])
 def test_the_teachers_version_of_a_class_earns_nothing(grade, folder):
     tests = "src/test/java/" if "main" in folder else ""
-    assignment = {f"{tests}Checks.java": TESTS, f"{folder}Bank.java": FULL}
+    assignment = {f"{tests}Checks.java": TESTS, f"{folder}Bank.java": FULL, **NOBODY_OWES}
     assert grade(assignment, ann=STUB, bo=HALF) == {"ann": (0, 2), "bo": (1, 2)}
 
 
@@ -30,7 +30,7 @@ def test_a_provided_class_that_passes_tests_by_itself_needs_a_setting(grade):
 
 def test_a_student_cannot_replace_a_provided_class(grade, tmp_path):
     made(tmp_path, **{"class/bo/Audit.java": "class Audit { void owes() { } }"})
-    assignment = {"Checks.java": TESTS, "Audit.java": "class Audit { }"}
+    assignment = {"Checks.java": TESTS, "Audit.java": "class Audit { }", **NOBODY_OWES}
     assert grade(assignment, ann=HALF, bo=HALF) == {"ann": (1, 2), "bo": (1, 2)}
     made(tmp_path, **{"class/ann/Audit.java": "class Audit { int other; }"})
     with pytest.raises(ConfigError, match="Of 2 submissions, 2 change it"):

@@ -8,12 +8,15 @@ import attrs
 import msgspec
 import pytest
 
+from cluster.api.doubts import Doubt
 from cluster.archives.member import Member
 from cluster.teaching.scoring.published.codec import Codec
 from cluster.teaching.scoring.published.stored_names import STORED_CLASSES
 from cluster.teaching.scoring.published.version import PublicFile, Version
 
 CLASSES = {**STORED_CLASSES, "version.PublicFile": PublicFile, "version.Version": Version}
+NEVER_STORED = (Member, Doubt)
+"""The codec has a form of its own for files, and a version has no warnings."""
 RELEASED = [
     pytest.param(name, set(members.split(", ")), id=f"{file.stem} {name}")
     for file in sorted(Path(__file__).parent.glob("names-*.txt"))
@@ -36,7 +39,7 @@ def list_members(kind):
 
 def collect_classes(annotation, found):
     is_ours = isinstance(annotation, type) and annotation.__module__.startswith("cluster.")
-    if is_ours and annotation is not Member and annotation not in found:
+    if is_ours and annotation not in NEVER_STORED and annotation not in found:
         found.add(annotation)
         if not issubclass(annotation, Enum):
             for hint in typing.get_type_hints(annotation).values():

@@ -13,7 +13,7 @@ from cluster.client import Client
 from cluster.errors import ConfigError, JobError, Unavailable
 from cluster.teaching.scoring.tasks import job_queue
 from cluster.teaching.scoring.tasks.result_cache import InMemory
-from tests.support.grading_course import HALF, TESTS
+from tests.support.grading_course import HALF, NOBODY_OWES, TESTS
 from tests.support.grading_files import made, points
 from tests.support.grading_gateway import GradingGateway
 from tests.support.listeners import listening
@@ -105,7 +105,7 @@ def test_requests_are_plain_json(url: str, gateway: GradingGateway, course: Path
 def test_data_files_that_exceed_the_limit_of_a_batch_cost_nobody_a_grade(grade, gateway):
     gateway.batch_max = 2
     students = {name: f"{HALF} // {name}" for name in ("ann", "bo", "cy", "di", "ed")}
-    assert grade({"Checks.java": TESTS, "words.txt": "a" * 5000}, **students) == dict.fromkeys(
+    assert grade({"Checks.java": TESTS, "words.txt": "a" * 5000, **NOBODY_OWES}, **students) == dict.fromkeys(
         students, (1, 2)
     )
     gateway.batch_max = 0

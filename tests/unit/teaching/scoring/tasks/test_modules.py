@@ -69,8 +69,9 @@ def test_the_points_of_all_modules_are_added(grade, tmp_path):
         f"bo/two/{MAIN}Shop.java": "class Shop { does not compile }",
     }
     made(tmp_path / "class", **submissions)
-    assert grade(PROJECT) == {"ann": (2, 3), "bo": (1, 3)}
-    assert grade({"assignment.yml": "hidden: [ShopTest.owes]"}) == {"ann": (2, 3), "bo": (1, 3)}
+    settings = "confirmed: [nobody passes ShopTest.owes]"
+    assert grade({**PROJECT, "assignment.yml": settings}) == {"ann": (2, 3), "bo": (1, 3)}
+    assert grade({"assignment.yml": f"{settings}\nhidden: [ShopTest.owes]"}) == {"ann": (2, 3), "bo": (1, 3)}
 
 
 def test_test_classes_of_the_same_name_are_refused(tmp_path):

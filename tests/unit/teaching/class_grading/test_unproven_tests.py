@@ -1,11 +1,12 @@
-"""A class in which nobody earns a point."""
+"""A test that neither a solution nor a submission passes."""
 
 import pytest
 from click.testing import CliRunner
 
 from cluster.cli import main
-from tests.support.grading_course import FULL, STUB, TESTS
+from tests.support.grading_course import FULL, HALF, STUB, TESTS
 from tests.support.grading_files import made
+from tests.support.grading_reports import rows
 
 PAIR = {"1.in": "1", "1.out": "9"}
 PROGRAM = "class Bank { public static void main(String[] args) { %s } }"
@@ -68,61 +69,56 @@ def run(command, gateway, tmp_path, monkeypatch):
 def test_fault_of_the_assignment_leaves_no_grades(run, tmp_path, files, body, result, remedy):
     made(tmp_path, **{"task-results/moodle.csv": "earlier"})
     ran = run(PAIR | files, PROGRAM % body, PROGRAM % f"{body};", result=result)
-    last = ran.stderr.splitlines()[-1]
     assert ran.exit_code == 78
-    assert last.startswith("Error: none of 2 submissions earns a point, so no grades are written")
-    assert remedy in last
-    assert {each.name for each in (tmp_path / "task-results").iterdir()} == {
-        "answers.sqlite",
-        "moodle.csv.outdated",
-    }
+    assert remedy in ran.stderr
+    assert not (tmp_path / "task-results/moodle.csv").exists()
+    assert [row[3] for row in rows(tmp_path / "task-results/results.csv")[1:]] == ["", ""]
 
 
 @pytest.mark.parametrize(
     ("body", "result", "advice"),
     [
-        ("", fail_with("wrong_answer", "expected 9", "8"), "failure: expected 9. To verify the tests"),
+        ("", fail_with("wrong_answer", "expected 9", "8"), "failure: expected 9"),
         ("", fail_with("wrong_answer", "expected 9", "Sum: 9"), "`compare: contains`"),
         ("", fail_with("time_limit"), "raise `limits`"),
         ("", NO_MAIN, "`calls`"),
         ("", lack("a.txt"), "If programs are to read a.txt"),
-        ("read(System.in, args[0]);", fail_with("runtime_error", "index"), "failure: index. To verify"),
+        ("read(System.in, args[0]);", fail_with("runtime_error", "index"), "failure: index"),
     ],
 )
-def test_class_that_may_really_fail_gets_its_grades_and_a_last_warning(run, tmp_path, body, result, advice):
-    ran = run(PAIR, PROGRAM % body, PROGRAM % f"{body};", result=result)
-    (warning,) = (line for line in ran.stderr.splitlines() if line.startswith("warning"))
-    assert ran.exit_code == 0
-    assert ran.stderr.endswith(f"{warning}\n")
-    assert advice in warning
-    assert (tmp_path / "task-results/results.csv").exists()
+def test_class_that_may_really_fail_gets_its_zeros_once_that_is_confirmed(run, body, result, advice):
+    programs = PROGRAM % body, PROGRAM % f"{body};"
+    ran = run(PAIR, *programs, result=result)
+    assert (ran.exit_code, advice in ran.stderr) == (78, True)
+    assert '`confirmed: ["nobody passes 1"]`' in ran.stderr
+    ran = run(PAIR | {"assignment.yml": 'confirmed: ["nobody passes 1"]'}, *programs, result=result)
+    assert (ran.exit_code, ran.stdout.count(" 0/1 ")) == (0, 4)
+
+
+def test_a_test_that_nobody_passes_can_be_left_without_points(run):
+    ran = run({"Checks.java": TESTS}, HALF, STUB)
+    assert (ran.exit_code, "`points: {Checks.owes: 0}`" in ran.stderr) == (78, True)
+    assert run({"assignment.yml": "points: {Checks.owes: 0}"}, HALF, STUB).exit_code == 0
+
+
+def test_confirming_one_test_does_not_confirm_another(run):
+    ran = run({"Checks.java": TESTS, "assignment.yml": "confirmed: [nobody passes Checks.owes]"}, STUB, STUB)
+    assert (ran.exit_code, "no submission passes Checks.pays," in ran.stderr) == (78, True)
 
 
 def test_class_with_other_prompts_gets_the_setting_for_them(run):
     result = fail_with("wrong_answer", stdout="Your number? 9")
     ran = run({"1.in": "1", "1.out": "Number: 9"}, PROGRAM % "", PROGRAM % ";", result=result)
-    assert "`prompts`" in ran.stderr.splitlines()[-1]
-
-
-def test_fault_of_only_half_of_the_submissions_is_not_the_assignments(run):
-    ran = run(PAIR, PROGRAM % "read(args[0]);", PROGRAM % "", result=fail_with("wrong_answer"))
-    assert ran.exit_code == 0
+    assert "`prompts`" in ran.stderr
 
 
 @pytest.mark.parametrize(
-    ("solution", "programs", "status", "last"),
-    [
-        (None, [STUB], 0, "1 of 1: "),
-        (None, [STUB, FULL], 0, "2 of 2: "),
-        (FULL, [STUB, STUB], 0, "2 of 2: "),
-        (STUB, [STUB, FULL], 0, "warning: The solution earns nothing. The most common failure: expected"),
-        (STUB, [STUB], 78, "Error: neither the solution nor a submission earns a point"),
-    ],
+    ("solution", "programs"),
+    [(None, [STUB]), (None, [STUB, FULL]), (None, [FULL, STUB]), (FULL, [STUB, STUB])],
 )
-def test_points_of_any_program_show_that_the_tests_can_pass(run, solution, programs, status, last):
+def test_one_submission_or_any_program_that_passes_leaves_no_doubt(run, solution, programs):
     ran = run({"Checks.java": TESTS} | ({"solution/Bank.java": solution} if solution else {}), *programs)
-    assert ran.exit_code == status
-    assert ran.stderr.splitlines()[-1].startswith(last)
+    assert ran.exit_code == 0
 
 
 @pytest.mark.parametrize("folder", ["", "solution/"])

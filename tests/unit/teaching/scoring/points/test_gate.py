@@ -1,0 +1,78 @@
+"""The gate for doubts, and the settings that it prints."""
+
+import attrs
+import pytest
+
+from cluster.teaching.scoring.feedback import feedback, gradescope_json, junit_xml
+from cluster.teaching.scoring.model.assignment import Assignment
+from cluster.teaching.scoring.model.doubts import Answer, Doubt, apply_answers, confirm
+from cluster.teaching.scoring.model.offers import format_setting
+from cluster.teaching.scoring.model.settings import read_settings
+from cluster.teaching.scoring.model.submission import Student, Submission
+from cluster.teaching.scoring.points.gate import Doubtful, collect_doubts, require_certainty, withhold
+from cluster.teaching.scoring.points.grades import Grade, Test
+from cluster.teaching.scoring.points.rubric import Rubric
+
+DOUBT = Doubt(
+    "secret is odd", (Answer("No points", {"points": {"secret": 0}}), confirm("odd secret", "Keep it"))
+)
+
+
+def read(text):
+    return read_settings(text.encode(), "assignment.yml")
+
+
+def create_grade(name="ann", *, warnings=(), own=(), submitted=(), settings=""):
+    rubric = Rubric(Assignment("Bank", read(settings), ""), (), warnings=warnings)
+    submission = Submission(Student(name), (), doubts=submitted)
+    return Grade(submission, 1, 2, (Test("pays", "pays", "passed", 1, 1),), rubric=rubric, doubts=own)
+
+
+@pytest.mark.parametrize("place", ["warnings", "own", "submitted"])
+def test_a_doubt_leaves_no_result_until_it_is_confirmed(place):
+    grade = withhold(create_grade(**{place: (DOUBT,)}))
+    assert (grade.points, grade.tests, len(grade.doubts)) == (None, (), 1)
+    assert b"secret" not in feedback(grade, "Bank").encode() + gradescope_json(grade) + junit_xml(grade)
+    grade = withhold(create_grade(**{place: (DOUBT,)}, settings="confirmed: [odd secret]"))
+    assert (grade.points, grade.doubts) == (1, ())
+
+
+def test_a_note_withholds_nothing():
+    assert withhold(create_grade(warnings=("there is no statement",))).points == 1
+
+
+def test_the_solution_keeps_its_result_beside_the_doubt():
+    grade = create_grade(warnings=(DOUBT,))
+    grade = withhold(attrs.evolve(grade, submission=attrs.evolve(grade.submission, is_reference=True)))
+    assert (grade.points, grade.doubts) == (1, (DOUBT,))
+
+
+def test_equal_doubts_are_listed_once_with_their_students():
+    grades = [create_grade("ann", own=(DOUBT,)), create_grade("bo"), create_grade("cy", own=(DOUBT,))]
+    (doubt,) = collect_doubts(map(withhold, grades))
+    assert doubt.students == ("ann", "cy")
+
+
+def test_the_first_answers_of_all_doubts_are_printed_as_one_setting_for_each_key():
+    other = Doubt("slow is odd", (Answer("Less", {"points": {"slow": 1}}),))
+    with pytest.raises(Doubtful) as raised:
+        require_certainty(["a note", DOUBT, other], read("points: 2"))
+    assert raised.value.problems[-1] == 'points: {slow: 1, secret: 0, "*": 2}'
+
+
+@pytest.mark.parametrize(
+    ("present", "change", "expected"),
+    [
+        ("leave_out: [a]", {"leave_out": ["b", "a"]}, "leave_out: [a, b]"),
+        ("", {"files": ["a b.txt"]}, "files: [a b.txt]"),
+        ("points: {a: 1, larg: 9}", {"points": {"large": 9, "larg": None}}, "points: {large: 9, a: 1}"),
+        ("", {"points": {}}, "points: {}"),
+        ("java: 21", {"java": {"locale": "de_DE"}}, "java: {version: 21, locale: de_DE}"),
+        ("compare: tokens", {"compare": {"absolute": 0.1}}, "compare: {mode: tokens, absolute: 0.1}"),
+        ("limits: {cpu_s: 1}", {"limits": {"wall_s": 9}}, "limits: {cpu_s: 1, wall_s: 9}"),
+        ("out_of: 5", {"out_of": 100.0}, "out_of: 100"),
+    ],
+)
+def test_an_answer_keeps_the_present_entries_of_its_key(present, change, expected):
+    (setting,) = apply_answers(read(present), [Answer("", change)]).items()
+    assert read(format_setting(*setting)) == read(expected)
