@@ -13,7 +13,7 @@ import re
 import sys
 from functools import lru_cache
 from pathlib import Path
-from typing import TypeVar
+from typing import NamedTuple, TypeVar
 from urllib.parse import urlsplit
 
 import msgspec
@@ -35,6 +35,24 @@ _LISTENING = "0A"
 _ANY_ADDRESS = "00000000"
 
 
+class _Listener(NamedTuple):
+    """A node's listening socket. While the node keeps it open, nobody else can listen at its address."""
+
+    descriptor: Path
+    name: str
+    token: str
+
+    def is_open(self) -> bool:
+        try:
+            return self.descriptor.readlink().name == self.name
+        except OSError:
+            return False
+
+
+_known: dict[tuple[ipaddress.IPv4Address, int], _Listener] = {}
+"""Saves each request the table of sockets, which takes the kernel milliseconds to print."""
+
+
 def authorize(url: str, call: Call[T]) -> tuple[str, Call[T]]:
     """Return the URL and the request to send: with the owner's token, if it has no credential of its own."""
     direct = _replace_localhost(url)
@@ -50,8 +68,13 @@ def find_owner_token(url: str) -> str:
         address = ipaddress.IPv4Address(parts.hostname)
         if sys.platform != "linux" or not address.is_loopback or parts.port is None:
             return ""
-        inode = _find_own_listener(address, parts.port)
-        return _read_token(inode) if inode else ""
+        listener = _known.get((address, parts.port))
+        if not (listener and listener.is_open()):
+            inode = _find_own_listener(address, parts.port)
+            if not (listener := _find_node(inode) if inode else None):
+                return ""
+            _known[address, parts.port] = listener
+        return listener.token
     except (OSError, ValueError):
         return ""
 
@@ -75,17 +98,18 @@ def _find_own_listener(address: ipaddress.IPv4Address, port: int) -> str:
 
 
 @lru_cache(maxsize=64)
-def _read_token(inode: str) -> str:
-    """Return the token of the node that has this socket. It opens the file before it listens."""
+def _find_node(inode: str) -> _Listener | None:
+    """Return a node's socket with its token. The node opens that file before it listens."""
+    name = f"socket:[{inode}]"
     for process in _PROC.glob("[0-9]*"):
         with contextlib.suppress(OSError):  # it has ended
             is_node = _NODE_COMMAND.search((process / "cmdline").read_bytes())
             if not is_node or process.stat().st_uid != os.geteuid():
                 continue
             opened = _list_open_files(process)
-            if f"socket:[{inode}]" in opened and _OWNER_FILE in opened:
-                return opened[_OWNER_FILE].read_text(encoding="ascii").strip()
-    return ""
+            if name in opened and _OWNER_FILE in opened:
+                return _Listener(opened[name], name, opened[_OWNER_FILE].read_text(encoding="ascii").strip())
+    return None
 
 
 def _list_open_files(process: Path) -> dict[str, Path]:

@@ -64,7 +64,7 @@ def grading_steps(
 
 
 def _pass_gate(steps: Steps) -> Steps:
-    """Act as `yield from steps`, but yield a grade only after the class's evidence and the gate for doubts."""
+    """Act as `yield from steps`, but each grade waits for the class's evidence, and passes the gate."""
     unproven = UnprovenTests()
     with closing(steps), suppress(StopIteration):
         step = next(steps)
