@@ -13,23 +13,17 @@ GROUPS = {
 }
 """Names that stand for several APIs."""
 
-_TOLERATED = (
-    "java.lang.String.intern",
-    "java.util.Locale",
-    "java.util.Locale$Builder",
-    "java.lang.Throwable.getStackTrace",
-    "java.lang.Throwable.printStackTrace",
-    "java.lang.Thread.getStackTrace",
-    "java.lang.System.setErr",
-    "java.util.concurrent.locks.LockSupport.getBlocker",
-)
-"""These are reasons, but stop only strict tests: honest programs use them too, as in error handling."""
-
 NOT_ALLOWED = "not allowed: "
 """Precedes the reason in the message of a test that reached a forbidden use."""
 
 NEEDS_PROTECTION = "only protected tests forbid APIs: add `protected: true`"
 """The error for a setting that has no effect without protection."""
+
+REMEDIES = (
+    "If the task needs this, list the API in `protected` or the class in `trusted`. "
+    "For a program that you trust, set `protected: false`"
+)
+"""Advice for the sender of a request whose protected tests were refused."""
 
 _REPLACEMENTS = {
     "java.lang.Throwable.printStackTrace": "call it without an argument",
@@ -40,7 +34,7 @@ _REPLACEMENTS = {
 
 _MESSAGES = {
     UnverifiedKind.API: "uses {api}, with which a program could influence its tests: {remedy}",
-    UnverifiedKind.TEST_CLASS: "refers to {api}, which is a test class: do without it, or rename yours",
+    UnverifiedKind.TEST_CLASS: "refers to {api}, which belongs to the tests: do without it, or rename yours",
     UnverifiedKind.HIDES: "hides {api} from the tests: rename it, unless the task asks for it",
     UnverifiedKind.DISPLACED: "the tests use {api} in place of the submission's class or member of that "
     "name: rename yours, or provide it if the task asks for it",
@@ -59,11 +53,6 @@ def is_covered(api: str, names: Collection[str]) -> bool:
         for name in names
         for prefix in GROUPS.get(name, (name,))
     )
-
-
-def list_allowed(named: Collection[str], *, is_strict: bool) -> tuple[str, ...]:
-    """Return the APIs that are reasons and still run, in protected tests that allow the named ones."""
-    return (*named, *(() if is_strict else _TOLERATED))
 
 
 def explain(reason: Unverified) -> str:

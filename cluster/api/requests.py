@@ -67,7 +67,12 @@ def encode_fields(given: msgspec.Struct | Mapping[str, Any]) -> dict[str, Any]:
         files = {name: _encode_file(name, data) for name, data in fields.pop("files").items()}
         if files:
             fields["files"] = files
-    return {name: _encode_value(name, value) for name, value in fields.items()}
+    fields = {name: _encode_value(name, value) for name, value in fields.items()}
+    if isinstance(tests := fields.get("unit_tests"), dict):
+        protected = tests.get("protected", "files" in tests and fields.get("trace", False) is False)
+        if protected is not False:  # the last release's gateways protect only on request, and less by default
+            tests |= {"protected": protected, "strict": True}
+    return fields
 
 
 def list_given(section: msgspec.Struct) -> dict[str, Any]:

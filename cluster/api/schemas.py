@@ -377,11 +377,11 @@ class UnitTestsAsked(Asked, frozen=True):
         files: test classes and their data. They replace files of the program with the same name. Without
             them, the program's own classes have the tests.
         classes: the test classes to run; by default those of `files`, or without it the program's.
-        protected: run no test if the program could influence its tests; needs `files`. Instead of `true`, a
-            list names what the task needs in addition: packages, classes, members, `reflection` or
-            `serialization`.
-        trusted: classes and packages of jars and libraries that the program may use without a reason in
-            `unverified`.
+        protected: run no test if the program could influence its tests; needs `files`, and is the default
+            with them, except in a trace. Instead of `true`, a list names what the task needs in addition:
+            packages, classes, members, `reflection` or `serialization`.
+        trusted: the classes of `files`, and the classes and packages of jars and libraries, that the program
+            may use. A file that only declares types, such as an interface, is always trusted.
         submitted_classes: the top-level classes that the program is meant to provide; needs `files`. Only
             these may hide a class of the JDK or of a jar from the tests.
         junit: names of those of `jars` that replace the cluster's JUnit 5, with its launcher and its engines.
@@ -392,8 +392,7 @@ class UnitTestsAsked(Asked, frozen=True):
             With `stub`, the use is replaced by a stub, which fails the tests that reach it.
         variants: run the tests with each of these, and return only verdicts; needs `files`. If the result
             lacks `variants`, the tests ran once, with `files` alone.
-        strict: protected tests also forbid the classes of `files` that are not `trusted`, reading stack
-            traces, interning strings and filling the heap.
+        strict: `true` means the same as `protected: true`; `false` has no effect.
         live_results: the job's events include `tests`, with the results of each class once it has finished.
     """
 
@@ -401,7 +400,7 @@ class UnitTestsAsked(Asked, frozen=True):
     classes: Annotated[
         tuple[Annotated[str, Meta(min_length=1, max_length=1000)], ...], Meta(max_length=CLASSES_MAX)
     ] = ()
-    protected: bool | ApiNames = False
+    protected: bool | ApiNames | UnsetType = UNSET
     trusted: ApiNames = ()
     submitted_classes: ClassNames | UnsetType = UNSET
     junit: Annotated[tuple[JarName, ...], Meta(max_length=JARS_MAX)] = ()
@@ -697,8 +696,7 @@ class UnverifiedReason(msgspec.Struct, frozen=True, kw_only=True):
         file, line: the first place in the program; `line` is 0 if unknown.
         api: the class or member that it uses or hides, such as `java.lang.Class.forName`.
         message: cause and remedy, for the program's author.
-        allowed: it does not stop the tests, as `unit_tests.protected` lists it or it only interns a string
-            or reads a stack trace.
+        allowed: it does not stop the tests, as `unit_tests.protected` lists it.
         stubbed: its uses were replaced by stubs, so only the tests that reach one fail.
         others: up to 20 further uses.
     """

@@ -137,7 +137,11 @@ class _PassThroughCommand(click.Command):
     help="With --protected, allow an API, such as reflection.",
 )
 @click.option(
-    "--trust", "trusted", multiple=True, metavar="PACKAGE", help="With --protected, trust a package of a jar."
+    "--trust",
+    "trusted",
+    multiple=True,
+    metavar="NAME",
+    help="With --protected, let the program use a class of the tests' files, or a package of a jar.",
 )
 @click.option(
     "--submitted-class",
@@ -495,9 +499,8 @@ def _show(result: ProgramResult, sources: list[Path]) -> None:
     if compilation is not None and compilation.text:
         click.echo(_restore_file_name(read_compiler_text(result), sources), err=True, nl=False)
     if refusals := list_refusals(result):
-        click.echo(
-            "\n".join((*refusals, f"{result.verdict}: the tests are protected, and did not run")), err=True
-        )
+        summary = f"{result.verdict}: the tests are protected, and did not run; see --allow and --trust"
+        click.echo("\n".join((*refusals, summary)), err=True)
         return
     for failure in _list_failed_tests(result):
         click.echo(failure, err=True)

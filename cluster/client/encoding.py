@@ -243,7 +243,8 @@ def _collect_fields(keywords: Mapping[str, Any]) -> dict[str, Any]:
         fields["stdin"] = fields["stdin"].encode()
     if not fields.get("jars"):
         fields.pop("jars", None)
-    if (protected := fields.pop("protected", False)) is not False:
+    protected = fields.pop("protected", None)
+    if protected is not None and (protected is not False or _list_fields(fields.get("unit_tests"))):
         fields["unit_tests"] = (_list_fields(fields.get("unit_tests")) or {}) | {"protected": protected}
     options = {name: fields.pop(name) for name in keywords if name in _JAVA_OPTIONS}
     if options or "java" in fields:

@@ -115,7 +115,7 @@ class Client:
             client.run(source, stdin=client.upload(data))  # an input of up to 64 MiB
             client.run(source, tests=tests, checker=HelperAsked(source=checker), stop="first_failure")
             client.run(source, tests=tests, interactor=HelperAsked(source=interactor))
-            client.run(source, unit_tests=UnitTestsAsked(files=tests), protected=True).unverified
+            client.run(source, unit_tests=UnitTestsAsked(files=tests)).unverified  # protected
             client.run(source, display="windows").runs[0].windows  # each has title, width, height and png
             client.run(source, return_files=True).runs[0].files  # each has name and data
             expand_steps(client.run(source, trace=True).trace)  # yields a TraceState for each step

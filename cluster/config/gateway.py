@@ -35,8 +35,9 @@ class CompatSettings(Section, frozen=True):
     """The interfaces to serve: `jobe`, `judge0`, `piston`, `sandboxfusion`. See docs/use/drop-in/index.md."""
     cache: bool = False
     """Whether these interfaces use the result cache. The original systems run a program each time."""
-    protected_tests: bool = False
-    """Whether the tests of every `junit` call of SandboxFusion are protected. See
+    protected_tests: bool | None = None
+    """By default, a `junit` call of SandboxFusion is protected if its tests are in `files`. With `true`,
+    every call is protected, and with `false` only a call that asks for it. See
     docs/use/drop-in/sandboxfusion.md#protected-tests."""
     files_bytes: Bytes = 64 * MIB
     """Total size of the files that clients of Jobe have uploaded. Beyond this size, the gateway deletes the

@@ -136,7 +136,7 @@ class UnitTests(msgspec.Struct, frozen=True, omit_defaults=True):
         protected: no test runs if the program has a reason to be `Unverified`, and the tests' classes and
             files are out of its reach. It needs `sources`.
         allowed: APIs whose use is listed, but does not stop protected tests (`cluster.api.protection`).
-        trusted: classes and packages of jars and libraries whose use is no reason.
+        trusted: classes of `sources`, and classes and packages of jars, whose use is no reason.
         submitted: simple or qualified names of the top-level classes that the program is meant to provide.
             Only these may hide a class of the JDK or a jar. None: not known.
         junit: names of the program's jars that replace the worker's JUnit 5.
@@ -145,8 +145,7 @@ class UnitTests(msgspec.Struct, frozen=True, omit_defaults=True):
         variants: for each, the sources that replace or add to `sources`. The result then has `variants` in
             place of `unit_tests`.
         variant_repeats: the runs of each variant.
-        strict: with `protected`, only `allowed` reasons run, the program may use only the `trusted` classes
-            of `sources`, and a test fails if the heap fills up.
+        strict: must be set with `protected`; `cluster.migrations.protection` converts a job without it.
         live_results: the live output has `LiveResults`. No result depends on it, so no feature is needed.
     """
 
@@ -652,7 +651,7 @@ class Unverified(msgspec.Struct, frozen=True, omit_defaults=True):
 
     Attributes:
         api: the class or member that it uses or hides, such as `java.lang.Class.forName`.
-        allowed: `UnitTests.allowed` covers it, or it only interns a string or reads a stack trace.
+        allowed: `UnitTests.allowed` covers it.
         stubbed: its uses became stubs, so it fails only the tests that reach one.
         others: further uses, at most `OTHER_PLACES_MAX`.
     """

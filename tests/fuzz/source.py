@@ -12,6 +12,7 @@ from cluster.source.java_text import find_imports, fingerprint
 from cluster.source.junit_source import find_tests
 from cluster.source.lexer import mask_code, normalize, strip_code, strip_comments
 from cluster.source.path_texts import find_path_texts
+from cluster.source.plain_classes import list_plain_classes
 from cluster.teaching.scoring.parts.faulty.allowed_api import find_refused
 from cluster.teaching.scoring.parts.faulty.suite import create_suite, list_bodies, remove_copies
 from cluster.wire.jobs import Compilation, Diagnostic
@@ -61,6 +62,7 @@ def scan(data: bytes) -> None:
     _explain_as_error(source)
     find_imports(source)
     fingerprint(source)
+    require(list_plain_classes([source]) <= declarations.names(), "plain classes come from the source")
     tests = [(test.test_class, test.method, test.parameters) for test in find_tests([source])]
     require(
         all(method in normalize(source) for _class, method, _count in tests), "tests come from the source"

@@ -85,11 +85,11 @@ def test_supplier_that_a_submission_returns_runs_outside_the_assertion(java):
         Assumptions.assumeFalse(Is.outside(false)); assertTrue(() -> true);
         assertTrue(WANT > 0 ? Is.outside(true) : () -> false);
         assertThrows(AssertionError.class, () -> assertTrue(Is.outside(false)));"""
-    outcome = submit(java, calc("return 7;", more), suite(body), protected=True)
+    outcome = submit(java, calc("return 7;", more), suite(body), protected=True, allowed=("java.lang",))
     assert list_verdicts(outcome) == {"CalcTest.a": "passed"}, outcome
 
 
-def test_reading_a_stack_trace_is_a_reason_of_protected_tests_that_stops_none(java):
+def test_reading_a_stack_trace_is_a_reason_only_of_protected_tests(java):
     body = """new Error().printStackTrace();
         new Own().getStackTrace();
         Thread.currentThread().getStackTrace();
@@ -97,7 +97,7 @@ def test_reading_a_stack_trace_is_a_reason_of_protected_tests_that_stops_none(ja
         System.setErr(System.out); return 7;"""
     files = calc(body, "class Own extends Error { }")
     outcome = submit(java, files, suite(), protected=True)
-    assert outcome.verdict is Verdict.OK
+    assert outcome.verdict is Verdict.TESTS_FAILED
     assert [(each.line, each.api) for each in outcome.unverified] == [
         (4, "java.lang.Throwable.getStackTrace"),
         (5, "java.lang.Thread.getStackTrace"),

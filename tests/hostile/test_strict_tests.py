@@ -1,4 +1,4 @@
-"""Strict tests refuse what protected tests tolerate for compatibility."""
+"""Protected tests keep their helpers, their stack traces, their literals and their timers to themselves."""
 
 import pytest
 
@@ -26,32 +26,38 @@ def run(java, code, tests=TESTS, **asked):
         '("" + is).intern();',
     ],
 )
-def test_tolerated_api_fails_the_strict_test_that_reaches_it(java, code):
-    assert run(java, code, strict=True) == ["passed", "error", "passed"]
+def test_revealing_api_fails_the_test_that_reaches_it(java, code):
+    assert run(java, code) == ["passed", "error", "passed"]
 
 
-def test_tolerated_api_runs_in_strict_tests_that_allow_it(java):
-    assert run(java, '"a".intern();', strict=True, allowed=("java.lang.String.intern",)) == ["passed"] * 3
+def test_revealing_api_runs_in_tests_that_allow_it(java):
+    assert run(java, '"a".intern();', allowed=("java.lang.String.intern",)) == ["passed"] * 3
 
 
-@pytest.mark.parametrize(("strict", "verdict"), [(True, "memory_limit"), (False, "passed")])
-def test_caught_lack_of_heap_fails_only_its_strict_test(java, strict, verdict):
+def test_caught_lack_of_heap_fails_only_its_test(java):
     code = """try { var all = new java.util.ArrayList<byte[]>(); while (true) all.add(new byte[8 << 20]); }
         catch (OutOfMemoryError full) { }"""
-    assert run(java, code, strict=strict) == ["passed", verdict, "passed"]
+    assert run(java, code) == ["passed", "memory_limit", "passed"]
 
 
-def test_garbage_collection_fails_no_strict_test(java):
+def test_garbage_collection_fails_no_test(java):
     code = "for (int i = 0; i < 100; i++) new byte[8 << 20].hashCode(); System.gc();"
-    assert run(java, code, strict=True) == ["passed"] * 3
+    assert run(java, code) == ["passed"] * 3
 
 
 @pytest.mark.parametrize("code", ["Rows.ALL[0] = 0;", "int seen = Rows.SIZE;", "Heir.ALL[0] = 0;"])
 def test_helper_is_a_test_class_unless_it_is_trusted(java, code):
     helpers = "class Rows { static final int SIZE = 1; static int[] ALL = {7}; } class Heir extends Rows { }"
     tests = {**TESTS, "Rows.java": helpers}
-    assert run(java, code, tests, strict=True, trusted=("Heir",)) == ["not_run"] * 3
-    assert run(java, code, tests, strict=True, trusted=("Heir", "Rows")) == ["passed"] * 3
+    assert run(java, code, tests, trusted=("Heir",)) == ["not_run"] * 3
+    assert run(java, code, tests, trusted=("Heir", "Rows")) == ["passed"] * 3
+
+
+def test_last_releases_job_without_strict_keeps_its_helpers_and_stack_traces(java):
+    tests = {**TESTS, "Rows.java": "class Rows { static int[] ALL = {7}; }"}
+    assert (
+        run(java, "Rows.ALL[0] = new Error().getStackTrace().length;", tests, strict=False) == ["passed"] * 3
+    )
 
 
 @pytest.mark.parametrize("more", ["", "void broken(int CalcTest) { CalcTest++; } void cut() { int x = ; }"])
@@ -61,7 +67,7 @@ def test_messages_do_not_depend_on_a_constant_of_a_helper(java, more):
     seen = []
     for bit in (0, 1):
         tests = {**TESTS, "Rows.java": f"class Rows {{ static final int BIT = {bit}; }}"}
-        outcome = submit(java, files, tests, protected=True, strict=True)
+        outcome = submit(java, files, tests, protected=True)
         seen.append((outcome.compilation.text, [test.message for test in outcome.unit_tests]))
     assert seen[0] == seen[1]
 
@@ -74,7 +80,7 @@ def test_compile_error_costs_no_other_test_if_a_trusted_class_needs_a_helper(jav
     }
     solution = """class Calc { static void run(boolean is) { new Box().size(); if (is) broken(); }
         static void broken() { int x = ""; } }"""
-    outcome = submit(java, {"Calc.java": solution}, tests, protected=True, strict=True, trusted=("Box",))
+    outcome = submit(java, {"Calc.java": solution}, tests, protected=True, trusted=("Box",))
     assert list(list_verdicts(outcome).values()) == ["passed", "compile_error", "passed"]
 
 
@@ -86,7 +92,7 @@ def test_method_that_a_virtual_call_skips_does_not_excuse_the_inherited_one(java
         interface I {{ default {method} }} class B extends A implements I {{ }}
         class A extends java.net.http.HttpTimeoutException {{ {modifier} {method} }}"""
     files = {"Calc.java": solution, "java/net/http/HttpTimeoutException.java": fake}
-    outcome = submit(java, files, TESTS, release=8, protected=True, strict=True)
+    outcome = submit(java, files, TESTS, release=8, protected=True)
     assert {each.api: each.kind.value for each in outcome.unverified} == {
         "java.lang.Throwable.getStackTrace": "api",
         "java.net.http.HttpTimeoutException": "hides",
@@ -106,7 +112,7 @@ def test_stack_overflow_in_an_initialiser_does_not_disable_the_timeout(java):
         void run() throws Exception { Thread.sleep(3000); } }"""
     test = "Calc calc = new Calc(); @Test @Timeout(1) void a() throws Exception { calc.run(); }"
     tests = {"CalcTest.java": f"{JUNIT5} class CalcTest {{ {test} }}"}
-    outcome = submit(java, {"Calc.java": solution}, tests, protected=True, strict=True)
+    outcome = submit(java, {"Calc.java": solution}, tests, protected=True)
     assert list_verdicts(outcome) == {"CalcTest.a": "time_limit"}
 
 
@@ -117,7 +123,7 @@ def test_literal_of_the_tests_keeps_no_test_class_of_the_submission(java):
         }}"""
     tests = f"""{JUNIT5} class CalcTest {{ @Test void a() {{ assertEquals(1, Calc.one()); }}
         @Test void b() {{ assertEquals("walrus", Calc.find()); }} }}"""
-    asked = {"protected": True, "strict": True, "stubs_forbidden": True}
+    asked = {"protected": True, "stubs_forbidden": True}
     files = {"Calc.java": solution, "walrus.java": f"{JUNIT5} class walrus {{ @Test void own() {{ }} }}"}
     outcome = submit(java, files, {"CalcTest.java": tests}, **asked)
     assert list_verdicts(outcome) == {"CalcTest.a": "passed", "CalcTest.b": "failed"}

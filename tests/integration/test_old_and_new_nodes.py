@@ -145,7 +145,7 @@ def test_each_kind_of_job_runs_in_a_mix_of_two_releases(cluster, gateway, leader
 
     if not install_advice("junit5"):
         tests = UnitTestsAsked(files={"SumTest.java": SUM_TEST})
-        protected = client.run(REFLECTING.format(label), unit_tests=tests, protected=True)
+        protected = client.run(REFLECTING.format(label), unit_tests=tests)
         assert [reason.api for reason in protected.unverified] == ["java.lang.Class.getMethods"]
     assert cluster.leader() == leader
 

@@ -85,7 +85,8 @@ def list_passed(client, version, files):
     """Run tests without protection. The version's source is in the working directory only in this form."""
     anchor = {"shop/AnchorTest.java": write_suite("@Test void runs() { }", name="AnchorTest")}
     result = client.run(
-        files={"shop/Price.java": version, **files}, unit_tests={"files": anchor, "classes": ["PriceTest"]}
+        files={"shop/Price.java": version, **files},
+        unit_tests={"files": anchor, "classes": ["PriceTest"], "protected": False},
     )
     return {test.name for test in result.unit_tests if test.verdict == "passed"}
 

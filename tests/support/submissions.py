@@ -31,7 +31,7 @@ def submit(java, files, tests, libraries=LIBRARIES, support=None, release=0, use
         limits=Limits(wall_s=60, cpu_s=5, compile_s=30),
         options=Options(libraries=libraries, release=release, uses=uses),
         support=support,
-        unit_tests=UnitTests(*split(tests), **asked),
+        unit_tests=UnitTests(*split(tests), **{"strict": asked.get("protected", False), **asked}),
     )
     return java.outcome(program)
 

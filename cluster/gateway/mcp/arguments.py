@@ -181,13 +181,13 @@ class RunJUnit(Common, frozen=True, kw_only=True):
         ]
         | UnsetType
     ) = UNSET
-    protected: Annotated[
-        bool,
-        Meta(
-            description="Run `test_files` only if the program can't manipulate them, as by reflection. For "
-            "programs that you do not trust."
-        ),
-    ] = False
+    protected: (
+        Annotated[
+            bool,
+            Meta(description="By default, `test_files` run only if the program can't manipulate them."),
+        ]
+        | UnsetType
+    ) = UNSET
     only: Patterns = ()
 
     def request(self) -> RunRequest:
@@ -195,12 +195,12 @@ class RunJUnit(Common, frozen=True, kw_only=True):
         tests = {} if isinstance(self.test_files, UnsetType) else self.test_files
         if not _sources(files | tests):
             raise JobError(f"there are no Java files: {_SHAPE}")
-        if self.protected and not (_sources(files) and _sources(tests)):
+        if self.protected is True and not (_sources(files) and _sources(tests)):
             raise JobError(f"protected tests must be separate from the program: {_SHAPE}")
         if not _sources(files):  # tests that bring all they need
             files = files | tests
             tests = {}
-        if self.protected and self.is_traced:
+        if self.protected is True and self.is_traced:
             raise JobError("protected tests have no trace: leave out `protected`")
         candidates = tests if _sources(tests) else files
         if self.only and _sources(tests):

@@ -23,6 +23,8 @@ STDOUT_MAX = 6000
 STDERR_MAX = 4000
 """Maximum characters of each text in a result."""
 
+_OWN_CODE = "If you trust the program, call again with `protected: false`."
+
 TESTS_MAX = 20
 """Unit tests that are listed individually; those that passed come after the others."""
 
@@ -91,7 +93,7 @@ def format_junit_result(
     tests = () if isinstance(result.unit_tests, msgspec.UnsetType) else result.unit_tests
     compiler = _compiler_text(result)
     if refusals := list_refusals(result):
-        summary = "\n".join(("The tests are protected, and did not run:", *refusals[:TESTS_MAX]))
+        summary = "\n".join(("The tests are protected, and did not run:", *refusals[:TESTS_MAX], _OWN_CODE))
         tests = ()
     elif tests:
         passed = sum(test.verdict is TestVerdict.PASSED for test in tests)

@@ -7,11 +7,13 @@ from collections.abc import Callable, Sequence
 from difflib import get_close_matches
 
 from msgspec import UNSET, UnsetType
+from msgspec.structs import replace
 
 from cluster.api.protection import GROUPS, NEEDS_PROTECTION
 from cluster.api.schema_errors import quoted
 from cluster.api.schemas import API_NAME, CLASS_NAME, UnitTestsAsked
 from cluster.gateway.problems import invalid
+from cluster.source.plain_classes import list_plain_classes
 from cluster.wire.jobs import UnitTests
 
 _API_NAME = re.compile(API_NAME)
@@ -20,13 +22,15 @@ _GROUP_LENGTH_MAX = 2 * max(map(len, GROUPS))
 _SEPARATE_TESTS = "the tests can't be told from the submission: move them from `files` to `unit_tests.files`"
 
 
-def parse_protection(requested: UnitTestsAsked) -> UnitTests:
+def parse_protection(requested: UnitTestsAsked, *, is_traced: bool = False) -> UnitTests:
     """Return unit tests with the requested protection, and without files.
 
     Raises:
         HttpProblem: 422 for a malformed name, or if a field needs separate tests and there are none.
     """
     protected = requested.protected
+    if isinstance(protected, UnsetType):
+        protected = requested.strict or (requested.files is not UNSET and not is_traced)
     submitted = requested.submitted_classes
     if requested.files is UNSET and protected is not False:
         raise invalid("$.unit_tests.protected", _SEPARATE_TESTS)
@@ -37,7 +41,7 @@ def parse_protection(requested: UnitTestsAsked) -> UnitTests:
     if requested.strict and protected is False:
         raise invalid("$.unit_tests.strict", NEEDS_PROTECTION)
     return UnitTests(
-        strict=requested.strict,
+        strict=protected is not False,
         stubs_forbidden=requested.on_forbidden == "stub",
         protected=protected is not False,
         allowed=() if isinstance(protected, bool) else _read_names(protected, "protected", _check_allowed),
@@ -46,6 +50,14 @@ def parse_protection(requested: UnitTestsAsked) -> UnitTests:
         if isinstance(submitted, UnsetType)
         else _read_names(submitted, "submitted_classes", _check_class),
     )
+
+
+def trust_plain_classes(tests: UnitTests) -> UnitTests:
+    """Let a submission use those sources of its protected tests that only declare types."""
+    if not tests.protected:
+        return tests
+    plain = list_plain_classes([source.text for source in tests.sources])
+    return replace(tests, trusted=tuple(sorted(plain.union(tests.trusted))))
 
 
 def _read_names(names: Sequence[str], field: str, check: Callable[[str], str]) -> tuple[str, ...]:

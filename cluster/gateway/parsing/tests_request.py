@@ -23,7 +23,7 @@ from cluster.api.schemas import (
 from cluster.gateway.parsing.compare_request import parse_comparison
 from cluster.gateway.parsing.java_request import options_of
 from cluster.gateway.parsing.program_files import data_of, from_base64, program_files, sources_of
-from cluster.gateway.parsing.protection_request import parse_protection
+from cluster.gateway.parsing.protection_request import parse_protection, trust_plain_classes
 from cluster.gateway.problems import invalid
 from cluster.limits import MIB, Limits
 from cluster.wire.jobs import Helper, Input, Judging, TestCase, UnitTests, Upload
@@ -214,15 +214,15 @@ def _unit_tests(request: RunRequest, maximum: Limits) -> Tests:
     requested = request.unit_tests
     if isinstance(requested, bool):
         return Tests(unit_tests=UnitTests())
-    if requested.junit and requested.protected is not False:
-        raise invalid(
-            "$.unit_tests.junit", "protected tests need the cluster's JUnit: leave out one of the two"
-        )
+    tests = parse_protection(requested, is_traced=request.trace is not False)
+    if requested.junit and tests.protected:
+        text = "protected tests need the cluster's JUnit: leave out this field, or set `protected: false`"
+        raise invalid("$.unit_tests.junit", text)
     for index, name in enumerate(requested.junit):
         if isinstance(request.jars, UnsetType) or name not in request.jars:
             raise invalid(f"$.unit_tests.junit[{index}]", "`jars` has no jar of this name: add it there")
     tests = msgspec.structs.replace(
-        parse_protection(requested),
+        tests,
         classes=requested.classes,
         junit=requested.junit,
         limits_per_invocation=requested.limits_per_invocation,
@@ -243,9 +243,8 @@ def _unit_tests(request: RunRequest, maximum: Limits) -> Tests:
         raise invalid(f"{where}.files", text)
     data = data_of(requested.files, maximum.tmp_bytes, where)
     uploads = tuple(Upload(UploadTarget.UNIT_TESTS, sha256, name=name) for name, sha256 in data.uploaded)
-    return Tests(
-        unit_tests=msgspec.structs.replace(tests, sources=sources, files=data.files), uploads=uploads
-    )
+    tests = msgspec.structs.replace(tests, sources=sources, files=data.files)
+    return Tests(unit_tests=trust_plain_classes(tests), uploads=uploads)
 
 
 def _add_variants(tests: UnitTests, requested: VariantsAsked) -> UnitTests:

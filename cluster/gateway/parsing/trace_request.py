@@ -22,6 +22,8 @@ def add_tracing(program: Program, request: RunRequest) -> Program:
         return program
     requested = request.trace if isinstance(request.trace, TraceAsked) else TraceAsked()
     _refuse_grading(request)
+    if program.unit_tests is not None and program.unit_tests.protected:
+        raise invalid("$.unit_tests.protected", "a trace would reveal the tests: leave out one of the two")
     if program.unit_tests is not None and not requested.test:
         raise invalid("$.trace.test", "a trace has one unit test: name it, as in `BankTest.refusesOverdraft`")
     if program.unit_tests is None and requested.test:
@@ -38,9 +40,5 @@ def _refuse_grading(request: RunRequest) -> None:
         if getattr(request, name) is not UNSET:
             raise invalid(f"$.{name}", "a traced run is never graded: leave it out; input goes in `stdin`")
     tests = request.unit_tests
-    if not isinstance(tests, UnitTestsAsked):
-        return
-    if tests.protected is not False:
-        raise invalid("$.unit_tests.protected", "a trace would reveal the tests: leave out one of the two")
-    if tests.variants is not UNSET:
+    if isinstance(tests, UnitTestsAsked) and tests.variants is not UNSET:
         raise invalid("$.unit_tests.variants", "a trace has one run: leave out one of the two")

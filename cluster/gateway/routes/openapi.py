@@ -633,12 +633,13 @@ def _complete(components: dict[str, Any], limits: Limits, settings: GatewaySetti
     variant = components["VariantsAsked"]["properties"]["files"]["items"]
     variant["propertyNames"]["pattern"] = _SOURCE
     needs_files = {"anyOf": [{"required": [name]} for name in ("submitted_classes", "variants")]}
-    unprotected = {"properties": {"protected": {"const": False}}, "not": needs_files}
+    unprotected = {"properties": _UNPROTECTED, "not": needs_files}
     components["UnitTestsAsked"]["anyOf"] = [{"required": ["files"]}, unprotected]
-    not_both = [{"properties": {"protected": {"const": False}}}, _CLUSTER_JUNIT]
-    is_protected = {"required": ["protected"], "not": {"properties": {"protected": {"const": False}}}}
-    defaults = {"properties": {"on_forbidden": {"const": "refuse"}, "strict": {"const": False}}}
-    components["UnitTestsAsked"]["allOf"] = [{"anyOf": not_both}, {"anyOf": [is_protected, defaults]}]
+    is_off = {"required": ["protected"], "properties": {"protected": {"const": False}}}
+    components["UnitTestsAsked"]["allOf"] = [
+        {"anyOf": [is_off, {"not": {"required": ["files"]}}, _CLUSTER_JUNIT]},
+        {"anyOf": [{"not": is_off}, {"properties": _UNPROTECTED}]},
+    ]
     without = [{"not": {"required": [name]}} for name in ("relative", "absolute")]
     tokens = {"properties": {"mode": {"const": Comparison.TOKENS}}}
     compare = components["CompareAsked"]
@@ -657,6 +658,11 @@ def _not_together(*names: str) -> dict[str, Any]:
 
 
 _CLUSTER_JUNIT = {"properties": {"junit": {"maxItems": 0}}}
+_UNPROTECTED = {
+    "protected": {"const": False},
+    "on_forbidden": {"const": "refuse"},
+    "strict": {"const": False},
+}
 _ONLY_DATA = {"propertyNames": {"not": {"pattern": _SOURCE}}}
 
 
@@ -702,7 +708,7 @@ def _complete_request(request: dict[str, Any], settings: GatewaySettings) -> Non
 def _describe_traced(unit_tests: dict[str, Any]) -> dict[str, Any]:
     """Return the conditions of a request with `trace`: nothing is graded, and unit tests name one test."""
     named = {"type": "object", "required": ["test"], "properties": {"test": {"minLength": 1}}}
-    unprotected = {"properties": {"protected": {"const": False}, "variants": False}}
+    unprotected = {"properties": {**_UNPROTECTED, "variants": False}}
     return {
         "allOf": [{"not": {"required": [name]}} for name in JUDGING_FIELDS],
         "anyOf": [

@@ -126,7 +126,7 @@ def analyze(
     allowed: Collection[str] = (),
     jar_classes: Mapping[str, JarClass] | None = None,
     protected: bool = False,
-    strict: bool = False,
+    requested: Collection[str] = (),
 ) -> Generator[None, None, Analysis]:
     """Analyze a compiled submission in steps of about a millisecond.
 
@@ -137,13 +137,14 @@ def analyze(
         trusted: classes outside the JDK that the submission may use.
         allowed: APIs that are listed, but do not fail protected tests.
         jar_classes: the `foreign` classes of an earlier analysis with their superclasses, by internal name.
-        protected: reading a stack trace is a reason too.
-        strict: each class of the tests' sources counts as a test class, unless it is trusted.
+        protected: reading a stack trace is a reason too, and each class of the tests' sources counts as a
+            test class, unless it is trusted.
+        requested: the test classes that the request names. If one is the submission's, none is unused.
     """
-    if strict:
+    if protected:
         found = yield from _add_helpers(answer, found, own, trusted)
     jar_classes = jar_classes or {}
-    submitted, unused = yield from _find_submitted(answer, found, own, strict=strict)
+    submitted, unused = yield from _find_submitted(answer, found, own, requested)
     scan = _Scan(answer, found, submitted, trusted, jar_classes)
     uses: list[_Use] = []
     if submitted and not found.supertypes:  # a class could not be read, so the test classes are not known
@@ -278,16 +279,18 @@ def _add_helpers(
 
 
 def _find_submitted(
-    answer: CompilerResponse, found: TestClasses, own: int, *, strict: bool
+    answer: CompilerResponse, found: TestClasses, own: int, requested: Collection[str]
 ) -> Generator[None, None, tuple[list[str], frozenset[str]]]:
     """Return the classes to analyze, and the submission's own test classes that the tests do not mention."""
     if not own:
         return [name for name in answer.classes if _dotted(name) not in found.secret], frozenset()
     submitted = [name for name in answer.classes if not 0 <= answer.origins.get(name, -1) < own]
     candidates = [name for name in submitted if _dotted(name) in found.secret]
+    if any(_dotted(name) in requested for name in candidates):
+        return submitted, frozenset()
     of_tests = [answer.classes[name] for name in answer.classes.keys() - submitted] if candidates else []
-    # A submission sees which of its classes were kept, so the literals of strict tests must not count.
-    tests = b"\n".join((yield from _list_types(of_tests)) if strict else of_tests)
+    # A submission sees which of its classes were kept, so the literals of the tests must not count.
+    tests = b"\n".join((yield from _list_types(of_tests)))
     outermost = {_outermost(name).rpartition("/")[2] for name in candidates}
     mentioned = {name for name in outermost if not name.isascii() or name.encode() in tests}
     unused = frozenset(name for name in candidates if _outermost(name).rpartition("/")[2] not in mentioned)

@@ -8,7 +8,7 @@ from functools import partial
 import attrs
 import msgspec
 
-from cluster.api.protection import is_covered, list_allowed
+from cluster.api.protection import is_covered
 from cluster.java.compile.cache import key_of
 from cluster.java.compile.library_errors import add_jar_hint, refuse_lombok
 from cluster.java.compile.tests_finder import TestClasses
@@ -35,6 +35,7 @@ from cluster.java.vm.protocol import (
     Omission,
     describe_first_error,
 )
+from cluster.migrations.protection import upgrade_tests
 from cluster.source.declarations import list_classes
 from cluster.wire.jobs import (
     MOVED_PACKAGE_CODE,
@@ -92,11 +93,13 @@ async def compiled_with_tests(work: JobRun) -> JobResult | tuple[Compilation, Pl
     """
     program = work.program
     tests = program.unit_tests or UnitTests()
+    if tests.protected and not tests.strict:
+        tests = await work.in_thread(upgrade_tests, tests)
     chosen = await work.in_thread(choose, program, tests)  # it reads all sources
     if refusal := refuse_lombok((*tests.sources, *chosen.sources), program.support):
         return refusal
     asked = msgspec.structs.asdict(program.options)
-    helpers = await work.in_thread(_list_helpers, tests) if tests.strict else ()
+    helpers = await work.in_thread(_list_helpers, tests) if tests.protected else ()
     options = CompilerOptions(
         **asked,
         own=len(tests.sources),
@@ -136,9 +139,9 @@ async def compiled_with_tests(work: JobRun) -> JobResult | tuple[Compilation, Pl
     else:
         own = len(tests.sources)
         loss = ""
-        analysis = await _analyze(work, answer, found, sources)
+        analysis = await _analyze(work, tests, answer, found, sources)
         if tests.stubs_forbidden and analysis.needs_only_stubs:
-            stubbed = await _stub_forbidden(work, sources, options, answer, analysis)
+            stubbed = await _stub_forbidden(work, tests, sources, options, answer, analysis)
             if isinstance(stubbed, JobResult):
                 return stubbed
             loss = _find_loss(answer, stubbed[0], own)
@@ -166,10 +169,10 @@ async def compiled_with_tests(work: JobRun) -> JobResult | tuple[Compilation, Pl
 
 
 async def _analyze(
-    work: JobRun, answer: CompilerResponse, found: TestClasses, sources: Sequence[Source]
+    work: JobRun, tests: UnitTests, answer: CompilerResponse, found: TestClasses, sources: Sequence[Source]
 ) -> Analysis:
-    tests = work.program.unit_tests or UnitTests()
     names = [source.name for source in sources]
+    classes = [name.replace("/", ".") for name in answer.classes]
     start = partial(
         analyze,
         answer,
@@ -177,17 +180,17 @@ async def _analyze(
         names,
         len(tests.sources),
         trusted=tests.trusted,
-        allowed=list_allowed(tests.allowed, is_strict=tests.strict),
+        allowed=tests.allowed,
         protected=tests.protected,
-        strict=tests.strict,
+        requested={_resolved(name, classes) for name in tests.classes},
     )
     analysis = await work.entry_finder.complete(answer, start)
     if not tests.protected or not list_jars(work.program):
         return analysis
     read = partial(read_with_superclasses, work.program.support or Support(), work.jar_cache)
     if analysis.foreign:
-        classes = await work.in_thread(read, sorted(analysis.foreign))
-        analysis = await work.entry_finder.complete(answer, partial(start, jar_classes=classes))
+        foreign = await work.in_thread(read, sorted(analysis.foreign))
+        analysis = await work.entry_finder.complete(answer, partial(start, jar_classes=foreign))
     if not tests.submitted:
         return analysis
     unasked, missing = await work.in_thread(_compare_with_task, answer, tests)
@@ -224,6 +227,7 @@ def _encode_constant(text: str) -> bytes:
 
 async def _stub_forbidden(
     work: JobRun,
+    tests: UnitTests,
     sources: Sequence[Source],
     options: CompilerOptions,
     first: CompilerResponse,
@@ -242,7 +246,7 @@ async def _stub_forbidden(
         if answer.status != SUCCEEDED:
             break
         found = await work.entry_finder.with_tests(answer, tuple(map(place, sources[: options.own])))
-        analysis = await _analyze(work, answer, found, sources)
+        analysis = await _analyze(work, tests, answer, found, sources)
         if all(reason.allowed for reason in analysis.reasons):
             return answer, add_stubbed(analysis, reported)
         if not analysis.needs_only_stubs:

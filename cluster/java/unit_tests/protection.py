@@ -5,7 +5,7 @@ from __future__ import annotations
 import re
 from collections.abc import Iterable, Mapping
 
-from cluster.api.protection import describe
+from cluster.api.protection import REMEDIES, describe
 from cluster.java.compile.references import read_superclass
 from cluster.java.jdk.startup import INSIDE_CLASSES
 from cluster.java.unit_tests.placing import Placed
@@ -27,7 +27,7 @@ def describe_refusal(reasons: Iterable[Unverified]) -> str:
     if not lines:
         return ""
     more = f"; and {len(lines) - _NAMED_MAX} more" if len(lines) > _NAMED_MAX else ""
-    return f"the tests are protected, and did not run: {'; '.join(lines[:_NAMED_MAX])}{more}"
+    return f"the tests are protected, and did not run: {'; '.join(lines[:_NAMED_MAX])}{more}. {REMEDIES}"
 
 
 def seal_arguments(classes: Iterable[str], tests: UnitTests) -> tuple[str, ...]:
@@ -36,7 +36,6 @@ def seal_arguments(classes: Iterable[str], tests: UnitTests) -> tuple[str, ...]:
         f"!{INSIDE_CLASSES}",
         *(f"~{name}" for name in classes),
         *(f"={file.name}" for file in tests.files),
-        *(("^",) if tests.strict else ()),
     )
 
 

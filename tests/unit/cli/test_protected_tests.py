@@ -37,7 +37,7 @@ def run(gateway, tmp_path, monkeypatch):
 
 def test_protected_tests_are_not_sent_as_part_of_the_program(run):
     assert run("--protected", "tests", ".").exit_code == 0
-    tests = {"files": {"CalcTest.java": "class CalcTest {}", "n": "4"}, "protected": True}
+    tests = {"files": {"CalcTest.java": "class CalcTest {}", "n": "4"}, "protected": True, "strict": True}
     assert json.loads(Gateway.asked[0][1]) == {"source": CALC, "unit_tests": tests}
 
 
@@ -50,6 +50,7 @@ def test_a_protected_test_is_not_found_as_a_source_of_the_program(run):
         "unit_tests": {
             "files": {"CalcTest.java": "class CalcTest {}"},
             "protected": ["reflection"],
+            "strict": True,
             "trusted": ["course"],
             "submitted_classes": ["Calc"],
         },
@@ -77,7 +78,8 @@ def test_reasons_that_stop_the_tests_are_printed_instead_of_the_tests(run):
     ran = run("--protected", "tests", "Calc.java", verdict="tests_failed", test="not_run", reasons=reasons)
     assert ran.exit_code == 1
     assert (
-        ran.stderr == "Calc.java:3: do without it\ntests_failed: the tests are protected, and did not run\n"
+        ran.stderr == "Calc.java:3: do without it\n"
+        "tests_failed: the tests are protected, and did not run; see --allow and --trust\n"
     )
 
 

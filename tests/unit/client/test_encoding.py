@@ -151,7 +151,11 @@ def test_bytes_never_arrive_as_their_base64_text():
     assert json.loads(encode_request(b"a", parts)) == {
         "source": "a",
         "tests": [{"stdin_base64": "MQ==", "expected_base64": "Mg=="}],
-        "unit_tests": {"files": {"T.java": "t", "data": {"base64": "/w=="}}},
+        "unit_tests": {
+            "files": {"T.java": "t", "data": {"base64": "/w=="}},
+            "protected": True,
+            "strict": True,
+        },
     }
 
 
@@ -195,13 +199,21 @@ def test_files_may_be_bytes(source: str) -> None:
             {"unit_tests": UnitTestsAsked(), "java": JavaAsked(), "protected": False},
             {"unit_tests": {}, "java": {}},
         ),
-        ({"unit_tests": UnitTestsAsked(protected=())}, {"unit_tests": {"protected": []}}),
+        ({"unit_tests": UnitTestsAsked(protected=())}, {"unit_tests": {"protected": [], "strict": True}}),
+        (
+            {"unit_tests": {"files": {"T.java": "t"}}, "protected": False},
+            {"unit_tests": {"files": {"T.java": "t"}, "protected": False}},
+        ),
+        (
+            {"unit_tests": {"files": {"T.java": "t"}}, "trace": {"test": "a"}},
+            {"unit_tests": {"files": {"T.java": "t"}}, "trace": {"test": "a"}},
+        ),
         ({"unit_tests": UnitTestsAsked(submitted_classes=())}, {"unit_tests": {"submitted_classes": []}}),
         (
             {"unit_tests": UnitTestsAsked(files={"T.java": "t"}), "protected": ["reflection"]},
-            {"unit_tests": {"files": {"T.java": "t"}, "protected": ["reflection"]}},
+            {"unit_tests": {"files": {"T.java": "t"}, "protected": ["reflection"], "strict": True}},
         ),
-        ({"unit_tests": True, "protected": True}, {"unit_tests": {"protected": True}}),
+        ({"unit_tests": True, "protected": True}, {"unit_tests": {"protected": True, "strict": True}}),
         ({"java": JavaAsked(assertions=False)}, {"java": {"assertions": False}}),
         ({"assertions": False}, {"java": {"assertions": False}}),
     ],

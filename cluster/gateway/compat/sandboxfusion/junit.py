@@ -51,7 +51,7 @@ def find_fault(outcome: JobResult, counted: Sequence[UnitTest], *, protected: bo
     """Return why the tests fail even if the launcher would exit with 0; empty if there is no such cause."""
     reasons = outcome.unverified
     if protected and (reasons is None or not all(each.allowed or each.stubbed for each in reasons)):
-        return "the tests are protected, and did not run"
+        return "the tests are protected, unless `protected` is false, and did not run"
     if protected and outcome.left_out:
         return "`code` declares a class that `files` have too, so the tests did not get it"
     if aborted := sum(test.verdict is TestVerdict.ABORTED for test in counted):

@@ -25,8 +25,10 @@ from cluster.gateway.core_bridge import JobResponse
 from cluster.gateway.parsing.data_files import InvalidFiles
 from cluster.gateway.parsing.ignored_input import Ignored, report_unknown
 from cluster.gateway.parsing.json_body import JsonLimitError, parse_json
+from cluster.gateway.parsing.protection_request import trust_plain_classes
 from cluster.limits import MIB, Limits
 from cluster.source.declarations import read_declarations
+from cluster.source.junit_source import declares_tests
 from cluster.text_files import json_of
 from cluster.wire.hints import OTHER_MAIN, quote_code
 from cluster.wire.jobs import (
@@ -68,6 +70,10 @@ _BINARIES = (".jar", ".class")
 _PLACE = re.compile(r" - at `(?:key in )?\$(.*)`$", re.DOTALL)
 _MISSING = re.compile(r"Object missing required field `(.*)`", re.DOTALL)
 _SPLIT = "protected tests need the solution in `code` and the tests in `files`"
+_CLASS_FILE = "protected tests can't hide a class file: send its source, or set `protected: false`"
+_TWO_SUITES = (
+    "`code` and `files` both have tests: set `protected: true` if `code` is the solution, or else to `false`"
+)
 _NO_MAIN = f"there is no class {MAIN}, and several have a main method: call the one with the checks {MAIN}"
 _EARLY_EXIT = "main did not return: the program exited with status 0, so later checks did not run"
 
@@ -95,7 +101,7 @@ class RunCode(msgspec.Struct, frozen=True, kw_only=True):
     stdin: str | None = None
     files: dict[str, str | None] = {}
     fetch_files: list[str] = []
-    protected: bool = False
+    protected: bool | None = None
     on_forbidden: OnForbidden = "refuse"
     strict: bool = False
     trusted: ApiNames = ()
@@ -144,11 +150,11 @@ def call_of(
     source_bytes: int,
     ignored: Ignored = lambda _field: None,
     *,
-    protected: bool = False,
+    protected: bool | None = None,
 ) -> Call:
     """Return what a request asks for; limits above `maximum` are clamped to it.
 
-    With `protected`, unit tests are protected even if the request does not ask for that.
+    `protected` is the gateway's setting `protected_tests`.
 
     Raises:
         Unprocessable: the request is refused.
@@ -167,15 +173,15 @@ def call_of(
     tested = asked.language == JUNIT
     if asked.protected and not tested:
         raise Unprocessable(f"only unit tests can be protected: use the language {JUNIT!r}", "protected")
-    protected = tested and (protected or asked.protected)
+    is_default = protected is None and asked.protected is None and not asked.strict
+    is_asked = protected or (asked.strict if asked.protected is None else asked.protected)
+    protected = tested and (_has_separate_tests(asked) if is_default else bool(is_asked))
     if asked.on_forbidden == "stub" and not protected:
         raise Unprocessable(NEEDS_PROTECTION, "on_forbidden")
     if asked.strict and not protected:
         raise Unprocessable(NEEDS_PROTECTION, "strict")
-    if asked.strict and any(name.endswith(".class") for name in asked.files):
-        raise Unprocessable(
-            "strict tests can't hide a class file from the solution: send its source", "files"
-        )
+    if protected and any(name.endswith(".class") for name in asked.files):
+        raise Unprocessable(_CLASS_FILE, "files")
     if asked.trusted and not protected:
         raise Unprocessable("only protected tests distrust libraries: add `protected: true`", "trusted")
     if not all(re.fullmatch(API_NAME, name) for name in asked.trusted):
@@ -217,7 +223,15 @@ def call_of(
         return Call(program, _memory(asked, maximum), fetched)
     test_classes = junit.find_test_classes(contents.sources if protected else compiled)
     fault = _check_replaced(asked, replaced)
+    if protected and is_default and declares_tests(asked.code):  # a solution in `files` could pose as tests
+        fault = _TWO_SUITES
     return Call(program, _memory(asked, maximum), test_classes=test_classes, fault=fault)
+
+
+def _has_separate_tests(asked: RunCode) -> bool:
+    """Return whether `files` have tests for `code`. The text of a solution must not decide this."""
+    texts = {data.decode(errors="replace") for name, data in _files(asked, "") if name.endswith(".java")}
+    return bool(asked.code) and any(map(junit.mentions_junit, texts - {asked.code}))
 
 
 def _protect(program: Program, asked: RunCode, sources: Sequence[Source]) -> Program:
@@ -227,18 +241,19 @@ def _protect(program: Program, asked: RunCode, sources: Sequence[Source]) -> Pro
     if not any(junit.mentions_junit(source.text) for source in sources):
         raise Unprocessable(f"{_SPLIT}: no source in `files` uses JUnit", "files")
     binaries = program.support.binaries if program.support is not None else ()
+    tests = UnitTests(
+        tuple(sources),
+        program.files,
+        protected=True,
+        trusted=(*_TRUSTED, *asked.trusted),
+        stubs_forbidden=asked.on_forbidden == "stub",
+        strict=True,
+    )
     return msgspec.structs.replace(
         program,
         sources=(Source("", asked.code),),
         files=(),
-        unit_tests=UnitTests(
-            tuple(sources),
-            program.files,
-            protected=True,
-            trusted=tuple(sorted({*_TRUSTED, *asked.trusted})),
-            stubs_forbidden=asked.on_forbidden == "stub",
-            strict=asked.strict,
-        ),
+        unit_tests=trust_plain_classes(tests),
         support=Support(binaries=binaries) if binaries else None,
     )
 

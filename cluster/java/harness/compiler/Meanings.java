@@ -102,7 +102,7 @@ final class Meanings {
         return qualified.get(name);
     }
 
-    /** Qualified names of the top-level classes that have tests, of their superclasses, and of strict tests' helpers. */
+    /** Qualified names of the top-level classes that have tests, of their superclasses, and of untrusted helpers. */
     Set<String> secret() {
         return secret;
     }

@@ -43,7 +43,7 @@ import org.junit.platform.launcher.core.LauncherFactory;
  *
  * <p>Arguments are the names of test classes, each after a {@code +}, and the tests that are not to be run again,
  * each after a {@code -}, as {@code class/name}. For protected tests, the first is the class directory after a
- * {@code !}; the tests' classes follow a {@code ~} each, and their data files a {@code =}; a {@code ^} makes them strict.
+ * {@code !}; the tests' classes follow a {@code ~} each, and their data files a {@code =}.
  * With a {@code *}, each invocation of a test is reported, which restarts its limits. For {@link VariantRuns},
  * the first is the file with its plan after a {@code @}. A {@code ?} precedes the only method to run, for a trace.
  * A {@code %} precedes each method that has a timer of its own.
@@ -74,10 +74,8 @@ public final class Driver implements BiConsumer<String[], Consumer<byte[]>> {
         if (arguments[0].charAt(0) == '!') {
             protection.seal(Path.of(arguments[0].substring(1)), select(arguments, '~'), select(arguments, '='));
             try {
-                if (!select(arguments, '^').isEmpty()) {
-                    protection.watchHeap();
-                    TimerClasses.initialise();
-                }
+                protection.watchHeap();
+                TimerClasses.initialise();
                 Junit4Timeout.patch();
             } catch (Exception | LinkageError failure) {
                 tell.accept(new Json("unprepared").text("message", failure.toString()).bytes());
@@ -251,7 +249,7 @@ public final class Driver implements BiConsumer<String[], Consumer<byte[]>> {
         /** A stub has left something behind that would decide the results of later tests. */
         private boolean stale;
 
-        /** A data file of protected tests was changed, or the heap of strict ones was full. */
+        /** A data file of protected tests was changed, or their heap was full. */
         private boolean changed;
 
         Results(Consumer<byte[]> tell, Protection protection, boolean perInvocation, TimeoutReport timeouts) {

@@ -29,7 +29,7 @@ final class Protection {
 
     private final Map<Path, Map<String, Object>> states = new LinkedHashMap<>();
 
-    /** Null unless the tests are strict. The JVM clears all soft references before it runs out of heap. */
+    /** Null unless the tests are protected. The JVM clears all soft references before it runs out of heap. */
     private SoftReference<Object> heapCanary;
 
     /** Whether the tests are protected. */
@@ -77,7 +77,7 @@ final class Protection {
     Error findViolation() {
         if (heapCanary != null && heapCanary.get() == null) {
             watchHeap();
-            return new OutOfMemoryError("the heap was full, which fails a strict test even if the error is caught");
+            return new OutOfMemoryError("the heap was full, which fails a protected test even if the error is caught");
         }
         for (Map.Entry<Path, Map<String, Object>> state : states.entrySet()) {
             if (!state.getValue().equals(readState(state.getKey()))) {

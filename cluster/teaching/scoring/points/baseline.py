@@ -9,7 +9,7 @@ from collections.abc import Collection, Iterable, Iterator, Sequence
 import attrs
 
 from cluster.api.points import points_in
-from cluster.api.protection import NOT_ALLOWED, is_covered, list_allowed
+from cluster.api.protection import NOT_ALLOWED, is_covered
 from cluster.errors import ConfigError, DetailedConfigError
 from cluster.formatting import abbreviate, number
 from cluster.source.declarations import read_declarations
@@ -316,11 +316,10 @@ def _check_reasons(policy: Policy, solution: ProgramOutcome) -> list[str]:
 
 def _check_starter_reasons(policy: Policy, starter: ProgramOutcome) -> list[str]:
     """Warn of forbidden uses in starter code: without a solution, nothing shows whether tests reach them."""
-    allowed = list_allowed(policy.allowed, is_strict=policy.is_strict)
     reasons = [
         reason
         for reason in starter.unverified or ()
-        if policy.is_protected and reason.is_starter and not is_covered(reason.api, allowed)
+        if policy.is_protected and reason.is_starter and not is_covered(reason.api, policy.allowed)
     ]
     if not reasons:
         return []

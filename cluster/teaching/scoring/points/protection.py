@@ -121,7 +121,7 @@ class Policy:
         if self.is_complete and (self.namesakes or self.in_jars):
             tests = self.name_classes(tests)
         if not self.is_protected:
-            return tests
+            return msgspec.structs.replace(tests, protected=False)
         # Only those among the tests' files: the name of a student's class would trust its namesake in a jar.
         files = (tests.files or {}) if self.own else {}
         sources = (text for name, text in files.items() if name.endswith(".java") and isinstance(text, str))

@@ -35,7 +35,11 @@ def test_arguments_become_a_request() -> None:
 
 def test_tests_have_files_of_their_own_or_are_the_program() -> None:
     apart = read({"files": {"A.java": "a"}, "test_files": {"ATest.java": "t"}}, RunJUnit)
-    assert encode_fields(apart.request())["unit_tests"] == {"files": {"ATest.java": "t"}}
+    assert encode_fields(apart.request())["unit_tests"] == {
+        "files": {"ATest.java": "t"},
+        "protected": True,
+        "strict": True,
+    }
     together = {"A.java": "a", "ATest.java": "t"}
     for given in ({"files": together}, {"files": {"a.txt": "x"}, "test_files": together}):
         request = encode_fields(read(given, RunJUnit).request())
@@ -99,9 +103,9 @@ def test_refusals_of_a_gateway_name_the_tools_arguments() -> None:
 def test_protection_needs_separate_tests() -> None:
     files, tests = {"Sum.java": "a"}, {"SumTest.java": "b"}
     request = encode_fields(
-        read({"files": files, "test_files": tests, "protected": True}, RunJUnit).request()
+        read({"files": files, "test_files": tests, "protected": False}, RunJUnit).request()
     )
-    assert request["unit_tests"] == {"files": tests, "protected": True}
+    assert request["unit_tests"] == {"files": tests, "protected": False}
     for arguments in ({"files": files | tests}, {"files": {"data": ""}, "test_files": tests}):
         with pytest.raises(JobError, match="separate from the program"):
             read({**arguments, "protected": True}, RunJUnit).request()

@@ -277,7 +277,11 @@ def test_reasons_that_stop_protected_tests_replace_their_list() -> None:
     tests = (a_test("adds", TestVerdict.NOT_RUN),)
     result = ProgramResult(job="j", verdict=Verdict.TESTS_FAILED, unit_tests=tests, unverified=(REASON,))
     answer = format_junit_result(result, {})
-    assert answer.text() == "The tests are protected, and did not run:\nSum.java:3: do without it"
+    assert answer.text().splitlines() == [
+        "The tests are protected, and did not run:",
+        "Sum.java:3: do without it",
+        "If you trust the program, call again with `protected: false`.",
+    ]
     check(answer)
 
 

@@ -9,6 +9,10 @@ from cluster.gateway.problems import HttpProblem
 from cluster.wire.jobs import UnitTests
 
 
+def protect(**fields):
+    return UnitTests(protected=True, strict=True, **fields)
+
+
 def parse(**fields):
     return parse_protection(msgspec.convert({"files": {"T.java": ""}, **fields}, UnitTestsAsked))
 
@@ -16,22 +20,22 @@ def parse(**fields):
 @pytest.mark.parametrize(
     ("fields", "tests"),
     [
-        ({}, UnitTests()),
+        ({}, protect()),
         ({"protected": False}, UnitTests()),
-        ({"protected": True}, UnitTests(protected=True)),
-        ({"protected": True, "on_forbidden": "stub"}, UnitTests(protected=True, stubs_forbidden=True)),
-        ({"protected": True, "strict": True}, UnitTests(protected=True, strict=True)),
-        ({"protected": []}, UnitTests(protected=True)),
+        ({"protected": True, "strict": False}, protect()),
+        ({"on_forbidden": "stub"}, protect(stubs_forbidden=True)),
+        ({"strict": True}, protect()),
+        ({"protected": []}, protect()),
         (
             {"protected": ["reflection", "java.net.*", "reflection"]},
-            UnitTests(protected=True, allowed=("java.net.*", "reflection")),
+            protect(allowed=("java.net.*", "reflection")),
         ),
         (
             {"trusted": ["course", "a.B$C", "javax.inject"]},
-            UnitTests(trusted=("a.B$C", "course", "javax.inject")),
+            protect(trusted=("a.B$C", "course", "javax.inject")),
         ),
-        ({"submitted_classes": []}, UnitTests(submitted=())),
-        ({"submitted_classes": ["shapes.Größe", "Stack"]}, UnitTests(submitted=("Stack", "shapes.Größe"))),
+        ({"submitted_classes": []}, protect(submitted=())),
+        ({"submitted_classes": ["shapes.Größe", "Stack"]}, protect(submitted=("Stack", "shapes.Größe"))),
     ],
 )
 def test_fields_become_the_protection_of_unit_tests(fields, tests):
@@ -41,7 +45,7 @@ def test_fields_become_the_protection_of_unit_tests(fields, tests):
 @pytest.mark.parametrize(("field", "value"), [("on_forbidden", "stub"), ("strict", True)])
 def test_option_of_protection_is_refused_without_it(field, value):
     with pytest.raises(HttpProblem) as caught:
-        parse(**{field: value})
+        parse(protected=False, **{field: value})
     assert (caught.value.status, caught.value.path) == (422, f"$.unit_tests.{field}")
 
 

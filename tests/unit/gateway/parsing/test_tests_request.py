@@ -94,7 +94,14 @@ def test_unit_tests() -> None:
     assert read(unit_tests=False).unit_tests is None
     asked = {"files": {"T.java": "class T {}", "d": "x"}, "classes": ["T"]}
     expected = UnitTests((Source("T.java", "class T {}"),), (DataFile("d", b"x"),), ("T",))
-    assert read(unit_tests=asked).unit_tests == expected
+    assert read(unit_tests=asked | {"protected": False}).unit_tests == expected
+
+
+def test_separate_tests_are_protected_except_in_a_trace_and_trust_their_interfaces() -> None:
+    asked = {"files": {"T.java": "class T { int due = 7; }", "Shape.java": "interface Shape { }"}}
+    tests = read(unit_tests=asked).unit_tests
+    assert (tests.protected, tests.strict, tests.trusted) == (True, True, ("Shape",))
+    assert not read(unit_tests=asked, trace={"test": "T.a"}).unit_tests.protected
 
 
 ONE = [{"expected": "1"}]
@@ -154,7 +161,7 @@ CONTRADICTIONS = [
     ({"unit_tests": {"files": {"T.java": 1}}}, '$.unit_tests.files["T.java"]', "the file's text"),
     ({"unit_tests": {"source": "x"}}, "$.unit_tests", "only files, classes"),
     ({"unit_tests": {"junit": ["a.jar"]}}, "$.unit_tests.junit[0]", "no jar of this name"),
-    ({"unit_tests": {"junit": ["a.jar"], "protected": True}}, "$.unit_tests.junit", "the cluster's JUnit"),
+    ({"unit_tests": {"junit": ["a.jar"], "files": {"T.java": ""}}}, "$.unit_tests.junit", "protected: false"),
     ({"unit_tests": {"protected": True}}, "$.unit_tests.protected", "to `unit_tests.files`"),
     ({"unit_tests": {"protected": []}}, "$.unit_tests.protected", "to `unit_tests.files`"),
     ({"unit_tests": {"submitted_classes": []}}, "$.unit_tests.submitted_classes", "to `unit_tests.files`"),

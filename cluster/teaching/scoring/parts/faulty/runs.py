@@ -15,7 +15,7 @@ from msgspec.structs import replace
 
 from cluster.api.requests import Uploads, encode_files, merge
 from cluster.api.schemas import LimitsAsked, RunRequest, UnitTestsAsked, VariantsAsked
-from cluster.source.declarations import read_declarations
+from cluster.source.declarations import list_classes, read_declarations
 from cluster.source.flattening import flatten
 from cluster.source.java_text import find_imports
 from cluster.teaching.scoring.model.assignment import Assignment, Environment, ProvidedFiles
@@ -42,13 +42,14 @@ public final class {name} implements org.junit.platform.launcher.TestExecutionLi
         for (int i = 0; i < {hashes}; i++) new Object().hashCode();
     }}
     {classes}
+    {mentions}
     private static String[] names() {{ return new String[] {{{names}}}; }}
     @org.junit.jupiter.api.Test void runs() {{ }}
     {methods}
 }}"""
 """A class on the version's side, which JUnit creates before it runs any of the student's code.
 
-- The worker analyzes a test class of the program only if this side mentions its name, and drops it otherwise.
+- The worker analyzes a test class of the program only if a type of this side contains its name.
 - Identity hash codes follow from what a JVM has loaded and hashed. Each run skips some and loads further
   names and classes, so these codes vary between the runs of one version as they do between versions.
 - It clears the command line, which lists the version's classes.
@@ -57,7 +58,7 @@ public final class {name} implements org.junit.platform.launcher.TestExecutionLi
 - The gateway gives a job time for each method of this side whose name begins with `test`.
 """
 
-_SHARED_PRELUDE_SOURCE = "{header} final class {name} {{ private String[] names = {{{names}}}; {methods} }}"
+_SHARED_PRELUDE_SOURCE = "{header} final class {name} {{ {mentions} {methods} }}"
 """The prelude of runs that share a JVM. The worker itself varies their identity hash codes."""
 
 _TIMED_TESTS = 6
@@ -147,7 +148,9 @@ class Versions:
         self._secret = hash_json(self._sources)
         self._uploads: Uploads = {}
         self._data = encode_files(correct.data, self._uploads)
-        self._allowed = (assignment.settings.faulty or FaultySettings()).allow
+        # Tests capture the error output of the code that they check.
+        self._allowed = (*(assignment.settings.faulty or FaultySettings()).allow, "java.lang.System.setErr")
+        self._trusted = (*TRUSTED, *sorted(list_classes(texts)))
         options = add_unit_options(build_options(assignment, environment, self._uploads), environment)
         self._options = replace(options, limits=merge(LimitsAsked(cpu_s=CPU_S), options.limits))
 
@@ -191,7 +194,7 @@ class Versions:
         names = [name for each in declarations for name in each.types]
         package, classes = self._place(suite, {each.package for each in declarations})
         tests = UnitTestsAsked(
-            classes=tuple(classes), protected=self._allowed or True, trusted=TRUSTED, submitted_classes=()
+            classes=tuple(classes), protected=self._allowed, trusted=self._trusted, submitted_classes=()
         )
         return _StudentSide(replace(self._options, files=files), tests, uploads, package, names)
 
@@ -216,7 +219,8 @@ def _create_prelude(package: str, names: Sequence[str], nonce: str) -> dict[str,
         name=_PRELUDE,
         hashes=int(nonce[-5:-2], 16),
         classes=" ".join(f"private interface P{each} {{ }}" for each in padding[: int(nonce[-6], 16)]),
-        names=", ".join(map(json.dumps, [*names, *padding])),
+        mentions=_mention(names),
+        names=", ".join(map(json.dumps, padding)),
         methods=_TIMED_METHODS,
     )
     return {_locate_prelude(package): source, _LISTENERS: _name_prelude(package)}
@@ -226,10 +230,14 @@ def _create_shared_prelude(package: str, names: Sequence[str]) -> dict[str, str]
     source = _SHARED_PRELUDE_SOURCE.format(
         header=f"package {package};" if package else "",
         name=_PRELUDE,
-        names=", ".join(map(json.dumps, names)),
+        mentions=_mention(names),
         methods=_TIMED_METHODS,
     )
     return {_locate_prelude(package): source}
+
+
+def _mention(names: Sequence[str]) -> str:
+    return " ".join(f"private interface Has{name} {{ }}" for name in dict.fromkeys(names))
 
 
 def _name_prelude(package: str) -> str:

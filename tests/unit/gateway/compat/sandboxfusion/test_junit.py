@@ -91,17 +91,17 @@ def test_only_a_source_of_tests_displaces_classes_with_other_names(gateway, name
     [("public class CalcTest {}", "Success"), ("class Calc {} public class CalcTest {}", "Failed")],
 )
 def test_a_solution_does_not_replace_the_file_of_its_tests(gateway, code, status) -> None:
-    assert judge(gateway, {"CalcTest": "passed"}, code=code)[0] == status
+    assert judge(gateway, {"CalcTest": "passed"}, code=code, protected=False)[0] == status
 
 
 def test_reasons_are_only_a_message_without_protection(gateway: Gateway) -> None:
-    status, message = judge(gateway, {"CalcTest": "passed"}, {"unverified": (REASON,) * 9})
+    status, message = judge(gateway, {"CalcTest": "passed"}, {"unverified": (REASON,) * 9}, protected=False)
     assert status == "Success"
     assert message.startswith("unverified: Calc.java:4: uses java.lang.Class.forName")
 
 
 @pytest.mark.parametrize(
-    ("setting", "field"), [(True, {}), (True, {"protected": False}), (False, {"protected": True})]
+    ("setting", "field"), [(None, {}), (True, {"protected": False}), (False, {"protected": True})]
 )
 def test_with_protection_code_is_the_submission_and_files_are_the_tests(setting, field) -> None:
     compat = CompatSettings(interfaces=("sandboxfusion",), protected_tests=setting)
@@ -112,13 +112,41 @@ def test_with_protection_code_is_the_submission_and_files_are_the_tests(setting,
     assert (asked.sources, asked.files) == ((Source("", code),), ())
     sources = (Source("CalcTest.java", CALC_TEST), Source("p/Base.java", ""))
     assert asked.unit_tests == UnitTests(
-        sources, (DataFile("want.txt", b"49"),), protected=True, trusted=("org.javatuples",)
+        sources,
+        (DataFile("want.txt", b"49"),),
+        protected=True,
+        strict=True,
+        trusted=("CalcTest", "org.javatuples"),
     )
     assert asked.support == Support(binaries=(DataFile("lib.jar", b"PK"),))
     assert program(gateway).unit_tests is None
     asked = program(gateway, language="junit", code=code, files=files, on_forbidden="stub", **field)
     assert asked.unit_tests.stubs_forbidden
-    assert program(gateway, language="junit", code=code, files=files, strict=True, **field).unit_tests.strict
+
+
+@pytest.mark.parametrize(
+    ("setting", "fields"),
+    [
+        (False, {}),
+        (None, {"protected": False}),
+        (None, {"code": ""}),
+        (None, {"code": CALC_TEST}),
+        (None, {"code": CALC_TEST, "files": in_base64(Calc_java=CALC)}),
+    ],
+)
+def test_tests_are_unprotected_on_request_or_if_files_have_none_for_code(setting, fields) -> None:
+    gateway = Gateway(
+        GatewaySettings(compat=CompatSettings(interfaces=("sandboxfusion",), protected_tests=setting))
+    )
+    fields = {"code": CALC, "files": in_base64(CalcTest_java=CALC_TEST)} | fields
+    assert not program(gateway, language="junit", **fields).unit_tests.protected
+
+
+def test_tests_on_both_sides_fail_until_the_request_names_the_solution(gateway: Gateway) -> None:
+    code = "class Own { @org.junit.Test public void a() { } }"
+    status, message = judge(gateway, {"CalcTest": "passed"}, code=code)
+    assert (status, "set `protected: true`" in message) == ("Failed", True)
+    assert judge(gateway, {"CalcTest": "passed"}, code=code, protected=True)[0] == "Success"
 
 
 @pytest.mark.parametrize(
