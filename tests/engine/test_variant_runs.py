@@ -7,7 +7,7 @@ from tests.support.submissions import JUNIT4, JUNIT5, LIBRARIES, list_verdicts, 
 
 PARAMETERS = f"{JUNIT5} import org.junit.jupiter.params.*; import org.junit.jupiter.params.provider.*;"
 NAMES = {"Names.java": 'class Names { String name = "CalcTest"; }'}
-ASKED = {"classes": ("CalcTest",), "protected": True, "trusted": ("org", "junit"), "submitted": ()}
+ASKED = {"classes": ("CalcTest",), "protected": True, "trusted": ("org", "junit", "Calc"), "submitted": ()}
 
 
 def write_calc(body="return n * n;", limit=10):
@@ -103,7 +103,6 @@ def test_protection_refuses_the_same_uses_as_in_an_ordinary_job(java):
 STATEFUL = {
     "nanoTime": "@Test void t() { System.nanoTime(); }",
     "random": "@Test void t() { Math.random(); }",
-    "intern": '@Test void t() { "a".intern(); }',
     "Thread": "@Test void t() { Thread.currentThread(); }",
     "setDefault": "@Test void t() { java.util.Locale.setDefault(java.util.Locale.UK); }",
     "File": '@Test void t() { new java.io.File("runs").exists(); }',

@@ -264,13 +264,17 @@ def test_tests_may_extend_the_submission_and_share_its_names(java):
             switch (Shape.Kind.String) { case String: }
             new Shape() { void verify() { assertEquals("shape42", toString() + area() + side); } }.verify();
         } }"""
-    outcome = submit(java, {"Shape.java": shape}, {"ShapeTest.java": JUNIT5 + tests}, protected=True)
+    outcome = submit(
+        java, {"Shape.java": shape}, {"ShapeTest.java": JUNIT5 + tests}, protected=True, trusted=("Sized",)
+    )
     assert (outcome.verdict, outcome.unverified) == (Verdict.OK, ())
 
 
 def test_members_that_a_class_of_the_tests_inherits_from_a_forbidden_class_are_reasons(java):
     tests = suite() | {"Base.java": "class Base extends ClassLoader {}"}
-    outcome = submit(java, calc('new Base().loadClass("CalcTest"); return 7;'), tests, protected=True)
+    outcome = submit(
+        java, calc('new Base().loadClass("CalcTest"); return 7;'), tests, protected=True, trusted=("Base",)
+    )
     assert "java.lang.ClassLoader.loadClass" in [each.api for each in outcome.unverified]
 
 
@@ -279,7 +283,11 @@ def test_inherited_member_that_implements_the_submissions_interface_is_a_reason(
         class Heir extends Base implements Loads {}"""
     files = calc('Loads loads = new Heir(); loads.loadClass("CalcTest"); return 7;', more)
     outcome = submit(
-        java, files, suite() | {"Base.java": "class Base extends ClassLoader {}"}, protected=True
+        java,
+        files,
+        suite() | {"Base.java": "class Base extends ClassLoader {}"},
+        protected=True,
+        trusted=("Base",),
     )
     assert [each.api for each in outcome.unverified] == ["java.lang.ClassLoader.loadClass"]
 
@@ -288,7 +296,7 @@ def test_interface_that_a_provided_window_implements_is_no_reason(java):
     view = """interface Source extends java.rmi.Remote { int seven(); }
         class View extends javax.swing.JPanel implements Source { public int seven() { return 0; } }"""
     files = calc("Source source = () -> 7; return source.seven();")
-    outcome = submit(java, files, suite() | {"View.java": view}, protected=True)
+    outcome = submit(java, files, suite() | {"View.java": view}, protected=True, trusted=("Source",))
     assert (outcome.verdict, outcome.unverified) == (Verdict.OK, ())
 
 
@@ -309,7 +317,7 @@ def test_members_that_such_a_class_declares_are_no_reason(java):
     base = """class Base implements java.awt.event.ActionListener { int seven() { return 7; }
         public void actionPerformed(java.awt.event.ActionEvent event) {} }"""
     files = calc("return new Heir().seven();", "class Heir extends Base {}")
-    outcome = submit(java, files, suite() | {"Base.java": base}, protected=True)
+    outcome = submit(java, files, suite() | {"Base.java": base}, protected=True, trusted=("Base",))
     assert (outcome.verdict, outcome.unverified) == (Verdict.OK, ())
 
 
@@ -700,7 +708,7 @@ def test_failed_write_does_not_hide_an_exit(java, write):
     assert not test.stdout.strip(b"\0")
 
 
-def test_interning_a_computed_text_is_a_reason_that_stops_no_test(java):
+def test_interning_a_computed_text_is_a_reason(java):
     body = """String text = "a".repeat(2); boolean is = text.isEmpty();
         new Locale("pt", "BR"); Locale.forLanguageTag("de"); new Locale.Builder().setRegion("CH").build();
         text.intern();
@@ -714,8 +722,7 @@ def test_interning_a_computed_text_is_a_reason_that_stops_no_test(java):
         (7, "java.util.Locale.forLanguageTag", ()),
         (8, "java.util.Locale$Builder.setExtension", ()),
     ]
-    assert all(each.allowed for each in outcome.unverified)
-    assert [test.verdict for test in outcome.unit_tests] == ["passed"]
+    assert [test.verdict for test in outcome.unit_tests] == ["not_run"]
 
 
 def test_method_names_stay_interned_whether_or_not_a_test_has_them_as_literals(java):
@@ -728,7 +735,8 @@ def test_method_names_stay_interned_whether_or_not_a_test_has_them_as_literals(j
         return (int) all.stream().filter(each -> each.get() != null).count();"""
     tests = suite("""double big = 1e99; assertEquals(3, Calc.get(), "reached");
         if (big < 0) fail("unreached");""")
-    assert list_verdicts(submit(java, calc(body, names), tests, protected=True)) == {"CalcTest.a": "passed"}
+    outcome = submit(java, calc(body, names), tests, protected=True, allowed=("java.lang.Throwable",))
+    assert list_verdicts(outcome) == {"CalcTest.a": "passed"}
 
 
 HOARD = """class Hoard extends RuntimeException { final Object[] all = new Object[9999];
