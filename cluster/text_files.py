@@ -1,7 +1,7 @@
-"""Text as people save it: bytes become text by their byte-order mark, and are UTF-8 where they have none.
+"""Text as people save it: in UTF-8, UTF-16 or Windows-1252.
 
-Any other encoding is refused with the place, as the same byte is another letter in each. Only for a Java
-source on the client is it guessed, and the user is told.
+Windows-1252 is only a guess, as the same byte is another letter in each legacy encoding. So `text_of` refuses
+it, and `decode_source` reports it.
 """
 
 from __future__ import annotations
@@ -11,12 +11,10 @@ from typing import NamedTuple
 
 from cluster.errors import JobError
 
-MARKS = (
-    (codecs.BOM_UTF8, "utf-8"),
-    (codecs.BOM_UTF16_LE, "utf-16-le"),
-    (codecs.BOM_UTF16_BE, "utf-16-be"),
-)
-"""Byte-order marks, and the encodings that they stand for."""
+_MARKS = (codecs.BOM_UTF8, codecs.BOM_UTF16_LE, codecs.BOM_UTF16_BE)
+_LEGACY = "cp1252"
+_ENCODINGS = ("ascii", "utf-8", "utf-8-sig", "utf-16", "utf-16-le", "utf-16-be", _LEGACY)
+"""With all the encodings that it knows, chardet misreads short Western texts."""
 
 REMEDY = "save the file as UTF-8"
 
@@ -28,26 +26,29 @@ class NotText(JobError):
     """The bytes are in no encoding that is read; the message says where, and what to do."""
 
 
+def _detect(data: bytes) -> str:
+    import chardet  # slow to import
+
+    found = chardet.detect(data, include_encodings=_ENCODINGS, max_bytes=len(data) + 1, compat_names=False)
+    return found["encoding"] or _LEGACY  # binary data has none
+
+
 def text_of(data: bytes) -> str:
     """Decode a file's bytes; a byte-order mark is no part of the text.
 
     Raises:
-        NotText: the bytes are neither UTF-8 nor UTF-16 with its mark.
+        NotText: the bytes are neither UTF-8 nor UTF-16.
     """
-    mark, encoding = next(((m, e) for m, e in MARKS if data.startswith(m)), (b"", "utf-8"))
-    if data.startswith(codecs.BOM_UTF32_LE) or (not mark and b"\0" in data[:2]):
-        raise NotText(f"the text seems to be UTF-16 without its byte-order mark, or UTF-32: {REMEDY}")
-    if encoding != "utf-8" and data and b"\0" not in data:
+    encoding = _detect(data)
+    if encoding == "utf-16" and data[2:] and b"\0" not in data:
         raise NotText(
             f"the text is UTF-16 without its zero bytes, which `curl -d` removes: {REMEDY}, and send it with "
             "--data-binary"
         )
     try:
-        return data[len(mark) :].decode(encoding)
+        return data.decode("utf-8-sig" if encoding == _LEGACY else encoding)
     except UnicodeDecodeError as error:
-        if encoding != "utf-8":
-            raise NotText(f"the text has the mark of UTF-16, but other bytes: {REMEDY}") from error
-        raise NotText(_place(data, len(mark) + error.start)) from error
+        raise NotText(_place(error.object, error.start)) from error
 
 
 class SourceText(NamedTuple):
@@ -58,27 +59,17 @@ class SourceText(NamedTuple):
 
 
 def decode_source(data: bytes) -> SourceText:
-    """Decode a source as its author's editor saved it.
-
-    A file that is neither UTF-8 nor UTF-16 was nearly always written by Windows in its own encoding.
-    """
-    is_legacy = False
-    try:
-        text = text_of(data)
-    except NotText:
-        zeros = data[1:200:2].count(0), data[:200:2].count(0)
-        if max(zeros) > min(zeros) + len(data[:200]) // 8:
-            text = data.decode("utf-16-le" if zeros[0] > zeros[1] else "utf-16-be", "replace")
-        else:
-            text = data.decode("cp1252", "replace")
-            is_legacy = True
+    """Decode a source as its author's editor saved it. A byte that is no letter may be in a comment."""
+    encoding = _detect(data)
+    text = data.removeprefix(codecs.BOM_UTF8).decode(encoding, "replace")
+    is_legacy = encoding == _LEGACY and not data.isascii()
     return SourceText(text.replace("\r\n", "\n").replace("\r", "\n"), is_legacy)
 
 
 def json_of(data: bytes) -> bytes:
     """Return a JSON document in UTF-8 without a mark, as parsers want it; bytes that are no text stay."""
     try:
-        return text_of(data).encode() if data.startswith(tuple(mark for mark, _ in MARKS)) else data
+        return text_of(data).encode() if data.startswith(_MARKS) else data
     except NotText:
         return data
 

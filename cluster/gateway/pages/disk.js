@@ -13,7 +13,7 @@ import {
   isSource,
   stemOf,
 } from "./project.js";
-import { decodeText, formatSize, toBase64 } from "./text.js";
+import { decodeText, formatSize, keepBytes } from "./text.js";
 
 /** @typedef {{name: string, file: Blob}} Chosen */
 /** @typedef {{sizes: Map<string, number>, read: (names: string[]) => Promise<Map<string, Uint8Array>>}} Listing */
@@ -56,19 +56,10 @@ export function checkSize(files) {
 export function decodeFile(name, bytes, converted) {
   const wrong = checkName(name, []);
   if (wrong) throw new Error(`${name} has an invalid name. ${wrong.slice(0, -1)}`);
-  if (isSource({ name })) {
-    const decoded = decodeText(bytes);
-    if (decoded.converted) converted.push(name);
-    return { name, text: decoded.text };
-  }
-  try {
-    // Data keeps its exact bytes.
-    if (!bytes.includes(0))
-      return { name, text: new TextDecoder("utf-8", { fatal: true, ignoreBOM: true }).decode(bytes) };
-  } catch {
-    // Not UTF-8, so it is kept as a binary file.
-  }
-  return { name, text: "", base64: toBase64(bytes) };
+  if (!isSource({ name })) return keepBytes(name, bytes);
+  const decoded = decodeText(bytes);
+  if (decoded.converted) converted.push(name);
+  return { name, text: decoded.text };
 }
 
 /** Return an archive entry's path. Without the UTF-8 flag, which macOS omits, each character is a byte.

@@ -70,6 +70,18 @@ export function decodeText(bytes) {
   return { text: text.replace(/\r\n?/g, "\n"), converted };
 }
 
+/** Return a file with its exact bytes: as text if they are UTF-8, and otherwise in Base64.
+ * @type {(name: string, bytes: Uint8Array) => ProjectFile} */
+export function keepBytes(name, bytes) {
+  try {
+    if (!bytes.includes(0))
+      return { name, text: new TextDecoder("utf-8", { fatal: true, ignoreBOM: true }).decode(bytes) };
+  } catch {
+    // Not UTF-8, so it is kept as a binary file.
+  }
+  return { name, text: "", base64: toBase64(bytes) };
+}
+
 /** Return the offset of a position, or of the nearest one that exists.
  * @type {(text: string, position: Position) => number} */
 export function offsetOf(text, { line, column }) {

@@ -49,10 +49,10 @@ def read_source(
 
 
 def decode_text(body: bytes) -> str:
-    """Decode the body of a request by its byte-order mark.
+    """Decode the body of a request.
 
     Raises:
-        HttpProblem: 400, the body is neither UTF-8 nor UTF-16 with its mark.
+        HttpProblem: 400, the body is neither UTF-8 nor UTF-16.
     """
     try:
         return text_of(body)

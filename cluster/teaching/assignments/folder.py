@@ -39,6 +39,7 @@ from cluster.teaching.assignments.packages.formats import is_package, read_packa
 from cluster.teaching.assignments.packages.overrides import read_overrides
 from cluster.teaching.assignments.statement_files import separate_statement_files
 from cluster.teaching.scoring.files.contents import INVALID_PATH, contents_of, is_valid_path, source_text
+from cluster.teaching.scoring.files.encodings import doubt_teachers_encoding
 from cluster.teaching.scoring.files.trees import entry_of, is_archive, tree_of
 from cluster.teaching.scoring.model.assignment import (
     IN_TEST_FOLDER,
@@ -106,6 +107,7 @@ def read_assignment(
             assignment = _Parser(folder, files, apart, _RESERVED_FOLDERS).read()
         except _NoTests:  # the starter project may be the only one
             assignment = _Parser(folder, files, apart, _RESERVED_FOLDERS - _STARTER_FOLDERS).read()
+        assignment = assignment.with_warnings(*doubt_teachers_encoding(assignment, files))
         return separate_statement_files(assignment, folder, shown)
     except Unreadable as error:
         raise ConfigError(str(error)) from error

@@ -18,6 +18,7 @@ from cluster.projects.named_paths import check_named_path
 from cluster.teaching.scoring.files.trees import entry_of
 from cluster.teaching.scoring.model.files import DOCUMENT_MAX
 from cluster.teaching.scoring.model.style import StyleRun
+from cluster.text_files import decode_source
 
 _INLINE = "checkstyle-rules.xml"
 _CHECKS = re.escape("com.puppycrawl.tools.checkstyle.checks")
@@ -170,10 +171,9 @@ class ConfigurationReader:
 
 def _decode_xml(name: str, content: bytes) -> str:
     """Decode XML by its declaration. Python's parser lacks multi-byte encodings, which Checkstyle's has."""
-    declared = _ENCODING.match(content)
-    encoding = declared[1].decode() if declared else "UTF-8"
-    if content.startswith((b"\xff\xfe", b"\xfe\xff")):
-        encoding = "UTF-16"
+    if not (declared := _ENCODING.match(content)):
+        return decode_source(content).text
+    encoding = declared[1].decode()
     try:
         return content.decode(encoding, errors="replace").removeprefix("\ufeff")
     except (LookupError, ValueError) as error:

@@ -56,6 +56,7 @@ from cluster.teaching.scoring.files.trees import (
 from cluster.teaching.scoring.model.files import Entry, Tree, Unreadable
 from cluster.teaching.scoring.model.paths import composed
 from cluster.teaching.scoring.model.submission import Student, Submission
+from cluster.text_files import decode_source
 
 _PEEK_MAX = 4 * MIB
 """Bytes of the loose sources, from the smallest, whose declarations show whether one student wrote them."""
@@ -380,7 +381,7 @@ def _is_package(name: str, files: Sequence[Entry]) -> bool:
 
 def _peek(source: Entry, count: int) -> Declarations:
     """Read the declarations in the first bytes of a source; those of one that can't be read are empty."""
-    return read_declarations(source.peek(count).decode("latin-1"))
+    return read_declarations(decode_source(source.peek(count)).text)
 
 
 def _latest(found: Sequence[tuple[Submission, bool]]) -> list[Submission]:

@@ -3,7 +3,7 @@
 
 import { read, write } from "./storage.js";
 import { nameItem } from "./teacher-storage.js";
-import { formatSize, toBase64 } from "./text.js";
+import { formatSize, keepBytes } from "./text.js";
 
 /** @typedef {import("./token-gateway.js").TokenGateway} TokenGateway */
 /** @typedef {"statement" | "solution" | "starter" | "rows" | "junit" | "other"} Part */
@@ -43,12 +43,7 @@ const nameFolder = (key) => nameItem(`folder:${key}`);
 /** Return a file of the disk with its exact bytes.
  * @type {(name: string, content?: Blob) => Promise<ProjectFile>} */
 export async function readFile(name, content = new Blob()) {
-  const bytes = new Uint8Array(await content.arrayBuffer());
-  try {
-    return { name, text: new TextDecoder("utf-8", { fatal: true, ignoreBOM: true }).decode(bytes) };
-  } catch {
-    return { name, text: "", base64: toBase64(bytes) };
-  }
+  return keepBytes(name, new Uint8Array(await content.arrayBuffer()));
 }
 
 /** Return a folder as the gateway takes it.

@@ -99,12 +99,7 @@ def contents_of(
     found = [file for file in files if _is_source(file.name)]
     if len(found) > FILES_MAX:
         raise Unreadable(f"there are {len(found)} sources: at most {FILES_MAX} are allowed")
-    not_utf8: list[str] = []
-    read = _read_sources(found, not_utf8) or [*_read_online_text(files, not_utf8)]
-    if read and len(names := [*dict.fromkeys(not_utf8)]) > 1:
-        notes.insert(0, f"{abbreviate(names)} are not UTF-8, and were read as Windows-1252")
-    else:
-        notes += [f"{name}{LEGACY_ENCODING}" for name in not_utf8]
+    read = _read_sources(found) or [*_read_online_text(files)]
     if not read:
         return Contents({}, {}, tuple(notes), _explain_no_source(files, notes))
     if not found:
@@ -144,7 +139,7 @@ def read_test_copies(tree: Tree, name: str) -> list[str]:
         Unreadable: they are too large.
     """
     files = [file for file in unpack(tree, []) if file.name.endswith(f"/{name}")]
-    return _read_texts([file for file in files if _TEST_FOLDER.search(file.name)], [])
+    return _read_texts([file for file in files if _TEST_FOLDER.search(file.name)])
 
 
 def _find_module(path: str, modules: Iterable[str]) -> str:
@@ -285,7 +280,7 @@ def _is_data(name: str, endings: Sequence[str]) -> bool:
     )
 
 
-def _read_texts(files: Tree, not_utf8: list[str]) -> list[str]:
+def _read_texts(files: Tree) -> list[str]:
     """Decode sources, and refuse too large ones before any is parsed. Identical copies count once."""
     if sum(file.size for file in files if file.size <= SOURCE_MAX) > COPIES_MAX:
         raise Unreadable(_TOO_LARGE)
@@ -293,9 +288,7 @@ def _read_texts(files: Tree, not_utf8: list[str]) -> list[str]:
     texts = []
     size = 0
     for file in files:
-        text, is_legacy = decode_source(file.read(SOURCE_MAX))
-        if is_legacy:
-            not_utf8.append(file.name)
+        text = decode_source(file.read(SOURCE_MAX)).text
         size += 0 if text in distinct else len(text)
         if size > TOTAL_MAX:
             raise Unreadable(_TOO_LARGE)
@@ -303,8 +296,8 @@ def _read_texts(files: Tree, not_utf8: list[str]) -> list[str]:
     return texts
 
 
-def _read_sources(files: Tree, not_utf8: list[str]) -> list[_Source]:
-    texts = _read_texts(files, not_utf8)
+def _read_sources(files: Tree) -> list[_Source]:
+    texts = _read_texts(files)
     declared = {text: read_declarations(text) for text in set(texts)}
     folders = ("".join(file.name.rpartition("/")[:2]) for file in files)
     return [
@@ -313,10 +306,10 @@ def _read_sources(files: Tree, not_utf8: list[str]) -> list[_Source]:
     ]
 
 
-def _read_online_text(files: Tree, not_utf8: list[str]) -> Iterable[_Source]:
+def _read_online_text(files: Tree) -> Iterable[_Source]:
     """Yield a source that was typed into the text field of a platform, instead of being uploaded."""
     typed = [file for file in files if file.name.rpartition("/")[2] in NAMES][:FILES_MAX]
-    for file, text in zip(typed, map(text_in, _read_texts(typed, not_utf8)), strict=True):
+    for file, text in zip(typed, map(text_in, _read_texts(typed)), strict=True):
         if (declarations := read_declarations(text)).types:
             yield _Source(file, text, declarations, "")
 

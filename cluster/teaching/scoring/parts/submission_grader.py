@@ -11,6 +11,7 @@ from cluster.errors import JobError
 from cluster.formatting import abbreviate
 from cluster.source.java_text import fingerprint
 from cluster.teaching.scoring.files.contents import contents_of, read_test_copies, read_test_folder
+from cluster.teaching.scoring.files.encodings import doubt_students_encoding
 from cluster.teaching.scoring.model.assignment import Environment, Role
 from cluster.teaching.scoring.model.submission import Contents, Submission
 from cluster.teaching.scoring.model.verdict import Verdict
@@ -90,7 +91,11 @@ class SubmissionGrader:
             grade = attrs.evolve(grade, notes=notes)
         unverified = (*replaced.values(), *grade.unverified)
         changed_tests = self._find_changed_tests(submission, contents)
-        doubts = (*contents.doubts, *grade.doubts)
+        doubts = (
+            *contents.doubts,
+            *doubt_students_encoding(rubric.assignment, contents, grade),
+            *grade.doubts,
+        )
         grade = attrs.evolve(grade, changed_tests=changed_tests, unverified=unverified, doubts=doubts)
         return add_parts(rubric, grade, parts)
 

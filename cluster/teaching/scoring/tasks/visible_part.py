@@ -27,7 +27,7 @@ from cluster.teaching.scoring.points.rubric import Item
 from cluster.teaching.scoring.points.source_roles import INTERFACE, find_reachable
 from cluster.teaching.scoring.tasks.secret_data import classify_data
 from cluster.teaching.scoring.tasks.task import omit_files
-from cluster.text_files import NotText, text_of
+from cluster.text_files import decode_source
 
 NEEDED = "the solution uses it"
 """The reason for the role of a provided source that an exercise shows, although nothing else says so."""
@@ -181,10 +181,7 @@ def read_solution(assignment: Assignment) -> Iterator[str]:
     teachers_classes = assignment.list_types(Role.TEST, Role.PROVIDED)
     for file in assignment.solution:
         if file.name.endswith(".java"):
-            try:
-                text = text_of(file.read())
-            except NotText:
-                text = file.read().decode("latin-1")
+            text = decode_source(file.read()).text
             declarations = read_declarations(text)
             if not declarations.imports_junit and teachers_classes.isdisjoint(declarations.types):
                 yield text

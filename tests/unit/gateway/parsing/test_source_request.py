@@ -37,7 +37,7 @@ def test_parameters_of_the_type_are_allowed(gateway: Gateway, content_type: str)
         (b"", JAVA, 400, b"empty"),
         (b" \n", JAVA, 400, b"empty"),
         (b"class A {\n// Zo\xeb\n}", JAVA, 400, b"line 2 has the byte 0xeb"),
-        ("class Ä {}".encode("utf-16-le"), JAVA, 400, b"save the file as UTF-8"),
+        ("class Ä {}".encode("utf-32"), JAVA, 400, b"save the file as UTF-8"),
         (
             b"source=x",
             {"Content-Type": "application/x-www-form-urlencoded"},

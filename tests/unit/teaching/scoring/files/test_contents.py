@@ -47,15 +47,11 @@ def test_what_systems_and_tools_add_is_left_out(tmp_path: Path) -> None:
     assert (list(found.sources), found.data) == (["Bank.java"], {"accounts.csv": b"ann,3"})
 
 
-@pytest.mark.parametrize(
-    ("encoding", "noted"),
-    [("utf-8", False), ("utf-8-sig", False), ("utf-16", False), ("utf-16-le", False), ("cp1252", True)],
-)
-def test_sources_are_read_as_editors_saved_them(tmp_path: Path, encoding: str, noted: bool) -> None:
+@pytest.mark.parametrize("encoding", ["utf-8", "utf-8-sig", "utf-16", "utf-16-le", "cp1252"])
+def test_sources_are_read_as_editors_saved_them(tmp_path: Path, encoding: str) -> None:
     text = 'public class Bank {\r\n  String s = "Grüße";\r\n}\r\n'
     found = read_zip({"Übung 1.java": text.encode(encoding)}, tmp_path)
     assert found.sources == {"Bank.java": text.replace("\r\n", "\n")}
-    assert bool(found.notes) == noted
 
 
 @pytest.mark.parametrize(("age", "counts"), [(0, "whole"), (-1e6, "whole"), (1e6, "single")])
@@ -87,31 +83,6 @@ def test_data_lies_where_the_program_looks_for_it(tmp_path: Path, place: str) ->
     for text, expected in ((BANK, ["a.csv"]), (named, sorted(["a.csv", place]))):
         found = read_zip({f"Shop/{source}": text, f"Shop/{place}": "ann,3"}, tmp_path)
         assert sorted(found.data) == expected
-
-
-def test_an_old_encoding_of_many_sources_is_reported_once(tmp_path: Path) -> None:
-    found = read_zip(
-        {f"{name}.java": f"class {name} {{ }} // ü".encode("cp1252") for name in "ABCD"}, tmp_path
-    )
-    assert found.notes == ("A.java, B.java, C.java, ... are not UTF-8, and were read as Windows-1252",)
-
-
-@pytest.mark.parametrize(
-    ("text", "notes"),
-    [
-        ("für", [f"{name}/text.html is not UTF-8, and was read as Windows-1252" for name in "ab"]),
-        (
-            "class A { } // für",
-            [
-                "a/text.html, b/text.html are not UTF-8, and were read as Windows-1252",
-                "the source was typed into the platform's text field",
-            ],
-        ),
-    ],
-)
-def test_encoding_notes_of_online_texts_are_merged_only_if_they_have_a_class(text, notes, tmp_path) -> None:
-    found = read_zip({f"{name}/text.html": text.encode("cp1252") for name in "ab"}, tmp_path)
-    assert list(found.notes[:2]) == notes
 
 
 def test_copies_and_earlier_versions_do_not_count(tmp_path: Path) -> None:

@@ -1,0 +1,53 @@
+"""Doubts about sources whose encoding was guessed. Letters in comments change no result."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+
+from cluster.formatting import abbreviate
+from cluster.source.java_text import is_source, strip_comments
+from cluster.teaching.scoring.model.assignment import Assignment, Role
+from cluster.teaching.scoring.model.doubts import Answer, Doubt, confirm
+from cluster.teaching.scoring.model.files import Entry, Tree
+from cluster.teaching.scoring.model.submission import Contents
+from cluster.teaching.scoring.points.grades import Grade, split_errors
+from cluster.text_files import LEGACY_ENCODING, decode_source
+
+_CONVERT = Answer("the encoding is another one: save the sources as UTF-8")
+
+
+def doubt_teachers_encoding(assignment: Assignment, files: Tree) -> Iterator[Doubt]:
+    """Yield a doubt for each source with guessed letters that decides what the tests expect."""
+    paths = {source.path for source in assignment.sources if source.role is not Role.STUDENT}
+    solution = assignment.solution if any(case.is_derived for case in assignment.cases) else ()
+    for file in (*(each for each in files if each.name in paths), *solution):
+        if is_source(file.name) and (letters := _find_guessed(file)):
+            cause = f"{file.name}{LEGACY_ENCODING}, which gives its code {abbreviate(sorted(letters))}"
+            yield Doubt(cause, (confirm(f"Windows-1252 in {file.name}", "these letters are right"), _CONVERT))
+
+
+def doubt_students_encoding(assignment: Assignment, contents: Contents, grade: Grade) -> Iterator[Doubt]:
+    """Yield a doubt if a failed test may be due to guessed letters.
+
+    A letter that the tests have too is guessed right. Tests in ASCII notice a wrong one only through javac.
+    """
+    files = (file for name, file in contents.originals.items() if not contents.sources[name].isascii())
+    if any(test.is_failure for test in grade.tests) and (guessed := set().union(*map(_find_guessed, files))):
+        texts = [source.text for source in assignment.sources]
+        for case in assignment.cases:
+            texts += (each.decode(errors="ignore") for each in (case.stdin, *case.expected_outputs) if each)
+        known = set().union(*map(_find_letters, texts))
+        if guessed - known and (known or split_errors(grade.compiler)):
+            cause = f"a test fails, perhaps because a source{LEGACY_ENCODING}"
+            right = confirm("Windows-1252 in submissions", "the letters in report.html are right")
+            is_western = all(letter.encode("cp1252", "ignore") for letter in known)
+            yield Doubt(cause, (right, _CONVERT) if is_western else (_CONVERT, right))
+
+
+def _find_guessed(file: Entry) -> set[str]:
+    text, is_legacy = decode_source(file.read())
+    return _find_letters(strip_comments(text)) if is_legacy else set()
+
+
+def _find_letters(text: str) -> set[str]:
+    return {letter for letter in set(text) if not letter.isascii()}
