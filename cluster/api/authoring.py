@@ -10,6 +10,7 @@ from typing import Annotated, Any, Literal
 import msgspec
 from msgspec import UNSET, Meta, UnsetType
 
+from cluster.api.doubts import Answer
 from cluster.api.exercises import STUDENTS_MAX, Enrolment, Exercise, Name, PublicFile, RulesAsked, Text
 from cluster.api.schemas import END, Asked
 from cluster.limits import MIB
@@ -115,10 +116,12 @@ class SettingsChange(Asked, frozen=True):
 
     Attributes:
         changes: the whole new value of some top-level keys; null removes a key.
+        answers: to doubts. Their settings are merged with those of the text, after `changes`.
     """
 
     text: Annotated[str, Meta(max_length=SETTINGS_MAX)]
     changes: dict[Name, Any] = msgspec.field(default_factory=dict)
+    answers: tuple[Answer, ...] = ()
 
 
 class SettingsText(msgspec.Struct, frozen=True):

@@ -9,6 +9,7 @@ import msgspec
 from msgspec import UNSET, Meta, UnsetType
 
 from cluster.api.assist import Ordinal, SourceName
+from cluster.api.doubts import Doubt
 from cluster.api.schemas import END, Args, Asked, FileName, Sha256, Stdin
 from cluster.limits import MIB
 from cluster.wire.windows import Display
@@ -201,6 +202,9 @@ class Exercise(msgspec.Struct, frozen=True):
         default_version: the version of the students in no course, and of the practice link.
         warnings, changed_grades: the preview of a change or a publication; empty in other responses.
         public_url: the address with which its links begin; absent unless `gateway.public_url` is set.
+        in_doubt: the students whose grade waits for your decision; absent if there are none.
+        doubts, notes: about its versions in use; present only after a `GET`, if there are any. While a
+            version has a doubt, each of its new attempts is in doubt. A note says what it can't protect.
     """
 
     id: str
@@ -220,6 +224,9 @@ class Exercise(msgspec.Struct, frozen=True):
     warnings: tuple[str, ...] = ()
     changed_grades: tuple[ChangedGrade, ...] = ()
     public_url: str | UnsetType = UNSET
+    in_doubt: int | UnsetType = UNSET
+    doubts: tuple[Doubt, ...] | UnsetType = UNSET
+    notes: tuple[str, ...] | UnsetType = UNSET
 
 
 class ExerciseList(msgspec.Struct, frozen=True):
@@ -333,6 +340,7 @@ class Student(msgspec.Struct, frozen=True):
         delivery: of the grade to the platform; `none` without a grade or a platform.
         unsubmitted: the time of a draft with new work since the last attempt; absent if there is none.
         extension_overtaken: present if the deadline of `adjustments` has given way to the class's later one.
+        doubts: present while attempts in doubt could change the grade, which is null until you decide.
     """
 
     number: int
@@ -356,6 +364,7 @@ class Student(msgspec.Struct, frozen=True):
     delivery: Literal["none", "waiting", "delivered", "failed"] = "none"
     unsubmitted: datetime | UnsetType = UNSET
     extension_overtaken: bool | UnsetType = UNSET
+    doubts: tuple[Doubt, ...] | UnsetType = UNSET
 
     @property
     def own_deadline(self) -> datetime | None:
@@ -370,6 +379,8 @@ class Student(msgspec.Struct, frozen=True):
             remarks.append("revoked")
         if self.pending:
             remarks.append("being graded")
+        if self.doubts:
+            remarks.append("in doubt")
         if self.unsubmitted:
             remarks.append("draft not submitted")
         if self.undelivered:
@@ -493,9 +504,9 @@ class AttemptResult(msgspec.Struct, frozen=True):
     """The grade of an attempt.
 
     Attributes:
-        points: null if it could not be graded. `message` then says why, and the attempt does not count.
+        points: null if it could not be graded, or is in doubt. `message` then says why.
         message: the main remark, such as that a class is missing.
-        compiler: the compiler's messages.
+        compiler: the compiler's messages; without points, the lines that have a forbidden use.
         tests: failures first. Tests that a missing class keeps from running are left out.
         feedback: all of this as text.
     """
@@ -511,6 +522,9 @@ class AttemptResult(msgspec.Struct, frozen=True):
     parts: tuple[GradedPart, ...] = ()
 
 
+DoubtState = Literal["open", "correctable"]
+
+
 class _AttemptMarks(msgspec.Struct, frozen=True, kw_only=True):
     """Keyword-only fields, which follow the positional ones of each subclass."""
 
@@ -518,6 +532,7 @@ class _AttemptMarks(msgspec.Struct, frozen=True, kw_only=True):
     returned: bool = False
     late: bool = False
     accepted: bool | UnsetType = UNSET
+    doubt: DoubtState | UnsetType = UNSET
 
 
 class AttemptSummary(_AttemptMarks, frozen=True):
@@ -532,6 +547,8 @@ class AttemptSummary(_AttemptMarks, frozen=True):
         returned: the teacher has given this attempt back, so it does not count towards the limit.
         late: it was submitted after the student's deadline.
         accepted: true if it is a draft that the teacher has accepted; otherwise absent.
+        doubt: present if it is `ungraded` until the teacher decides. An `open` one uses an attempt. A
+            `correctable` one has a forbidden use: it uses no attempt, and the next submission replaces it.
     """
 
     number: int
@@ -587,6 +604,7 @@ class StudentView(msgspec.Struct, frozen=True):
         history: the changes of `grade`, oldest first.
         has_jars: the student's runs get jars, which may open windows; false before it opens.
         language: the statement's, such as `de`; empty before it opens, or if the teacher has named none.
+        in_doubt: true while `grade` is null until the teacher decides; otherwise absent.
     """
 
     id: str
@@ -607,3 +625,4 @@ class StudentView(msgspec.Struct, frozen=True):
     history: tuple[GradeChange, ...] = ()
     has_jars: bool = False
     language: str = ""
+    in_doubt: bool | UnsetType = UNSET

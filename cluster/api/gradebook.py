@@ -172,6 +172,7 @@ class RegradedStudent(msgspec.Struct, frozen=True):
         after_kept: the grade with `keep_higher`.
         failure: why an attempt got no new points. The regrade then leaves this student as they are.
         effect, effect_kept: `before` compared with `after`, and with `after_kept`.
+        in_doubt: true if the student has no grade afterwards until you decide; otherwise absent.
     """
 
     number: int
@@ -185,6 +186,7 @@ class RegradedStudent(msgspec.Struct, frozen=True):
     failure: str = ""
     effect: Effect = "none"
     effect_kept: Effect = "none"
+    in_doubt: bool | UnsetType = UNSET
 
 
 class Regrade(msgspec.Struct, frozen=True):
@@ -314,6 +316,8 @@ class CourseStudent(msgspec.Struct, frozen=True):
         credential: of the link for the course; absent if it is revoked, or if a platform sent the student.
         points, total: the scores out of the maximums of the course's versions, and their sum.
         unsubmitted: for each exercise, whether a draft has new work since the last attempt.
+        in_doubt: the positions of the exercises whose grade waits for your decision; absent if there are
+            none. `total` then lacks these, and an export has no total.
     """
 
     number: int
@@ -325,6 +329,7 @@ class CourseStudent(msgspec.Struct, frozen=True):
     points: tuple[float | None, ...] = ()
     total: float = 0.0
     unsubmitted: tuple[bool, ...] = ()
+    in_doubt: tuple[int, ...] | UnsetType = UNSET
 
 
 class CourseTable(msgspec.Struct, frozen=True):
@@ -352,6 +357,7 @@ class OwnExercise(msgspec.Struct, frozen=True):
         refusal: why no submission is accepted now; empty if one is.
         credential: opens the exercise.
         unsubmitted: the time of a draft with new work since the last attempt; absent if there is none.
+        in_doubt: as in a `StudentView`.
     """
 
     id: str
@@ -365,6 +371,7 @@ class OwnExercise(msgspec.Struct, frozen=True):
     comment: str
     credential: str
     unsubmitted: datetime | UnsetType = UNSET
+    in_doubt: bool | UnsetType = UNSET
 
 
 class CourseView(msgspec.Struct, frozen=True):

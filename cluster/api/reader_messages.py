@@ -11,6 +11,7 @@ from typing import Literal
 import msgspec
 
 from cluster.api.authoring import CheckReport, ClassListAsked, Folder, SettingsChange
+from cluster.api.doubts import Doubt
 from cluster.api.gradebook import CourseStudent
 from cluster.limits import MIB
 
@@ -109,6 +110,7 @@ class InputFault(_Message, frozen=True):
 
     detail: str
     is_too_large: bool = False
+    doubts: tuple[Doubt, ...] = ()
 
 
 class Crash(_Message, frozen=True):

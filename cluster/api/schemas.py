@@ -15,6 +15,7 @@ from msgspec import UNSET, Meta, UnsetType
 
 from cluster.api import returned_files
 from cluster.api.comparisons import FLAGS_MAX, STANDARDS
+from cluster.api.doubts import Doubt
 from cluster.api.jars import JARS_MAX
 from cluster.limits import INPUT_MAX, LIBRARIES_MAX, MIB
 from cluster.wire.hints import Hint
@@ -827,6 +828,7 @@ class Problem(msgspec.Struct, frozen=True, kw_only=True, omit_defaults=True):
         code: a cause that the status does not show: `store_unavailable` (the job store fails), `not_uploaded`
             (a hash names no upload), `unknown_field` or `unknown_route`. Later releases may add values.
         unconfirmed: the first change of an enrolment that lacks its confirmation.
+        doubts: why a folder is not published until you answer.
     """
 
     title: str
@@ -840,6 +842,7 @@ class Problem(msgspec.Struct, frozen=True, kw_only=True, omit_defaults=True):
     host_fault: str = ""
     code: str = ""
     unconfirmed: Unconfirmed | None = None
+    doubts: tuple[Doubt, ...] = ()
 
 
 Status = Literal["pending", "finished", "failed"]

@@ -9,6 +9,7 @@ from http import HTTPStatus
 import attrs
 import msgspec
 
+from cluster.api.doubts import Doubt
 from cluster.api.schemas import Problem, Unconfirmed
 from cluster.errors import (
     ClusterError,
@@ -77,6 +78,7 @@ class HttpProblem(ClusterError):
         path: the place of the error in the request's JSON, or empty.
         code: a `ProblemCode`, or empty.
         unconfirmed: the question that a refused enrolment raises.
+        doubts: the questions that a refused folder raises.
     """
 
     def __init__(
@@ -88,6 +90,7 @@ class HttpProblem(ClusterError):
         *,
         code: str = "",
         unconfirmed: Unconfirmed | None = None,
+        doubts: tuple[Doubt, ...] = (),
     ) -> None:
         super().__init__(detail)
         self.status = HTTPStatus(status)
@@ -96,6 +99,7 @@ class HttpProblem(ClusterError):
         self.path = path
         self.code = code
         self.unconfirmed = unconfirmed
+        self.doubts = doubts
 
 
 def invalid(path: str, message: str, code: str = "") -> HttpProblem:
@@ -131,6 +135,7 @@ def problem_document(problem: HttpProblem) -> Problem:
         path=problem.path,
         code=problem.code,
         unconfirmed=problem.unconfirmed,
+        doubts=problem.doubts,
     )
 
 

@@ -39,7 +39,7 @@ from cluster.cli.grade_output import print_table, print_warnings
 from cluster.cli.json_output import json_option, print_json
 from cluster.cli.options import directory_option, gateway_option, local_cluster
 from cluster.cli.suggestions import Group
-from cluster.errors import ConfigError
+from cluster.errors import ConfigError, DetailedConfigError
 from cluster.formatting import abbreviate, number, pluralize, shown
 from cluster.teaching.class_grading.reports.csv_output import Cell
 from cluster.teaching.scoring.gradebook.change_warnings import explain_twins
@@ -166,6 +166,14 @@ def grades(target: CourseTarget, output: Path | None, decimal: str | None) -> No
         click.echo(shown(f"Dropped: {', '.join(each.id for each in table.dropped)}"), err=True)
     if table.adoptable and not table.course.archived:
         print_warnings([explain_twins(table.adoptable, table.course.name)])
+    if lines := [
+        f"{exercise.name}: {abbreviate(ids)}"
+        for at, exercise in enumerate(table.exercises)
+        if (ids := [each.id for each in table.students if at in (each.in_doubt or ())])
+    ]:
+        raise DetailedConfigError(
+            "these grades are in doubt, and empty: `exercises students` shows why", *lines
+        )
 
 
 def _format_cell(cell: Cell) -> str:

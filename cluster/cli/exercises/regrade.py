@@ -11,6 +11,7 @@ import click
 
 from cluster.api.exercises import Exercise
 from cluster.api.gradebook import Regrade, RegradeConfirmation, RegradedStudent
+from cluster.cli.exercises.doubts import require_decisions
 from cluster.cli.exercises.tables import format_points, print_student_table
 from cluster.cli.exercises.targets import Target, course_option, exercise_argument
 from cluster.cli.grade_output import print_warnings
@@ -107,6 +108,8 @@ def regrade(
         click.echo("They are sent to the platform: `exercises students` shows any that have not arrived")
     if failed := sum(bool(each.failure) for each in preview.students):
         raise Unavailable(f"{pluralize(failed, 'student')} could not be regraded: see above, and repeat this")
+    if any(each.in_doubt for each in preview.students):
+        require_decisions(target.exercise, cluster.students(exercise, course_id))
 
 
 def _print_as_json(
@@ -207,7 +210,7 @@ def _confirm(*, give_back: bool) -> None:
 def _print_preview(target: Target, students: Sequence[RegradedStudent], *, keep_higher: bool) -> int:
     """Print the students whose grade changes or whose regrade failed, and return the number of the former."""
     changes: dict[str, list[tuple[RegradedStudent, Sequence[str]]]] = {
-        effect: [] for effect in ("loses", "gains", "new maximum", "failed")
+        effect: [] for effect in ("loses", "gains", "new maximum", "in doubt", "failed")
     }
     for each in students:
         after = each.after_kept if keep_higher else each.after
@@ -215,6 +218,8 @@ def _print_preview(target: Target, students: Sequence[RegradedStudent], *, keep_
         new = format_points(after)
         if each.failure:
             changes["failed"].append((each, (old, old, f"not regraded: {each.failure}")))
+        elif each.in_doubt:
+            changes["in doubt"].append((each, (old, new, "in doubt")))
         elif old != new and (effect := compare_grades(each.before, after)) != "none":
             changes[effect].append((each, (old, new, effect)))
     if rows := [row for own in changes.values() for row in own]:
@@ -226,5 +231,7 @@ def _print_preview(target: Target, students: Sequence[RegradedStudent], *, keep_
     )
     if rescaled := len(changes["new maximum"]):
         counts += f", {rescaled} with a new maximum"
+    if doubtful := len(changes["in doubt"]):
+        counts += f", {doubtful} in doubt"
     click.echo(shown(f"Students: {counts}" + (f" ({manual} with manual points)" if manual else "")))
     return changed

@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 
 import attrs
+from msgspec import UNSET
 from msgspec.structs import replace
 
 from cluster.api.exercises import Attempt, AttemptSummary, Rules, Student
@@ -16,7 +17,7 @@ from cluster.errors import JobError
 from cluster.formatting import number, pluralize
 from cluster.teaching.class_grading.students.enrolments import identify
 from cluster.teaching.scoring.gradebook.course_labels import label_courses
-from cluster.teaching.scoring.gradebook.grades import compute_grade, scale_points
+from cluster.teaching.scoring.gradebook.grades import compute_grade, is_corrected, scale_points
 from cluster.teaching.scoring.model import submission as model
 from cluster.teaching.scoring.model.files import File
 from cluster.teaching.scoring.model.submission import Submission
@@ -73,6 +74,7 @@ def fetch_work(
         attempts = [
             cluster.attempt(exercise.id, student.number, at) for at in _list_candidates(rules, student)
         ]
+        attempts = [each for each in attempts if not is_corrected(each, attempts, rules)]
         submissions = [_convert(each, student, author) for each in attempts]
         summaries = [replace(each, result=None, submission=None) for each in attempts]
         found.append(StoredWork(student, author, rules, summaries, submissions))
@@ -145,6 +147,7 @@ def _decide(work: StoredWork, grades: Sequence[Grade]) -> Grade:
 
 
 def _replace_points(attempt: AttemptSummary, grade: Grade) -> AttemptSummary:
+    attempt = replace(attempt, doubt=UNSET)  # the folder may have the answer
     if grade.points is None:
         return replace(attempt, status="ungraded", points=None)
     kept = scale_points(attempt.kept or 0.0, attempt.points_max, grade.points_max)

@@ -9,6 +9,7 @@ import click
 from cluster.api.times import format_time
 from cluster.cli.exercises.change import change, close, reopen
 from cluster.cli.exercises.class_changes import erase_from_exercise
+from cluster.cli.exercises.doubts import describe_doubts
 from cluster.cli.exercises.drafts import draft
 from cluster.cli.exercises.export import export
 from cluster.cli.exercises.links import links
@@ -42,7 +43,12 @@ def list_exercises(directory: Path, gateway: str | None) -> None:
         print_exercise(url, exercise)
         outdated = f", {exercise.outdated} graded by an older version" if exercise.outdated else ""
         counts = f"{pluralize(exercise.students, 'student')}, {pluralize(exercise.attempts, 'attempt')}"
-        click.echo(f"{counts}{outdated}\n")
+        click.echo(f"{counts}{outdated}")
+        if exercise.in_doubt:
+            click.echo(f"{pluralize(exercise.in_doubt, 'grade')} in doubt: `exercises students` shows why")
+        for line in (*(exercise.notes or ()), *describe_doubts(exercise, ())):
+            click.echo(shown(line))
+        click.echo()
     print_json({"exercises": [describe_exercise(url, each) for each in found]})
     if not found:
         click.echo("There are no exercises: `javacluster publish` makes one")

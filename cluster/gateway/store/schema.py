@@ -177,7 +177,8 @@ TABLES = {
   For `merged_links` see `merges`.
 * `attempts`: `due` is when a gateway may claim it, or null once it has a result. `valid_version` is a later
   version with the same tests as the one that has graded it. `higher_share` is its share of the points before
-  a regrade that lowered it, and did not keep it. For `timeout_location` see `AttemptTimeout`.
+  a regrade that lowered it, and did not keep it. For `timeout_location` see `AttemptTimeout`. With a
+  result, `tries` has one of `attempts.DOUBT_MARKS`.
 * `grades`: scores for learning platforms. `since` and `due` are null once the platform has the score.
 * `courses`: `platform` and `context` are those of its rows in `students`. `size` is the bytes of its own row
   and its `members`, which are its class list.
@@ -187,5 +188,5 @@ TABLES = {
 * `drafts`: a student's encoded `Draft`. `is_submitted`: it repeats the last attempt or the starter code, as
   of the time `compared`, which equals `saved`. `punctual_*`: the draft that the first edit after the
   student's deadline has replaced.
-* `regrades`: new results that are not applied yet. `due` is as in `attempts`.
+* `regrades`: new results that are not applied yet. `due` and `tries` are as in `attempts`.
 """

@@ -66,7 +66,8 @@ def conclude(channel: Channel, directory: Path) -> messages.Outcome:
         result = perform(channel.receive_task(), channel, directory)
         return messages.Done(msgspec.msgpack.encode(result))
     except ClusterError as error:
-        return messages.InputFault(str(error), isinstance(error, FolderTooLarge))
+        doubts = getattr(error, "doubts", ())  # importing `Doubtful` would slow down the short tasks
+        return messages.InputFault(str(error), isinstance(error, FolderTooLarge), doubts)
     except MemoryError:
         return messages.InputFault(
             f"reading this needs more than {messages.MEMORY_BYTES // MIB} MiB of memory: "

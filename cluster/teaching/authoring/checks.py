@@ -8,6 +8,7 @@ from collections.abc import Iterator
 from pathlib import Path
 
 import attrs
+import msgspec
 
 from cluster.api.authoring import CheckedTest, CheckReport, FileUse, Folder, OpenedFolder
 from cluster.api.exercises import PublicFile
@@ -30,6 +31,7 @@ from cluster.teaching.scoring.model.paths import normalize_path
 from cluster.teaching.scoring.model.settings import FILE, find_settings_file
 from cluster.teaching.scoring.points.case_inputs import describe_input
 from cluster.teaching.scoring.points.case_outputs import describe_expected
+from cluster.teaching.scoring.points.gate import Doubtful
 from cluster.teaching.scoring.points.grades import Grade
 from cluster.teaching.scoring.points.rubric import Rubric
 from cluster.teaching.scoring.points.weights import describe_points
@@ -79,6 +81,9 @@ def _enter(folder: Folder, directory: Path) -> Iterator[_Place]:
             refuse_outside_paths(top),
         ):
             yield place
+    except Doubtful as error:
+        doubts = [msgspec.structs.replace(each, cause=place.hide(each.cause)) for each in error.doubts]
+        raise Doubtful(doubts, error.settings) from error
     except ClusterError as error:
         raise ConfigError(place.hide(str(error))) from error
 

@@ -17,6 +17,8 @@ import yaml
 from cluster.api.authoring import SettingsChange, SettingsText
 from cluster.config.yaml import read_yaml
 from cluster.errors import ConfigError
+from cluster.teaching.scoring.model.doubts import apply_answers
+from cluster.teaching.scoring.model.offers import format_setting
 from cluster.teaching.scoring.model.settings import FILE, read_settings
 
 _NULL = "tag:yaml.org,2002:null"
@@ -54,10 +56,18 @@ def change_settings(asked: SettingsChange) -> SettingsText:
         text = _Editor(text).apply(root, wanted)
         values = _verify(text, wanted)
     try:
-        read_settings(text.encode())
+        settings = read_settings(text.encode())
     except ConfigError as error:
+        if asked.answers:  # they would be lost
+            raise
         return SettingsText(text, values, error.problems)
-    return SettingsText(text, values, ())
+    if not asked.answers:
+        return SettingsText(text, values, ())
+    if unknown := {key for each in asked.answers for key in each.settings} - {*settings.__struct_fields__}:
+        raise ConfigError(f"{FILE} has no key {min(unknown)}")
+    # These are the lines that the commands offer to paste.
+    lines = (format_setting(*each) for each in apply_answers(settings, asked.answers).items())
+    return change_settings(SettingsChange(text, _parse("\n".join(lines))[1]))
 
 
 def _verify(text: str, wanted: Mapping[str, Any]) -> dict[str, Any]:

@@ -102,7 +102,7 @@ class Exercises(Extension):
             publisher,
             AuthoringRoutes(context, self._teachers, publisher, self.runner, readers),
             OwnerRoutes(context, self._teachers, self.students, readers),
-            GradebookRoutes(context, self._teachers, self.students),
+            GradebookRoutes(context, self._teachers, self.students, self.catalog),
             RegradeRoutes(context, self._teachers, self.queue),
             CourseRoutes(context, self._teachers, self.students),
             TermRoutes(context, self._teachers),

@@ -78,7 +78,8 @@ export function chooseRefreshDelay({ rules, now, student }, ageMs) {
 function describeAttempt({ result, timeout }) {
   if (timeout) return `A test has reached its time limit${timeout.location && ` at ${timeout.location}`}.`;
   if (!result) return "Submitted.";
-  if (result.points === null) return `Not graded. ${capitalize(result.message)}.`;
+  if (result.points === null)
+    return `Not graded. ${capitalize(result.message)}. ${result.compiler.slice(0, SPOKEN_MAX)}`.trim();
   const test = result.tests.find(({ passed }) => !passed);
   const part = result.parts.find(({ passed }) => !passed);
   const error = findFirstError(result.compiler);

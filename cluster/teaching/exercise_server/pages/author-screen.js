@@ -3,6 +3,7 @@
 import { drawRemarks, drawReport, mentionWarnings, summarizeReport } from "./check-report.js";
 import { confirm, menu, Notice } from "./dialogs.js";
 import { button, download, el, icon } from "./dom.js";
+import { askDoubts } from "./doubts.js";
 import { FolderCode } from "./folder-code.js";
 import { formatError } from "./grade-notes.js";
 import { drawState } from "./grades.js";
@@ -11,7 +12,8 @@ import { publishFirstVersion, publishNextVersion, showLinks } from "./publicatio
 import { drawStatement } from "./statement.js";
 import { GatewayError } from "./student.js";
 import { listRows, setNames, TestRows } from "./test-rows.js";
-import { concernsField } from "./token-gateway.js";
+import { count } from "./text.js";
+import { concernsField, FieldRefusal } from "./token-gateway.js";
 
 /** @typedef {import("./folder-draft.js").Part} Part */
 
@@ -128,10 +130,13 @@ export class AuthorScreen {
   }
 
   async load() {
-    if (this.#isLoaded) return;
-    this.#isLoaded = true;
-    await this.#settle().catch((error) => this.#notice.show(formatError(error), { error: true }));
-    this.#showState();
+    if (!this.#isLoaded) {
+      this.#isLoaded = true;
+      await this.#settle().catch((error) => this.#notice.show(formatError(error), { error: true }));
+      this.#showState();
+    }
+    const answers = this.#owner.answers.get(this.#draft.key)?.splice(0);
+    if (answers?.length) this.#work(() => this.#answer(answers));
   }
 
   focus() {
@@ -267,6 +272,7 @@ export class AuthorScreen {
       await task();
     } catch (error) {
       if (concernsField(error, "$.revision")) this.#showConflict(formatError(error));
+      else if (error instanceof FieldRefusal && error.doubts.length) this.#showDoubts(error.doubts);
       else this.#showRefusal(formatError(error));
     }
     this.#isWorking = false;
@@ -275,11 +281,28 @@ export class AuthorScreen {
   /** @type {(text: string, title?: string, ...more: HTMLElement[]) => void} */
   #showRefusal(text, title = "Not ready to publish", ...more) {
     this.#checked = null;
-    const content = [el("h2", { class: "bad" }, title), el("pre", {}, text), ...more];
+    const content = [el("h2", { class: "bad" }, title), text && el("pre", {}, text), ...more];
     this.#report.replaceChildren(el("div", { id: "refusal" }, ...content));
     this.#showSide("report");
     this.#report.scrollIntoView({ block: "nearest" });
     this.#announce(`${title}. ${text}`);
+  }
+
+  /** @param {Doubt[]} doubts */
+  #showDoubts(doubts) {
+    const { fields, read } = askDoubts(doubts);
+    const apply = () => this.#work(() => this.#answer(read()));
+    const action = button({ class: "primary" }, apply, "Apply and check again");
+    this.#showRefusal("", `Decide ${count(doubts.length, "doubt")} before you publish`, ...fields, action);
+  }
+
+  /** @param {Answer[]} answers */
+  async #answer(answers) {
+    this.#code.leave();
+    if (answers.length) await this.#draft.answer(answers);
+    await this.#draft.settle();
+    this.#showPart(this.#part);
+    await this.#check();
   }
 
   /** @param {string} text */

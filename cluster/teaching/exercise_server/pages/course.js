@@ -44,7 +44,7 @@ function drawExercise(exercise, now) {
     ["Opens", rules.opens && !hasPassed(rules.opens, now) && formatDate(rules.opens)],
     ...listDeadlines(rules),
     ["Attempts", left !== null && !refusal && `${left} of ${rules.attempts} left`],
-    ["Grade", grade && capitalize(explainGrade(grade))],
+    ["Grade", grade ? capitalize(explainGrade(grade)) : exercise.in_doubt && "Your teacher will decide"],
     ["Comment", drawComment(comment)],
   ]);
   return el(

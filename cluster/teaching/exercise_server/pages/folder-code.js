@@ -67,7 +67,11 @@ export class FolderCode {
     if (this.#workspace) this.#workspace.element.hidden = !own.length;
     if (!own.length) {
       const add = button({}, () => this.#addFirst(), `Add ${baseName(PARTS[part].first)}`);
-      this.#empty.replaceChildren(el("p", {}, "There is no file here yet."), add);
+      const starter = part === "solution" ? this.#draft.list("starter").filter(isSource) : [];
+      const copy = starter.length
+        ? button({}, () => this.#copyStarter(starter), "Copy the starter code")
+        : "";
+      this.#empty.replaceChildren(el("p", {}, "There is no file here yet."), copy, " ", add);
       return;
     }
     this.#folder = part === "other" ? "" : findFolder(own);
@@ -147,6 +151,14 @@ export class FolderCode {
     if (JSON.stringify(added) === JSON.stringify([...own])) return;
     state.files = [...state.files.filter((file) => !own.has(file)), ...added];
     this.#draft.changed();
+  }
+
+  /** The page can't move files, and a project often has its solution in the place of the starter code.
+   * @param {ProjectFile[]} starter */
+  #copyStarter(starter) {
+    for (const { name, text } of starter) this.#draft.write(`solution/${name}`, text, "solution");
+    this.show("solution");
+    this.#notice.show("Now delete from the starter code what students are to write.");
   }
 
   #addFirst() {

@@ -205,6 +205,17 @@ export class FolderDraft extends EventTarget {
     return settled;
   }
 
+  /** Write answers to doubts into assignment.yml. Throws `GatewayError`.
+   * @param {Answer[]} answers */
+  async answer(answers) {
+    await this.settle();
+    const { settingsFile } = this.state;
+    const body = { text: this.find(settingsFile)?.text ?? "", answers };
+    /** @type {SettingsText} */
+    const { text } = await this.#gateway.call("POST", "v1/authoring/settings", body);
+    this.write(settingsFile, text, "other");
+  }
+
   dropChanges() {
     Object.assign(this.state, { values: {}, changes: {}, parsed: null });
   }

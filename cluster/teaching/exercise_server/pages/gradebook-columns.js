@@ -24,6 +24,7 @@ const hasExtension = ({ adjustments, extension_overtaken }) =>
 export const FILTERS = {
   idle: { name: "Not started", accepts: ({ attempts, unsubmitted }) => !attempts && !unsubmitted },
   unsubmitted: { name: "With an unsubmitted draft", accepts: ({ unsubmitted }) => Boolean(unsubmitted) },
+  doubtful: { name: "In doubt", accepts: ({ doubts }) => Boolean(doubts) },
   incomplete: {
     name: "Below full points",
     accepts: ({ grade }) => !!grade && grade.points < grade.points_max,
@@ -64,7 +65,7 @@ function drawRemarks(row) {
     FILTERS.idle.accepts(row) && drawTag("not started", "quiet"),
     row.unsubmitted && drawTag("draft not submitted", "caution"),
     pending > 0 && drawTag("being graded"),
-    attempts > pending && !grade && drawTag("not graded", "caution"),
+    attempts > pending && !grade && drawTag(row.doubts ? "in doubt" : "not graded", "caution"),
     Boolean(grade?.penalty) && drawTag("late", "caution"),
     grade?.manual && drawTag("manual"),
     grade?.kept && drawTag("kept"),

@@ -4,6 +4,7 @@ import { editRules } from "./corrections.js";
 import { exportMenu } from "./csv.js";
 import { Notice } from "./dialogs.js";
 import { button, el, icon, keepFocus } from "./dom.js";
+import { collectDoubts, decideDoubts } from "./doubts.js";
 import { giveExtraTime } from "./extra-time.js";
 import {
   drawFacts,
@@ -16,6 +17,7 @@ import {
 } from "./grade-notes.js";
 import { FILTERS, filterFailing, labelTests, listColumns } from "./gradebook-columns.js";
 import { drawBar } from "./grades.js";
+import { capitalize, drawText } from "./hints.js";
 import { exercisePath } from "./link-gateway.js";
 import { describeRegrade, reviewRegrade } from "./regrade.js";
 import { StudentTable } from "./student-table.js";
@@ -63,6 +65,7 @@ export class GradebookScreen {
   #task = button({ title: "Open the students' page" }, () => this.#openTask(), "Task", icon("tab"));
   #courses = el("select", { "aria-label": "Course" });
   #regrade = el("div", { id: "outdated", role: "status" });
+  #doubts = el("div", { id: "doubts", role: "status" });
   #summary = el("div", { id: "summary-pane", role: "group", "aria-label": "Summary", tabindex: 0 });
 
   /**
@@ -98,7 +101,7 @@ export class GradebookScreen {
       this.#courses,
     );
     const panes = el("div", { id: "gradebook" }, this.#summary, this.table.element);
-    this.parts = [toolbar, this.#notice.element, this.#regrade, panes];
+    this.parts = [toolbar, this.#notice.element, this.#doubts, this.#regrade, panes];
     this.#courses.addEventListener("change", () => page.go({ ...place, course: this.#courses.value }));
   }
 
@@ -145,6 +148,7 @@ export class GradebookScreen {
     this.table.show(this.#rows, columns, [...Object.values(FILTERS), ...labels.map(filterFailing)]);
     this.#drawCourses(book.exercise);
     keepFocus(this.#regrade, () => this.#drawRegrade(book.exercise, regrade));
+    keepFocus(this.#doubts, () => this.#drawDoubts(book.exercise));
     keepFocus(this.#summary, () =>
       this.#summary.replaceChildren(
         this.#drawTiles(book),
@@ -181,6 +185,20 @@ export class GradebookScreen {
     const action =
       state === "applying" ? "" : button({}, () => this.#reviewRegrade(), "Show who gains and loses");
     this.#regrade.replaceChildren(el("span", {}, text), action);
+  }
+
+  /** @param {Exercise} exercise */
+  #drawDoubts({ id, in_doubt: withheld, doubts = [], notes = [] }) {
+    const all = collectDoubts(doubts, this.#rows);
+    const texts = [
+      ...notes.map(capitalize),
+      doubts.length > 0 && "New attempts get no points until you decide.",
+      withheld && `In doubt, and neither exported nor sent: ${count(withheld, "grade")}.`,
+    ];
+    this.#doubts.replaceChildren(
+      ...texts.flatMap((text) => (text ? [el("span", {}, ...drawText(text))] : [])),
+      all.length ? button({}, () => decideDoubts(this.#page, id, all), "Decide…") : "",
+    );
   }
 
   /** @param {Gradebook} book */

@@ -18,11 +18,21 @@ import { drawTest, drawTrace } from "./reports.js";
 import { count } from "./text.js";
 
 /** @param {StudentView} view */
-export function drawRules({ rules, student, attempts_left: left, points_max, grade, comment, history }) {
+export function drawRules({
+  rules,
+  student,
+  attempts_left: left,
+  points_max,
+  grade,
+  in_doubt,
+  comment,
+  history,
+}) {
   const allowed = left === null ? "Any number" : `${left} of ${rules.attempts} left`;
   const change = history?.at(-1);
   return drawFacts([
     grade ? ["Your grade", describeGrade(grade)] : ["Points", formatPoints(points_max)],
+    ["Your grade", in_doubt && "Your teacher will decide"],
     [
       "Changed",
       change && change.cause !== "attempt" && `${formatDate(change.time, false)}: ${change.description}`,
@@ -158,7 +168,11 @@ export function drawResult({ result, timeout }, workspace) {
     return [
       drawState("Waiting for the result", "Your submission is stored. You may close this page.", "busy"),
     ];
-  if (result.points === null) return [drawState("Not graded", `${capitalize(result.message)}.`, "caution")];
+  if (result.points === null)
+    return [
+      drawState("Not graded", `${capitalize(result.message)}.`, "caution"),
+      result.compiler && el("pre", { id: "compiler" }, ...drawTrace(result.compiler, workspace)),
+    ];
   const { points, points_max, tests, groups, parts, compiler } = result;
   const label = chooseLabels(result);
   const passed = tests.filter((test) => test.passed).length;
@@ -217,8 +231,9 @@ export function drawResult({ result, timeout }, workspace) {
  * @type {(record: Pick<StudentView, "attempts" | "grade">, shown: number | undefined, open: (number: number) => unknown) => HTMLElement} */
 export function drawAttempts({ attempts, grade }, shown, open) {
   const items = attempts.toReversed().map((attempt) => {
-    const { number, created, status, late, kept, returned, accepted } = attempt;
-    const outcome = { pending: "waiting", ungraded: "not graded", graded: formatShare(attempt) }[status];
+    const { number, created, status, late, kept, returned, accepted, doubt } = attempt;
+    const ungraded = doubt ? { open: "in doubt", correctable: "forbidden use" }[doubt] : "not graded";
+    const outcome = { pending: "waiting", ungraded, graded: formatShare(attempt) }[status];
     const row = button(
       { class: "plain", "aria-current": number === shown && "true", "data-number": number },
       () => open(number),

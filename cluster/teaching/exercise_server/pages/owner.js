@@ -30,6 +30,9 @@ export class Owner {
   /** The drafts that were opened since the page has loaded, by their keys.
    * @type {Map<string, {draft: FolderDraft, screen: AuthorScreen}>} */
   #editors = new Map();
+  /** The answers to doubts that wait for the editor of their exercise, which may first ask for the folder.
+   * @type {Map<string, Answer[]>} */
+  answers = new Map();
 
   /**
    * @param {import("./token-gateway.js").TokenGateway} gateway
@@ -97,8 +100,9 @@ export class Owner {
     return draft?.isUnfinished ? draft : null;
   }
 
-  /** @param {string} key */
-  edit(key) {
+  /** @type {(key: string, answers?: Answer[]) => void} */
+  edit(key, answers = []) {
+    this.answers.set(key, answers);
     this.page.go({ edit: key });
   }
 

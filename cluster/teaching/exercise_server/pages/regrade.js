@@ -14,19 +14,21 @@ function drawPreview(students, keepHigher, withCourses) {
     const after = keepHigher ? student.after_kept : student.after;
     const maximum = (after ?? student.before)?.points_max ?? 0;
     const difference = scalePoints(after, maximum) - scalePoints(student.before, maximum);
-    const effect = student.failure ? "none" : keepHigher ? student.effect_kept : student.effect;
-    return { student, after, effect, change: Number(difference.toFixed(6)) };
+    const isOpen = Boolean(student.failure || student.in_doubt);
+    const effect = isOpen ? "none" : keepHigher ? student.effect_kept : student.effect;
+    return { student, after, effect, isOpen, change: Number(difference.toFixed(6)) };
   });
   const [gains, losses] = ["gains", "loses"].map((kind) => effects.filter(({ effect }) => effect === kind));
-  const failures = effects.filter(({ student }) => student.failure);
+  const failures = effects.filter(({ isOpen }) => isOpen);
   const rescaled = effects.filter(({ effect }) => effect === "new maximum").length;
   const same = effects.length - gains.length - losses.length - failures.length - rescaled;
   /** @param {(typeof effects)[0]} effect */
-  const drawRow = ({ student, after, change }) => {
+  const drawRow = ({ student, after, isOpen, change }) => {
     const identity = [student.id, withCourses && student.course_name].filter(Boolean).join(", ");
     const points = formatPoints(Math.abs(change));
-    const outcome = student.failure
-      ? [el("td", { colspan: 2, class: "warn" }, `Stays. ${capitalize(student.failure)}`)]
+    const problem = student.failure ? `Stays. ${capitalize(student.failure)}` : "In doubt until you decide";
+    const outcome = isOpen
+      ? [el("td", { colspan: 2, class: "warn" }, problem)]
       : [
           el("td", { class: "number" }, formatShare(after)),
           el(
@@ -55,7 +57,7 @@ function drawPreview(students, keepHigher, withCourses) {
     `Lower: ${losses.length}.`,
     `Unchanged: ${same}.`,
     rescaled > 0 && `The same share of a new maximum: ${rescaled}.`,
-    failures.length > 0 && `Could not be regraded: ${failures.length}.`,
+    failures.length > 0 && `Without new points: ${failures.length}.`,
   ];
   return [
     el("p", { id: "effects", role: "status" }, summary.filter(Boolean).join(" ")),

@@ -21,6 +21,7 @@ import { CodeViewer } from "./code-viewer.js";
 import { editExtension, editPoints } from "./corrections.js";
 import { Notice } from "./dialogs.js";
 import { button, el, icon, keepFocus } from "./dom.js";
+import { decideDoubts } from "./doubts.js";
 import { DRAFT, drawDraft, drawDraftRow } from "./draft-review.js";
 import {
   describeGrade,
@@ -34,7 +35,7 @@ import {
 } from "./grade-notes.js";
 import { drawDelivery } from "./gradebook-columns.js";
 import { drawAttempts, drawResult, drawState } from "./grades.js";
-import { capitalize } from "./hints.js";
+import { capitalize, drawText } from "./hints.js";
 import { exercisePath } from "./link-gateway.js";
 import { splitter } from "./splitter.js";
 
@@ -53,7 +54,7 @@ function drawStudent({ student, rules }) {
   const markOwn = (text, own) => el("span", {}, text, " ", own ? drawTag("extension") : "");
   const [[, deadline], late] = listDeadlines(rules);
   return drawFacts([
-    ["Grade", el("b", {}, grade ? describeGrade(grade) : "None")],
+    ["Grade", el("b", {}, grade ? describeGrade(grade) : student.doubts ? "In doubt" : "None")],
     ["Platform", drawDelivery(student)],
     ["Deadline", deadline && markOwn(String(deadline), adjustments.deadline === rules.deadline)],
     late,
@@ -185,8 +186,13 @@ export class ReviewScreen {
       const identity = [student.name && student.id, student.course_name].filter(Boolean).join(" · ");
       this.#name.replaceChildren(student.name || student.id, " ", el("span", { class: "muted" }, identity));
       this.#facts.replaceChildren(...drawStudent(details));
+      const { doubts = [] } = student;
+      const decide = () => decideDoubts(this.#page, this.#place.exercise ?? "", doubts);
       this.#warnings.replaceChildren(
         ...warnings.map((text) => el("p", { class: "remark" }, capitalize(text))),
+        ...doubts.map(({ cause }) =>
+          el("p", { class: "remark" }, ...drawText(cause), " ", button({}, decide, "Decide…")),
+        ),
       );
       this.#history.replaceChildren(
         history.length ? drawHistory(history) : el("p", { class: "nothing" }, "There has been no grade yet."),

@@ -128,7 +128,8 @@ export class StartScreen {
   }
 
   /** @type {(exercise: Exercise, isUnfinished: boolean) => HTMLElement} */
-  #drawExercise({ id, name, title, points_max, attempts, courses, rules, outdated }, isUnfinished) {
+  #drawExercise(exercise, isUnfinished) {
+    const { id, name, title, points_max, attempts, courses, rules, outdated } = exercise;
     const owner = this.#owner;
     const { closed, deadline } = courses.length === 1 ? courses[0].rules : rules;
     const facts = [
@@ -142,6 +143,8 @@ export class StartScreen {
       () => owner.page.go({ scope: "", exercise: id }),
       title,
       facts,
+      exercise.in_doubt || exercise.doubts ? drawTag("to decide", "caution") : "",
+      exercise.notes ? drawTag("publish again", "caution") : "",
       outdated ? drawTag("to regrade") : "",
       isUnfinished ? drawTag("unfinished", "caution") : "",
       button(

@@ -148,6 +148,7 @@ export class TermScreen {
             { class: "plain", title: `${title}: ${row.name || row.id}` },
             open,
             draft,
+            row.in_doubt?.includes(index) ? drawTag("in doubt", "caution") : "",
             el("u", {}, text),
           ),
         ];
@@ -159,7 +160,7 @@ export class TermScreen {
         name: `Total of ${formatPoints(maximum)}`,
         kind: "number total",
         key: ({ total }) => total,
-        draw: ({ total }) => [formatPoints(total)],
+        draw: ({ total, in_doubt }) => [in_doubt ? "–" : formatPoints(total)],
       },
       ...this.#exercises.map(describeColumn),
     ];

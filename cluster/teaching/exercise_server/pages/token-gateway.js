@@ -13,6 +13,7 @@ export class FieldRefusal extends GatewayError {
   constructor(problem) {
     super(problem);
     this.path = problem.path ?? "";
+    this.doubts = problem.doubts ?? [];
   }
 }
 

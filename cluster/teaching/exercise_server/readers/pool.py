@@ -103,7 +103,7 @@ class Readers:
                 status = (
                     HTTPStatus.REQUEST_ENTITY_TOO_LARGE if is_too_large else HTTPStatus.UNPROCESSABLE_ENTITY
                 )
-                raise HttpProblem(status, received.detail)
+                raise HttpProblem(status, received.detail, doubts=received.doubts)
             if isinstance(received, messages.Crash):
                 raise self._report_failure(received.place)
             if supply is None:

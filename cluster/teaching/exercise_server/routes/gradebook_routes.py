@@ -12,7 +12,7 @@ import msgspec
 
 from twisted.web.server import Request
 
-from cluster.api.exercises import STUDENTS_MAX, Enrolments, Student, StudentList
+from cluster.api.exercises import STUDENTS_MAX, Enrolments, Exercise, Student, StudentList
 from cluster.api.gradebook import AdjustmentsAsked, Gradebook, GradebookRow, StudentDetails
 from cluster.gateway.auth.audience import for_links
 from cluster.gateway.problems import HttpProblem, Reply, line_reply
@@ -21,10 +21,12 @@ from cluster.gateway.routes.endpoint import Endpoint
 from cluster.gateway.routes.query_parameters import integer
 from cluster.teaching.exercise_server.routes.teacher_routes import EXERCISE
 from cluster.teaching.exercise_server.service.adjustments import adjust_student
+from cluster.teaching.exercise_server.service.catalog import Catalog
 from cluster.teaching.exercise_server.service.documents import (
     describe_attempt,
     describe_student,
     parse_number,
+    read_doubts,
 )
 from cluster.teaching.exercise_server.service.enrolment import identify_students
 from cluster.teaching.exercise_server.service.outcome_table import tabulate_outcomes
@@ -68,10 +70,13 @@ def wants_export(request: Request) -> bool:
 class GradebookRoutes:
     """The endpoints."""
 
-    def __init__(self, context: RouteContext, teachers: Teachers, students: Students) -> None:
+    def __init__(
+        self, context: RouteContext, teachers: Teachers, students: Students, catalog: Catalog
+    ) -> None:
         self._context = context
         self._teachers = teachers
         self._students = students
+        self._catalog = catalog
 
     def endpoints(self) -> Iterable[tuple[str, str, Endpoint]]:
         return (
@@ -185,13 +190,12 @@ class GradebookRoutes:
         teacher = self._teachers.authenticate(request)
         with_export = wants_export(request)
 
-        def read(scope: Scope) -> Rendering:
+        def read(scope: Scope) -> tuple[Exercise, int, Callable[[Exercise], Reply]]:
             count, students = self._read_students(scope)
             outcomes = standings.list_outcomes(scope.engine.execute, scope.listed)
-            described = scope.describe(self._students.sign)
             rules = resolve_class_rules(scope.exercise, scope.offering)
 
-            def render() -> Reply:
+            def render(described: Exercise) -> Reply:
                 columns, lines = tabulate_outcomes(outcomes)
                 rows = tuple(GradebookRow(each, lines.get(each.number, "")) for each in students)
                 graded = sum(bool(row.student.grade and row.student.grade.attempt) for row in rows)
@@ -201,12 +205,14 @@ class GradebookRoutes:
                     book = msgspec.structs.replace(book, export=tabulate_gradebook(book))
                 return line_reply(book)
 
-            return ROW_BYTES * count + sum(map(len, outcomes.values())), render
+            size = ROW_BYTES * count + sum(map(len, outcomes.values()))
+            return scope.describe(self._students.sign), size, render
 
-        rendering = await self._teachers.on_exercise(
+        described, size, render = await self._teachers.on_exercise(
             teacher, exercise, read, select_course(request), is_reading=True
         )
-        return await self._context.offload(request, *rendering)
+        reviewed = await self._catalog.review(described)
+        return await self._context.offload(request, size, partial(render, reviewed))
 
     def _list(self, scope: Scope) -> Rendering:
         count, students = self._read_students(scope)
@@ -218,9 +224,11 @@ class GradebookRoutes:
         unsubmitted = drafts.list_unsubmitted(scope.engine.execute, scope.selection)
         deliveries = lti.list_deliveries(scope.engine.execute, scope.selection)
         sign = scope.teacher.restrict(self._students.sign)
+        doubts = read_doubts(scope.engine.execute, found)
+        by_number = {each.student.id: each for each in found}
         return len(found), (
-            describe_student(each, sign, deliveries.get(each.student.id), unsubmitted.get(each.student.id))
-            for each in found
+            describe_student(each, sign, deliveries.get(at), unsubmitted.get(at), doubts.get(at, {}))
+            for at, each in by_number.items()
         )
 
     def _detail(self, number: int, scope: Scope) -> StudentDetails:
@@ -231,8 +239,10 @@ class GradebookRoutes:
         delivery = lti.list_deliveries(execute, selection).get(number)
         unsubmitted = drafts.list_unsubmitted(execute, selection).get(number)
         punctual = drafts.find_replaced_time(execute, number, standing.rules.deadline)
+        doubts = read_doubts(execute, [standing]).get(number, {})
+        sign = scope.teacher.restrict(self._students.sign)
         return StudentDetails(
-            describe_student(standing, scope.teacher.restrict(self._students.sign), delivery, unsubmitted),
+            describe_student(standing, sign, delivery, unsubmitted, doubts),
             standing.rules,
             tuple(standing.attempts),
             standings.list_changes(execute, number),

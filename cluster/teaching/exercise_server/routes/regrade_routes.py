@@ -7,6 +7,8 @@ from http import HTTPStatus
 from typing import Literal
 
 import attrs
+from msgspec import UNSET
+from msgspec.structs import replace
 
 from twisted.web.server import Request
 
@@ -35,7 +37,7 @@ from cluster.teaching.exercise_server.service.teachers import (
 from cluster.teaching.exercise_server.store import attempts, exercises, regrades, standings
 from cluster.teaching.exercise_server.store.exercises import Selection
 from cluster.teaching.exercise_server.store.regrades import NewResult
-from cluster.teaching.scoring.gradebook.grades import compare_grades
+from cluster.teaching.scoring.gradebook.grades import compare_grades, is_corrected
 
 REGRADE = f"{EXERCISE}/regrade"
 
@@ -64,6 +66,7 @@ class RegradeRoutes:
         def start(scope: Scope) -> None:
             for cohort in scope.list_changeable_cohorts():
                 record = scope.exercise.with_version(cohort.version)
+                _skip_corrected(scope, cohort)
                 if not regrades.start(scope.engine, record, cohort.selection, everything=everything):
                     raise HttpProblem(HTTPStatus.REQUEST_ENTITY_TOO_LARGE, QUOTA_FULL)
 
@@ -115,6 +118,18 @@ class RegradeRoutes:
             teacher, exercise, _read, select_course(request), is_reading=True
         )
         return await self._context.offload(request, *rendering)
+
+
+def _skip_corrected(scope: Scope, cohort: Cohort) -> None:
+    """Keep replaced submissions out of a regrade, which takes a free one only from another version."""
+    execute = scope.engine.execute
+    corrected = [
+        (student.student.id, each.number)
+        for student in read_standings(execute, scope.exercise, cohort.selection)
+        for each in student.attempts
+        if is_corrected(each, student.attempts, student.rules)
+    ]
+    attempts.set_version(execute, corrected, cohort.version.number)
 
 
 def _scale_manual_points(scope: Scope, cohort: Cohort) -> None:
@@ -186,13 +201,15 @@ def _preview(standing: Standing, results: Mapping[int, NewResult]) -> RegradedSt
         return None
     failure = regrading.explain_failure(standing.attempts, results)
 
-    def regrade(*, keep_higher: bool) -> StudentGrade | None:
+    def regrade(*, keep_higher: bool) -> Standing:
         replaced = regrading.replace_results(
             standing.attempts, {} if failure else results, keep_higher=keep_higher
         )
-        return attrs.evolve(standing, student=scaled, attempts=replaced).grade
+        return attrs.evolve(standing, student=scaled, attempts=replaced)
 
-    return _describe(standing, regrade(keep_higher=False), regrade(keep_higher=True), failure)
+    after = regrade(keep_higher=False)
+    described = _describe(standing, after.grade, regrade(keep_higher=True).grade, failure)
+    return replace(described, in_doubt=bool(after.in_doubt) or UNSET)
 
 
 def _preview_restoring(standing: Standing, shares: Mapping[int, float]) -> RegradedStudent | None:

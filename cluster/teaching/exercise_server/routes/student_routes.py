@@ -36,7 +36,7 @@ from cluster.teaching.exercise_server.service.documents import (
 )
 from cluster.teaching.exercise_server.service.practice_quota import PracticeQuota
 from cluster.teaching.exercise_server.service.queue import POLL_S, AttemptQueue
-from cluster.teaching.exercise_server.service.runner import Runner
+from cluster.teaching.exercise_server.service.runner import Purpose, Runner
 from cluster.teaching.exercise_server.service.sessions import Call, Session, list_student_ids, read_callers
 from cluster.teaching.exercise_server.service.standings import Standing
 from cluster.teaching.exercise_server.service.students import PROGRAMS, READS, Students
@@ -109,6 +109,7 @@ class StudentRoutes:
             grade=standing.grade if standing else None,
             comment=student.adjustments.comment if student else "",
             history=history,
+            in_doubt=bool(standing and standing.in_doubt) or msgspec.UNSET,
         )
         if rules.has_opened(session.rules, session.now):
             loaded = await self._catalog.get(exercise.id, exercise.version)
@@ -195,7 +196,8 @@ class StudentRoutes:
         student = self._context.holder(request)
         options = SubmitOptions(tenant=exercise.tenant, student=student, correlation=correlation)
         with self._practice.hold(student, len(body_of(request))) as on_long:
-            graded = await self._runner.grade(loaded, submitted, attrs.evolve(options, on_long=on_long))
+            options = attrs.evolve(options, on_long=on_long)
+            graded = await self._runner.grade(loaded, submitted, options, Purpose.PRACTICE)
         result = graded.results.select(reveal=_is_revealed(session))
         created = datetime.fromtimestamp(round(session.now, 3), UTC)
         attempt = Attempt(0, exercise.version, created, "graded", result.points, result.points_max, result)

@@ -199,17 +199,16 @@ class TeacherRoutes:
 
         found = await self._teachers.transact(read, Lane.REPORTS)
         public_url = self._context.settings.public_url
-        described = tuple(describe_exercise(*each, self._sign, public_url) for each in found)
-        return line_reply(ExerciseList(described))
+        described = (describe_exercise(*each, self._sign, public_url) for each in found)
+        return line_reply(ExerciseList(tuple([await self._catalog.review(each) for each in described])))
 
     async def show(self, request: Request, exercise: str) -> Reply:
         """Return an exercise."""
         teacher = self._teachers.authenticate(request)
-        return line_reply(
-            await self._teachers.on_exercise(
-                teacher, exercise, lambda scope: scope.describe(self._sign), is_reading=True
-            )
+        described = await self._teachers.on_exercise(
+            teacher, exercise, lambda scope: scope.describe(self._sign), is_reading=True
         )
+        return line_reply(await self._catalog.review(described))
 
     async def show_task(self, request: Request, exercise: str) -> Reply:
         """Return the title and the students' files of a course's version, or of that for no course."""

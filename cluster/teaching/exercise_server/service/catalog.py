@@ -5,17 +5,20 @@ from __future__ import annotations
 import re
 from collections import OrderedDict
 from collections.abc import Mapping
+from contextlib import suppress
 
 import attrs
+import msgspec
 
 from twisted.internet.defer import DeferredLock
 
-from cluster.api.exercises import PublicFile
+from cluster.api.exercises import Exercise, PublicFile
 from cluster.errors import ConfigError, Unavailable
 from cluster.gateway.jobs.jobs import RETRY_FULL_S, Jobs, shielded, unavailable
 from cluster.gateway.store.lanes import Lane
 from cluster.limits import MIB
 from cluster.teaching.exercise_server.store import exercises
+from cluster.teaching.scoring.model.doubts import Doubt, Notice, list_doubts, list_notes
 from cluster.teaching.scoring.model.settings import LANGUAGE_TAG
 from cluster.teaching.scoring.published.grader import Grader
 from cluster.teaching.scoring.published.trial import Trial
@@ -44,6 +47,12 @@ class LoadedVersion:
     is_protected: bool
     size: int
     weight: int
+
+    @property
+    def notices(self) -> tuple[Notice, ...]:
+        """The notes and the open doubts that decoding has found; `publish` stores none."""
+        rubric = self.version.rubric
+        return (*list_notes(rubric.warnings), *list_doubts(rubric.warnings, rubric.assignment.settings))
 
     @property
     def language(self) -> str:
@@ -95,6 +104,7 @@ class Catalog:
         self._jobs = jobs
         self._cpu_max_s = cpu_max_s
         self._loaded: OrderedDict[tuple[str, int], LoadedVersion] = OrderedDict()
+        self._notices: dict[str, dict[int, tuple[Notice, ...]]] = {}
         self._loading = DeferredLock()
 
     async def get(self, exercise: str, number: int) -> LoadedVersion:
@@ -112,6 +122,24 @@ class Catalog:
         self._loaded.move_to_end(key)
         return self._loaded[key]
 
+    async def review(self, exercise: Exercise) -> Exercise:
+        """Add the doubts and notes of the versions in use. A list of exercises evicts none from the cache."""
+        numbers = {exercise.version, exercise.default_version}
+        numbers.update(each.version for each in exercise.courses if not each.archived)
+        known = {at: each for at, each in self._notices.get(exercise.id, {}).items() if at in numbers}
+        for number in numbers - known.keys():
+            with suppress(ConfigError, Unavailable):  # its students are told, and a list must still work
+                loaded = self._loaded.get((exercise.id, number)) or await self._load(exercise.id, number)
+                known[number] = loaded.notices
+        self._notices[exercise.id] = known
+        notices = [each for number in sorted(known) for each in known[number]]
+        doubts = {each.cause: each for each in notices if isinstance(each, Doubt)}
+        return msgspec.structs.replace(
+            exercise,
+            doubts=tuple(doubts.values()) or msgspec.UNSET,
+            notes=tuple(list_notes(notices)) or msgspec.UNSET,
+        )
+
     def put(self, exercise: str, number: int, loaded: LoadedVersion) -> None:
         """Cache a version, in place of the least recently used ones."""
         self._loaded[exercise, number] = loaded
@@ -120,6 +148,7 @@ class Catalog:
 
     def forget(self, exercise: str) -> None:
         """Drop a deleted exercise."""
+        self._notices.pop(exercise, None)
         for key in [key for key in self._loaded if key[0] == exercise]:
             del self._loaded[key]
 

@@ -79,6 +79,7 @@ class CourseViewBatch:
                 comment=student.adjustments.comment,
                 credential=self.sign(Credential(student.exercise, student.id, student.generation)),
                 unsubmitted=drafted.get(student.id, UNSET),
+                in_doubt=bool(standing.in_doubt) or UNSET,
             )
             found[student.external].append(own)
         return found

@@ -2,14 +2,16 @@
 
 from __future__ import annotations
 
-from collections.abc import Sequence
+from collections.abc import Mapping, Sequence
 from datetime import datetime
 from http import HTTPStatus
 from typing import Literal, NamedTuple
 
+import attrs
 import msgspec
 from msgspec import UNSET
 
+from cluster.api.doubts import Doubt
 from cluster.api.exercises import Attempt, AttemptTimeout, Exercise, ExerciseCourse, Student, SubmittedFiles
 from cluster.api.gradebook import Course, CourseExercise
 from cluster.api.schema_errors import quoted
@@ -47,11 +49,12 @@ class Counts(NamedTuple):
 
 
 class Totals(NamedTuple):
-    """The numbers of each cohort of an exercise, and the version by which it is described."""
+    """The numbers of each cohort of an exercise, the version that describes it, and the withheld grades."""
 
     version: VersionRecord
     cohorts: Sequence[tuple[Cohort, Counts]]
     overall: Counts
+    in_doubt: int
 
 
 def parse_submission(
@@ -101,16 +104,20 @@ def read_totals(execute: Execute, record: ExerciseRecord, offering: Offering | N
     if offering:
         cohort = Cohort.resolve(record, offering)
         counts = _count(execute, cohort.selection, cohort.version)
-        return Totals(
-            cohort.version, [(cohort, counts)], counts._replace(outdated=_count_outdated([(cohort, counts)]))
-        )
+        own = counts._replace(outdated=_count_outdated([(cohort, counts)]))
+        return Totals(cohort.version, [(cohort, counts)], own, _count_withheld(execute, cohort.selection))
     cohorts = [
         (each, _count(execute, each.selection, each.version))
         for each in read_cohorts(execute, record).values()
     ]
     # A stale student's course may not be registered yet, so the cohorts may lack some.
     overall = _count(execute, Selection(record.id), record.newest)
-    return Totals(record.newest, cohorts, overall._replace(outdated=_count_outdated(cohorts)))
+    overall = overall._replace(outdated=_count_outdated(cohorts))
+    return Totals(record.newest, cohorts, overall, _count_withheld(execute, Selection(record.id)))
+
+
+def _count_withheld(execute: Execute, selection: Selection) -> int:
+    return attempts.count_withheld(execute, attrs.evolve(selection, without_dropped=True))
 
 
 def _count(execute: Execute, selection: Selection, version: VersionRecord) -> Counts:
@@ -146,6 +153,7 @@ def describe_exercise(
         ),
         default_version=resolve_version(record, None).number,
         public_url=public_url.rstrip("/") or UNSET,
+        in_doubt=totals.in_doubt or UNSET,
     )
 
 
@@ -194,8 +202,21 @@ def read_course_exercises(execute: Execute, course: CourseRecord) -> tuple[Cours
     return tuple(found)
 
 
+def read_doubts(execute: Execute, standings: Sequence[Standing]) -> dict[int, dict[str, Doubt]]:
+    """Return the doubts for which students' grades are withheld, by the students and the causes."""
+    found: dict[int, dict[str, Doubt]] = {}
+    numbers = ((each.student.id, attempt.number) for each in standings for attempt in each.in_doubt)
+    for student, results in attempts.read_results(execute, numbers):
+        found.setdefault(student, {}).update((each.cause, each) for each in results.doubts)
+    return found
+
+
 def describe_student(
-    standing: Standing, sign: Sign | None, delivery: Delivery | None, unsubmitted: datetime | None
+    standing: Standing,
+    sign: Sign | None,
+    delivery: Delivery | None,
+    unsubmitted: datetime | None,
+    doubts: Mapping[str, Doubt],
 ) -> Student:
     """Return a student with their grade; `delivery` is None if they have no line item."""
     record = standing.student
@@ -228,6 +249,7 @@ def describe_student(
         delivery=state,
         unsubmitted=unsubmitted or UNSET,
         extension_overtaken=record.adjustments.deadline not in {None, standing.rules.deadline} or UNSET,
+        doubts=tuple(doubts.values()) or UNSET,
     )
 
 

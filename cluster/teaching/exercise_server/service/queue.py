@@ -33,7 +33,7 @@ from cluster.gateway.store.waits import Wait
 from cluster.gateway.store.work_queue import Batched
 from cluster.teaching.exercise_server.service.catalog import Catalog
 from cluster.teaching.exercise_server.service.recorder import EARLIER_RELEASE, Reason, record_students
-from cluster.teaching.exercise_server.service.runner import Graded, Runner, WorkersBusy
+from cluster.teaching.exercise_server.service.runner import Graded, Purpose, Runner, WorkersBusy
 from cluster.teaching.exercise_server.service.students import Students
 from cluster.teaching.exercise_server.store import attempts, deletions, exercises, regrades
 from cluster.teaching.exercise_server.store.attempts import ClaimedAttempt, GradedAttempt
@@ -227,9 +227,8 @@ class AttemptQueue:
             )
 
         encoded = msgspec.msgpack.encode(graded.results)
-        finished = _Finished(
-            GradedAttempt(attempt, graded.results.public, encoded, graded.is_free), self._jobs.now()
-        )
+        result = GradedAttempt(attempt, graded.results.public, encoded, graded.is_free, graded.doubt)
+        finished = _Finished(result, self._jobs.now())
         await self._jobs.store.do_in(Lane.EXERCISES, Batched(self._store_results, finished))
         if not attempt.is_regrade:
             self._wake_waiters([_name_attempt(attempt.student, attempt.number)])
@@ -259,7 +258,9 @@ class AttemptQueue:
             stored.append(location)
             Deferred.fromCoroutine(self._store_timeout(attempt, location))
 
-        return await self._runner.grade(loaded, attempts.decode_files(attempt.files), options, note_timeout)
+        purpose = Purpose.REGRADE if attempt.is_regrade else Purpose.ATTEMPT
+        files = attempts.decode_files(attempt.files)
+        return await self._runner.grade(loaded, files, options, purpose, note_timeout)
 
     async def _store_timeout(self, attempt: ClaimedAttempt, location: str) -> None:
         names = [_name_attempt(attempt.student, attempt.number)]

@@ -135,7 +135,7 @@ class _Recording:
         if (points, points_max) != (earlier.points, earlier.points_max):
             changes += 1
             time = datetime.fromtimestamp(self._now, UTC)
-            change = GradeChange(time, points, points_max, reason.cause, _describe(reason, grade))
+            change = GradeChange(time, points, points_max, reason.cause, _describe(reason, standing))
             self._changes.append(standings.NewChange(student, changes, change))
         if source != earlier.source:
             self._counted[student.id] = counted.number if counted else None
@@ -152,7 +152,7 @@ class _Recording:
         standings.add_changes(execute, self._changes)
         outcomes = dict.fromkeys(self._counted, standings.encode_outcomes([]))
         numbers = {student: number for student, number in self._counted.items() if number is not None}
-        for student, results in attempts.read_results(execute, numbers):
+        for student, results in attempts.read_results(execute, numbers.items()):
             outcomes[student] = standings.encode_outcomes(_list_outcomes(results.public))
         standings.set_outcomes(execute, self._exercise.id, outcomes)
         standings.record(execute, self._grades)
@@ -167,8 +167,10 @@ def _get_points(grade: StudentGrade | None) -> tuple[float | None, float | None]
     return (grade.points, grade.points_max) if grade else (None, None)
 
 
-def _describe(reason: Reason, grade: StudentGrade | None) -> str:
-    if grade and grade.penalty:
+def _describe(reason: Reason, standing: Standing) -> str:
+    if standing.in_doubt:
+        return f"the teacher will decide about attempt {standing.in_doubt[-1].number}"
+    if (grade := standing.grade) and grade.penalty:
         return f"{reason.description}; {grade.penalty:g} deducted for late work"
     return reason.description
 

@@ -24,7 +24,8 @@ def is_complete(results: Mapping[int, NewResult]) -> bool:
 def explain_failure(attempts: Sequence[AttemptSummary], results: Mapping[int, NewResult]) -> str:
     """Return why complete results can't be applied; empty if they can."""
     for attempt in attempts:
-        if attempt.status == "graded" and (new := results.get(attempt.number)) and new.points is None:
+        may_count = attempt.status == "graded" or attempt.doubt
+        if may_count and (new := results.get(attempt.number)) and new.has_failed:
             return f"attempt {attempt.number} could not be graded with version {new.version}"
     return ""
 
@@ -44,22 +45,23 @@ def replace_results(
     replaced = []
     earlier_share = 0.0
     for attempt in attempts:
-        if attempt.status == "graded":
+        if attempt.status == "graded" or attempt.kept:  # an attempt in doubt keeps them for the next regrade
             earlier_share = max(attempt.points or 0.0, attempt.kept or 0.0) / (attempt.points_max or 1)
         if (new := results.get(attempt.number)) is None:
             replaced.append(attempt)
             continue
         earlier = round(earlier_share * (new.points_max or 0.0), _DIGITS)
-        is_kept = keep_higher and new.points is not None and earlier > round(new.points, _DIGITS)
+        is_kept = keep_higher and not new.has_failed and earlier > round(new.points or 0.0, _DIGITS)
         replaced.append(
             msgspec.structs.replace(
                 attempt,
                 version=new.version,
                 status="ungraded" if new.points is None else "graded",
                 points=new.points,
-                points_max=new.points_max,
+                points_max=None if new.doubt and attempt.doubt == "correctable" else new.points_max,
                 kept=earlier if is_kept else None,
                 returned=attempt.returned or give_back,
+                doubt=new.doubt and (attempt.doubt or new.doubt),
             )
         )
     return replaced

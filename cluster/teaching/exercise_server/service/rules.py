@@ -90,10 +90,16 @@ def is_revealed(rules: Rules, exercise_rules: Rules, now: float) -> bool:
 
 
 def count_left(rules: Rules, attempts: Sequence[AttemptSummary]) -> int | None:
-    """Return the attempts that a student has left; None for any number. A pending one is used."""
+    """Return the attempts that a student has left; None for any number.
+
+    A pending attempt is used, and so is one with an open doubt: both may still earn points.
+    """
     charged = [each for each in attempts if not each.returned]
-    failures = sum(each.status == "ungraded" and each.points_max is not None for each in charged)
-    used = sum(each.status != "ungraded" for each in charged) + max(failures - FREE_FAILURES, 0)
+    failures = sum(
+        each.status == "ungraded" and each.points_max is not None and not each.doubt for each in charged
+    )
+    used = sum(each.status != "ungraded" or each.doubt == "open" for each in charged)
+    used += max(failures - FREE_FAILURES, 0)
     return None if rules.attempts is None else max(rules.attempts - used, 0)
 
 

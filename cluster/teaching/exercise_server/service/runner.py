@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import math
 from collections.abc import Callable, Mapping
+from enum import Enum, auto
 from functools import partial
 from typing import Any
 
@@ -14,7 +15,7 @@ from twisted.internet.defer import CancelledError, DeferredSemaphore, FirstError
 from twisted.logger import Logger
 
 from cluster.api import schemas
-from cluster.api.exercises import AttemptResult, SubmittedFiles
+from cluster.api.exercises import AttemptResult, DoubtState, SubmittedFiles
 from cluster.api.requests import encode_request
 from cluster.api.steps import StepLoop, Work
 from cluster.errors import Unavailable
@@ -35,7 +36,7 @@ from cluster.teaching.scoring.model.verdict import LOST, Verdict
 from cluster.teaching.scoring.points.grades import Grade
 from cluster.teaching.scoring.points.responses import JobFailure, ProgramOutcome
 from cluster.teaching.scoring.published.grader import GradingProgram, Run
-from cluster.teaching.scoring.published.results import HOST_FAILED, NOT_GRADED, describe_grade
+from cluster.teaching.scoring.published.results import HOST_FAILED, NOT_GRADED, describe_doubt, describe_grade
 from cluster.wire.jobs import Program, Refusal, RefusalReason, TimedOutTest
 
 PROGRAMS_MAX = 8
@@ -47,12 +48,21 @@ OnTimeout = Callable[[str], None]
 """Takes the location of a timeout while grading goes on. It is empty if the student may not see it."""
 
 
+class Purpose(Enum):
+    """The occasion of a grading. Nobody can correct code in a regrade, and no teacher sees practice."""
+
+    ATTEMPT = auto()
+    PRACTICE = auto()
+    REGRADE = auto()
+
+
 @attrs.frozen
 class Graded:
     """A result. `trouble` tells the teacher why it has no points; `is_final` if a retry can't help.
 
     Attributes:
-        is_free: it has no program, or the workers' hosts failed. A program can provoke any other failure.
+        is_free: it has no program, it is correctable, or the workers' hosts failed. A program can provoke
+            any other failure.
         has_host_fault: the hosts failed, as by starving it.
     """
 
@@ -61,6 +71,7 @@ class Graded:
     is_final: bool
     is_free: bool
     has_host_fault: bool = False
+    doubt: DoubtState | msgspec.UnsetType = msgspec.UNSET
 
 
 class WorkersBusy(Unavailable):
@@ -86,6 +97,7 @@ class Runner:
         loaded: LoadedVersion,
         submitted: SubmittedFiles,
         options: SubmitOptions,
+        purpose: Purpose,
         on_timeout: OnTimeout = lambda _location: None,
     ) -> Graded:
         """Return the result of a submission, whose programs run with these options.
@@ -95,7 +107,7 @@ class Runner:
         """
         options = attrs.evolve(options, read_cache=False, write_cache=False)
         try:
-            return await self._take_steps(loaded, submitted, options, on_timeout)
+            return await self._take_steps(loaded, submitted, options, purpose, on_timeout)
         except (Unavailable, CancelledError):
             raise
         except _HostFailed:
@@ -106,19 +118,25 @@ class Runner:
             return Graded(_describe_failure(NOT_GRADED), NOT_GRADED, is_final=False, is_free=False)
 
     async def _take_steps(
-        self, loaded: LoadedVersion, submitted: SubmittedFiles, options: SubmitOptions, on_timeout: OnTimeout
+        self,
+        loaded: LoadedVersion,
+        submitted: SubmittedFiles,
+        options: SubmitOptions,
+        purpose: Purpose,
+        on_timeout: OnTimeout,
     ) -> Graded:
         tenant = options.tenant
         files = {**{name: text.encode() for name, text in submitted.files.items()}, **submitted.files_base64}
         weight = loaded.weight + sum(map(len, files.values()))
-        loop: StepLoop[Any, None] = StepLoop(loaded.grader.grade(files))
+        steps = loaded.grader.grade(files, is_correctable=purpose is not Purpose.REGRADE)
+        loop: StepLoop[Any, None] = StepLoop(steps)
 
         def advance() -> Run | Graded:
             """Perform the steps that only compute, up to the next programs or the end."""
             while isinstance(step := next(loop), Work):
                 with loop.catch_error():
                     loop.result = step.call()
-            return _describe(step) if isinstance(step, Grade) else step
+            return _describe(step, purpose) if isinstance(step, Grade) else step
 
         step = await self._offload(weight, tenant, advance)
         while isinstance(step, Run):
@@ -214,14 +232,21 @@ def _describe_failure(message: str) -> StoredResults:
     return StoredResults(AttemptResult(None, 0.0, message, feedback=f"Not graded: {message}\n"))
 
 
-def _describe(grade: Grade) -> Graded:
-    public = describe_grade(grade, reveal=False)
-    revealed = describe_grade(grade, reveal=True)
+def _describe(grade: Grade, purpose: Purpose) -> Graded:
+    if grade.doubts:
+        public = revealed = describe_doubt(grade, is_new_attempt=purpose is Purpose.ATTEMPT)
+    else:
+        public = describe_grade(grade, reveal=False)
+        revealed = describe_grade(grade, reveal=True)
     is_lost = not grade.inconclusive.isdisjoint(LOST)
-    results = StoredResults(public, None if revealed == public else revealed)
+    doubts = tuple(msgspec.structs.replace(each, students=()) for each in grade.doubts)
+    results = StoredResults(public, None if revealed == public else revealed, doubts)
     # A tenant's version may have values of any type, and the store must not get them.
     results = msgspec.msgpack.decode(msgspec.msgpack.encode(results), type=StoredResults)
     if not math.isfinite((results.public.points or 0.0) + results.public.points_max):
         raise ValueError("the points are no numbers")
+    if doubts:
+        is_free = bool(grade.unverified)  # see `Grader.grade`
+        return Graded(results, "", is_final=True, is_free=is_free, doubt="correctable" if is_free else "open")
     has_points = grade.points is not None
     return Graded(results, grade.trouble, has_points or not is_lost, grade.is_unreadable and not has_points)

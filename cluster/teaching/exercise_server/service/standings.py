@@ -20,7 +20,7 @@ from cluster.teaching.exercise_server.store.exercises import (
     StudentRecord,
     VersionRecord,
 )
-from cluster.teaching.scoring.gradebook.grades import compute_grade, is_late
+from cluster.teaching.scoring.gradebook.grades import compute_grade, is_late, list_in_doubt
 
 
 @attrs.frozen
@@ -45,6 +45,11 @@ class Standing:
         points = self.student.adjustments.points
         manual = None if points is None else Score(points, self.student.manual_max or 0.0)
         return compute_grade(self.attempts, self.rules, manual)
+
+    @property
+    def in_doubt(self) -> list[AttemptSummary]:
+        """The attempts for whose doubts the grade is withheld."""
+        return list_in_doubt(self.attempts, self.rules) if self.student.adjustments.points is None else []
 
 
 def resolve_class_rules(exercise: ExerciseRecord, offering: Offering | None) -> Rules:

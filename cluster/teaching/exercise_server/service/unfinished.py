@@ -16,7 +16,7 @@ from cluster.teaching.exercise_server.store.exercises import StudentRecord
 
 
 def list_unfinished(execute: Execute, course: CourseRecord, now: float) -> tuple[str, ...]:
-    """Return a warning for each regrade, outdated attempts, drafts and running extensions of an exercise."""
+    """Return a warning for each regrade, outdated attempts, doubts, drafts and extensions of an exercise."""
     return tuple(
         f"{exercise.name}: {text}"
         for offering, exercise in courses.list_exercises(execute, course)
@@ -33,6 +33,8 @@ def _check_cohort(execute: Execute, cohort: Cohort, now: float) -> Iterator[str]
         yield f"archiving discards the unconfirmed regrade of {_name(found)}"
     elif outdated:
         yield f"archiving keeps the points that older tests gave to {pluralize(outdated, 'attempt')}"
+    if withheld := attempts.count_withheld(execute, selection):
+        yield f"archiving leaves {pluralize(withheld, 'student')} in doubt without a grade"
     drafted = drafts.list_unsubmitted(execute, selection)
     if found := [each for each in students if each.id in drafted]:
         yield f"archiving leaves the unsubmitted draft of {_name(found)} without points"

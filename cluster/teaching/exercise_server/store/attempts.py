@@ -13,7 +13,8 @@ from typing import Any, Literal, NamedTuple
 import attrs
 import msgspec
 
-from cluster.api.exercises import AttemptResult, AttemptSummary, SubmittedFiles
+from cluster.api.doubts import Doubt
+from cluster.api.exercises import AttemptResult, AttemptSummary, DoubtState, SubmittedFiles
 from cluster.gateway.store.engine import Execute
 from cluster.gateway.store.statements import Rows
 from cluster.teaching.exercise_server.store import exercises
@@ -25,7 +26,16 @@ ACCEPTED_PREFIX = "\tdraft "
 RESULTS_MAX = 100
 """Results that are in memory at once while the grades of a whole class change."""
 
-_SUMMARY = "number, version, created, due, points, points_max, kept, is_returned, key"
+DOUBT_MARKS: Mapping[DoubtState | msgspec.UnsetType, int] = {msgspec.UNSET: 0, "open": -1, "correctable": -2}
+"""The column `tries` of a result. With a column of their own, the last release would restore no backup."""
+
+IS_WITHHELD = (
+    "grade_points IS NULL AND EXISTS"
+    " (SELECT 1 FROM attempts WHERE student = students.id AND points IS NULL AND tries < 0)"
+)
+"""Selects the rows of `students` whose recorded grade is in doubt."""
+
+_SUMMARY = "number, version, created, due, points, points_max, kept, is_returned, key, tries"
 
 _SUBMISSION = "attempts JOIN submissions ON attempt = id WHERE student = ? AND number = ?"
 
@@ -43,10 +53,14 @@ SELECT id, tenant FROM (
 
 
 class StoredResults(msgspec.Struct, frozen=True, omit_defaults=True):
-    """An attempt's result; `revealed` has the details of hidden tests, if they make a difference."""
+    """An attempt's result; `revealed` has the details of hidden tests, if they make a difference.
+
+    Only teachers see `doubts`, which may quote hidden tests.
+    """
 
     public: AttemptResult
     revealed: AttemptResult | None = None
+    doubts: tuple[Doubt, ...] = ()
 
     def select(self, *, reveal: bool) -> AttemptResult:
         """Return the result with the details of hidden tests only if they are revealed to its reader.
@@ -119,10 +133,16 @@ class GradedAttempt(NamedTuple):
     result: AttemptResult
     encoded: bytes
     is_free: bool = False
+    doubt: DoubtState | msgspec.UnsetType = msgspec.UNSET
 
     @property
     def points_max(self) -> float | None:
         return None if self.is_free else self.result.points_max
+
+    @property
+    def columns(self) -> tuple[int, float | None, float | None, int]:
+        """The attempt's id, and its new `points`, `points_max` and `tries`."""
+        return self.attempt.id, self.result.points, self.points_max, DOUBT_MARKS[self.doubt]
 
 
 def encode_files(files: SubmittedFiles) -> bytes:
@@ -164,6 +184,21 @@ def count(execute: Execute, selection: Selection, version: int) -> tuple[int, in
         (version, *selection.values),
     ).fetchone()
     return total, outdated
+
+
+def count_withheld(execute: Execute, selection: Selection) -> int:
+    """Return the number of some students whose grade is in doubt."""
+    query = f"SELECT count(*) FROM students WHERE {selection.condition} AND {IS_WITHHELD}"  # noqa: S608 (constants)
+    return int(execute(query, selection.values).fetchone()[0])
+
+
+def set_version(execute: Execute, wanted: Iterable[tuple[int, int]], version: int) -> None:
+    """Give a version to attempts without points, which are named by their students and numbers."""
+    execute(
+        "UPDATE attempts SET version = given.version FROM given"
+        " WHERE attempts.student = given.student AND attempts.number = given.number",
+        Rows("student INTEGER, number INTEGER, version INTEGER", [(*each, version) for each in wanted]),
+    )
 
 
 def carry_over(execute: Execute, selection: Selection, old_version: int, version: int) -> None:
@@ -230,10 +265,10 @@ def read_last_files(execute: Execute, students: list[int]) -> dict[int, bytes]:
     return {student: files for student, files in execute(query, (students,)) if files is not None}
 
 
-def read_results(execute: Execute, numbers: Mapping[int, int]) -> Iterator[tuple[int, StoredResults]]:
-    """Yield each student with the results of one attempt, which must have some."""
+def read_results(execute: Execute, numbers: Iterable[tuple[int, int]]) -> Iterator[tuple[int, StoredResults]]:
+    """Yield each student with the results of the attempt of this number, which must have some."""
     query = f"SELECT student, results FROM {_SUBMISSION}"  # noqa: S608 (constants)
-    wanted = list(numbers.items())
+    wanted = list(numbers)
     for start in range(0, len(wanted), RESULTS_MAX):
         for student, results in _query_each(execute, query, wanted[start : start + RESULTS_MAX]):
             yield student, msgspec.msgpack.decode(results, type=StoredResults)
@@ -353,11 +388,12 @@ def finish(execute: Execute, results: Sequence[GradedAttempt]) -> list[GradedAtt
         for student, *identity in pending
         if (graded := by_identity.get(tuple(identity)))
     ]
-    points = [(graded.attempt.id, graded.result.points, graded.points_max) for graded in stored]
     execute(
         "UPDATE attempts SET due = NULL, points = given.points, points_max = given.points_max,"
-        " timeout_location = NULL FROM given WHERE id = given.attempt",
-        Rows("attempt INTEGER, points REAL, points_max REAL", points),
+        " tries = given.mark, timeout_location = NULL FROM given WHERE id = given.attempt",
+        Rows(
+            "attempt INTEGER, points REAL, points_max REAL, mark INTEGER", [each.columns for each in stored]
+        ),
     )
     execute(
         "UPDATE submissions SET results = given.results FROM given WHERE attempt = given.id",
@@ -375,8 +411,14 @@ def measure_backlog(execute: Execute, now: float) -> tuple[int, float]:
     return count, max(now - created, 0.0) if count else 0.0
 
 
+def read_doubt(points: float | None, tries: int) -> DoubtState | msgspec.UnsetType:
+    """Return the state that `DOUBT_MARKS` gives. A regrade by the last release leaves the mark."""
+    marked = (state for state, mark in DOUBT_MARKS.items() if mark == tries and points is None)
+    return next(marked, msgspec.UNSET)
+
+
 def _summarize(row: Sequence[Any]) -> AttemptSummary:
-    number, version, created, due, points, points_max, kept, is_returned, key = row
+    number, version, created, due, points, points_max, kept, is_returned, key, tries = row
     time = datetime.fromtimestamp(round(created, 3), UTC)
     accepted = True if key and key.startswith(ACCEPTED_PREFIX) else msgspec.UNSET
     if due is not None:
@@ -392,4 +434,5 @@ def _summarize(row: Sequence[Any]) -> AttemptSummary:
         kept=kept,
         returned=bool(is_returned),
         accepted=accepted,
+        doubt=read_doubt(points, tries),
     )

@@ -9,13 +9,20 @@ from collections.abc import Collection, Mapping, Sequence
 from typing import NamedTuple
 
 import attrs
+from msgspec import UNSET, UnsetType
 
-from cluster.api.exercises import AttemptSummary
+from cluster.api.exercises import AttemptSummary, DoubtState
 from cluster.api.gradebook import RegradeConfirmation
 from cluster.gateway.store.engine import Engine, Execute
 from cluster.gateway.store.statements import Rows
 from cluster.teaching.exercise_server.store import exercises
-from cluster.teaching.exercise_server.store.attempts import ClaimedAttempt, GradedAttempt, choose_due
+from cluster.teaching.exercise_server.store.attempts import (
+    DOUBT_MARKS,
+    ClaimedAttempt,
+    GradedAttempt,
+    choose_due,
+    read_doubt,
+)
 from cluster.teaching.exercise_server.store.exercises import ExerciseRecord, Selection
 from cluster.teaching.exercise_server.store.quota import has_room
 
@@ -45,6 +52,11 @@ class NewResult:
     points: float | None
     points_max: float | None
     confirmation: RegradeConfirmation | None
+    doubt: DoubtState | UnsetType = UNSET
+
+    @property
+    def has_failed(self) -> bool:
+        return self.points is None and not self.doubt
 
 
 class Replacement(NamedTuple):
@@ -96,16 +108,19 @@ def list_by_student(execute: Execute, selection: Selection) -> dict[int, dict[in
     """Return the new results of some students, by the numbers of their attempts."""
     rows = execute(
         "SELECT student, number, regrades.version, coalesce(regrades.due, attempts.due), regrades.points,"  # noqa: S608 (constants)
-        f" regrades.points_max, is_confirmed, keep_higher, give_back"
+        f" regrades.points_max, regrades.tries, is_confirmed, keep_higher, give_back"
         f" FROM {_JOINED} WHERE {selection.condition}",
         selection.values,
     ).fetchall()
     found: dict[int, dict[int, NewResult]] = {}
-    for student, number, version, due, points, points_max, is_confirmed, keep_higher, give_back in rows:
+    for student, number, version, due, points, points_max, tries, *confirmed in rows:
+        is_confirmed, keep_higher, give_back = confirmed
         confirmation = (
             RegradeConfirmation(version, bool(keep_higher), bool(give_back)) if is_confirmed else None
         )
-        result = NewResult(version, due is not None, points, points_max, confirmation)
+        result = NewResult(
+            version, due is not None, points, points_max, confirmation, read_doubt(points, tries)
+        )
         found.setdefault(student, {})[number] = result
     return found
 
@@ -132,17 +147,18 @@ def apply(execute: Execute, exercise: str, replacements: Sequence[Replacement]) 
             attempt.kept,
             int(attempt.returned),
             higher_share,
+            DOUBT_MARKS[attempt.doubt],
         )
         for student, attempt, higher_share in replacements
     ]
     execute(
         "UPDATE attempts SET version = given.version, points = given.points, points_max = given.points_max,"
-        " kept = given.kept, is_returned = given.is_returned, higher_share ="
+        " kept = given.kept, is_returned = given.is_returned, tries = given.mark, higher_share ="
         " coalesce(given.share, CASE WHEN attempts.version = given.version THEN higher_share END)"
         " FROM given WHERE attempts.student = given.student AND attempts.number = given.number",
         Rows(
             "student INTEGER, number INTEGER, version INTEGER, points REAL, points_max REAL, kept REAL,"
-            " is_returned INTEGER, share REAL",
+            " is_returned INTEGER, share REAL, mark INTEGER",
             values,
         ),
     )
@@ -258,13 +274,11 @@ def finish(execute: Execute, results: Sequence[GradedAttempt]) -> list[GradedAtt
         if earlier is not None:
             stored.append(graded)
             charges.append((attempt.exercise, len(graded.encoded) - earlier))
-    values = [
-        (graded.attempt.id, graded.result.points, graded.points_max, graded.encoded) for graded in stored
-    ]
+    values = [(*graded.columns, graded.encoded) for graded in stored]
     execute(
         "UPDATE regrades SET due = NULL, points = given.points, points_max = given.points_max,"
-        " results = given.results FROM given WHERE attempt = given.id",
-        Rows("id INTEGER, points REAL, points_max REAL, results BLOB", values),
+        " tries = given.mark, results = given.results FROM given WHERE attempt = given.id",
+        Rows("id INTEGER, points REAL, points_max REAL, mark INTEGER, results BLOB", values),
     )
     exercises.charge_all(execute, charges)
     return stored

@@ -14,6 +14,7 @@ from cluster.api.gradebook import Score
 from cluster.gateway.store.engine import Execute
 from cluster.gateway.store.statements import Rows
 from cluster.teaching.exercise_server.store import exercises
+from cluster.teaching.exercise_server.store.attempts import IS_WITHHELD
 from cluster.teaching.exercise_server.store.exercises import CHANGE_BYTES, Selection, StudentRecord
 
 HISTORY_MAX = 2 * ATTEMPTS_MAX
@@ -44,6 +45,7 @@ class ScoreRow(NamedTuple):
     name: str
     revoked: bool
     score: Score | None
+    is_withheld: bool
 
 
 class Outcome(msgspec.Struct, frozen=True, array_like=True):
@@ -75,14 +77,15 @@ def list_recorded(execute: Execute, selection: Selection) -> dict[int, RecordedG
 
 def list_scores(execute: Execute, selections: Sequence[Selection]) -> list[dict[str, ScoreRow]]:
     """Return for each selection of one course the recorded grades, by the students' ids."""
-    query = "SELECT external, name, revoked, grade_points, grade_max FROM students WHERE {} ORDER BY id"
+    columns_sql = f"external, name, revoked, grade_points, grade_max, {IS_WITHHELD}"
+    query = f"SELECT {columns_sql} FROM students WHERE {{}} ORDER BY id"  # noqa: S608 (constants)
     cursors = [execute(query.format(selection.condition), selection.values) for selection in selections]
     columns = []
     for cursor in cursors:
         column = {}
-        for external, name, revoked, points, points_max in cursor:
+        for external, name, revoked, points, points_max, is_withheld in cursor:
             score = None if points is None else Score(points, points_max)
-            column[external] = ScoreRow(name, bool(revoked), score)
+            column[external] = ScoreRow(name, bool(revoked), score, bool(is_withheld))
         columns.append(column)
     return columns
 

@@ -114,7 +114,7 @@ def tabulate_term(term: CourseTable) -> Table:
     course = term.course.name or term.course.id[:SHORT_ID]
     for student in term.students:
         points, total = scale_scores(student.scores, term.exercises)
-        table.append([student.id, student.name, course, *points, total])
+        table.append([student.id, student.name, course, *points, None if student.in_doubt else total])
     return table
 
 

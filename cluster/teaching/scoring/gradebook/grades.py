@@ -5,6 +5,8 @@ from __future__ import annotations
 from collections.abc import Sequence
 from datetime import datetime
 
+from msgspec.structs import replace
+
 from cluster.api.exercises import AttemptSummary, Effect, Rules, Score, StudentGrade
 
 _DECIMALS = 2
@@ -14,7 +16,7 @@ _DECIMALS = 2
 def compute_grade(
     attempts: Sequence[AttemptSummary], rules: Rules, manual: Score | None = None
 ) -> StudentGrade | None:
-    """Return the grade; None without a graded attempt and without manual points.
+    """Return the grade; without manual points, None if no attempt is graded, or if the grade is in doubt.
 
     Args:
         rules: those that apply to this student.
@@ -24,7 +26,33 @@ def compute_grade(
         return StudentGrade(
             manual.points, manual.points_max, counted.number if counted else None, manual=True
         )
-    return _score(counted, rules) if counted else None
+    return _score(counted, rules) if counted and not list_in_doubt(attempts, rules) else None
+
+
+def list_in_doubt(attempts: Sequence[AttemptSummary], rules: Rules) -> list[AttemptSummary]:
+    """Return the attempts in doubt that would give another grade if they earned every point, or none."""
+    doubtful = [each for each in attempts if each.doubt and not is_corrected(each, attempts, rules)]
+    if not doubtful or (counted := _select_counted(attempts, rules)) is None:
+        return doubtful
+    if rules.counts == "last":
+        return [each for each in doubtful if each.number > counted.number]
+    share = _compute_share(counted, rules)
+    maximum = counted.points_max or 1
+    at_best = ((each, replace(each, points=maximum, points_max=maximum, kept=None)) for each in doubtful)
+    return [each for each, perfect in at_best if _compute_share(perfect, rules) > share]
+
+
+def is_corrected(attempt: AttemptSummary, attempts: Sequence[AttemptSummary], rules: Rules) -> bool:
+    """Whether a later submission replaces one with a forbidden use. Late work replaces no punctual work.
+
+    Such a submission has used no attempt, so it must never earn points beside its correction.
+    """
+    return attempt.doubt == "correctable" and any(
+        each.number > attempt.number
+        and (each.doubt or each.status == "graded")
+        and is_late(each, rules) == is_late(attempt, rules)
+        for each in reversed(attempts)
+    )
 
 
 def scale_points(points: float, old_maximum: float | None, maximum: float) -> float:

@@ -15,8 +15,9 @@ from cluster.teaching.scoring.files.contents import is_valid_path
 from cluster.teaching.scoring.files.trees import is_archive, is_other_archive
 from cluster.teaching.scoring.model.files import File
 from cluster.teaching.scoring.model.submission import Student, Submission
-from cluster.teaching.scoring.model.verdict import Verdict
+from cluster.teaching.scoring.model.verdict import LOST, Verdict
 from cluster.teaching.scoring.parts.submission_grader import SubmissionGrader
+from cluster.teaching.scoring.points.gate import withhold
 from cluster.teaching.scoring.points.responses import JobFailure, ProgramOutcome
 from cluster.teaching.scoring.published.early_timeouts import disclose_timeout
 from cluster.teaching.scoring.published.version import Version
@@ -101,10 +102,12 @@ class Grader:
             requests = ModuleRequests(assignment, environment).for_submissions(rubric)
             self._grader = SubmissionGrader(requests, rubric, environment)
 
-    def grade(self, files: Mapping[str, bytes]) -> Steps:
-        """Yield `Work` and `Run` steps, and then the `Grade`."""
+    def grade(self, files: Mapping[str, bytes], *, is_correctable: bool = False) -> Steps:
+        """Yield `Work` and `Run` steps, and then the `Grade`, which has passed the gate for doubts."""
         tree = tuple(File.of(name, content).as_entry(name) for name, content in files.items())
         submission = Submission(Student(""), tree)
         queue = _DirectQueue(partial(disclose_timeout, self._rubric, tuple(files)))
-        yield from queue.add(self._grader.grade(submission))
-        yield from queue.drain()
+        grade = yield from queue.run(self._grader.grade(submission))
+        # Without a program or a finished job there is nothing to decide, and no attempt may be used.
+        has_no_result = grade.is_unreadable or not grade.inconclusive.isdisjoint(LOST)
+        yield attrs.evolve(grade, doubts=()) if has_no_result and grade.points is None else withhold(grade)

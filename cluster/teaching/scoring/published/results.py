@@ -23,6 +23,8 @@ _LIMIT = f"After {FREE_FAILURES} submissions without points, each further one us
 NOT_GRADED = f"it could not be graded: submit it again, or ask your teacher. {_LIMIT}"
 HOST_FAILED = "the server was overloaded or faulty, so this submission uses no attempt: submit it again later"
 NOT_SCORED = f"its tests ran, but gave no points: ask your teacher. {_LIMIT}"
+IN_DOUBT = "its points are in doubt, so only your teacher can decide them"
+FORBIDDEN = "it uses something that this exercise forbids, so no test ran. Correct it, and submit again"
 
 _CLUSTER_FAULTS = INCONCLUSIVE - {Verdict.CHECKER_ERROR}
 _MESSAGE_MAX = 2000
@@ -32,6 +34,17 @@ def may_be_provoked(grade: Grade) -> bool:
     """Whether a submission has no points although the cluster ran it, as when its output breaks a checker."""
     is_faulty = not grade.inconclusive.isdisjoint(_CLUSTER_FAULTS)
     return grade.points is None and not grade.is_unreadable and not is_faulty
+
+
+def describe_doubt(grade: Grade, *, is_new_attempt: bool) -> AttemptResult:
+    """Return the result of a grade in doubt. It has no cause, which may quote a hidden test."""
+    lines = "".join(dict.fromkeys(f"{each.describe()}\n" for each in grade.unverified))[:COMPILER_MAX]
+    message = FORBIDDEN if lines else IN_DOUBT
+    if is_new_attempt and lines:
+        message += ": this has used no attempt. If you leave it as it is, your teacher will decide"
+    elif is_new_attempt:
+        message += ". It is stored with its time, and uses an attempt"
+    return AttemptResult(None, grade.points_max, message, lines, feedback=f"Not graded: {message}\n{lines}")
 
 
 def describe_grade(grade: Grade, *, reveal: bool) -> AttemptResult:

@@ -5,6 +5,7 @@ import random
 import pytest
 
 from cluster.api.authoring import SettingsChange
+from cluster.api.doubts import Answer
 from cluster.errors import ConfigError
 from cluster.teaching.authoring.settings_text import change_settings
 from cluster.teaching.scoring.templates import KINDS, read_template
@@ -108,3 +109,17 @@ def test_any_sequence_of_changes_gives_its_values_and_keeps_the_comment_lines(ki
         assert changed.values.get(key) == value
         text = changed.text
     assert [line for line in text.splitlines() if line.startswith("#")] == comments
+
+
+def test_answers_are_merged_with_the_text_and_with_each_other():
+    answers = (Answer("", {"points": {"a": 0}, "leave_out": ["y"]}), Answer("", {"points": {"b": 3}}))
+    text = "points: {a: 1, b: 1, c: 2}\nleave_out: [x]  # old\n"
+    changed = change_settings(SettingsChange(text, answers=answers))
+    assert changed.values == {"points": {"a": 0, "b": 3, "c": 2}, "leave_out": ["x", "y"]}
+    assert "# old" in changed.text
+
+
+@pytest.mark.parametrize(("text", "key"), [("", "__class__"), ("java: [", "title"), ("titel: a", "title")])
+def test_answer_that_cannot_be_written_is_refused(text, key):
+    with pytest.raises(ConfigError):
+        change_settings(SettingsChange(text, answers=(Answer("", {key: "a"}),)))
