@@ -37,7 +37,7 @@ from cluster.formatting import shown
 from cluster.teaching.assignments.folder import read_assignment
 from cluster.teaching.assignments.packages.expectations import needs_all_tests
 from cluster.teaching.assignments.statement_files import label_statement_files
-from cluster.teaching.authoring.publication import protect
+from cluster.teaching.authoring.publication import turn_off_protection
 from cluster.teaching.class_grading.class_failure import warn_of_idle_program
 from cluster.teaching.class_grading.reports.platform_scale import adopt_scale
 from cluster.teaching.class_grading.reports.results_folder import STATE, retire_import_files, write_results
@@ -108,6 +108,9 @@ class _PathOrLink(click.Path):
     help="Run a package's output validator on this machine, under bubblewrap, if it is not in Java.",
 )
 @click.option("--no-share-jvm", is_flag=True, help="Give each test by input and output a JVM of its own.")
+@click.option(
+    "--unprotected", is_flag=True, help="Do not protect the unit tests: a submission can forge their results."
+)
 @json_option
 @click.argument("assignment", type=click.Path(path_type=Path))
 @click.argument("submissions", nargs=-1, type=_PathOrLink(path_type=Path, exists=True))
@@ -132,6 +135,7 @@ def grade(
     check: bool,
     run_validators: bool,
     no_share_jvm: bool,
+    unprotected: bool,
 ) -> None:
     """Grade submissions with the tests in the folder ASSIGNMENT.
 
@@ -169,7 +173,8 @@ def grade(
     if target:
         work = fetch_work(target, students, current_ids)
         found = [each for own in work for each in own.submissions]
-        model = protect(model) if target.exercise.protected else model
+    if unprotected or (target and model.tests and not target.exercise.protected):
+        model = turn_off_protection(model)
     if listed:
         model = adopt_scale(model, listed)
         found = add_statuses(listed, found)

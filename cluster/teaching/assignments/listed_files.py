@@ -10,6 +10,7 @@ import attrs
 import msgspec
 
 from cluster.formatting import abbreviate
+from cluster.teaching.scoring.model.doubts import Answer, Doubt, Notice, confirm
 from cluster.teaching.scoring.model.paths import composed, matches_pattern, normalize_path
 from cluster.teaching.scoring.model.settings import FILE, Settings
 
@@ -29,7 +30,7 @@ class _Entry:
         return self.paths < other.paths
 
 
-def settle_overlaps(settings: Settings, paths: Collection[str], warnings: list[str]) -> Settings:
+def settle_overlaps(settings: Settings, paths: Collection[str], warnings: list[Notice]) -> Settings:
     """Return the settings with a `provided_files` that spares the exceptions in `student_files`.
 
     Everything else, also an exercise's gateway, can then let `provided_files` take precedence.
@@ -44,10 +45,11 @@ def settle_overlaps(settings: Settings, paths: Collection[str], warnings: list[s
         for other in written:
             is_decided = other.is_narrower(entry) or entry.is_narrower(other)
             if not is_decided and (shared := (entry.paths & other.paths) - spared):
-                warnings.append(
-                    f"{FILE}: {abbreviate(sorted(shared))} is under both `provided_files` and "
-                    "`student_files`, and counts as provided: list it under only one of them"
+                cause = (
+                    f"{FILE}: {abbreviate(sorted(shared))} is under both `provided_files` and `student_files`"
                 )
+                provided = confirm(f"provided {min(shared)}", "it is provided")
+                warnings.append(Doubt(cause, (provided, Answer("remove it from `provided_files`"))))
     return msgspec.structs.replace(settings, provided_files=tuple(dict.fromkeys(texts)))
 
 

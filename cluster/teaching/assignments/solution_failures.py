@@ -40,14 +40,16 @@ def _shorten(message: str) -> str:
 def _find_causes(assignment: Assignment, grade: Grade, run: Callable[[Assignment], Grade]) -> Iterator[str]:
     """Undo what distinguishes an exercise from `grade`, one setting after the other."""
     best = grade.passed
-    if assignment.tests and assignment.settings.protected is not False:
-        settings = msgspec.structs.replace(assignment.settings, protected=False, strict=False)
+    if assignment.tests and not assignment.settings.unprotected:
+        settings = msgspec.structs.replace(
+            assignment.settings, protected=False, strict=False, unprotected=True
+        )
         assignment = attrs.evolve(assignment, settings=settings)
         if (passed := run(assignment).passed) > best:
             best = passed
             yield (
-                "More tests pass without protection: to do without it, remove `protected` from "
-                "assignment.yml, and write `unprotected: true` there or pass --unprotected"
+                "More tests pass without protection: to do without it, write `unprotected: true` in "
+                "assignment.yml, in place of `protected` and `strict`"
             )
     if best < grade.passed + sum(test.is_failure for test in grade.tests):
         if (

@@ -16,14 +16,13 @@ from cluster.source.lexer import blank_comments, strip_code
 from cluster.teaching.scoring.files.contents import source_text
 from cluster.teaching.scoring.files.trees import entry_of
 from cluster.teaching.scoring.model.assignment import IN_TEST_FOLDER, Assignment, FileRole, Role, SourceFile
+from cluster.teaching.scoring.model.doubts import Answer, Doubt, Notice, confirm
 from cluster.teaching.scoring.model.paths import matches_pattern
 from cluster.teaching.scoring.points.source_roles import find_reachable, find_test_words
+from cluster.teaching.scoring.points.trusted_classes import REFERENCE_AFFIX, REFERENCE_PACKAGE
 from cluster.teaching.scoring.published.version import PublicFile, Version
 from cluster.teaching.scoring.tasks.visible_part import NEEDED, REFERENCE, find_given, read_solution
 
-_WORDS = "Solutions?|Sol|Reference|Ref|Oracle|Answer|Correct|Teacher|Staff|Muster|(?:Muster)?[Ll](?:ö|oe)sung"
-_AFFIX = re.compile(rf"\A(?:{_WORDS})_?(?=[A-Z])|(?<=\w)_?(?:{_WORDS})\Z")
-_PACKAGE = re.compile(rf"(?:\A|\.)(?:{_WORDS})(?:\.|\Z)", re.IGNORECASE)
 _SOURCE_ROOTS = ("", "src/", "src/main/java/")
 _OBJECT_METHODS = frozenset({"equals", "hashCode", "toString"})
 
@@ -83,7 +82,7 @@ def _find_references(assignment: Assignment, solution: Iterable[str]) -> Iterato
     written = {
         name: text
         for text in (*(source.text for source in starter), *solution)
-        if not _PACKAGE.search(read_declarations(text).package)
+        if not REFERENCE_PACKAGE.search(read_declarations(text).package)
         for name in read_declarations(text).types
     }
     tested = find_test_words(assignment)
@@ -91,12 +90,12 @@ def _find_references(assignment: Assignment, solution: Iterable[str]) -> Iterato
     for source in assignment.sources:
         if source.role is Role.TEST or source.reason == IN_TEST_FOLDER or matches_pattern(source.path, kept):
             continue
-        if _PACKAGE.search(read_declarations(source.text).package):
+        if REFERENCE_PACKAGE.search(read_declarations(source.text).package):
             originals = source.types & written.keys()
         elif source.role is Role.STUDENT:  # a test is named after it, or the solution has another version
             continue
         else:
-            originals = frozenset(_AFFIX.sub("", name) for name in source.types) - source.types
+            originals = frozenset(REFERENCE_AFFIX.sub("", name) for name in source.types) - source.types
         if any(_is_twin(source.text, name, written, tested) for name in originals):
             yield source
 
@@ -123,7 +122,7 @@ def _withhold(assignment: Assignment, references: list[SourceFile]) -> Assignmen
     parts = [
         each
         for each in assignment.select(Role.UNDECIDED, Role.FALLBACK)
-        if any(map(_AFFIX.search, each.types))
+        if any(map(REFERENCE_AFFIX.search, each.types))
     ]
     references = [*{*references, *find_reachable(parts, _list_words(references))}]
     others = [source for source in assignment.sources if source not in references]
@@ -133,13 +132,14 @@ def _withhold(assignment: Assignment, references: list[SourceFile]) -> Assignmen
         for source in used
     )
     ignored = (FileRole(source.path, Role.IGNORED, REFERENCE) for source in references if source not in used)
-    paths = abbreviate(sorted(source.path for source in references))
-    warning = (
-        f"{paths} looks like a reference solution, so students do not get it: "
-        "if they write it, list it under `student_files` in assignment.yml"
+    paths = sorted(source.path for source in references)
+    cause = f"{abbreviate(paths)} looks like a reference solution, so students do not get it"
+    answers = (
+        confirm(f"reference {paths[0]}", "it is one"),
+        Answer("students write it", {"student_files": paths}),
     )
-    if used and not assignment.settings.strict:
-        warning += ". A submission can still call it, unless the tests are strict"
+    # A solution that passes the tests shows that students need not write it.
+    warning: Notice = cause if assignment.solution else Doubt(cause, answers)
     return attrs.evolve(
         assignment,
         sources=tuple(sorted((*others, *helpers), key=lambda source: source.path)),

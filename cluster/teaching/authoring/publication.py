@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import re
 from collections.abc import Callable, Iterable, Iterator, Sequence
 from pathlib import Path
 
@@ -11,7 +10,6 @@ import msgspec
 
 from cluster.errors import ConfigError, DetailedConfigError
 from cluster.formatting import abbreviate
-from cluster.source.declarations import find_identifiers
 from cluster.teaching.assignments.attachments import attach_files
 from cluster.teaching.assignments.folder import read_assignment
 from cluster.teaching.assignments.solution_failures import explain_failures
@@ -29,21 +27,17 @@ from cluster.teaching.scoring.points.jdbc_drivers import list_missing_driver_use
 from cluster.teaching.scoring.points.rubric import Rubric
 from cluster.teaching.scoring.published.version import STATEMENT_MAX, Version, create_version
 from cluster.teaching.scoring.statement.parser import remove_comments
-from cluster.teaching.scoring.tasks.exposure import describe_exposure
 from cluster.teaching.scoring.tasks.run_files import describe_missing_in_run
 from cluster.teaching.scoring.tasks.visible_part import read_solution
 
 GradeAll = Callable[[Assignment, Sequence[Submission]], Iterable[Grade]]
 
-_FILE_CLASSES = frozenset({"File", "Files", "Path", "Paths"})
-_COPYING = re.compile(r"(?:\b(?i:copy|move|rename|backup)|Copy|Move|Rename|Backup)(?!right)")
 
-
-def protect(assignment: Assignment) -> Assignment:
-    """Return the assignment with protected unit tests."""
-    if not assignment.tests or assignment.settings.protected is not False:
-        return assignment
-    return attrs.evolve(assignment, settings=msgspec.structs.replace(assignment.settings, protected=True))
+def turn_off_protection(assignment: Assignment) -> Assignment:
+    """Return the assignment as `--unprotected` changes it. Its own `protected` or `strict` comes first."""
+    settings = assignment.settings
+    is_stated = settings.strict or settings.protected is not False
+    return attrs.evolve(assignment, settings=msgspec.structs.replace(settings, unprotected=not is_stated))
 
 
 def prepare_version(
@@ -80,12 +74,10 @@ def _prepare(
         path = assignment.problem.native_validators[0].path
         raise ConfigError(f"{path}: an exercise needs an output validator in Java")
     shown = tuple(dict.fromkeys((*assignment.settings.show, *shown)))
-    if protected and not assignment.settings.unprotected:
-        assignment = protect(assignment)
+    if not protected:
+        assignment = turn_off_protection(assignment)
     # These keys only steer the publication, so they must not make two versions differ.
-    settings = msgspec.structs.replace(
-        assignment.settings, name="", show=(), unprotected=False, keep_files=False
-    )
+    settings = msgspec.structs.replace(assignment.settings, name="", show=(), keep_files=False)
     assignment = attrs.evolve(assignment, settings=settings, shown=shown)
     assignment = select_student_files(assignment)
     if on_read:
@@ -112,7 +104,7 @@ def _prepare(
         on_verified(grade)
     statement = read_statement(folder, warnings)
     if not assignment.solution and not assignment.problem:
-        warnings += _check_without_solution(grade.rubric, statement.markdown)
+        warnings += _check_without_solution(grade.rubric)
     if not (markdown := statement.markdown):
         warnings.append("There is no statement: write it into README.md")
     elif len(markdown) <= STATEMENT_MAX:
@@ -125,14 +117,13 @@ def _prepare(
         *warnings,
         *unshown,
         *describe_missing_in_run(version.rubric.assignment, read_solution(assignment)),
-        *describe_exposure(version.rubric),
         *warn_of_idle_program(grade.rubric),
     ]
     require_certainty(notices, assignment.settings)
     return version, list_notes(notices)
 
 
-def _check_without_solution(rubric: Rubric, statement: str) -> Iterator[str]:
+def _check_without_solution(rubric: Rubric) -> Iterator[str]:
     """Yield what only a solution could verify. An exercise has no other submissions to compare with.
 
     Raises:
@@ -149,20 +140,4 @@ def _check_without_solution(rubric: Rubric, statement: str) -> Iterator[str]:
             "A submission that imports the unresolved dependency gets no grade, and one that loads it at "
             f"run time fails its tests: {RESOLVE_DEPENDENCY}"
         )
-    if (
-        rubric.policy.is_protected
-        and rubric.assignment.tests
-        and _may_copy_files(rubric.assignment, statement)
-    ):
-        yield (
-            "Protected tests forbid some APIs that right code may use, such as `Files.copy` between paths. "
-            "Allow those that the task needs in assignment.yml: `protected: [java.nio.file.Files.copy]`"
-        )
     yield "There is no solution to verify the tests: put yours into the folder `solution`"
-
-
-def _may_copy_files(assignment: Assignment, statement: str) -> bool:
-    """Whether the task's code uses files, and the task speaks of copying or moving."""
-    texts = [source.text for source in assignment.sources]
-    uses_files = any(not _FILE_CLASSES.isdisjoint(find_identifiers(text)) for text in texts)
-    return uses_files and any(map(_COPYING.search, (statement, *texts)))

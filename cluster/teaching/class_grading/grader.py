@@ -21,9 +21,7 @@ from cluster.teaching.assignments.steps.idle_program import check_idle_program
 from cluster.teaching.assignments.steps.junit_options import probe_junit
 from cluster.teaching.assignments.steps.solution_outputs import complete_cases
 from cluster.teaching.assignments.steps.solution_runs import SolutionUnfinished
-from cluster.teaching.assignments.steps.strict_settings import propose_settings
-from cluster.teaching.assignments.steps.trusted_jars import review_trusted_jars
-from cluster.teaching.assignments.steps.trusted_sources import describe_reflecting_sources
+from cluster.teaching.assignments.steps.trust import protect
 from cluster.teaching.assignments.steps.verification import Verifier, survey_class
 from cluster.teaching.assignments.zipped import unpack_assignment
 from cluster.teaching.class_grading.students.submissions import submissions_in
@@ -36,11 +34,8 @@ from cluster.teaching.scoring.parts.submission_grader import SubmissionGrader
 from cluster.teaching.scoring.parts.visible_run import verify_visible_part
 from cluster.teaching.scoring.points.gate import withhold
 from cluster.teaching.scoring.points.grades import Grade
-from cluster.teaching.scoring.points.replaceable_files import describe_replaceable_files
-from cluster.teaching.scoring.points.rubric import Rubric
 from cluster.teaching.scoring.points.source_roles import resolve_roles
 from cluster.teaching.scoring.published.size import check_assignment_size
-from cluster.teaching.scoring.tasks.exposure import describe_exposure
 from cluster.teaching.scoring.tasks.job_queue import JobQueue, Step, Steps
 from cluster.teaching.scoring.tasks.modules import ModuleRequests
 from cluster.teaching.scoring.tasks.result_cache import InMemory, Kept
@@ -143,12 +138,11 @@ def _verify_and_grade(
     if any(source.inferred for source in assignment.sources):
         survey = yield Work(lambda: survey_class(assignment, submissions))
         assignment = yield Work(lambda: resolve_roles(assignment, survey))
-    proposal = yield Work(lambda: propose_settings(assignment))
     try:
-        assignment = yield from queue.run(complete_cases(proposal.assignment, environment))
+        assignment = yield from queue.run(complete_cases(assignment, environment))
+        assignment = yield Work(lambda: protect(assignment))
         requests = yield Work(lambda: ModuleRequests(assignment, environment))
-        rubric = yield from Verifier(queue, assignment, environment, requests).verify(submissions, proposal)
-        rubric = yield Work(lambda: _review(rubric))
+        rubric = yield from Verifier(queue, assignment, environment, requests).verify(submissions)
         rubric = yield from queue.run(check_idle_program(rubric, environment))
         rubric = yield from queue.run(verify_parts(rubric, environment))
         rubric = yield from queue.run(verify_visible_part(rubric, requests))
@@ -161,15 +155,3 @@ def _verify_and_grade(
     for submission in submissions:
         yield from queue.add(grader.grade(submission))
     yield from queue.drain()
-
-
-def _review(rubric: Rubric) -> Rubric:
-    """Add the warnings about what a submission can reach."""
-    rubric = review_trusted_jars(rubric)
-    warnings = list(rubric.warnings)
-    warnings += describe_reflecting_sources(rubric)
-    warnings += describe_replaceable_files(rubric.assignment)
-    is_exercise = rubric.assignment.shown is not None
-    if not is_exercise:  # `publish` describes the exposure of the version that it creates
-        warnings += describe_exposure(rubric)
-    return attrs.evolve(rubric, warnings=tuple(warnings))

@@ -43,8 +43,9 @@ def resolve_junit(
     if not assignment.tests or not _is_newer_than_offered(version, runtimes):
         return options
     options = attrs.evolve(options, junit_version=version)
-    if assignment.settings.protected is not False:
-        return attrs.evolve(options, junit_error="protected tests run only on the cluster's JUnit")
+    if not assignment.settings.unprotected:
+        error = "the tests run on the cluster's JUnit, unless you write `unprotected: true` in assignment.yml"
+        return attrs.evolve(options, junit_error=error)
     try:
         jars = resolver.resolve(_declare_junit(assignment, version))
     except DependencyError as error:

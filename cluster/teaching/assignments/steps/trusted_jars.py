@@ -1,25 +1,42 @@
-"""Reviews the classes of jars that protected tests trust only because the solution uses them.
+"""Infers the classes of jars that a submission may use.
 
 A library that reflects for its caller, as Gson does, lets a submission read the private fields of the tests'
-objects. Refusing it would fail every honest submission, so its uses are allowed and stay `unverified`.
+objects. Only the teacher can allow such a library.
 """
 
 from __future__ import annotations
 
 import re
-from collections.abc import Collection, Iterable, Iterator, Mapping
+from collections.abc import Mapping
 from functools import cache
 
 import attrs
 
 from cluster.api.jars import InvalidJar, list_jar
+from cluster.api.protection import is_covered
+from cluster.api.schemas import API_NAMES_MAX
 from cluster.archives.member import ArchiveError
-from cluster.formatting import abbreviate
-from cluster.source.usage import find_closure
-from cluster.teaching.scoring.model.offers import offer_list
+from cluster.source.declarations import is_identifier
+from cluster.source.usage import find_closure, find_named_classes
+from cluster.teaching.scoring.model.assignment import Assignment, Role
+from cluster.teaching.scoring.points.helper_classes import select_helpers
+from cluster.teaching.scoring.points.java_names import strip_nested, strip_package
 from cluster.teaching.scoring.points.protection import Policy
-from cluster.teaching.scoring.points.rubric import Rubric
+from cluster.teaching.scoring.points.responses import ProgramOutcome
+from cluster.teaching.scoring.points.trusted_classes import is_named_like_reference, may_have_answers
 
+_NEVER_TRUSTED = (
+    "java",
+    "javax",
+    "jdk",
+    "sun",
+    "com.sun",
+    "junit",
+    "org.junit",
+    "org.opentest4j",
+    "org.hamcrest",
+)
+"""The JDK, and the packages that belong to the tests even if their jar does not reflect."""
 _CLASS = ".class"
 _PREFIX_DEPTH = 3
 """Parts of a package's name that identify a library, as in `com/google/gson`."""
@@ -35,54 +52,25 @@ _REFLECTION = re.compile(
 """Names in the constant pool of a class that reflects, or that calls one of the cluster's libraries to."""
 
 
-def review_trusted_jars(rubric: Rubric) -> Rubric:
-    """Withdraw the trust in jars that reflect, and name each jar in a warning unless `trusted` covers it."""
-    policy = rubric.policy
-    jars = _Jars(rubric.assignment.jars)
-    derived = policy.trusted.difference(rubric.assignment.settings.trusted)
-    if not policy.is_protected or not derived:
-        return rubric
-    warnings = []
-    unverified = []
-    for jar in rubric.assignment.jars:
-        classes = jars.select_classes(jar, derived)
-        if not classes:
+def trust_jars(policy: Policy, assignment: Assignment, reference: ProgramOutcome) -> Policy:
+    """Trust each jar that the solution uses, or each jar without one, apart from the tests' own classes."""
+    jars = _Jars(assignment.jars)
+    used = {strip_nested(reason.api) for reason in reference.unverified or ()}
+    tests = [source.text for source in (*assignment.select(Role.TEST), *select_helpers(assignment))]
+    trusted = set(policy.trusted)
+    for jar in assignment.jars:
+        classes = jars.list_classes(jar)
+        if (assignment.solution and used.isdisjoint(classes)) or jars.reflects(jar):
             continue
-        names = abbreviate(classes)
-        setting = f"{offer_list('trusted', rubric.assignment.settings.trusted, classes)} in assignment.yml"
-        if jars.reflects(jar):
-            unverified += classes
-            warnings.append(
-                f"{jar} uses reflection, with which a submission could read the tests' objects. Submissions "
-                f"may use {names}, as the solution does, but are then unverified. To accept that risk "
-                f"without a remark, write {setting}"
-            )
-        else:
-            warnings.append(
-                f"protected tests trust {names} of {jar}, because the solution does: to confirm that no "
-                f"submission can reach the tests through them, write {setting}"
-            )
-    if unverified:
-        policy = _allow_without_trust(policy, unverified)
-    return attrs.evolve(rubric, policy=policy, warnings=(*rubric.warnings, *warnings))
-
-
-def _allow_without_trust(policy: Policy, classes: Collection[str]) -> Policy:
-    """Return a policy under which uses of these classes run, but make a submission unverified."""
-    allowed_before = () if isinstance(policy.protected, bool) else policy.protected
-    allowed = dict.fromkeys([*allowed_before, *classes])
-    return attrs.evolve(policy, protected=tuple(allowed), trusted=policy.trusted.difference(classes))
-
-
-def describe_used_jars(contents: Mapping[str, bytes], used: Collection[str]) -> Iterator[str]:
-    """Yield a line for each jar of which the solution uses some of these classes."""
-    jars = _Jars(contents)
-    for jar in contents:
-        if classes := jars.select_classes(jar, used):
-            line = f"the solution uses {abbreviate(classes)} of {jar}"
-            if jars.reflects(jar):
-                line += ", with whose reflection a submission could read the tests' objects"
-            yield line
+        tested = {name for text in tests for name in find_named_classes(text, classes)}
+        secret = {name for name in tested if assignment.solution or may_have_answers(assignment, [name])}
+        # A namesake of a students' class would do their work.
+        secret.update(name for name in classes if strip_package(name) in policy.simple_names)
+        others = {name for name in classes - secret if not is_named_like_reference(name)}
+        trusted |= classes & used
+        if len(trusted | others | policy.own) < API_NAMES_MAX:
+            trusted |= others
+    return attrs.evolve(policy, trusted=frozenset(trusted))
 
 
 class _Jars:
@@ -92,9 +80,15 @@ class _Jars:
         self._jars = jars
         self._read_code = cache(self._unpack)
 
-    def select_classes(self, jar: str, names: Iterable[str]) -> list[str]:
-        """Return those of the classes that a jar has."""
-        return sorted(name for name in names if self._has_class(jar, name))
+    def list_classes(self, jar: str) -> set[str]:
+        """Return the top-level classes of a jar that may be trusted. An unreadable jar has none."""
+        try:
+            paths = [member.name for member in list_jar(self._jars[jar]) if member.name.endswith(_CLASS)]
+        except (InvalidJar, ArchiveError):
+            return set()
+        parts = (path.removesuffix(_CLASS).split("/") for path in paths if "$" not in path)
+        names = (".".join(each) for each in parts if all(map(is_identifier, each)))
+        return {name for name in names if not is_covered(name, _NEVER_TRUSTED)}
 
     def reflects(self, jar: str) -> bool:
         """Whether a jar reflects, or one that it uses. An unreadable one may."""
@@ -103,10 +97,6 @@ class _Jars:
             return any(map(self._reflects_itself, reachable))
         except (InvalidJar, ArchiveError):
             return True
-
-    def _has_class(self, jar: str, name: str) -> bool:
-        path = name.replace(".", "/") + _CLASS
-        return path.encode() in self._jars[jar]  # an archive does not compress the names of its files
 
     def _reflects_itself(self, jar: str) -> bool:
         return bool(_REFLECTION.search(self._read_code(jar)))

@@ -12,28 +12,31 @@ from cluster.api.steps import Work
 from cluster.errors import ConfigError, JobError
 from cluster.teaching.assignments.steps.read_only_data import check_read_only_data
 from cluster.teaching.assignments.steps.solution_runs import SolutionUnfinished
-from cluster.teaching.assignments.steps.strict_settings import Proposal
+from cluster.teaching.assignments.steps.trusted_jars import trust_jars
 from cluster.teaching.scoring.files.contents import contents_of
 from cluster.teaching.scoring.model.assignment import Assignment, Environment, Role
+from cluster.teaching.scoring.model.doubts import Answer, Doubt
 from cluster.teaching.scoring.model.submission import Contents, Submission
 from cluster.teaching.scoring.model.verdict import INCONCLUSIVE, Verdict
 from cluster.teaching.scoring.points import baseline
 from cluster.teaching.scoring.points.data_size import describe_data_size
-from cluster.teaching.scoring.points.helper_classes import describe_helpers
 from cluster.teaching.scoring.points.protection import (
     Policy,
+    allow_apis,
     create_policy,
     create_stubs,
     extend_policy,
     narrow_policy,
     select_tests,
 )
-from cluster.teaching.scoring.points.responses import ProgramOutcome
+from cluster.teaching.scoring.points.responses import ProgramOutcome, summarize_reasons
 from cluster.teaching.scoring.points.rubric import Rubric
 from cluster.teaching.scoring.points.source_roles import Survey, find_test_words, survey_submissions
+from cluster.teaching.scoring.points.violations import allow, list_blocking, list_forbidden
 from cluster.teaching.scoring.tasks.job_queue import JobQueue, Step
 from cluster.teaching.scoring.tasks.modules import ModuleRequests
 from cluster.teaching.scoring.tasks.rounds import Rounds, gather
+from cluster.wire.jobs import UnverifiedKind
 
 _SOLUTION = "solution"
 _STARTER = "starter code"
@@ -77,11 +80,11 @@ class Verifier:
         self._programs: dict[str, Contents] = {}
         self._results: _Results = {}
 
-    def verify(self, submissions: Sequence[Submission], proposal: Proposal) -> Generator[Step, Any, Rubric]:
+    def verify(self, submissions: Sequence[Submission]) -> Generator[Step, Any, Rubric]:
         """Return the rubric, with warnings about the assignment.
 
         Raises:
-            ConfigError: the assignment is broken, or lacks a setting.
+            ConfigError: the assignment is broken.
             SolutionUnfinished: the cluster did not finish one of the programs.
         """
         if not self._assignment.tests and not self._assignment.cases:  # students write only tests
@@ -96,9 +99,6 @@ class Verifier:
             empty=self._results.get(_EMPTY, []),
             solution=self._solution_sources,
         )
-        if policy.is_strict:
-            yield Work(lambda: proposal.add_solution_needs(policy, _get_unit_result(runs.reference)))
-            proposal.require()
         baseline.check_environment(self._assignment, self._environment, runs)
         yield from self._check_libraries(runs, submissions)
         rubric: Rubric = yield Work(lambda: baseline.build_rubric(self._assignment, runs, policy))
@@ -138,14 +138,34 @@ class Verifier:
         if not assignment.tests:
             return policy
         policy = narrow_policy(policy, assignment, _get_unit_result(self._reference_results))
+        reference = _get_unit_result(self._reference_results)
+        learned = yield Work(lambda: trust_jars(policy, assignment, reference))
         while True:
-            learned = extend_policy(policy, assignment, _get_unit_result(self._reference_results))
+            learned = extend_policy(learned, assignment, _get_unit_result(self._reference_results))
             if not assignment.solution:
                 learned = yield from self._add_namesakes(learned)
+            if learned == policy and policy.is_protected:
+                learned = yield from self._allow_needed(policy)
             if not _may_change_results(policy, learned):
                 return learned
             policy = learned
             self._results = yield from self._run(policy, self._programs)
+
+    def _allow_needed(self, policy: Policy) -> Generator[Step, Any, Policy]:
+        """Allow the APIs without which the teacher's code fails tests. They may open the tests: a doubt."""
+        name = next(iter(self._programs))
+        result = _get_unit_result(self._results[name])
+        reasons = list_blocking(result, self._programs[name].sources)
+        if {reason.kind for reason in list_forbidden(result)} != {UnverifiedKind.API} or not reasons:
+            return policy
+        allowing = allow_apis(policy, (reason.api for reason in reasons))
+        trial = _get_unit_result((yield from self._run(allowing, {name: self._programs[name]}))[name])
+        if trial.unit_tests and not list_blocking(trial, {}) and _has_same_verdicts(trial, result):
+            return policy
+        cause = f"the {name} needs {summarize_reasons(reasons)}, with which a submission could read the tests"
+        answers = (allow(reasons), Answer(f"let the {name} do without it"))
+        self._assignment = self._assignment.with_warnings(Doubt(cause, answers))
+        return allowing
 
     def _add_namesakes(self, policy: Policy) -> Generator[Step, Any, Policy]:
         """Add the students' classes that the JDK has too: a test passes without them, and not with a stub."""
@@ -212,7 +232,7 @@ class Verifier:
         self._assignment = assignment.with_warnings(*warnings)
 
     def _review_unit_tests(self, rubric: Rubric, policy: Policy) -> Generator[Step, Any, Rubric]:
-        """Add the warnings about the unit tests' data files and helper classes."""
+        """Add the warnings about the unit tests' data files."""
         assignment = self._assignment
         if not assignment.tests:
             return rubric
@@ -223,7 +243,6 @@ class Verifier:
         )
         if warnings and assignment.solution:
             rubric = attrs.evolve(rubric, assignment=attrs.evolve(assignment, is_solution_suspect=True))
-        warnings += yield Work(lambda: list(describe_helpers(assignment, solution)))
         return attrs.evolve(rubric, warnings=(*rubric.warnings, *warnings))
 
     def _review_starter(self, rubric: Rubric, policy: Policy) -> Generator[Step, Any, Rubric]:
@@ -260,6 +279,10 @@ def _run_program(requests: ModuleRequests, name: str, contents: Contents) -> Rou
 def _get_unit_result(results: Sequence[ProgramOutcome]) -> ProgramOutcome:
     """Return the result of a program's unit tests, whose job precedes those of input/output tests."""
     return results[0]
+
+
+def _has_same_verdicts(first: ProgramOutcome, second: ProgramOutcome) -> bool:
+    return [test.verdict for test in first.unit_tests] == [test.verdict for test in second.unit_tests]
 
 
 def _may_change_results(used: Policy, learned: Policy) -> bool:

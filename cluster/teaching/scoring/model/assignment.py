@@ -302,19 +302,8 @@ class Assignment:
 
     @property
     def locked(self) -> list[SourceFile]:
-        """The supplied sources that a submission cannot replace.
-
-        An exercise shows its fallback sources as locked. Protected tests rely on them as on provided ones.
-        """
-        is_protected = self.settings.protected is not False and bool(self.tests)
-        if is_protected or self.shown is not None:
-            return self.select(Role.PROVIDED, Role.FALLBACK)
-        return self.select(Role.PROVIDED)
-
-    @property
-    def allows_own_versions(self) -> bool:
-        """Whether a submission may replace a locked fallback source with which it does not compile."""
-        return self.shown is None and not self.settings.strict
+        """The supplied sources that a submission cannot replace. An exercise locks its fallback sources."""
+        return self.select(Role.PROVIDED) if self.shown is None else self.select(Role.PROVIDED, Role.FALLBACK)
 
     def can_replace(self, file: DataFile) -> bool:
         """Return whether a submission's version of a data file takes precedence."""

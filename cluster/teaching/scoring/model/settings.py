@@ -10,7 +10,6 @@ from typing import Annotated, Any, Literal
 import msgspec
 from msgspec import UNSET, Meta, UnsetType
 
-from cluster.api.protection import NEEDS_PROTECTION
 from cluster.api.returned_files import is_valid_name
 from cluster.api.schemas import LibraryName, Lint
 from cluster.config.schema_errors import faults
@@ -306,22 +305,20 @@ class Settings(Section, frozen=True):
         dependencies: Maven coordinates of the form `GROUP:ARTIFACT:VERSION`, which replace those of the build
             file. Default: the build's.
         hidden: tests of which students see only the name, the verdict and the points.
-        protected: keeps submissions from influencing the unit tests. A list turns protection on too, and
-            names the APIs that the task needs in addition, such as `[reflection]`. `publish` protects the
-            tests even without this key, unless `unprotected` or `--unprotected` is given.
-        unprotected: `publish` does not protect the unit tests, as with `--unprotected`. A submission can then
-            forge their results. It excludes `protected`.
+        protected: a list names the APIs that the task needs in addition, such as `[reflection]`. `false`
+            means `unprotected: true`. Default: protected, with the harmless APIs that your own code uses.
+        unprotected: turns protection off, as `--unprotected` does. A submission can then forge the results of
+            unit tests, and use all your classes. It excludes `protected` and `strict`.
         name: the exercise's name on the gateway, unless `publish` has `--name`. Default: the name of the
             folder or the zip file.
         show: further files that students see but cannot change, such as a data file. `--show` adds to them.
         keep_files: `publish` stores the whole folder on the gateway, with the solution, as with
             `--keep-files`.
-        on_forbidden: with `stub`, the use of a forbidden API fails the protected tests that reach it; with
-            `refuse`, all of them.
-        strict: protected tests also forbid the tests' helpers, reading stack traces, interning strings and
-            filling the heap. Advised for new assignments; needs `protected` and a solution.
-        trusted: packages and classes of jars that submissions may use, besides those that the solution uses.
-            With `strict`, also each of your own classes that they may use, with its package.
+        on_forbidden: with `stub`, the use of a forbidden API fails the tests that reach it; with `refuse`,
+            all of them. Default: a doubt about each student whose points depend on a forbidden use.
+        strict: has no effect, because protected tests are always strict.
+        trusted: further classes of yours that submissions may use, each with its package, and packages and
+            classes of jars. Default: inferred.
         writable_files: data files that may change while protected tests run; the others are read-only.
         submitted_classes: all classes that students write. Only these can hide a class of the JDK or replace
             one of a jar. Default: those of the solution and the starter code.
@@ -356,7 +353,7 @@ class Settings(Section, frozen=True):
     dependencies: Names | UnsetType = UNSET
     hidden: Names = ()
     protected: bool | Names = False
-    on_forbidden: Literal["stub", "refuse"] = "stub"
+    on_forbidden: Literal["stub", "refuse"] | UnsetType = UNSET
     trusted: Names = ()
     submitted_classes: Names | UnsetType = UNSET
     rules: tuple[RuleSettings, ...] = ()
@@ -426,14 +423,12 @@ class Settings(Section, frozen=True):
     def problems(self) -> list[str]:
         """Return the problems that the schema does not find, such as contradictions."""
         found = []
-        if self.strict and self.protected is False:
-            found.append(f"$.strict: {NEEDS_PROTECTION}")
         if self.language and not re.fullmatch(LANGUAGE_TAG, self.language):
             found.append("$.language: expected the code of the statement's language, such as `de` or `pt-BR`")
         if self.java_settings.locale and not _LOCALE.fullmatch(self.java_settings.locale):
             found.append("$.java.locale: expected the codes of a language and a country, such as `de_DE`")
-        if self.unprotected and self.protected is not False:
-            found.append("$.unprotected: it contradicts `protected`: leave out one of them")
+        if self.unprotected and (self.protected is not False or self.strict):
+            found.append("$.unprotected: it contradicts `protected` and `strict`: leave out one of them")
         if self.checker and self.interactor:
             found.append("$.checker: an interactor judges by itself: leave out one of them")
         if (self.checker or self.interactor) and self.compare != CompareSettings():
@@ -547,6 +542,8 @@ def _convert(document: dict[str, Any]) -> tuple[Settings, list[str]]:
     except msgspec.ValidationError as error:
         problems = [describe_fault(fault) for fault in faults(document, Settings)]
         return Settings(), problems or [_with_path_first(str(error))]
+    if document.get("protected") is False:
+        settings = msgspec.structs.replace(settings, unprotected=True)
     return settings, settings.problems()
 
 

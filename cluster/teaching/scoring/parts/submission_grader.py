@@ -2,17 +2,20 @@
 
 from __future__ import annotations
 
+from collections.abc import Sequence
 from contextlib import suppress
 from typing import Any
 
 import attrs
 
 from cluster.errors import JobError
-from cluster.formatting import abbreviate
+from cluster.source.declarations import list_classes
 from cluster.source.java_text import fingerprint
+from cluster.source.usage import find_named_classes, find_used
 from cluster.teaching.scoring.files.contents import contents_of, read_test_copies, read_test_folder
 from cluster.teaching.scoring.files.encodings import doubt_students_encoding
 from cluster.teaching.scoring.model.assignment import Environment, Role
+from cluster.teaching.scoring.model.doubts import Doubt
 from cluster.teaching.scoring.model.submission import Contents, Submission
 from cluster.teaching.scoring.model.verdict import Verdict
 from cluster.teaching.scoring.parts.faulty.suite import read_suite
@@ -20,14 +23,19 @@ from cluster.teaching.scoring.parts.registry import create_scorers
 from cluster.teaching.scoring.parts.rules import code_rules
 from cluster.teaching.scoring.parts.visible_run import run_tasks
 from cluster.teaching.scoring.points.baseline import EMPTY
-from cluster.teaching.scoring.points.grades import Grade, add_parts, ungraded
-from cluster.teaching.scoring.points.own_versions import compiles_better, find_own_versions
+from cluster.teaching.scoring.points.given_files import GivenFiles
+from cluster.teaching.scoring.points.grades import Grade, add_parts, split_errors, ungraded
+from cluster.teaching.scoring.points.helper_classes import list_unit_helpers
+from cluster.teaching.scoring.points.responses import ProgramOutcome, Reason
 from cluster.teaching.scoring.points.rubric import Rubric
 from cluster.teaching.scoring.points.scorer import grade_submission
+from cluster.teaching.scoring.points.source_roles import find_test_words
 from cluster.teaching.scoring.points.timeouts import locate_timeouts
+from cluster.teaching.scoring.points.violations import doubt_forbidden, list_blocking
 from cluster.teaching.scoring.tasks.modules import ModuleRequests
 from cluster.teaching.scoring.tasks.requests import NoProgram
 from cluster.teaching.scoring.tasks.rounds import Rounds, gather
+from cluster.wire.jobs import UnverifiedKind
 
 
 class SubmissionGrader:
@@ -41,6 +49,13 @@ class SubmissionGrader:
         if not rubric.assignment.faulty:  # with faulty versions, students' tests are graded
             for source in rubric.assignment.select(Role.TEST):
                 self._test_versions.setdefault(source.name, set()).add(fingerprint(source.text))
+        assignment = rubric.assignment
+        self._given = (
+            GivenFiles(assignment) if rubric.policy.is_protected and assignment.shown is None else None
+        )
+        omitted = list_unit_helpers(assignment) if assignment.cases and assignment.shown is None else ()
+        self._omitted = list_classes(source.text for source in assignment.sources if source.name in omitted)
+        self._test_words = find_test_words(assignment)
         self._scorers = create_scorers(rubric, environment)
         self._rules = code_rules.RuleScorer(rubric, environment) if code_rules.NAME in rubric.parts else None
 
@@ -66,19 +81,6 @@ class SubmissionGrader:
             return ungraded(rubric, submission, str(error))
         others: list[Rounds[Any]] = [scorer.score(submission, contents) for scorer in self._scorers]
         results, *parts = yield from gather([run_tasks(rubric, requests, tasks), *others])
-        replaced = find_own_versions(rubric.assignment, contents.sources, results) if has_program else {}
-        if replaced:
-            own_tasks, own_notes = requests.tasks(contents, replaced)
-            own_results = yield from requests.run(own_tasks)
-            if compiles_better(own_results, results):
-                tasks = own_tasks
-                results = own_results
-                notes = (
-                    *own_notes,
-                    f"graded with its own {abbreviate([*replaced])}, which it needs to compile",
-                )
-            else:
-                replaced = {}
         if self._rules:
             runners = [task.with_runners for task in tasks if task.with_runners]
             scans = (yield runners) if runners else []
@@ -89,15 +91,50 @@ class SubmissionGrader:
         grade = locate_timeouts(grade, rubric.assignment, contents.sources)
         if not has_program:  # the worker's notes would be about the placeholder
             grade = attrs.evolve(grade, notes=notes)
-        unverified = (*replaced.values(), *grade.unverified)
         changed_tests = self._find_changed_tests(submission, contents)
         doubts = (
             *contents.doubts,
             *doubt_students_encoding(rubric.assignment, contents, grade),
             *grade.doubts,
         )
-        grade = attrs.evolve(grade, changed_tests=changed_tests, unverified=unverified, doubts=doubts)
+        grade = attrs.evolve(grade, changed_tests=changed_tests, doubts=doubts)
         return add_parts(rubric, grade, parts)
+
+    def _doubt_violations(
+        self, grade: Grade, contents: Contents, results: Sequence[ProgramOutcome]
+    ) -> list[Doubt]:
+        """Return the doubt about the points that forbidden uses have cost."""
+        if grade.points in {None, grade.points_max}:
+            return []
+        sources = contents.sources
+        reasons = []
+        if self._rubric.policy.is_protected and self._rubric.assignment.tests:
+            reached = find_used(sources, self._test_words, any_package=True)
+            reasons = list_blocking(results[0], {name: sources[name] for name in reached})
+        if self._omitted and grade.compiler and not reasons:  # input/output tests lack the helpers
+            omitted = self._omitted - list_classes(sources.values())
+            for file in sorted(sources.keys() & dict(split_errors(grade.compiler))):
+                names = sorted(find_named_classes(sources[file], omitted))
+                reasons += [Reason(UnverifiedKind.TEST_CLASS, file, 1, name) for name in names]
+        return doubt_forbidden(self._rubric.assignment.settings, reasons)
+
+    def _doubt_changes(self, grade: Grade, contents: Contents) -> Rounds[list[Doubt]]:
+        """Return the doubt about the points that a submission gains by changing given files."""
+        if not self._given or not grade.points:
+            return []
+        restored, changed = self._given.restore(contents)
+        if not changed:
+            return []
+        try:
+            tasks, _notes = self._requests.tasks(restored)
+        except NoProgram:  # its changes are all that it has
+            return [self._given.doubt(changed, is_needed=False)]
+        results = yield from self._requests.run(tasks)
+        other = grade_submission(self._rubric, self._environment, grade.submission, (), results)
+        if other.points is not None and other.points >= grade.points:
+            return []
+        is_needed = len(split_errors(other.compiler)) > len(split_errors(grade.compiler))
+        return [self._given.doubt(changed, is_needed=is_needed)]
 
     def _find_changed_tests(self, submission: Submission, contents: Contents) -> tuple[str, ...]:
         """Return the test files whose version in a submission is ignored, although it differs."""

@@ -6,7 +6,8 @@
 | How do results become a grade? | `scorer`, with the records and sums of `grades` |
 | Which verdict does a test get? | `verdicts`; `case_review` compares outputs that workers do not |
 | When does a submission get no grade in place of a zero? | `withholding` |
-| What may a submission use and replace? | `protection`, `source_roles`, `helper_classes` |
+| What may a submission use? | `protection`, `trusted_classes`, `helper_classes`, `violations` |
+| What may it replace? | `source_roles`, `given_files` |
 
 A test is hidden if the setting `hidden` names it, if `@GradedTest` gives it another visibility than
 `visible`, or if its `Case.is_secret`.

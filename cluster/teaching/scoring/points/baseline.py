@@ -9,7 +9,6 @@ from collections.abc import Collection, Iterable, Iterator, Sequence
 import attrs
 
 from cluster.api.points import points_in
-from cluster.api.protection import NOT_ALLOWED, is_covered
 from cluster.errors import ConfigError, DetailedConfigError
 from cluster.formatting import abbreviate, number
 from cluster.source.declarations import read_declarations
@@ -24,13 +23,11 @@ from cluster.teaching.scoring.points.java_names import collect_words, get_top_le
 from cluster.teaching.scoring.points.locales import suggest_locale
 from cluster.teaching.scoring.points.missing_packages import describe_missing_packages
 from cluster.teaching.scoring.points.overloads import check_overloads
-from cluster.teaching.scoring.points.protection import Policy, describe_allowance, sort_reasons
+from cluster.teaching.scoring.points.protection import Policy, sort_reasons
 from cluster.teaching.scoring.points.responses import (
     Compilation,
     ProgramOutcome,
-    Reason,
     UnitResult,
-    summarize_reasons,
 )
 from cluster.teaching.scoring.points.rubric import Item, Rubric, build_items, check_patterns
 from cluster.teaching.scoring.points.scorer import score
@@ -174,11 +171,8 @@ def build_rubric(assignment: Assignment, baseline: Baseline, policy: Policy) -> 
     units = baseline.reference[0] if assignment.tests else None
     has_solution = bool(assignment.solution)
     _check_lombok(assignment)
-    api_warnings = []
     if has_solution:
-        api_warnings = _check_solution_runs(assignment, baseline, policy, units)
-    elif units:
-        api_warnings = _check_starter_reasons(policy, units)
+        _check_solution_runs(assignment, baseline, policy, units)
 
     items = build_items(assignment, units, is_solution=has_solution)
     if not items and (assignment.tests or not assignment.faulty):
@@ -194,10 +188,7 @@ def build_rubric(assignment: Assignment, baseline: Baseline, policy: Policy) -> 
         *check_weights(rubric),
         *check_overloads(items),
         *disabled_warnings,
-        *api_warnings,
     ]
-    if policy.is_protected and not (assignment.tests or assignment.faulty or policy.is_strict):
-        warnings.append("assignment.yml: `protected` has no effect, because there are no unit tests")
     if units and units.compilation:
         warnings += _check_compilation(units.compilation, unused)
     if has_solution:
@@ -219,17 +210,14 @@ def build_rubric(assignment: Assignment, baseline: Baseline, policy: Policy) -> 
 
 def _check_solution_runs(
     assignment: Assignment, baseline: Baseline, policy: Policy, units: ProgramOutcome | None
-) -> list[str]:
-    """Refuse a solution with which the tests cannot run, and return warnings about the APIs that it uses."""
-    if units and any(reason.kind == UnverifiedKind.TEST_CLASS for reason in units.unverified or ()):
-        _check_reasons(policy, units)  # the compiler only says that it cannot find the test class
+) -> None:
+    """Refuse a solution with which the tests cannot run."""
+    if units and policy.is_protected:
+        _check_reasons(units)  # first, because the compiler only says that it cannot find a test class
     _check_solution_starts(assignment, baseline)
     _check_solution_compiles(baseline.reference)
-    if units is None:
-        return []
-    if limit := find_mock_limit(assignment, units):
+    if units and (limit := find_mock_limit(assignment, units)):
         raise ConfigError(limit)
-    return _check_reasons(policy, units)
 
 
 def _find_unused_sources(assignment: Assignment) -> frozenset[str]:
@@ -285,49 +273,22 @@ def _score(rubric: Rubric, results: Sequence[ProgramOutcome]) -> Grade:
     return score(rubric, Submission(Student(""), ()), results, ())
 
 
-def list_forbidden(policy: Policy, solution: ProgramOutcome) -> list[Reason]:
-    """Return the solution's reasons that no setting allows."""
-    return [reason for reason in policy.select_reasons(solution) if not reason.allowed]
-
-
-def is_unreached(reasons: Iterable[Reason], solution: ProgramOutcome) -> bool:
-    """Whether stubs have replaced the solution's forbidden uses, and no test has reached one."""
-    errors = (test.message for test in solution.unit_tests if test.verdict == Verdict.ERROR)
-    is_reached = any(NOT_ALLOWED in message for message in errors)
-    return all(reason.stubbed for reason in reasons) and not is_reached
-
-
-def _check_reasons(policy: Policy, solution: ProgramOutcome) -> list[str]:
-    """Tell the teacher of the solution's reasons: honest submissions probably have them too."""
-    reasons = list_forbidden(policy, solution)
-    if not reasons:
-        return []
-    remedy = describe_allowance(policy, reasons)
-    uses = summarize_reasons(reasons)
-    if is_unreached(reasons, solution):
-        return [f"protected tests forbid what the solution uses where no test reaches it: {uses}"]
-    if policy.is_protected:
-        lines = (reason.describe() for reason in sort_reasons(reasons)[:_COMPILER_LINES])
-        raise DetailedConfigError(
-            "the protected tests refuse the solution, so nothing is graded:", *lines, remedy
-        )
-    return [f"the solution is unverified, so protected tests could refuse it: {uses}; {remedy}"]
-
-
-def _check_starter_reasons(policy: Policy, starter: ProgramOutcome) -> list[str]:
-    """Warn of forbidden uses in starter code: without a solution, nothing shows whether tests reach them."""
-    reasons = [
-        reason
-        for reason in starter.unverified or ()
-        if policy.is_protected and reason.is_starter and not is_covered(reason.api, policy.allowed)
-    ]
-    if not reasons:
-        return []
-    uses = summarize_reasons(reasons)
-    remedy = describe_allowance(policy, reasons)
-    return [
-        f"once a student changes its file, a test fails if it reaches {uses} of the starter code; {remedy}"
-    ]
+def _check_reasons(solution: ProgramOutcome) -> None:
+    """Refuse a solution with a reason that no allowed API removes."""
+    reasons = [reason for reason in solution.unverified or () if reason.stops_tests]
+    kinds = {reason.kind for reason in reasons} - {UnverifiedKind.API}
+    if not kinds:
+        return
+    remedy = (
+        "change the solution, or list the classes that students write under `submitted_classes`. "
+        "If the other class is yours, rename it"
+    )
+    if UnverifiedKind.TEST_CLASS in kinds:
+        remedy = "move what the solution needs from a test class into a class without tests"
+    lines = (reason.describe() for reason in sort_reasons(reasons)[:_COMPILER_LINES])
+    raise DetailedConfigError(
+        "the protected tests refuse the solution, so nothing is graded:", *lines, remedy
+    )
 
 
 def _check_disabled(items: Sequence[Item]) -> list[str]:

@@ -2,13 +2,13 @@
 
 from __future__ import annotations
 
-from collections.abc import Collection, Iterable, Iterator, Sequence
+from collections.abc import Collection, Iterable, Sequence
 
 import attrs
 import msgspec
 from msgspec import UnsetType
 
-from cluster.api.protection import GROUPS, is_covered
+from cluster.api.protection import is_covered
 from cluster.api.requests import Explicit
 from cluster.api.schemas import UnitTestsAsked
 from cluster.source.declarations import (
@@ -18,10 +18,11 @@ from cluster.source.declarations import (
     list_classes,
     read_declarations,
 )
+from cluster.source.java_text import find_imports
 from cluster.teaching.scoring.model.assignment import Assignment, DataFile, Role
 from cluster.teaching.scoring.model.paths import matches_pattern
 from cluster.teaching.scoring.model.verdict import Verdict
-from cluster.teaching.scoring.points.helper_classes import check_strict, list_students_classes
+from cluster.teaching.scoring.points.helper_classes import list_launched, select_students_code
 from cluster.teaching.scoring.points.java_names import (
     collect_types,
     collect_words,
@@ -29,27 +30,13 @@ from cluster.teaching.scoring.points.java_names import (
     strip_package,
 )
 from cluster.teaching.scoring.points.responses import ProgramOutcome, Reason, UnitResult
+from cluster.teaching.scoring.points.violations import is_harmless, widen
 from cluster.wire.jobs import UnverifiedKind
 
 JUNIT_FILES = ("junit-platform.properties", "META-INF/", "mockito-extensions/")
 """The starts of the paths that test frameworks read by themselves."""
 
 _JDK = ("java", "javax", "jdk", "sun", "com.sun")
-_NEVER_DERIVED = (
-    *_JDK,
-    "junit",
-    "org.junit",
-    "org.opentest4j",
-    "org.testng",
-    "org.assertj",
-    "org.hamcrest",
-    "org.mockito",
-    "org.powermock",
-    "org.easymock",
-    "net.bytebuddy",
-    "org.objenesis",
-)
-"""Packages that reach the tests or reflect for their caller, so a solution's use of them trusts nothing."""
 _HARMLESS = frozenset({"org.junit.jupiter.api.Order", "org.junit.jupiter.api.Tag"})
 """Annotations whose names many tasks use for a class. Hiding them passes no test."""
 
@@ -59,8 +46,8 @@ class Policy:
     """The APIs and classes that an assignment's submissions may use and replace.
 
     Attributes:
-        protected: the setting.
-        trusted: packages and classes of jars whose use is no reason.
+        protected: the setting, with the inferred APIs.
+        trusted: the teacher's classes, and packages and classes of jars, whose use is no reason.
         submitted: simple or qualified names of the classes that students write.
         is_complete: a solution or the setting gave `submitted`. Otherwise the task may ask for more classes.
         namesakes: simple names of the submitted classes that the tests would otherwise get from the JDK.
@@ -70,7 +57,7 @@ class Policy:
         in_jars: with protection, qualified names of the jars' classes in whose place the tests must get the
             submission's.
         is_qualified: `submitted` has the qualified names that may replace a jar's class.
-        is_strict: the setting `strict`.
+        is_strict: `trusted` has each of the teacher's classes that a submission may use.
         own: if so, qualified names of the students' classes. The stub of a missing one goes with the
             tests' files, where it must be trusted.
     """
@@ -107,7 +94,7 @@ class Policy:
         """Return the words of the teacher's sources by which a submission's files may be chosen.
 
         A submission sees which of its files were kept. With one for each guess, it would find the tests'
-        expected strings, so strict tests use only the names of the students' classes.
+        expected strings, so protected tests use only the names of the students' classes.
         """
         return words.intersection(map(strip_package, self.own)) if self.is_strict else words
 
@@ -146,8 +133,8 @@ class Policy:
         suspicious = []
         for reason in self.select_reasons(result):
             has_stopped_tests = self.is_protected and reason.stops_tests
-            is_harmless = reason.stubbed or reason.is_starter
-            if has_stopped_tests or not is_harmless:
+            is_excused = reason.stubbed or reason.is_starter or is_harmless(reason.api)
+            if has_stopped_tests or not is_excused:
                 suspicious.append(reason)
         return tuple(suspicious)
 
@@ -163,23 +150,20 @@ class Policy:
 
 
 def create_policy(assignment: Assignment, solution: Collection[str]) -> Policy:
-    """Return the policy that the settings and the sources of the solution give.
-
-    Raises:
-        ConfigError: strict tests lack a solution, or `trusted` is ambiguous.
-    """
+    """Return the policy that the completed settings and the sources of the solution give."""
     settings = assignment.settings
-    if settings.strict:
-        check_strict(assignment, solution)
+    is_strict = settings.strict and settings.protected is not False
     policy = Policy(
         settings.protected,
         frozenset(settings.trusted),
-        stubs_forbidden=settings.on_forbidden == "stub",
+        stubs_forbidden=settings.on_forbidden != "refuse",
         writable=settings.writable_files,
         is_qualified=True,
-        is_strict=settings.strict,
-        own=list_students_classes(assignment, solution) if settings.strict else frozenset(),
+        is_strict=is_strict,
+        own=list_students_classes(assignment, solution) if is_strict else frozenset(),
     )
+    imports = (name for source in assignment.sources for name in sorted(find_imports(source.text)))
+    policy = allow_apis(policy, filter(is_harmless, imports))
     if not isinstance(settings.submitted_classes, UnsetType):
         return attrs.evolve(policy, submitted=frozenset(settings.submitted_classes), is_complete=True)
     tests = assignment.list_types(Role.TEST)
@@ -198,13 +182,31 @@ def create_policy(assignment: Assignment, solution: Collection[str]) -> Policy:
     )
 
 
+def list_students_classes(assignment: Assignment, solution: Collection[str]) -> frozenset[str]:
+    """Return the qualified names of the students' classes; without a solution, all that the tests may mean."""
+    names = list_classes(select_students_code(assignment, solution))
+    teachers = assignment.list_types(Role.TEST, Role.PROVIDED, Role.FALLBACK)
+    for text in () if solution else assignment.tests.values():
+        words = (find_identifiers(text) | list_launched(assignment)) - teachers
+        names.update(read_declarations(text).qualify(word) for word in words if word[:1].isupper())
+    return frozenset(names)
+
+
+def allow_apis(policy: Policy, apis: Iterable[str]) -> Policy:
+    """Return a policy whose protected tests also allow each of these APIs as a whole."""
+    added = widen(api for api in apis if not is_covered(api, policy.allowed))
+    if not added or not policy.is_protected:
+        return policy
+    return attrs.evolve(policy, protected=tuple(dict.fromkeys((*policy.allowed, *added))))
+
+
 def _find_submitted_classes(policy: Policy, assignment: Assignment, solution: Collection[str]) -> set[str]:
     """Return the simple names of the unlocked classes of the solution and the starter code."""
     names = collect_types(solution) | assignment.list_types(Role.FALLBACK)
     for source in assignment.locked:
         names -= source.types
     if policy.is_protected:  # a locked namesake in another package does not stand for the solution's class
-        names.update(map(strip_package, list_students_classes(assignment, solution)))
+        names |= collect_types(select_students_code(assignment, solution))
     return names | assignment.list_types(Role.STUDENT)
 
 
@@ -255,26 +257,16 @@ def _is_in_jar(name: str, assignment: Assignment) -> bool:
 
 
 def extend_policy(policy: Policy, assignment: Assignment, result: ProgramOutcome) -> Policy:
-    """Add what the result of the teacher's own code shows: the jars' classes that it uses, and namesakes."""
-    used = set(_list_used_jar_classes(policy, assignment, result)) if assignment.solution else set()
-    namesakes = policy.simple_names.intersection(result.namesakes)
-    policy = attrs.evolve(policy, trusted=policy.trusted | used, namesakes=policy.namesakes | namesakes)
+    """Add what the result of the teacher's own code shows: the harmless APIs that it uses, and namesakes."""
+    policy = allow_apis(policy, filter(is_harmless, (reason.api for reason in result.unverified or ())))
+    policy = attrs.evolve(
+        policy, namesakes=policy.namesakes | policy.simple_names.intersection(result.namesakes)
+    )
     if not policy.is_protected or not policy.is_complete:
         return policy
     qualified = {name for name in policy.submitted if "." in name}
     qualified |= {name for name in result.hidden if strip_package(name) in policy.simple_names}
     return attrs.evolve(policy, in_jars=policy.in_jars | select_in_jars(qualified, assignment))
-
-
-def _list_used_jar_classes(policy: Policy, assignment: Assignment, solution: ProgramOutcome) -> Iterator[str]:
-    """Yield the jars' classes that submissions may use because the solution does."""
-    for reason in solution.unverified or ():
-        if reason.kind != UnverifiedKind.API or is_covered(reason.api, _NEVER_DERIVED):
-            continue
-        if policy.is_strict and reason.allowed:  # the setting covers it, and its use stays reported
-            continue
-        if _is_in_jar(reason.api, assignment):
-            yield reason.api
 
 
 def keep_failures(earlier: Iterable[ProgramOutcome], result: ProgramOutcome) -> ProgramOutcome:
@@ -411,37 +403,3 @@ def create_jar_stubs(assignment: Assignment, names: Collection[str], own: Iterab
 
 def _write_stub(name: str) -> str:
     return f"final class {name} {{ private {name}() {{ }} }}"
-
-
-def _widen_api(api: str) -> str:
-    """Return an API's group or class: a right solution may call other members than the teacher's does."""
-    for group in GROUPS:
-        if is_covered(api, [group]):
-            return group
-    owner, _dot, _member = api.rpartition(".")
-    is_owner_a_class = strip_package(owner)[:1].isupper()
-    return owner if is_owner_a_class else api
-
-
-def describe_allowance(policy: Policy, reasons: Sequence[Reason]) -> str:
-    """Return what the teacher can do about the reasons of the solution.
-
-    While another kind stops all tests, nothing shows whether they reach a forbidden API.
-    """
-    kinds = {reason.kind for reason in reasons}
-    if UnverifiedKind.TEST_CLASS in kinds:
-        remedy = "move what the solution needs from a test class into a class without tests"
-        return f"{remedy}; list a class that has none under `trusted`" if policy.is_strict else remedy
-    if kinds != {UnverifiedKind.API}:
-        return (
-            "change the solution, or list the classes that students write under `submitted_classes`. "
-            "If the other class is yours, rename it"
-        )
-    names = ", ".join(list_allowance(policy, reasons))
-    return f"if the task needs this, write `protected: [{names}]` in assignment.yml"
-
-
-def list_allowance(policy: Policy, reasons: Iterable[Reason]) -> list[str]:
-    """Return the value of `protected` that also allows these uses of APIs."""
-    needed = [_widen_api(reason.api) for reason in reasons]
-    return list(dict.fromkeys([*policy.allowed, *needed]))

@@ -1,24 +1,24 @@
 """Decides which of the sources beside the tests are provided, and which ones students write.
 
 A project does not record this. The assignment's own evidence comes first, then that of the submissions.
-Conflicting evidence is an error that names the setting.
+Conflicting evidence is a doubt.
 """
 
 from __future__ import annotations
 
-from collections import Counter, defaultdict
-from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
+import glob
+from collections import Counter
+from collections.abc import Collection, Iterable, Mapping, Sequence
 from posixpath import basename
 
 import attrs
 
-from cluster.errors import ConfigError
-from cluster.formatting import abbreviate
 from cluster.projects.layout import PLAIN
 from cluster.source.declarations import read_declarations
 from cluster.source.java_text import find_words, fingerprint, is_pure_interface
 from cluster.source.usage import find_used
 from cluster.teaching.scoring.model.assignment import Assignment, Role, SourceFile
+from cluster.teaching.scoring.model.doubts import Answer, Doubt
 from cluster.teaching.scoring.model.offers import offer_list
 from cluster.teaching.scoring.model.settings import Settings
 from cluster.teaching.scoring.points.java_names import collect_words, list_test_names
@@ -131,78 +131,37 @@ def survey_submissions(assignment: Assignment, submissions: Iterable[Mapping[str
 
 
 def resolve_roles(assignment: Assignment, survey: Survey) -> Assignment:
-    """Return the assignment without undecided roles.
-
-    Raises:
-        ConfigError: a role is ambiguous.
-    """
+    """Return the assignment without undecided roles, and with a doubt about each ambiguous one."""
     resolved = []
-    ambiguous = []
-    warnings = list(assignment.warnings)
+    doubts = []
     for source in assignment.sources:
         role = _resolve(source, survey, is_plain=assignment.layout == PLAIN)
+        changed = survey.changed[source.path]
+        missing = survey.missing[source.path]
         if role is None:
-            ambiguous.append(source)
-            continue
-        resolved.append(attrs.evolve(source, role=role))
-        if source.role is Role.UNDECIDED and role is Role.STUDENT and not source.in_main:
-            warnings += _check_rare_changes(assignment.settings, source, survey)
-    if ambiguous:
-        raise ConfigError(*_describe_ambiguity(assignment, ambiguous, survey))
-    warnings += _check_locked_changes(assignment, survey)
-    return attrs.evolve(assignment, sources=tuple(resolved), warnings=tuple(warnings))
-
-
-def _describe_ambiguity(
-    assignment: Assignment, sources: Sequence[SourceFile], survey: Survey
-) -> Iterator[str]:
-    """Yield one line for all sources with the same counts, and then the remedy."""
-    paths_by_counts: defaultdict[tuple[int, int], list[str]] = defaultdict(list)
-    for source in sources:
-        paths_by_counts[survey.changed[source.path], survey.missing[source.path]].append(source.path)
-    for (changed, missing), paths in paths_by_counts.items():
-        yield (
-            f"{abbreviate(paths)}: is it provided, or do students write it? Of {survey.total} submissions, "
-            f"{changed} change it and {missing} lack it"
-        )
-    written = [source for source in sources if survey.changed[source.path] > survey.missing[source.path]]
-    provided = [source for source in sources if source not in written]
-    yield describe_settings(assignment.settings, written, provided)
-    if paths := [source.path for source in written if _is_interface_to_add(assignment, source)]:
-        yield f"if students write {abbreviate(paths)}, add it to your solution"
-
-
-def _is_interface_to_add(assignment: Assignment, source: SourceFile) -> bool:
-    """Whether the solution lacks an interface, which it no longer gets if students write that."""
-    names = {basename(file.name) for file in assignment.solution}
-    return source.reason == INTERFACE and bool(names) and basename(source.path) not in names
-
-
-def _check_rare_changes(settings: Settings, source: SourceFile, survey: Survey) -> Iterator[str]:
-    """Warn if only some students change a source that counts as theirs: it may be meant as provided."""
-    path = source.path
-    if survey.changed[path] and not survey.is_changed_by_most(source):
-        setting = offer_list("provided_files", settings.provided_files, [path])
-        yield (
-            f"{path}: {survey.changed[path]} of {survey.total} submissions change it, and each is graded "
-            f"with its own version. If students must not change it, write {setting} in "
-            "assignment.yml; otherwise list it under `student_files`"
-        )
-
-
-def _check_locked_changes(assignment: Assignment, survey: Survey) -> Iterator[str]:
-    """Warn of starter code that students change, although protected tests ignore their versions."""
-    exception = ", unless a submission compiles only with its own" if assignment.allows_own_versions else ""
-    for source in assignment.locked:
-        if source.role is Role.FALLBACK and survey.changed[source.path]:
-            setting = offer_list("student_files", assignment.settings.student_files, [source.path])
-            is_lacking = source.reason == _NOT_IN_SOLUTION or _is_interface_to_add(assignment, source)
-            addition = ", and add it to your solution" if is_lacking else ""
-            yield (
-                f"{source.path}: {survey.changed[source.path]} of {survey.total} submissions change it, and "
-                f"protected tests use your version{exception}. If students may change it, write "
-                f"{setting} in assignment.yml{addition}"
+            is_written = changed > missing and not _is_lacking(assignment, source)
+            role = Role.STUDENT if is_written else Role.PROVIDED
+            cause = (
+                f"{source.path}: is it provided, or do students write it? Of {survey.total} submissions, "
+                f"{changed} change it and {missing} lack it"
             )
+            addition = ", and your solution gets it too" if _is_lacking(assignment, source) else ""
+            written = Answer(f"students write it{addition}", {"student_files": [glob.escape(source.path)]})
+            provided = Answer("it is provided", {"provided_files": [glob.escape(source.path)]})
+            doubts.append(Doubt(cause, (written, provided) if is_written else (provided, written)))
+            source = attrs.evolve(source, inferred=False)
+        elif role is Role.STUDENT and not assignment.solution and 0 < survey.total <= 2 * changed:
+            source = attrs.evolve(source, inferred=False)  # so that no change of it is a doubt
+        resolved.append(attrs.evolve(source, role=role))
+    return attrs.evolve(assignment, sources=tuple(resolved)).with_warnings(*doubts)
+
+
+def _is_lacking(assignment: Assignment, source: SourceFile) -> bool:
+    """Whether the solution lacks a source, which it no longer gets if students write that."""
+    names = {basename(file.name) for file in assignment.solution}
+    return (
+        source.reason in {INTERFACE, _NOT_IN_SOLUTION} and bool(names) and basename(source.path) not in names
+    )
 
 
 def describe_settings(

@@ -33,7 +33,6 @@ from cluster.teaching.scoring.points.java_names import collect_literals, strip_p
 from cluster.teaching.scoring.points.locales import suggest_locale
 from cluster.teaching.scoring.points.missing_classes import MissingClasses
 from cluster.teaching.scoring.points.output_files import compare_content
-from cluster.teaching.scoring.points.protection import describe_allowance
 from cluster.teaching.scoring.points.rubric import Rubric
 from cluster.wire.hints import NO_ENTRY_POINT, SEVERAL_MAINS
 
@@ -325,10 +324,6 @@ def _list_unnamed_files(assignment: Assignment) -> Iterable[str]:
 
 def _suggest(grade: Grade, rubric: Rubric, test: Test, sources: Collection[str]) -> Iterator[str]:
     """Yield the settings that would help if the program is right, the most likely first."""
-    reasons = [reason for reason in grade.unverified if not reason.allowed]
-    if rubric.policy.is_protected and reasons:
-        allowance = describe_allowance(rubric.policy, reasons)
-        yield f"Protected tests forbid {reasons[0].api}: {allowance}"
     if remedy := _suggest_dialogs(rubric.assignment, test, sources):
         yield remedy
     if test.is_locale_suspect:

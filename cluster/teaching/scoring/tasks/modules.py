@@ -7,7 +7,7 @@ the rubric and the grades know nothing of modules.
 from __future__ import annotations
 
 import copy
-from collections.abc import Collection, Iterable, Sequence
+from collections.abc import Iterable, Sequence
 from contextlib import suppress
 from itertools import chain
 from typing import TypeVar
@@ -47,11 +47,11 @@ class _Module:
         """Return the module with this policy and this visible part."""
         return attrs.evolve(self, requests=self.requests.configure(policy, visible))
 
-    def build_tasks(self, contents: Contents, unlocked: Collection[str]) -> SubmissionTasks:
+    def build_tasks(self, contents: Contents) -> SubmissionTasks:
         """Return the module's tasks. If it has only provided classes, the other modules are the program."""
         with suppress(JobError):
-            return self.requests.build_tasks(contents.modules.get(self.name, contents), unlocked)
-        return self.requests.build_tasks(contents, unlocked)
+            return self.requests.build_tasks(contents.modules.get(self.name, contents))
+        return self.requests.build_tasks(contents)
 
     def owns(self, test_class: str) -> bool:
         """Whether the results of a test class count in this module's job."""
@@ -94,14 +94,14 @@ class ModuleRequests(Requests):
             other._modules.append(module.configure(rubric.policy, visible_in_module))
         return other
 
-    def build_tasks(self, contents: Contents, unlocked: Collection[str] = ()) -> SubmissionTasks:
+    def build_tasks(self, contents: Contents) -> SubmissionTasks:
         """Return the unit tests' tasks of each module. Input/output tests run the whole project."""
         if not self._modules:
-            return super().build_tasks(contents, unlocked)
-        by_module = [module.build_tasks(contents, unlocked) for module in self._modules]
+            return super().build_tasks(contents)
+        by_module = [module.build_tasks(contents) for module in self._modules]
         cases: Sequence[Task] = ()
         if self._assignment.cases:
-            cases = super().build_tasks(contents, unlocked).cases
+            cases = super().build_tasks(contents).cases
         return SubmissionTasks(
             unit_tests=_concatenate(tasks.unit_tests for tasks in by_module),
             visible_tests=_concatenate(tasks.visible_tests for tasks in by_module),

@@ -99,11 +99,12 @@ class Requests:
         provided = assignment.select(Role.PROVIDED)
         self._provided = {source.name: source.text for source in provided}
         self._locked_fingerprints = _fingerprint_classes(assignment.locked)
+        self._fallback_fingerprints = _fingerprint_classes(assignment.select(Role.FALLBACK))
         self._unit_tests = {**_supply_graded_test(assignment), **assignment.tests}
         helpers = select_helpers(assignment)
         self._unit_helpers = list_unit_helpers(assignment) if helpers and assignment.cases else set()
         self._test_classes = assignment.list_types(Role.TEST)
-        for helper in helpers:
+        for helper in set(helpers).intersection(assignment.locked):
             self._test_classes.update(helper.types)
         self._test_words = find_test_words(assignment)
         self._uploads: Uploads = {}
@@ -131,28 +132,25 @@ class Requests:
         options = self._unit_common if self._assignment.tests else self._common
         return {**msgspec.structs.asdict(defaults), **list_given(options.limits)}
 
-    def tasks(self, contents: Contents, unlocked: Collection[str] = ()) -> tuple[list[Task], tuple[str, ...]]:
+    def tasks(self, contents: Contents) -> tuple[list[Task], tuple[str, ...]]:
         """Return all tasks of `build_tasks` as `run` takes them, and the notes."""
-        tasks = self.build_tasks(contents, unlocked)
+        tasks = self.build_tasks(contents)
         return tasks.list_all(), tasks.notes
 
-    def build_tasks(self, contents: Contents, unlocked: Collection[str] = ()) -> SubmissionTasks:
+    def build_tasks(self, contents: Contents) -> SubmissionTasks:
         """Return the tasks that grade a submission.
-
-        Args:
-            unlocked: names of the locked fallback sources for which the submission's version counts.
 
         Raises:
             JobError: it has no source of its own, or too many files.
         """
         assignment = self._assignment
-        own = self._select_own_files(contents, unlocked)
+        own = self._select_own_files(contents)
         uploads = dict(self._uploads)
         files: dict[str, Content] = {
             assignment.source_root + name: text for name, text in own.sources.items()
         }
         files |= encode_files(own.data, uploads)
-        supplied = self._select_supplied_files(own.sources, files, unlocked)
+        supplied = self._select_supplied_files(own.sources, files)
         runners = self._find_runners(own.sources)
         jdk_stubs = protection.create_stubs(assignment, self._policy.namesakes, own.sources.values())
         jar_stubs = protection.create_jar_stubs(assignment, self._policy.in_jars, own.sources.values())
@@ -160,11 +158,16 @@ class Requests:
         unit_tests = []
         visible_tests = []
         if assignment.tests:
-            tests = {**supplied, **jdk_stubs, **jar_stubs, **self._unit_tests}
-            unit_tests.append(self._build_unit_task(TaskKind.ALL_UNIT_TESTS, files, tests, runners, uploads))
+            copies = self._find_copies(own.sources)
+            program = omit_files(files, {assignment.source_root + name for name in copies})
+            tests = self._select_supplied_files(omit_files(own.sources, copies), program)
+            tests |= {**jdk_stubs, **jar_stubs, **self._unit_tests}
+            unit_tests.append(
+                self._build_unit_task(TaskKind.ALL_UNIT_TESTS, program, tests, runners, uploads)
+            )
             if self._visible:
                 tests = self._visible.select_files(tests, own.sources.values())
-                task = self._build_unit_task(TaskKind.VISIBLE_UNIT_TESTS, files, tests, runners, uploads)
+                task = self._build_unit_task(TaskKind.VISIBLE_UNIT_TESTS, program, tests, runners, uploads)
                 visible_tests.append(task)
         cases = list(self._build_case_tasks(files, supplied, uploads))
 
@@ -186,10 +189,10 @@ class Requests:
             return run_cases(task, task.complete)
         return UnitRunner(self._environment, self._policy, self._starter).run(task)
 
-    def _select_own_files(self, contents: Contents, unlocked: Collection[str]) -> _OwnFiles:
+    def _select_own_files(self, contents: Contents) -> _OwnFiles:
         if not contents.sources:
             raise NoProgram(contents.trouble)
-        own = self._select_own_sources(contents.sources, unlocked)
+        own = self._select_own_sources(contents.sources)
         if not own.sources:
             raise NoProgram(self._describe_no_program(contents.sources, own.replaced))
         for name, content in contents.data.items():
@@ -202,12 +205,11 @@ class Requests:
         own.data = omit_files(own.data, own.clashing)
         return own
 
-    def _select_own_sources(self, sources: Mapping[str, str], unlocked: Collection[str]) -> _OwnFiles:
+    def _select_own_sources(self, sources: Mapping[str, str]) -> _OwnFiles:
         """Leave out tests, and copies of the classes that the assignment locks."""
         own = _OwnFiles()
         own_tests = {}
-        released = list_classes(source.text for source in self._assignment.locked if source.name in unlocked)
-        locked = self._locked_fingerprints.keys() - released
+        locked = self._locked_fingerprints.keys()
         for name, text in sources.items():
             if copied_classes := read_declarations(text).names() & locked:
                 originals = {self._locked_fingerprints[copied] for copied in copied_classes}
@@ -244,6 +246,18 @@ class Requests:
         if locked := sorted(replaced_classes & self._locked_fingerprints.keys()):
             return f"{message}. The assignment has {abbreviate(locked)}: remove or rename yours"
         return message
+
+    def _find_copies(self, own: Mapping[str, str]) -> set[str]:
+        """Return the unchanged fallback sources. Protected tests get the teacher's, which are not checked."""
+        originals = self._fallback_fingerprints
+        if not self._policy.is_protected or not originals:
+            return set()
+        copies = {
+            name
+            for name, text in own.items()
+            if set(map(originals.get, list_classes([text]))) == {fingerprint(text)}
+        }
+        return copies if len(copies) < len(own) else set()  # a request needs a program
 
     def _find_runners(self, own: Mapping[str, str]) -> set[str]:
         """Return the sources that would stop protected tests, and that these do not reach."""
@@ -290,11 +304,11 @@ class Requests:
         return self._policy.is_protected and not self._test_classes.isdisjoint(find_identifiers(text))
 
     def _select_supplied_files(
-        self, sources: Mapping[str, str], files: Mapping[str, Content], unlocked: Collection[str]
+        self, sources: Mapping[str, str], files: Mapping[str, Content]
     ) -> dict[str, Content]:
         """Return the assignment's sources and data for a submission that has these sources and files."""
         supplied: dict[str, Content] = dict(self._provided)
-        for source in self._select_fallback(sources, unlocked):
+        for source in self._select_fallback(sources):
             supplied[source.name] = source.text
         aliases: dict[str, Content] = {}
         for file, content in self._data:
@@ -305,10 +319,10 @@ class Requests:
         file_count = len(files) + len(supplied) + len(self._unit_tests)
         return self._fit_aliases(aliases, file_count) | supplied
 
-    def _select_fallback(self, sources: Mapping[str, str], unlocked: Collection[str]) -> list[SourceFile]:
+    def _select_fallback(self, sources: Mapping[str, str]) -> list[SourceFile]:
         """Return the fallback sources that are needed, and that the submission does not replace."""
         declared = collect_types(sources.values())
-        locked = {source.path for source in self._assignment.locked if source.name not in unlocked}
+        locked = {source.path for source in self._assignment.locked}
         candidates = []
         for source in self._assignment.select(Role.FALLBACK):
             if source.path in locked or source.types.isdisjoint(declared):
@@ -320,7 +334,7 @@ class Requests:
     def _fit_aliases(self, aliases: dict[str, Content], file_count: int) -> dict[str, Content]:
         """Return the data files' further paths; if all are too many, those in folders that the tests name."""
         limit = self._environment.files_max
-        # An omitted path is not read-only, so under strict tests a submission's size must not decide this.
+        # An omitted path is not read-only, so under protection a submission's size must not decide this.
         expected_count = self._count_usual_files() if self._policy.is_strict else file_count + len(aliases)
         if expected_count > limit:
             unnamed = {path for path in aliases if _get_top_folder(path) not in self._test_words}

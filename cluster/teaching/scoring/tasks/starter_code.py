@@ -5,15 +5,13 @@ from __future__ import annotations
 import re
 from bisect import bisect_right
 from collections.abc import Iterator, Mapping, Sequence
-from functools import cached_property
 
 import attrs
 from msgspec.structs import replace
 
 from cluster.source.declarations import read_declarations
-from cluster.source.java_text import fingerprint
 from cluster.source.lexer import tokenize
-from cluster.teaching.scoring.model.assignment import Assignment, Role, SourceFile
+from cluster.teaching.scoring.model.assignment import Assignment, Role
 from cluster.teaching.scoring.points.responses import Reason
 from cluster.wire.jobs import OTHER_PLACES_MAX, SourceLine, UnverifiedKind
 
@@ -36,19 +34,6 @@ class StarterCode:
 
     def __init__(self, assignment: Assignment) -> None:
         self._sources = assignment.select(Role.STUDENT, Role.FALLBACK)
-
-    @cached_property
-    def _by_fingerprint(self) -> dict[tuple[str, str], SourceFile]:
-        return {_identify(source.text): source for source in self._sources}
-
-    def find_unchanged(self, sources: Mapping[str, str], reasons: Sequence[Reason]) -> dict[str, SourceFile]:
-        """Return the originals of the submitted files that are unchanged and have a forbidden use."""
-        forbidden = [reason for reason in reasons if reason.kind == UnverifiedKind.API and not reason.allowed]
-        originals = {}
-        for name in sorted(_collect_files(forbidden) & sources.keys()):
-            if original := self._by_fingerprint.get(_identify(sources[name])):
-                originals[name] = original
-        return originals
 
     def mark(
         self, sources: Mapping[str, str], reasons: Sequence[Reason], *, has_errors: bool = False
@@ -99,10 +84,6 @@ class StarterCode:
 
 def _collect_files(reasons: Sequence[Reason]) -> set[str]:
     return {place.file for reason in reasons for place in reason.places}
-
-
-def _identify(text: str) -> tuple[str, str]:
-    return read_declarations(text).package, fingerprint(text)
 
 
 def _split_members(text: str) -> Iterator[_Member]:

@@ -3,26 +3,23 @@
 | result | next request |
 | --- | --- |
 | a submitted class has the name of another that the tests see | names the classes that students write |
-| unchanged starter code uses a forbidden API | has these files as the teacher's |
 | the student's code uses a forbidden API | replaces the uses by stubs, so that the other tests run |
 """
 
 from __future__ import annotations
-
-from collections.abc import Mapping
 
 import attrs
 from msgspec import UNSET
 from msgspec.structs import replace
 
 from cluster.api.schemas import RunRequest
-from cluster.teaching.scoring.model.assignment import Environment, SourceFile
+from cluster.teaching.scoring.model.assignment import Environment
 from cluster.teaching.scoring.points import protection
 from cluster.teaching.scoring.points.java_names import collect_types
-from cluster.teaching.scoring.points.responses import ProgramOutcome, Reason
+from cluster.teaching.scoring.points.responses import ProgramOutcome
 from cluster.teaching.scoring.tasks.rounds import Rounds, run_task
 from cluster.teaching.scoring.tasks.starter_code import StarterCode
-from cluster.teaching.scoring.tasks.task import Task, hash_json, omit_files, select_sources
+from cluster.teaching.scoring.tasks.task import Task, hash_json, select_sources
 
 _REVISION = 2
 """Part of the key of unit tests' results. Raise it when cached results must not count any more."""
@@ -47,39 +44,13 @@ class UnitRunner:
         tests = task.request.unit_tests
         if isinstance(tests, bool) or not result.unverified:
             return result
-
-        excused: list[Reason] = []
-        while unchanged := self._find_excusable_files(task, result):
-            for reason in result.unverified or ():
-                if reason.file in unchanged:
-                    excused.append(replace(reason, allowed=True, is_starter=True))
-            originals = {original.name: original.text for original in unchanged.values()}
-            tests = replace(tests, files={**originals, **(tests.files or {})})
-            files = omit_files(task.request.files or {}, unchanged)
-            task = self._vary(task, replace(task.request, files=files, unit_tests=tests))
-            result = yield from self._run_with_names(task)
         result = self._mark_starter(task, result)
-
         if self._policy.needs_stubs(result):
             tests = replace(tests, on_forbidden="stub")
             task = self._vary(task, replace(task.request, unit_tests=tests))
             result = yield from self._run_with_names(task)
             result = self._mark_starter(task, result)
-
-        if not excused:
-            return result
-        remaining = result.unverified or ()
-        return replace(result, unverified=(*remaining, *excused))
-
-    def _find_excusable_files(self, task: Task, result: ProgramOutcome) -> Mapping[str, SourceFile]:
-        """Return the originals of the submitted files whose forbidden uses the teacher wrote."""
-        if not self._policy.is_protected or self._policy.is_strict:
-            return {}
-        sources = select_sources(task.request.files)
-        unchanged = self._starter.find_unchanged(sources, result.unverified or ())
-        if len(unchanged) == len(sources):  # a request needs a program
-            return {}
-        return unchanged
+        return result
 
     def _mark_starter(self, task: Task, result: ProgramOutcome) -> ProgramOutcome:
         if not result.unverified:

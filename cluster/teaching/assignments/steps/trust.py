@@ -1,0 +1,136 @@
+"""Completes the settings of protection, so that the teacher needs none.
+
+The result has `strict`, `protected`, `trusted` and `provided_files` as a teacher could have written them.
+Later steps and stored exercises therefore need no solution.
+"""
+
+from __future__ import annotations
+
+import glob
+import re
+from collections.abc import Collection, Iterator
+
+import attrs
+from msgspec.structs import replace
+
+from cluster.api.protection import is_covered
+from cluster.errors import ConfigError
+from cluster.formatting import abbreviate
+from cluster.source.declarations import list_classes
+from cluster.source.java_text import fingerprint
+from cluster.source.lexer import strip_code
+from cluster.teaching.scoring.files.contents import contents_of
+from cluster.teaching.scoring.model.assignment import Assignment, Role
+from cluster.teaching.scoring.model.doubts import Answer, Doubt, confirm
+from cluster.teaching.scoring.model.paths import matches_pattern
+from cluster.teaching.scoring.points.given_files import forbid_changes, list_given_data, list_given_sources
+from cluster.teaching.scoring.points.helper_classes import select_helpers, select_students_code
+from cluster.teaching.scoring.points.java_names import collect_types
+from cluster.teaching.scoring.points.trusted_classes import (
+    infer_trusted,
+    is_named_like_reference,
+    may_have_answers,
+    may_open_tests,
+)
+from cluster.teaching.scoring.tasks.visible_part import find_given
+
+_SUPERCLASS = re.compile(r"(?<![?\s])\s++extends\s++(?>\w++\.)*+([\w$]++)")
+
+
+def protect(assignment: Assignment) -> Assignment:
+    """Return the assignment with the inferred settings, and with the doubts about them.
+
+    Raises:
+        ConfigError: `trusted` is ambiguous.
+    """
+    stated = assignment.settings
+    if stated.unprotected or not (assignment.tests or assignment.cases):
+        return assignment
+    modules = dict.fromkeys(assignment.modules, ())
+    solution = contents_of(assignment.solution, modules=modules).sources.values()
+    if assignment.tests and assignment.shown is not None:
+        assignment = _lock(assignment, solution) if solution else _doubt_roles(assignment)
+    supplied = assignment.select(Role.PROVIDED, Role.FALLBACK)
+    shown = [source for source in supplied if matches_pattern(source.path, assignment.shown or ())]
+    trusted = infer_trusted(assignment, solution, [*find_given(assignment), *shown])
+    others = list_classes(source.text for source in supplied) - trusted
+    if covered := sorted(name for name in others if is_covered(name, stated.trusted)):
+        raise ConfigError(
+            f"a package in `trusted` has {abbreviate(covered)} of the assignment: "
+            "name each class that students may use instead"
+        )
+    settings = replace(
+        assignment.settings,
+        protected=stated.protected or bool(assignment.tests),
+        strict=True,
+        trusted=tuple(sorted(trusted.union(stated.trusted))),
+    )
+    assignment = attrs.evolve(assignment, settings=settings)
+    return assignment.with_warnings(*_doubt_classes(assignment, solution, stated.trusted))
+
+
+def _lock(assignment: Assignment, solution: Collection[str]) -> Assignment:
+    """Make the given files of an exercise provided, unless its starter code is the solution."""
+    starter = {fingerprint(source.text) for source in assignment.sources}
+    if starter.issuperset(map(fingerprint, solution)):
+        return assignment
+    given = list_given_sources(assignment)
+    sources = tuple(
+        attrs.evolve(source, role=Role.PROVIDED, reason="the solution leaves it unchanged", inferred=False)
+        if source in given
+        else source
+        for source in assignment.sources
+    )
+    paths = [*(source.path for source in given), *(file.project_path for file in list_given_data(assignment))]
+    provided = (*assignment.settings.provided_files, *map(glob.escape, paths))
+    return attrs.evolve(
+        assignment, sources=sources, settings=replace(assignment.settings, provided_files=provided)
+    )
+
+
+def _doubt_roles(assignment: Assignment) -> Assignment:
+    """Ask for the role of each file from which the tests of an exercise without a solution take values."""
+    sources = list_given_sources(assignment)
+    has_other_work = len(sources) < len(assignment.select(Role.STUDENT))
+    paths = [file.project_path for file in list_given_data(assignment)]
+    for source in sources:
+        names = list_classes([source.text])
+        if any(map(is_named_like_reference, names)) or (
+            has_other_work and may_have_answers(assignment, names)
+        ):
+            paths.append(source.path)
+    for path in map(glob.escape, paths):
+        answers = (forbid_changes([path]), Answer("students write it", {"student_files": [path]}))
+        cause = f"the tests take values from {path}, which a submission can replace"
+        assignment = assignment.with_warnings(Doubt(cause, answers))
+    return assignment
+
+
+def _doubt_classes(
+    assignment: Assignment, solution: Collection[str], stated: Collection[str]
+) -> Iterator[Doubt]:
+    """Yield a doubt for each class through which a submission could reach the unit tests."""
+    if not assignment.tests:
+        return
+    helpers = select_helpers(assignment)
+    written = collect_types(select_students_code(assignment, solution))
+    for source in assignment.select(Role.PROVIDED, Role.FALLBACK):
+        names = sorted(list_classes([source.text]))
+        if source not in helpers and may_open_tests(source) and not set(names).issubset(stated):
+            yield Doubt(
+                f"students need {source.path}, which uses reflection, serialization or stack traces",
+                (
+                    Answer("it does not read or change the tests for its caller", {"trusted": names}),
+                    Answer("move that code into a class that only the tests use"),
+                ),
+            )
+        # A superclass's constructor gets the object, and can call its methods without naming its class.
+        is_heir = not written.isdisjoint(_SUPERCLASS.findall(strip_code(source.text)))
+        if source in helpers and is_heir and any(map(is_named_like_reference, names)):
+            yield Doubt(
+                f"{source.path} extends a class that students write, so a submission can call it",
+                (
+                    confirm(f"superclass of {names[0]}", "it has no reference solution"),
+                    Answer("let it extend no class that students write"),
+                ),
+            )

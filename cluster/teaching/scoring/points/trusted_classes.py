@@ -1,0 +1,88 @@
+"""Infers the teacher's classes that a submission may use, from the assignment's own files.
+
+The solution, the starter code and `trusted` show the classes that students need. A further class is trusted
+if students know it, and it can't give away what the tests expect.
+"""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Collection, Iterable
+
+from cluster.source.declarations import has_entry_point, list_classes, read_declarations
+from cluster.source.lexer import mask_code, strip_code
+from cluster.teaching.scoring.model.assignment import IN_TEST_FOLDER, Assignment, Role, SourceFile
+from cluster.teaching.scoring.points.helper_classes import find_needed, list_launched, select_students_code
+from cluster.teaching.scoring.points.java_names import collect_words
+
+_WORDS = "Solutions?|Sol|Reference|Ref|Oracle|Answer|Correct|Teacher|Staff|Muster|(?:Muster)?[Ll](?:ö|oe)sung"
+REFERENCE_AFFIX = re.compile(rf"\A(?:{_WORDS})_?(?=[A-Z])|(?<=\w)_?(?:{_WORDS})\Z")
+REFERENCE_PACKAGE = re.compile(rf"(?:\A|\.)(?:{_WORDS})(?:\.|\Z)", re.IGNORECASE)
+
+_OPENS_TESTS = re.compile(
+    r"\b(?:getDeclared(?:Constructor|Field|Method)s?|setAccessible|Object(?:In|Out)putStream|MethodHandles"
+    r"|Class\s*+\.\s*+forName|lang\s*+\.\s*+reflect\s*+\.(?!\s*+(?:Array|Modifier|Type)\b)|XML(?:De|En)coder"
+    r"|loadClass|ServiceLoader|ResourceBundle|Atomic\w+FieldUpdater"
+    r"|getStackTrace|getAllStackTraces|StackWalker|setErr|printStackTrace\s*+\(\s*+(?!System\b)[^)])"
+)
+
+
+def infer_trusted(
+    assignment: Assignment, solution: Collection[str], given: Collection[SourceFile]
+) -> set[str]:
+    """Return the supplied classes that a submission may use.
+
+    Args:
+        given: the supplied sources that students are known to have.
+    """
+    supplied = assignment.select(Role.PROVIDED, Role.FALLBACK)
+    code = select_students_code(assignment, solution)
+    if not solution and "" in list_launched(assignment):  # each `main` may be the one that tests start
+        code += [source.text for source in supplied if has_entry_point(source.text)]
+    needed = find_needed(assignment, code, assignment.settings.trusted)
+    tested = find_needed(assignment, assignment.tests.values())
+    test_classes = assignment.list_types(Role.TEST)
+    secret = set()
+    for source in supplied:
+        names = list_classes([source.text])
+        is_tested = not tested.isdisjoint(names)
+        # No list says what the students of `grade` have, but only the tests need what the solution does not.
+        may_be_given = assignment.shown is None and not (solution and is_tested)
+        is_known = source in given or (may_be_given and source.reason != IN_TEST_FOLDER)
+        runs_tests = read_declarations(source.text).imports_junit or test_classes & collect_words(
+            [source.text]
+        )
+        if not is_known or runs_tests or may_open_tests(source) or may_have_answers(assignment, names):
+            secret |= names - needed
+    harmless = (
+        source.text for source in supplied if secret.isdisjoint(find_needed(assignment, [source.text]))
+    )
+    return needed | list_classes(harmless)
+
+
+def may_open_tests(source: SourceFile) -> bool:
+    """Whether a source uses reflection, serialization or stack traces, which it may do for its caller."""
+    return _OPENS_TESTS.search(mask_code(source.text)) is not None
+
+
+def is_named_like_reference(name: str) -> bool:
+    """Whether the qualified name of a class suggests a solution."""
+    return bool(REFERENCE_PACKAGE.search(name) or REFERENCE_AFFIX.search(name.rpartition(".")[2]))
+
+
+def may_have_answers(assignment: Assignment, names: Iterable[str]) -> bool:
+    """Whether one of the classes is named like a solution, or the tests use only its static members.
+
+    The tests can't pass an object of such a class to a submission, so they take inputs or answers from it.
+    """
+    tests = "\n".join(map(strip_code, assignment.tests.values()))
+    for name in names:
+        word = re.escape(name.rpartition(".")[2])
+        is_type = re.search(rf"\b{word}\b(?!\s*+(?:\.(?!class\b)|::|;))", tests)
+        is_static = not is_type and re.search(rf"\b{word}\s*+[.:]", tests)
+        creates_objects = rf"\b(?:new|enum|record|interface)\s++{word}\b"
+        if is_named_like_reference(name) or (
+            is_static and not any(re.search(creates_objects, each.text) for each in assignment.sources)
+        ):
+            return True
+    return False
