@@ -22,7 +22,6 @@ from cluster.source.lexer import strip_code
 from cluster.teaching.scoring.files.contents import contents_of
 from cluster.teaching.scoring.model.assignment import Assignment, Role
 from cluster.teaching.scoring.model.doubts import Answer, Doubt, confirm
-from cluster.teaching.scoring.model.paths import matches_pattern
 from cluster.teaching.scoring.points.given_files import forbid_changes, list_given_data, list_given_sources
 from cluster.teaching.scoring.points.helper_classes import select_helpers, select_students_code
 from cluster.teaching.scoring.points.java_names import collect_types
@@ -32,7 +31,7 @@ from cluster.teaching.scoring.points.trusted_classes import (
     may_have_answers,
     may_open_tests,
 )
-from cluster.teaching.scoring.tasks.visible_part import find_given
+from cluster.teaching.scoring.tasks.visible_part import find_shown
 
 _SUPERCLASS = re.compile(r"(?<![?\s])\s++extends\s++(?>\w++\.)*+([\w$]++)")
 
@@ -51,8 +50,7 @@ def protect(assignment: Assignment) -> Assignment:
     if assignment.tests and assignment.shown is not None:
         assignment = _lock(assignment, solution) if solution else _doubt_roles(assignment)
     supplied = assignment.select(Role.PROVIDED, Role.FALLBACK)
-    shown = [source for source in supplied if matches_pattern(source.path, assignment.shown or ())]
-    trusted = infer_trusted(assignment, solution, [*find_given(assignment), *shown])
+    trusted = infer_trusted(assignment, solution, find_shown(assignment))
     others = list_classes(source.text for source in supplied) - trusted
     if covered := sorted(name for name in others if is_covered(name, stated.trusted)):
         raise ConfigError(

@@ -97,6 +97,9 @@ class SubmissionGrader:
             *doubt_students_encoding(rubric.assignment, contents, grade),
             *grade.doubts,
         )
+        if has_program and not submission.is_reference:
+            doubts += tuple(self._doubt_violations(grade, contents, results))
+            doubts += tuple((yield from self._doubt_changes(grade, contents)))
         grade = attrs.evolve(grade, changed_tests=changed_tests, doubts=doubts)
         return add_parts(rubric, grade, parts)
 

@@ -113,9 +113,7 @@ class Policy:
         files = (tests.files or {}) if self.own else {}
         sources = (text for name, text in files.items() if name.endswith(".java") and isinstance(text, str))
         trusted = Explicit(sorted(self.trusted | (self.own & list_classes(sources))))
-        return msgspec.structs.replace(
-            tests, protected=self.protected or True, trusted=trusted, strict=self.is_strict
-        )
+        return msgspec.structs.replace(tests, protected=self.protected or True, trusted=trusted)
 
     def name_classes(self, tests: UnitTestsAsked) -> UnitTestsAsked:
         """Add the classes that students write to a request's `unit_tests`."""
@@ -183,7 +181,7 @@ def create_policy(assignment: Assignment, solution: Collection[str]) -> Policy:
 
 
 def list_students_classes(assignment: Assignment, solution: Collection[str]) -> frozenset[str]:
-    """Return the qualified names of the students' classes; without a solution, all that the tests may mean."""
+    """Return the qualified names of the students' classes; without a solution, all that tests may mean."""
     names = list_classes(select_students_code(assignment, solution))
     teachers = assignment.list_types(Role.TEST, Role.PROVIDED, Role.FALLBACK)
     for text in () if solution else assignment.tests.values():

@@ -140,6 +140,15 @@ def find_given(assignment: Assignment) -> list[SourceFile]:
     return [*known, *find_reachable(candidates, words)]
 
 
+def find_shown(assignment: Assignment) -> list[SourceFile]:
+    """Return the sources of `find_given`, and the supplied ones that an exercise shows on request."""
+    supplied = assignment.select(Role.PROVIDED, Role.FALLBACK)
+    return [
+        *find_given(assignment),
+        *(each for each in supplied if matches_pattern(each.path, assignment.shown or ())),
+    ]
+
+
 def _is_handed_out(source: SourceFile, assignment: Assignment) -> bool:
     """Whether the layout or a setting says that students have a source."""
     return source.in_main or matches_pattern(source.path, assignment.settings.provided_files)
