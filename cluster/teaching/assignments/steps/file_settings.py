@@ -13,8 +13,8 @@ from cluster.api.returned_files import UNLISTED
 from cluster.formatting import abbreviate
 from cluster.teaching.assignments.cases import CaseFiles, list_input_words, select_programs
 from cluster.teaching.assignments.steps.solution_runs import Solution, SolutionRun
-from cluster.teaching.assignments.steps.strict_settings import format_yaml
 from cluster.teaching.scoring.model.assignment import Assignment, Case
+from cluster.teaching.scoring.model.offers import offer
 from cluster.teaching.scoring.model.settings import (
     ARGUMENT,
     ARGUMENT_FILE,
@@ -273,7 +273,7 @@ def find_uncompared_results(assignment: Assignment, solution: Solution, case: Ca
 def format_setting(entries: Sequence[str]) -> str:
     """Return `output_file` with these entries, ready to paste."""
     value = entries[0] if len(entries) == 1 else entries
-    return f"`output_file: {format_yaml(value)}`"
+    return offer("output_file", value)
 
 
 def _format_entry(path: str) -> str:
@@ -327,7 +327,7 @@ def _describe_change(assignment: Assignment, input_file: str, outputs: Sequence[
     added = []
     removed = []
     if input_file and input_file != settings.input_file:
-        added.append(f"`input_file: {format_yaml(input_file)}`")
+        added.append(offer("input_file", input_file))
     elif input_file != settings.input_file:
         removed.append("`input_file`")
     if outputs and set(outputs) != set(settings.outputs) and not assignment.checker:
