@@ -8,6 +8,7 @@ from typing import Any
 import attrs
 import msgspec
 
+from cluster.migrations.exercise_protection import protect_stored
 from cluster.source.declarations import read_declarations
 from cluster.source.lexer import strip_code
 from cluster.teaching.scoring.model.assignment import Assignment
@@ -24,6 +25,11 @@ def merge_fields(encoded: list[Any]) -> dict[str, Any]:
 
 
 def upgrade_rubric(rubric: Rubric) -> Rubric:
+    """Apply today's protection as far as the stored files allow. `warnings` then says what remains."""
+    return protect_stored(_qualify(rubric))
+
+
+def _qualify(rubric: Rubric) -> Rubric:
     """Add what a rubric of release 0.4.0 lacks: qualified names, and whether a solution has run."""
     policy = rubric.policy
     if policy.is_qualified:

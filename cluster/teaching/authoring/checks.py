@@ -8,6 +8,7 @@ from collections.abc import Iterator
 from pathlib import Path
 
 import attrs
+import chardet
 import msgspec
 
 from cluster.api.authoring import CheckedTest, CheckReport, FileUse, Folder, OpenedFolder
@@ -71,7 +72,8 @@ def _enter(folder: Folder, directory: Path) -> Iterator[_Place]:
     tempfile.tempdir = str(scratch)
     place = _Place(Path(folder.name), parent)
     top = parent / folder.name
-    own_files = (*Path(scoring.__file__).parent.rglob("*.java"), *list_installed_jars())
+    models = Path(chardet.__file__).parent.rglob("*.bin")  # chardet reads them on demand
+    own_files = (*Path(scoring.__file__).parent.rglob("*.java"), *models, *list_installed_jars())
     try:
         with (
             contextlib.chdir(parent),

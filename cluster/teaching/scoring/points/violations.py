@@ -91,5 +91,5 @@ def doubt_forbidden(settings: Settings, reasons: Sequence[Reason]) -> list[Doubt
     answers = [Answer("the tests that it affects fail", {"on_forbidden": "stub"}), allow(reasons)]
     if all(reason.is_starter or is_harmless(reason.api) for reason in reasons):
         answers.reverse()
-    cause = f"points depend on a use that protected tests forbid: {summarize_reasons(reasons)}"
+    cause = f"points may depend on a use that protected tests forbid: {summarize_reasons(reasons)}"
     return [Doubt(cause, tuple(answers))]

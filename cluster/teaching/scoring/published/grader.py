@@ -7,6 +7,7 @@ from functools import partial
 from typing import Any, NamedTuple
 
 import attrs
+from msgspec import UNSET
 
 from cluster.api.schemas import RunRequest
 from cluster.teaching.scoring.contest.grader import ContestGrader
@@ -18,12 +19,15 @@ from cluster.teaching.scoring.model.submission import Student, Submission
 from cluster.teaching.scoring.model.verdict import LOST, Verdict
 from cluster.teaching.scoring.parts.submission_grader import SubmissionGrader
 from cluster.teaching.scoring.points.gate import withhold
+from cluster.teaching.scoring.points.grades import ungraded
 from cluster.teaching.scoring.points.responses import JobFailure, ProgramOutcome
+from cluster.teaching.scoring.points.violations import doubt_forbidden
 from cluster.teaching.scoring.published.early_timeouts import disclose_timeout
+from cluster.teaching.scoring.published.forbidden_uses import UseFinder
 from cluster.teaching.scoring.published.version import Version
 from cluster.teaching.scoring.tasks.job_queue import JobQueue, Steps
 from cluster.teaching.scoring.tasks.modules import ModuleRequests
-from cluster.teaching.scoring.tasks.result_cache import InMemory
+from cluster.teaching.scoring.tasks.result_cache import InMemory, Kept
 from cluster.teaching.scoring.tasks.task import Task
 from cluster.wire.jobs import TimedOutTest
 
@@ -57,8 +61,8 @@ class Run:
 class _DirectQueue(JobQueue):
     """Yields `Run` in place of requests to a gateway."""
 
-    def __init__(self, disclose: Callable[[Task, TimedOutTest], str | None]) -> None:
-        super().__init__("", InMemory())
+    def __init__(self, kept: Kept, disclose: Callable[[Task, TimedOutTest], str | None]) -> None:
+        super().__init__("", kept)
         self._disclose = disclose
 
     def _describe(self, task: Task, wanted: Sequence[int]) -> GradingProgram:
@@ -95,18 +99,33 @@ class Grader:
         environment = version.environment
         self._rubric = rubric
         self._grader: ContestGrader | SubmissionGrader
+        self._finder: UseFinder | None = None
         if problem := assignment.problem:
             tasks = Tasks(assignment, problem, environment, rubric.limits, cpu_max_s, ())
             self._grader = ContestGrader(rubric, tasks)
         else:
-            requests = ModuleRequests(assignment, environment).for_submissions(rubric)
-            self._grader = SubmissionGrader(requests, rubric, environment)
+            requests = ModuleRequests(assignment, environment)
+            self._grader = SubmissionGrader(requests.for_submissions(rubric), rubric, environment)
+            if rubric.policy.is_protected and assignment.tests and assignment.settings.on_forbidden is UNSET:
+                self._finder = UseFinder(requests, rubric)
 
     def grade(self, files: Mapping[str, bytes], *, is_correctable: bool = False) -> Steps:
-        """Yield `Work` and `Run` steps, and then the `Grade`, which has passed the gate for doubts."""
+        """Yield `Work` and `Run` steps, and then the `Grade`, which has passed the gate for doubts.
+
+        If the submission `is_correctable`, and has forbidden uses that the teacher has not decided, no test
+        runs. Only such a grade in doubt has `unverified`, with these uses.
+        """
         tree = tuple(File.of(name, content).as_entry(name) for name, content in files.items())
         submission = Submission(Student(""), tree)
-        queue = _DirectQueue(partial(disclose_timeout, self._rubric, tuple(files)))
+        rubric = self._rubric
+        kept = InMemory()
+        queue = _DirectQueue(kept, partial(disclose_timeout, rubric, tuple(files)))
+        if is_correctable and self._finder:
+            uses = yield from queue.run(self._finder.find(submission, kept))
+            if doubts := doubt_forbidden(rubric.assignment.settings, uses):
+                refused = withhold(attrs.evolve(ungraded(rubric, submission, ""), doubts=tuple(doubts)))
+                yield attrs.evolve(refused, unverified=tuple(uses))
+                return
         grade = yield from queue.run(self._grader.grade(submission))
         # Without a program or a finished job there is nothing to decide, and no attempt may be used.
         has_no_result = grade.is_unreadable or not grade.inconclusive.isdisjoint(LOST)
