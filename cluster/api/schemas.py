@@ -671,6 +671,7 @@ class UnitTestResult(msgspec.Struct, frozen=True, kw_only=True, rename={"test_cl
         stack: the stack of each of its threads, if it was stopped at `limits`; present if it is known.
         wall_s: wall-clock time.
         points, points_max: points of the test, and the points that are possible.
+        invocations, invocations_passed: how often it ran, and passed; 0 if it ended its JVM.
     """
 
     test_class: str
@@ -688,6 +689,8 @@ class UnitTestResult(msgspec.Struct, frozen=True, kw_only=True, rename={"test_cl
     points_max: float
     stderr: str | UnsetType = UNSET
     stack: str | UnsetType = UNSET
+    invocations: int | UnsetType = UNSET
+    invocations_passed: int | UnsetType = UNSET
 
 
 class UnverifiedReason(msgspec.Struct, frozen=True, kw_only=True):

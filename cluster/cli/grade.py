@@ -57,9 +57,6 @@ from cluster.teaching.scoring.tasks.result_cache import Store
 EXIT_UNFINISHED = 75
 """The exit status if the cluster could not finish some of the programs; see `cluster.cli`."""
 
-EXIT_MISSING_LIBRARY = 78
-"""The exit status if an unresolved dependency leaves grades empty, as for other faults of an assignment."""
-
 EXIT_CHECK_FAILED = 1
 """The exit status of `--check` if the solution loses points."""
 
@@ -239,8 +236,6 @@ def grade(
     require_certainty(doubts, model.settings)
     if remarks.unfinished:
         ctx.exit(EXIT_UNFINISHED)
-    if remarks.lacks_library:
-        ctx.exit(EXIT_MISSING_LIBRARY)
 
 
 def _find_exercise(
@@ -272,8 +267,6 @@ def _check(gateway: str, assignment: Assignment, folder: Path, *, again: bool) -
     click.echo(f"{result.name.capitalize()} has {points_of(result)}")
     _print_time_advice(gateway, result)
     output.print_warnings(result.rubric.warnings if result.rubric else ())
-    if result.rubric and result.rubric.solution_failure:
-        output.print_warnings([result.rubric.solution_failure])
     if not assignment.solution:
         output.print_warnings(
             ["There is no solution to verify the tests: put yours into the folder `solution`"]

@@ -21,7 +21,6 @@ class ClassRemarks:
         self._reworded: dict[str, list[str]] = {}
         self.unfinished: list[str] = []
         """The students with a test that the cluster did not finish."""
-        self.lacks_library = False
         for grade in grades:
             self._add(grade)
 
@@ -37,7 +36,6 @@ class ClassRemarks:
             self._troubles[grade.trouble].append(grade.name)
             if grade.inconclusive:
                 self.unfinished.append(grade.name)
-        self.lacks_library |= grade.lacks_library
 
     def is_shared(self, remark: str) -> bool:
         """Whether several students have this note, or this reason for an empty grade."""

@@ -62,4 +62,6 @@ def unit_test_result(test: UnitTest) -> UnitTestResult:
         points_max=test.points_max,
         stderr=test.stderr.decode(errors="replace") or UNSET,
         stack=test.stack or UNSET,
+        invocations=UNSET if test.invocations is None else test.invocations,
+        invocations_passed=UNSET if test.invocations is None else test.invocations_passed,
     )

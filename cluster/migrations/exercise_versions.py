@@ -18,10 +18,13 @@ from cluster.teaching.scoring.points.rubric import Rubric
 _QUALIFIER = re.compile(r"(?<![\w.])((?:[a-z]\w*+\.)*[a-z]\w*+)\.[A-Z*]")
 """The package of an import or of a qualified name."""
 
+DROPPED_FIELDS = frozenset({"is_solution_suspect", "solution_failure", "starter_earns_all"})
+"""Fields that served only the verification before publishing."""
+
 
 def merge_fields(encoded: list[Any]) -> dict[str, Any]:
     """Return the fields of an object. Releases 0.5.0 to 0.10.0 hid some from 0.4.0, in a second map."""
-    return {name: value for fields in encoded for name, value in fields.items()}
+    return {name: value for fields in encoded for name, value in fields.items() if name not in DROPPED_FIELDS}
 
 
 def upgrade_rubric(rubric: Rubric) -> Rubric:

@@ -565,6 +565,7 @@ class UnitTest(msgspec.Struct, frozen=True, omit_defaults=True):
         stderr: the end of what was written to standard error while it ran, if it did not pass.
         stack: where its threads were when the worker stopped it at its time limit.
         cpu_s: CPU time of the JVM while it ran.
+        invocations, invocations_passed: those that have ended; None if its worker does not count them.
     """
 
     test_class: str
@@ -583,6 +584,8 @@ class UnitTest(msgspec.Struct, frozen=True, omit_defaults=True):
     stderr: bytes = b""
     stack: str = ""
     cpu_s: float = 0.0
+    invocations: int | None = None
+    invocations_passed: int = 0
 
 
 class VariantStatus(enum.StrEnum):

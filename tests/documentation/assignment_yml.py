@@ -41,7 +41,16 @@ Deadlines and the number of attempts are not in this file: they are
 
 TOPICS = {
     "Points": (
-        ("title", "language", "points", "groups", "out_of", "hidden"),
+        (
+            "title",
+            "language",
+            "points",
+            "points_per_invocation",
+            "run_disabled",
+            "groups",
+            "out_of",
+            "hidden",
+        ),
         """A unit test is named by its method, its class, `Class.method` or its package, and an
 input/output test by its name in the results. `*` stands for any text; put such a name in quotes. A name that
 matches no test is an error in `hidden`, and gets a warning elsewhere. See [points](assignments.md#points) and

@@ -110,7 +110,7 @@ def test_rules_apply_to_input_output_tests_and_warn_of_the_solution(grade):
     cheat = program % "new java.util.Stack<>().size()"
     grades = grade(
         {"1.in": "", "1.out": "0\n", "solution/Main.java": cheat},
-        "rules: [{forbid: java.util.Vector.size}]",
+        "rules: [{forbid: java.util.Vector.size}]\nconfirmed: [the solution breaks a rule]",
         ann={"Main.java": cheat},
         bo={"Main.java": program % 0},
         cy={"Main.java": "class Main { int"},
@@ -118,7 +118,7 @@ def test_rules_apply_to_input_output_tests_and_warn_of_the_solution(grade):
     assert {name: each.points for name, each in grades.items()} == {"ann": 0, "bo": 1, "cy": 0}
     inherited, solution = grades["ann"].rubric.warnings
     assert "`java.util.Vector.size` can also be called as `java.util.List.size`" in inherited
-    assert solution == "the solution breaks a rule: Main.java:2: java.util.Stack.size is not allowed"
+    assert solution.cause == "the solution breaks a rule: Main.java:2: java.util.Stack.size is not allowed"
 
 
 def test_rules_apply_to_a_submission_that_lacks_the_called_class_or_does_not_compile(grade):

@@ -102,17 +102,12 @@ def test_inspecting_a_version_earns_points_only_without_protection(client, tmp_p
 
 
 @pytest.mark.lengthy
-@pytest.mark.parametrize(
-    ("settings", "points"), [("{}", 1), ("{wrong_tests: 2}", 0), ("{wrong_tests: 99}", 0)]
-)
-def test_a_hash_of_the_results_earns_points_only_without_a_limit_for_wrong_tests(
-    client, tmp_path, settings, points
-):
+@pytest.mark.parametrize("settings", ["{}", "{wrong_tests: 99}"])
+def test_a_hash_of_the_results_earns_no_points(client, tmp_path, settings):
     made(tmp_path / "task", **{"assignment.yml": f"faulty: {settings}"})
     body = "int hash = 0; for (int n = 0; n < 200; n++) hash = 31 * hash + Price.total(n); return hash;"
     result = grade(client, tmp_path, {"shop/PriceTest.java": write_cheat(body)})
-    assert result.points == points
-    assert any("wrong_tests" in each for each in result.rubric.warnings) is bool(points)
+    assert result.points == 0
 
 
 def test_a_students_class_does_not_replace_one_that_a_version_uses(client, tmp_path):

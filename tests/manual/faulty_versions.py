@@ -5,7 +5,7 @@ compiles each version once and each student's tests once, and runs JUnit's conso
 pair, on all cores, with flags for a fast start and without reports. It has no sandbox, and repeats nothing.
 Both sides must find the same catches. `--students 40 --sample 4` takes about a minute on two cores.
 
-`wrong_tests` costs most of the advantage, because each catch is confirmed in its own JVM.
+Most of the time goes into confirming each catch in its own JVM.
 """
 
 import argparse

@@ -66,6 +66,7 @@ FARE = program(f'System.out.printf("%.2f%n", 2 * {READ}.nextDouble());')
 MONEY = method('return String.format("%.2f", 2.5);', "String")
 HEATS = unit("assertEquals(2, Kiln.heat());")
 PRICE = "class Price { static int unit() { return 2; } }"
+NODE = "import lombok.Getter; @Getter class Node { int value; }"
 FUEL = "interface Fuel { int burn(); }"
 OTHER_FUEL = "interface Fuel { int TANK = 9; int burn(); }"
 BURNS = method("Fuel fuel = () -> 2; return fuel.burn();")
@@ -102,11 +103,11 @@ GRADEBOOK = (
 LOCALE = "Programs have an English locale"
 PROBLEMS = {
     "locale of outputs": Problem(
-        "java", LOCALE, {"1.in": "2", "1.out": "4,00", "2.in": "NaN", "2.out": "NaN"}, FARE
+        "java", "has decimal commas", {"1.in": "2", "1.out": "4,00", "2.in": "NaN", "2.out": "NaN"}, FARE
     ),
     "given class with tests": Problem(
         "provided_files",
-        "own code would earn points",
+        "with the assignment's own",
         {
             "pom.xml": POM,
             "src/main/java/Price.java": PRICE,
@@ -126,7 +127,11 @@ PROBLEMS = {
     ),
     "locale of an input": Problem("java", LOCALE, {"1.in": "38,2"}, FARE, "solved"),
     "locale of an assertion": Problem(
-        "java", LOCALE, {"KilnTest.java": unit('assertEquals("2,50", Kiln.heat());')}, MONEY, "published"
+        "java",
+        "has decimal commas",
+        {"KilnTest.java": unit('assertEquals("2,50", Kiln.heat());')},
+        MONEY,
+        "published",
     ),
     "wrong locale": Problem(
         "java",
@@ -134,8 +139,8 @@ PROBLEMS = {
         {"1.in": "2", "1.out": "4.00", "assignment.yml": "java: {locale: fr}"},
         FARE,
     ),
-    "white space": Problem("compare", "To ignore white space", PAIR, program(f'{PRINT}("  4");')),
-    "further output": Problem("compare", "To allow further output", PAIR, program(f'{PRINT}("It is 4");')),
+    "white space": Problem("compare", "Ignore white space", PAIR, program(f'{PRINT}("  4");')),
+    "further output": Problem("compare", "Allow further output", PAIR, program(f'{PRINT}("It is 4");')),
     "prompts": Problem(
         "prompts",
         "after another prompt",
@@ -150,13 +155,13 @@ PROBLEMS = {
     ),
     "both as arguments": Problem(
         "input_file output_file",
-        "the paths of input and output",
+        "pass it the paths of files",
         PAIR,
         program('Files.writeString(Path.of(args[1]), "" + 2 * new Scanner(new File(args[0])).nextInt());'),
     ),
     "named files": Problem(
         "input_file output_file",
-        "If programs are to use files",
+        "Programs are to use files",
         PAIR,
         program(
             'Files.writeString(Path.of("plan.txt"), "" + 2 * new Scanner(new File("heat.txt")).nextInt());'
@@ -226,7 +231,7 @@ PROBLEMS = {
     ),
     "missing library": Problem(
         "leave_out",
-        "does not cover that part",
+        "Grade without that part",
         {
             "KilnTest.java": HEATS,
             "WebTest.java": "import org.web.Page;" + unit("new Page();", "WebTest"),
@@ -245,12 +250,12 @@ PROBLEMS = {
     ),
     "points of a package": Problem(
         "points",
-        "Confirm this with",
+        "scoring does not cover",
         {
             "problem.yaml": "name: Twice",
             "data/secret/1.in": "2",
             "data/secret/1.ans": "4",
-            "assignment.yml": "title: Twice",
+            "assignment.yml": "tests: [{stdin: '3', expected: '6', points: 2}]",
         },
         TWICE,
     ),
@@ -264,20 +269,6 @@ PROBLEMS = {
             "faulty/a/Kiln.java": TWICE,
         },
         TWICE,
-    ),
-    "wrong tests": Problem(
-        "faulty",
-        "wrong tests cost nothing",
-        {"faulty/cold/Kiln.java": method("return 1;"), "assignment.yml": "faulty: {points: {cold: 3}}"},
-        method("return 2;"),
-        "published",
-    ),
-    "protection": Problem(
-        "unprotected",
-        "More tests pass without protection",
-        {"KilnTest.java": HEATS, "log.txt": ""},
-        method('new java.io.FileWriter("log.txt").close(); return 2;'),
-        "published",
     ),
     "severity": Problem(
         "style",
@@ -493,15 +484,27 @@ PROBLEMS = {
         method("return 2;"),
         typed="tests: [{main_class: TestHeat, expected: '2'}]",
     ),
-    "package that is pass-fail": Problem(
-        "groups stop",
-        "score it as pass-fail",
+    "parked test": Problem(
+        "test_files",
+        "has its tests",
         {
-            "problem.yaml": "name: Twice",
-            "data/secret/1.in": "2",
-            "data/secret/1.ans": "4",
-            "assignment.yml": "title: Twice",
+            "pom.xml": POM,
+            "src/test/java/OvenTest.java": unit("assertEquals(2, Kiln.heat());", "OvenTest"),
+            "KilnTest.txt": HEATS,
+            ".github/classroom/autograding.json": '{"tests": [{"run": "mvn test -Dtest=KilnTest"}]}',
         },
-        TWICE,
+        method("return 2;"),
+        "solved",
+    ),
+    "Lombok in the starter code": Problem(
+        "leave_out",
+        "Grade without that part",
+        {
+            **PROJECT,
+            "src/main/java/Node.java": NODE,
+            "src/test/java/NodeTest.java": unit("new Node().getValue();", "NodeTest"),
+        },
+        method("return 2;"),
+        beside={"export/ann/Node.java": NODE},
     ),
 }

@@ -27,17 +27,35 @@ def refuse_lombok(sources: Sequence[Source], support: Support | None = None) -> 
 
     With Lombok's jar on the class path it might compile, and silently lack `equals` or a null check.
     """
+    errors = list(find_lombok_errors(sources, support).values())
+    if not errors:
+        return None
+    compilation = add_errors(Compilation((), "1 error\n"), errors[:1])
+    return JobResult(Verdict.COMPILE_ERROR, describe_lombok(errors[0]), compilation)
+
+
+def find_lombok_errors(sources: Sequence[Source], support: Support | None) -> dict[Source, Diagnostic]:
+    """Return an error for each source that uses Lombok."""
     users = [source for source in sources if "lombok" in source.text]
     own = _find_own_names((*users, *(support.sources if support else ()))) if users else set()
+    errors = {}
     for source in users:
         if not all(_is_own(name, own) for name in _LOMBOK.findall(strip_code(source.text))):
             found = _LOMBOK.search(source.text)
             line = source.text.count("\n", 0, found.start() if found else 0) + 1
-            where = f"{source.name}:{line}: " if source.name else ""
-            error = Diagnostic(source.name, line, 1, "error", "javacluster.lombok", _LOMBOK_MESSAGE)
-            compilation = Compilation((error,), f"{where}error: {_LOMBOK_MESSAGE}\n1 error\n")
-            return JobResult(Verdict.COMPILE_ERROR, where + _LOMBOK_MESSAGE, compilation)
-    return None
+            errors[source] = Diagnostic(source.name, line, 1, "error", "javacluster.lombok", _LOMBOK_MESSAGE)
+    return errors
+
+
+def describe_lombok(error: Diagnostic, severity: str = "") -> str:
+    """Return such an error as one line."""
+    return (f"{error.file}:{error.line}: " if error.file else "") + severity + error.message
+
+
+def add_errors(compilation: Compilation, errors: Sequence[Diagnostic]) -> Compilation:
+    """Put such errors before the compiler's messages."""
+    text = "".join(f"{describe_lombok(error, 'error: ')}\n" for error in errors) + compilation.text
+    return msgspec.structs.replace(compilation, diagnostics=(*errors, *compilation.diagnostics), text=text)
 
 
 def _find_own_names(sources: Iterable[Source]) -> set[str]:

@@ -89,6 +89,8 @@ class Ended(msgspec.Struct, frozen=True, tag_field="event", tag="ended"):
     spoilt: bool = False
     doubtful: bool = False
     revoked: tuple[int, ...] = ()
+    invocations: int = 0
+    invocations_passed: int = 0
 
 
 class ContainerBegan(msgspec.Struct, frozen=True, tag_field="event", tag="entered"):

@@ -10,7 +10,13 @@ import msgspec
 
 from cluster.api.protection import is_covered
 from cluster.java.compile.cache import key_of
-from cluster.java.compile.library_errors import add_jar_hint, refuse_lombok
+from cluster.java.compile.library_errors import (
+    add_errors,
+    add_jar_hint,
+    describe_lombok,
+    find_lombok_errors,
+    refuse_lombok,
+)
 from cluster.java.compile.tests_finder import TestClasses
 from cluster.java.execution.job_run import JobRun
 from cluster.java.execution.support_files import add_binaries, list_jars, may_vary
@@ -96,6 +102,10 @@ async def compiled_with_tests(work: JobRun) -> JobResult | tuple[Compilation, Pl
     if tests.protected and not tests.strict:
         tests = await work.in_thread(upgrade_tests, tests)
     chosen = await work.in_thread(choose, program, tests)  # it reads all sources
+    # A submitted source with Lombok is not compiled, so only the tests that reach it fail.
+    lombok = find_lombok_errors((*tests.sources, *chosen.sources), program.support)
+    if plain := tuple(source for source in chosen.sources if tests.sources and source not in lombok):
+        chosen = attrs.evolve(chosen, sources=plain)
     if refusal := refuse_lombok((*tests.sources, *chosen.sources), program.support):
         return refusal
     asked = msgspec.structs.asdict(program.options)
@@ -115,7 +125,7 @@ async def compiled_with_tests(work: JobRun) -> JobResult | tuple[Compilation, Pl
     if isinstance(compiled, JobResult):
         return compiled
     compilation, answer = compiled
-    compilation = _with_note(compilation, chosen)
+    compilation = _with_note(add_errors(compilation, [*lombok.values()]), chosen)
     chosen = without_foreign_services(chosen, tests, answer.classes)
     left_out = (*chosen.left_out, *answer.replaced)
     if answer.status in {CRASHED, FAILED}:
@@ -128,6 +138,7 @@ async def compiled_with_tests(work: JobRun) -> JobResult | tuple[Compilation, Pl
     compilation, error = add_jar_hint(
         program, compilation, describe_first_error(answer) if has_errors else ""
     )
+    error = next(map(describe_lombok, lombok.values()), error)
     compilation = await work.entry_finder.finish(warn_of_ignored(compilation, answer, found, sources))
     names = [name.replace("/", ".") for name in answer.classes]
     wanted = tuple(_resolved(name, names) for name in tests.classes) or found.names

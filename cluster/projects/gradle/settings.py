@@ -5,7 +5,8 @@ from __future__ import annotations
 import re
 from typing import Literal
 
-from cluster.projects.gradle.script import Script, Statement, task_pattern
+from cluster.projects.dependencies import DependencyError
+from cluster.projects.gradle.script import Script, ScriptFile, Statement, task_pattern
 from cluster.projects.gradle.values import VALUE_MAX, list_strings
 from cluster.projects.selection import ENGINE_TAG, NameFilter
 from cluster.projects.settings import BuildSettings, SettingsBuilder
@@ -43,6 +44,10 @@ _HARMLESS_IN_COMPILE = re.compile(
 _FRAMEWORK = re.compile(r"(?:use(?:JUnitPlatform|JUnit)(?: ?\(\))?|options)\.")
 _SETTING = re.compile(r"(?:filter\.|options\*?\.)?\w+")
 _TAGS = re.compile(r"(in|ex)clude(Tags|Categories|Engines)")
+_TASK_FILTERS = ("filter.includeTestsMatching", "filter.excludeTestsMatching", "includeTags", "excludeTags")
+_USUAL_CLASSES = re.compile(
+    r"(?:classpath|testClassesDirs) ?= ?(?:sourceSets|tasks)\W+test\b|(?:should|must)Run"
+)
 
 
 def read_settings(script: Script) -> BuildSettings:
@@ -52,6 +57,30 @@ def read_settings(script: Script) -> BuildSettings:
         reader.builder.file = statement.file
         reader.read(statement)
     return reader.finish()
+
+
+def read_task_filters(file: str, text: str, task: str) -> list[list[str]] | None:
+    """Return the included and excluded names, and then tags, of a test task that a script declares.
+
+    The result is None if there is no such task, or if it does more than select tests.
+    """
+    filters: dict[str, list[str]] = {}
+    try:
+        for statement in Script([ScriptFile(file, text)]).list_statements():
+            declared = _NEW_TASK.match(statement.text)
+            head = re.match(r"(?:tasks\.)?[^.]*\bTest\b(?:\.class|::class)?[^.]*(?:\.|$)", statement.text)
+            if not (declared and head and declared[1] == task):
+                continue
+            inner = statement.after(head)
+            inner = inner.after(framework) if (framework := _FRAMEWORK.match(inner.text)) else inner
+            is_harmless = _HARMLESS_IN_TEST.match(inner.text) or _USUAL_CLASSES.match(inner.text)
+            filters.setdefault("" if is_harmless else inner.name, []).extend(
+                () if is_harmless else list_strings(inner.arguments)
+            )
+    except (DependencyError, ValueError):
+        return None
+    is_known = filters and filters.keys() <= {"", *_TASK_FILTERS}
+    return [filters.get(name, []) for name in _TASK_FILTERS] if is_known else None
 
 
 class _Parser:

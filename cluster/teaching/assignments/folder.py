@@ -196,8 +196,7 @@ class _Parser:
                 *_explain_drivers(sources),
                 *_explain_empty_tests(sources),
                 *_explain_ignored_tests(self._ignored_tests),
-                *unread,
-                *classroom.warnings,
+                *(each if isinstance(each, str) else each.cause for each in (*unread, *classroom.warnings)),
                 *(["add such files for the course's tests"] if classroom.warnings else []),
             )
         self._check_unique(sources)
@@ -304,7 +303,9 @@ class _Parser:
         )
 
     def _take_sources(self) -> tuple[SourceFile, ...]:
-        paths = [path for path in self._remaining if path.endswith(ENDING)]
+        paths = [
+            path for path in self._remaining if path.endswith(ENDING) or path in self._settings.test_files
+        ]
         sources = [source for path in paths if (source := self._take_source(path))]
         declared = find_tests(
             source.text for source in sources if not (source.in_main and self._has_test_root)

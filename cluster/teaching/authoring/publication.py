@@ -12,7 +12,6 @@ from cluster.errors import ConfigError, DetailedConfigError
 from cluster.formatting import abbreviate
 from cluster.teaching.assignments.attachments import attach_files
 from cluster.teaching.assignments.folder import read_assignment
-from cluster.teaching.assignments.solution_failures import explain_failures
 from cluster.teaching.assignments.statement_files import read_statement
 from cluster.teaching.assignments.student_files import add_empty_starters, select_student_files
 from cluster.teaching.assignments.zipped import name_origin, unpack_assignment
@@ -20,7 +19,7 @@ from cluster.teaching.class_grading.class_failure import warn_of_idle_program
 from cluster.teaching.scoring.model.assignment import Assignment
 from cluster.teaching.scoring.model.doubts import Notice, list_notes
 from cluster.teaching.scoring.model.submission import Student, Submission
-from cluster.teaching.scoring.points.baseline import describe_solved_starter
+from cluster.teaching.scoring.points.baseline import SOLUTION_FAILS
 from cluster.teaching.scoring.points.gate import require_certainty
 from cluster.teaching.scoring.points.grades import RESOLVE_DEPENDENCY, Grade
 from cluster.teaching.scoring.points.jdbc_drivers import list_missing_driver_users
@@ -83,23 +82,17 @@ def _prepare(
     if on_read:
         on_read(assignment)
     reference = Submission(Student("the solution"), assignment.solution, is_reference=True)
-
-    def grade_reference(variant: Assignment) -> Grade:
-        (result,) = grade_all(variant, [reference])
-        return result
-
-    grade = grade_reference(assignment)
+    (grade,) = grade_all(assignment, [reference])
     assert grade.rubric is not None  # noqa: S101 (for the type checker)
     warnings = list_notes(grade.rubric.warnings)
-    if assignment.solution and grade.points != grade.points_max:
+    is_confirmed = any(subject.startswith(SOLUTION_FAILS) for subject in settings.confirmed)
+    if assignment.solution and grade.points != grade.points_max and not is_confirmed:
         require_certainty(grade.doubts, assignment.settings)
-        lines = [*warnings, grade.trouble, *explain_failures(assignment, grade, grade_reference)]
+        lines = [f"{test.key}: {test.message or test.verdict}" for test in grade.tests if test.is_failure][:1]
+        lines += [grade.trouble, *(part.describe() for part in grade.further_parts if part.is_failure)]
         raise DetailedConfigError(
             "the solution must earn every point before you publish", *filter(None, lines)
         )
-    if grade.rubric.starter_earns_all:
-        refusal = describe_solved_starter(grade.rubric.assignment)
-        raise ConfigError(f"students would get a solution: {refusal}")
     if on_verified:
         on_verified(grade)
     statement = read_statement(folder, warnings)

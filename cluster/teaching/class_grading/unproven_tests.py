@@ -79,6 +79,7 @@ class UnprovenTests:
         answers = [Answer("Put your solution into the folder `solution`, to show whether the tests can pass")]
         if unresolved:
             answers.insert(0, Answer(f"An unresolved dependency may be the cause: {RESOLVE_DEPENDENCY}"))
+        answers = [*diagnosis.answers, *answers] if diagnosis.is_fault else [*answers, *diagnosis.answers]
         answers.append(Answer("The submissions are wrong", {"confirmed": [*map(_name_subject, keys)]}))
         if not (rubric.groups or assignment.scheme) and len(keys) < len(rubric.items):
             answers.append(Answer("Give no points for these tests", {"points": dict.fromkeys(keys, 0)}))

@@ -73,22 +73,7 @@ def test_assignment_and_submissions_may_lie_in_one_folder(url: str, course: Path
 def test_a_solution_that_fails_is_reported(url: str, course: Path) -> None:
     made(course, **{"bank/solution/Bank.java": "class Bank { }"})
     ran = CliRunner().invoke(main, ["grade", "--gateway", url, str(course / "bank"), str(course / "class")])
-    assert "The solution has 0 of 1 points: pays" in ran.stderr
-
-
-def test_points_that_no_test_gets_are_reported(url: str, course: Path) -> None:
-    tags = '@Tag("points = 3") @Tag("points=two") @Tag("points=2") @Tag("slow")'
-    yml = "points: {BankTest.pays: 2, Bank*: 1, BankTest.payz: 4}\n"
-    made(
-        course,
-        **{
-            "bank/BankTest.java": TEST.replace("@Test", f"{tags}\n@Test"),
-            "bank/assignment.yml": f"{yml}groups: [{{tests: loans, points: 2}}]",
-        },
-    )
-    ran = CliRunner().invoke(main, ["grade", "--gateway", url, str(course / "bank"), str(course / "class")])
-    told = [line for line in ran.stderr.splitlines() if "`" in line]
-    assert [line.split("`")[1] for line in told] == ["points = 3", "points=two", "BankTest.payz", "loans"]
+    assert (ran.exit_code, "the solution has 0 of 1 points" in ran.stderr) == (78, True)
 
 
 def test_roles_are_printed_once_with_those_that_the_submissions_decide(url: str, course: Path) -> None:

@@ -444,8 +444,10 @@ public final class Driver implements BiConsumer<String[], Consumer<byte[]>> {
                 finishContainer(at, caught ? TestExecutionResult.failed(stubError) : result);
                 return;
             }
+            test.invocations += at.isTest() ? 1 : 0;
             if (result.getStatus() == TestExecutionResult.Status.SUCCESSFUL) {
                 test.passed |= at.isTest();
+                test.invocationsPassed += at.isTest() && stubError == null ? 1 : 0;
             } else {
                 test.judge(result, path(at, test));
             }

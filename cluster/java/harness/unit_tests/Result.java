@@ -35,6 +35,8 @@ final class Result {
     String displayName = "";
     boolean passed;
     boolean isSplit;
+    int invocations;
+    int invocationsPassed;
 
     /** JUnit may report a pass although the test has failed ({@code events.py}). */
     boolean isDoubtful;
@@ -214,6 +216,7 @@ final class Result {
             }
             json.close(']');
         }
+        json.value("invocations", invocations).value("invocations_passed", invocationsPassed);
         json.value("wall_s", tookNs / 1_000 / 1e6).value("accompanied", accompanied);
         return json.value("spoilt", spoilt).value("doubtful", isDoubtful).bytes();
     }

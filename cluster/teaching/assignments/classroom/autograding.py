@@ -15,19 +15,18 @@ import msgspec
 
 from cluster.config.yaml import one_line, read_yaml, warn_of_repeated_keys
 from cluster.errors import ConfigError
-from cluster.formatting import abbreviate
 from cluster.source.java_text import ENDING, find_main_classes
 from cluster.teaching.assignments.classroom.commands import Program, Reader, Unsupported, parse_command
 from cluster.teaching.assignments.classroom.javascript_regex import InvalidPattern, translate_regex
-from cluster.teaching.assignments.classroom.ungraded_tools import warn_of_ungraded
 from cluster.teaching.scoring.model.assignment import Case
+from cluster.teaching.scoring.model.doubts import Answer, Doubt, Notice, confirm
 from cluster.teaching.scoring.model.scheme import (
     Comparison,
     Criterion,
     Launch,
     Scheme,
     Selection,
-    describe_ungraded,
+    doubt_ungraded,
 )
 from cluster.teaching.scoring.model.settings import Points
 from cluster.text_files import NotText, text_of
@@ -37,13 +36,13 @@ WORKFLOWS = ".github/workflows/"
 
 _SHOWN_MAX = 60
 _GRADER = re.compile(r"[\w-]+/autograding-(command|io|python)-grader@.*")
+_ANY_GRADER = re.compile(rf"education/autograding@|{_GRADER.pattern}")
 _REPORTER = re.compile(r"[\w-]+/autograding-grading-reporter@.*")
 _HARMLESS_ACTION = re.compile(
     r"(actions/(checkout|setup-java|cache|upload-artifact)|gradle/[\w/-]+|stCarolas/setup-maven"
     r"|education/autograding|[\w-]+/(points-bar|autograding-grading-reporter))@.*"
 )
 _GRADING_WORDS = re.compile(r"classroom|autograd|grading|grader", re.IGNORECASE)
-_COMMENT = re.compile(r"^[ \t]*#.*", re.MULTILINE)
 _SUCCESS = re.compile(r"OK( \(\d+ tests?\))?|BUILD SUCCESS(FUL)?|")
 """The output of a test tool whose tests all pass."""
 
@@ -103,7 +102,7 @@ class Classroom:
     cases: list[Case] = attrs.Factory(list)
     files: set[str] = attrs.Factory(set)
     java_release: int | None = None
-    warnings: list[str] = attrs.Factory(list)
+    warnings: list[Notice] = attrs.Factory(list)
 
     def add_cases(self, others: Sequence[Case]) -> tuple[Case, ...]:
         """Return the assignment's other input/output tests and then these, all with different names."""
@@ -130,25 +129,37 @@ def read_classroom(documents: Mapping[str, bytes], sources: Mapping[str, str], r
                 candidates[path] = msgspec.json.decode(text, type=_TestsFile, strict=False).tests
             elif _GRADING_WORDS.search(path + text):
                 candidates[path] = _read_workflow(path, text, found)
-            if path in candidates:
-                found.warnings += warn_of_ungraded(path, _COMMENT.sub("", text))
         except (NotText, ConfigError, msgspec.DecodeError, RecursionError) as error:
-            found.warnings.append(f"{path} cannot be read, so its points are not applied: {one_line(error)}")
+            found.warnings.append(doubt_file(path, f"cannot be read ({one_line(error)})", "Correct it"))
     path, *others = [path for path, tests in candidates.items() if tests] or [""]
-    if others:
-        found.warnings.append(f"the points of {abbreviate(others)} are not applied, only those of {path}")
+    # A workflow with its own graders replaces `TESTS_FILE`.
+    found.warnings += [
+        doubt_file(other, f"has points besides those of {path}", "Move its steps into that file")
+        for other in others
+        if other != TESTS_FILE
+    ]
     criteria = []
     skipped: dict[str, list[Criterion]] = {}
-    for at, test in enumerate(candidates.get(path, ()), 1):
+    tests = candidates.get(path, ())
+    if not any(test.points for test in tests):  # Classroom then shows only whether each command passes
+        tests = [msgspec.structs.replace(test, points=1.0) for test in tests]
+    for at, test in enumerate(tests, 1):
         name = html.unescape(test.name).strip() or f"test {at}"  # Classroom escapes punctuation in names
         try:
             criteria.append(_interpret(name, test, found, sources, read))
         except Unsupported as error:
-            skipped.setdefault(str(error), []).append(Criterion(name, test.points or 0))
-    found.warnings += [f"{path}: {describe_ungraded(each, reason)}" for reason, each in skipped.items()]
+            if test.points:
+                skipped.setdefault(str(error), []).append(Criterion(name, test.points))
+    found.warnings += [doubt_ungraded(path, each, reason) for reason, each in skipped.items()]
     if any(each.points for each in criteria):
         found.scheme = Scheme(path, tuple(criteria))
     return found
+
+
+def doubt_file(path: str, problem: str, remedy: str) -> Doubt:
+    """Return the doubt about a file of the course's grading that is not applied."""
+    answers = (Answer(remedy), confirm(f"not applied: {path}", "Grade without it"))
+    return Doubt(f"{path} {problem}", answers)
 
 
 def _read_workflow(path: str, text: str, found: Classroom) -> list[_Test]:
@@ -163,7 +174,6 @@ def _read_workflow(path: str, text: str, found: Classroom) -> list[_Test]:
         for name in step.inputs.get("runners", "").split(",")
     }
     tests = []
-    unknown = []
     for step in steps:
         inputs = step.inputs
         if _GRADER.fullmatch(step.uses) and inputs.keys() <= _COMMAND_INPUTS | _OUTPUT_INPUTS:
@@ -183,10 +193,16 @@ def _read_workflow(path: str, text: str, found: Classroom) -> list[_Test]:
         if step.uses.startswith("actions/setup-java@"):
             release = re.match(r"(?:1\.)?(\d{1,3})", inputs.get("java-version", ""))
             found.java_release = int(release[1]) if release else None
-        if not _is_understood(step):
-            unknown.append(f"`{(step.name or step.uses or step.run).strip()[:_SHOWN_MAX]}`")
-    if unknown:
-        found.warnings.append(f"{path}: these steps are not applied: {', '.join(unknown)}")
+    # A step after the last grader, such as one that draws a badge, can't change the points.
+    last = max((at for at, step in enumerate(steps) if _ANY_GRADER.match(step.uses)), default=len(steps))
+    unknown = (step.name or step.uses or step.run for step in steps[: last + 1] if not _is_understood(step))
+    if names := ", ".join(name.strip()[:_SHOWN_MAX] for name in unknown):
+        ignore = confirm(f"steps without effect: {names}", "They change no test and give no points")
+        answers = [ignore, Answer("Put the tests that they add into the assignment, and set `points`")]
+        if last == len(steps):  # the course computes its own score
+            settings = {**ignore.settings, "points_per_invocation": True}
+            answers.insert(0, Answer("They count the passes in JUnit's report", settings))
+        found.warnings.append(Doubt(f"{path}: these steps are not applied: `{names}`", tuple(answers)))
     return tests
 
 

@@ -13,6 +13,8 @@ from itertools import groupby
 
 import attrs
 
+from cluster.projects.gradle.script import SCRIPT_FILES
+from cluster.projects.gradle.settings import read_task_filters
 from cluster.teaching.assignments.classroom.makefiles import NAMES, parse_makefile
 from cluster.teaching.scoring.model.scheme import Selection, TestPattern
 
@@ -35,7 +37,7 @@ _PREPARATION = re.compile(
 )
 """Commands that only provide tools or compile. All sources are compiled together, wherever they are."""
 
-_PREFIX = re.compile(r"sudo|sh|bash|(GRADLE|MAVEN)_OPTS=-Dfile\.encoding=(?i:utf-?8)")
+_PREFIX = re.compile(r"sudo|sh|bash|timeout|[\d.]+[smh]?|(GRADLE|MAVEN)_OPTS=-Dfile\.encoding=(?i:utf-?8)")
 _TO_LOWER_CASE = frozenset({"tr [:upper:] [:lower:]", "tr A-Z a-z", "tr [A-Z] [a-z]"})
 _FILE_SEARCH = re.compile(r"\$\(find [^()]*\)|`find [^`]*`")
 _OPERATOR = re.compile(r"[();<>|&\n]+")
@@ -128,7 +130,7 @@ class _Shell:
         for commands in _split(_tokenize(text), ";", "\n"):
             if may_have_failed:
                 raise Unsupported(" ".join(commands))  # the shell's status is that of the last line
-            for words in _split(commands, "&&"):
+            for words in map(_drop_logging, _split(commands, "&&")):
                 may_have_failed = may_have_failed or output_file != ""
                 count = len(checks)
                 stages = list(_split(words, "|"))
@@ -158,7 +160,7 @@ class _Shell:
             case ["sh" | "bash", path] | [path] if path.endswith(".sh"):
                 self.parse(self._read_script([_locate(folder, path)], path), folder)
             case _:
-                self.checks += filter(None, [_parse_simple(words, folder)])
+                self.checks += filter(None, [_parse_simple(words, folder, self.read)])
                 if words[0] in {"echo", "ls", "pwd"} or words[-1] == "--version":
                     self.log.append(" ".join(words[1:]) if words[0] == "echo" else "...")
 
@@ -213,6 +215,15 @@ def _tokenize(text: str) -> list[str]:
         return [(word.strip("\n") or "\n") if _OPERATOR.fullmatch(word) else word for word in lexer]
     except ValueError as error:
         raise Unsupported(str(error).lower()) from error
+
+
+def _drop_logging(words: list[str]) -> list[str]:
+    """Return a command without a final `tee`, and that of a build tool also without `2>&1`."""
+    stages = list(_split(words, "|"))
+    if len(stages) > 1 and stages[-1][0] == "tee" and not any(map(_OPERATOR.fullmatch, stages[-1])):
+        words = words[: -len(stages[-1]) - 1]
+    is_merged = len(words) > 3 and words[-3:] == ["2", ">&", "1"]
+    return words[:-3] if is_merged and not _GRADLE_TEST_TASKS.isdisjoint(words) else words
 
 
 def _split(words: Sequence[str], *separators: str) -> Iterator[list[str]]:
@@ -273,7 +284,9 @@ def _parse_diff(words: Sequence[str], folder: str, output: str) -> str:
     return paths[1 - paths.index(output)]
 
 
-def _parse_simple(words: Sequence[str], folder: str) -> Selection | Program | None:
+def _parse_simple(
+    words: Sequence[str], folder: str, read: Reader = lambda _path: None
+) -> Selection | Program | None:
     """Return what a command without redirections checks; None if it only prepares."""
     while len(words) > 1 and _PREFIX.fullmatch(words[0]):
         words = words[1:]
@@ -282,7 +295,9 @@ def _parse_simple(words: Sequence[str], folder: str) -> Selection | Program | No
     tool = {"mvnw": "mvn", "gradlew": "gradle"}.get(words[0].removeprefix("./"), words[0])
     if _PREPARATION.fullmatch(" ".join([tool, *words[1:]])):
         return None
-    parse = {"mvn": _parse_maven, "gradle": _parse_gradle, "java": _parse_java}.get(tool)
+    if tool == "gradle":
+        return _parse_gradle(iter(words[1:]), folder, read)
+    parse = {"mvn": _parse_maven, "java": _parse_java}.get(tool)
     if parse is None:
         raise Unsupported(words[0])
     return parse(iter(words[1:]), folder)
@@ -345,9 +360,10 @@ def _parse_tags(names: Sequence[str]) -> frozenset[str]:
     return tags
 
 
-def _parse_gradle(words: Iterator[str], folder: str) -> Selection | Program | None:
+def _parse_gradle(words: Iterator[str], folder: str, read: Reader) -> Selection | Program | None:
     tasks: dict[str, list[str]] = {"test": [], "run": [], "build": []}
     patterns = []
+    own_tasks = []
     arguments = ""
     is_quiet = skips_tests = False
     for word in words:
@@ -368,14 +384,33 @@ def _parse_gradle(words: Iterator[str], folder: str) -> Selection | Program | No
             kind = "test" if task in _GRADLE_TEST_TASKS else task if task == "run" else "build"
             tasks[kind].append(module.replace(":", "/"))
         elif not _GRADLE_FLAGS.fullmatch(word):
-            raise Unsupported(word)
+            own_tasks.append(word)
     runs_tests = bool(tasks["test"]) and not skips_tests
+    if own_tasks:
+        if runs_tests or tasks["run"] or patterns or len(own_tasks) > 1:
+            raise Unsupported(own_tasks[-1])
+        return _parse_own_task(own_tasks[0], folder, read)
     if (tasks["run"] and runs_tests) or any("[" in each for each in patterns):
         raise Unsupported("run" if tasks["run"] else " ".join(patterns))
     if tasks["run"]:
         return Program("", _check_arguments(_tokenize(arguments)), has_log=not is_quiet)
     folders = tuple(_as_folder(_locate(folder, module)) for module in tasks["test"])
     return Selection(folders, tuple(TestPattern("gradle", each) for each in patterns)) if runs_tests else None
+
+
+def _parse_own_task(word: str, folder: str, read: Reader) -> Selection:
+    """Return the tests of a task that the build script declares, and that only filters them."""
+    module, _colon, task = word.removeprefix(":").rpartition(":")
+    folder = _as_folder(_locate(folder, module.replace(":", "/")))
+    for name in (place + file for place in (folder, f"{folder}app/") for file in SCRIPT_FILES):
+        filters = read_task_filters(name, (read(name) or b"").decode(errors="replace"), task)
+        if filters is not None:
+            included, excluded, tags, excluded_tags = filters
+            names = (tuple(TestPattern("gradle", each) for each in part) for part in (included, excluded))
+            return Selection(
+                (folder,), next(names), next(names), _parse_tags(tags), _parse_tags(excluded_tags)
+            )
+    raise Unsupported(word)
 
 
 def _parse_java(words: Iterator[str], _folder: str) -> Selection | Program:

@@ -9,14 +9,15 @@ from pathlib import Path
 
 from msgspec import UNSET
 
-from cluster.formatting import abbreviate
 from cluster.teaching.assignments.classroom.autograding import (
     TESTS_FILE,
     WORKFLOWS,
     Classroom,
+    doubt_file,
     read_classroom,
 )
 from cluster.teaching.scoring.files.trees import entry_of
+from cluster.teaching.scoring.model.doubts import Notice
 from cluster.teaching.scoring.model.files import DOCUMENT_MAX, FILE_MAX, Entry
 from cluster.teaching.scoring.model.paths import matches_pattern
 from cluster.teaching.scoring.model.settings import FILE, Settings
@@ -27,7 +28,16 @@ _CONFIGURATION = re.compile(
     re.IGNORECASE,
 )
 _SCRIPT = re.compile(r".*\.(sh|bash|py|bat|ps1)|(.*/)?makefile|\.gitlab-ci\.yml", re.IGNORECASE)
+_DATA = re.compile(r"[^/]*\.(json|ya?ml|toml)|.*\.(xml|cases)")
 _JUDGES = re.compile(rb"\b(diff|cmp|scores?|points|(auto)?grad(e|er|ing))\b", re.IGNORECASE)
+_WEIGHT = re.compile(rb"(?i)(?:points?|score|weight|marks?)\W{1,6}[1-9]|[1-9]\d* ?(?:points|pts|marks)\b")
+_FOREIGN_TESTS = {
+    rb"^vpl_evaluate\.cases": "has test cases of VPL, which are not read",
+    rb'<question type="coderunner"': "has questions of CodeRunner, which are not read. CodeRunner itself "
+    "can run them on this cluster: see docs/use/drop-in/jobe.md",
+}
+"""Patterns for a file's name followed by its start."""
+
 _SCRIPT_BYTES = 64 * 1024
 _HIDDEN_FILES = (".tmcproject.yml", ".gitlab-ci.yml")
 
@@ -54,7 +64,7 @@ def read_graders(
     starts |= {
         file.name: file.peek(_SCRIPT_BYTES)
         for file in files
-        if _SCRIPT.fullmatch(file.name) or _CONFIGURATION.fullmatch(file.name)
+        if _SCRIPT.fullmatch(file.name) or _CONFIGURATION.fullmatch(file.name) or _DATA.fullmatch(file.name)
     }
 
     def read(path: str) -> bytes | None:
@@ -65,19 +75,26 @@ def read_graders(
     if (settings.tests or settings.calls) and (found.scheme or found.cases):
         key = "tests" if settings.tests else "calls"
         found = Classroom(warnings=[f"GitHub Classroom's tests are not applied, because {FILE} has `{key}`"])
-    if others := sorted(_select_graders(starts)):
-        found.warnings.append(
-            f"{abbreviate(others)} may define the course's grading, and is not applied: "
-            f"set `points` or `tests` in {FILE}, or list it under `leave_out`"
-        )
+    found.warnings += _check_others(starts, has_scheme=found.scheme is not None)
     return found
 
 
-def _select_graders(starts: Mapping[str, bytes]) -> Iterator[str]:
-    for path, start in starts.items():
-        name = path.rpartition("/")[2].replace("_", " ").encode(errors="replace")
-        if _CONFIGURATION.fullmatch(path) or _JUDGES.search(name) or _JUDGES.search(start):
-            yield path
+def _check_others(starts: Mapping[str, bytes], *, has_scheme: bool) -> Iterator[Notice]:
+    """Doubt the files that have tests or weights, and name the others that seem to grade."""
+    for path, start in sorted(starts.items()):
+        text = f"{path.rpartition('/')[2]} ".encode(errors="replace") + start
+        is_grader = _CONFIGURATION.fullmatch(path) or (
+            _SCRIPT.fullmatch(path) and _JUDGES.search(text.replace(b"_", b" "))
+        )
+        is_about_tests = not path.endswith(".xml") and _DATA.fullmatch(path) and b"test" in start.lower()
+        if problem := next((each for mark, each in _FOREIGN_TESTS.items() if re.search(mark, text)), ""):
+            yield doubt_file(path, problem, "Write its tests as files such as 1.in and 1.out, or as `calls`")
+        elif (is_grader or is_about_tests) and _WEIGHT.search(start) and not has_scheme:
+            yield doubt_file(
+                path, "states points, and is not applied", f"Write them under `points` in {FILE}"
+            )
+        elif is_grader:
+            yield f"{path} is not run: if it has further tests, add them, or else list it under `leave_out`"
 
 
 def _read(folder: Path, path: str, limit: int = FILE_MAX) -> bytes | None:

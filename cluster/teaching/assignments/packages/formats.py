@@ -7,8 +7,6 @@ import re
 from collections.abc import Callable, Iterator
 from pathlib import Path
 
-from msgspec.structs import replace
-
 from cluster.api.comparisons import parse_icpc_flags
 from cluster.errors import ConfigError
 from cluster.formatting import abbreviate
@@ -17,6 +15,7 @@ from cluster.teaching.assignments.packages.documents import list_repeated_keys
 from cluster.teaching.assignments.packages.files import ARCHIVES, TIME_LIMIT_FILE, Files, list_files
 from cluster.teaching.scoring.files.contents import is_valid_path
 from cluster.teaching.scoring.model.assignment import Assignment, FileRole, Role
+from cluster.teaching.scoring.model.doubts import Answer, Doubt
 from cluster.teaching.scoring.model.paths import composed, matches_pattern
 from cluster.teaching.scoring.model.problem import ContestProblem, Replaced
 from cluster.teaching.scoring.model.settings import Settings, find_settings_file
@@ -152,8 +151,7 @@ def read_package(path: Path, *, run_validators: bool = False) -> Assignment:
 def read_files(files: Files, name: str) -> Assignment:
     """Read the files of a package."""
     warnings: list[str] = []
-    stated = overrides.read_overrides(files, warnings)
-    settings = Settings() if stated is None else stated
+    settings = overrides.read_overrides(files, warnings) or Settings()
     files = Files(
         {path: file for path, file in files.items() if not matches_pattern(path, settings.leave_out)}
     )
@@ -173,13 +171,11 @@ def read_files(files: Files, name: str) -> Assignment:
         warnings.append(_NO_SETTINGS)
     if any(path.lower().startswith(f"{FAULTY_FOLDER}/") for path in files):
         warnings.append(_FAULTY_VERSIONS)
-    if capitals := sorted(filter(_CAPITAL_INPUT.fullmatch, files)):
-        warnings.append(f"{abbreviate(capitals)} is no test: write `.in` and `.ans` in lower case")
     warnings += list_repeated_keys(file for path, file in files.items() if path.endswith(".yaml"))
-    if stated is not None and overrides.counts_tests(problem, settings):
-        # Each test is then worth 1 point. `points: 1` would override the points of inline tests.
-        settings = replace(settings, points={})
-        warnings.append(overrides.POINT_PER_TEST)
+    doubts = list(overrides.check_scoring(problem, settings))
+    if capitals := sorted(filter(_CAPITAL_INPUT.fullmatch, files)):
+        answers = (Answer("Write `.in` and `.ans` in lower case"), Answer("Omit it", {"leave_out": capitals}))
+        doubts.append(Doubt(f"{abbreviate(capitals)} is no test", answers))
     problem = overrides.apply_overrides(problem, settings, files)
     _check(problem)
     return Assignment(
@@ -188,7 +184,7 @@ def read_files(files: Files, name: str) -> Assignment:
         f"{problem.format} package",
         cases=tuple(overrides.list_cases(problem, settings)),
         other_files=tuple(_list_roles(problem)),
-        warnings=tuple(warnings),
+        warnings=(*warnings, *doubts),
         problem=problem,
     )
 

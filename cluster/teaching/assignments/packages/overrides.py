@@ -13,9 +13,10 @@ from cluster.errors import ConfigError
 from cluster.source.java_text import ENDING
 from cluster.teaching.assignments.packages.files import Files
 from cluster.teaching.scoring.model.assignment import Case
+from cluster.teaching.scoring.model.doubts import Answer, Doubt
 from cluster.teaching.scoring.model.files import File
 from cluster.teaching.scoring.model.paths import matches_pattern, normalize_path
-from cluster.teaching.scoring.model.problem import ContestProblem, ProblemTest, Replaced, Validator
+from cluster.teaching.scoring.model.problem import ContestProblem, Member, ProblemTest, Replaced, Validator
 from cluster.teaching.scoring.model.settings import (
     CompareSettings,
     Settings,
@@ -24,11 +25,6 @@ from cluster.teaching.scoring.model.settings import (
     read_settings,
 )
 from cluster.teaching.scoring.model.settings_errors import SettingError
-
-POINT_PER_TEST = (
-    "The package has an assignment.yml, so each test is worth one point. Confirm this with `points: 1`, or "
-    'score it as pass-fail with `groups: [{tests: "*", points: 1}]` and `stop: true`'
-)
 
 _KEYS = frozenset(
     {
@@ -54,6 +50,7 @@ _KEYS = frozenset(
         "name",
         "show",
         "keep_files",
+        "confirmed",
     }
 )
 
@@ -78,13 +75,18 @@ def read_overrides(files: Files, warnings: list[str]) -> Settings | None:
     return settings
 
 
-def counts_tests(problem: ContestProblem, settings: Settings) -> bool:
-    """Whether each test is worth one point, as in a plain folder, although assignment.yml gives no points.
-
-    A package's own scoring would omit added tests, and may need those that `stop` skips.
-    """
-    is_plain = problem.pass_fail or bool(settings.tests) or (settings.stop and not problem.stop)
-    return is_plain and not overrides_scoring(settings)
+def check_scoring(problem: ContestProblem, settings: Settings) -> Iterator[Doubt]:
+    """Doubt a package's scoring if it omits the points of added tests, or needs tests that `stop` skips."""
+    if problem.pass_fail:
+        is_unfit = any(test.points is not UNSET for test in settings.tests)
+    else:
+        is_unfit = bool(settings.tests) or (settings.stop and not problem.stop)
+    if is_unfit and not overrides_scoring(settings):
+        answers = (
+            Answer("Each test is worth one point, unless it states others", {"points": {}}),
+            Answer("Keep the package's scoring: remove these keys"),
+        )
+        yield Doubt("the package's scoring does not cover `tests` or `stop` in assignment.yml", answers)
 
 
 def find_replaced(settings: Settings) -> Replaced:
@@ -114,8 +116,13 @@ def apply_overrides(problem: ContestProblem, settings: Settings, files: Files) -
         if problem.interactive:
             raise SettingError("compare", "does not apply to an interactive problem: remove it")
         problem = attrs.evolve(problem, validators=(), standard="")
+    scoring = problem.scoring
+    if problem.pass_fail:
+        added = range(len(problem.tests), len(problem.tests) + len(settings.tests))
+        scoring = attrs.evolve(scoring, members=(*scoring.members, *map(Member, added)))
     problem = attrs.evolve(
         problem,
+        scoring=scoring,
         tests=(*problem.tests, *_read_inline_tests(problem, settings)),
         included={**dict(_select_files(problem, settings, files)), **problem.included},
     )

@@ -18,17 +18,16 @@ from cluster.projects.layout import find_build_file
 from cluster.projects.plan import plan_jvm_options, plan_limits
 from cluster.projects.settings import BuildSettings, add_junit_parameters
 from cluster.source.timeouts import Timeouts, find_timeouts
-from cluster.teaching.assignments.classroom.ungraded_tools import find_ungraded, warn_of_ungraded
 from cluster.teaching.scoring.model.assignment import Assignment, Role, UnitOptions
 
 _JUNIT_FILE = "junit-platform.properties"
 _WHOLE_PROJECT = ""
 """Stands for the build file of settings that belong to no module."""
 
-_CHECKSTYLE = re.compile(
-    r"maven-checkstyle-plugin|(?:org\.gradle\.)?checkstyle\w*|\w+ ?[<(]\W?[cC]heckstyle\w*\W*"
+_WITHOUT_EFFECT = re.compile(
+    r"(?i)checkstyle|jacoco|cobertura|clover|kover|coveralls|codecov|pitest|spotbugs|findbugs|\bpmd|^task "
 )
-"""Elements that the grading of style reads, and has its own warnings for."""
+"""Tools and further tasks, which change no test's result. The grading of style has its own warnings."""
 
 
 def read_builds(assignment: Assignment) -> dict[str, BuildSettings]:
@@ -93,19 +92,9 @@ def _select_tested(
 
 
 def list_warnings(build: BuildSettings) -> list[str]:
-    """Name the tools that are not graded, and the other elements that are not applied."""
-    elements_by_file: dict[str, list[str]] = {}
-    unexplained = []
-    for file, element in build.not_applied:
-        elements_by_file.setdefault(file, []).append(element)
-        has_own_warning = find_ungraded(element) or _CHECKSTYLE.fullmatch(element)
-        if not has_own_warning:
-            unexplained.append((file, element))
-    warnings: list[str] = []
-    for file, elements in elements_by_file.items():
-        warnings += warn_of_ungraded(file, " ".join(elements))
-    warnings += attrs.evolve(build, not_applied=tuple(unexplained)).warnings
-    return warnings
+    """Name the elements that are not applied, and that may explain a failed test."""
+    elements = tuple(each for each in build.not_applied if not _WITHOUT_EFFECT.search(each[1]))
+    return list(attrs.evolve(build, not_applied=elements).warnings)
 
 
 def choose_unit_options(

@@ -1,8 +1,9 @@
-"""Removes the unit tests that an assignment's build files exclude, by their tags or their names."""
+"""Selects the unit tests that count: by the filters of the build files, and by `run_disabled`."""
 
 from __future__ import annotations
 
-from collections.abc import Mapping
+import re
+from collections.abc import Mapping, Sequence
 
 import attrs
 
@@ -11,9 +12,24 @@ from cluster.projects.layout import find_build_file
 from cluster.projects.plan import Decision, ModuleTests
 from cluster.projects.settings import BuildSettings
 from cluster.source.deselection import TaggedTest, deselect_tests
+from cluster.source.lexer import blank
 from cluster.teaching.scoring.model.assignment import Assignment, Role
+from cluster.teaching.scoring.model.doubts import Answer, Doubt
 from cluster.teaching.scoring.model.settings import FILE
 from cluster.teaching.scoring.points.rubric import has_named_points
+
+_DISABLED = re.compile(r'@(?:[\w.]+\.)?(?:Disabled|Ignore)\b(?:\s*\((?:"(?:[^"\\]|\\.)*"|[^()"])*\))?')
+
+
+def enable_tests(assignment: Assignment) -> Assignment:
+    """Return the assignment without the annotations that disable tests. Line numbers stay."""
+    sources = (
+        attrs.evolve(each, text=_DISABLED.sub(lambda found: blank(found[0]), each.text))
+        if each.role is Role.TEST
+        else each
+        for each in assignment.sources
+    )
+    return attrs.evolve(assignment, sources=tuple(sources))
 
 
 def select_tests(assignment: Assignment, builds: Mapping[str, BuildSettings]) -> Assignment:
@@ -39,14 +55,12 @@ def select_tests(assignment: Assignment, builds: Mapping[str, BuildSettings]) ->
         warnings += filters.warn(
             "tests that it excludes do not count, unless `test_files` lists their file", removed
         )
-        warnings += filters.warn(
-            "tests that it excludes count, because they can't be removed alone", remaining
-        )
+        warnings += filters.doubt("it excludes tests that can't be removed alone", remaining, counted)
 
     undecided = list(filter(filters.needs_unknown_tags, counted))
-    warnings += filters.warn("tests with computed tags count, whatever its filters say", undecided)
+    warnings += filters.doubt("its filters may exclude tests with computed tags", undecided, counted)
     overlooked = list(filter(filters.overlooks, counted))
-    warnings += filters.warn("tests count that `mvn test` skips for the name of their class", overlooked)
+    warnings += filters.doubt("`mvn test` skips tests for the name of their class", overlooked, counted)
     sources = [
         attrs.evolve(source, text=texts.get(source.path, source.text)) for source in assignment.sources
     ]
@@ -94,6 +108,16 @@ class _Filters:
         build_file = self._build_file_by_source[tests[0].file]
         names = [str(test) for test in tests]
         return [f"{build_file}: {remark}: {abbreviate(names)}"]
+
+    def doubt(self, remark: str, tests: list[TaggedTest], counted: Sequence[TaggedTest]) -> list[Doubt]:
+        """Return a doubt whether these tests count. They do if no other test is counted."""
+        if len(tests) in {0, len(counted)}:
+            return []
+        files = sorted({test.file for test in tests})
+        omit = Answer("They do not count", {"leave_out": files})
+        if any(test.file in files and test not in tests for test in counted):
+            omit = Answer("They do not count: mark them with `@Disabled`")
+        return [Doubt(self.warn(remark, tests)[0], (omit, Answer("They count", {"test_files": files})))]
 
     def _find_build(self, test: TaggedTest) -> BuildSettings:
         build_file = self._build_file_by_source.get(test.file)

@@ -81,8 +81,8 @@ def review_files(assignment: Assignment, solution: Solution) -> Rounds[Assignmen
         return assignment
     runs = yield from solution.observe(assignment, cases[:OBSERVED_MAX])
     if _may_miss_input(assignment, runs):
-        remedy, needs_setting = yield from find_remedy(assignment, solution)
-        return attrs.evolve(assignment, is_solution_suspect=needs_setting).with_warnings(remedy)
+        remedy, _ = yield from find_remedy(assignment, solution)
+        return assignment.with_warnings(remedy)
     if not _list_uncompared(assignment, runs):
         return assignment
     runs += yield from _observe_all(assignment, solution, cases[OBSERVED_MAX:])

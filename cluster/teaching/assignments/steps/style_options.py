@@ -25,8 +25,8 @@ from cluster.teaching.assignments.steps.checkstyle_jars import CheckstyleJars, f
 from cluster.teaching.scoring.files.contents import contents_of
 from cluster.teaching.scoring.files.trees import entry_of
 from cluster.teaching.scoring.model.assignment import Assignment, Role
+from cluster.teaching.scoring.model.doubts import Answer, Doubt, Notice, confirm
 from cluster.teaching.scoring.model.files import DOCUMENT_MAX
-from cluster.teaching.scoring.model.offers import offer_section
 from cluster.teaching.scoring.model.settings import FILE, JavaSettings, StyleSettings
 from cluster.teaching.scoring.model.style import SEVERITIES, Style, StyleRun
 from cluster.teaching.scoring.parts.style.scorer import give_up
@@ -66,7 +66,7 @@ def prepare_style(assignment: Assignment, runtimes: Runtimes, java: JavaSettings
     """
     if assignment.settings.style is False or assignment.problem:
         return assignment
-    warnings: list[str] = []
+    warnings: list[Notice] = []
     style = None
     try:
         if modules := list(_read_modules(assignment)):
@@ -167,19 +167,26 @@ def _create_style(
     modules: Sequence[_Module],
     runtimes: Runtimes,
     java: JavaSettings,
-    warnings: list[str],
+    warnings: list[Notice],
 ) -> Style:
     has_points = bool(assignment.settings.style_settings.points)
-    warnings += dict.fromkeys(_check_modules(modules))
-    jars = _find_jars(modules, runtimes, warnings, has_points=has_points)
+    differences = list(dict.fromkeys(_check_modules(modules)))
+    jars, replacement = _find_jars(modules, runtimes, has_points=has_points)
+    # Nobody has asked for the default version.
+    if replacement and (
+        assignment.settings.style_settings.version or modules[0].settings.version != LATEST_DEFAULT
+    ):
+        differences.append(replacement)
+    for cause in differences:
+        answers = (confirm(cause.partition(", so ")[0], "Grade style in this way"), Answer("Correct that"))
+        warnings.append(Doubt(cause, answers) if has_points else cause)
     top = modules[0].top
     prefix = _as_folder(_locate_assignment(assignment, top))
     roots_by_module = {name: _find_roots(assignment, name, prefix) for name in _list_modules(assignment)}
     reader = ConfigurationReader(top, jars.read)
     runs = _read_runs(reader, modules, roots_by_module)
     if has_points:
-        own = assignment.settings.style_settings
-        warnings += dict.fromkeys(_check_runs(runs, roots_by_module, reader.severities, own))
+        warnings += _check_runs(runs, roots_by_module, reader.severities)
     return Style(
         version=jars.version,
         jars=jars.jars,
@@ -214,9 +221,9 @@ def _check_modules(modules: Sequence[_Module]) -> Iterator[str]:
 
 
 def _find_jars(
-    modules: Sequence[_Module], runtimes: Runtimes, warnings: list[str], *, has_points: bool
-) -> CheckstyleJars:
-    """Return the first module's version of Checkstyle, with the extensions of all modules."""
+    modules: Sequence[_Module], runtimes: Runtimes, *, has_points: bool
+) -> tuple[CheckstyleJars, str]:
+    """Return the first module's version of Checkstyle with the extensions of all modules, and a warning."""
     extensions: list[Dependency] = []
     for module in modules:
         extensions += module.settings.extensions
@@ -225,12 +232,10 @@ def _find_jars(
     # Without points, a machine that is offline should not wait for Maven in each run.
     now = None if has_points else time.time()  # noqa: TID251 - compared with the time of a file
     jars, warning = find_checkstyle(modules[0].settings.version, distinct_extensions, newest_jdk, now)
-    if warning:
-        warnings.append(warning)
     for name, content in jars.jars.items():
         if len(content) > runtimes.request.request_bytes:
             raise ConfigError(f"{name} is larger than the gateway accepts: raise its `gateway.request_bytes`")
-    return jars
+    return jars, warning
 
 
 def _parse_release(version: str) -> int:
@@ -299,23 +304,24 @@ def _locate_folder(folder: str, roots: _Roots, settings: CheckstyleSettings) -> 
 
 
 def _check_runs(
-    runs: Sequence[StyleRun],
-    roots_by_module: Mapping[str, _Roots],
-    severities: Mapping[str, str],
-    own: StyleSettings,
-) -> Iterator[str]:
-    """Warn of settings with which violations cost nothing."""
+    runs: Sequence[StyleRun], roots_by_module: Mapping[str, _Roots], severities: Mapping[str, str]
+) -> Iterator[Doubt]:
+    """Doubt settings with which violations cost nothing."""
     for run in runs:
         severity = severities[run.config]
         free_severities = SEVERITIES[: SEVERITIES.index(run.severity)]
         if severity in free_severities:
-            yield (
-                f"the checks of {run.config} have the severity `{severity}`, which costs no points: "
-                f"set {offer_section('style', own, severity=severity)} in {FILE}"
+            answers = (
+                Answer("They cost points", {"style": {"severity": severity}}),
+                confirm(f"{severity} in {run.config} is free", "They are only listed"),
             )
+            cause = f"the checks of {run.config} have the severity `{severity}`, which costs no points"
+            yield Doubt(cause, answers)
     for roots in roots_by_module.values():
         if not any(_checks_part_of(run, roots.main) for run in runs):
-            yield f"the build does not run Checkstyle on {roots.main}, so its style costs no points"
+            cause = f"the build does not run Checkstyle on {roots.main}"
+            answers = (confirm(cause, "Its style is free"), Answer("Add it to the plugin's sources"))
+            yield Doubt(f"{cause}, so its style costs no points", answers)
 
 
 def _checks_part_of(run: StyleRun, root: str) -> bool:

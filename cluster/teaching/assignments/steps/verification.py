@@ -103,6 +103,7 @@ class Verifier:
         yield from self._check_libraries(runs, submissions)
         rubric: Rubric = yield Work(lambda: baseline.build_rubric(self._assignment, runs, policy))
         rubric = yield from self._review_unit_tests(rubric, policy)
+        rubric = baseline.check_solution(rubric, runs)
         return (yield from self._review_starter(rubric, policy))
 
     @property
@@ -241,8 +242,6 @@ class Verifier:
         warnings = yield from check_read_only_data(
             assignment, policy, solution, reference, self._run_solution
         )
-        if warnings and assignment.solution:
-            rubric = attrs.evolve(rubric, assignment=attrs.evolve(assignment, is_solution_suspect=True))
         return attrs.evolve(rubric, warnings=(*rubric.warnings, *warnings))
 
     def _review_starter(self, rubric: Rubric, policy: Policy) -> Generator[Step, Any, Rubric]:

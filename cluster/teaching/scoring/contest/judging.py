@@ -17,12 +17,12 @@ from cluster.teaching.scoring.contest.limits import (
     CALIBRATION_CPU_S,
     choose_limits,
     derive_time_limit,
-    describe_lowered,
 )
 from cluster.teaching.scoring.contest.native import NativeValidator
 from cluster.teaching.scoring.contest.scoring import judge
 from cluster.teaching.scoring.contest.tasks import Tasks
 from cluster.teaching.scoring.model.assignment import Assignment, Environment
+from cluster.teaching.scoring.model.doubts import Answer, Doubt, confirm
 from cluster.teaching.scoring.model.problem import Code, ContestProblem, JurySolution
 from cluster.teaching.scoring.model.submission import Student, Submission
 from cluster.teaching.scoring.points.rubric import Rubric, build_items, check_patterns
@@ -65,8 +65,10 @@ def judging_steps(
             calibrated: Mapping[str, Outcome] = {}
             if not limits.get("cpu_s"):
                 rubric, calibrated = yield from queue.run(_calibrate(rubric, problem, tasks, runtimes))
-            lowered = describe_lowered(problem, assignment.settings, limits)
-            grader = ContestGrader(attrs.evolve(rubric, warnings=(*rubric.warnings, *lowered)), tasks)
+            # `grade --check` compares all of the jury's solutions itself.
+            if not any(each.is_reference and each.files for each in submissions) and not calibrated:
+                rubric = yield from queue.run(_check_solution(rubric, problem, tasks))
+            grader = ContestGrader(rubric, tasks)
             for submission in submissions:
                 if submission.is_reference and submission.student.name in calibrated:
                     yield grader.score(submission, calibrated[submission.student.name])
@@ -88,6 +90,20 @@ def _build_rubric(
     )
     warnings = (*assignment.warnings, *check_patterns(assignment.settings, items))
     return Rubric(assignment, items, warnings=warnings, environment=environment, limits=limits)
+
+
+def _check_solution(rubric: Rubric, problem: ContestProblem, tasks: Tasks) -> Rounds[Rubric]:
+    """Add a doubt if the first of the jury's accepted solutions is rejected: right submissions may be too."""
+    for solution in [each for each in problem.solutions if each.sets_time_limit][:1]:
+        grade = yield from ContestGrader(rubric, tasks).grade(submission_of(solution))
+        if grade.judgement and grade.judgement.code is not Code.AC:
+            answers = (
+                Answer("Correct the tests or the solution, or raise `limits`"),
+                confirm(f"{solution.name} is rejected", "The solution is wrong, and the tests are right"),
+            )
+            doubt = Doubt(f"the accepted solution {solution.name} gets {grade.judgement.code}", answers)
+            return attrs.evolve(rubric, warnings=(*rubric.warnings, doubt))
+    return rubric
 
 
 def _calibrate(

@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import math
-from collections.abc import Mapping
 
 from cluster.api.capacity import STACKS, find_shortfalls
 from cluster.api.requests import list_given
@@ -63,18 +62,6 @@ def choose_limits(problem: ContestProblem, settings: Settings, runtimes: Runtime
     if largest_answer.size > PART_BYTES and not problem.native_validators:
         raise ConfigError(f"{largest_answer.path}: answers above {PART_BYTES // MIB} MiB are not supported")
     return limits
-
-
-def describe_lowered(problem: ContestProblem, settings: Settings, limits: Mapping[str, float]) -> list[str]:
-    """Return a warning if `choose_limits` lowered the package's output limit."""
-    stated = problem.limits.output_bytes or 0
-    used = limits["output_bytes"]
-    if stated <= used or settings.limits.output_bytes:
-        return []
-    return [
-        f"The package allows {stated / MIB:g} MiB of output, but no cluster allows more than "
-        f"{used / MIB:g} MiB: a submission that writes more is rejected"
-    ]
 
 
 def derive_time_limit(limits: Limits, slowest_s: float) -> float:

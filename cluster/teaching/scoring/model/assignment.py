@@ -245,7 +245,6 @@ class Assignment:
         correct: the version with which those tests must pass. Verification builds it from the solution.
         style: Checkstyle's jars and configurations, once they are prepared for a cluster.
         output_folders: the empty folders with which input/output tests start.
-        is_solution_suspect: the solution fails or lacks a setting, so it does not prove the tests right.
     """
 
     title: str
@@ -272,7 +271,6 @@ class Assignment:
     correct: ProvidedFiles | None = None
     style: Style | None = None
     output_folders: tuple[str, ...] = ()
-    is_solution_suspect: bool = False
 
     def select(self, *roles: Role) -> list[SourceFile]:
         """Return the sources that have one of these roles."""

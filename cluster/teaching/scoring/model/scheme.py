@@ -9,6 +9,7 @@ from typing import Literal
 import attrs
 
 from cluster.formatting import number
+from cluster.teaching.scoring.model.doubts import Answer, Doubt, confirm
 
 Comparison = Literal["identical", "exact", "contains", "regex"]
 
@@ -113,10 +114,13 @@ class Scheme:
         return any(path.startswith(each.folders or "") for one in self.criteria for each in one.selections)
 
 
-def describe_ungraded(criteria: Sequence[Criterion], reason: str) -> str:
-    """Return the warning for criteria that are left out for the same reason."""
-    names = ", ".join(f"`{each.name}`" for each in criteria)
-    points = sum(each.points for each in criteria)
-    verb, owner = ("is", "its") if len(criteria) == 1 else ("are", "their")
-    worth = f", and {owner} {number(points)} points are not in the maximum" if points else ""
-    return f"{names} {verb} not graded{worth}: {reason}"
+def doubt_ungraded(file: str, criteria: Sequence[Criterion], reason: str, *remedies: Answer) -> Doubt:
+    """Return the doubt about criteria that can't be graded for the same reason."""
+    names = ", ".join(each.name for each in criteria)
+    points = number(sum(each.points for each in criteria))
+    answers = (
+        *remedies,
+        confirm(f"not graded: {names}", "Leave these points out of the maximum"),
+        Answer(f"Ignore {file}, and give each test its usual points, or others by name", {"points": {}}),
+    )
+    return Doubt(f"{file}: the {points} points of `{names}` cannot be given: {reason}", answers)

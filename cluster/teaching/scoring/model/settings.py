@@ -185,7 +185,7 @@ class FaultySettings(Section, frozen=True):
         points: the points for catching each version, or the points by the versions' names.
         allow: packages, classes and members that the tests may use in addition, such as `org.mockito`.
         wrong_tests: the number of a student's tests that may fail with the solution. With more, the tests
-            earn nothing. Also, a version with which one of them passes is not caught. Default: no limit.
+            earn nothing. Also, a version with which one of them passes is not caught. Default: 2.
     """
 
     points: Points | dict[str, Points] = 1.0
@@ -288,6 +288,9 @@ class Settings(Section, frozen=True):
             are comparable.
         points: the points of each test, or the points by the tests' names, of which the first match counts.
             Default: those of the test's tag or annotation, else 1.
+        points_per_invocation: each invocation of a parameterized, repeated or dynamic test earns the test's
+            points. Default: only in PrairieLearn's tests.
+        run_disabled: runs and counts the tests with `@Disabled` or `@Ignore`, which students are to enable.
         groups: tests that earn points only together.
         confirmed: the subjects of doubts for which you confirm that all is as you intend. Each doubt that
             can be confirmed prints its subject.
@@ -374,6 +377,8 @@ class Settings(Section, frozen=True):
     unprotected: bool = False
     keep_files: bool = False
     confirmed: Names = ()
+    points_per_invocation: bool | UnsetType = UNSET
+    run_disabled: bool = False
 
     @property
     def outputs(self) -> tuple[str, ...]:

@@ -2,42 +2,43 @@
 
 from __future__ import annotations
 
+import glob
 import re
-from collections import deque
 from collections.abc import Collection, Iterable, Iterator, Sequence
 
 import attrs
 
-from cluster.api.points import points_in
 from cluster.errors import ConfigError, DetailedConfigError
 from cluster.formatting import abbreviate, number
 from cluster.source.declarations import read_declarations
-from cluster.source.java_text import find_imports, find_main_classes
-from cluster.source.lexer import tokenize
+from cluster.source.java_text import find_imports, find_main_classes, find_words
+from cluster.source.lexer import strip_code
 from cluster.teaching.scoring.model.assignment import Assignment, Environment, Role, SourceFile
+from cluster.teaching.scoring.model.doubts import Answer, Doubt, Notice, confirm, list_doubts
 from cluster.teaching.scoring.model.submission import Contents, Student, Submission
 from cluster.teaching.scoring.model.verdict import Verdict
-from cluster.teaching.scoring.points.dialogs import has_missed_screen, suggest_dialogs
+from cluster.teaching.scoring.points.gate import Doubtful
 from cluster.teaching.scoring.points.grades import Grade, split_errors
 from cluster.teaching.scoring.points.java_names import collect_words, get_top_level_name
-from cluster.teaching.scoring.points.locales import suggest_locale
-from cluster.teaching.scoring.points.missing_packages import describe_missing_packages
+from cluster.teaching.scoring.points.missing_packages import LOMBOK, doubt_missing_packages
 from cluster.teaching.scoring.points.overloads import check_overloads
 from cluster.teaching.scoring.points.protection import Policy, sort_reasons
-from cluster.teaching.scoring.points.responses import (
-    Compilation,
-    ProgramOutcome,
-    UnitResult,
+from cluster.teaching.scoring.points.responses import Compilation, ProgramOutcome, UnitResult
+from cluster.teaching.scoring.points.rubric import (
+    VISIBLE,
+    Rubric,
+    build_items,
+    check_patterns,
+    collect_members,
 )
-from cluster.teaching.scoring.points.rubric import Item, Rubric, build_items, check_patterns
 from cluster.teaching.scoring.points.scorer import score
 from cluster.teaching.scoring.points.source_roles import (
     INTERFACE,
     Survey,
-    describe_settings,
     find_reachable,
     find_test_words,
 )
+from cluster.teaching.scoring.points.timeouts import locate_timeouts
 from cluster.teaching.scoring.points.weights import check_weights
 from cluster.teaching.scoring.points.withholding import (
     MISSING_PACKAGE,
@@ -46,15 +47,18 @@ from cluster.teaching.scoring.points.withholding import (
     find_preview_gap,
     list_missing_packages,
 )
-from cluster.teaching.scoring.points.zeros import USE_CALLS, Cause, diagnose, earns_nothing, find_start_fault
-from cluster.wire.hints import NO_ENTRY_POINT
+from cluster.teaching.scoring.points.zeros import diagnose, earns_nothing
+from cluster.wire.hints import NO_ENTRY_POINT, SEVERAL_MAINS
 from cluster.wire.jobs import UnverifiedKind
 
 EMPTY = Contents({"EmptySubmission.java": "class EmptySubmission { }"}, {}, ())
 
+SOLUTION_FAILS = "the solution fails"
+"""The start of the subject by which a teacher confirms that the solution loses points."""
+
 _LINKAGE_ERROR = re.compile("NoClassDefFoundError|UnsupportedClassVersionError")
-_TAG_OPENING = ["@", "Tag", "("]
-_POINTS = re.compile(r"po?i?nts?|pts", re.IGNORECASE)
+_IMPORT = r"\bimport\s[^;]*+;"
+_ASSUMPTION = re.compile(r"assum(?:e[A-Z]|ingThat)")
 _COMPILER_LINES = 12
 _EXCEPTION_CHARACTERS = 200
 """The start of a trace, which names the exception."""
@@ -83,9 +87,7 @@ class Baseline:
 
 def find_missing_packages(assignment: Assignment, baseline: Baseline) -> dict[str, set[str]]:
     """Return the packages that the compiler missed, with the classes that the tests import from them."""
-    others = [source for source in assignment.sources if source.role is not Role.TEST]
-    used = [*assignment.select(Role.TEST), *find_reachable(others, find_test_words(assignment))]
-    imports = {name for source in used for name in find_imports(source.text)}
+    imports = _collect_imports(assignment)
     messages = []
     reached: set[str] = set()
     for result in baseline.reference:
@@ -103,6 +105,16 @@ def find_missing_packages(assignment: Assignment, baseline: Baseline) -> dict[st
     return missing
 
 
+def _collect_imports(assignment: Assignment, ignored: str = _IMPORT) -> set[str]:
+    """Return the imports that the tests and the sources that they reach use, outside the `ignored` code."""
+    others = [source for source in assignment.sources if source.role is not Role.TEST]
+    imports = set()
+    for source in (*assignment.select(Role.TEST), *find_reachable(others, find_test_words(assignment))):
+        words = {"*", *find_words(re.sub(ignored, "", strip_code(source.text)))}
+        imports |= {name for name in find_imports(source.text) if name.rpartition(".")[2] in words}
+    return imports
+
+
 def _select_imported_classes(package: str, imports: Iterable[str]) -> set[str]:
     classes = set()
     for name in imports:
@@ -113,13 +125,21 @@ def _select_imported_classes(package: str, imports: Iterable[str]) -> set[str]:
 
 
 def check_environment(assignment: Assignment, environment: Environment, baseline: Baseline) -> None:
-    """Verify that the teacher's code needs no other JUnit and no missing preview features.
+    """Verify that the teacher's code needs no Lombok, no other JUnit and no missing preview features.
 
     Raises:
         ConfigError: it does.
     """
+    own = tuple(f"{read_declarations(source.text).package}." for source in assignment.sources)
+    imports = _collect_imports(assignment, ignored="")
+    if any(name.startswith(f"{LOMBOK}.") and not name.startswith(own) for name in imports):
+        doubt = doubt_missing_packages(assignment, environment, [LOMBOK], baseline.solution)
+        raise Doubtful([doubt], assignment.settings)
     if gap := find_junit_gap(assignment, environment, baseline.reference):
-        raise ConfigError(gap)
+        answers = [Answer("Change the tests, or let the operator install that JUnit")]
+        if environment.unit.junit_version and not assignment.settings.unprotected:
+            answers.append(Answer("Use the declared JUnit, without protection", {"unprotected": True}))
+        raise Doubtful([Doubt(gap, tuple(answers))], assignment.settings)
     if assignment.solution and (gap := find_preview_gap(environment, baseline.reference)):
         raise ConfigError(f"the solution does not compile: {gap}")
 
@@ -130,7 +150,7 @@ def check_libraries(
     survey: Survey,
     environment: Environment,
     solution: Collection[str] = (),
-) -> list[str]:
+) -> list[Notice]:
     """Verify that each missing package is one that submissions declare, and return warnings.
 
     Args:
@@ -142,13 +162,16 @@ def check_libraries(
     unknown = [name for name, classes in missing.items() if not survey.names & {name, *classes}]
     if not unknown:
         return []
-    problem = describe_missing_packages(assignment, unknown, solution)
+    doubt = doubt_missing_packages(assignment, environment, unknown, solution)
     # Without a solution or submissions, as in an exercise, nothing shows that the package is a library.
     if not assignment.solution and not survey.names and _may_be_students(unknown, assignment, environment):
-        return [problem]
-    if cause := environment.unresolved or environment.resolution_error:
-        raise ConfigError(problem, cause)
-    raise ConfigError(problem)
+        return [f"{doubt.cause}. {doubt.answers[-1].meaning}"]
+    needed = _collect_imports(assignment, rf"{_IMPORT}|@\w+")
+    if all(missing[name] and not _select_imported_classes(name, needed) for name in unknown):
+        # The compiler drops unknown annotations, so the tests run.
+        ignore = confirm(f"no effect: {', '.join(unknown)}", "Its annotations do not affect the tests")
+        return [Doubt(doubt.cause, (ignore, *doubt.answers))]
+    raise Doubtful([doubt], assignment.settings)
 
 
 def _may_be_students(packages: Sequence[str], assignment: Assignment, environment: Environment) -> bool:
@@ -165,44 +188,30 @@ def build_rubric(assignment: Assignment, baseline: Baseline, policy: Policy) -> 
     """Return the rubric of a sound assignment.
 
     Raises:
-        ConfigError: the tests do not compile with the solution, they refuse it, all are disabled, or the
-            teacher's code earns points.
+        ConfigError: the tests do not compile with the solution, or they refuse it.
     """
     units = baseline.reference[0] if assignment.tests else None
     has_solution = bool(assignment.solution)
-    _check_lombok(assignment)
     if has_solution:
         _check_solution_runs(assignment, baseline, policy, units)
 
     items = build_items(assignment, units, is_solution=has_solution)
     if not items and (assignment.tests or not assignment.faulty):
         raise ConfigError(f"{assignment.title}: JUnit finds no test in {abbreviate([*assignment.tests])}")
-    disabled_warnings = _check_disabled(items) if items else []
     unused = _find_unused_sources(assignment)
     rubric = Rubric(assignment, items, private_files=unused, policy=policy, is_from_solution=has_solution)
 
-    warnings = [
+    warnings: list[Notice] = [
         *assignment.warnings,
-        *_check_tags(assignment),
         *check_patterns(assignment.settings, items),
         *check_weights(rubric),
         *check_overloads(items),
-        *disabled_warnings,
+        *_check_disabled(rubric),
+        *_check_adapter(assignment),
+        *_check_sealed(rubric),
     ]
     if units and units.compilation:
         warnings += _check_compilation(units.compilation, unused)
-    if has_solution:
-        solution = _score(rubric, baseline.reference)
-        if solution.points != solution.points_max:
-            warnings.append(_describe_solution_points(solution))
-            rubric = attrs.evolve(rubric, assignment=attrs.evolve(assignment, is_solution_suspect=True))
-        if earns_nothing(solution):
-            diagnosis = diagnose(solution, baseline.solution)
-            rubric = attrs.evolve(rubric, solution_failure=diagnosis.describe())
-        else:
-            warnings += _check_dialogs(assignment, baseline)
-            if any(test.is_locale_suspect for test in solution.tests):
-                warnings.append(suggest_locale(assignment.settings))
     if baseline.empty:
         warnings += _check_empty(rubric, _score(rubric, baseline.empty))
     return attrs.evolve(rubric, warnings=tuple(warnings))
@@ -214,8 +223,7 @@ def _check_solution_runs(
     """Refuse a solution with which the tests cannot run."""
     if units and policy.is_protected:
         _check_reasons(units)  # first, because the compiler only says that it cannot find a test class
-    _check_solution_starts(assignment, baseline)
-    _check_solution_compiles(baseline.reference)
+    _check_solution_compiles(assignment, baseline.reference)
     if units and (limit := find_mock_limit(assignment, units)):
         raise ConfigError(limit)
 
@@ -229,44 +237,90 @@ def _find_unused_sources(assignment: Assignment) -> frozenset[str]:
     return frozenset(source.name for source in supplied if source not in used)
 
 
-def _check_compilation(compilation: Compilation, unused: Collection[str]) -> Iterator[str]:
-    yield from compilation.ignored_tests
+def _check_compilation(compilation: Compilation, unused: Collection[str]) -> Iterator[Notice]:
+    for warning in compilation.ignored_tests:
+        subject, _colon, _reason = warning.partition(":")
+        yield Doubt(warning, (confirm(subject, "Grade without it"), Answer("Correct the test")))
     broken = {file for file, _message in split_errors(compilation.text)}
     if names := sorted(broken.intersection(unused)):
         yield f"no test uses {abbreviate(names)}, which the compiler rejects: see `leave_out`"
 
 
-def _check_dialogs(assignment: Assignment, baseline: Baseline) -> Iterator[str]:
-    if not any(map(has_missed_screen, baseline.reference)):
-        return
-    if remedy := suggest_dialogs(assignment.settings, baseline.solution):
-        yield remedy
+def check_solution(rubric: Rubric, baseline: Baseline) -> Rubric:
+    """Add a doubt if the solution loses points. It is the last check, as another doubt may be the cause."""
+    assignment = rubric.assignment
+    grade = _score(rubric, baseline.reference) if assignment.solution else None
+    if grade is None or grade.points == grade.points_max:
+        return rubric
+    grade = locate_timeouts(grade, assignment, (file.name for file in assignment.solution))
+    grouped = collect_members(rubric.groups)
+    lost = {at: test for at, test in enumerate(grade.tests) if test.is_failure and test.points_max}
+    names = abbreviate([test.key for test in (lost.values() or grade.tests) if test.is_failure])
+    cause = f"the solution has no grade: {grade.trouble}"
+    answers = [Answer("Correct the tests or the solution")]
+    if grade.points is not None:
+        diagnosis = diagnose(grade, baseline.solution)
+        score = f"{number(grade.points)} of {number(grade.points_max)} points"
+        cause = f"the solution has {score}, and fails {names}. {diagnosis.describe()}"
+        answers[:0] = diagnosis.answers
+        if grade.points and lost and grouped.isdisjoint(lost):
+            zeros = {"points": {glob.escape(test.key): 0 for test in lost.values()}}
+            answers.insert(int(diagnosis.is_fault), Answer("These tests are wrong: give no points", zeros))
+        wrong = {f"output of {test.key}" for test in lost.values() if test.verdict == Verdict.WRONG_ANSWER}
+        if outputs := [file.path for file in assignment.other_files if file.reason in wrong]:
+            answers.append(Answer("The solution is right, and defines the output", {"leave_out": outputs}))
+        if SEVERAL_MAINS in grade.hint_codes:
+            answers[:0] = _suggest_renaming(assignment, baseline.solution)
+    if list_doubts(rubric.warnings, assignment.settings):
+        answers.insert(0, Answer("Answer the other doubts first: one of them may be the cause"))
+    answers.append(confirm(f"{SOLUTION_FAILS} {names}", "The solution is wrong, and the tests are right"))
+    return _add_warning(rubric, Doubt(cause, tuple(answers)))
+
+
+def _suggest_renaming(assignment: Assignment, solution: Collection[str]) -> Iterator[Answer]:
+    """Name the supplied programs that the solution lacks, such as starter code with an earlier name."""
+    solved = {name for text in solution for name in find_main_classes(text)}
+    supplied = assignment.select(Role.PROVIDED, Role.FALLBACK, Role.UNDECIDED)
+    if paths := [source.path for source in supplied if set(find_main_classes(source.text)) - solved]:
+        yield Answer(
+            f"Your solution has no version of {abbreviate(paths)}: if that is starter code, give its class "
+            "the name that it has in your solution"
+        )
 
 
 def check_starter(rubric: Rubric, results: Sequence[ProgramOutcome]) -> Rubric:
-    """Mark the rubric, and warn, if the unchanged starter code earns every point.
-
-    Raises:
-        ConfigError: an exercise has no solution, and its starter code fails as each submission would.
-    """
+    """Warn if the starter code earns every point, or if it fails in an exercise as each submission would."""
     assignment = rubric.assignment
+    is_exercise = assignment.shown is not None
+    sources = assignment.select(Role.STUDENT)
     starter = _score(rubric, results)
-    if assignment.shown is not None and not assignment.solution and earns_nothing(starter):
-        diagnosis = diagnose(starter, [source.text for source in assignment.select(Role.STUDENT)])
-        if diagnosis.cause not in {Cause.OTHER, Cause.WRONG_MAIN_CLASS}:  # students may add the main class
-            raise ConfigError(f"no completion of the starter code could pass a test. {diagnosis.describe()}")
+    lacks_main = NO_ENTRY_POINT in starter.hint_codes  # students may add it
+    if is_exercise and not assignment.solution and earns_nothing(starter) and not lacks_main:
+        diagnosis = diagnose(starter, [source.text for source in sources])
+        if diagnosis.is_fault:
+            cause = f"no completion of the starter code could pass a test. {diagnosis.describe()}"
+            answers = (*diagnosis.answers, Answer("Put your solution into the folder `solution`"))
+            return _add_warning(rubric, Doubt(cause, answers))
     if not starter.points or starter.points != starter.points_max:
         return rubric
-    warnings = (*rubric.warnings, describe_solved_starter(assignment))
-    return attrs.evolve(rubric, starter_earns_all=True, warnings=warnings)
-
-
-def describe_solved_starter(assignment: Assignment) -> str:
-    """Return the message for starter code that earns every point."""
-    names = abbreviate([source.path for source in assignment.select(Role.STUDENT)])
-    remedy = "" if assignment.solution else ". If it is your solution, move it into the folder `solution`"
     others = " of your tests" if assignment.faulty else ", and tests that students write are not graded"
-    return f"unchanged starter code ({names}) earns every point{others}{remedy}"
+    cause = (
+        f"unchanged starter code ({abbreviate([each.path for each in sources])}) earns every point{others}"
+    )
+    remedy = "Delete from it what students write"
+    if not assignment.solution:
+        remedy = (
+            "If it is your solution, copy it into the folder `solution` (on the page: Solution, Copy the "
+            "starter code), and delete from the original what students write"
+        )
+    if not is_exercise:
+        return _add_warning(rubric, f"{cause}. {remedy}")
+    answers = (Answer(remedy), confirm("the starter code is complete", "Students are meant to get this code"))
+    return _add_warning(rubric, Doubt(f"students would get a solution: {cause}", answers))
+
+
+def _add_warning(rubric: Rubric, warning: Notice) -> Rubric:
+    return attrs.evolve(rubric, warnings=(*rubric.warnings, warning))
 
 
 def _score(rubric: Rubric, results: Sequence[ProgramOutcome]) -> Grade:
@@ -291,58 +345,51 @@ def _check_reasons(solution: ProgramOutcome) -> None:
     )
 
 
-def _check_disabled(items: Sequence[Item]) -> list[str]:
-    """Warn of disabled tests: starter projects often leave it to students to enable them."""
-    keys = [item.key for item in items if item.disabled]
-    remedy = f"({abbreviate(keys)}): to count them, remove `@Disabled` or `@Ignore` from the assignment"
-    if len(keys) == len(items):
-        raise ConfigError(f"all tests are disabled or skipped {remedy}")
-    return [f"{len(keys)} of {len(items)} tests are disabled or skipped {remedy}"] if keys else []
+def _check_disabled(rubric: Rubric) -> Iterator[Notice]:
+    """Warn of disabled tests. If most are, the project probably leaves it to students to enable them."""
+    keys = [item.key for item in rubric.items if item.disabled]
+    cause = f"{len(keys)} of {len(rubric.items)} tests are disabled or skipped ({abbreviate(keys)})"
+    enable = Answer("They count", {"run_disabled": True})
+    if rubric.assignment.settings.run_disabled:
+        enable = Answer("Remove the conditions that skip them")
+    if keys and len(keys) == len(rubric.items):
+        yield Doubt(cause, (enable,))
+    elif 2 * len(keys) > len(rubric.items):
+        yield Doubt(cause, (enable, confirm(f"{len(keys)} tests are disabled", "Grade without them")))
+    elif keys:
+        yield f"{cause}, and are worth no points"
 
 
-def _check_lombok(assignment: Assignment) -> None:
-    """Refuse tests that use Lombok: the compiler runs no annotation processor, so they would always fail."""
-    supplied = find_reachable(assignment.select(Role.PROVIDED, Role.FALLBACK), find_test_words(assignment))
-    own = tuple(f"{read_declarations(source.text).package}." for source in assignment.sources)
-    for source in [*assignment.select(Role.TEST), *supplied]:
-        if any(name.startswith("lombok.") and not name.startswith(own) for name in find_imports(source.text)):
-            raise ConfigError(
-                f"{source.path}: Lombok is not supported: replace its annotations with plain Java"
-            )
+def _check_adapter(assignment: Assignment) -> Iterator[Doubt]:
+    """Doubt tests with assumptions under JUnit4TestAdapter, which reports a failed assumption as a pass."""
+    words = {source.path: find_words(source.text) for source in assignment.select(Role.TEST, Role.PROVIDED)}
+    adapted = abbreviate([path for path in words if "JUnit4TestAdapter" in words[path]])
+    if adapted and any(_ASSUMPTION.match(word) for each in words.values() for word in each):
+        answers = (
+            Answer("Remove the method `suite`, which JUnit no longer needs"),
+            confirm(f"assumptions pass in {adapted}", "A failed assumption earns the test's points"),
+        )
+        yield Doubt(f"{adapted}: under JUnit4TestAdapter, a test whose assumption fails passes", answers)
 
 
-def _check_solution_starts(assignment: Assignment, baseline: Baseline) -> None:
-    for result in baseline.reference:
-        if result.verdict != Verdict.COMPILE_ERROR:
-            continue
-        codes = {hint.code for hint in result.hints}
-        fault = find_start_fault(assignment, codes, baseline.solution)
-        if fault or NO_ENTRY_POINT in codes:
-            remedy = fault.remedy if fault else USE_CALLS
-            if fault and fault.cause is Cause.SEVERAL_PROGRAMS:
-                remedy = _describe_other_starters(assignment, baseline.solution) + remedy
-            raise ConfigError(
-                f"the solution does not start, so nothing is graded: {result.message}. {remedy}"
-            )
+def _check_sealed(rubric: Rubric) -> Iterator[Doubt]:
+    """Doubt an exercise with tests whose results Gradescope would withhold."""
+    keys = abbreviate([item.key for item in rubric.items if item.visibility != VISIBLE])
+    if keys and rubric.assignment.shown is not None:
+        answers = (
+            Answer("Publish the assignment without these tests, and run `grade` with them on the attempts"),
+            confirm(f"students see the verdicts of {keys}", "Show their verdicts and points at once"),
+        )
+        yield Doubt(
+            f"Gradescope withholds the results of {keys}, but an exercise shows each verdict", answers
+        )
 
 
-def _describe_other_starters(assignment: Assignment, solution: Collection[str]) -> str:
-    """Name the supplied programs that the solution lacks, such as starter code with an earlier name."""
-    solved = {name for text in solution for name in find_main_classes(text)}
-    supplied = assignment.select(Role.PROVIDED, Role.FALLBACK, Role.UNDECIDED)
-    paths = [source.path for source in supplied if set(find_main_classes(source.text)) - solved]
-    if not paths:
-        return ""
-    return (
-        f"Your solution has no version of {abbreviate(paths)}: if that is starter code, give its class the "
-        "name that it has in your solution. Otherwise: "
-    )
-
-
-def _check_solution_compiles(results: Sequence[ProgramOutcome]) -> None:
+def _check_solution_compiles(assignment: Assignment, results: Sequence[ProgramOutcome]) -> None:
     for result in results:
         failures = [test for test in result.unit_tests if _fails_to_build(test)]
-        if not failures and result.verdict != Verdict.COMPILE_ERROR:
+        lacks_entry_point = any(hint.code in {NO_ENTRY_POINT, SEVERAL_MAINS} for hint in result.hints)
+        if not failures and (result.verdict != Verdict.COMPILE_ERROR or lacks_entry_point):
             continue
         if result.compilation and result.compilation.text:
             lines = result.compilation.text.splitlines()[:_COMPILER_LINES]
@@ -351,9 +398,8 @@ def _check_solution_compiles(results: Sequence[ProgramOutcome]) -> None:
         else:
             lines = [result.message]
         lines += [hint for hint in (result.hint, result.library_hint) if hint]
-        raise DetailedConfigError(
-            "the tests do not compile or link with the solution, so nothing is graded:", *lines
-        )
+        problem = "the solution does not compile" + (" or link with the tests" if assignment.tests else "")
+        raise DetailedConfigError(f"{problem}, so nothing is graded:", *lines)
 
 
 def _fails_to_build(test: UnitResult) -> bool:
@@ -361,16 +407,8 @@ def _fails_to_build(test: UnitResult) -> bool:
     return test.verdict == Verdict.COMPILE_ERROR or _LINKAGE_ERROR.search(exception) is not None
 
 
-def _describe_solution_points(solution: Grade) -> str:
-    failed = ", ".join(test.name for test in solution.tests if test.is_failure)
-    earned = "no"
-    if solution.points is not None:
-        earned = f"{number(solution.points)} of {number(solution.points_max)}"
-    return f"The solution has {earned} points: {failed or solution.trouble}"
-
-
-def _check_empty(rubric: Rubric, empty: Grade) -> Iterator[str]:
-    """Warn of tests that need no submission; refuse them if a solution may be among the supplied sources."""
+def _check_empty(rubric: Rubric, empty: Grade) -> Iterator[Notice]:
+    """Warn of tests that need no submission. Doubt them if a solution may be among the supplied sources."""
     assignment = rubric.assignment
     passed = [
         item for item, test in zip(rubric.items, empty.tests, strict=True) if test.share and item.points
@@ -383,33 +421,26 @@ def _check_empty(rubric: Rubric, empty: Grade) -> Iterator[str]:
         classes = {get_top_level_name(item.unit.test_class) for item in passed if item.unit}
         tests = (source for source in assignment.select(Role.TEST) if source.types & classes)
         suspects = find_reachable(suspects, collect_words(source.text for source in tests))
-    if suspects:
-        raise ConfigError(
-            f"an empty submission passes {names}, so the assignment's own code would earn points",
-            describe_settings(assignment.settings, suspects),
-        )
-    yield f"an empty submission passes {names}: to give no points for that, set `points` in assignment.yml"
+    cause = f"an empty submission passes {names}"
+    is_complete = empty.points == empty.points_max
+    faulty = (
+        [Answer("If students write the tests, put the versions into the folder `faulty`")]
+        if is_complete
+        else []
+    )
+    if paths := [source.path for source in suspects]:
+        # A source is supplied by inference because the solution or the submissions lack it.
+        provided = Answer("It is your helper, and its tests count", {"provided_files": paths})
+        written = Answer("Students write it, and so does your solution", {"student_files": paths})
+        yield Doubt(f"{cause} with the assignment's own {abbreviate(paths)}", (*faulty, provided, written))
+    elif is_complete:
+        answers = (Answer("Add tests of the students' code"), confirm(cause, "Give everybody these points"))
+        yield Doubt(f"{cause}, and earns every point", (*answers, *faulty))
+    else:
+        yield f"{cause}: to give no points for that, set `points` in assignment.yml"
 
 
 def find_suspects(assignment: Assignment) -> list[SourceFile]:
     """Return the sources that submissions get by inference, and that could earn them points."""
     supplied = assignment.select(Role.PROVIDED, Role.FALLBACK)
     return [source for source in supplied if source.inferred and source.reason != INTERFACE]
-
-
-def _check_tags(assignment: Assignment) -> Iterator[str]:
-    """Yield a warning for each malformed points tag."""
-    for file, text in assignment.tests.items():
-        for line, tag in _find_tags(text):
-            if _POINTS.search(tag) and points_in(tag) is None:
-                yield f"{file}:{line}: `{tag}` gives no points: write `points=3`, without spaces"
-
-
-def _find_tags(source: str) -> Iterator[tuple[int, str]]:
-    """Yield the line and the value of each `@Tag` in the code of a source."""
-    preceding: deque[str] = deque(maxlen=len(_TAG_OPENING))
-    for token in tokenize(source):
-        if token.text.startswith('"') and list(preceding) == _TAG_OPENING:
-            line = source.count("\n", 0, token.start) + 1
-            yield line, token.text.strip('"')
-        preceding.append(token.text)

@@ -116,7 +116,6 @@ class Grade:
         is_unreadable: it has no program, so nothing ran, and `trouble` is about its own files.
         parts: if the rubric has further parts, the sum of the teacher's tests and each of those.
         changed_tests: names of the assignment's test files of which it has another version.
-        lacks_library: it has no points because a dependency is unresolved.
         hint_codes: those of its results' hints.
         doubts: why its points may be wrong. After the gate, it has no points if there is one.
     """
@@ -134,7 +133,6 @@ class Grade:
     is_unreadable: bool = False
     parts: tuple[Part, ...] = ()
     changed_tests: tuple[str, ...] = ()
-    lacks_library: bool = False
     hint_codes: frozenset[str] = frozenset()
     doubts: tuple[Doubt, ...] = attrs.field(default=(), hash=False)
 

@@ -1,4 +1,4 @@
-"""Chooses the remedy for a package that the assignment imports, and that no library has."""
+"""Chooses the remedies for a package that the assignment imports, and that the cluster lacks."""
 
 from __future__ import annotations
 
@@ -9,50 +9,51 @@ from collections.abc import Collection, Sequence
 from cluster.formatting import abbreviate
 from cluster.source.declarations import find_declared_types, find_identifiers
 from cluster.source.lexer import strip_code
-from cluster.teaching.scoring.model.assignment import Assignment, Role, SourceFile
-from cluster.teaching.scoring.model.offers import offer_list
+from cluster.teaching.scoring.model.assignment import Assignment, Environment, Role, SourceFile
+from cluster.teaching.scoring.model.doubts import Answer, Doubt
 from cluster.teaching.scoring.points.source_roles import find_reachable
 
-_ADD_LIBRARY = (
-    "put the library's jar into the folder `lib`, or list it under `dependencies` in assignment.yml"
-)
+LOMBOK = "lombok"
+
+_UNSUPPORTED = {
+    LOMBOK: "Lombok is not supported: replace its annotations with plain Java",
+    "javafx": "JavaFX's windows do not run here: test only classes without them. For its properties, "
+    "collections and `Pair`, put the jar of javafx.base into the folder `lib`",
+}
+_UNSUPPORTED_GROUPS = frozenset({"org.projectlombok", "org.openjfx", "org.testfx"})
+_ADD_LIBRARY = "Put the library's jar into the folder `lib`, or list it under `dependencies`"
 
 
-def describe_missing_packages(
-    assignment: Assignment, packages: Sequence[str], solution: Collection[str]
-) -> str:
-    """Return the problem with the files that cause it. `solution` has the texts of the solution's sources."""
+def doubt_missing_packages(
+    assignment: Assignment, environment: Environment, packages: Sequence[str], solution: Collection[str]
+) -> Doubt:
+    """Return the doubt with the files that cause it. `solution` has the texts of the solution's sources."""
     pattern = re.compile(rf"(?<![\w.])(?:{'|'.join(map(re.escape, packages))})\.")
     importing = [source for source in assignment.sources if pattern.search(strip_code(source.text))]
-    problem = (
-        f"the assignment needs the package {', '.join(packages)}, which no library and no submission has"
-    )
+    cause = f"the assignment needs the package {', '.join(packages)}, which the cluster lacks"
     if importing:
-        problem += f" ({abbreviate([source.path for source in importing])} uses it)"
-    if not solution:
-        return (
-            f"{problem}: {_ADD_LIBRARY}. If students write this package, add your solution in the folder "
-            "`solution`"
-        )
+        cause += f" ({abbreviate([source.path for source in importing])} uses it)"
+    if error := environment.unresolved or environment.resolution_error:
+        cause += f". {error}"
+    unsupported = next(filter(None, (_UNSUPPORTED.get(name.partition(".")[0]) for name in packages)), "")
+    answers = [Answer(unsupported or _ADD_LIBRARY)]
     dependent = _find_dependent(assignment, importing)
-    if not dependent or not _can_leave_out(assignment, dependent, solution):
-        return f"{problem}: {_ADD_LIBRARY}"
-    setting = offer_list("leave_out", assignment.settings.leave_out, _shorten_paths(assignment, dependent))
-    return (
-        f"{problem}. The solution does not cover that part: write {setting} in assignment.yml. "
-        f"To grade it too, {_ADD_LIBRARY}"
-    )
+    has_other_tests = assignment.cases or set(assignment.select(Role.TEST)).difference(dependent)
+    if dependent and has_other_tests and (unsupported or _is_uncovered(assignment, dependent, solution)):
+        settings = {"leave_out": _shorten_paths(assignment, dependent)}
+        if environment.unresolved_groups and _UNSUPPORTED_GROUPS.issuperset(environment.unresolved_groups):
+            settings["dependencies"] = []
+        answers.insert(0, Answer("Grade without that part", settings))
+    if not solution and not unsupported:
+        answers.append(Answer("If students write this package, add your solution in the folder `solution`"))
+    return Doubt(cause, tuple(answers))
 
 
-def _can_leave_out(assignment: Assignment, sources: Sequence[SourceFile], solution: Collection[str]) -> bool:
-    """Whether these sources use no class of the solution, and some test remains without them."""
-    solved: set[str] = set()
-    for text in solution:
-        if not _is_given(assignment, text):
-            solved.update(find_declared_types(text))
-    is_separate = all(solved.isdisjoint(find_identifiers(source.text)) for source in sources)
-    other_tests = set(assignment.select(Role.TEST)).difference(sources)
-    return is_separate and bool(other_tests or assignment.cases)
+def _is_uncovered(assignment: Assignment, sources: Sequence[SourceFile], solution: Collection[str]) -> bool:
+    """Whether there is a solution, and these sources use none of its classes."""
+    own = (text for text in solution if not _is_given(assignment, text))
+    solved = {name for text in own for name in find_declared_types(text)}
+    return bool(solution) and all(solved.isdisjoint(find_identifiers(source.text)) for source in sources)
 
 
 def _is_given(assignment: Assignment, text: str) -> bool:

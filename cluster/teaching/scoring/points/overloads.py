@@ -3,10 +3,11 @@
 from __future__ import annotations
 
 from collections import Counter, defaultdict
-from collections.abc import Iterable, Mapping
+from collections.abc import Iterable, Iterator, Mapping
 from itertools import product
 from typing import NamedTuple
 
+from cluster.teaching.scoring.model.doubts import Answer, Doubt, confirm
 from cluster.teaching.scoring.points.responses import UnitResult
 from cluster.teaching.scoring.points.rubric import Item, TestId
 
@@ -49,11 +50,10 @@ def _compare(item: Item, result: UnitResult) -> _Mismatch:
     )
 
 
-def check_overloads(items: Iterable[Item]) -> list[str]:
-    """Return a warning for overloads whose parameters' types have the same simple names."""
-    counts = Counter((item.unit.test_class, item.signature) for item in items if item.unit and item.signature)
-    return [
-        f"{test_class} has {count} tests `{signature}`, which can exchange their results: rename them"
-        for (test_class, signature), count in counts.items()
-        if count > 1
-    ]
+def check_overloads(items: Iterable[Item]) -> Iterator[Doubt]:
+    """Doubt overloads with different points whose parameters' types have the same simple names."""
+    kinds = {(item.unit.test_class, item.signature, item.points) for item in items if item.unit}
+    for name, count in Counter(f"{owner}.{signature}" for owner, signature, _ in kinds if signature).items():
+        if count > 1:
+            answers = (Answer("Rename them"), confirm(f"{name} is overloaded", "Grade with these names"))
+            yield Doubt(f"{count} tests are called `{name}`, and can exchange their results", answers)

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Collection, Iterable, Sequence
+from collections.abc import Collection, Iterable
 
 import attrs
 import msgspec
@@ -340,16 +340,6 @@ def _find_doubtful_classes(
 def select_tests(result: ProgramOutcome, verdict: Verdict) -> set[tuple[str, str]]:
     """Return the class and the method of each test with this verdict."""
     return {(test.test_class, test.method) for test in result.unit_tests if test.verdict == verdict}
-
-
-def describe_doubt(policy: Policy, names: Sequence[str]) -> str:
-    """Explain why a submission with these classes has no grade."""
-    return (
-        f"it declares {', '.join(names)}, as the JDK or a library does, and the assignment does not say "
-        "which the tests mean: add a solution, or list all classes that students write in assignment.yml, "
-        f"as in `submitted_classes: [{', '.join(sorted({*policy.namesakes, *names}))}]`. Omit a class "
-        "that the task does not ask for"
-    )
 
 
 def create_stubs(assignment: Assignment, names: Collection[str], own: Iterable[str]) -> dict[str, str]:

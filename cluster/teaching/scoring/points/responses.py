@@ -183,6 +183,8 @@ class UnitResult(msgspec.Struct, frozen=True, omit_defaults=True):
     points: float = 0.0
     points_max: float = 0.0
     stack: str = ""
+    invocations: int | None = None
+    invocations_passed: int = 0
 
     @property
     def is_failure(self) -> bool:

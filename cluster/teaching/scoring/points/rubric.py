@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+import difflib
+import glob
 import math
 from collections import Counter, defaultdict
 from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
@@ -17,7 +19,7 @@ from cluster.formatting import abbreviate
 from cluster.source.declarations import read_declarations
 from cluster.source.junit_source import DeclaredTest, Outline, find_tests
 from cluster.teaching.scoring.model.assignment import Assignment, Case, Environment, Role
-from cluster.teaching.scoring.model.doubts import Notice
+from cluster.teaching.scoring.model.doubts import Answer, Doubt, Notice, confirm
 from cluster.teaching.scoring.model.scheme import Selection
 from cluster.teaching.scoring.model.settings import GroupSettings, Settings
 from cluster.teaching.scoring.model.settings_errors import SettingError
@@ -30,6 +32,9 @@ from cluster.teaching.scoring.points.java_names import (
 )
 from cluster.teaching.scoring.points.protection import Policy
 from cluster.teaching.scoring.points.responses import ProgramOutcome, UnitResult
+
+MAXIMUM_TAG = "maxpoints="
+"""PrairieLearn's tag for the points of all tests in a class."""
 
 VISIBLE = "visible"
 _VISIBILITIES = frozenset({VISIBLE, "hidden", "after_due_date", "after_published"})
@@ -62,6 +67,7 @@ class Item:
         disabled: the assignment disables it, so it is worth nothing.
         hidden: students see only its name, verdict and points.
         visibility: when Gradescope shows it.
+        invocations: their number in the teacher's run, if each earns a share of its points; else 0.
         signature: that of its results, if another test differs from it only in the types of parameters.
     """
 
@@ -76,6 +82,7 @@ class Item:
     visibility: str = VISIBLE
     tags: frozenset[str] = frozenset()
     signature: str = ""
+    invocations: int = 0
 
     def matches(self, patterns: Iterable[str]) -> bool:
         """Whether one of the patterns names this test."""
@@ -107,9 +114,7 @@ class Rubric:
         parts: the maximum points of each further part, such as style, by its name.
         may_omit_visible_job: a submission that passes the visible tests need not run them alone.
         is_from_solution: a solution's run defined the items. A published version does not keep that solution.
-        solution_failure: why the solution earns nothing; empty if it earns something, as in any exercise.
         idle_program_earns_all: a program that does nothing gets all points of the tests.
-        starter_earns_all: the unchanged starter code gets them, so the assignment can't be published.
     """
 
     assignment: Assignment
@@ -125,9 +130,7 @@ class Rubric:
     parts: Mapping[str, float] = attrs.Factory(dict)
     may_omit_visible_job: bool = False
     is_from_solution: bool = False
-    solution_failure: str = ""
     idle_program_earns_all: bool = False
-    starter_earns_all: bool = False
 
     @property
     def has_hidden_units(self) -> bool:
@@ -254,7 +257,7 @@ def _build_unit_items(
     assignment: Assignment, baseline: ProgramOutcome, *, is_solution: bool
 ) -> Iterator[Item]:
     """Yield the unit tests. The sources declare them, and the baseline lists those that JUnit has found."""
-    found = _find_declared_tests(assignment)
+    found = find_declared_tests(assignment)
     declared = _index_declared(found, baseline.unit_tests if is_solution else ())
     listed = index_results(baseline.unit_tests, declared)
     undeclared = [unit for unit in listed if unit not in declared]
@@ -271,18 +274,32 @@ def _build_unit_items(
         ids = [unit for unit in declared if unit in listed or unit not in foreign]
         ids += undeclared
         signatures = _list_overloads(ids, declared)
+    # Gradescope's listeners report only the tests that have its annotation.
+    default = 0.0 if any(test.find("GradedTest") for test in found) else DEFAULT_POINTS
+    is_per_invocation = scores_invocations(assignment, found)
     for unit, key in _choose_keys(ids).items():
         result = listed.get(unit)
         # An empty submission lacks the types of parameters, so a result may be that of another overload.
         if result and unit in signatures and result.signature != signatures[unit]:
             result = None
         item = _create_unit_item(
-            unit, key, declared.get(unit), result, assignment.settings, is_solution=is_solution
+            unit, key, declared.get(unit), result, assignment.settings, default, is_solution=is_solution
         )
-        yield attrs.evolve(item, signature=signatures.get(unit, ""))
+        count = (result.invocations or 0) if result and is_per_invocation else 0
+        yield attrs.evolve(item, signature=signatures.get(unit, ""), invocations=count if count > 1 else 0)
 
 
-def _find_declared_tests(assignment: Assignment) -> list[DeclaredTest]:
+def scores_invocations(assignment: Assignment, tests: Iterable[DeclaredTest]) -> bool:
+    """Whether each invocation of a test earns its points. By default it does in PrairieLearn's tests."""
+    if isinstance(assignment.settings.points_per_invocation, bool):
+        return assignment.settings.points_per_invocation
+    is_question = any(file.path == "info.json" for file in assignment.other_files)
+    if is_question and any(source.path.startswith("tests/junit/") for source in assignment.sources):
+        return True
+    return any(tag.startswith(MAXIMUM_TAG) for test in tests for tag in list_declared_tags(test))
+
+
+def find_declared_tests(assignment: Assignment) -> list[DeclaredTest]:
     """Return the tests of the test classes, which may inherit them from provided classes."""
     test_classes = assignment.list_types(Role.TEST)
     tests = find_tests(source.text for source in assignment.select(Role.TEST, Role.PROVIDED))
@@ -377,12 +394,13 @@ def _create_unit_item(
     declared: DeclaredTest | None,
     listed: UnitResult | None,
     settings: Settings,
+    default_points: float,
     *,
     is_solution: bool,
 ) -> Item:
     declared = declared or DeclaredTest(unit.test_class, unit.method, unit.parameters, ())
     aliases = (key, *_list_aliases(unit.test_class, unit.method, declared.nested_class))
-    tags = _list_tags(declared, listed)
+    tags = listed.tags if listed else list_declared_tags(declared)
     is_configured = _find_configured_points(aliases, settings) is not None
     visibility = _read_visibility(declared)
     class_name, _dot, _method = key.rpartition(".")
@@ -390,7 +408,7 @@ def _create_unit_item(
         key,
         name=_choose_name(declared, listed),
         aliases=aliases,
-        points=DEFAULT_POINTS if is_configured else _read_points(key, declared, tags),
+        points=DEFAULT_POINTS if is_configured else _read_points(key, declared, tags, default_points),
         group=class_name,
         unit=unit,
         disabled=_is_disabled(declared, listed, is_solution=is_solution),
@@ -400,9 +418,8 @@ def _create_unit_item(
     )
 
 
-def _list_tags(declared: DeclaredTest, listed: UnitResult | None) -> Sequence[str]:
-    if listed:
-        return listed.tags
+def list_declared_tags(declared: DeclaredTest) -> Sequence[str]:
+    """Return the tags in a test's source, its own before those of its classes."""
     return [annotation.text("value") for annotation in declared.annotations if annotation.name == "Tag"]
 
 
@@ -415,15 +432,17 @@ def _choose_name(declared: DeclaredTest, listed: UnitResult | None) -> str:
     return declared.method
 
 
-def _read_points(key: str, declared: DeclaredTest, tags: Sequence[str]) -> float:
+def _read_points(key: str, declared: DeclaredTest, tags: Sequence[str], default: float) -> float:
     """Return the points that a test states itself. `_apply_settings` lets assignment.yml override them."""
-    for tag in tags:
-        points = points_in(tag)
+    # JUnit drops a tag with white space, such as `9 points`, so only the source has it.
+    stated = list_declared_tags(declared)
+    for tag in (*stated, *tags) if any(" " in tag for tag in stated) else tags:
+        points = points_in(tag.replace(" ", ""))
         if points is not None:
             return points
     if graded := declared.find("GradedTest"):
         return _parse_weight(key, graded.elements.get("max_score") or graded.elements.get("points") or "1")
-    return DEFAULT_POINTS
+    return default
 
 
 def _read_visibility(declared: DeclaredTest) -> str:
@@ -494,7 +513,7 @@ def _find_configured_points(aliases: Sequence[str], settings: Settings) -> float
 
 def _apply_settings(item: Item, settings: Settings) -> Item:
     configured = _find_configured_points(item.aliases, settings)
-    points = item.points if configured is None else configured
+    points = (item.points if configured is None else configured) * (item.invocations or 1)
     hidden = item.hidden or item.matches(settings.hidden)
     return attrs.evolve(item, points=0.0 if item.disabled else points, hidden=hidden)
 
@@ -503,8 +522,8 @@ def _list_patterns(group: GroupSettings) -> tuple[str, ...]:
     return (group.tests,) if isinstance(group.tests, str) else group.tests
 
 
-def check_patterns(settings: Settings, items: Sequence[Item]) -> list[str]:
-    """Return a warning for each name in `points` and `groups` that matches no test.
+def check_patterns(settings: Settings, items: Sequence[Item]) -> Iterator[Doubt]:
+    """Yield a doubt for each name in `points` and `groups` that matches no test.
 
     Raises:
         ConfigError: a name in `hidden` matches no test, so feedback would reveal the test that was meant.
@@ -512,10 +531,21 @@ def check_patterns(settings: Settings, items: Sequence[Item]) -> list[str]:
     for pattern in settings.hidden:
         if not any(item.matches([pattern]) for item in items):
             raise SettingError("hidden", f"no test is called `{pattern}`: correct the name, or remove it")
-    patterns = [*settings.points] if isinstance(settings.points, Mapping) else []
-    patterns += [pattern for group in settings.groups for pattern in _list_patterns(group)]
-    return [
-        f"assignment.yml: no test is called `{pattern}`, so its points are not given"
-        for pattern in patterns
-        if not any(item.matches([pattern]) for item in items)
-    ]
+    weights = settings.points if isinstance(settings.points, Mapping) else {}
+    patterns = [*weights, *(pattern for group in settings.groups for pattern in _list_patterns(group))]
+    named = [pattern for pattern in patterns if pattern.strip("*")]
+    unnamed = [alias for item in items if not item.matches(named) for alias in item.aliases]
+    for pattern in patterns:
+        if any(item.matches([pattern]) for item in items):
+            continue
+        near = difflib.get_close_matches(pattern, unnamed, 1)
+        if weights.get(pattern) == 0 and not near:  # the build may exclude that test
+            continue
+        answers = [Answer("Correct the name under `groups`"), confirm(f"no test {pattern}", "Ignore it")]
+        if pattern in weights:
+            answers = [
+                Answer(f"It means `{name}`", {"points": {glob.escape(name): weights[pattern], pattern: None}})
+                for name in near
+            ]
+            answers.append(Answer("That test no longer exists", {"points": {pattern: None}}))
+        yield Doubt(f"assignment.yml gives points to `{pattern}`, but no test is called so", tuple(answers))

@@ -42,8 +42,8 @@ def grade_submission(
     """Score a submission, unless the cluster's JDK or a missing library may have cost it points."""
     jobs = _name_results(rubric, results, has_visible_job=rubric.has_hidden_units)
     grade = _score_jobs(rubric, submission, jobs, notes)
-    if gap := withholding.find_version_gap(rubric, environment, grade, jobs):
-        return withholding.withhold(grade, gap)
+    if withheld := withholding.review_versions(rubric, environment, grade, jobs):
+        return withheld
     public = jobs.list_public()
     grade = attrs.evolve(grade, notes=(*grade.notes, *_list_hints(rubric, grade, public)))
     return withholding.review_imports(rubric, environment, grade, public)

@@ -1,8 +1,8 @@
 """Chooses the verdict of each test of the rubric, and the share of its points that it earns.
 
 A test has the verdict that the worker reports. One without a result inherits the failure that kept it from
-running. A pass earns all points, and a failure none. If the cluster is at fault (`INCONCLUSIVE`), the share
-is unknown.
+running. A pass earns all points, and a failure none, unless each invocation earns its share. If the cluster
+is at fault (`INCONCLUSIVE`), the share is unknown.
 
 The worker decides how a run has ended in `cluster.java.vm.verdict`. Before its result arrives here,
 `case_review` compares prompts, calls and output files. A job that its host has starved of CPU time has no
@@ -42,20 +42,34 @@ def score_units(rubric: Rubric, job: ProgramOutcome, refusal: Sequence[str]) -> 
     items = {item.unit: item for item in rubric.items if item.unit}
     if refusal:
         refused = UnitResult("", "", Verdict.NOT_RUN, message=refusal[0])
-        return ScoredUnits([_score_unit(item, refused, job) for item in items.values()], unexpected=[])
+        return ScoredUnits(
+            [_score_unit(rubric, item, refused, job) for item in items.values()], unexpected=[]
+        )
     listed = index_results(job.unit_tests, items)
     listed = match_overloads(listed, items)
-    tests = [_score_unit(item, listed.get(unit), job) for unit, item in items.items()]
+    tests = [_score_unit(rubric, item, listed.get(unit), job) for unit, item in items.items()]
     return ScoredUnits(tests, unexpected=[unit for unit in listed if unit not in items])
 
 
-def _score_unit(item: Item, result: UnitResult | None, job: ProgramOutcome) -> Test:
+def _score_unit(rubric: Rubric, item: Item, result: UnitResult | None, job: ProgramOutcome) -> Test:
     if item.disabled:
         return _create_test(item, Verdict.SKIPPED, 0.0, result.message if result else "")
     result = result or _explain_absence(item, job)
     # Only the assignment may disable a test. One that is skipped because of the submission fails.
     verdict = Verdict.NOT_RUN if result.verdict == Verdict.SKIPPED else result.verdict
+    if (
+        item.invocations
+        and result.invocations is None
+        and verdict in {Verdict.FAILED, Verdict.ERROR}
+        and result.name
+    ):
+        verdict = Verdict.INTERNAL_ERROR
+        result = replace(result, message="its worker does not count invocations: update the cluster")
     share = _choose_share(verdict)
+    if share == 0 and item.invocations:
+        share = result.invocations_passed / max(item.invocations, result.invocations or 0)
+    if verdict == Verdict.ABORTED and rubric.assignment.scheme and rubric.groups:
+        share = 1.0  # a command of Classroom succeeds, because its tool counts the test as skipped
     test = attrs.evolve(
         _create_test(item, verdict, share, result.message),
         expected=result.expected,

@@ -2,17 +2,30 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator
+import glob
+import math
+import re
+from collections.abc import Iterator, Sequence
+from posixpath import basename
 
 from msgspec import UNSET
 
-from cluster.api.points import DEFAULT_POINTS
+from cluster.api.points import DEFAULT_POINTS, points_in
 from cluster.formatting import abbreviate, number
-from cluster.source.junit_source import find_tests
-from cluster.teaching.scoring.model.assignment import Assignment, Role
-from cluster.teaching.scoring.model.scheme import Criterion, Scheme, describe_ungraded
+from cluster.source.java_text import ENDING
+from cluster.source.junit_source import DeclaredTest
+from cluster.teaching.scoring.model.doubts import Answer, Doubt, Notice, confirm
+from cluster.teaching.scoring.model.scheme import Scheme, doubt_ungraded
 from cluster.teaching.scoring.model.settings import FILE
-from cluster.teaching.scoring.points.rubric import Rubric, collect_members, list_criteria
+from cluster.teaching.scoring.points.rubric import (
+    MAXIMUM_TAG,
+    Rubric,
+    collect_members,
+    find_declared_tests,
+    list_criteria,
+    list_declared_tags,
+    scores_invocations,
+)
 
 _HARMLESS_ANNOTATIONS = frozenset(
     """
@@ -23,9 +36,13 @@ _HARMLESS_ANNOTATIONS = frozenset(
     EnabledIf DisabledIf EnabledOnOs DisabledOnOs EnabledOnJre DisabledOnJre EnabledForJreRange
     DisabledForJreRange EnabledIfSystemProperty DisabledIfSystemProperty EnabledIfEnvironmentVariable
     DisabledIfEnvironmentVariable MockitoSettings SuppressWarnings Deprecated GradedTest
+    RetryingTest Property
     """.split()  # noqa: SIM905 - a list of words
 )
 """Annotations whose values are no weights, or are applied."""
+
+_WEIGHT_WORD = re.compile(r"(?<![a-z])(?:po?i?nts?|pts|score|weight|marks?|grade)", re.IGNORECASE)
+_NUMBER = re.compile(r"\d+(?:\.\d+)?")
 
 
 def describe_points(rubric: Rubric) -> str:
@@ -45,21 +62,31 @@ def describe_points(rubric: Rubric) -> str:
     return origin if settings.out_of is UNSET else f"{origin}, scaled to {number(settings.out_of)}"
 
 
-def check_weights(rubric: Rubric) -> Iterator[str]:
+def check_weights(rubric: Rubric) -> Iterator[Notice]:
     """Yield a warning for each weight that the assignment states and that is not applied."""
     assignment = rubric.assignment
     if assignment.scheme:
         yield from _check_scheme(rubric, assignment.scheme)
     if assignment.settings.points is UNSET and not rubric.groups:
-        yield from _check_annotations(assignment)
+        tests = find_declared_tests(assignment)
+        yield from _check_annotations(rubric, tests)
+        if scores_invocations(assignment, tests):
+            yield from _check_maximums(rubric, tests)
 
 
-def _check_scheme(rubric: Rubric, scheme: Scheme) -> Iterator[str]:
-    """Warn of criteria without tests, and of tests without a criterion."""
-    groups = list_criteria(rubric.assignment, rubric.items)
-    if empty := [Criterion(group.name, group.points) for group in groups if not group.members]:
-        reason = "the command selects no enabled test of the assignment"
-        yield f"{scheme.file}: {describe_ungraded(empty, reason)}"
+def _check_scheme(rubric: Rubric, scheme: Scheme) -> Iterator[Notice]:
+    """Doubt criteria without tests, and name the tests without a criterion."""
+    assignment = rubric.assignment
+    for criterion, group in zip(scheme.criteria, list_criteria(assignment, rubric.items), strict=True):
+        if group.members or not group.points:
+            continue
+        names = {
+            word for each in criterion.selections for one in each.included for word in one.name.split(".")
+        }
+        paths = [file.path for file in assignment.other_files if not file.path.endswith((ENDING, ".class"))]
+        parked = [path for path in paths if basename(path).partition(".")[0] in names]
+        answers = [Answer(f"{path} has its tests", {"test_files": [path]}) for path in parked[:1]]
+        yield doubt_ungraded(scheme.file, [criterion], "it selects no enabled test", *answers)
     counted = collect_members(group for group in rubric.groups if group.points)
     uncounted = [item for position, item in enumerate(rubric.items) if position not in counted]
     keys = [item.key for item in uncounted if not item.disabled]
@@ -67,10 +94,48 @@ def _check_scheme(rubric: Rubric, scheme: Scheme) -> Iterator[str]:
         yield f"{scheme.file} gives no points for {abbreviate(keys)}"
 
 
-def _check_annotations(assignment: Assignment) -> Iterator[str]:
-    """Warn of unknown annotations with values, which may be the weights of another grader."""
-    names: set[str] = set()
-    for test in find_tests(source.text for source in assignment.select(Role.TEST, Role.PROVIDED)):
-        names.update(annotation.name for annotation in test.annotations if annotation.elements)
-    if unknown := [f"@{name}" for name in sorted(names - _HARMLESS_ANNOTATIONS)]:
-        yield f"{', '.join(unknown)} is not applied: if it has weights, set `points` in {FILE}"
+def _check_annotations(rubric: Rubric, tests: Sequence[DeclaredTest]) -> Iterator[Doubt]:
+    """Doubt unknown annotations and tags that may be the weights of another grader."""
+    keys = {item.unit[:2]: item.key for item in rubric.items if item.unit}
+    found: dict[str, dict[str, float]] = {}
+    for test in tests:
+        for name, value in _list_weights(test):
+            weights = found.setdefault(name, {})
+            if value and (key := keys.get((test.test_class, test.method))):
+                weights.setdefault(glob.escape(key), float(value))
+    for name, weights in found.items():
+        if set(weights.values()) == {DEFAULT_POINTS}:
+            continue
+        apply = Answer("These are the points", {"points": weights}) if weights else Answer("Set `points`")
+        ignore = confirm(f"{name} has no points", "It has no points")
+        answers = (apply, ignore) if _WEIGHT_WORD.search(name) else (ignore, apply)
+        yield Doubt(f"{name} may give the tests points, and is not applied", answers)
+
+
+def _list_weights(test: DeclaredTest) -> Iterator[tuple[str, str]]:
+    """Yield the name of each tag or element that may be a weight, with its number if that can be read."""
+    for tag in list_declared_tags(test):
+        is_known = tag.startswith(MAXIMUM_TAG) or points_in(tag.replace(" ", "")) is not None
+        numbers = _NUMBER.findall(tag)
+        if not is_known and _WEIGHT_WORD.search(tag) and (numbers or "=" in tag):
+            yield f'@Tag("{_NUMBER.sub("…", tag)}")', numbers[0] if len(numbers) == 1 else ""
+    for annotation in test.annotations:
+        for element, text in annotation.elements.items():
+            name = f"@{annotation.name}({element})".removesuffix("(value)")
+            value = _NUMBER.fullmatch(text.rstrip("dDfFL"))
+            is_harmless = annotation.name in _HARMLESS_ANNOTATIONS or "timeout" in name.lower()
+            if not is_harmless and (value or _WEIGHT_WORD.search(name)):
+                yield name, value[0] if value else ""
+
+
+def _check_maximums(rubric: Rubric, tests: Sequence[DeclaredTest]) -> Iterator[Doubt]:
+    """Doubt each class whose points are not its stated maximum: invocations may depend on a submission."""
+    for name, tags in {test.test_class: list_declared_tags(test) for test in tests}.items():
+        stated = next((tag for tag in tags if tag.startswith(MAXIMUM_TAG)), "")
+        total = sum(item.points for item in rubric.items if item.unit and item.unit.test_class == name)
+        if (maximum := _NUMBER.search(stated)) and not math.isclose(float(maximum[0]), total):
+            answers = (
+                Answer("Correct the tag, or add a solution, whose run shows the number of invocations"),
+                confirm(f"{name} has {number(total)} points", "Grade with these points"),
+            )
+            yield Doubt(f"{name} has `{stated}`, but its tests are worth {number(total)} points", answers)

@@ -1,18 +1,18 @@
 """Withholds a grade whose lost points may not be the student's fault.
 
-Such a grade has no `points`, and its `trouble` tells the teacher what to do.
+Such a grade has no `points`, its `trouble` names the cause, and it has a doubt if the teacher can decide it.
 
 | cause | rule |
 | --- | --- |
 | the cluster did not finish a test | `explain_unknown_points` |
 | an ambiguous class, an unsupported mock, or tests that the rubric lacks | `review_unit_tests` |
-| the cluster's JUnit or Java is too old | `find_version_gap` |
+| the cluster's JUnit or Java is too old | `review_versions` |
 | a dependency is unresolved | `review_imports`; for the whole class, `evidence` |
-| nobody earns a point because of the assignment | `class_grading.class_failure`, which writes no grades |
 """
 
 from __future__ import annotations
 
+import math
 import re
 from collections.abc import Sequence
 
@@ -22,16 +22,21 @@ import msgspec
 from cluster.formatting import abbreviate
 from cluster.source.java_text import find_words
 from cluster.teaching.scoring.model.assignment import Assignment, Environment, Role
+from cluster.teaching.scoring.model.doubts import Answer, Doubt
 from cluster.teaching.scoring.model.verdict import Verdict
-from cluster.teaching.scoring.points.grades import RESOLVE_DEPENDENCY, Grade
+from cluster.teaching.scoring.points.grades import Grade
 from cluster.teaching.scoring.points.java_names import get_top_level_name
-from cluster.teaching.scoring.points.protection import describe_doubt
 from cluster.teaching.scoring.points.responses import ProgramOutcome, SubmissionResults
 from cluster.teaching.scoring.points.rubric import Rubric, TestId
 from cluster.teaching.scoring.points.source_roles import find_reachable, find_test_words
-from cluster.wire.hints import JUNIT_LACKS
+from cluster.wire.hints import JUNIT_LACKS, NEWER_JAVA
+from cluster.wire.runtimes import feature_release
 
 MISSING_PACKAGE = re.compile(r"package ([\w.$]+) does not exist")
+LIBRARY_ANSWERS = (
+    Answer("Let Maven resolve it, or put its jar into `lib` and list only the others under `dependencies`"),
+    Answer("Nothing needs it", {"dependencies": []}),
+)
 _MOCK_LIMIT = re.compile(
     r"org\.mockito\.exceptions\.base\.MockitoException:\s*"
     r"(?:Unable to initialize @Spy annotated field \S+\s*)?"
@@ -52,57 +57,68 @@ def review_unit_tests(
 ) -> Grade:
     """Withhold a grade, even a perfect one, if its unit tests may not have tested what the teacher meant."""
     if units.doubtful:
-        return withhold(grade, describe_doubt(rubric.policy, units.doubtful))
+        known = rubric.policy.namesakes
+        return withhold(
+            grade,
+            f"it declares {', '.join(units.doubtful)}, as the JDK or a library does, and the assignment does "
+            "not say which the tests mean",
+            Answer("Students write it", {"submitted_classes": sorted({*known, *units.doubtful})}),
+            Answer("The task does not ask for it", {"submitted_classes": sorted(known)}),
+        )
     if limit := find_mock_limit(rubric.assignment, _drop_own_mock_failures(rubric, units)):
         return attrs.evolve(grade, points=None, trouble=limit)
     if unexpected and not rubric.is_from_solution:
-        names = [f"{unit.test_class}.{unit.method}" for unit in unexpected]
-        trouble = (
-            f"JUnit ran {abbreviate(names)}, which the assignment's sources do not show: "
-            "add a solution in the folder `solution`, so that it defines the tests"
-        )
-        return attrs.evolve(grade, points=None, trouble=trouble)
+        names = abbreviate([f"{unit.test_class}.{unit.method}" for unit in unexpected])
+        answer = Answer("Add a solution in the folder `solution`, so that it defines the tests")
+        return withhold(grade, f"JUnit ran {names}, which the assignment's sources do not show", answer)
     return grade
 
 
-def find_version_gap(
+def review_versions(
     rubric: Rubric, environment: Environment, grade: Grade, results: SubmissionResults
-) -> str:
-    """Return how the cluster's version of JUnit or Java may have cost points; empty if it has not."""
+) -> Grade | None:
+    """Withhold a grade if the cluster's JUnit or Java may have cost it points; None if they have not."""
+    assignment = rubric.assignment
     if grade.points == grade.points_max:
-        return ""
+        return None
     # The solution showed that the tests fit the cluster's JUnit, so a gap is the submission's doing.
     is_junit_verified = rubric.policy.is_protected and rubric.is_from_solution
-    if not is_junit_verified and (gap := find_junit_gap(rubric.assignment, environment, results.list_all())):
-        return gap
+    if not is_junit_verified and (gap := find_junit_gap(assignment, environment, results.list_all())):
+        return withhold(grade, gap)
     if not _may_depend_on_errors(grade):
-        return ""
+        return None
+    used = max(map(feature_release, environment.jdks), default=0)
+    keep = Answer(f"The course uses Java {used}, so the student is wrong", {"java": {"version": used}})
     if gap := find_preview_gap(environment, results.list_all()):
-        return gap
-    if environment.java.version or environment.java.release or rubric.assignment.java_release:
-        return ""  # the teacher has chosen the version, so newer syntax is the student's mistake
+        return withhold(grade, gap, Answer("Install that JDK on the cluster"), keep)
+    stated = assignment.settings.java_settings
+    if stated.version or stated.release or 0 < (assignment.java_release or 0) <= (used or math.inf):
+        return None  # the teacher has chosen a version that the cluster has: newer syntax is a mistake
     for result in results.list_public():
         if result.hint:
-            return f"{result.hint} Set `java` in assignment.yml to the version that your course uses"
-    return ""
+            jdks = (hint.parameters.get("java") for hint in result.hints if hint.code == NEWER_JAVA)
+            newer = Answer("Install that JDK on the cluster, and set `java` to its version")
+            if version := next(filter(None, jdks), None):
+                newer = Answer(f"The course allows Java {version}", {"java": {"version": version}})
+            return withhold(grade, result.student_hint, newer, keep)
+    return None
 
 
 def review_imports(
     rubric: Rubric, environment: Environment, grade: Grade, results: Sequence[ProgramOutcome]
 ) -> Grade:
     """Withhold a grade with lost points if the submission may need a dependency that is unresolved."""
-    if not environment.unresolved or grade.points == grade.points_max:
+    if not environment.unresolved or grade.points == grade.points_max or not _may_depend_on_errors(grade):
         return grade
     packages = _find_unknown_imports(rubric.assignment, results)
-    if not packages:
-        return grade
-    trouble = f"it needs {abbreviate(packages)}, which may be an unresolved dependency: {RESOLVE_DEPENDENCY}"
-    return attrs.evolve(withhold(grade, trouble), lacks_library=True)
+    cause = f"it needs {abbreviate(packages)}, which may be an unresolved dependency"
+    return withhold(grade, cause, *LIBRARY_ANSWERS) if packages else grade
 
 
-def withhold(grade: Grade, trouble: str) -> Grade:
+def withhold(grade: Grade, cause: str, *answers: Answer) -> Grade:
     """Return a grade without points, and without its tests, whose verdicts would mislead."""
-    return attrs.evolve(grade, points=None, tests=(), trouble=trouble)
+    doubts = [Doubt(cause, answers)] if answers and not grade.submission.is_reference else []
+    return attrs.evolve(grade, points=None, tests=(), trouble=cause, doubts=(*grade.doubts, *doubts))
 
 
 def _may_depend_on_errors(grade: Grade) -> bool:

@@ -98,7 +98,6 @@ def create_version(rubric: Rubric, points_max: float, statement: str, shown: Seq
         folder="",
         other_files=(),
         warnings=(),
-        is_solution_suspect=False,
         # With a stated version, a submission that needs a newer Java is graded, and is told why it fails.
         java_release=assignment.java_release or _OLDEST_JAVA,
         problem=package and attrs.evolve(package, solutions=()),

@@ -442,7 +442,8 @@ def _supply_graded_test(assignment: Assignment) -> dict[str, str]:
     """Return the source of `@GradedTest` if the tests import it and the assignment lacks it."""
     imports = {name for text in assignment.tests.values() for name in find_imports(text)}
     sources = {}
-    for package in _GRADED_TEST_PACKAGES:
+    named = {name.removesuffix(".GradedTest") for name in imports if name.endswith(".GradedTest")}
+    for package in sorted(named.union(_GRADED_TEST_PACKAGES)):
         path = f"{package.replace('.', '/')}/GradedTest"
         is_imported = f"{package}.GradedTest" in imports or f"{package}.*" in imports
         has_source = any(source.name == f"{path}.java" for source in assignment.sources)

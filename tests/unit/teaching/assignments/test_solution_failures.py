@@ -1,50 +1,20 @@
-"""`publish` explains why the solution loses points."""
+"""The warnings and doubts of `publish` about a solution, or the lack of one."""
 
 import pytest
 from click.testing import CliRunner
 
 from cluster.cli import main
 from cluster.client import Client
-from cluster.teaching.assignments.folder import read_assignment
-from cluster.teaching.assignments.solution_failures import explain_failures
-from cluster.teaching.authoring.publication import protect
-from cluster.teaching.scoring.model.submission import Student, Submission
-from cluster.teaching.scoring.points.grades import Grade, Test
 from tests.support.grading_course import FULL, STUB, TESTS
 from tests.support.grading_files import made
 
 COPIES = {"Bank.java": "class Bank { void saveCopy(Path target) { } }"}
 
 
-def create_grade(verdict):
-    test = Test("logs", "Checks.logs", verdict, float(verdict == "passed"), 1.0, message="denied: logs/a.txt")
-    return Grade(Submission(Student(""), ()), test.share, 1.0, (test,))
-
-
-@pytest.mark.parametrize(
-    ("verdict", "unprotected", "setting"),
-    [
-        ("error", "passed", "--unprotected"),
-        ("time_limit", "time_limit", "`limits`"),
-        ("error", "error", None),
-    ],
-)
-def test_the_failure_and_only_its_cause_are_named(verdict, unprotected, setting, tmp_path):
-    assignment = protect(read_assignment(made(tmp_path, **{"Checks.java": TESTS})))
-
-    def run(variant):
-        return create_grade(verdict if variant.settings.protected else unprotected)
-
-    failure, *causes = explain_failures(assignment, create_grade(verdict), run)
-    assert failure == "  Checks.logs: denied: logs/a.txt"
-    assert [setting in cause for cause in causes] == ([True] if setting else [])
-
-
-def test_publish_shows_each_failure_of_the_solution_in_a_line(url, tmp_path):
+def test_publish_names_the_tests_that_the_solution_fails(url, tmp_path):
     made(tmp_path, **{"Checks.java": TESTS, "solution/Bank.java": STUB})
     result = CliRunner().invoke(main, ["publish", "--gateway", url, str(tmp_path)])
-    failures = [line.partition(":")[0] for line in result.stderr.splitlines() if line.startswith(" ")]
-    assert (result.exit_code, sorted(failures)) == (78, ["  Checks.owes", "  Checks.pays"])
+    assert (result.exit_code, "fails Checks.pays, Checks.owes" in result.stderr) == (78, True)
 
 
 @pytest.mark.parametrize(

@@ -42,7 +42,7 @@ def run(command, gateway, tmp_path, monkeypatch):
     ("files", "body", "result", "remedy"),
     [
         ({}, "", SEVERAL, "`main_class: Bank`"),
-        ({"assignment.yml": "main_class: Bnak"}, "", NO_MAIN, "Correct `main_class`"),
+        ({"assignment.yml": "main_class: Bnak"}, "", NO_MAIN, "`main_class: Bank`"),
         ({}, "read(args[0]);", fail_with("runtime_error", "index"), "`input_file: argument`"),
         (
             {"assignment.yml": "input_file: argument"},

@@ -5,8 +5,8 @@ the others runs once in a JVM of its own. If repeated runs of the solution and o
 every test, that settles them. Otherwise, and after timeouts, further runs confirm the catching tests singly.
 
 In a shared JVM, tests may remember the results of earlier runs, and take the most common ones for the
-solution's. With a limit for wrong tests, a catch there therefore counts only if new JVMs have it too. The
-solution gets one of these as well, because tests can tell the kinds of run apart, and could fail in all.
+solution's. A catch there therefore counts only if new JVMs have it too. The solution gets one of these as
+well, because tests can tell the kinds of run apart, and could fail in all.
 """
 
 from __future__ import annotations
@@ -32,10 +32,7 @@ _RUNS_AT_ONCE = 16
 _EXPIRED_S = 60.0
 """Time that is charged for a job that expired."""
 
-EXPENSIVE = LIMIT_VERDICTS | {Verdict.CRASHED}
-"""Verdicts that take long or cost a new JVM."""
-
-_FAILURES = EXPENSIVE | {Verdict.FAILED, Verdict.ERROR}
+_FAILURES = LIMIT_VERDICTS | {Verdict.CRASHED, Verdict.FAILED, Verdict.ERROR}
 """Verdicts that catch a version. An assumption that does not hold, or a compile error, catches none."""
 
 
@@ -108,12 +105,8 @@ class Detection:
         self.passing: dict[str, set[TestName]] = {}
         self.is_out_of_time = False
 
-    def run(self, names: Sequence[str], *, limits_wrong_tests: bool) -> Rounds[None]:
+    def run(self, names: Sequence[str]) -> Rounds[None]:
         """Run the faulty versions with these names.
-
-        Args:
-            limits_wrong_tests: without a limit, tests can catch every version by guessing, so their memory of
-                other runs gains them nothing.
 
         Raises:
             Unfinished: the cluster did not finish a job.
@@ -126,7 +119,7 @@ class Detection:
         shared = [name for name in names if name in self._runs and self._runs[name][0].failed]
         names = [name for name in names if name not in self._runs]
         try:
-            if limits_wrong_tests and shared:
+            if shared:
                 yield from self._run(self._suite, dict.fromkeys([CORRECT, *shared], 1))
             self.caught.update(filter(self._find_witnesses, shared))
             yield from self._run(self._suite, dict.fromkeys(names, 1))

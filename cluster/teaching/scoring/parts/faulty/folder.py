@@ -16,6 +16,7 @@ from cluster.source.java_text import ENDING, find_words
 from cluster.source.junit_source import declares_tests
 from cluster.teaching.scoring.files.contents import contents_of, source_text
 from cluster.teaching.scoring.model.assignment import STARTER_TEST, FaultyVersion, Role, SourceFile
+from cluster.teaching.scoring.model.doubts import Answer, Doubt
 from cluster.teaching.scoring.model.files import Entry, Tree
 from cluster.teaching.scoring.model.paths import matches_pattern
 from cluster.teaching.scoring.model.settings import FaultySettings, Settings
@@ -53,19 +54,21 @@ def find_versions(files: Mapping[str, Entry], solution: Tree, settings: Settings
     return versions if any(names & each.names() for each in others) else {}
 
 
-def check_unread(files: Mapping[str, Entry]) -> list[str]:
-    """Warn of sources in the folder that are neither part of a version nor of a package of that name."""
+def check_unread(files: Mapping[str, Entry]) -> list[Doubt]:
+    """Doubt sources in the folder that are neither part of a version nor of a package of that name."""
     unread = [
         path
         for path, file in files.items()
         if path.lower().startswith(f"{FOLDER}/")
         and any(each.package.lower().partition(".")[0] != FOLDER for each in _read_declarations([file]))
     ]
-    warning = (
-        f"{abbreviate(unread)}: no faulty version is read from there. A version needs a folder "
-        f"`{FOLDER}/NAME` with a class that also exists in the folder `solution`"
+    answers = (
+        Answer(
+            f"Give each version a folder `{FOLDER}/NAME`, with a class that the folder `solution` has too"
+        ),
+        Answer("They are no versions", {"leave_out": [FOLDER]}),
     )
-    return [warning] if unread else []
+    return [Doubt(f"{abbreviate(unread)}: no faulty version is read from there", answers)] if unread else []
 
 
 def _read_declarations(files: Iterable[Entry]) -> list[Declarations]:

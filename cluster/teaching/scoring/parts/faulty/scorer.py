@@ -25,7 +25,6 @@ from cluster.teaching.scoring.model.submission import Contents, Submission
 from cluster.teaching.scoring.model.verdict import Verdict
 from cluster.teaching.scoring.parts.faulty.allowed_api import find_refused
 from cluster.teaching.scoring.parts.faulty.detection import (
-    EXPENSIVE,
     Detection,
     Unfinished,
     is_wrong,
@@ -48,6 +47,9 @@ from cluster.teaching.scoring.tasks.rounds import Rounds
 from cluster.wire.jobs import UnverifiedKind
 
 NAME = "Own tests"
+
+WRONG_TESTS = 2
+"""The default of `faulty.wrong_tests`. Without a limit, guessing would catch every version."""
 
 SUITE_MAX_S = 20.0
 """Wall time of the tests that count, in one run with the solution."""
@@ -99,7 +101,7 @@ class TestsScorer:
         self._points = {each.name: each.points for each in assignment.faulty}
         settings = assignment.settings.faulty or FaultySettings()
         self._allowed = settings.allow
-        self._wrong_max = None if isinstance(settings.wrong_tests, UnsetType) else settings.wrong_tests
+        self._wrong_max = WRONG_TESTS if isinstance(settings.wrong_tests, UnsetType) else settings.wrong_tests
         sources = assignment.correct.sources.values() if assignment.correct else ()
         self._words = frozenset(word for text in sources for word in find_identifiers(text))
         self._known = frozenset(_list_known_tests(rubric))
@@ -175,7 +177,7 @@ class TestsScorer:
         tests = index_tests(result, suite)
         passed = {name: test for name, test in tests.items() if test.verdict == Verdict.PASSED}
         # In an exercise, each detail tells the next attempt some bits of the solution's results.
-        is_terse = self._wrong_max is not None and self._assignment.shown is not None
+        is_terse = self._assignment.shown is not None
         others = (name for name in suite.places if name not in passed)
         remarks = {name: _describe_wrong(tests.get(name), is_terse=is_terse) for name in others}
         wrong = {name for name in remarks if is_wrong(tests.get(name))}
@@ -187,13 +189,10 @@ class TestsScorer:
         self._report_wrong(suite, remarks, wrong, report)
         if not (counted := passed.keys() - slow):
             raise _SuiteRejected("no test passes with the solution")
-        verdicts = EXPENSIVE | {Verdict.NOT_RUN} if result.verdict == Verdict.EXPIRED else EXPENSIVE
-        costly = {name for name, test in tests.items() if test.verdict in verdicts}
-        # With a limit, each version meets all tests. The others could notice which are omitted, and learn
-        # the solution's results from that.
-        omitted = costly | slow if self._wrong_max is None else set()
-        detection = Detection(self._versions, suite.without(omitted), counted, result)
-        yield from detection.run([*self._points], limits_wrong_tests=self._wrong_max is not None)
+        # Each version meets all tests. The others could notice which are omitted, and learn the solution's
+        # results from that.
+        detection = Detection(self._versions, suite, counted, result)
+        yield from detection.run([*self._points])
         text = "does not count: it passes only sometimes with the solution"
         wrong |= detection.varying | detection.rejecting
         self._report_wrong(suite, dict.fromkeys(detection.varying, text), wrong, report)
@@ -201,8 +200,6 @@ class TestsScorer:
             report.details.append(f"Caught only in some runs: {', '.join(sorted(detection.unreliable))}")
         if detection.is_out_of_time:
             report.details.append("The tests took too long for all runs: write fewer or faster ones")
-        if self._wrong_max is None:
-            return detection.caught
         # Tests that assert several answers for one input have a wrong one that accepts what the others catch.
         if accepted := {name for name in detection.caught if wrong & detection.passing[name]}:
             report.details.append(
@@ -214,7 +211,7 @@ class TestsScorer:
         self, suite: Suite, remarks: Mapping[TestName, str], wrong: set[TestName], report: _Report
     ) -> None:
         """Add the remarks on tests that do not count, and enforce the limit for the wrong ones."""
-        exceeds = self._wrong_max is not None and len(wrong) > self._wrong_max
+        exceeds = len(wrong) > self._wrong_max
         # In an exercise, the next attempt would omit the tests that are named, and keep the lucky guesses.
         if not exceeds or self._assignment.shown is None:
             report.findings += [suite.remark(name, text) for name, text in remarks.items()]

@@ -27,15 +27,16 @@ from cluster.teaching.scoring.model.assignment import (
     ProvidedFiles,
     Role,
 )
-from cluster.teaching.scoring.model.offers import offer_section
+from cluster.teaching.scoring.model.doubts import Answer, Doubt, Notice, confirm
 from cluster.teaching.scoring.model.paths import matches_pattern
 from cluster.teaching.scoring.model.settings import FILE, FaultySettings
+from cluster.teaching.scoring.model.settings_errors import SettingError
 from cluster.teaching.scoring.model.submission import Contents, Student, Submission
 from cluster.teaching.scoring.model.verdict import INCONCLUSIVE, Verdict
 from cluster.teaching.scoring.parts.faulty.allowed_api import is_refused_member
 from cluster.teaching.scoring.parts.faulty.folder import FOLDER, is_test
 from cluster.teaching.scoring.parts.faulty.runs import CORRECT, Versions, apply_changes, list_errors
-from cluster.teaching.scoring.parts.faulty.scorer import NAME, TestsScorer
+from cluster.teaching.scoring.parts.faulty.scorer import NAME, WRONG_TESTS, TestsScorer
 from cluster.teaching.scoring.parts.faulty.suite import create_suite, read_suite
 from cluster.teaching.scoring.points.helper_classes import list_unneeded_helpers
 from cluster.teaching.scoring.points.responses import ProgramOutcome
@@ -48,8 +49,6 @@ from cluster.teaching.scoring.tasks.visible_part import find_given, find_visible
 from cluster.wire.uses import ApiRemarkKind
 
 _NO_TESTS = create_suite({"NoTests.java": "class NoTests { }"}, {})
-
-_NO_LIMIT = "wrong tests cost nothing, so tests that assert every possible result catch all faulty versions"
 
 
 def verify(rubric: Rubric, environment: Environment) -> Rounds[Rubric]:
@@ -73,17 +72,25 @@ def verify(rubric: Rubric, environment: Environment) -> Rounds[Rubric]:
     if CORRECT in errors:
         raise ConfigError(f"the solution does not compile, so nothing is graded: {errors[CORRECT]}")
     problems |= {name: f"does not compile ({error})" for name, error in errors.items()}
-    warnings = [f"{FOLDER}/{name} gives no points: it {text}" for name, text in problems.items() if text]
+    unusable = {f"{FOLDER}/{name}": text for name, text in problems.items() if text}
     faulty = tuple(each for each in assignment.faulty if not problems[each.name])
     if not faulty and not rubric.items:
-        raise ConfigError("no faulty version is usable, so nothing is graded:", *warnings)
-    rubric = attrs.evolve(rubric, assignment=attrs.evolve(assignment, faulty=faulty))
+        lines = (f"{path}: it {text}" for path, text in unusable.items())
+        raise ConfigError("no faulty version is usable, so nothing is graded:", *lines)
+    warnings: list[Notice] = [
+        Doubt(
+            f"{path} gives no points: it {text}",
+            (confirm(f"{path} is unusable", "Grade without it"), Answer("Correct that version")),
+        )
+        for path, text in unusable.items()
+    ]
+    own = assignment.settings.faulty or FaultySettings()
+    if own.wrong_tests is UNSET:  # an exercise stores the limit, so that every gateway applies the same
+        own = replace(own, wrong_tests=WRONG_TESTS)
+    assignment = attrs.evolve(assignment, faulty=faulty, settings=replace(assignment.settings, faulty=own))
+    rubric = attrs.evolve(rubric, assignment=assignment)
     if faulty:
         rubric = attrs.evolve(rubric, parts={**rubric.parts, NAME: sum(each.points for each in faulty)})
-        settings = assignment.settings.faulty or FaultySettings()
-        if settings.wrong_tests is UNSET:
-            setting = offer_section("faulty", settings, wrong_tests=2)
-            warnings.append(f"{_NO_LIMIT}: write {setting} in {FILE}")
         warnings += yield from _check_allowed(assignment, environment)
         warnings += yield from _try_own_tests(rubric, environment, solution)
         warnings += yield from _try_public_tests(rubric, environment)
@@ -155,7 +162,7 @@ def _find_error(result: ProgramOutcome) -> str:
 
 
 def _check_allowed(assignment: Assignment, environment: Environment) -> Rounds[list[str]]:
-    """Warn of the names in `faulty.allow` that the compiler does not know: they allow nothing."""
+    """Refuse the names in `faulty.allow` that the compiler does not know: they allow nothing."""
     allowed = (assignment.settings.faulty or FaultySettings()).allow
     names = [each for each in allowed if each not in GROUPS and not is_refused_member(each)]
     apis = {name.removesuffix(".*").replace("$", "."): name for name in names}
@@ -169,16 +176,14 @@ def _check_allowed(assignment: Assignment, environment: Environment) -> Rounds[l
     (result,) = yield [attrs.evolve(task, request=request, key=hash_json([task.key, request]))]
     if result.uses is None:
         return [f"{FILE}: faulty.allow cannot be checked: {result.message or result.verdict}"]
-    return [
-        f"{FILE}: faulty.allow: `{apis[each.api]}` is no package, class or member, so it allows nothing: "
-        "write a qualified name such as `org.mockito`"
-        for each in result.uses.remarks
-        if each.kind is ApiRemarkKind.UNKNOWN
-    ]
+    if unknown := [apis[each.api] for each in result.uses.remarks if each.kind is ApiRemarkKind.UNKNOWN]:
+        problem = "is no package, class or member: write a qualified name such as `org.mockito`"
+        raise SettingError("faulty.allow", *(f"`{name}` {problem}" for name in unknown))
+    return []
 
 
-def _try_own_tests(rubric: Rubric, environment: Environment, solution: Contents) -> Rounds[list[str]]:
-    """Warn of the versions that the tests in the solution miss: a version may behave like the solution."""
+def _try_own_tests(rubric: Rubric, environment: Environment, solution: Contents) -> Rounds[list[Doubt]]:
+    """Doubt the versions that the tests in the solution miss: a version may behave like the solution."""
     files = rubric.assignment.solution
     if not read_suite(files, solution, ()).classes:
         return []
@@ -187,7 +192,11 @@ def _try_own_tests(rubric: Rubric, environment: Environment, solution: Contents)
     if len(caught) == len(rubric.assignment.faulty):
         return []
     lines = [part.trouble or part.summary, *part.details, *(each.describe() for each in part.findings[:3])]
-    return [f"the tests in the solution do not catch every faulty version: {'; '.join(lines)}"]
+    missed = abbreviate([each.name for each in rubric.assignment.faulty if each.name not in caught])
+    answers = (confirm(f"tests can catch {missed}", "Other tests can"), Answer("Correct or remove them"))
+    return [
+        Doubt(f"the tests in the solution do not catch every faulty version: {'; '.join(lines)}", answers)
+    ]
 
 
 def _try_public_tests(rubric: Rubric, environment: Environment) -> Rounds[list[str]]:

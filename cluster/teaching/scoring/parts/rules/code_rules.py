@@ -17,6 +17,7 @@ from cluster.errors import ConfigError, JobError
 from cluster.formatting import abbreviate
 from cluster.teaching.scoring.files.contents import contents_of
 from cluster.teaching.scoring.model.assignment import Environment
+from cluster.teaching.scoring.model.doubts import Answer, Doubt, Notice, confirm
 from cluster.teaching.scoring.model.part import FINDINGS_MAX, Finding, Part
 from cluster.teaching.scoring.model.settings import FILE, RuleSettings
 from cluster.teaching.scoring.model.settings_errors import SettingError
@@ -68,10 +69,18 @@ def verify(rubric: Rubric, environment: Environment) -> Rounds[Rubric]:
     scans = yield from gather([scorer.check(each) for each in programs.values()])
     if isinstance(first := scans[0], ProgramOutcome):
         raise ConfigError(f"{FILE}: `rules` cannot be checked: {first.message or first.verdict}")
-    warnings = [*_check_names(rules, first.remarks)]
+    warnings: list[Notice] = [*_check_names(rules, first.remarks)]
     for name, scan in zip(programs, scans, strict=True):
-        if findings := scorer.judge(scan).findings:
-            warnings.append(f"the {name} breaks a rule: {abbreviate([each.describe() for each in findings])}")
+        part = scorer.judge(scan)
+        cause = f"the {name} breaks a rule: {abbreviate([each.describe() for each in part.findings])}"
+        if part.is_failure and scan is first:  # a solution shows that students can do without
+            answers = (
+                Answer("Correct `rules`"),
+                confirm(f"the {name} breaks a rule", "Students must keep it"),
+            )
+            warnings.append(Doubt(cause, answers))
+        elif part.findings:
+            warnings.append(cause)
     return attrs.evolve(rubric, parts={**rubric.parts, NAME: 0.0}, warnings=(*rubric.warnings, *warnings))
 
 

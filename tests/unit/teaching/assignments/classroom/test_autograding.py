@@ -1,6 +1,7 @@
 """GitHub Classroom's points, from its files to the grades."""
 
 import json
+import re
 
 import pytest
 
@@ -68,41 +69,46 @@ def test_a_grader_that_the_workflow_does_not_report_gives_no_points(grade):
 @pytest.mark.parametrize(
     ("files", "points", "warning"),
     [
-        ({FILE: encode({"run": "mvn test", "points": None})}, "1/2", ""),
+        ({FILE: encode({"run": "mvn test", "points": None})}, "0/1", ""),
         ({FILE: encode({"run": "mvn test -Dtest=*#pays", "points": 5})}, "5/5", "no points for Checks.owes"),
         (
             {FILE: encode({"run": "mvn test", "points": 5}, {"run": "./style", "points": 2})},
-            "0/5",
-            "`step 2` is not graded, and its 2 points are not in the maximum: `./style`",
+            "-",
+            "the 2 points of `step 2` cannot be given: `./style`",
         ),
-        ({FILE: encode({"run": "mvn test -Dtest=MyTest", "points": 5})}, "1/2", "selects no enabled test"),
-        ({FILE: encode({"run": "mvn compile", "points": 5})}, "1/2", "neither JUnit nor a program"),
-        ({FILE: encode({"run": "mvn test", "output": "42", "points": 5})}, "1/2", "output of a test tool"),
+        ({FILE: encode({"run": "mvn test -Dtest=MyTest", "points": 5})}, "-", "selects no enabled test"),
+        ({FILE: encode({"run": "mvn compile", "points": 5})}, "-", "neither JUnit nor a program"),
+        ({FILE: encode({"run": "mvn test", "output": "42", "points": 5})}, "-", "output of a test tool"),
         (
             {FILE: encode(*({"name": f"a&#45;{at}", "run": "ant", "points": at} for at in (1, 2)))},
-            "1/2",
-            "`a-1`, `a-2` are not graded, and their 3 points are not in the maximum: `ant`",
+            "-",
+            "the 3 points of `a-1, a-2` cannot be given: `ant`",
         ),
         ({FILE: encode({"run": "sh grade.sh", "points": 5}), "grade.sh": "mvn test"}, "0/5", ""),
         ({FILE: encode({"run": "make test", "points": 5}), "Makefile": "test:\n\tmvn test"}, "0/5", ""),
         (
             {FILE: encode({"run": "make test", "points": 5}), "Makefile": "test:\n\tmvn test", "test/a": ""},
-            "1/2",
+            "-",
             "`make test` in its command is not supported",
         ),
         (
             {FILE: encode({"run": "java Bank && echo PASS", "output": "PASS", "points": 5})},
-            "1/2",
+            "-",
             "it compares text that its other commands print",
         ),
-        ({"grade.sh": "java org.junit.runner.JUnitCore Checks"}, "1/2", "grade.sh may define"),
-        ({FILE: "{"}, "1/2", "cannot be read"),
-        ({".github/workflows/a.yml": f"{WORKFLOW}    - run: git clone tests"}, "3/10", "`git clone tests`"),
+        ({"grade.sh": "java org.junit.runner.JUnitCore Checks"}, "1/2", "grade.sh is not run"),
+        ({FILE: "{"}, "-", "cannot be read"),
+        ({".github/workflows/a.yml": f"{WORKFLOW}    - run: git clone tests"}, "3/10", ""),
+        (
+            {".github/workflows/a.yml": WORKFLOW.replace("uses: actions/checkout@v4", "run: git clone a")},
+            "-",
+            "`git clone a`",
+        ),
         ({".github/workflows/build.yml": "jobs: {a: {steps: [{run: make}]}}"}, "1/2", ""),
-        ({"check.sh": "java Bank | diff - right"}, "1/2", "check.sh may define the course's grading"),
-        ({"autograder/config.json": "{}"}, "1/2", "autograder/config.json may define"),
+        ({"check.sh": "java Bank | diff - right"}, "1/2", "check.sh is not run"),
+        ({"autograder/config.json": "{}"}, "1/2", "autograder/config.json is not run"),
         ({"check.sh": "diff a b", "assignment.yml": "leave_out: [check.sh]"}, "1/2", ""),
-        ({"Checks.java": TESTS.replace("@Test", "@Score(2) @Test")}, "1/2", "@Score is not applied"),
+        ({"Checks.java": TESTS.replace("@Test", "@Score(2) @Test")}, "-", "@Score may give"),
         ({"Checks.java": TESTS.replace("@Test", "@Order(2) @Test")}, "1/2", ""),
     ],
 )
@@ -110,7 +116,7 @@ def test_each_part_of_the_courses_grading_is_applied_or_named(command, tmp_path,
     made(tmp_path / "task", **{"Checks.java": TESTS, **files})
     made(tmp_path, **{"class/ann/Bank.java": HALF})
     result = command("task", "class")
-    _progress, *warnings = [line for line in result.stderr.splitlines() if not line.startswith("sending ")]
+    warnings = [line for line in result.stderr.splitlines() if re.match(r"warning: |\d\. ", line)]
     assert result.stdout.split("ann")[1].split()[0] == points
     assert [warning in each for each in warnings] == [True] * bool(warning), warnings
 

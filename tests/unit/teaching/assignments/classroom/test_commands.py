@@ -28,6 +28,7 @@ CONSOLE = "java -jar lib/junit-platform-console-standalone-1.9.3.jar -cp bin"
         ("mvn test -Dtest=shop.*Test", "pays paysTwice owes"),
         ("mvn test '-Dtest=!BankTest'", "adds"),
         ("mvn test -Dtest=Bank", ""),
+        ("timeout 5m mvn test -Dtest=CartTest 2>&1 | tee -a log", "adds"),
         ("mvn test -Dgroups=fast,bonus", "pays owes adds"),
         ("mvn test -DexcludedGroups=fast", "paysTwice owes"),
         ("cd cart && mvn test", "adds"),
@@ -50,6 +51,28 @@ def test_a_command_selects_the_tests_that_its_tool_runs(command, selected):
     (selection,) = parse_command(command)
     found = [name for name, (*test, tags) in TESTS.items() if selection.contains(*test, frozenset(tags))]
     assert " ".join(found) == selected
+
+
+@pytest.mark.parametrize(
+    ("script", "selected"),
+    [
+        ("task one(type: Test) { useJUnitPlatform(); filter.includeTestsMatching 'CartTest' }", "adds"),
+        ("tasks.register('one', Test) { filter { excludeTestsMatching 'BankTest' } }", "adds"),
+        ('tasks.register<Test>("one") { useJUnitPlatform { includeTags("bonus") } }', "owes"),
+        ("task one(type: Test) { classpath = sourceSets.test.runtimeClasspath }", ALL),
+        ("task one(type: Test) { systemProperty 'part', '1' }", None),
+        ("task one(type: Exec) { description 'Test' }", None),
+        ("task two(type: Test) { filter.includeTestsMatching 'CartTest' }", None),
+    ],
+)
+def test_a_task_of_the_gradle_script_is_read_if_it_only_selects_tests(script, selected):
+    try:
+        (selection,) = parse_command("./gradlew clean one", {"build.gradle": script.encode()}.get)
+    except Unsupported:
+        assert selected is None
+    else:
+        found = [name for name, (*test, tags) in TESTS.items() if selection.contains(*test, frozenset(tags))]
+        assert " ".join(found) == selected
 
 
 @pytest.mark.parametrize(
@@ -90,6 +113,7 @@ def test_a_command_that_starts_a_program_gives_its_arguments_and_files(command, 
         ("rm src/test/java/OtherTest.java && mvn test", "rm"),
         ("java Main $ARGUMENT", "$ARGUMENT"),
         ("java -Xmx8m Main", "-Xmx8m"),
+        ("java Main 2>&1 | tee log", ">&"),
         ("java Main > out.txt", "> out.txt"),
         ("java Main | diff -w - 1.out", "diff -w"),
         ("java Main < ../secret", "../secret"),

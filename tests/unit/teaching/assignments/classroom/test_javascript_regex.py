@@ -46,4 +46,4 @@ def test_a_test_with_an_invalid_pattern_is_named_in_a_warning():
     ]
     found = read_classroom({TESTS_FILE: json.dumps({"tests": tests}).encode()}, {}, lambda _path: None)
     assert [case.expected for case in found.cases] == [rb"\{"]
-    assert "a group is not closed" in found.warnings[0]
+    assert "a group is not closed" in found.warnings[0].cause

@@ -9,9 +9,11 @@ import pytest
 from cluster.api.requests import encode_fields
 from cluster.errors import ConfigError
 from cluster.teaching.assignments.folder import read_assignment
-from cluster.teaching.assignments.packages.overrides import POINT_PER_TEST
+from cluster.teaching.scoring.contest.scoring import judge
+from cluster.teaching.scoring.model.doubts import list_doubts
 from cluster.teaching.scoring.model.settings import overrides_scoring
 from cluster.teaching.scoring.model.submission import Contents
+from cluster.teaching.scoring.points.responses import CaseResult
 from cluster.teaching.scoring.points.rubric import build_items
 from tests.fuzz.packages import POLYGON
 from tests.support.problem_packages import (
@@ -30,14 +32,11 @@ UNSCORED_POLYGON = {**polygon(), "problem.xml": re.sub(r' points="\d+"', "", POL
 @pytest.mark.parametrize(
     ("files", "settings", "points"),
     [
-        (icpc() | cases("secret/2"), "limits: {cpu_s: 2}", [1, 1]),
         (icpc() | cases("secret/2"), "points: {'2': 5}", [1, 5]),
         (icpc() | cases("secret/2"), "points: {secret/2: 5}", [1, 5]),
         (icpc() | cases("sample/1"), "points: {'sample/*': 0}", [0, 1]),
-        (icpc(), "tests: [{stdin: a, expected: b, points: 3}]", [1, 3]),
-        (icpc(), "tests: [{stdin: a}]", [1, 1]),
-        (cms(), "tests: [{stdin: a, expected: b}]", [1, 1, 1]),
-        (UNSCORED_POLYGON, "", [1, 1]),
+        (icpc(), "tests: [{stdin: a, expected: b, points: 3}]\npoints: {}", [1, 3]),
+        (cms(), "tests: [{stdin: a, expected: b}]\npoints: {}", [1, 1, 1]),
         (polygon(), "points: {'02': 5}", [1, 5]),
         (cms(), "points: {'1': 5}", [1, 5]),
     ],
@@ -47,7 +46,25 @@ def test_settings_of_a_plain_folder_give_the_same_points_in_a_package(tmp_path, 
     assert overrides_scoring(assignment.settings)
     assert not assignment.problem.stop
     assert [item.points for item in build_items(assignment, None, is_solution=False)] == points
-    assert (POINT_PER_TEST in assignment.warnings) == (not settings.startswith("points"))
+    assert list_doubts(assignment.warnings, assignment.settings) == []
+
+
+@pytest.mark.parametrize("files", [icpc(), icpc(MODERN), UNSCORED_POLYGON])
+@pytest.mark.parametrize("settings", ["title: Round 1", "tests: [{stdin: a, expected: b}]"])
+def test_a_package_stays_pass_fail_with_settings_that_give_no_points(tmp_path, files, settings):
+    problem = read_assignment(write(tmp_path, files | {"assignment.yml": settings})).problem
+    passed = [CaseResult("ok")] * len(problem.tests)
+    assert judge(problem, passed).score == problem.points_max
+    assert judge(problem, [*passed[1:], CaseResult("wrong_answer")]).score == 0
+
+
+@pytest.mark.parametrize(
+    ("files", "settings"), [(icpc(), "tests: [{stdin: a, points: 3}]"), (cms(), "tests: [{stdin: a}]")]
+)
+def test_added_tests_that_the_packages_scoring_does_not_cover_are_a_doubt(tmp_path, files, settings):
+    assignment = read_assignment(write(tmp_path, files | {"assignment.yml": settings}))
+    (doubt,) = list_doubts(assignment.warnings, assignment.settings)
+    assert doubt.answers[0].settings == {"points": {}}
 
 
 def test_an_inline_test_without_expected_output_only_has_to_run(tmp_path):

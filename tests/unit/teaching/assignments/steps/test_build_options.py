@@ -34,7 +34,7 @@ def run(url, gateway, tmp_path, monkeypatch):
         made(tmp_path / "task", **{TEST: TESTS, **files})
         made(tmp_path / "class", **{"ann/Bank.java": source})
         (result,) = Client(url).grade(tmp_path / "task", tmp_path / "class")
-        return result, "\n".join(result.rubric.warnings)
+        return result, "\n".join(map(str, result.rubric.warnings))
 
     return grade
 
@@ -58,7 +58,7 @@ def test_options_reach_the_request_and_the_rest_is_named(run, gateway):
     _grade, warnings = run({"build.gradle": script})
     assert gateway.last_program["java"] == {"assertions": True, "parameters": True, "properties": {"a": "1"}}
     assert gateway.last_program["limits"] == {"memory_bytes": 512 * MIB}
-    assert ("PMD is not graded" in warnings, "-Xmx is 1024 MiB" in warnings) == (True, True)
+    assert ("pmd" in warnings, "-Xmx is 1024 MiB" in warnings) == (False, True)
 
 
 @pytest.mark.exhaustive

@@ -53,7 +53,7 @@ def test_a_module_that_a_cluster_library_lacks_reports_mavens_error(grade, gatew
     monkeypatch.setenv("XDG_CACHE_HOME", str(tmp_path / "cache"))
     gateway.libraries.append({"name": "absent", "packages": ["org.absent"], "java": ["17"]})
     build = 'dependencies {\n testImplementation "org.absent:absent-addon:1"\n}'
-    tests = f"import org.absent.Check; {TESTS}"
+    tests = f"import org.absent.Audit; {TESTS}"
     with pytest.raises(ConfigError, match=r"needs the package org.absent(.|\n)*Maven is needed"):
         grade({"build.gradle": build, "src/test/java/Checks.java": tests}, ann=HALF)
 

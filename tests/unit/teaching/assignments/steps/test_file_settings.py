@@ -52,18 +52,6 @@ def test_a_remedy_has_the_files_of_all_tests(tmp_path):
     assert needs_setting
 
 
-@pytest.mark.parametrize(
-    ("program", "files", "is_suspect"),
-    [
-        (copy_argument, TWELVE_PAIRS, True),
-        (copy_argument, TWELVE_PAIRS | {"12.out": "0"}, False),
-        (save_as("plan.txt"), {"1.in": "20"}, False),
-    ],
-)
-def test_a_solution_is_suspect_if_it_works_only_with_other_settings(tmp_path, program, files, is_suspect):
-    assert finish(review_files(*prepare(tmp_path, program, files))).is_solution_suspect == is_suspect
-
-
 @pytest.mark.parametrize(("program", "uncompared"), [(copy_named, ["may.txt"]), (copy_and_print, [])])
 def test_one_test_shows_whether_the_result_is_only_in_a_file(tmp_path, program, uncompared):
     assignment, solution = prepare(tmp_path, program, FILES)

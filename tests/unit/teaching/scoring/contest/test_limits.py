@@ -8,7 +8,7 @@ from cluster.api.schemas import LimitsInfo, RequestLimits, Runtimes
 from cluster.errors import ConfigError
 from cluster.limits import MIB
 from cluster.teaching.assignments.folder import read_assignment
-from cluster.teaching.scoring.contest.limits import choose_limits, derive_time_limit, describe_lowered
+from cluster.teaching.scoring.contest.limits import choose_limits, derive_time_limit
 from cluster.teaching.scoring.model.problem import Limits
 from tests.support.problem_packages import (
     icpc,
@@ -27,7 +27,6 @@ def test_an_output_limit_that_no_cluster_allows_is_lowered_if_the_answers_fit(tm
     assignment = read_assignment(write(tmp_path, icpc("limits: {output: 24576}")))
     limits = choose_limits(assignment.problem, assignment.settings, RUNTIMES)
     assert limits["output_bytes"] == 8 * MIB
-    assert "24576 MiB" in describe_lowered(assignment.problem, assignment.settings, limits)[0]
     assignment = read_assignment(write(tmp_path, {"data/secret/1.ans": "1" * 5 * MIB}))
     with pytest.raises(ConfigError, match=r"limits_max\.output_bytes"):
         choose_limits(assignment.problem, assignment.settings, RUNTIMES)

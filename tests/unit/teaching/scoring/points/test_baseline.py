@@ -20,10 +20,10 @@ def test_an_empty_submission_may_time_out_only_if_no_provided_code_is_in_doubt(g
 @pytest.mark.parametrize(
     ("change", "message"),
     [
-        ({"task/Checks.java": f"import org.absent.Check; {TESTS}"}, "needs the package org.absent"),
-        ({"task/solution/Bank.java": "class Bank { does not compile }"}, "do not compile or link"),
+        ({"task/Checks.java": f"import org.absent.Audit; {TESTS}"}, "needs the package org.absent"),
+        ({"task/solution/Bank.java": "class Bank { does not compile }"}, "the solution does not compile"),
         ({"task/Checks.java": f"import lombok.SneakyThrows; {TESTS}"}, "Lombok is not supported"),
-        ({"task/Checks.java": TESTS.replace("@Test", "@Disabled @Test")}, "all tests are disabled"),
+        ({"task/Checks.java": TESTS.replace("@Test", "@Disabled @Test")}, "2 of 2 tests are disabled"),
         ({"task/assignment.yml": "hidden: [owez]"}, "no test is called `owez`"),
     ],
 )
@@ -44,7 +44,7 @@ def test_check_lists_roles_and_runs_the_solution(command, tmp_path):
     assert ["Bank.java", "student", "the"] in rows
     assert ["Checks.owes", "1", "passed"] in rows
     made(tmp_path, **{"task/solution/Bank.java": HALF})
-    assert command("--check", "task").exit_code == 1
+    assert command("--check", "task").exit_code == 78
 
 
 def test_the_teacher_is_told_of_disabled_tests(command, tmp_path):

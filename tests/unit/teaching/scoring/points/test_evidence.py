@@ -72,7 +72,7 @@ def test_publish_refuses_a_missing_driver_until_a_remedy_is_applied(url, tmp_pat
 def test_publish_refuses_a_missing_package_only_if_an_unresolved_dependency_may_have_it(url, tmp_path):
     files = {
         **UNRESOLVED,
-        "src/test/java/Checks.java": f"package org.absent.course; import org.absent.Check; {TESTS}",
+        "src/test/java/Checks.java": f"package org.absent.course; import org.absent.Audit; {TESTS}",
     }
     _version, warnings = Client(url).prepare_exercise(made(tmp_path / "task", **files))
     assert any("needs the package org.absent" in warning for warning in warnings)
@@ -82,7 +82,7 @@ def test_publish_refuses_a_missing_package_only_if_an_unresolved_dependency_may_
 
 
 def test_a_missing_package_beside_the_assignments_own_is_not_taken_for_the_students(grade, url, tmp_path):
-    assignment = {"Checks.java": f"package org.absent.course; import org.absent.Check; {TESTS}"}
+    assignment = {"Checks.java": f"package org.absent.course; import org.absent.Audit; {TESTS}"}
     with pytest.raises(ConfigError, match=r"needs the package org\.absent"):
         grade(assignment, ann=HALF)
     _version, warnings = Client(url).prepare_exercise(tmp_path / "task")

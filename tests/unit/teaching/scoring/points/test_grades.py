@@ -58,7 +58,7 @@ def test_a_test_that_does_not_run_fails_even_for_a_single_submission(grade):
 def test_graded_test_gives_weights(grade, gateway):
     tests = "import com.gradescope.jh61b.grader.GradedTest;\n" + TESTS
     tests = tests.replace("@Test void pays", '@GradedTest(name = "a, b", max_score = 9) @Test void pays')
-    assert grade({"Checks.java": tests}, ann=HALF) == {"ann": (9, 10)}
+    assert grade({"Checks.java": tests}, ann=HALF) == {"ann": (9, 9)}
     assert "com/gradescope/jh61b/grader/GradedTest.java" in gateway.last_program["unit_tests"]["files"]
     assert gateway.last_program["java"] == {"assertions": True}
 

@@ -92,7 +92,7 @@ def test_overloads_with_one_display_name_keep_their_results_and_annotations(tmp_
     results = name(run("Square", "passed"), run("Object", "compile_error"), run("int", "failed"))
     assert score(tmp_path, solution, results, is_solution=True) == {
         2: "passed",
-        1: "compile_error",
+        0: "compile_error",
         4: "failed",
     }
 
@@ -101,4 +101,4 @@ def test_overloads_with_the_same_simple_names_get_a_warning(tmp_path):
     twins = SHAPES.replace("Triangle each", "Triangle.Builder each").replace("Square ", "Square.Builder ")
     for text, warnings in (SHAPES, 0), (twins, 1):
         assignment = read_assignment(made(tmp_path / str(warnings), **{"Shapes.java": text}))
-        assert len(check_overloads(rubric.build_items(assignment, None, is_solution=False))) == warnings
+        assert len([*check_overloads(rubric.build_items(assignment, None, is_solution=False))]) == warnings

@@ -19,15 +19,6 @@ def test_the_teachers_version_of_a_class_earns_nothing(grade, folder):
     assert grade(assignment, ann=STUB, bo=HALF) == {"ann": (0, 2), "bo": (1, 2)}
 
 
-def test_a_provided_class_that_passes_tests_by_itself_needs_a_setting(grade):
-    assignment = {"Checks.java": TESTS, "Audit.java": "class Audit { void owes() { } }"}
-    with pytest.raises(
-        ConfigError, match=r"empty submission passes Checks.owes(.|\n)*student_files: \[Audit"
-    ):
-        grade(assignment, ann=HALF)
-    assert grade({"assignment.yml": "student_files: [Audit.java]"}, ann=HALF) == {"ann": (1, 2)}
-
-
 def test_a_student_cannot_replace_a_provided_class(grade, tmp_path):
     made(tmp_path, **{"class/bo/Audit.java": "class Audit { void owes() { } }"})
     assignment = {"Checks.java": TESTS, "Audit.java": "class Audit { }", **NOBODY_OWES}

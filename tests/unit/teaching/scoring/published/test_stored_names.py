@@ -10,6 +10,7 @@ import pytest
 
 from cluster.api.doubts import Doubt
 from cluster.archives.member import Member
+from cluster.migrations.exercise_versions import DROPPED_FIELDS
 from cluster.teaching.scoring.published.codec import Codec
 from cluster.teaching.scoring.published.stored_names import STORED_CLASSES
 from cluster.teaching.scoring.published.version import PublicFile, Version
@@ -56,7 +57,7 @@ def test_each_class_that_a_version_can_contain_has_a_stored_name():
 @pytest.mark.parametrize(("name", "released"), RELEASED)
 def test_a_released_class_keeps_its_members_and_has_defaults_for_new_ones(name, released):
     members = list_members(CLASSES[name])
-    assert released <= members.keys()
+    assert released - DROPPED_FIELDS <= members.keys()
     assert {member for member, is_required in members.items() if is_required} <= released
 
 

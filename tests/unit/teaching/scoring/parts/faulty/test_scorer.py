@@ -101,15 +101,9 @@ def catch_own(version, method, _job, verdict="failed"):
     return verdict if method == f"t{version}" else "passed"
 
 
-def test_an_honest_student_costs_two_jobs_if_the_versions_share_a_jvm():
-    cluster = Cluster(catch_own, undecided=set())
-    assert cluster.score(7) == Cluster(catch_own).score(7)
-    assert (len(cluster.tasks), len(cluster.shared), cluster.runs) == (1, 1, 1 + 11 * 3)
-
-
 @pytest.mark.parametrize(
     ("undecided", "shared", "own"),
-    [({2, 9}, 3, {0, 2, 9}), ({0}, 1, {*range(11)}), ({1, 2, 3, 4}, 4, {*range(11)})],
+    [({2, 9}, 3, {*range(8), 9}), ({0}, 1, {*range(11)}), ({1, 2, 3, 4}, 4, {*range(11)})],
 )
 def test_undecided_versions_get_jobs_of_their_own(undecided, shared, own):
     cluster = Cluster(catch_own, undecided=undecided)
@@ -140,14 +134,13 @@ def test_the_students_side_of_a_request_is_the_same_in_all_runs():
 @pytest.mark.exhaustive
 @pytest.mark.parametrize("rate", [0.05, 0.2, 0.5, 0.8])
 @pytest.mark.parametrize("undecided", [None, set()])
-def test_coin_flips_earn_nothing_and_leave_an_honest_test_its_point(rate, undecided):
+def test_coin_flips_earn_nothing_even_with_a_high_limit_for_wrong_tests(rate, undecided):
     chance = random.Random(1)
 
-    def flip(version, method, _job):
-        fails = version == 1 if method == "t1" else chance.random() < rate
-        return "failed" if fails else "passed"
+    def flip(*_run):
+        return "failed" if chance.random() < rate else "passed"
 
-    assert Cluster(flip, undecided=undecided).score(30).points == 1
+    assert Cluster(flip, undecided=undecided, assignment=limit_wrong_tests(30)).score(30).points == 0
 
 
 def test_tests_that_fail_from_a_certain_time_on_earn_nothing():
@@ -226,26 +219,24 @@ def exclude_each_value(version, method, _job, verdict="failed"):
 @pytest.mark.parametrize("verdict", ["failed", "crashed", "time_limit"])
 @pytest.mark.parametrize(("template", "count"), [(assert_each_bit, 8), (exclude_each_value, 11)])
 @pytest.mark.parametrize("limit", [0, 2, 100])
-def test_a_hash_template_catches_every_version_only_without_a_limit(template, count, verdict, limit):
+def test_a_hash_template_catches_no_version(template, count, verdict, limit):
     def decide(*run):
         return template(*run, verdict)
 
-    assert Cluster(decide).score(count).points == 10
     for undecided in (None, set()):
         assert (
             Cluster(decide, assignment=limit_wrong_tests(limit), undecided=undecided).score(count).points == 0
         )
 
 
-@pytest.mark.parametrize(("assignment", "counts"), [(ASSIGNMENT, {2, 3}), (limit_wrong_tests(0), {3})])
-def test_tests_that_are_too_slow_to_count_are_omitted_only_without_a_limit(assignment, counts):
-    cluster = Cluster(catch_own, assignment=assignment, wall_s=8)
+def test_tests_that_are_too_slow_to_count_still_run_with_each_version():
+    cluster = Cluster(catch_own, wall_s=8)
     assert cluster.score(3).points == 2
-    assert {len(create_suite(task.request.files, {}).places) for task in cluster.tasks} == counts
+    assert {len(create_suite(task.request.files, {}).places) for task in cluster.tasks} == {3}
 
 
-def test_with_a_limit_for_wrong_tests_a_shared_jvms_catches_and_the_solution_cost_one_job_each():
-    cluster = Cluster(catch_own, assignment=limit_wrong_tests(0), undecided=set())
+def test_a_shared_jvms_catches_and_the_solution_cost_one_job_each():
+    cluster = Cluster(catch_own, undecided=set())
     assert cluster.score(7) == Cluster(catch_own).score(7)
     assert sorted(read_version(task.request.unit_tests.files) for task in cluster.tasks) == [0, *range(8)]
 
@@ -266,8 +257,7 @@ def test_a_hash_template_that_aborts_in_the_first_run_still_has_wrong_tests():
     def decide(version, method, job):
         return assert_each_bit(version, method, job, "aborted" if job == 1 else "failed")
 
-    assert Cluster(decide).score(8).points == 10
-    assert Cluster(decide, assignment=limit_wrong_tests(0)).score(8).points == 0
+    assert Cluster(decide).score(8).points == 0
 
 
 @pytest.mark.parametrize(

@@ -152,27 +152,9 @@ def test_style_false_turns_checkstyle_off_without_a_warning(prepare):
     assert (assignment.style, assignment.warnings) == (None, ())
 
 
-def test_points_for_rules_that_only_warn_get_a_warning(prepare):
+def test_points_for_rules_that_only_warn_are_a_doubt(prepare):
     assignment, _environment = prepare({"assignment.yml": "style: {points: 1, config: google_checks.xml}"})
-    assert "set `style: {points: 1, config: google_checks.xml, severity: warning}`" in assignment.warnings[0]
-
-
-@pytest.mark.parametrize(
-    ("files", "warning"),
-    [
-        (
-            {"pom.xml": pom("".join(f"<plugin><artifactId>{each}</artifactId></plugin>" for each in
-                ("jacoco-maven-plugin", "maven-pmd-plugin", "spotbugs-maven-plugin")))},
-            "pom.xml: coverage, PMD and SpotBugs are not graded",
-        ),
-        (
-            {".github/classroom/autograding.json": '{"tests": [{"run": "./gradlew pmdMain", "points": 1}]}'},
-            ".github/classroom/autograding.json: PMD is not graded",
-        ),
-    ],
-)  # fmt: skip
-def test_other_tools_are_named_as_not_graded(prepare, files, warning):
-    assert prepare(files)[0].warnings[0] == warning
+    assert assignment.warnings[0].answers[0].settings == {"style": {"severity": "warning"}}
 
 
 def test_a_job_has_the_students_own_sources_as_saved_and_only_the_teachers_configuration(prepare):
