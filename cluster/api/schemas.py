@@ -371,6 +371,11 @@ class VariantsAsked(Asked, frozen=True):
     repeats: Annotated[int, Meta(ge=1, le=VARIANT_REPEATS_MAX)] = 1
 
 
+FileNames = Annotated[
+    tuple[Annotated[str, Meta(max_length=FILE_NAME_CHARACTERS_MAX)], ...], Meta(max_length=PROGRAM_FILES_MAX)
+]
+
+
 class UnitTestsAsked(Asked, frozen=True):
     """JUnit tests for the program.
 
@@ -395,6 +400,8 @@ class UnitTestsAsked(Asked, frozen=True):
             lacks `variants`, the tests ran once, with `files` alone.
         strict: `true` means the same as `protected: true`; `false` has no effect.
         live_results: the job's events include `tests`, with the results of each class once it has finished.
+        secret_files: the data of `files` that only the tests may open; by default those that protected tests
+            read themselves, and pass to no other code. Without protection, the result only reports them.
     """
 
     files: Files | UnsetType = UNSET
@@ -410,6 +417,7 @@ class UnitTestsAsked(Asked, frozen=True):
     variants: VariantsAsked | UnsetType = UNSET
     strict: bool = False
     live_results: bool = False
+    secret_files: FileNames | UnsetType = UNSET
 
 
 class UsesAsked(Asked, frozen=True):
@@ -425,10 +433,7 @@ class UsesAsked(Asked, frozen=True):
     apis: Annotated[
         tuple[Annotated[str, Meta(max_length=300)], ...], Meta(min_length=1, max_length=API_NAMES_MAX)
     ]
-    provided: Annotated[
-        tuple[Annotated[str, Meta(max_length=FILE_NAME_CHARACTERS_MAX)], ...],
-        Meta(max_length=PROGRAM_FILES_MAX),
-    ] = ()
+    provided: FileNames = ()
     check_names: bool = False
     optional: bool = False
 
@@ -738,6 +743,7 @@ class ProgramResult(msgspec.Struct, frozen=True, kw_only=True):
         points, points_max: points of all tests, and the points that are possible; present if tests have
             points. `points` is null if a checker failed.
         left_out: files of the program that were ignored, because the tests or a library have them.
+        opened_files: the secret files of the unit tests that the program opened, or tried to open.
         unverified: how the program could have influenced its unit tests; empty if the analysis found no way.
             Absent if there was no analysis, as without unit tests.
         uses: the uses of the APIs in the request's `uses`; present if the program was compiled.
@@ -761,6 +767,7 @@ class ProgramResult(msgspec.Struct, frozen=True, kw_only=True):
     points: float | UnsetType | None = UNSET
     points_max: float | UnsetType = UNSET
     left_out: tuple[str, ...] | UnsetType = UNSET
+    opened_files: tuple[str, ...] | UnsetType = UNSET
     unverified: tuple[UnverifiedReason, ...] | UnsetType = UNSET
     uses: UseReport | UnsetType = UNSET
     runs: tuple[RunResult, ...] = ()

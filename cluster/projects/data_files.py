@@ -1,9 +1,12 @@
-"""Distinguishes data files from a project's documents, by the string literals of its sources."""
+"""Says which files some code names in its string literals, and which of the others are documents."""
 
 from __future__ import annotations
 
 import re
 from collections.abc import Collection, Iterable
+
+from cluster.source.java_text import find_literals
+from cluster.source.tested_files import sort_test_texts
 
 ARCHIVES = (".zip", ".rar", ".7z", ".tar", ".gz", ".tgz", ".xz", ".bz2")
 
@@ -25,6 +28,10 @@ _DOCUMENTS = (
     ".gradle.kts",
 )
 _BUILD_TOOLS = frozenset({"pom.xml", "build.xml", "makefile", "gradlew", "gradlew.bat", "mvnw", "mvnw.cmd"})
+_SEPARATOR = re.compile(r"[/\\:]")
+_WORD = re.compile(r"[^\W\d_]+|.")
+_PLACEHOLDER = re.compile(r"[%*?{]")
+"""The start of a format specifier or of a wildcard."""
 _SUFFIX_PATTERN = re.compile(r"(?:.*(?:[*}]|%\d*[sd]))?(\.\w+)")
 """The end of a computed file name, such as `.html`, `*.html` or `day%d.html`."""
 
@@ -48,22 +55,29 @@ def list_providers(service_file: bytes) -> list[str]:
 
 
 class NamedPaths:
-    """The files and folders that string literals name. Paths are relative to the working directory."""
+    """The files and folders that some strings name. Paths are relative to the working directory."""
 
     def __init__(self, literals: Iterable[str], paths: Collection[str]) -> None:
         """A literal that is one of the `paths` names only that file, and not the folders above it."""
-        split = [[part for part in text.split("/") if part not in {"", "."}] for text in literals]
+        split = [[part for part in _SEPARATOR.split(text) if part not in {"", "."}] for text in literals]
+        self.spelled = {"/".join(parts) for parts in split if parts}
         self._names = {parts[-1] for parts in split if parts}
-        self._folders = {part for parts in split if "/".join(parts) not in paths for part in parts}
+        self._parts = {part for parts in split if "/".join(parts) not in paths for part in parts}
+        self._starts = self._parts | {_PLACEHOLDER.split(part)[0] for part in self._parts}
         self._suffixes = tuple(
             {found[1] for name in self._names if (found := _SUFFIX_PATTERN.fullmatch(name))}
         )
+
+    @classmethod
+    def in_code(cls, sources: Iterable[str], paths: Collection[str], words: Iterable[str] = ()) -> NamedPaths:
+        """Return those of the sources' string literals, and of further words such as a program's input."""
+        return cls({*words, *(literal for text in sources for literal in find_literals(text))}, paths)
 
     def find_folder(self, path: str) -> str:
         """Return the deepest named folder above a file, with a slash at its end; empty if there is none."""
         folder = ""
         for part in path.split("/")[:-1]:
-            if part not in self._folders:
+            if part not in self._parts:
                 break
             folder += f"{part}/"
         return folder
@@ -73,3 +87,22 @@ class NamedPaths:
         folder, _slash, name = path.rpartition("/")
         is_computed = not folder and name.endswith(self._suffixes)
         return name in self._names or is_computed or bool(self.find_folder(path))
+
+    def singles_out(self, path: str) -> bool:
+        """Whether the strings have a file's name or its computed end, and not only its folder."""
+        name = path.rpartition("/")[2]
+        return name in self._names or (name.endswith(self._suffixes) and self.has(path))
+
+    def list_clues(self, path: str) -> set[str]:
+        """Return the strings from which a path may be computed: its parts, and `case` for `case1.txt`."""
+        starts = {name[: word.end()] for name in path.split("/") for word in _WORD.finditer(name)}
+        # A number alone is more often a value than the start of a name.
+        return {start for start in starts & self._starts if not start.isdigit()}
+
+
+def list_tests_own(tests: Collection[str], others: Iterable[str], paths: Collection[str]) -> list[str]:
+    """Return the files that tests read themselves, and that they neither pass on nor share with `others`."""
+    texts = sort_test_texts(tests)
+    read = NamedPaths(texts.read, paths)
+    shared = NamedPaths.in_code(others, paths, texts.passed)
+    return [path for path in paths if read.singles_out(path) and not shared.has(path)]

@@ -6,6 +6,6 @@
 | Which other sources does it need? | `usage`, `references` |
 | Which tests does it have, and how long may they take? | `junit_source`, `timeouts` |
 | How does it look without hidden or excluded tests? | `hidden_tests`, `deselection` |
-| Which files may it open? | `path_texts`, with the graph of `text_flow` |
+| Which files may it open? | `path_texts` and `tested_files`, with the graph of `text_flow` |
 | How do statements without a class become a program? | `bare_statements` |
 """

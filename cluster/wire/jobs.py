@@ -147,6 +147,7 @@ class UnitTests(msgspec.Struct, frozen=True, omit_defaults=True):
         variant_repeats: the runs of each variant.
         strict: must be set with `protected`; `cluster.migrations.protection` converts a job without it.
         live_results: the live output has `LiveResults`. No result depends on it, so no feature is needed.
+        secret_files: those of `files` that only the tests may open. None: those that they read themselves.
     """
 
     sources: tuple[Source, ...] = ()
@@ -163,6 +164,7 @@ class UnitTests(msgspec.Struct, frozen=True, omit_defaults=True):
     variant_repeats: int = 1
     strict: bool = False
     live_results: bool = False
+    secret_files: tuple[str, ...] | None = ()
 
 
 class Comparison(enum.StrEnum):
@@ -773,6 +775,7 @@ class JobResult(msgspec.Struct, frozen=True):
         request_fault: the request itself caused this `internal_error`, so each worker would give it.
         trace: the result of `Options.trace`: a `Trace` as JSON, which only the gateway needs to decode.
         transfer_s: the part of `queue_s` that is due to uploads, or to a large job or result.
+        opened_files: the `UnitTests.secret_files` that the program opened, or tried to open.
     """
 
     verdict: Verdict
@@ -794,6 +797,7 @@ class JobResult(msgspec.Struct, frozen=True):
     request_fault: bool = False
     trace: bytes | msgspec.UnsetType = msgspec.UNSET
     transfer_s: float = 0.0
+    opened_files: tuple[str, ...] = ()
 
 
 def build_host_fault(fault: HostFault, message: str, worker: int = -1) -> JobResult:

@@ -8,6 +8,7 @@ from cluster.java.jdk.discover import list_standard_homes, newest_by_release
 from cluster.wire.jobs import Verdict
 from tests.support.further_jdk import list_jdk_homes
 from tests.support.java_driver import JavaDriver
+from tests.support.secret_files import check_spies
 from tests.support.submissions import JUNIT5, submit, sum_points
 
 
@@ -75,3 +76,7 @@ def test_compact_source_file_with_the_name_of_a_class_of_the_tests_is_ignored(ne
     files = {"Calc.java": "class Calc { static final int N = 7; }", "Oracle.java": "void main() { }"}
     tests = suite("assertEquals(Oracle.N, Calc.N);", "class Oracle { static final int N = 7; }")
     assert submit(newest, files, tests, protected=True).verdict is Verdict.OK
+
+
+def test_submission_reads_only_the_file_that_its_test_passes(newest):
+    check_spies(newest)

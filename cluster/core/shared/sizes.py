@@ -44,7 +44,7 @@ def result_bytes(result: JobResult) -> int:
     for reason in result.unverified or ():
         total += _text_bytes(reason.file) + _text_bytes(reason.api)
         total += sum(_text_bytes(other.file) for other in reason.others)
-    total += sum(map(_unit_test_bytes, result.unit_tests))
+    total += sum(map(_unit_test_bytes, result.unit_tests)) + sum(map(_text_bytes, result.opened_files))
     for variant in result.variants:
         total += sum(OVERHEAD + _text_bytes(test.test_class + test.name) for test in variant.tests)
     return total

@@ -9,7 +9,7 @@ import attrs
 import msgspec
 from msgspec import UNSET, UnsetType
 
-from cluster.api.schema_errors import SHA256_RULE
+from cluster.api.schema_errors import SHA256_RULE, quoted
 from cluster.api.schemas import (
     SHA256,
     STDIN_MAX,
@@ -17,6 +17,7 @@ from cluster.api.schemas import (
     LimitsAsked,
     RunRequest,
     TestInput,
+    UnitTestsAsked,
     Uploaded,
     VariantsAsked,
 )
@@ -243,8 +244,24 @@ def _unit_tests(request: RunRequest, maximum: Limits) -> Tests:
         raise invalid(f"{where}.files", text)
     data = data_of(requested.files, maximum.tmp_bytes, where)
     uploads = tuple(Upload(UploadTarget.UNIT_TESTS, sha256, name=name) for name, sha256 in data.uploaded)
-    tests = msgspec.structs.replace(tests, sources=sources, files=data.files)
+    names = [*(file.name for file in data.files), *(upload.name for upload in uploads)]
+    secret = _choose_secret_files(requested, tests, names)
+    tests = msgspec.structs.replace(tests, sources=sources, files=data.files, secret_files=secret)
     return Tests(unit_tests=trust_plain_classes(tests), uploads=uploads)
+
+
+def _choose_secret_files(
+    requested: UnitTestsAsked, tests: UnitTests, names: Sequence[str]
+) -> tuple[str, ...] | None:
+    """Return the value of `UnitTests.secret_files`, given the names of the tests' data files."""
+    if isinstance(requested.secret_files, UnsetType):
+        return None if tests.protected and names and not tests.variants else ()
+    where = "$.unit_tests.secret_files"
+    if requested.secret_files and tests.variants:
+        raise invalid(where, "variants have no secret files: leave out one of the two")
+    if unknown := set(requested.secret_files).difference(names):
+        raise invalid(where, f"{quoted(min(unknown))} is no data file of `unit_tests.files`")
+    return tuple(sorted(set(requested.secret_files)))
 
 
 def _add_variants(tests: UnitTests, requested: VariantsAsked) -> UnitTests:

@@ -260,6 +260,7 @@ def _program_result(response: JobResponse, result: JobResult, view: View, *, run
         points=points,
         points_max=points_max,
         left_out=result.left_out or UNSET,
+        opened_files=result.opened_files or UNSET,
         unverified=list_reasons(result),
         uses=compilation.uses if compilation else UNSET,
         runs=tuple(_run(run) for run in result.runs) if runs else (),

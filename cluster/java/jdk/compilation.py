@@ -33,7 +33,7 @@ QUICK = ("-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC")
 
 _SOURCES = {
     HARNESS: ("compiler/*.java", "launcher/*.java", "shared/*.java", "assist/*.java"),
-    INSIDE: ("inside/ClassPath.java", "inside/Host.java", "inside/LinkedFrames.java"),
+    INSIDE: ("inside/ClassPath.java", "inside/Host.java", "inside/LinkedFrames.java", "inside/OpenHook.java"),
     IMAGE: ("modules/Image.java",),
     LINKED: ("inside/Concat.java", "inside/Instances.java", "inside/StringConcatFactory.java"),
     LINKAGE: ("modules/Linkage.java",),

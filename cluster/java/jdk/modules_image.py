@@ -46,6 +46,7 @@ from cluster.java.jdk.compilation import (
 from cluster.java.jdk.find import Jdk
 from cluster.java.jdk.harness import classes_of, jar_of
 from cluster.java.jdk.hash_patches import CALLERS, patch_callers
+from cluster.java.jdk.open_patches import OPENERS, patch_openers
 from cluster.java.jdk.seed_patches import GENERATORS, patch_generators
 from cluster.java.jdk.shutdown_patch import SHUTDOWN_CLASS, patch_shutdown
 from cluster.limits import MIB
@@ -91,7 +92,8 @@ def prepare(jdk: Jdk, directory: Path) -> Artifact | None:
         return hold(path, made_of)
     except (OSError, subprocess.SubprocessError) as error:
         _log.warn(
-            "programs start more slowly, and can't have a seed, until a start makes the JDK's image: {why}",
+            "programs start more slowly, and can't have a seed or secret files, until a start makes the "
+            "JDK's image: {why}",
             why=_explain(error, jdk, directory),
         )
         return None
@@ -121,8 +123,9 @@ def _make(jdk: Jdk, image: Path) -> bool:
 
 def _patch_classes(jdk: Jdk, directory: Path) -> dict[str, bytes]:
     """Return the patched classes of the JDK, by path. The image starts programs without these patches."""
+    pattern = rf"{CALLERS}|{GENERATORS}|{OPENERS}|/java\.base/{re.escape(SHUTDOWN_CLASS)}"
     try:
-        classes = _extract(jdk, rf"{CALLERS}|{GENERATORS}|/java\.base/{re.escape(SHUTDOWN_CLASS)}", directory)
+        classes = _extract(jdk, pattern, directory)
     except (OSError, subprocess.CalledProcessError):
         return {}
     patched = {}
@@ -130,6 +133,8 @@ def _patch_classes(jdk: Jdk, directory: Path) -> dict[str, bytes]:
         patched[SHUTDOWN_CLASS] = patch_shutdown(classes.pop(SHUTDOWN_CLASS))
     with suppress(CannotInsert):  # then a program with a seed fails, and says why
         patched |= patch_generators(classes)
+    with suppress(CannotInsert):  # then tests with secret files fail, and say why
+        patched |= patch_openers(classes)
     with suppress(CannotInsert):  # then no JVM is shared
         patched |= patch_callers({path: patched.get(path, data) for path, data in classes.items()})
     return patched

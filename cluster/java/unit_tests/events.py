@@ -107,6 +107,12 @@ class ClassFinished(msgspec.Struct, frozen=True, tag_field="event", tag="closed"
     """A top-level test class has finished, with its `@AfterAll` methods: its results are final."""
 
 
+class FileOpened(msgspec.Struct, frozen=True, tag_field="event", tag="opened"):
+    """The program has opened a secret file, or has tried to."""
+
+    file: Text
+
+
 class RunFinished(msgspec.Struct, frozen=True, tag_field="event", tag="over"):
     """JUnit has run everything."""
 
@@ -127,6 +133,7 @@ Event = (
     | ContainerBegan
     | ContainerFinished
     | ClassFinished
+    | FileOpened
     | RunFinished
     | SetupFailed
 )

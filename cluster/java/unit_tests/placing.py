@@ -31,6 +31,7 @@ from cluster.java.unit_tests.precedence import (
     qualify_submitted,
     without_foreign_services,
 )
+from cluster.java.unit_tests.secret_files import find_planted, list_secret_files
 from cluster.java.vm.protocol import (
     CRASHED,
     FAILED,
@@ -77,6 +78,7 @@ class Placed:
         secret: with protected tests, the internal names of the tests' classes.
         loss: the forbidden use because of which a part of the tests was left out; empty if none was.
         of_tests: those of `classes` that come from the tests' sources.
+        secret_files: names of those of `files` that only the tests may open.
     """
 
     classes: Mapping[str, bytes]
@@ -90,6 +92,7 @@ class Placed:
     secret: tuple[str, ...] = ()
     loss: str = ""
     of_tests: Mapping[str, bytes] = attrs.Factory(dict)
+    secret_files: tuple[str, ...] = ()
 
 
 async def compiled_with_tests(work: JobRun) -> JobResult | tuple[Compilation, Placed]:
@@ -127,7 +130,13 @@ async def compiled_with_tests(work: JobRun) -> JobResult | tuple[Compilation, Pl
     compilation, answer = compiled
     compilation = _with_note(add_errors(compilation, [*lombok.values()]), chosen)
     chosen = without_foreign_services(chosen, tests, answer.classes)
-    left_out = (*chosen.left_out, *answer.replaced)
+    secret_files: list[str] = []
+    planted: set[str] = set()
+    if tests.files:
+        secret_files = await work.in_thread(list_secret_files, tests)
+    if tests.protected and tests.files and program.files:
+        planted = await work.in_thread(find_planted, chosen.files, tests, secret_files)
+    left_out = (*chosen.left_out, *sorted(planted), *answer.replaced)
     if answer.status in {CRASHED, FAILED}:
         compilation = msgspec.structs.replace(compilation, crashed=answer.status == CRASHED)
         compilation, why = add_jar_hint(program, compilation, answer.crash or describe_first_error(answer))
@@ -163,7 +172,7 @@ async def compiled_with_tests(work: JobRun) -> JobResult | tuple[Compilation, Pl
         classes = {name: data for name, data in answer.classes.items() if name not in dropped}
         return compilation, Placed(
             {**classes, **answer.beside},
-            add_binaries(program, chosen.files),
+            add_binaries(program, tuple(file for file in chosen.files if file.name not in planted)),
             tuple(name for name in wanted if name.replace(".", "/") in answer.classes),
             left_out,
             answer.omitted,
@@ -173,6 +182,7 @@ async def compiled_with_tests(work: JobRun) -> JobResult | tuple[Compilation, Pl
             tuple(name for name, source in answer.origins.items() if source < own and tests.protected),
             loss,
             of_tests={name: data for name, data in classes.items() if answer.origins.get(name, own) < own},
+            secret_files=tuple(secret_files),
         )
     text = f"{compilation.text}error: {why}\n"
     compilation = msgspec.structs.replace(compilation, text=text)

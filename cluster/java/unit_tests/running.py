@@ -17,6 +17,7 @@ from cluster.java.unit_tests.own_timers import find_timed_methods, may_have_time
 from cluster.java.unit_tests.placing import Placed, compiled_with_tests
 from cluster.java.unit_tests.protection import describe_refusal, find_suspicions, seal_arguments
 from cluster.java.unit_tests.results import Results
+from cluster.java.unit_tests.secret_files import watch_arguments
 from cluster.java.vm.flags import START_CPU_S
 from cluster.java.vm.one_shot import JvmTask
 from cluster.java.vm.protocol import (
@@ -97,6 +98,7 @@ def create_results(work: JobRun, placed: Placed) -> Results:
         checks_later=checks_later,
         protected=is_protected,
         suspicions=find_suspicions(placed, work.remaining_s) if is_protected else None,
+        secret_files=placed.secret_files,
         on_class_finished=None if progress is None else progress.add_results,
     )
 
@@ -137,6 +139,7 @@ async def _results(work: JobRun, placed: Placed, opening: bytes) -> Results:
     tests = work.program.unit_tests
     results = create_results(work, placed)
     sealing = seal_arguments(placed.secret, tests) if tests is not None and tests.protected else ()
+    sealing += watch_arguments(placed.secret_files, placed.classes.keys() - placed.of_tests.keys())
     mode = ("*",) if tests is not None and tests.limits_per_invocation else ()
     timed: list[str] = []
     if may_have_timers(placed.of_tests.values()):
@@ -203,6 +206,7 @@ def outcome_of(compilation: Compilation, placed: Placed, results: Results) -> Jo
         compilation,
         unit_tests=tests,
         left_out=placed.left_out,
+        opened_files=tuple(sorted(results.opened)),
         unverified=placed.unverified,
     )
 

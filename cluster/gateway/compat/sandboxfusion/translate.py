@@ -248,6 +248,7 @@ def _protect(program: Program, asked: RunCode, sources: Sequence[Source]) -> Pro
         trusted=(*_TRUSTED, *asked.trusted),
         stubs_forbidden=asked.on_forbidden == "stub",
         strict=True,
+        secret_files=None if program.files else (),
     )
     return msgspec.structs.replace(
         program,

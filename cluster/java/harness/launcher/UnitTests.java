@@ -105,7 +105,13 @@ final class UnitTests {
      * @param classes names of all classes of the program: they are loaded before one of them can write another
      */
     @Hidden
-    void run(String[] arguments, Iterable<String> classes, long high, long low) {
+    void run(String[] arguments, Iterable<String> classes, long high, long low) throws Throwable {
+        for (String argument : arguments) {
+            if (argument.startsWith("#") && UnitTests.class.getModule().isNamed()) {  // the driver needs OpenHook
+                Host.exportTo(UnitTests.class.getPackageName(), driver.getClass().getModule());
+                break;
+            }
+        }
         ClassLoader loader = ClassLoader.getSystemClassLoader();
         for (String name : classes) {
             try {

@@ -46,7 +46,8 @@ import org.junit.platform.launcher.core.LauncherFactory;
  * {@code !}; the tests' classes follow a {@code ~} each, and their data files a {@code =}.
  * With a {@code *}, each invocation of a test is reported, which restarts its limits. For {@link VariantRuns},
  * the first is the file with its plan after a {@code @}. A {@code ?} precedes the only method to run, for a trace.
- * A {@code %} precedes each method that has a timer of its own.
+ * A {@code %} precedes each method that has a timer of its own. For {@link SecretFiles}, a {@code #} precedes each
+ * file, and a {@code &} each class of the program.
  *
  * <p>Code that runs for each submission has no lambdas: the CDS archive lacks them, so each costs a millisecond.
  */
@@ -81,6 +82,15 @@ public final class Driver implements BiConsumer<String[], Consumer<byte[]>> {
                 tell.accept(new Json("unprepared").text("message", failure.toString()).bytes());
                 return;
             }
+        }
+        try {
+            if (!select(arguments, '#').isEmpty()) {
+                protection.secrets = new SecretFiles(select(arguments, '&'), select(arguments, '+'), protection.isSealed);
+                protection.secrets.watch(select(arguments, '#'), protection.isSealed ? arguments[0].substring(1) : "");
+            }
+        } catch (Exception | LinkageError failure) {
+            tell.accept(new Json("unprepared").text("message", failure.toString()).bytes());
+            return;
         }
         Map<String, String> settings = readSettings();
         if (protection.isSealed) {  // the pruning calls methods of the program's exception before its failure is reported
@@ -433,6 +443,9 @@ public final class Driver implements BiConsumer<String[], Consumer<byte[]>> {
             Throwable thrown = reported.getThrowable().orElse(null);
             if (thrown != null) {
                 timeouts.review(thrown, find(at), threads() > threads);
+            }
+            if (protection.secrets != null) {
+                protection.secrets.report(tell);
             }
             Throwable stubError = checkStubs(at);
             Throwable change = at.getParentId().isPresent() ? protection.findViolation() : null;

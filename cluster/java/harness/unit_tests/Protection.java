@@ -35,6 +35,9 @@ final class Protection {
     /** Whether the tests are protected. */
     boolean isSealed;
 
+    /** Null unless the tests have secret files. */
+    SecretFiles secrets;
+
     /**
      * Removes the tests' class files, copies the data files to the class path, and makes all that read-only.
      *

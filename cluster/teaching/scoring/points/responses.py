@@ -229,6 +229,7 @@ class ProgramOutcome(msgspec.Struct, frozen=True, omit_defaults=True):
 
     Attributes:
         left_out: names of the program's files that did not count.
+        opened_files: the tests' secret files that it opened, or tried to open.
         hint: cause and remedy of an error, such as the newer Java release that it calls for.
         unverified: None if the program was not analyzed: it has no unit tests, or they did not compile.
         namesakes: its classes that share a name with a JDK class that the tests see. Grading adds them.
@@ -247,6 +248,7 @@ class ProgramOutcome(msgspec.Struct, frozen=True, omit_defaults=True):
     runs: tuple[CaseResult, ...] = ()
     unit_tests: tuple[UnitResult, ...] = ()
     left_out: tuple[str, ...] = ()
+    opened_files: tuple[str, ...] = ()
     hint: str = ""
     library_hint: str = ""
     unverified: tuple[Reason, ...] | None = None

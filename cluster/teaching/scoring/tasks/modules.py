@@ -184,6 +184,7 @@ def _merge(modules: Sequence[_Module], results: Sequence[ProgramOutcome]) -> Pro
         compilation=_merge_compilations([result.compilation for result in results if result.compilation]),
         unit_tests=tuple(tests),
         left_out=_unite(result.left_out for result in results),
+        opened_files=_unite(result.opened_files for result in results),
         hint=_choose_hint(result.hint for result in results),
         library_hint=_choose_hint(result.library_hint for result in results),
         hints=_concatenate(result.hints for result in results),

@@ -1,0 +1,66 @@
+"""Finds out what unit tests do with the names of files: read them, or pass them on."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Callable, Collection, Iterable
+from typing import NamedTuple
+
+from cluster.source import file_api
+from cluster.source.call_edges import CallEdges
+from cluster.source.declarations import read_declarations
+from cluster.source.folded_tokens import fold_tokens
+from cluster.source.lexer import strip_code
+from cluster.source.text_flow import Call, TextFlow
+
+_LISTING = re.compile(r"\b(?:listFiles|newDirectoryStream)\b|\.list\(|\bFiles\s*\.(?:walk|find)")
+_READING = re.compile(
+    r"Files\.(read\w+|lines|mismatch|newBufferedReader|newInputStream)|.*\.(File(Reader|InputStream)|Scanner"
+    r"|CsvFileSource|get(System)?ResourceAsStream|getBundle|(content|lines)Of|hasSame\w*ContentAs)"
+)
+"""Matches `qualifier.name` of the calls that read the file which an argument names."""
+
+
+class TextUses(NamedTuple):
+    """The strings of some tests, by the calls that they certainly reach.
+
+    Attributes:
+        read: calls that read a file.
+        passed: calls of any other code than the tests'.
+        handed: calls of the program's methods and constructors.
+    """
+
+    read: set[str]
+    passed: set[str]
+    handed: set[str]
+
+
+def sort_test_texts(tests: Collection[str], program: Collection[str] = ()) -> TextUses:
+    """Sort the strings of the tests' sources, given those of a program that fits them."""
+    tokens = fold_tokens(tests)
+    flow = TextFlow(tokens)
+    CallEdges(flow, tokens, has_libraries=True)
+    own = {method.name for method in flow.methods}
+    methods = {method.name for method in TextFlow(fold_tokens(program)).methods}
+    classes = {name for text in program for name in read_declarations(text).types}
+
+    def select(is_wanted: Callable[[Call], object]) -> set[str]:
+        arguments = {argument.node for call in filter(is_wanted, flow.calls) for argument in call.arguments}
+        return {tokens[node].strip('"') for node in flow.find_origins(arguments) if isinstance(node, int)}
+
+    def reads(call: Call) -> bool:
+        return _READING.fullmatch(f"{call.qualifier}.{call.name}") is not None
+
+    def passes(call: Call) -> bool:
+        return not (reads(call) or file_api.makes_path(call) or (call.name in own and not call.qualifier))
+
+    def hands(call: Call) -> bool:
+        has_receiver = call.qualifier in classes or call.qualifier == ")" or call.qualifier[:1].islower()
+        return call.name in classes or (has_receiver and call.name in methods)
+
+    return TextUses(select(reads), select(passes), select(hands))
+
+
+def lists_folders(sources: Iterable[str]) -> bool:
+    """Whether sources may find a file without its name."""
+    return any(_LISTING.search(strip_code(text)) for text in sources)
