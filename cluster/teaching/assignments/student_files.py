@@ -16,7 +16,6 @@ from cluster.source.lexer import blank_comments, strip_code
 from cluster.teaching.scoring.files.contents import source_text
 from cluster.teaching.scoring.files.trees import entry_of
 from cluster.teaching.scoring.model.assignment import IN_TEST_FOLDER, Assignment, FileRole, Role, SourceFile
-from cluster.teaching.scoring.model.doubts import Answer, Doubt, Notice, confirm
 from cluster.teaching.scoring.model.paths import matches_pattern
 from cluster.teaching.scoring.points.source_roles import find_reachable, find_test_words
 from cluster.teaching.scoring.points.trusted_classes import REFERENCE_AFFIX, REFERENCE_PACKAGE
@@ -132,14 +131,11 @@ def _withhold(assignment: Assignment, references: list[SourceFile]) -> Assignmen
         for source in used
     )
     ignored = (FileRole(source.path, Role.IGNORED, REFERENCE) for source in references if source not in used)
-    paths = sorted(source.path for source in references)
-    cause = f"{abbreviate(paths)} looks like a reference solution, so students do not get it"
-    answers = (
-        confirm(f"reference {paths[0]}", "it is one"),
-        Answer("students write it", {"student_files": paths}),
+    paths = abbreviate(sorted(source.path for source in references))
+    warning = (
+        f"{paths} looks like a reference solution, so students do not get it: "
+        "if they write it, list it under `student_files` in assignment.yml"
     )
-    # A solution that passes the tests shows that students need not write it.
-    warning: Notice = cause if assignment.solution else Doubt(cause, answers)
     return attrs.evolve(
         assignment,
         sources=tuple(sorted((*others, *helpers), key=lambda source: source.path)),

@@ -10,6 +10,7 @@ import attrs
 
 from cluster.api.steps import Work
 from cluster.errors import ConfigError, JobError
+from cluster.formatting import abbreviate
 from cluster.teaching.assignments.steps.read_only_data import check_read_only_data
 from cluster.teaching.assignments.steps.solution_runs import SolutionUnfinished
 from cluster.teaching.assignments.steps.trusted_jars import trust_jars
@@ -91,6 +92,7 @@ class Verifier:
             return baseline.build_rubric(self._assignment, baseline.Baseline([], []), Policy())
         self._programs = yield Work(self._choose_programs)
         policy = yield from self._learn_policy()
+        policy = yield from self._doubt_protection(policy)
         for name in list(self._programs):
             self._check_accepted(name)
             self._check_finished(name)
@@ -167,6 +169,30 @@ class Verifier:
         answers = (allow(reasons), Answer(f"let the {name} do without it"))
         self._assignment = self._assignment.with_warnings(Doubt(cause, answers))
         return allowing
+
+    def _doubt_protection(self, policy: Policy) -> Generator[Step, Any, Policy]:
+        """Do without protection if the tests need that, as those that load their own class files do."""
+        if not (policy.is_protected and self._assignment.tests and _SOLUTION in self._programs):
+            return policy
+        protected = _get_unit_result(self._results[_SOLUTION])
+        failed = select_tests(protected, Verdict.ERROR) | select_tests(protected, Verdict.FAILED)
+        if not failed:
+            return policy
+        unprotected = attrs.evolve(policy, protected=False)
+        results = yield from self._run(unprotected, self._programs)
+        gained = sorted(failed & select_tests(_get_unit_result(results[_SOLUTION]), Verdict.PASSED))
+        if not gained:
+            return policy
+        self._results = results
+        answers = (
+            Answer("grade without protection, although results can then be forged", {"unprotected": True}),
+            Answer("change the tests, so that they need neither their class files nor writable data"),
+        )
+        cause = (
+            f"the solution passes {abbreviate([method for _class, method in gained])} only without protection"
+        )
+        self._assignment = self._assignment.with_warnings(Doubt(cause, answers))
+        return unprotected
 
     def _add_namesakes(self, policy: Policy) -> Generator[Step, Any, Policy]:
         """Add the students' classes that the JDK has too: a test passes without them, and not with a stub."""

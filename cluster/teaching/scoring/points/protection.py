@@ -2,7 +2,8 @@
 
 from __future__ import annotations
 
-from collections.abc import Collection, Iterable
+import re
+from collections.abc import Collection, Iterable, Sequence
 
 import attrs
 import msgspec
@@ -19,7 +20,9 @@ from cluster.source.declarations import (
     read_declarations,
 )
 from cluster.source.java_text import find_imports
+from cluster.source.lexer import strip_code
 from cluster.teaching.scoring.model.assignment import Assignment, DataFile, Role
+from cluster.teaching.scoring.model.doubts import Answer, Doubt
 from cluster.teaching.scoring.model.paths import matches_pattern
 from cluster.teaching.scoring.model.verdict import Verdict
 from cluster.teaching.scoring.points.helper_classes import list_launched, select_students_code
@@ -37,6 +40,7 @@ JUNIT_FILES = ("junit-platform.properties", "META-INF/", "mockito-extensions/")
 """The starts of the paths that test frameworks read by themselves."""
 
 _JDK = ("java", "javax", "jdk", "sun", "com.sun")
+_CREATION = re.compile(r"\bnew\s++(\w++)")
 _HARMLESS = frozenset({"org.junit.jupiter.api.Order", "org.junit.jupiter.api.Tag"})
 """Annotations whose names many tasks use for a class. Hiding them passes no test."""
 
@@ -176,7 +180,7 @@ def create_policy(assignment: Assignment, solution: Collection[str]) -> Policy:
         policy,
         submitted=frozenset(names),
         is_complete=bool(assignment.solution),
-        guessed=frozenset(guessed if policy.is_protected else ()),
+        guessed=frozenset(guessed - _list_created(assignment) if policy.is_protected else ()),
     )
 
 
@@ -206,6 +210,11 @@ def _find_submitted_classes(policy: Policy, assignment: Assignment, solution: Co
     if policy.is_protected:  # a locked namesake in another package does not stand for the solution's class
         names |= collect_types(select_students_code(assignment, solution))
     return names | assignment.list_types(Role.STUDENT)
+
+
+def _list_created(assignment: Assignment) -> set[str]:
+    """Return the simple names of the classes of which the tests create objects."""
+    return {name for text in assignment.tests.values() for name in _CREATION.findall(strip_code(text))}
 
 
 def _guess_tested_classes(test_classes: Iterable[str]) -> set[str]:
@@ -340,6 +349,21 @@ def _find_doubtful_classes(
 def select_tests(result: ProgramOutcome, verdict: Verdict) -> set[tuple[str, str]]:
     """Return the class and the method of each test with this verdict."""
     return {(test.test_class, test.method) for test in result.unit_tests if test.verdict == verdict}
+
+
+def doubt_namesakes(policy: Policy, assignment: Assignment, names: Sequence[str]) -> Doubt:
+    """Return the doubt about a submission whose classes have the names of others that the tests see."""
+    known = (policy.submitted - policy.guessed - set(names)) | policy.namesakes
+    answers = [
+        Answer("the tests mean the other class", {"submitted_classes": sorted(known)}),
+        Answer("the task asks for that class", {"submitted_classes": sorted(known.union(names))}),
+    ]
+    if _list_created(assignment).issuperset(names):
+        answers.reverse()
+    cause = (
+        f"it declares {', '.join(names)}, as the JDK or a library does, and nothing says which the tests mean"
+    )
+    return Doubt(cause, tuple(answers))
 
 
 def create_stubs(assignment: Assignment, names: Collection[str], own: Iterable[str]) -> dict[str, str]:

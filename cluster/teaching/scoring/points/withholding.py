@@ -26,6 +26,7 @@ from cluster.teaching.scoring.model.doubts import Answer, Doubt
 from cluster.teaching.scoring.model.verdict import Verdict
 from cluster.teaching.scoring.points.grades import Grade
 from cluster.teaching.scoring.points.java_names import get_top_level_name
+from cluster.teaching.scoring.points.protection import doubt_namesakes
 from cluster.teaching.scoring.points.responses import ProgramOutcome, SubmissionResults
 from cluster.teaching.scoring.points.rubric import Rubric, TestId
 from cluster.teaching.scoring.points.source_roles import find_reachable, find_test_words
@@ -57,14 +58,8 @@ def review_unit_tests(
 ) -> Grade:
     """Withhold a grade, even a perfect one, if its unit tests may not have tested what the teacher meant."""
     if units.doubtful:
-        known = rubric.policy.namesakes
-        return withhold(
-            grade,
-            f"it declares {', '.join(units.doubtful)}, as the JDK or a library does, and the assignment does "
-            "not say which the tests mean",
-            Answer("Students write it", {"submitted_classes": sorted({*known, *units.doubtful})}),
-            Answer("The task does not ask for it", {"submitted_classes": sorted(known)}),
-        )
+        doubt = doubt_namesakes(rubric.policy, rubric.assignment, units.doubtful)
+        return attrs.evolve(grade, doubts=(*grade.doubts, doubt))
     if limit := find_mock_limit(rubric.assignment, _drop_own_mock_failures(rubric, units)):
         return attrs.evolve(grade, points=None, trouble=limit)
     if unexpected and not rubric.is_from_solution:

@@ -27,14 +27,14 @@ FILES = {
         ("shop", "'*/T*.java'", "Text", True),
     ],
 )
-def test_the_narrower_entry_wins_and_any_other_overlap_gets_a_warning(
+def test_the_narrower_entry_wins_and_any_other_overlap_is_a_doubt(
     tmp_path, provided, student, written, warns
 ):
     settings = f"provided_files: [{provided}]\nstudent_files: [{student}]"
     assignment = read_assignment(made(tmp_path, **FILES, **{"assignment.yml": settings}))
     listed = [source for source in assignment.select(Role.STUDENT) if not source.inferred]
     assert sorted(name for source in listed for name in source.types) == written.split()
-    assert ("under both" in "".join(assignment.warnings)) == warns
+    assert any("under both" in doubt.cause for doubt in assignment.warnings) == warns
 
 
 def test_a_resource_that_students_change_is_not_locked_by_its_folder(tmp_path):
@@ -45,12 +45,12 @@ def test_a_resource_that_students_change_is_not_locked_by_its_folder(tmp_path):
     assert [file.path for file in assignment.data if assignment.can_replace(file)] == ["mine.txt"]
 
 
-def test_a_source_with_its_extension_in_capitals_gets_a_warning(tmp_path):
+def test_a_source_with_its_extension_in_capitals_is_a_doubt(tmp_path):
     assignment = read_assignment(made(tmp_path, **FILES, **{"TaxTest.JAVA": TEST}))
     assert "TaxTest.JAVA is not compiled" in "".join(assignment.warnings)
 
 
-def test_a_packages_input_with_its_extension_in_capitals_gets_a_warning(tmp_path):
+def test_a_packages_input_with_its_extension_in_capitals_is_a_doubt(tmp_path):
     files = {f"data/secret/{name}": "1" for name in ("1.in", "1.ans", "2.IN", "2.ANS")}
     assignment = read_assignment(made(tmp_path, **files, **{"problem.yaml": "name: Sum"}))
     assert "data/secret/2.IN is no test" in "".join(assignment.warnings)

@@ -8,31 +8,11 @@ from cluster.client import Client
 from tests.support.grading_course import FULL, STUB, TESTS
 from tests.support.grading_files import made
 
-COPIES = {"Bank.java": "class Bank { void saveCopy(Path target) { } }"}
-
 
 def test_publish_names_the_tests_that_the_solution_fails(url, tmp_path):
     made(tmp_path, **{"Checks.java": TESTS, "solution/Bank.java": STUB})
     result = CliRunner().invoke(main, ["publish", "--gateway", url, str(tmp_path)])
     assert (result.exit_code, "fails Checks.pays, Checks.owes" in result.stderr) == (78, True)
-
-
-@pytest.mark.parametrize(
-    ("files", "protected", "warns"),
-    [
-        (COPIES, True, True),
-        (COPIES, False, False),
-        ({**COPIES, "solution/Bank.java": FULL}, True, False),
-        ({"Bank.java": "class Bank { Path path; } // Copyright"}, True, False),
-        ({"Bank.java": "class Bank { Bank copy; }"}, True, False),
-    ],
-)
-def test_publish_warns_of_forbidden_apis_if_no_solution_verifies_the_tests(
-    url, tmp_path, files, protected, warns
-):
-    made(tmp_path, **{"Checks.java": TESTS}, **files)
-    _version, warnings = Client(url).prepare_exercise(tmp_path, protected=protected)
-    assert any("`protected: [java.nio.file.Files.copy]`" in warning for warning in warnings) is warns
 
 
 def test_publish_counts_one_test_in_the_singular_and_marks_its_warnings(url, tmp_path):

@@ -85,5 +85,3 @@ def test_licences_scripts_runners_and_badges_get_no_warning(publish):
     }
     publish(files)
     assert publish.warnings == []
-    publish({"answers.txt": "", "solution.sh": ""})
-    assert "print parts of answers.txt, solution.sh in" in publish.warnings[0]

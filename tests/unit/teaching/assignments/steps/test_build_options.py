@@ -15,6 +15,7 @@ from tests.support.grading_files import made
 TEST = "src/test/java/BankTest.java"
 TESTS = 'class BankTest { Bank b; @Test void pays() { } @Tag("bonus") @Test void owes() { } }'
 REPEATED = "class BankTest { @Test void pays() { } @Timeout(20) @RepeatedTest(3) void owes() { } }"
+PLAIN_FIELDS = {"files", "protected", "strict", "trusted"}
 NEWER_JUNIT = {
     "build.gradle": "dependencies { testImplementation 'org.junit.jupiter:junit-jupiter:5.11.4' }",
     TEST: f"import org.junit.FieldSource; {TESTS}",
@@ -48,7 +49,7 @@ def maven(tmp_path, monkeypatch):
 def test_a_plain_project_adds_nothing_to_its_requests(run, gateway):
     _grade, warnings = run({"build.gradle": "plugins { id 'java' }\ntest { useJUnitPlatform() }"})
     request = gateway.last_program
-    assert (warnings, request["java"], [*request["unit_tests"]]) == ("", {"assertions": True}, ["files"])
+    assert (warnings, request["java"], set(request["unit_tests"])) == ("", {"assertions": True}, PLAIN_FIELDS)
     assert "limits" not in request
 
 
@@ -108,9 +109,9 @@ def test_a_timeout_raises_the_limits_of_each_invocation(run, gateway):
 
 def test_explicit_limits_win_over_timeouts(run, gateway):
     run({TEST: REPEATED, "assignment.yml": "limits: {cpu_s: 2}"})
-    assert (gateway.last_program["limits"], [*gateway.last_program["unit_tests"]]) == (
+    assert (gateway.last_program["limits"], set(gateway.last_program["unit_tests"])) == (
         {"cpu_s": 2},
-        ["files"],
+        PLAIN_FIELDS,
     )
 
 
@@ -122,7 +123,7 @@ def test_a_timeout_beyond_the_maximum_is_named(run, gateway):
 
 @pytest.mark.usefixtures("maven")
 def test_a_newer_junit_that_maven_resolves_runs_the_tests(run, gateway):
-    grade, _warnings = run(NEWER_JUNIT, NEEDS_NEWER)
+    grade, _warnings = run({**NEWER_JUNIT, "assignment.yml": "unprotected: true"}, NEEDS_NEWER)
     assert (grade.points, gateway.last_program["unit_tests"]["junit"]) == (2, ["junit.jar"])
 
 
@@ -133,12 +134,12 @@ def test_without_maven_tests_that_fit_the_clusters_junit_are_graded_without_a_wa
 
 @pytest.mark.usefixtures("maven")
 @pytest.mark.parametrize(
-    ("settings", "cause"), [("protected: true", "protected tests"), ("", "can't run it")]
+    ("settings", "cause"), [("", "`unprotected: true`"), ("unprotected: true", "can't run it")]
 )
 def test_tests_that_need_an_unusable_junit_give_no_grade_and_name_both_versions(
     run, gateway, settings, cause
 ):
-    gateway.refuses_junit = not settings
+    gateway.refuses_junit = bool(settings)
     grade, _warnings = run({**NEWER_JUNIT, "assignment.yml": settings}, NEEDS_NEWER)
     assert grade.points is None
     assert [word in grade.trouble for word in ("JUnit 5.9.2", "JUnit 5.11.4", cause)] == [True] * 3

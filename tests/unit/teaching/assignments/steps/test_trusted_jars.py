@@ -1,62 +1,59 @@
-"""The classes of jars that protected tests trust because the solution uses them."""
+"""The classes of jars that protected tests trust without a setting."""
 
 import io
 import zipfile
 
 import pytest
 
-from cluster.teaching.assignments.steps.trusted_jars import review_trusted_jars
-from cluster.teaching.scoring.model.assignment import Assignment
+from cluster.teaching.assignments.steps.trusted_jars import trust_jars
+from cluster.teaching.scoring.model.assignment import Assignment, Role, SourceFile
 from cluster.teaching.scoring.model.settings import Settings
 from cluster.teaching.scoring.points.protection import Policy
-from cluster.teaching.scoring.points.rubric import Rubric
+from cluster.teaching.scoring.points.responses import ProgramOutcome, Reason
 
 
-def pack(path, constants):
+def pack(paths, constants):
     with zipfile.ZipFile(data := io.BytesIO(), "w", zipfile.ZIP_DEFLATED) as jar:
-        jar.writestr(f"{path}.class", f"{path} {constants}")
+        for path in paths.split():
+            jar.writestr(f"{path}.class", f"{path} {constants}")
     return data.getvalue()
 
 
 JARS = {
-    "plain.jar": pack("course/Queue", "java/lang/invoke/MethodHandles$Lookup java/lang/reflect/Array"),
+    "plain.jar": pack(
+        "course/Queue course/Bag course/Check course/Item course/BagSolution course/Bank",
+        "java/lang/invoke/MethodHandles$Lookup java/lang/reflect/Array",
+    ),
     "json.jar": pack("com/json/Writer", "java/lang/reflect/Field"),
     "loader.jar": pack("lib/Plugins", "forName (Ljava/lang/String;)Ljava/lang/Class;"),
     "module.jar": pack("lib/Modules", "forName (Ljava/lang/Module;Ljava/lang/String;)Ljava/lang/Class;"),
     "bundle.jar": pack("lib/Texts", "getBundle (Ljava/lang/String;)Ljava/util/ResourceBundle;"),
+    "junit.jar": pack("org/junit/Assert", ""),
     "wrapper.jar": pack("Saver", "com/json/Writer"),
 }
 
 
-def review(used, protected=True, trusted=()):
-    assignment = Assignment("", Settings(protected=protected, trusted=trusted), "", jars=JARS)
-    return review_trusted_jars(Rubric(assignment, (), policy=Policy(protected, frozenset([used]))))
+TEST = "import course.*; class Checks { Item item = Check.of(); }"
 
 
-def test_a_jar_without_reflection_is_trusted_and_named():
-    rubric = review("course.Queue")
-    assert rubric.policy == Policy(True, frozenset(["course.Queue"]))
-    assert "trust course.Queue of plain.jar" in rubric.warnings[0]
+def trust(used):
+    test = SourceFile("Checks.java", "Checks.java", TEST, frozenset({"Checks"}), Role.TEST, "")
+    assignment = Assignment("", Settings(), "", (test,), jars=JARS, solution=("Bank.java",) if used else ())
+    result = ProgramOutcome("ok", unverified=tuple(Reason("api", "Bank.java", 1, name) for name in used))
+    return trust_jars(Policy(True, submitted=frozenset({"Bank"})), assignment, result).trusted
+
+
+def test_solution_trusts_a_whole_jar_apart_from_the_tests_classes_and_solutions():
+    assert trust(["course.Queue"]) == {"course.Queue", "course.Bag"}
+    assert trust(["course.Check"]) == {"course.Queue", "course.Bag", "course.Check"}
+
+
+def test_without_a_solution_the_classes_of_the_tests_objects_are_trusted_too():
+    assert trust([]) == {"course.Queue", "course.Bag", "course.Item"}
 
 
 @pytest.mark.parametrize(
-    ("used", "jar"),
-    [
-        ("com.json.Writer", "json.jar"),
-        ("Saver", "wrapper.jar"),
-        ("lib.Plugins", "loader.jar"),
-        ("lib.Modules", "module.jar"),
-        ("lib.Texts", "bundle.jar"),
-    ],
+    "used", ["com.json.Writer", "Saver", "lib.Plugins", "lib.Modules", "lib.Texts", "org.junit.Assert"]
 )
-def test_a_jar_that_reaches_reflection_is_allowed_but_not_trusted(used, jar):
-    rubric = review(used, ("serialization",))
-    assert rubric.policy == Policy(("serialization", used))
-    assert rubric.warnings[0].startswith(f"{jar} uses reflection")
-    assert f"`trusted: [{used}]`" in rubric.warnings[0]
-
-
-@pytest.mark.parametrize("options", [{"trusted": ("com.json.Writer",)}, {"protected": False}])
-def test_the_setting_trusted_and_unprotected_tests_need_no_review(options):
-    rubric = review("com.json.Writer", **options)
-    assert (rubric.policy.trusted, rubric.warnings) == ({"com.json.Writer"}, ())
+def test_jar_that_reaches_reflection_or_belongs_to_junit_is_never_trusted(used):
+    assert not trust([used])

@@ -14,7 +14,6 @@ from cluster.teaching.scoring.points.protection import (
     create_jar_stubs,
     create_policy,
     create_stubs,
-    describe_allowance,
     extend_policy,
     keep_failures,
     narrow_policy,
@@ -31,10 +30,10 @@ REFLECTS = f"{FULL} // reason api java.lang.Class.forName"
 TASK = {"Checks.java": TESTS, "solution/Bank.java": FULL}
 
 
-def test_a_reason_is_shown_to_the_teacher_and_costs_nothing_by_default(command, tmp_path):
+def test_a_reason_is_shown_to_the_teacher_and_costs_nothing_without_protection(command, tmp_path):
     made(tmp_path / "task", **TASK)
     made(tmp_path, **{"ann/Bank.java": REFLECTS})
-    output = command("--decimal", "point", "task", "ann").stdout
+    output = command("--unprotected", "--decimal", "point", "task", "ann").stdout
     folder = tmp_path / "task-results"
     (row,) = csv.DictReader((folder / "results.csv").read_text(encoding="utf-8-sig").splitlines())
     remark = "unverified: java.lang.Class.forName (Bank.java:1)"
@@ -44,9 +43,20 @@ def test_a_reason_is_shown_to_the_teacher_and_costs_nothing_by_default(command, 
     assert "forName" not in "".join(path.read_text() for path in (folder / "ann").iterdir())
 
 
-def test_a_reason_fails_protected_tests(grade):
-    task = {**TASK, "assignment.yml": "protected: true"}
-    assert grade(task, ann=REFLECTS, bo=FULL) == {"ann": (0, 2), "bo": (2, 2)}
+@pytest.mark.parametrize(
+    ("settings", "points"),
+    [
+        ("", None),
+        ("protected: true", None),
+        ("strict: true", None),
+        ("on_forbidden: stub", 0),
+        ("protected: false", 2),
+        ("unprotected: true", 2),
+    ],
+)
+def test_points_that_a_reason_costs_are_in_doubt_unless_a_setting_decides(grade, settings, points):
+    task = {**TASK, "assignment.yml": settings}
+    assert grade(task, ann=REFLECTS, bo=FULL) == {"ann": (points, 2), "bo": (2, 2)}
 
 
 def test_only_a_clash_sends_the_students_classes_and_both_results_are_cached(grade, gateway):
@@ -58,17 +68,6 @@ def test_only_a_clash_sends_the_students_classes_and_both_results_are_cached(gra
     before = gateway.ran.copy()
     assert grade(TASK, kept) == {"ann": (2, 2)}
     assert gateway.ran == before
-
-
-def test_a_solution_trusts_its_jars_classes_but_no_test_library(tmp_path):
-    names = ["course.Io", "org.junit.Assert", "org.mockito.Mockito", "javax.swing.JFrame"]
-    jar = " ".join(f"{name.replace('.', '/')}.class" for name in names)
-    assignment = read_assignment(made(tmp_path, **TASK, **{"lib/all.jar": jar}))
-    reasons = tuple(Reason("api", "Bank.java", 1, name) for name in [*names, "com.google.gson.Gson"])
-    result = ProgramOutcome("ok", unverified=reasons)
-    policy = extend_policy(Policy(), assignment, result)
-    assert policy.trusted == {"course.Io"}
-    assert policy.select_reasons(result) == reasons[1:]
 
 
 def test_without_a_solution_the_tests_names_give_the_students_classes(tmp_path):
@@ -116,18 +115,6 @@ def test_a_clash_is_settled_only_by_evidence(policy, kind, verdicts, counted, do
     )
     result = settle_clashes(policy, {"Math"}, first, named)
     assert (result.unit_tests[0].verdict, result.doubtful) == (counted, doubtful)
-
-
-def test_advice_names_classes_and_groups_and_not_members():
-    apis = (
-        "java.net.Socket",
-        "java.net.Socket.close",
-        "java.lang.System$Logger.log",
-        "java.lang.Class.forName",
-    )
-    reasons = [Reason("api", "A.java", 1, api) for api in apis]
-    advice = describe_allowance(Policy(protected=True), reasons)
-    assert "`protected: [java.net.Socket, java.lang.System$Logger, reflection]`" in advice
 
 
 def test_stubs_are_asked_for_only_if_they_let_the_tests_run():
@@ -201,6 +188,15 @@ def test_a_guessed_name_hides_nothing_from_protected_tests_without_evidence(
     assert settle_clashes(policy, {name}, first, ProgramOutcome("ok")).doubtful == doubtful
 
 
+def test_a_class_that_its_own_test_creates_is_no_guess(tmp_path):
+    test = "class StackTest { @org.junit.Test public void pops() { new Stack(); } }"
+    assignment = read_assignment(
+        made(tmp_path, **{"StackTest.java": test, "assignment.yml": "protected: true"})
+    )
+    policy = create_policy(assignment, ())
+    assert (policy.submitted, policy.guessed) == ({"Stack"}, set())
+
+
 def test_junits_settings_stay_with_the_tests_if_all_data_is_writable(tmp_path):
     files = {**TASK, "junit-platform.properties": "", "saved.txt": ""}
     data, policy = read_assignment(made(tmp_path, **files)).data, Policy(True, writable=("*",))
@@ -213,12 +209,6 @@ def test_a_retry_after_the_deadline_keeps_failures_and_completes_the_rest():
 
     expired, retried = result("expired", "passed", "failed", "not_run"), result("ok", *["passed"] * 3)
     assert keep_failures([expired], retried) == result("tests_failed", "passed", "failed", "passed")
-
-
-@pytest.mark.parametrize(("kind", "remedy"), [("test_class", "move what"), ("hides", "change the solution")])
-def test_advice_allows_no_api_while_another_reason_stops_all_tests(kind, remedy):
-    reasons = [Reason("api", "A.java", 1, "javax.swing.JPanel"), Reason(kind, "A.java", 2, "ATest")]
-    assert describe_allowance(Policy(protected=True), reasons).startswith(remedy)
 
 
 @pytest.mark.parametrize("stubbed", [False, True])

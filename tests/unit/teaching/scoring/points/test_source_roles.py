@@ -24,8 +24,7 @@ def test_a_student_cannot_replace_a_provided_class(grade, tmp_path):
     assignment = {"Checks.java": TESTS, "Audit.java": "class Audit { }", **NOBODY_OWES}
     assert grade(assignment, ann=HALF, bo=HALF) == {"ann": (1, 2), "bo": (1, 2)}
     made(tmp_path, **{"class/ann/Audit.java": "class Audit { int other; }"})
-    with pytest.raises(ConfigError, match="Of 2 submissions, 2 change it"):
-        grade({})
+    assert grade({}) == {"ann": (None, 2), "bo": (None, 2)}
 
 
 ECLIPSE = {".classpath": '<classpath><classpathentry kind="src" path="src"/></classpath>'}
@@ -34,10 +33,11 @@ ECLIPSE = {".classpath": '<classpath><classpathentry kind="src" path="src"/></cl
 def test_a_students_version_of_an_interface_counts_in_a_project(grade, tmp_path):
     made(tmp_path, **{"class/bo/Audit.java": "interface Audit { default void owes() { } }"})
     assignment = {**ECLIPSE, "src/Checks.java": TESTS, "src/Audit.java": "interface Audit { }"}
+    assignment["assignment.yml"] = "confirmed: [own Audit.java, nobody passes Checks.owes]"
     assert grade(assignment, ann=HALF, bo=HALF) == {"ann": (1, 2), "bo": (2, 2)}
 
 
-def test_each_student_keeps_a_helper_that_all_submit_and_the_teacher_is_told(command, tmp_path):
+def test_points_from_a_rare_change_of_a_helper_are_a_doubt_about_that_student(command, tmp_path):
     project = {
         **ECLIPSE,
         "src/Checks.java": TESTS,
@@ -49,8 +49,8 @@ def test_each_student_keeps_a_helper_that_all_submit_and_the_teacher_is_told(com
         made(tmp_path / "class" / name, **{**project, "src/Bank.java": HALF})
     made(tmp_path, **{"class/cy/src/Audit.java": "class Audit { void owes() { } }"})
     result = command("task", "class")
-    assert [line.split()[1] for line in result.stdout.splitlines() if "/2 " in line] == ["1/2", "1/2", "2/2"]
-    assert "src/Audit.java: 1 of 3 submissions change it" in result.output
+    assert [line.split()[1] for line in result.stdout.splitlines() if "/2 " in line] == ["1/2", "1/2"]
+    assert "depend on a change of Audit.java, on which the tests rely\n   affects: cy" in result.output
 
 
 def test_a_replaced_class_is_reported_beside_a_failure(command, tmp_path):
@@ -70,5 +70,5 @@ def test_the_offered_setting_follows_the_submissions(changed, missing, key):
     survey = Survey(total=3)
     survey.changed[source.path] = changed
     survey.missing[source.path] = missing
-    with pytest.raises(ConfigError, match=rf"write `{key}: \[Audit.java\]`"):
-        resolve_roles(Assignment("", Settings(), "plain", sources=(source,)), survey)
+    (doubt,) = resolve_roles(Assignment("", Settings(), "plain", sources=(source,)), survey).warnings
+    assert doubt.answers[0].settings == {key: ["Audit.java"]}

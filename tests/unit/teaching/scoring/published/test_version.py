@@ -12,7 +12,6 @@ from cluster.teaching.scoring.model.settings import JavaSettings
 from cluster.teaching.scoring.model.submission import Contents
 from cluster.teaching.scoring.points.rubric import Rubric, build_items
 from cluster.teaching.scoring.published.version import create_version, decode_version, encode_version
-from cluster.teaching.scoring.tasks.exposure import describe_exposure
 from cluster.teaching.scoring.tasks.modules import ModuleRequests
 from tests.support.exercise_world import build_version
 from tests.support.grading_files import made
@@ -87,13 +86,6 @@ def test_no_job_with_visible_output_has_the_files_of_hidden_tests(tmp_path):
     whole, visible, cases = list_secrets_by_job(publish(made(tmp_path, **MIXED)))
     assert (whole, visible, cases) == ({"Oracle.java", "answers.txt", "input.txt"}, set(), {"input.txt"})
     assert list_secrets_by_job(publish(tmp_path, "Oracle.java", "answers.txt"))[2] == whole
-
-
-def test_the_teacher_is_warned_of_unshown_files_that_a_submission_can_reach(tmp_path):
-    printable, usable = describe_exposure(publish(made(tmp_path, **MIXED)).rubric)
-    assert "print parts of Fixture.java, input.txt, rates.txt in" in printable
-    assert "use Oracle.java, answers.txt while" in usable
-    assert not list(describe_exposure(build_version().rubric))
 
 
 def test_the_stored_form_has_neither_the_solution_nor_a_local_path(tmp_path):

@@ -57,15 +57,6 @@ def test_submitted_file_in_a_read_only_folder_gets_a_remark(tmp_path, settings, 
     assert notes == ("cases/0.csv is in a folder of the assignment, where the tests may read it",) * count
 
 
-def test_protected_tests_get_the_teachers_version_and_the_teacher_is_warned(tmp_path):
-    assignment = read(tmp_path, "protected: true")
-    own, supplied, notes = build(assignment, SUBMISSION)
-    assert ([*own], supplied["shop/Money.java"]) == (["shop/Till.java"], MONEY)
-    assert notes == ("shop/Money.java ignored: the assignment provides its own version",)
-    (warning,) = resolve_roles(assignment, survey_submissions(assignment, [SUBMISSION])).warnings
-    assert "1 of 1 submissions change it, and protected tests use your version" in warning
-
-
 @pytest.mark.parametrize("money", [SUBMISSION["shop/Money.java"], "class Money { int withoutPackage; }"])
 def test_each_source_that_an_unprotected_exercise_shows_as_locked_is_the_teachers(tmp_path, money):
     assignment = attrs.evolve(read(tmp_path), shown=())
@@ -136,7 +127,17 @@ def test_students_suite_of_the_protected_tests_is_not_sent(tmp_path):
     assignment = read(tmp_path, "protected: true")
     requests = Requests(assignment, ENVIRONMENT).configure(create_policy(assignment, ()))
     (task,), _notes = requests.tasks(Contents({**SUBMISSION, "shop/All.java": suite}, {}, ()))
-    assert [*task.request.files] == ["shop/Till.java"]
+    assert [*task.request.files] == [*SUBMISSION]
+
+
+def test_protected_tests_get_the_teachers_copy_of_an_unchanged_overridable_class(tmp_path):
+    assignment = read(tmp_path, "protected: true")
+    requests = Requests(assignment, ENVIRONMENT).configure(create_policy(assignment, ()))
+    (task,), _notes = requests.tasks(Contents({**SUBMISSION, "shop/Money.java": f"// mine\n{MONEY}"}, {}, ()))
+    assert ([*task.request.files], task.request.unit_tests.files["shop/Money.java"]) == (
+        ["shop/Till.java"],
+        MONEY,
+    )
 
 
 @pytest.mark.parametrize(("member", "is_sent"), [("", False), ("Demo demo;", True)])

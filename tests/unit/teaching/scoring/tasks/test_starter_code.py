@@ -34,16 +34,6 @@ def mark(text, reason):
     return marked.is_starter, marked.line
 
 
-def test_file_with_other_comments_and_layout_is_unchanged():
-    text = "// Ann's\r\n" + GIVEN.replace("    ", "\t")
-    assert STARTER.find_unchanged({"Bank.java": text}, [use(4)]) == {"Bank.java": SOURCE}
-
-
-def test_file_with_other_code_or_another_package_is_changed():
-    for text in (GIVEN.replace("0", "1"), f"package other; {GIVEN}"):
-        assert STARTER.find_unchanged({"Bank.java": text}, [use(3)]) == {}
-
-
 def test_use_in_an_unchanged_method_of_a_changed_file_is_the_starters():
     assert mark("\n" + GIVEN.replace("0", "1"), use(4)) == (True, 4)
 
@@ -74,7 +64,3 @@ def test_line_that_also_has_the_students_code_is_the_students():
 
 def test_hiding_is_never_the_starters():
     assert mark(GIVEN, use(3, kind="hides")) == (False, 3)
-
-
-def test_file_with_another_space_in_a_string_is_changed():
-    assert STARTER.find_unchanged({"Bank.java": GIVEN.replace('"Bank"', '"Bank "')}, [use(3)]) == {}

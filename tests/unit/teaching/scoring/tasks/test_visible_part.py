@@ -16,7 +16,6 @@ from cluster.teaching.scoring.points.protection import Policy
 from cluster.teaching.scoring.points.responses import Compilation, ProgramOutcome, Reason, UnitResult
 from cluster.teaching.scoring.points.rubric import Rubric, build_items
 from cluster.teaching.scoring.points.scorer import grade_submission
-from cluster.teaching.scoring.tasks.exposure import describe_exposure
 from tests.support.grading_course import FULL, TESTS
 from tests.support.grading_files import made
 
@@ -73,29 +72,6 @@ def test_students_tests_do_not_get_the_data_of_hidden_tests(tmp_path):
     rubric = Rubric(assignment, build_items(assignment, None, is_solution=False))
     tasks = next(verify(rubric, Environment(JavaSettings(), "", 100)))
     assert tasks[0].request.unit_tests.files.keys() & TABLE.keys() == {"a.txt", "2.txt"}
-
-
-def test_grade_warns_of_a_data_file_that_only_a_hidden_input_names(tmp_path):
-    tests = "tests: [{name: open, args: [a.txt]}, {name: secret, args: [b.txt]}]\nhidden: [secret]"
-    assignment = read_assignment(made(tmp_path, **{"assignment.yml": tests, "a.txt": "1", "b.txt": "2"}))
-    (warning,) = describe_exposure(Rubric(assignment, build_items(assignment, None, is_solution=False)))
-    assert "print parts of b.txt in a visible test" in warning
-
-
-def test_grade_warns_of_a_data_file_that_only_a_hidden_call_names(tmp_path):
-    settings = """calls: ['f("a.txt")', 'f("b.txt")']\nhidden: [call 2]"""
-    files = {"assignment.yml": settings, "a.txt": "1", "b.txt": "2", "solution/A.java": "class A { }"}
-    assignment = read_assignment(made(tmp_path, **files))
-    (warning,) = describe_exposure(Rubric(assignment, build_items(assignment, None, is_solution=False)))
-    assert "print parts of b.txt in a visible test" in warning
-
-
-def test_grade_warns_of_the_files_that_hidden_tests_may_use(command, tmp_path):
-    made(tmp_path / "task", **TABLE)
-    output = command("--check", "task").output
-    assert "can print parts of 2.txt in a visible test" in output
-    assert "can use Cases.java, case1.txt while hidden tests run" in output
-    assert "a run without Cases.java" in output
 
 
 @pytest.fixture

@@ -1,0 +1,139 @@
+"""The settings of protection that are inferred from an assignment's own files."""
+
+import attrs
+import pytest
+from msgspec.structs import replace
+
+from cluster.errors import ConfigError
+from cluster.migrations.exercise_protection import protect_stored
+from cluster.teaching.assignments.folder import read_assignment
+from cluster.teaching.assignments.steps.trust import protect
+from cluster.teaching.scoring.model.assignment import Role
+from cluster.teaching.scoring.model.doubts import apply_answers, list_doubts
+from cluster.teaching.scoring.points.protection import Policy
+from cluster.teaching.scoring.points.rubric import Rubric
+from cluster.teaching.scoring.points.source_roles import Survey, resolve_roles
+from tests.support.grading_files import made
+
+TEST = "class CalcTest { @org.junit.jupiter.api.Test void a() { Calc.of(new Money(), Rows.due()); } }"
+PLAIN = {
+    "CalcTest.java": TEST,
+    "Rows.java": "class Rows { static int due() { return 7; } }",
+    "Money.java": "class Money { Coin coin; }",
+    "Coin.java": "class Coin { }",
+    "Util.java": "class Util { }",
+    "Demo.java": "class Demo { int due = Rows.due(); }",
+    "CalcSolution.java": "class CalcSolution { }",
+}
+SOLUTION = {"solution/Calc.java": "class Calc { Money sum; }"}
+PROJECT = {
+    "pom.xml": "<project/>",
+    "src/test/java/CalcTest.java": TEST,
+    "src/main/resources/sizes.txt": "3",
+    "src/main/java/Calc.java": "class Calc { }",
+    **{
+        f"src/main/java/{name}": PLAIN[name] for name in ("Rows.java", "Money.java", "Coin.java", "Util.java")
+    },
+}
+
+
+def read(folder, files, settings="", shown=None):
+    assignment = read_assignment(made(folder, **files, **{"assignment.yml": settings}))
+    return attrs.evolve(resolve_roles(assignment, Survey()), shown=shown)
+
+
+def list_causes(assignment):
+    return [doubt.cause for doubt in list_doubts(assignment.warnings, assignment.settings)]
+
+
+@pytest.mark.parametrize(
+    ("settings", "shown", "trusted"),
+    [
+        ("", None, "Coin Money Util"),
+        ("trusted: [Demo]", None, "Coin Demo Money Rows Util"),
+        ("", (), "Coin Money"),
+        ("", ("Util.java", "Rows.java"), "Coin Money Util"),
+        ("unprotected: true", None, ""),
+    ],
+)
+def test_solution_and_harmless_known_classes_decide_the_trust(tmp_path, settings, shown, trusted):
+    assert [*protect(read(tmp_path, PLAIN | SOLUTION, settings, shown)).settings.trusted] == trusted.split()
+
+
+def test_without_a_solution_a_class_that_gives_the_tests_values_is_not_trusted(tmp_path):
+    assignment = read(tmp_path, PLAIN, "provided_files: ['*.java']")
+    assert protect(assignment).settings.trusted == ("Coin", "Money", "Util")
+
+
+@pytest.mark.parametrize("solution", ['String text = "Rows";', "class Rows { } Rows rows;"])
+def test_namesake_in_the_solution_trusts_no_helper(tmp_path, solution):
+    files = PLAIN | {"solution/Calc.java": f"class Calc {{ {solution} }}"}
+    assert "Rows" not in protect(read(tmp_path, files)).settings.trusted
+
+
+def test_trusted_package_with_a_helper_is_refused(tmp_path):
+    files = PLAIN | SOLUTION | {"ref/Oracle.java": "package ref; class Oracle { }"}
+    with pytest.raises(ConfigError, match="name each class"):
+        protect(read(tmp_path, files, "trusted: [ref]"))
+
+
+@pytest.mark.parametrize(
+    ("files", "shown", "cause"),
+    [
+        (
+            PLAIN | SOLUTION | {"Coin.java": "class Coin { { o.getDeclaredFields(); } }"},
+            None,
+            "students need",
+        ),
+        (
+            PLAIN | SOLUTION | {"Coin.java": "class Coin { { e.printStackTrace(out); } }"},
+            None,
+            "students need",
+        ),
+        (PLAIN | SOLUTION | {"CalcSolution.java": "class CalcSolution extends Calc { }"}, None, "extends a"),
+        (PROJECT, (), "take values from src/main/java/Rows.java"),
+    ],
+)
+def test_first_answer_ends_the_doubt_about_a_class(tmp_path, files, shown, cause):
+    assignment = read(tmp_path, files, shown=shown)
+    (doubt,) = protect(assignment).warnings
+    assert cause in doubt.cause
+    settings = "\n".join(
+        f"{key}: {value}" for key, value in apply_answers(assignment.settings, doubt.answers[:1]).items()
+    )
+    assert list_causes(protect(read(tmp_path, files, settings, shown))) == []
+
+
+def test_reflecting_class_that_students_do_not_need_is_a_helper_without_a_doubt(tmp_path):
+    files = PLAIN | SOLUTION | {"Util.java": "class Util { { o.getDeclaredFields(); } }"}
+    assignment = protect(read(tmp_path, files))
+    assert (assignment.settings.trusted, list_causes(assignment)) == (("Coin", "Money"), [])
+
+
+@pytest.mark.parametrize(
+    ("settings", "written", "has_own_data"),
+    [("", "Calc Util", False), ("student_files: [Money.java, sizes.txt]", "Calc Coin Money Util", True)],
+)
+def test_exercise_locks_the_tests_files_that_the_solution_leaves_unchanged(
+    tmp_path, settings, written, has_own_data
+):
+    copies = {
+        f"solution/{name}": PLAIN[name] for name in ("Rows.java", "Money.java", "Coin.java", "Util.java")
+    }
+    assignment = protect(read(tmp_path, PROJECT | SOLUTION | copies, settings, ()))
+    assert sorted(assignment.list_types(Role.STUDENT)) == written.split()
+    assert assignment.can_replace(assignment.data[0]) is has_own_data
+    assert "Rows" not in assignment.settings.trusted
+
+
+@pytest.mark.parametrize(
+    ("shown", "trusted", "notes"),
+    [(("Money.java", "Coin.java"), {"Coin", "Money"}, 0), (("Rows.java",), {"Rows"}, 1)],
+)
+def test_stored_version_trusts_the_classes_that_students_see(tmp_path, shown, trusted, notes):
+    assignment = attrs.evolve(read(tmp_path, PLAIN | SOLUTION, shown=shown), solution=())
+    assignment = attrs.evolve(assignment, settings=replace(assignment.settings, protected=True))
+    unprotected = Rubric(assignment, ())
+    rubric = protect_stored(attrs.evolve(unprotected, policy=Policy(True)))
+    assert (rubric.policy.trusted, len(rubric.warnings)) == (trusted, notes)
+    assert (protect_stored(rubric), protect_stored(unprotected)) == (rubric, unprotected)
