@@ -94,12 +94,12 @@ matches no file is an error, except in `leave_out`. See
         "See [Tests by output](output-tests.md).",
     ),
     "Protection": (
-        ("protected", "strict", "on_forbidden", "trusted", "writable_files"),
+        ("unprotected", "protected", "strict", "on_forbidden", "trusted", "writable_files"),
         "See [protected tests](protected-tests.md#allow-what-a-task-needs).",
     ),
     "Doubts": (("confirmed",), "See [doubts](assignments.md#doubts)."),
     "Publishing": (
-        ("name", "show", "unprotected", "keep_files"),
+        ("name", "show", "keep_files"),
         """These keys stand for the options of `publish` that a new version does not keep. See
 [Publishing](exercises.md#publishing).""",
     ),

@@ -2,7 +2,6 @@
 
 import csv
 import re
-import subprocess
 import uuid
 
 import pytest
@@ -14,10 +13,9 @@ from cluster.cli import main
 from cluster.client import Client
 from cluster.client.exercises import Link, StudentClient
 from cluster.projects.resolver import COMMAND_VARIABLE
-from tests.support.advice import FARE, JUNIT, MONEY, PRINT, PROBLEMS, READ, Jar, method, program, unit
+from tests.support.advice import FARE, JUNIT, MONEY, PRINT, PROBLEMS, READ, method, program, unit
 from tests.support.checkstyle import needs_checkstyle
 from tests.support.grading_files import made
-from tests.support.jars import make_jar
 
 QUICK = {"locale of outputs", "given class with tests", "file for Run"}
 
@@ -51,18 +49,9 @@ def paste(offered, settings_file):
     settings_file.write_text(yaml.safe_dump(settings | offered, sort_keys=False))
 
 
-def compile_jar(jar, folder):
-    made(folder, **jar.sources)
-    subprocess.run(["javac", "--release", "11", "-d", ".", *jar.sources], cwd=folder, check=True)
-    return make_jar({str(path.relative_to(folder)): path.read_bytes() for path in folder.rglob("*.class")})
-
-
 def write_problem(problem, folder):
     """Write the assignment and the submissions, and return the command that shows the problem."""
-    files = {
-        name: compile_jar(content, folder / "jar") if isinstance(content, Jar) else content
-        for name, content in problem.task.items()
-    }
+    files = dict(problem.task)
     if problem.use in {"solved", "published"}:
         files["solution/Kiln.java"] = problem.right
     task = made(folder / "task", **files)
@@ -92,7 +81,7 @@ def test_the_offered_setting_removes_the_problem(url, tmp_path, monkeypatch, nam
     assert list(offered) == problem.keys.split(), before
     assert all(f"`{key}" in advice for key in offered), before
     paste(offered, tmp_path / "task/assignment.yml")
-    if "to your solution" in advice:
+    if "your solution" in advice:
         made(tmp_path / "task", **problem.added)
     after = run(url, *command)
     assert after.exit_code == 0, after.output

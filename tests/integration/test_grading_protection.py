@@ -68,7 +68,7 @@ def test_an_exam_refuses_reflection_and_keeps_hidden_tests_out_of_feedback(url, 
         "task/nut.txt": "walnut",
         "task/lib/course.jar": jar,
         "task/solution/Calc.java": right,
-        "task/assignment.yml": LIMITS + "protected: true\nhidden: [secret]",
+        "task/assignment.yml": LIMITS + "on_forbidden: stub\nhidden: [secret]",
         "class/honest/Calc.java": right,
         "class/reflects/Calc.java": calc('Class.forName("Calc"); return n * n;'),
         "class/untrusted/Calc.java": calc("return course.Check.times(n, n);"),
@@ -103,32 +103,34 @@ TWO_TESTS = """class CalcTest {
   @Test void zero() throws Exception { assertEquals(0, Calc.square(0)); } }"""
 
 
-@pytest.mark.parametrize(("setting", "points"), [("", (2, 1)), ("on_forbidden: refuse", (0, 0))])
-def test_a_forbidden_use_fails_the_tests_that_reach_it_unless_the_setting_refuses(grade, setting, points):
+@pytest.mark.parametrize(
+    ("setting", "points"), [("", (2, None)), ("on_forbidden: stub", (2, 1)), ("on_forbidden: refuse", (0, 0))]
+)
+def test_a_forbidden_use_is_a_doubt_only_if_a_test_reaches_it_and_no_setting_decides(grade, setting, points):
     task = {"CalcTest.java": HEADER + TWO_TESTS, "solution/Calc.java": calc("return n * n;")}
     store = {"Store.java": f"class Store {{ {SAVES} }}"}
     grades = grade(
         task,
-        f"protected: true\n{setting}",
+        setting,
         unreached={"Calc.java": calc("return n * n;"), **store},
         reached={"Calc.java": calc("if (n == 0) Store.save(); return n * n;"), **store},
     )
     assert (grades["unreached"].points, grades["reached"].points) == points
-    assert bool(grades["unreached"].remarks) == bool(setting)
+    assert bool(grades["unreached"].remarks) == ("refuse" in setting)
 
 
-def test_a_strict_assignment_fails_the_test_in_which_a_submission_reads_its_stack_trace(grade):
+def test_an_assignment_fails_the_test_in_which_a_submission_reads_its_stack_trace(grade):
     task = {"CalcTest.java": HEADER + TWO_TESTS, "solution/Calc.java": calc("return n * n;")}
     files = {"Calc.java": calc("if (n == 0) new Error().getStackTrace(); return n * n;")}
-    assert grade(task, "protected: true\nstrict: true", ann=files)["ann"].points == 1
+    assert grade(task, "on_forbidden: stub", ann=files)["ann"].points == 1
 
 
 @pytest.mark.lengthy
-def test_a_strict_assignment_stubs_the_forbidden_uses_of_unchanged_starter_code(grade):
+def test_an_assignment_stubs_the_forbidden_uses_of_unchanged_starter_code(grade):
     store, right = {"Store.java": f"class Store {{ {SAVES} }}"}, calc("return n * n;")
     grades = grade(
         {"CalcTest.java": HEADER + TWO_TESTS, "solution/Calc.java": right, **store},
-        "protected: true\nstrict: true\nstudent_files: [Store.java]",
+        "on_forbidden: stub\nstudent_files: [Store.java]",
         unreached={"Calc.java": right, **store},
         reached={"Calc.java": calc("if (n == 0) Store.save(); return n * n;"), **store},
     )
@@ -136,17 +138,15 @@ def test_a_strict_assignment_stubs_the_forbidden_uses_of_unchanged_starter_code(
 
 
 @pytest.mark.lengthy
-def test_a_strict_assignment_trusts_no_jar_unasked(grade, jar):
+def test_an_assignment_trusts_the_jar_that_its_solution_uses(grade, jar):
     right = calc("return course.Used.times(n, n);")
     task = {"CalcTest.java": HEADER + TWO_TESTS, "solution/Calc.java": right, "lib/course.jar": jar}
-    with pytest.raises(ConfigError, match=r"\ntrusted: \[course.Used\]"):
-        grade(task, "protected: true\nstrict: true", ann={"Calc.java": right})
-    ann = grade(task, "protected: [course]\nstrict: true", ann={"Calc.java": right})["ann"]
-    assert (ann.points, ann.remarks.startswith("unverified")) == (2, True)
+    ann = grade(task, ann={"Calc.java": calc("return course.Check.times(n, n);")})["ann"]
+    assert (ann.points, ann.remarks) == (2, "")
 
 
 @pytest.mark.lengthy
-def test_a_strict_assignment_shares_only_its_trusted_classes(grade):
+def test_an_assignment_shares_only_its_trusted_classes(grade):
     right = calc("return Times.of(n, n);")
     task = {
         "CalcTest.java": HEADER + TWO_TESTS.replace("(4,", "(Oracle.square(2),"),
@@ -156,20 +156,18 @@ def test_a_strict_assignment_shares_only_its_trusted_classes(grade):
     }
     honest = {"Calc.java": right, "Demo.java": "class Demo { int four = Oracle.square(2); }"}
     asks = {"Calc.java": calc("return Oracle.square(n);")}
-    grades = grade(task, "protected: true\nstrict: true\ntrusted: [Times]", honest=honest, asks=asks)
+    grades = grade(task, "on_forbidden: stub", honest=honest, asks=asks)
     assert (grades["honest"].points, grades["asks"].points) == (2, 0)
 
 
 @pytest.mark.lengthy
-@pytest.mark.parametrize("settings", ["", "protected: true", "protected: true\non_forbidden: refuse"])
+@pytest.mark.parametrize("settings", ["unprotected: true", "", "on_forbidden: refuse"])
 def test_unchanged_starter_code_costs_nothing_and_is_not_reported(grade, settings):
     starter = {
         "Calc.java": f"public class Calc {{\n{SAVES}\nstatic int square(int n) {{ return -1; }} }}",
         "Store.java": f"class Store {{ {SAVES} }}",
     }
-    solved = starter | {
-        "Calc.java": starter["Calc.java"].replace("return -1;", "Store.save(); return n * n;")
-    }
+    solved = starter | {"Calc.java": starter["Calc.java"].replace("return -1;", "return n * n;")}
     task = {"CalcTest.java": HEADER + TWO_TESTS, **starter}
     ann = grade(task, f"student_files: [Calc.java, Store.java]\n{settings}", ann=solved)["ann"]
     assert (ann.points, ann.remarks) == (2, "")
@@ -197,8 +195,8 @@ def test_a_solution_with_a_reason_names_the_setting_that_allows_it(grade):
     reflects = calc('Class.forName("Calc"); return n * n;')
     test = "class CalcTest { @Test void t() throws Exception { assertEquals(4, Calc.square(2)); } }"
     task = {"CalcTest.java": HEADER + test, "solution/Calc.java": reflects}
-    with pytest.raises(ConfigError, match=r"protected: \[reflection\]"):
-        grade(task, "protected: true", ann={"Calc.java": reflects})
+    (doubt,) = grade(task, ann={"Calc.java": reflects})["ann"].doubts
+    assert doubt.answers[0].settings == {"protected": ["reflection"]}
     ann = grade(task, "protected: [reflection]\nhidden: [t]", ann={"Calc.java": reflects})["ann"]
     assert (ann.points, ann.compiler, [each.allowed for each in ann.unverified]) == (1, "", [True])
 
@@ -231,14 +229,18 @@ def test_a_class_that_may_be_the_task_or_the_jdks_leaves_the_grade_empty(grade):
     task = {"Checks.java": f"{HEADER}class Checks {{ {STACK_TEST} }}"}
     ann = grade(task, ann={"Stack.java": stack(0)})["ann"]
     assert ann.points is None
-    assert "`submitted_classes: [Stack]`" in ann.trouble
+    assert {"submitted_classes": ["Stack"]} in [doubt.answers[0].settings for doubt in ann.doubts]
 
 
 def test_a_class_that_the_tests_need_hides_the_jdks_without_a_setting(grade):
     task = {
         "Checks.java": HEADER + "class Checks { @Test void t() { assertEquals(0, new Stack().depth()); } }"
     }
-    assert grade(task, ann={"Stack.java": "class Stack { int depth() { return 0; } }"})["ann"].points == 1
+    files = {"Stack.java": "class Stack { int depth() { return 0; } }"}
+    assert (
+        grade({"StackTest.java": task["Checks.java"].replace("Checks", "StackTest")}, ann=files)["ann"].points
+        == 1
+    )
 
 
 def test_the_maximum_is_the_same_without_a_solution_whatever_compiles(grade):

@@ -54,12 +54,6 @@ class Problem(NamedTuple):
     added: Mapping[str, str] = {}
 
 
-class Jar(NamedTuple):
-    """The sources of a jar, by the names of their files."""
-
-    sources: dict
-
-
 PAIR = {"1.in": "2\n", "1.out": "4\n"}
 TWICE = program(f"{PRINT}(2 * {READ}.nextInt());")
 FARE = program(f'System.out.printf("%.2f%n", 2 * {READ}.nextDouble());')
@@ -83,12 +77,6 @@ WEB = "<dependency><groupId>org.web</groupId><artifactId>web</artifactId><versio
 PREVIEW = (
     "<build><plugins><plugin><artifactId>maven-compiler-plugin</artifactId><configuration><release>12</release>"
     "<compilerArgs><arg>--enable-preview</arg></compilerArgs></configuration></plugin></plugins></build>"
-)
-COURSE_JAR = Jar(
-    {
-        f"{name}.java": f"package course; public class {name} {{ public static int one() {{ return 1; }} }}"
-        for name in ("Fuel", "Air")
-    }
 )
 WORKSHEET = (
     "Identifier,Full name,Email address,Status,Grade,Maximum grade,Grade can be changed,"
@@ -199,8 +187,8 @@ PROBLEMS = {
     ),
     "forbidden API": Problem(
         "protected",
-        "if the task needs this",
-        {"KilnTest.java": HEATS, "assignment.yml": "protected: true"},
+        "the solution needs",
+        {"KilnTest.java": HEATS},
         method('return (int) String.class.getMethod("length").invoke("ab");'),
         "solved",
     ),
@@ -211,15 +199,10 @@ PROBLEMS = {
         method('new java.io.FileWriter("log.txt").close(); return 2;'),
         "solved",
     ),
-    "helpers": Problem(
-        "protected strict",
-        "can call the tests' helpers",
-        {
-            "pom.xml": POM,
-            "src/test/java/KilnTest.java": unit("assertEquals(Price.unit(), Kiln.heat());"),
-            "src/test/java/Price.java": PRICE,
-            "assignment.yml": "protected: true",
-        },
+    "tests that read their class files": Problem(
+        "unprotected",
+        "only without protection",
+        {"KilnTest.java": unit('assertNotNull(getClass().getResource("KilnTest.class")); Kiln.heat();')},
         method("return 2;"),
         "solved",
     ),
@@ -335,25 +318,31 @@ PROBLEMS = {
     "column of the gradebook": Problem(
         "title", "the gradebook has", PAIR, TWICE, typed="title: task (8)", beside={"class.csv": GRADEBOOK}
     ),
-    "jar that the solution uses": Problem(
+    "provided class that reflects": Problem(
         "trusted",
-        "protected tests trust",
+        "which uses reflection",
         {
             "KilnTest.java": HEATS,
-            "lib/course.jar": COURSE_JAR,
-            "assignment.yml": "protected: true\ntrusted: [course.Air]",
+            "Price.java": PRICE.replace("return", "Price.class.getDeclaredFields(); return"),
         },
-        method("return course.Fuel.one() + course.Air.one();"),
+        UNIT_PRICE,
         "solved",
     ),
     "helper that students need": Problem(
         "trusted",
-        "Strict tests refuse",
-        {"KilnTest.java": HEATS, "Price.java": PRICE, "assignment.yml": "protected: true\nstrict: true"},
+        "the task allows it",
+        {"KilnTest.java": unit("assertEquals(Price.unit(), Kiln.heat());"), "Price.java": PRICE},
         method("return 2;"),
         "solved",
-        typed="trusted: [Price]",
         beside={"export/bo/Kiln.java": UNIT_PRICE},
+    ),
+    "helper that input/output tests lack": Problem(
+        "trusted",
+        "the task allows it",
+        {**PAIR, "PriceRef.java": PRICE.replace("Price", "PriceRef")},
+        TWICE,
+        "solved",
+        beside={"export/bo/Kiln.java": program(f"{PRINT}(2 * PriceRef.unit());")},
     ),
     "unused dependency": Problem(
         "dependencies",
@@ -416,13 +405,6 @@ PROBLEMS = {
         program(f'{PRINT}(2 * {READ}.nextInt()); Files.writeString(Path.of("plan.txt"), "hot");'),
         "solved",
     ),
-    "starter code that few change": Problem(
-        "provided_files",
-        "each is graded with its own version",
-        {"KilnTest.java": HEATS, "Kiln.java": method("return 0;"), "Price.java": PRICE},
-        UNIT_PRICE,
-        beside={"export/ann/Price.java": PRICE, "export/bo/Price.java": PRICE.replace("2", "3")},
-    ),
     "starter code that all change": Problem(
         "provided_files",
         "is it provided, or do students write it",
@@ -431,30 +413,20 @@ PROBLEMS = {
         "solved",
         beside={"export/ann/Price.java": OTHER_PRICE, "export/bo/Price.java": OTHER_PRICE},
     ),
-    "locked starter code": Problem(
-        "student_files",
-        "protected tests use your version",
-        {**PROJECT, "src/main/java/Price.java": PRICE, "assignment.yml": "protected: true"},
+    "starter code that a student extends": Problem(
+        "confirmed",
+        "depend on a change of Price.java",
+        {**PROJECT, "src/main/java/Price.java": PRICE},
         UNIT_PRICE,
         "solved",
-        beside={"export/ann/Price.java": PRICE, "export/bo/Price.java": OTHER_PRICE},
-        added={"solution/Price.java": PRICE},
-    ),
-    "locked interface": Problem(
-        "student_files",
-        "protected tests use your version",
-        {**PROJECT, "src/main/java/Fuel.java": FUEL, "assignment.yml": "protected: true"},
-        BURNS,
-        "solved",
         beside={
-            "export/ann/Fuel.java": FUEL,
-            "export/bo/Fuel.java": OTHER_FUEL,
+            "export/bo/Kiln.java": method("return Price.pair() / 2;"),
+            "export/bo/Price.java": OTHER_PRICE,
         },
-        added={"solution/Fuel.java": FUEL},
     ),
     "interface that all change": Problem(
         "student_files",
-        "is it provided, or do students write it",
+        "students write it, and",
         {"KilnTest.java": HEATS, "Fuel.java": FUEL},
         BURNS,
         "solved",

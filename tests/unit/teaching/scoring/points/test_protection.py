@@ -61,12 +61,13 @@ def test_points_that_a_reason_costs_are_in_doubt_unless_a_setting_decides(grade,
 
 def test_only_a_clash_sends_the_students_classes_and_both_results_are_cached(grade, gateway):
     kept = InMemory()
-    grade(TASK, kept, ann=f"{FULL} // other")
+    task = {**TASK, "assignment.yml": "unprotected: true"}
+    grade(task, kept, ann=f"{FULL} // other")
     assert "submitted_classes" not in gateway.last_program["unit_tests"]
-    grade(TASK, kept, ann=f"{FULL} // reason hides course.Check")
+    grade(task, kept, ann=f"{FULL} // reason hides course.Check")
     assert gateway.last_program["unit_tests"]["submitted_classes"] == ["Bank"]
     before = gateway.ran.copy()
-    assert grade(TASK, kept) == {"ann": (2, 2)}
+    assert grade(task, kept) == {"ann": (2, 2)}
     assert gateway.ran == before
 
 

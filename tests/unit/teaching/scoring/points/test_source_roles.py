@@ -4,7 +4,6 @@ from __future__ import annotations
 
 import pytest
 
-from cluster.errors import ConfigError
 from cluster.teaching.scoring.model.assignment import Assignment, Role, SourceFile
 from cluster.teaching.scoring.model.settings import Settings
 from cluster.teaching.scoring.points.source_roles import Survey, resolve_roles
