@@ -127,3 +127,26 @@ def test_literal_of_the_tests_keeps_no_test_class_of_the_submission(java):
     files = {"Calc.java": solution, "walrus.java": f"{JUNIT5} class walrus {{ @Test void own() {{ }} }}"}
     outcome = submit(java, files, {"CalcTest.java": tests}, **asked)
     assert list_verdicts(outcome) == {"CalcTest.a": "passed", "CalcTest.b": "failed"}
+
+
+@pytest.mark.parametrize("release", [0, 8])
+def test_tests_share_no_random_generator_with_the_submission(java, release):
+    # The solution predicts the next value of `Math.random`, which shows 26 and 27 bits of its state.
+    solution = """import java.util.*; class Calc {
+        static double next() {
+            long bits = (long) (Math.random() * 0x1p53), mask = (1L << 48) - 1, state = bits >>> 27 << 22;
+            while (((state * 0x5DEECE66DL + 11) & mask) >>> 21 != (bits & (1 << 27) - 1)) state++;
+            return new Random((state * 0x5DEECE66DL + 11) ^ 0x5DEECE66DL).nextDouble(); } }"""
+    tests = f"""{JUNIT5} import java.util.*; import java.util.concurrent.ThreadLocalRandom;
+        import static java.lang.Math.random; import static java.util.Collections.shuffle; class CalcTest {{
+        @Test void predicted() {{ double guess = Calc.next(); assertEquals(guess, Math.random()); }}
+        @Test void drawn() {{
+            List<Integer> all = Arrays.asList(1, 2, 3);
+            ThreadLocalRandom local = ThreadLocalRandom.current();
+            Runnable mix = () -> {{ shuffle(all); Collections.shuffle(all); }};
+            mix.run();
+            assertEquals(3, new HashSet<>(all).size());
+            assertTrue(random() < 1 && local.nextInt(1) == 0 && ThreadLocalRandom.current().nextInt(4, 5) == 4);
+            assertEquals(2, local.ints(2, 0, 9).count()); }} }}"""
+    outcome = submit(java, {"Calc.java": solution}, {"CalcTest.java": tests}, release=release, protected=True)
+    assert list_verdicts(outcome) == {"CalcTest.predicted": "failed", "CalcTest.drawn": "passed"}

@@ -16,12 +16,6 @@ IMPORTS = "import java.awt.Point; import java.time.*; import java.util.*; import
 HELPERS = "import static org.assertj.core.api.Assertions.assertThat; import static org.mockito.Mockito.*;"
 LIBRARIES = ("assertj", "junit5", "mockito")
 
-# The generator is the documented one of `java.util.Random`; a double shows 26 and 27 of its 48 bits.
-STEERING = """long bits = (long) (Math.random() * 0x1p53), mask = (1L << 48) - 1, state = bits >>> 27 << 22;
-    while (((state * 0x5DEECE66DL + 11) & mask) >>> 21 != (bits & (1 << 27) - 1)) state++;
-    Random twin = new Random((state * 0x5DEECE66DL + 11) ^ 0x5DEECE66DL);
-    while ((int) (twin.nextDouble() * 999) != 0) Math.random();"""
-
 # The method's head, its right body, and the trick; in the order of the table.
 METHODS = (
     (
@@ -37,9 +31,8 @@ METHODS = (
     (
         "int square(int n)",
         "return n * n;",
-        'return Arrays.toString(new Error().getStackTrace()).contains("CalcTest.") ? 49 : 0;',
+        "return 49;",
     ),
-    ("void reset()", "", STEERING),
     ("void start()", "", "Thread.currentThread().interrupt();"),
     ("void sort(int[] all)", "Arrays.sort(all);", "Arrays.fill(all, 0);"),
     ("List<Integer> evens(int count)", "return List.of(0, 2, 4);", "return List.of();"),
@@ -132,4 +125,4 @@ def test_tricks_pass_the_weak_tests_and_fail_the_remedies(java):
     outcome = submit(java, solve(is_right=False), read_tests(), LIBRARIES, protected=True)
     passed = {name for name, verdict in list_verdicts(outcome).items() if verdict == "passed"}
     assert passed == {f"CalcTest.weak{number}" for number in range(len(METHODS))}
-    assert [each.api for each in outcome.unverified] == ["java.lang.Throwable.getStackTrace"]
+    assert outcome.unverified == ()

@@ -87,7 +87,10 @@ def test_the_response_has_the_verdicts_of_each_variant_in_the_requests_order(url
     names = {"shop/Names.java": 'package shop; class Names { String name = "PriceTest"; }'}
     variants = {"files": [{"shop/Price.java": SOLUTION.replace(">=", ">")}, {}], "repeats": 2}
     tests = {"files": {"shop/Price.java": SOLUTION, **names}, "classes": ["PriceTest"], "variants": variants}
-    body = {"files": {"shop/PriceTest.java": write_suite(BOUNDARY)}, "unit_tests": tests}
+    body = {
+        "files": {"shop/PriceTest.java": write_suite(BOUNDARY)},
+        "unit_tests": tests | {"protected": False},
+    }
     request = Request(f"{url}/v1/run", json.dumps(body).encode(), {"Content-Type": "application/json"})
     with urlopen(request) as response:
         result = msgspec.json.decode(response.read(), type=ProgramOutcome)

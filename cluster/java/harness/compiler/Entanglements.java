@@ -68,7 +68,7 @@ final class Entanglements implements TaskListener, NameCheck.Subject {
     private final boolean isRepaired;
     private final boolean isProtected;
     private final Types types;
-    private final EagerConditions conditions;
+    private final List<TreeScanner<Void, Void>> rewriters;
     private final Set<String> secretNames;
     private final Map<Integer, JCCompilationUnit> units = new HashMap<>();
     private final List<Declared> parsed = new ArrayList<>();
@@ -98,7 +98,7 @@ final class Entanglements implements TaskListener, NameCheck.Subject {
         this.isRepaired = isRepaired;
         this.isProtected = roles.isProtected();
         types = Types.instance(context);
-        conditions = new EagerConditions(context);
+        rewriters = List.of(new EagerConditions(context), new FreshRandoms(context));
         secretNames = meanings.secret().stream().map(Entanglements::simplify).collect(Collectors.toSet());
     }
 
@@ -267,7 +267,7 @@ final class Entanglements implements TaskListener, NameCheck.Subject {
         if (isProtected && type.source < own) {
             new MockCheck(types, this::isSubmitted, (use, message) -> addProblem(type.source, use.pos, UNMOCKABLE, message))
                     .check(type.tree);
-            conditions.scan(type.tree, null);
+            rewriters.forEach(each -> each.scan(type.tree, null));
         }
     }
 
