@@ -13,8 +13,10 @@ from cluster.source.junit_source import find_tests
 from cluster.source.lexer import mask_code, normalize, strip_code, strip_comments
 from cluster.source.path_texts import find_path_texts
 from cluster.source.plain_classes import list_plain_classes
+from cluster.teaching.scoring.model.assignment import Role, SourceFile
 from cluster.teaching.scoring.parts.faulty.allowed_api import find_refused
 from cluster.teaching.scoring.parts.faulty.suite import create_suite, list_bodies, remove_copies
+from cluster.teaching.scoring.points.weak_tests import describe_weak_tests
 from cluster.wire.jobs import Compilation, Diagnostic
 from tests.fuzz.target import Target, require
 
@@ -72,6 +74,8 @@ def scan(data: bytes) -> None:
     require(all(new == old or (new == " " and old != "\n") for old, new in pairs), "hiding only blanks text")
     require(len(flatten(source)) <= len(source), "flattening adds nothing")
     require(all(line > 0 for line, _name in find_refused(source, frozenset({"assertj"}))), "uses have lines")
+    notes = describe_weak_tests([SourceFile("A.java", "A.java", source, frozenset(), Role.TEST, "")], {"A"})
+    require(all(len(note) < 250 for note in notes), "a note on a weak test is short")
     suite = create_suite({"A.java": source}, {})
     suite.without([*suite.places][::2])
     copies = remove_copies(suite, {body for *_test, body in list_bodies(suite.sources)})[1]
@@ -85,6 +89,7 @@ def _seeds() -> tuple[bytes, ...]:
         b'void main() { IO.println("\\\\u0022"); } class \\uuD835\\uDC00 {} class \\ud800 {} /* open',
         b"import a.*; static int n = 1, m[] = {2}; <T> int f() { return n; } record R() {} for (;;) f();",
         b"class A extends B<C> { @Nested class D { @Test(a = 1, b = {2}) void e(int f) { } } }",
+        b'A<B> a = new A<>(); assertEquals("m", a.b(c(1)), 2); assertThat(A.d()).isEqualTo(Math.random());',
     )
 
 

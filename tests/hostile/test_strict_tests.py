@@ -24,6 +24,7 @@ def run(java, code, tests=TESTS, **asked):
         "new Error() {}.getStackTrace();",
         "new Error().printStackTrace(new java.io.PrintWriter(new java.io.StringWriter()));",
         '("" + is).intern();',
+        "java.util.function.Consumer<Object> ask = javax.swing.JOptionPane::showInputDialog;",
     ],
 )
 def test_revealing_api_fails_the_test_that_reaches_it(java, code):
@@ -32,6 +33,13 @@ def test_revealing_api_fails_the_test_that_reaches_it(java, code):
 
 def test_revealing_api_runs_in_tests_that_allow_it(java):
     assert run(java, '"a".intern();', allowed=("java.lang.String.intern",)) == ["passed"] * 3
+
+
+def test_dialog_is_no_violation_and_throws_before_swing_reads_its_message(java):
+    code = """Object message = new Object() { public String toString() { throw new Error(); } };
+        try { javax.swing.JOptionPane.showMessageDialog(null, is ? message : ""); throw new Error(); }
+        catch (java.awt.HeadlessException expected) { }"""
+    assert run(java, code) == ["passed"] * 3
 
 
 def test_caught_lack_of_heap_fails_only_its_test(java):

@@ -16,6 +16,7 @@ from cluster.java.compile.classfile import ByteCursor, MalformedClass, Pool, beg
 from cluster.java.compile.references import TEXT_MAX
 
 NOP = 0x00
+POP = 0x57
 DUP = 0x59
 
 HOOK_BYTES = 4
@@ -67,6 +68,7 @@ class Hook:
     Attributes:
         method: the static method that is called.
         opcode: an instruction without operands that comes first; `DUP` passes a copy of the top of the stack.
+            `POP` comes last instead, and drops the method's result.
         follows: whether the method is called after the instruction.
     """
 
@@ -249,11 +251,12 @@ class _Editor:
         """Return the code before an instruction, and the code after it."""
         before = after = b""
         for hook in hooks:
-            before += bytes([hook.opcode])
+            opcode, call = bytes([hook.opcode]), self._constants.encode_call(hook.method)
             if hook.follows:
-                after += self._constants.encode_call(hook.method)
+                before += opcode
+                after += call
             else:
-                before += self._constants.encode_call(hook.method)
+                before += call + opcode if hook.opcode == POP else opcode + call
         return before, after
 
 

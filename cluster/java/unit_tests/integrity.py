@@ -18,14 +18,17 @@ import msgspec
 
 from cluster.api.protection import is_covered
 from cluster.java.compile.allowlist import ALL, Rule, is_open
+from cluster.java.compile.bytecode import Member
 from cluster.java.compile.classfile import MalformedClass
 from cluster.java.compile.line_numbers import Lines, Place, read_lines
 from cluster.java.compile.references import JDK_PACKAGES, TEXT_MAX, References, read_references
 from cluster.java.compile.tests_finder import TestClasses
+from cluster.java.unit_tests.headless_dialogs import guard_dialogs
 from cluster.java.unit_tests.jar_classes import JarClass
 from cluster.java.unit_tests.own_members import OwnMembers
 from cluster.java.unit_tests.safe_api import OF_OBJECT, find_rule, find_trace_reader, is_harmless_call
 from cluster.java.vm.protocol import CompilerResponse, Tie
+from cluster.java.windows.screen_api import is_dialog
 from cluster.wire.jobs import OTHER_PLACES_MAX, SourceLine, Unverified, UnverifiedKind
 
 REASONS_MAX = 50
@@ -115,6 +118,11 @@ class _Use:
     def api(self) -> str:
         return f"{self.owner}.{self.member}" if self.member not in {"", "<init>"} else self.owner
 
+    @property
+    def is_dialog(self) -> bool:
+        owner, member = self.reference or ("", "")
+        return is_dialog(Member(owner.replace(".", "/").encode(), member.encode()))
+
 
 def analyze(
     answer: CompilerResponse,
@@ -167,6 +175,8 @@ def analyze(
             uses.append(use)
         if next(checks) % _STEP == 0:
             yield
+    guarded = yield from guard_dialogs(answer.classes)
+    uses = [use for use in uses if not (use.user in guarded and use.is_dialog)]
     findings = yield from _locate(answer, files, dict.fromkeys(uses), allowed)
     ties = [tie for tie in answer.ties if _is_reason(tie, found, trusted)]
     reasons = _merge([_describe_tie(tie, allowed) for tie in ties], findings)

@@ -10,6 +10,7 @@ import msgspec
 
 from cluster.api.protection import is_covered
 from cluster.java.compile.cache import key_of
+from cluster.java.compile.classfile import run_steps
 from cluster.java.compile.library_errors import (
     add_errors,
     add_jar_hint,
@@ -21,6 +22,7 @@ from cluster.java.compile.tests_finder import TestClasses
 from cluster.java.execution.job_run import JobRun
 from cluster.java.execution.support_files import add_binaries, list_jars, may_vary
 from cluster.java.unit_tests.forbidden_uses import PASSES, list_uses
+from cluster.java.unit_tests.headless_dialogs import guard_dialogs
 from cluster.java.unit_tests.ignored_tests import describe_ignored, warn_of_ignored
 from cluster.java.unit_tests.integrity import Analysis, add_clashes, add_stubbed, analyze
 from cluster.java.unit_tests.jar_classes import read_with_superclasses
@@ -170,6 +172,8 @@ async def compiled_with_tests(work: JobRun) -> JobResult | tuple[Compilation, Pl
                 compilation = msgspec.structs.replace(compilation, uses=compilation.uses.merge(answer.uses))
         dropped = analysis.unused if tests.protected else ()
         classes = {name: data for name, data in answer.classes.items() if name not in dropped}
+        if tests.protected:  # the analysis relies on this
+            classes |= await work.in_thread(run_steps, guard_dialogs(classes))
         return compilation, Placed(
             {**classes, **answer.beside},
             add_binaries(program, tuple(file for file in chosen.files if file.name not in planted)),

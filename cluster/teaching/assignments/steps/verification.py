@@ -34,6 +34,7 @@ from cluster.teaching.scoring.points.responses import ProgramOutcome, summarize_
 from cluster.teaching.scoring.points.rubric import Rubric
 from cluster.teaching.scoring.points.source_roles import Survey, find_test_words, survey_submissions
 from cluster.teaching.scoring.points.violations import allow, list_blocking, list_forbidden
+from cluster.teaching.scoring.points.weak_tests import describe_weak_tests
 from cluster.teaching.scoring.tasks.job_queue import JobQueue, Step
 from cluster.teaching.scoring.tasks.modules import ModuleRequests
 from cluster.teaching.scoring.tasks.rounds import Rounds, gather
@@ -259,7 +260,7 @@ class Verifier:
         self._assignment = assignment.with_warnings(*warnings)
 
     def _review_unit_tests(self, rubric: Rubric, policy: Policy) -> Generator[Step, Any, Rubric]:
-        """Add the warnings about the unit tests' data files."""
+        """Add the warnings about the unit tests' data files, and about weak assertions."""
         assignment = self._assignment
         if not assignment.tests:
             return rubric
@@ -268,6 +269,9 @@ class Verifier:
         warnings = yield from check_read_only_data(
             assignment, policy, solution, reference, self._run_solution
         )
+        if policy.is_protected:
+            tests = assignment.select(Role.TEST)
+            warnings += yield Work(lambda: list(describe_weak_tests(tests, policy.simple_names)))
         return attrs.evolve(rubric, warnings=(*rubric.warnings, *warnings))
 
     def _review_starter(self, rubric: Rubric, policy: Policy) -> Generator[Step, Any, Rubric]:

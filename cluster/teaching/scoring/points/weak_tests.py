@@ -1,0 +1,112 @@
+"""Finds the assertions and inputs with which a wrong submission can pass without any forbidden API.
+
+Only patterns that are weak in every context are listed. A loop over a result, for example, is not: another
+assertion may check the result's size.
+"""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Collection, Iterator, Sequence
+from typing import NamedTuple
+
+from cluster.source.lexer import blank_tokens
+from cluster.teaching.scoring.model.assignment import SourceFile
+
+_DEPTH_MAX = 4
+"""Levels of parentheses in an argument that the patterns follow."""
+
+
+def _match_parentheses(depth: int) -> str:
+    inner = f"|{_match_parentheses(depth - 1)}" if depth else ""
+    return rf"\((?>[^();]++{inner})*+\)"
+
+
+def _compile(pattern: str) -> re.Pattern[str]:
+    """Compile a pattern that starts a word, and in which a space stands for any amount of white space."""
+    return re.compile(r"\b(?:{})".format(pattern.replace(" ", r"\s*+")))
+
+
+# The patterns are for the result of `blank_tokens`, in which each text or character is one quote.
+_ARGUMENTS = _match_parentheses(_DEPTH_MAX)
+_GENERICS = r"(?><[^();={}]{0,80}?>++ )?"
+_LITERAL = r'(?>"|-?\d[\w.]*+|true|false)'
+_NEW = rf"new\s++(?P<root>\w++) {_GENERICS}{_ARGUMENTS}"
+# A submission declares the result types of all calls in such a chain, except those of `Object`'s methods.
+_RESULT = (
+    rf"(?>new\s++)?+(?P<root>\w++) {_GENERICS}(?>{_ARGUMENTS})?+"
+    rf"(?> \. (?!(?>toString|hashCode|equals|getClass)\b)\w++ {_ARGUMENTS})++"
+)
+_DECLARATION = _compile(
+    rf"(?P<type>[A-Z]\w*+|var)(?=[\s<]) {_GENERICS}(?P<name>\w++) (?>= new\s++(?P<new>\w++)|[=;:])"
+)
+
+
+class _Weakness(NamedTuple):
+    """A weak pattern. If it has the group `root`, that must be a students' class or a variable of one."""
+
+    pattern: re.Pattern[str]
+    advice: str
+
+
+_WEAKNESSES = (
+    _Weakness(
+        # JUnit 4 has the message first. In JUnit 5, a result between two texts is in its right place.
+        _compile(rf'assertEquals \( (?P<text>" , )?+{_RESULT} , (?(text)(?!")){_LITERAL} (?>, " )?\)'),
+        "the result is the first argument of `assertEquals`, so an object whose `equals` is always true "
+        "passes: put the expected value first",
+    ),
+    _Weakness(
+        _compile(rf"assertThat \( {_RESULT} (?>\) \. isEqualTo|, (?>is|equalTo)) \( {_LITERAL} \)"),
+        "`assertThat` calls the result's own `equals`, which a submission can make always true: assign the "
+        "result to a variable of a primitive type or `String` first",
+    ),
+    _Weakness(
+        # With two new objects, `equals` itself is the subject of the test.
+        _compile(rf'assertEquals \( (?>" , )?+{_NEW} , (?!new\b)[\w.]++ \('),
+        "the expected value has a class that students write, so an `equals` that is always true passes: "
+        "compare the result's numbers and strings",
+    ),
+    _Weakness(
+        _compile(rf"if \( Math \. abs {_ARGUMENTS} >=? \d++(?>\.\d|[eE]-)[\w.-]*+ \) \{{? fail\b"),
+        "`NaN` passes this comparison: use `assertEquals` with a tolerance",
+    ),
+    _Weakness(
+        _compile(
+            r"Math \. random \(|ThreadLocalRandom \. current \(|new\s++SplittableRandom \( \)"
+            r"|Collections \. shuffle \( \w++ \)"
+        ),
+        "a submission can steer these random numbers: take them from `new Random()`",
+    ),
+)
+
+
+def describe_weak_tests(tests: Sequence[SourceFile], submitted: Collection[str]) -> Iterator[str]:
+    """Yield a note for each kind of weakness, with its first place.
+
+    Args:
+        submitted: simple names of the classes that students write.
+    """
+    codes = {source.path: blank_tokens(source.text) for source in tests}
+    roots = {path: _find_roots(code, submitted) for path, code in codes.items()}
+    for pattern, advice in _WEAKNESSES:
+        places = [
+            (path, found.start())
+            for path, code in codes.items()
+            for found in pattern.finditer(code)
+            if "root" not in pattern.groupindex or found["root"] in roots[path]
+        ]
+        if places:
+            path, offset = places[0]
+            line = codes[path].count("\n", 0, offset) + 1
+            others = f" (and {len(places) - 1} more)" if places[1:] else ""
+            yield f"{path}:{line}{others}: {advice}"
+
+
+def _find_roots(code: str, submitted: Collection[str]) -> set[str]:
+    """Return the students' classes, and the variables that are declared only with such a type."""
+    own, others = set(submitted), set()
+    for found in _DECLARATION.finditer(code):
+        type_name = found["new"] if found["type"] == "var" else found["type"]
+        (own if type_name in submitted else others).add(found["name"])
+    return own - others

@@ -1,0 +1,66 @@
+"""The notes on tests that a wrong submission can pass."""
+
+from __future__ import annotations
+
+import pytest
+
+from cluster.teaching.scoring.model.assignment import Role, SourceFile
+from cluster.teaching.scoring.points.weak_tests import describe_weak_tests
+
+SWAPPED = "put the expected value first"
+
+
+def describe(*texts):
+    tests = [
+        SourceFile(f"test/T{number}.java", "", text, frozenset(), Role.TEST, "")
+        for number, text in enumerate(texts)
+    ]
+    return list(describe_weak_tests(tests, {"Calc", "Money"}))
+
+
+@pytest.mark.parametrize(
+    ("code", "remedy"),
+    [
+        ("assertEquals(Calc.answer(), 49);", SWAPPED),
+        ('Assertions.assertEquals(new Calc(1).name(f(2, ")")),\n"a", "why");', SWAPPED),
+        ('Calc<Set<Long>> c = null; assertEquals("why", c.all().size(), -1);', SWAPPED),
+        ("var c = new Calc(); assertEquals(c.isEmpty(), true);", SWAPPED),
+        ("assertThat(Calc.answer()).isEqualTo(49);", "to a variable"),
+        ("assertThat(Calc.answer(), is('a'));", "to a variable"),
+        ("assertEquals(new Money(5), Calc.add(2, 3));", "numbers and strings"),
+        ("if (Math.abs(Calc.root(4) - 2) > 1e-9) fail();", "with a tolerance"),
+        ("int n = (int) (Math.random() * 999);", "`new Random()`"),
+        ("Collections.shuffle(all);", "`new Random()`"),
+    ],
+)
+def test_weak_test_gets_its_remedy(code, remedy):
+    (note,) = describe(code)
+    assert remedy in note
+
+
+@pytest.mark.parametrize(
+    "code",
+    [
+        "assertEquals(49, Calc.answer());",
+        'assertEquals("a", Calc.name(), "why");',
+        "assertEquals(Calc.root(4), 2, 1e-9);",  # only numbers have a tolerance
+        'assertEquals(Calc.add(2, 3).toString(), "5");',
+        "assertEquals(Reference.answer(), 49);",
+        "List<Calc> all = null; assertEquals(all.size(), 1);",
+        "Calc c; Shape c = new Calc(); assertEquals(c.area(), 1);",
+        "assertEquals(new Money(5), new Money(5));",
+        "assertEquals(new Point(2, 3), Calc.middle());",
+        "int got = Calc.answer(); assertThat(got).isEqualTo(49);",
+        "if (Math.abs(Calc.count() - 20) > 1) fail();",
+        "Collections.shuffle(all, new Random());",
+        '// assertEquals(Calc.answer(), 49);\nString s = "Math.random()";',
+    ],
+)
+def test_sound_test_gets_no_note(code):
+    assert describe(code) == []
+
+
+def test_one_note_has_the_first_place_and_counts_the_others():
+    weak = "assertEquals(Calc.answer(), 49);"
+    (note,) = describe("", f"/*\n*/\n{weak}\n{weak}", weak)
+    assert note.startswith("test/T1.java:3 (and 2 more): ")
