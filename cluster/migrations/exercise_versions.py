@@ -21,6 +21,9 @@ _QUALIFIER = re.compile(r"(?<![\w.])((?:[a-z]\w*+\.)*[a-z]\w*+)\.[A-Z*]")
 DROPPED_FIELDS = frozenset({"is_solution_suspect", "solution_failure", "starter_earns_all"})
 """Fields that served only the verification before publishing."""
 
+TODAYS_RULES = (protect_stored,)
+"""Each leaves a version unchanged that today's `publish` has made."""
+
 
 def merge_fields(encoded: list[Any]) -> dict[str, Any]:
     """Return the fields of an object. Releases 0.5.0 to 0.10.0 hid some from 0.4.0, in a second map."""
@@ -28,8 +31,11 @@ def merge_fields(encoded: list[Any]) -> dict[str, Any]:
 
 
 def upgrade_rubric(rubric: Rubric) -> Rubric:
-    """Apply today's protection as far as the stored files allow. `warnings` then says what remains."""
-    return protect_stored(_qualify(rubric))
+    """Apply today's rules as far as the stored files allow. `warnings` then says what remains."""
+    rubric = _qualify(rubric)
+    for apply_rule in TODAYS_RULES:
+        rubric = apply_rule(rubric)
+    return rubric
 
 
 def _qualify(rubric: Rubric) -> Rubric:

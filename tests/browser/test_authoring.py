@@ -11,6 +11,7 @@ from pathlib import Path
 import pytest
 from selenium.webdriver.common.keys import Keys
 
+from cluster.api.exercises import RulesAsked
 from cluster.client import Client
 from cluster.config import tokens
 from cluster.config.tokens import Token, digest_of, new_token
@@ -105,6 +106,70 @@ def teach_an_exercise(browser, kind, first, second, token=""):
 )
 def test_exercise_is_created_solved_corrected_and_regraded(browser, url, kind):
     teach_an_exercise(browser, kind, url, url)
+
+
+REFLECTING = (
+    read_template("junit")["solution/Counter.java"]
+    .decode()
+    .replace("return value;", "return value * Counter.class.getDeclaredFields().length;")
+)
+
+
+@pytest.mark.lengthy
+def test_check_offers_a_doubt_as_a_choice_and_writes_the_answer(browser, url):
+    page = AuthorPage.start(browser, url)
+    page.begin(TEMPLATES["junit"])
+    page.select("Solution")
+    page.wait_for(".cm-content", "private int value")
+    page.paste(REFLECTING)
+    page.click("Publish")
+    page.wait_for("#refusal h2", "Decide 1 doubt")
+    assert (page.all("dialog"), list_barriers(page)) == ([], [])
+    assert len(page.all(".doubt input")) > 1
+    page.click("Apply and check again")
+    page.wait_for("#passed", "Ready to publish")
+    page.select("Other files")
+    page.wait_for(".cm-content", "reflection")
+    assert "# Each test is worth 1 point" in page.text(".cm-content")
+
+
+@pytest.mark.lengthy
+def test_forbidden_use_costs_no_attempt_and_waits_for_the_owners_answer(browser, url):
+    name = make_unique_name()
+    page = AuthorPage.start(browser, url)
+    page.begin(TEMPLATES["junit"])
+    page.type("#markdown", f"# {name}")
+    page.publish(name, course=name)
+    page.enrol("Name,Login\nAnn Lee,ann")
+    link = page.value("#field-link")
+    teacher = Client(url.rstrip("/")).exercises
+    teacher.change(teacher.find(name).id, RulesAsked(attempts=1))
+    with page.follow() as student:
+        browser.get(link)
+        View(browser).click(name)
+        student.get("#submit")
+        student.paste(REFLECTING)
+        student.click("Submit")
+        student.click("Submit now")
+        student.wait_for("#compiler", "Counter.java:16")
+        student.wait_for("#rules", "Your teacher will decide")
+        assert "1 of 1 left" in student.text("#rules")
+
+    page = AuthorPage.start(browser, url)
+    page.wait_for("#exercise-list", "to decide")
+    page.click(name)
+    page.wait_for("#students", "in doubt")
+    page.click("Decide…")
+    page.wait_for("dialog .doubt", "Affects Ann Lee")
+    page.all("dialog .doubt input")[1].click()  # the task allows it
+    page.click("Edit with these answers")
+    page.wait_for("#passed", "Ready to publish")
+    page.publish()
+    page.click("Regrade…")
+    page.wait_for("#effects", "Higher: 1 student.")
+    page.click("Apply")
+    page.until(lambda: page.column("Grade") == ["3 / 3"], "the attempt has its points")
+    assert page.text("#doubts") == ""
 
 
 @pytest.fixture(scope="module")

@@ -112,7 +112,7 @@ def test_response_to_a_forbidden_use_depends_on_no_test_and_exports_withhold_its
 ):
     shutil.copytree(BANK, "bank")
     rules = ("--name", make_unique_name(), "--attempts", "1")
-    link = command("publish", "--gateway", url, "bank", *rules).splitlines()[-1]
+    link = command("publish", "--gateway", url, "bank", *rules).splitlines()[-2]
     made(tmp_path, **{"class.csv": "Name,Login\nAnn Lee,ann\nBo Kim,bo\n"})
     rows = csv.DictReader(io.StringIO(command("exercises", "links", link, "class.csv").lstrip("\ufeff")))
     ann, bo = (row["Link"] for row in rows)

@@ -15,6 +15,7 @@ from click.testing import CliRunner
 
 from cluster.cli import main
 from cluster.client import Client
+from cluster.migrations import exercise_versions
 from cluster.teaching.scoring.published.version import decode_version
 from tests.integration.live import Live, eventually, live_cluster
 from tests.releases.differential.courses import RIGHT, build_course
@@ -62,6 +63,8 @@ WITH_WINDOWS = [version for version in DECODERS if is_at_least(version, FIRST_WI
 
 NEVER_STORED = (".rubric.environment.reports_uses = False", ".rubric.environment.forbidden_stubs = False")
 """Fields that today's classes lack. Each release reset them before it stored a version."""
+NEW_DEFAULTS = (".rubric.assignment.settings.on_forbidden = 'stub'",)
+"""Defaults are not stored, so a stored version gets today's."""
 
 MAKE_DUE = """
 UPDATE attempts SET due = 0 WHERE due IS NOT NULL;
@@ -79,13 +82,28 @@ def test_the_last_release_has_a_recorded_store():
     assert LAST in DECODERS
 
 
-@pytest.mark.exhaustive
-@pytest.mark.parametrize("version", DECODERS)
-def test_each_field_of_a_stored_exercise_has_the_value_that_its_release_read(version):
+def read_versions(version):
     with contextlib.closing(sqlite3.connect(":memory:")) as database:
         database.executescript((HERE / f"{version}-sqlite.sql").read_text(encoding="utf-8"))
         rows = database.execute("SELECT name, number, data FROM versions JOIN exercises ON id = exercise")
-        stored = {(name, number): data for name, number, data in rows}
+        return {(name, number): data for name, number, data in rows}
+
+
+@pytest.mark.exhaustive
+@pytest.mark.parametrize("version", DECODERS)
+def test_stored_exercise_gets_todays_protection_unless_it_was_unprotected(version):
+    rubrics = {name: decode_version(data).rubric for (name, _number), data in read_versions(version).items()}
+    with_tests = {name: each.policy for name, each in rubrics.items() if each.assignment.tests}
+    assert [name for name, policy in with_tests.items() if not policy.is_strict] == ["classroom"]
+    assert not with_tests["classroom"].is_protected
+    assert all(exercise_versions.upgrade_rubric(each) == each for each in rubrics.values())
+
+
+@pytest.mark.exhaustive
+@pytest.mark.parametrize("version", DECODERS)
+def test_each_field_of_a_stored_exercise_has_the_value_that_its_release_read(version, monkeypatch):
+    monkeypatch.setattr(exercise_versions, "TODAYS_RULES", ())
+    stored = read_versions(version)
     names = EXERCISES.keys() | (() if version == WITHOUT_COURSES else term.EXERCISES)
     if version in WITH_ARCHIVES:
         names |= {archive.EXERCISE, *output_tests.POINTS}
@@ -113,7 +131,7 @@ def test_each_field_of_a_stored_exercise_has_the_value_that_its_release_read(ver
     for (name, data), fields in zip(stored.items(), json.loads(done.stdout), strict=True):
         assert len(fields) > 100
         lost = set(fields) - set(list_fields(decode_version(data)))
-        assert {line for line in lost if not line.startswith(NEVER_STORED)} == set(), name
+        assert {line for line in lost if not line.startswith((*NEVER_STORED, *NEW_DEFAULTS))} == set(), name
 
 
 def restore_sqlite(cluster, dump, changes):
