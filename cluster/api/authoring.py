@@ -247,7 +247,7 @@ class ClassListAsked(Asked, frozen=True):
     """A class list, as `javacluster courses links` takes it.
 
     Attributes:
-        data: the bytes of a CSV file, or of rows that were copied from a spreadsheet.
+        data: the bytes of a CSV file or a spreadsheet, or of rows that were copied from one.
         id_column: the heading or the position of the column that identifies the students.
         answers: yes or no, by the `key` of each question.
     """

@@ -85,7 +85,7 @@ class _PathOrLink(click.Path):
     "class_list",
     type=click.Path(path_type=Path, exists=True, dir_okay=False),
     metavar="FILE",
-    help="List of the class, as Moodle or Canvas exports it, or another CSV file. The results get its rows "
+    help="List of the class, as Moodle or Canvas exports it, or another table. The results get its rows "
     "with the points, on the platform's scale.",
 )
 @id_option

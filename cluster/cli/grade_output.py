@@ -37,6 +37,8 @@ _PLATFORMS = {
     "canvas": "Canvas",
     "blackboard": "Blackboard",
     "ilias": "ILIAS",
+    "gradescope": "Gradescope",
+    "vpl": "VPL",
 }
 _ROLE_LABELS = {
     Role.STUDENT: "students write",

@@ -35,7 +35,7 @@ TEST_FOLDERS = ("test/", "tests/")
 """Folders that hold tests, although no project file says so."""
 
 _RELEASE = re.compile(r"(?:1[._])?(\d{1,3})")
-_LIBRARY_FOLDERS = frozenset({"lib", "libs", "+libs", "javalib", "library", "libraries", "jars"})
+LIBRARY_FOLDERS = frozenset({"lib", "libs", "+libs", "javalib", "library", "libraries", "jars"})
 _PLAIN_CLASS_PATH = ("test/", "src/")
 
 
@@ -130,7 +130,7 @@ class Layout:
     def is_library(self, jar: str) -> bool:
         """Whether a jar belongs on the class path: the project names it, or it is at the top or in `lib`."""
         folders = jar.lower().split("/")[:-1]
-        is_usual = not folders or not _LIBRARY_FOLDERS.isdisjoint(folders)
+        is_usual = not folders or not LIBRARY_FOLDERS.isdisjoint(folders)
         return jar in self.jars or (is_usual and not self.is_resource(jar))
 
 

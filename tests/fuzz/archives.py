@@ -1,20 +1,23 @@
-"""Fuzz target for the reader of zip files."""
+"""Fuzz targets for the readers of zip files and tar files."""
 
 from __future__ import annotations
 
+from functools import partial
+
 from cluster.archives.member import DEPTH_MAX, PATH_MAX, ArchiveError
+from cluster.archives.tar_file import list_tar
 from cluster.archives.zip_file import list_zip
 from tests.fuzz.target import Target, require
-from tests.support.zips import METHODS, zip_bytes
+from tests.support.zips import METHODS, tar_bytes, zip_bytes
 
 MEMBERS_MAX = 4
 BYTES_MAX = 1000
 
 
-def read(data: bytes) -> None:
+def read(data: bytes, list_members=list_zip) -> None:
     """Any bytes are refused with a reason, or give members within the limits."""
     try:
-        members = list_zip(data, MEMBERS_MAX)
+        members = list_members(data, MEMBERS_MAX)
     except ArchiveError as error:
         require(str(error).encode(), "says why")
         return
@@ -37,4 +40,15 @@ def _seeds() -> list[bytes]:
     return [*(zip_bytes(files, method) for method in METHODS), zip_bytes({"a/" * DEPTH_MAX + "b": "c"})]
 
 
-TARGETS = (Target("zip", "members within every limit, or an error that says why", read, _seeds, 2048),)
+def read_tar(data: bytes) -> None:
+    """The same holds for a tar file."""
+    read(data, partial(list_tar, bytes_max=20 * BYTES_MAX))
+
+
+def _seeds_tar() -> list[bytes]:
+    files = {"src/Ä.java": "class A { }" * 9, "b": ""}
+    return [tar_bytes(files)[:3072], *(tar_bytes(files, each) for each in ("gz", "bz2", "xz"))]
+
+
+_CLAIM = "members within every limit, or an error that says why"
+TARGETS = (Target("zip", _CLAIM, read, _seeds, 2048), Target("tar", _CLAIM, read_tar, _seeds_tar, 4096))

@@ -82,7 +82,7 @@ def link_options(command: Callable[..., None]) -> Callable[..., None]:
 def links(target: Target, **options: Any) -> None:
     """Print a personal link for each student of a class list, as CSV.
 
-    The list is an export of a learning platform or a registrar, or a CSV file with a column ID, Login or
+    The list is an export of a learning platform or a registrar, or a spreadsheet with a column ID, Login or
     Email. The exercise remembers that column. Students keep their links if you repeat this; a revoked one is
     replaced.
     """

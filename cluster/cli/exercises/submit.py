@@ -2,7 +2,9 @@
 
 from __future__ import annotations
 
+import posixpath
 import sys
+import tempfile
 from collections.abc import Collection, Mapping
 from pathlib import Path
 
@@ -26,6 +28,9 @@ from cluster.client.retry import Retry
 from cluster.errors import ClusterError, JobError, Rejected
 from cluster.formatting import NAMED_MAX, abbreviate, format_size, number, shown
 from cluster.projects.model import find_project_folder, read_project
+from cluster.teaching.scoring.files.contents import is_valid_path, unpack
+from cluster.teaching.scoring.files.trees import ARCHIVES_BYTES_MAX, entry_of, strip_archive_ending
+from cluster.teaching.scoring.model.files import Entry
 
 EXIT_POINTS_MISSING = 1
 
@@ -42,7 +47,7 @@ _DATA_BYTES_MAX = 64 * 1024
 @click.argument("folder", default=".", type=click.Path(path_type=Path, exists=True))
 @click.pass_context
 def submit(ctx: click.Context, link: str, folder: Path, *, yes: bool, dry_run: bool) -> None:
-    """Submit the project in FOLDER, or one file, to the exercise at LINK, and print the result.
+    """Submit the project in FOLDER, one source or an archive to the exercise at LINK, and print the result.
 
     Put LINK in quotes. The sources and the resources are sent without build output, and tests only if the
     exercise grades them. The exit status is 1 if points are missing.
@@ -148,6 +153,9 @@ def _confirm(view: StudentView) -> None:
 
 def _read_files(path: Path, locked: Collection[str], *, tests: bool) -> dict[str, bytes]:
     """Return the files to submit, by their paths in the project."""
+    if not path.is_dir() and strip_archive_ending(path.name) != path.name:
+        with tempfile.TemporaryDirectory(prefix="javacluster-") as directory:
+            return _read_files(_extract(path, Path(directory)), locked, tests=tests)
     if not path.is_dir():
         found = {path.name: path}
     else:
@@ -166,6 +174,20 @@ def _read_files(path: Path, locked: Collection[str], *, tests: bool) -> dict[str
     for link in sorted({*links} - {*select_named(links, [path])}):
         print_warnings([f"{link} is a link to {link.resolve()}, whose content is submitted"])
     return {name: file.read_bytes() for name, file in found.items()}
+
+
+def _extract(archive: Path, directory: Path) -> Path:
+    """Write the files of a zip, jar or tar file, and return the innermost folder that has them all."""
+    unread: list[Entry] = []
+    files = [file for file in unpack([entry_of(archive)], unread) if is_valid_path(file.name)]
+    if unread or sum(file.size for file in files) > ARCHIVES_BYTES_MAX:
+        raise JobError(f"{archive}: it can't be unpacked, or is too large: name the folder of your project")
+    if not any(file.name.endswith(".java") for file in files):
+        raise JobError(f"{archive}: there is no Java source: name the folder of your project")
+    for file in files:
+        (directory / file.name).parent.mkdir(parents=True, exist_ok=True)
+        (directory / file.name).write_bytes(file.read(ARCHIVES_BYTES_MAX))
+    return directory / posixpath.commonpath([posixpath.dirname(file.name) for file in files])
 
 
 def _check_size(path: Path, files: Collection[Path]) -> None:

@@ -88,7 +88,7 @@ class ClassList(Table):
 
 
 def read_class_list(data: bytes, name: str, id_label: str = "", remembered: str = "") -> ClassList:
-    """Read a CSV file.
+    """Read a CSV file or a spreadsheet.
 
     Args:
         id_label: the heading or the position of the ID column; by default `rank_id_columns` decides.
@@ -97,7 +97,12 @@ def read_class_list(data: bytes, name: str, id_label: str = "", remembered: str 
     Raises:
         ConfigError: it is not a class list, or has no such column.
     """
-    listed = _classify(read_table(data, name, (id_label, remembered)))
+    listed = _classify(table := read_table(data, name, (id_label, remembered)))
+    if not table.has_headings and table.rows[1:]:  # Moodle's headings may be in any language
+        titled = _classify(read_table(data, name, table.rows[0]))
+        if columns := titled.worksheet:
+            labels = {_NUMBER.sub("", row[columns.identifier].strip()) for row in table.rows[:2]}
+            listed = titled if len(labels) > 1 else listed
     if not id_label:
         return attrs.evolve(listed, id_column=next(iter(rank_id_columns(listed)), None))
     found = listed.find_columns(id_label)

@@ -22,8 +22,8 @@ _CLASSES = frozenset(
 )
 _COLLECTIONS = _CLASSES | {"submission", "submitted", "handin", "exercise", "abgabe"}
 _HAND_IN = re.compile(r"(?:hand|turn)(?:ed)?[\W_]*in")
-_DOWNLOAD = re.compile(r".+-.+-\d+( ?\(\d+\))?|gradebook_.+")
-"""The names that Moodle and Blackboard give to an export."""
+_DOWNLOAD = re.compile(r".+-.+-\d+( ?\(\d+\))?|gradebook_.+|assignment_\d+_export")
+"""The names that Moodle, Blackboard and Gradescope give to an export."""
 
 _VERSION = re.compile(r"(starter|skeleton|template|vorlage|backup|old|copy|version|v)([\W\d_].*)?")
 

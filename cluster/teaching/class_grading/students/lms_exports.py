@@ -2,24 +2,31 @@
 
 * Moodle: `Ann Lee_1234_assignsubmission_file/Bank.java`, in old versions all in one folder;
 * Canvas: `leeann_LATE_1234_5678_Bank.java`;
-* Blackboard: `Sheet 3_ann01_attempt_2026-01-31-08-00-00_Bank.java`, and a text file about each attempt.
+* Blackboard: `Sheet 3_ann01_attempt_2026-01-31-08-00-00_Bank.java`, and a text file about each attempt;
+* VPL: `Lee Ann 21 ann01/2026-01-31-08-00-00/Bank.java`, and for a group `Red Group 7/...`;
+* Gradescope: `submission_301/Bank.java`, whose authors are in `submission_metadata.yml`.
 """
 
 from __future__ import annotations
 
 import re
 from collections import defaultdict
-from collections.abc import Iterator, Sequence
+from collections.abc import Iterator, Mapping, Sequence
 
+import msgspec
+
+from cluster.config.yaml import read_yaml
+from cluster.errors import ConfigError
 from cluster.source.java_text import is_source
 from cluster.teaching.scoring.files.online_text import MOODLE_NAME
-from cluster.teaching.scoring.files.trees import files_of, is_archive, without_generated
-from cluster.teaching.scoring.model.files import Entry, Tree
+from cluster.teaching.scoring.files.trees import ARCHIVES_BYTES_MAX, files_of, is_archive, without_generated
+from cluster.teaching.scoring.model.files import Entry, Tree, Unreadable
 from cluster.teaching.scoring.model.paths import composed
 from cluster.teaching.scoring.model.submission import Student, Submission
+from cluster.text_files import decode_source
 
 GROUP_NAME = re.compile(
-    r"(?<![^\W\d_])(team|group|gruppe|groupe|grupo|gruppo|groep)(?![^\W\d_])", re.IGNORECASE
+    r"(?<![^\W\d_])(team|group|gruppe|groupe|grupo|gruppo|groep)[sn]?(?![^\W\d_])", re.IGNORECASE
 )
 
 _MOODLE = re.compile(
@@ -41,6 +48,21 @@ _BLACKBOARD_NAME = re.compile(rb"\s*Name:\s*(.+?)\s*\(")
 _RECORD_MAX = 1024
 """Bytes of Blackboard's record of an attempt in which the name is looked for."""
 
+_VPL = re.compile(r"(?P<name>.+?) (?:Group (?P<group>\d+) ?|(?P<number>\d+) (?P<login>[^ ]+))")
+_VPL_TIME = re.compile(r"\d{4}(?:-\d\d){5}(?P<results>\.ceg)?")
+_GRADESCOPE = re.compile(r"submission_\d+")
+_METADATA = "submission_metadata.yml"
+_SUBMITTERS = re.compile(
+    r"^(submission_\d+):\n(?:(?: .*)?\n)*?  :submitters:\n((?:  [- ] .*\n?)+)", re.MULTILINE
+)
+"""The only part of the metadata that is parsed. The rest has all results, and is often no valid YAML."""
+
+
+class _Submitter(msgspec.Struct, rename=lambda name: f":{name}"):
+    name: str
+    sid: str = ""
+    email: str = ""
+
 
 def read_export(tree: Tree) -> list[Submission]:
     """Return the submissions of a platform's export; none if the tree is not an export.
@@ -51,6 +73,8 @@ def read_export(tree: Tree) -> list[Submission]:
         _MOODLE: _read_moodle(tree),
         _BLACKBOARD: _read_blackboard(tree),
         _CANVAS: _read_canvas(files_of(tree)),
+        _VPL: _read_vpl(files_of(tree)),
+        _GRADESCOPE: _read_gradescope(tree),
     }
     best = max(readings, key=lambda pattern: _count_files(tree, pattern) if readings[pattern] else 0)
     return readings[best]
@@ -71,8 +95,10 @@ def locate_export(name: str) -> str | None:
 
 
 def is_superseded(name: str) -> bool:
-    """Whether a file is Blackboard's record of an attempt, or part of one: the notes name older attempts."""
-    return any(map(_BLACKBOARD.fullmatch, name.split("/")))
+    """Whether a file is a platform's own record, or part of an attempt: the notes name older attempts."""
+    parts = name.split("/")
+    is_attempt = any(_BLACKBOARD.fullmatch(part) or _VPL_TIME.fullmatch(part) for part in parts)
+    return is_attempt or parts[-1] in {_METADATA, "Report.txt"}
 
 
 def authored(files: Tree) -> Tree:
@@ -166,10 +192,45 @@ def _read_blackboard(tree: Tree) -> list[Submission]:
             files.append(file.named("/".join([match["file"], *parts[parts.index(match[0]) + 1 :]])))
         elif person := _BLACKBOARD_NAME.match(file.peek(_RECORD_MAX)):
             names[match["login"]] = composed(person[1].decode(errors="replace"))
-    found = []
-    for login, times in attempts.items():
-        last = max(times)
-        notes = (f"{len(times)} attempts: that of {last} counts",) if len(times) > 1 else ()
-        student = Student(names.get(login, login), login=login, platform="blackboard")
-        found.append(Submission(student, authored(times[last]), notes))
+    return [
+        _keep_last(Student(names.get(login, login), login=login, platform="blackboard"), times)
+        for login, times in attempts.items()
+    ]
+
+
+def _keep_last(student: Student, attempts: Mapping[str, Tree]) -> Submission:
+    last = max(attempts)
+    notes = (f"{len(attempts)} attempts: that of {last} counts",) if len(attempts) > 1 else ()
+    return Submission(student, authored(attempts[last]), notes)
+
+
+def _read_vpl(tree: Tree) -> list[Submission]:
+    """Read an export in which all folders are VPL's. One student's own folders may look like them."""
+    attempts: dict[Student, dict[str, list[Entry]]] = defaultdict(lambda: defaultdict(list))
+    for file in (each for each in tree if "/" in each.name):
+        folder, time, *inner = file.name.split("/")
+        if not (inner and (match := _VPL.fullmatch(folder)) and (dated := _VPL_TIME.fullmatch(time))):
+            return []
+        if not dated["results"]:
+            student = Student(match["name"], match["number"] or match["group"], match["login"] or "", "vpl")
+            attempts[student][time].append(file.named("/".join(inner)))
+    return [_keep_last(student, times) for student, times in attempts.items()]
+
+
+def _read_gradescope(tree: Tree) -> list[Submission]:
+    """Return a submission for each member of a group."""
+    if not (metadata := next((file for file in tree if file.name == _METADATA), None)):
+        return []
+    folders: dict[str, list[Entry]] = defaultdict(list)
+    for file in tree:
+        folder, _slash, inner = file.name.partition("/")
+        folders[folder].append(file.named(inner or "/"))
+    found: list[Submission] = []
+    for folder, text in _SUBMITTERS.findall(decode_source(metadata.read(ARCHIVES_BYTES_MAX)).text):
+        try:
+            people = msgspec.convert(read_yaml(text, verbatim=True), list[_Submitter])
+        except (ConfigError, msgspec.ValidationError) as error:
+            raise Unreadable(f"{_METADATA}: the submitters of {folder} can't be read: {error}") from error
+        students = (Student(composed(each.name), each.sid, each.email, "gradescope") for each in people)
+        found += (Submission(student, authored(folders[folder])) for student in students)
     return found

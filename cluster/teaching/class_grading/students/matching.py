@@ -10,25 +10,29 @@ from itertools import combinations, pairwise
 
 import attrs
 
-from cluster.teaching.class_grading.students.class_list import ClassList, is_reliable_id
+from cluster.teaching.class_grading.students.class_list import ClassList, is_reliable_id, rank_id_columns
 from cluster.teaching.class_grading.students.lms_exports import GROUP_NAME
 from cluster.teaching.class_grading.students.table import Row, clean_cell
 from cluster.teaching.class_grading.students.worksheet import Columns
 from cluster.teaching.scoring.gradebook.student_identity import fold_id, split_words
+from cluster.teaching.scoring.model.doubts import Answer, Doubt, confirm
 from cluster.teaching.scoring.model.paths import composed
 from cluster.teaching.scoring.model.submission import Student, Submission
 
 _NUMBER = re.compile(r"\d+\Z")
-_BRACKETS = re.compile(r" \([^()]*\)\Z")
 _REMOVED_BY_MOODLE = re.compile(r"""[\x00-\x1f\x7f-\x9f&<>"`|':\\/]""")
 _REPLACED_BY_ZIP = re.compile(r"[*?]")
+_REPLACED_BY_VPL = re.compile(r"[?.,:*\\<>|/]")
 
 _NAME_COLUMNS = 3
 """Leading columns that may hold the parts of a name, whatever their headings."""
 
 
 def match_rows(class_list: ClassList, students: Sequence[Student]) -> tuple[dict[int, int], list[str]]:
-    """Return the index of the student for each row that has exactly one, and warnings about the others."""
+    """Return the index of the student for each row that has exactly one, and notes about the others.
+
+    A match that may be wrong has a doubt from `add_statuses`, so its student has no points.
+    """
     index = _Index(class_list, students)
     claims: dict[int, list[int]] = defaultdict(list)
     unmatched = []
@@ -42,14 +46,20 @@ def match_rows(class_list: ClassList, students: Sequence[Student]) -> tuple[dict
     for conflict in dict.fromkeys(tuple(each) for each in claims.values() if len(each) > 1):
         names = ", ".join(students[at].name for at in conflict)
         warnings.append(f"{names} match the same row of the class list: enter this grade by hand")
-    return {row: each[0] for row, each in claims.items() if len(each) == 1}, warnings + index.warnings
+    return {row: each[0] for row, each in claims.items() if len(each) == 1}, warnings
 
 
 def add_statuses(class_list: ClassList, submissions: Sequence[Submission]) -> list[Submission]:
-    """Return the submissions, with the status of drafts and late work from Moodle's worksheet."""
+    """Return the submissions, with doubts about their rows, and the status of drafts and late work."""
+    students = [each.student for each in submissions]
+    index = _Index(class_list, students)
+    narrow = _Index(class_list, students, (*rank_id_columns(class_list), *class_list.name_columns))
+    submissions = [
+        attrs.evolve(each, doubts=(*each.doubts, *index.doubt(each.student, narrow))) for each in submissions
+    ]
     statuses: dict[int, dict[str, None]] = defaultdict(dict)
     if columns := class_list.worksheet:
-        for row, at in match_rows(class_list, [each.student for each in submissions])[0].items():
+        for row, at in match_rows(class_list, students)[0].items():
             if status := columns.describe_status(class_list.rows[row]):
                 statuses[at][status] = None  # members of a group may have different deadlines
     return [
@@ -63,25 +73,17 @@ def is_canvas_name(exported: str, name: str) -> bool:
     return sorted(_joined(exported)) == sorted(_joined(name))
 
 
-def may_be_groups(students: Sequence[Student]) -> bool:
-    """Whether the names of a Moodle export look like groups, whose ids are not those of participants."""
-    names = [_base_name(student) for student in students]
-    if any(GROUP_NAME.search(name) for name in names) or not all(student.number for student in students):
-        return True
-    return len(set(names)) > 1 and all(len(name.split()) == 1 for name in names)
-
-
 class _Index:
-    """The rows of a class list by each kind of key.
+    """The rows of a class list by each kind of key. Logins and names are looked for in `searched`."""
 
-    Attributes:
-        warnings: about matches that the teacher should check.
-    """
-
-    def __init__(self, class_list: ClassList, students: Sequence[Student]) -> None:
+    def __init__(
+        self, class_list: ClassList, students: Sequence[Student], searched: Sequence[int] = ()
+    ) -> None:
         self._list = class_list
+        self._searched = searched or range(len(class_list.header))
         self._columns = class_list.worksheet
         self._group_column = self._columns.group if self._columns else None
+        self._named_groups = [at for at, name in enumerate(class_list.header) if GROUP_NAME.fullmatch(name)]
         self._is_id_reliable = class_list.id_column is not None and is_reliable_id(
             class_list, class_list.id_column
         )
@@ -89,7 +91,7 @@ class _Index:
         for at, row in enumerate(class_list.rows):
             for key in self._keys(row):
                 self._rows[key].add(at)
-        self.warnings: list[str] = []
+        self._has_only_ids = False
         self._groups: dict[str, set[int]] = {}
         self._trusts_ids = True
         if self._columns:
@@ -104,13 +106,17 @@ class _Index:
         if listed.id_column is not None:
             yield "own", _spell_login(row[listed.id_column])
         has_columns = listed.is_id_certain and listed.name_columns
-        columns = (listed.id_column, *listed.name_columns) if has_columns else range(len(row))
+        columns = (listed.id_column, *listed.name_columns) if has_columns else self._searched
         cells = [row[at].strip() for at in columns if at is not None and at != self._group_column]
         for cell in filter(None, cells):
-            yield "login", _spell_login(cell)
-            yield "login", _spell_login(cell).partition("@")[0]
+            for login in (_spell_login(cell), _spell_login(cell).partition("@")[0]):
+                yield "login", login
+                yield "vpl", _REPLACED_BY_VPL.sub("_", login)
             yield "name", frozenset(split_words(cell))
             yield "name", _joined(cell)  # Canvas writes `leeann`
+        for cell in (row[at] for at in self._named_groups):
+            for group in (cell, *cell.split(",")):  # Moodle lists all groups of a participant
+                yield "group", _REPLACED_BY_VPL.sub("_", composed(group).strip())
         parts = [row[at] for at in listed.name_columns]
         for names in (parts, *combinations(parts, 2), *pairwise(cells[:_NAME_COLUMNS])):
             yield "name", frozenset(split_words(" ".join(names)))
@@ -130,50 +136,58 @@ class _Index:
                 self._groups = groups
                 return
         self._trusts_ids = columns.group is None and (has_participants or columns.name is None)
-        if students and self._trusts_ids and not has_participants:
-            self.warnings.append(
-                "the worksheet has no names, so only ids were matched: these are wrong for group submissions"
-            )
+        self._has_only_ids = self._trusts_ids and not has_participants
 
     def find(self, student: Student) -> set[int]:
         """Return the student's row, or those of a group's members; none if the match is ambiguous."""
         name = _base_name(student)
         if self._groups:
             return self._groups.get(name.strip(), set())
+        if student.platform == "vpl" and not student.login:
+            return self._get("group", name)
+        number = student.number if student.platform == "gradescope" else ""  # the university's own
+        logins = [each for each in (student.login, number) if each]
         if student.number and student.platform == self._list.platform:
             rows = self._get("id", student.number)
             if (columns := self._columns) and not self._trusts_ids:
                 rows = {row for row in rows if self._resembles(columns, row, student)}
-        elif student.login and ((rows := self._find_login(student)) or self._has_all_logins()):
-            self._compare_names(rows, student)
-        elif not (rows := self._find_name(name)):
-            short = _BRACKETS.sub("", name)
-            if len(rows := self._find_name(short)) == 1:
-                self.warnings.append(f"{name} was matched with {short} in the class list: check this")
+        else:
+            rows = {row for login in logins for row in self._find_login(_spell_login(login), student)}
+            if not rows and not (logins and self._has_all_logins()):
+                rows = self._find_name(name)
         return rows if len(rows) == 1 else set()
+
+    def doubt(self, student: Student, narrow: _Index) -> Iterator[Doubt]:
+        """Yield the doubts about a student's row. `narrow` searches only the columns of names and IDs."""
+        if self._list.name_columns and self.find(student) and not narrow.find(student):
+            cause = "only a column that is not known to have names or IDs matches, such as that of a partner"
+            right = confirm("other columns identify students", "that column identifies the row's student")
+            yield Doubt(cause, (Answer("name the column of IDs with --id"), right))
+        if self._has_only_ids and student.platform == "moodle":
+            cause = "the worksheet has no names, and the ids of groups may be those of other participants"
+            alone = confirm("no group submissions", "each student has submitted alone")
+            yield Doubt(cause, (alone, Answer("download the worksheet again, and keep all its columns")))
+        for row in self.find(student) if student.login else ():
+            listed, known = self._split_names(row, student)
+            if listed and known and listed.isdisjoint(known):
+                name = self._list.read_name(self._list.rows[row])
+                same = confirm(f"{student.name} is {name}", "they are the same person")
+                cause = f"{student.name} has the ID that {name} has in the class list"
+                yield Doubt(cause, (Answer("correct the class list"), same))
 
     def _has_all_logins(self) -> bool:
         """Whether a student whose login is not in the ID column is absent: a namesake is another person."""
         return self._list.is_id_certain and self._is_id_reliable
 
-    def _find_login(self, student: Student) -> set[int]:
+    def _find_login(self, login: str, student: Student) -> set[int]:
         """Return the rows with a login. A number of a row or a seat counts only with the student's name."""
-        login = _spell_login(student.login)
         own = self._get("own", login)
-        rows = own or self._get("login", login)
+        is_replaced = student.platform == "vpl" and "_" in login
+        rows = self._get("vpl", login) if is_replaced else own or self._get("login", login)
         if not login.isdecimal() or (own and self._is_id_reliable):
             return rows
         names = {row: self._split_names(row, student) for row in rows}
         return {row for row, (listed, known) in names.items() if listed <= known or known <= listed}
-
-    def _compare_names(self, rows: set[int], student: Student) -> None:
-        for row in rows if len(rows) == 1 else ():
-            listed, known = self._split_names(row, student)
-            if listed and known and listed.isdisjoint(known):
-                self.warnings.append(
-                    f"{student.name} has the ID {student.login}, which is that of "
-                    f"{self._list.read_name(self._list.rows[row])} in the class list: check this"
-                )
 
     def _split_names(self, row: int, student: Student) -> tuple[set[str], set[str]]:
         """Return the words of a row's name and of a student's, for which the login may stand in."""

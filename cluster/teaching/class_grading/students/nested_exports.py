@@ -4,14 +4,15 @@ from __future__ import annotations
 
 from collections import defaultdict
 from collections.abc import Iterable, Iterator, Sequence
+from itertools import takewhile
 from pathlib import Path
 from typing import NamedTuple
 
-from cluster.errors import JobError
 from cluster.source.java_text import is_source
 from cluster.teaching.class_grading.students.folder_names import is_export
 from cluster.teaching.class_grading.students.lms_exports import locate_export, read_export
 from cluster.teaching.scoring.files.trees import is_archive
+from cluster.teaching.scoring.model.doubts import Answer, Doubt, confirm
 from cluster.teaching.scoring.model.files import Entry, Tree
 from cluster.teaching.scoring.model.submission import Student, Submission
 
@@ -21,13 +22,11 @@ class Origin(NamedTuple):
 
     Attributes:
         parents: that folder and those above it, up to the given path, unless they are named like an export.
-        is_personal: it has only one student, or programs without a platform's name.
     """
 
     student: Student
     folder: Path
     parents: Sequence[Path]
-    is_personal: bool
 
 
 def separate_export(tree: Tree) -> tuple[list[Submission], Tree] | None:
@@ -44,7 +43,7 @@ def separate_export(tree: Tree) -> tuple[list[Submission], Tree] | None:
         tree = [file.named(file.name[len(name) + 1 :]) for file in files]
         entries = _group(tree)
     exported = read_export(tree)
-    if exported[0].student.platform == "canvas":  # its reader has counted the other names
+    if exported[0].student.platform not in {"moodle", "blackboard"}:  # its reader has counted the other names
         return exported, []
     plain = [name for name, files in entries.items() if not any(map(_is_exported, files))]
     is_certain = len(exported) > 1 or any(is_export(name) for name in entries if name not in plain)
@@ -58,40 +57,31 @@ def separate_export(tree: Tree) -> tuple[list[Submission], Tree] | None:
 
 def list_origins(path: Path, tree: Tree, submissions: Iterable[Submission]) -> Iterator[Origin]:
     """Yield the folders of the students whom a platform identifies in a folder or a zip file."""
-    folders = {file.member: folder for file in tree if (folder := locate_export(file.name)) is not None}
-    students: defaultdict[str, set[Student]] = defaultdict(set)
+    paths = {file.member: file.name for file in tree}
     for each in submissions:
-        if each.student.number or each.student.login:
-            for folder in {folders[file.member] for file in each.files if file.member in folders}:
-                students[folder].add(each.student)
-    programs = [file.name for file in tree if file.member not in folders and _is_program(file)]
-    for folder, found in students.items():
-        parts = folder.split("/")[:-1]
-        doubtful = [at for at, part in enumerate(parts, 1) if not is_export(part) and part != path.stem]
-        parents = [path.joinpath(*parts[:at]) for at in doubtful]
-        is_personal = len(found) == 1 or any(name.startswith(folder) for name in programs)
-        yield from (Origin(student, path / folder, parents, is_personal) for student in found)
+        if key := each.student.number or each.student.login:
+            for parts in {_locate(paths[file.member], key, file) for file in each.files}:
+                doubtful = [
+                    at for at, part in enumerate(parts, 1) if not is_export(part) and part != path.stem
+                ]
+                yield Origin(
+                    each.student, path.joinpath(*parts), [path.joinpath(*parts[:at]) for at in doubtful]
+                )
 
 
-def check_origins(origins: Iterable[Origin]) -> None:
-    """Refuse a student's second submission if it lies in what may be a classmate's folder.
+def _locate(name: str, key: str, file: Entry) -> tuple[str, ...]:
+    """Return the folders of a path that are above the student's id, and above the submission's own files."""
+    above = name.split("/")[: name.count("/") - file.name.count("/")]
+    return tuple(takewhile(lambda part: key not in part and locate_export(part) is None, above))
 
-    Raises:
-        JobError: there is one. It would replace the first if it is newer.
-    """
-    by_student: defaultdict[tuple[str, str], list[Origin]] = defaultdict(list)
+
+def doubt_origins(origins: Sequence[Origin]) -> Iterator[Doubt]:
+    """Yield a doubt for each of one student's submissions that a classmate may have made up."""
     for origin in origins:
-        by_student[origin.student.number, origin.student.login].append(origin)
-    problems = [
-        f"{origin.folder} has a second submission of {origin.student.name}, but may be another student's "
-        "folder: if it is an export, name it in the command; otherwise rename what is in it"
-        for found in by_student.values()
-        for origin in found
-        if origin.is_personal
-        and any(not other.folder.is_relative_to(parent) for other in found for parent in origin.parents)
-    ]
-    if problems:
-        raise JobError("\n".join(problems))
+        if any(not other.folder.is_relative_to(parent) for other in origins for parent in origin.parents):
+            cause = f"{origin.folder} has a second submission, but may be another student's folder"
+            export = confirm(f"export {origin.folder.as_posix()}", "it is an export")
+            yield Doubt(cause, (Answer("it is a student's: rename what is in it"), export))
 
 
 def _group(tree: Tree) -> dict[str, list[Entry]]:

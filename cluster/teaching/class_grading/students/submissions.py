@@ -1,6 +1,6 @@
-"""Finds the submissions in files, folders and zip files.
+"""Finds the submissions in files, folders and archives.
 
-Unless they are a platform's export, each student has a folder, a zip file or a single source. ILIAS names
+Unless they are a platform's export, each student has a folder, an archive or a single source. ILIAS names
 the folders `Lee_Ann_ann01_1234`, GitHub Classroom `bank-ann`.
 """
 
@@ -11,14 +11,13 @@ import re
 from collections import Counter, defaultdict
 from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
 from contextlib import suppress
-from datetime import datetime
 from itertools import accumulate
 from pathlib import Path
+from typing import NamedTuple
 
 import attrs
 
 from cluster.errors import JobError
-from cluster.formatting import abbreviate
 from cluster.limits import MIB
 from cluster.projects.layout import BUILD_FOLDERS
 from cluster.source.declarations import Declarations, read_declarations
@@ -29,6 +28,7 @@ from cluster.teaching.class_grading.students.folder_names import (
     TESTS,
     is_class,
     is_collection,
+    is_export,
     is_project_part,
 )
 from cluster.teaching.class_grading.students.lms_exports import (
@@ -39,20 +39,24 @@ from cluster.teaching.class_grading.students.lms_exports import (
 )
 from cluster.teaching.class_grading.students.nested_exports import (
     Origin,
-    check_origins,
+    doubt_origins,
     list_origins,
     separate_export,
 )
+from cluster.teaching.scoring.files.contents import SIMULTANEOUS_S
 from cluster.teaching.scoring.files.trees import (
-    ARCHIVE,
     entry_of,
     files_of,
     inside,
     is_archive,
     is_other_archive,
+    list_jar_sources,
+    list_source_names,
+    strip_archive_ending,
     whole_tree_of,
     without_generated,
 )
+from cluster.teaching.scoring.model.doubts import Answer, Doubt, confirm
 from cluster.teaching.scoring.model.files import Entry, Tree, Unreadable
 from cluster.teaching.scoring.model.paths import composed
 from cluster.teaching.scoring.model.submission import Student, Submission
@@ -72,6 +76,18 @@ _BUILDS = ("pom.xml", "build.xml", "build.gradle", "settings.gradle")
 _UNASSIGNED_MAX = 20
 
 
+class _Found(NamedTuple):
+    """A submission, and the argument that has it.
+
+    Attributes:
+        is_repeat: the argument has repeated submissions. Only then is an equal name the same person.
+    """
+
+    submission: Submission
+    path: Path
+    is_repeat: bool = False
+
+
 def submissions_in(paths: Sequence[Path], apart: Collection[Path] = ()) -> list[Submission]:
     """Return the submissions of `find_submissions`."""
     return find_submissions(paths, apart)[0]
@@ -86,47 +102,50 @@ def find_submissions(
         apart: files and folders to exclude, such as the assignment.
 
     Raises:
-        JobError: there is none, something can't be read, or one may be in a classmate's name.
+        JobError: there is none, or something can't be read.
     """
-    found: list[tuple[Submission, bool]] = []
+    found: list[_Found] = []
     warnings = []
     prefixes: list[str] = []
-    wrapped: list[tuple[Student, Path]] = []
-    origins: list[Origin] = []
+    origins: dict[object, list[Origin]] = defaultdict(list)
     for path in paths:
         name = composed(Path(os.path.abspath(path)).name)
         if path.is_dir() or is_archive(path.name):
-            label = name if path.is_dir() else name[: -len(ARCHIVE)]
+            label = name if path.is_dir() else strip_archive_ending(name)
             try:
                 tree = whole_tree_of(path, apart)
             except Unreadable as error:
-                if len(paths) == 1 or not path.is_file() or is_collection(label):
+                if len(paths) == 1 or not path.is_file() or is_export(label):
                     raise
                 warnings.append(str(error))  # it may have been an export
-                found.append((_single(label, [entry_of(path)]), False))
+                found.append(_Found(_single(label, [entry_of(path)]), path, bool(LATE.search(name))))
                 continue
             submissions, prefix = _split(tree, label, prefixes)
             is_repeat = bool(LATE.search(name)) or prefix in prefixes
             prefixes += [prefix] if prefix else []
             warnings += _report_unassigned(path, tree, submissions)
-            warnings += _report_packages(path, submissions)
-            warnings += _report_possible_exports(path, submissions)
+            for origin in list_origins(path, tree, submissions):
+                origins[_identify(origin.student)].append(origin)
+            submissions = [_add_doubts(each, _doubt_folder(each, len(submissions))) for each in submissions]
             if len(paths) == 1 and path.is_dir():
-                warnings += _report_only_folder(path, label, tree, submissions)
-            wrapped += _find_wrapped(path, tree, submissions)
-            origins += list_origins(path, tree, submissions)
+                submissions = _find_class_of_one(path, label, tree, submissions) or submissions
         elif is_other_archive(path.name):
-            raise Unreadable(f"{path}: only zip files can be read: unpack it, and name the folder")
+            raise Unreadable(
+                f"{path}: only zip, jar and tar files can be read: unpack it, and name the folder"
+            )
         else:
             file = entry_of(path)
             is_repeat = False
             submissions = read_export([file]) or [Submission(Student(Path(name).stem), (file,))]
-        found += [(each, is_repeat) for each in submissions]
+        found += [_Found(each, path, is_repeat) for each in submissions]
     if not found:
         raise JobError(f"no submissions in {', '.join(map(str, paths))}")
-    check_origins(origins)
-    warnings += _report_wrapped(wrapped, (each.student for each, _is_repeat in found))
-    return sorted(_disambiguate(_latest(found)), key=lambda each: each.student.name.casefold()), warnings
+    latest = (_add_doubts(each, doubt_origins(origins[_identify(each.student)])) for each in _latest(found))
+    return sorted(_disambiguate(latest), key=lambda each: each.student.name.casefold()), warnings
+
+
+def _add_doubts(submission: Submission, doubts: Iterable[Doubt]) -> Submission:
+    return attrs.evolve(submission, doubts=(*submission.doubts, *doubts))
 
 
 def _report_unassigned(path: Path, tree: Tree, submissions: Iterable[Submission]) -> list[str]:
@@ -140,75 +159,43 @@ def _report_unassigned(path: Path, tree: Tree, submissions: Iterable[Submission]
     return [f"{path}: in no submission: {', '.join(names[:_UNASSIGNED_MAX])}{more}"] if names else []
 
 
-def _report_possible_exports(path: Path, submissions: Sequence[Submission]) -> Iterator[str]:
-    """Warn of a student's folder that has nothing but one submission with a platform's name."""
-    for each in submissions:
-        is_wrapper = not each.student.platform and all(
-            locate_export(file.name) is not None for file in each.files
+def _doubt_folder(submission: Submission, count: int) -> Iterator[Doubt]:
+    """Yield a doubt if one of `count` students' folders may be an export, or a part of one project."""
+    name = submission.student.name
+    student = confirm(f"student {name}", f"{name} is a student")
+    is_wrapper = all(locate_export(file.name) is not None for file in submission.files)
+    if not submission.student.platform and is_wrapper and (inner := read_export(submission.files)):
+        cause = f"{name} has only the submission of {inner[0].student.name}, and may be an export"
+        yield Doubt(cause, (Answer("it is an export: name it in the command"), student))
+    if count > 1 and name.lower() in SOURCE_FOLDERS:
+        cause = f"{name} was taken for a student, but may be part of a project"
+        yield Doubt(cause, (Answer("all folders are one submission: remove its other versions"), student))
+    elif count > 1 and _was_package(submission):
+        cause = "a folder was taken for a student, but may be a Java package"
+        students = confirm("students' packages", "students name their packages after themselves")
+        yield Doubt(
+            cause, (students, Answer("all folders are one submission: move them into a folder `src`"))
         )
-        if is_wrapper and (inner := read_export(each.files)):
-            yield (
-                f"{path}: {each.student.name} was taken for a student, although it has the submission of "
-                f"{inner[0].student.name}. If it is an export, name it in the command"
-            )
 
 
-def _report_only_folder(
-    path: Path, label: str, tree: Tree, submissions: Sequence[Submission]
-) -> Iterator[str]:
-    """Warn if a folder is taken for a student, although it may be a class of one: `week3/ann/Kiln.java`."""
+def _find_class_of_one(path: Path, label: str, tree: Tree, found: Sequence[Submission]) -> list[Submission]:
+    """Return the student of `week3/ann/Kiln.java`, with a doubt: `ann/kiln/Kiln.java` looks alike."""
     top = _top(without_generated(tree))
-    if len(top) != 1 or [each.student.name for each in submissions] != [label]:
-        return
+    if len(top) != 1 or [each.student.name for each in found] != [label]:
+        return []
     ((name, files),) = top.items()
-    is_named_like_source = any(stem_of(file.name.rpartition("/")[2]) == name for file in files)
+    is_named_like_source = name.casefold() in {stem_of(each).casefold() for each in list_source_names(files)}
     is_project = name.lower() in SOURCE_FOLDERS or is_collection(name) or is_named_like_source
-    if name != label and _is_folder(name, files) and not is_project and not _is_package(name, files):
-        yield f"{path}: the student is called {label}. If {name} is the student, pass {path / name}"
-
-
-def _find_wrapped(
-    path: Path, tree: Tree, submissions: Iterable[Submission]
-) -> Iterator[tuple[Student, Path]]:
-    """Yield each student with an id whose files lie in a folder without it, and that folder."""
-    tops = {file.member: file.name.partition("/")[0] for file in tree if "/" in file.name}
-    for each in submissions:
-        key = each.student.number or each.student.login
-        if each.files and key not in (top := tops.get(each.files[0].member, key)):
-            yield each.student, path / top
-
-
-def _report_wrapped(wrapped: Iterable[tuple[Student, Path]], students: Iterable[Student]) -> list[str]:
-    """Warn of a second submission that a classmate could have made up, by naming it as the platform does."""
-    counts = Counter(map(_identify, students))
-    names: dict[Path, list[str]] = defaultdict(list)
-    for student, folder in wrapped:
-        if counts[_identify(student)] > 1:
-            names[folder].append(student.name)
-    return [
-        f"{folder} has one of several submissions of {abbreviate(each)}: "
-        "check that it is an export, and not another student's folder"
-        for folder, each in names.items()
-    ]
+    if name == label or not _is_folder(name, files) or is_project or _is_package(name, files):
+        return []
+    other = Answer(f"{label} is the student: rename {path / name} to `src`")
+    answers = (confirm(f"student {name}", f"{name} is the student"), other)
+    doubt = Doubt(f"{path / name} may be the only student's folder, or the project of {label}", answers)
+    return [_add_doubts(_single(name, found[0].files), [doubt])]
 
 
 def _identify(student: Student) -> tuple[str, str, str]:
     return student.platform, student.number, student.login
-
-
-def _report_packages(path: Path, submissions: Sequence[Submission]) -> list[str]:
-    """Warn of students who are named like a folder of a project: the path may be a single submission."""
-    names = [each.student.name for each in submissions if len(submissions) > 1 and _was_package(each)]
-    folders = [each.student.name for each in submissions if each.student.name.lower() in SOURCE_FOLDERS]
-    start = f"{path}: each folder was taken for a student, although"
-    if folders and len(submissions) > 1:
-        return [f"{start} {abbreviate(folders)} may be part of a project. If so, remove its other versions"]
-    if names:
-        return [
-            f"{start} {abbreviate(names)} may be a Java package. "
-            "If it is one submission, move its files into a folder `src`"
-        ]
-    return []
 
 
 def _was_package(submission: Submission) -> bool:
@@ -268,7 +255,7 @@ def _single(label: str, tree: Tree) -> Submission:
     if found := _ILIAS.fullmatch(label):
         student = Student(f"{found['first']} {found['last']}", found["number"], found["login"], "ilias")
         return Submission(student, tree)
-    return Submission(Student(stem_of(label).removesuffix(ARCHIVE)), authored(tree))
+    return Submission(Student(strip_archive_ending(stem_of(label))), authored(tree))
 
 
 def _top(tree: Tree) -> dict[str, list[Entry]]:
@@ -280,7 +267,7 @@ def _top(tree: Tree) -> dict[str, list[Entry]]:
 
 
 def _below(name: str, files: Sequence[Entry]) -> Tree:
-    """Take the folder's name from the files in it; a single file or zip file keeps its own."""
+    """Take the folder's name from the files in it; a single file or archive keeps its own."""
     return [file.named(file.name[len(name) + 1 :] or file.name) for file in files]
 
 
@@ -291,11 +278,15 @@ def _is_folder(name: str, files: Sequence[Entry]) -> bool:
 def _may_be_student(name: str, files: Sequence[Entry]) -> bool:
     if _is_folder(name, files):
         return bool(without_generated(files)) or name.lower() not in BUILD_FOLDERS
-    return _is_program(name)
+    return _is_program(files[0])
 
 
-def _is_program(name: str) -> bool:
-    return is_source(name) or is_archive(name) or is_other_archive(name)
+def _is_program(file: Entry) -> bool:
+    name = file.name
+    try:
+        return bool(is_source(name) or is_archive(name) or is_other_archive(name) or list_jar_sources(file))
+    except Unreadable:  # reported when the submission is graded
+        return True
 
 
 def _is_single_submission(top: Mapping[str, Sequence[Entry]], label: str) -> bool:
@@ -318,11 +309,11 @@ def _is_single_submission(top: Mapping[str, Sequence[Entry]], label: str) -> boo
         return not _has_student_folders(declared, folders, sum(map(is_archive, top)))
     if folders:
         return _has_only_packages(top, folders)
-    return not any(is_archive(name) or is_other_archive(name) for name in top)
+    return not any(_is_program(files[0]) for files in top.values())
 
 
 def _has_rival_programs(top: Mapping[str, Sequence[Entry]], label: str) -> bool:
-    """Whether several folders or zip files beside one such as `src` have the same source, as students do."""
+    """Whether several folders or archives beside one such as `src` have the same source, as students do."""
     counts: Counter[str] = Counter()
     for name, files in top.items():
         is_part = is_project_part(name) or (name.lower() in SOURCE_FOLDERS and not is_class(label))
@@ -332,11 +323,10 @@ def _has_rival_programs(top: Mapping[str, Sequence[Entry]], label: str) -> bool:
 
 
 def _list_source_names(files: Iterable[Entry]) -> Iterator[str]:
-    """Yield the file names of the sources, also of those in zip files."""
+    """Yield the file names of the sources, also of those in archives."""
     for file in files:
         with suppress(Unreadable):  # reported when the submission is graded
-            members = inside(file) if is_archive(file.name) else [file]
-            yield from (each.name.rpartition("/")[2] for each in members if is_source(each.name))
+            yield from list_source_names(inside(file) if is_archive(file.name) else [file])
 
 
 def _has_only_packages(
@@ -347,13 +337,10 @@ def _has_only_packages(
     if len(packages) == len(folders):
         return True
     others = (files for name, files in top.items() if name not in packages and name.lower() not in TESTS)
-    if not packages or any(_is_program(file.name) for files in others for file in files):
+    if not packages or any(_is_program(file) for files in others for file in files):
         return False
     # Students who use their names as packages write the same classes.
-    classes = [
-        {file.name.rpartition("/")[2] for file in files if is_source(file.name)}
-        for files in packages.values()
-    ]
+    classes = [list_source_names(files) for files in packages.values()]
     return len(set().union(*classes)) == sum(map(len, classes))
 
 
@@ -366,7 +353,7 @@ def _has_student_folders(
         if any(is_archive(file.name) for file in files):
             archives += 1
         if not _is_package(name, files):
-            counts.update({file.name.rpartition("/")[2] for file in files if is_source(file.name)})
+            counts.update(list_source_names(files))
     if archives > 1 or any(count > 1 for count in counts.values()):
         return True
     public = ((file, declarations.public) for file, declarations in sources.items())
@@ -384,36 +371,40 @@ def _peek(source: Entry, count: int) -> Declarations:
     return read_declarations(decode_source(source.peek(count)).text)
 
 
-def _latest(found: Sequence[tuple[Submission, bool]]) -> list[Submission]:
-    """Keep the newest submission of each person.
-
-    Args:
-        found: each submission, and whether it is in a folder of repeated ones. Only then does an equal name
-            without an id mean the same person.
-    """
-    repeated = {each.student.name.casefold() for each, is_repeat in found if is_repeat}
-    latest: dict[object, Submission] = {}
-    count: dict[object, int] = defaultdict(int)
-    for at, (each, _is_repeat) in enumerate(found):
-        student = each.student
+def _latest(found: Sequence[_Found]) -> Iterator[Submission]:
+    """Yield the last submission of each person."""
+    repeated = {each.submission.student.name.casefold() for each in found if each.is_repeat}
+    people: dict[object, list[_Found]] = defaultdict(list)
+    for at, each in enumerate(found):
+        student = each.submission.student
         person: object = student.name.casefold() if student.name.casefold() in repeated else at
-        if student.number or student.login:
-            person = _identify(student)
-        count[person] += 1
-        if person not in latest or _time_of(each) >= _time_of(latest[person]):
-            latest[person] = each
-    return [
-        each if count[person] == 1 else _with_note(each, count[person]) for person, each in latest.items()
-    ]
+        people[_identify(student) if student.number or student.login else person].append(each)
+    return (_select_last(own) if own[1:] else own[0].submission for own in people.values())
+
+
+def _select_last(own: Sequence[_Found]) -> Submission:
+    """Prefer a folder such as `late`, and then the last argument. Only an archive keeps its files' times."""
+    rivals = [each for each in own if LATE.search(each.path.name)] or own
+    if all(is_archive(each.path.name) for each in rivals):
+        rivals = sorted(rivals, key=lambda each: _time_of(each.submission))
+    *others, last = rivals
+    notes = (*last.submission.notes, f"{len(own)} submissions: that in {last.path} counts")
+    counted = attrs.evolve(last.submission, notes=notes)
+    for other in others:
+        is_newer = _time_of(other.submission) > _time_of(counted) + SIMULTANEOUS_S
+        if is_newer and _sample(other.submission) != _sample(counted):
+            cause = f"the submission in {other.path} has newer files than that in {last.path}"
+            stays = confirm(f"{last.path.name} after {other.path.name}", f"{last.path} counts")
+            return _add_doubts(counted, [Doubt(cause, (Answer(f"{other.path} counts: name it last"), stays))])
+    return counted
 
 
 def _time_of(submission: Submission) -> float:
     return max((file.modified for file in submission.files), default=0.0)
 
 
-def _with_note(last: Submission, count: int) -> Submission:
-    time = f"{datetime.fromtimestamp(_time_of(last)):%Y-%m-%d %H:%M}"
-    return attrs.evolve(last, notes=(*last.notes, f"{count} submissions: that of {time} counts"))
+def _sample(submission: Submission) -> set[tuple[str, int, bytes]]:
+    return {(file.name, file.size, file.peek(_PEEK_MAX)) for file in submission.files}
 
 
 def _disambiguate(found: Iterable[Submission]) -> list[Submission]:

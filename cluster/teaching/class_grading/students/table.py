@@ -1,4 +1,4 @@
-"""Reads a CSV file as people save it: finds its encoding, its separator and its row of column names."""
+"""Reads a CSV file or a spreadsheet as people save it: finds its separator and its row of column names."""
 
 from __future__ import annotations
 
@@ -13,6 +13,7 @@ from typing import NamedTuple
 import attrs
 
 from cluster.api.exercises import TEXT_MAX
+from cluster.archives.spreadsheet import SIGNATURES, convert_to_csv
 from cluster.errors import ConfigError
 from cluster.teaching.class_grading.students.headings import (
     count_known_headings,
@@ -44,7 +45,6 @@ _HEAD_ROWS = 40
 _QUOTED_MAX = 40
 
 _DIGITS = re.compile(r"\d+")
-_WORD = re.compile(r"\D+(?:\s|\Z)")
 
 
 @attrs.frozen
@@ -84,7 +84,7 @@ class _Record(NamedTuple):
 
 
 def read_table(data: bytes, file: str, headings: Collection[str] = ()) -> Table:
-    """Read a CSV file.
+    """Read a CSV file, or the first sheet of a spreadsheet.
 
     Args:
         headings: column names that the teacher has used.
@@ -92,8 +92,12 @@ def read_table(data: bytes, file: str, headings: Collection[str] = ()) -> Table:
     Raises:
         ConfigError: it is none, has no row below the column names, or has a quote that is not closed.
     """
-    if data.startswith((b"PK\3\4", b"\xd0\xcf\x11\xe0")):
-        raise ConfigError(f"{file}: this is a spreadsheet: save it as CSV")
+    if data.startswith(SIGNATURES):
+        if (converted := convert_to_csv(data)) is None:
+            raise ConfigError(
+                f"{file}: this spreadsheet is empty, damaged, too large or locked: save it as CSV"
+            )
+        data = converted
     text, is_legacy = decode_source(data)
     if re.match(r"\s*<(?:[!?]|html|table)", text, re.IGNORECASE):
         raise ConfigError(f"{file}: this is HTML or XML: open it in a spreadsheet, and save it as CSV")
@@ -172,36 +176,21 @@ def _list_columns(first: Row, below: Sequence[_Record]) -> list[tuple[str, list[
     ]
 
 
-def _has_known_heading(columns: Sequence[tuple[str, list[str]]], headings: Collection[str]) -> bool:
+def _has_headings(columns: Sequence[tuple[str, list[str]]], headings: Collection[str]) -> bool:
+    """Whether the first row can't be a student's. A heading that is taken for a student loses nobody."""
     used = {normalize_heading(each) for each in headings if not each.isdecimal()} - {""}
+    has_person = any(" " in cell and cell.istitle() and not _is_known(cell) for cell, _cells in columns)
     for at, (cell, cells) in enumerate(columns):
-        may_be_id = may_be_id_heading(cell) and not _DIGITS.search(cell)
-        is_known = count_known_headings([cell]) or may_be_id or normalize_heading(cell) in used
+        is_login = has_person and cell.islower() and any(map(str.islower, cells))  # as in `sid,Sid Lee`
+        is_known = (_is_known(cell) and not is_login) or normalize_heading(cell) in used
         # Each student may have the role `Student`.
         if (is_known and {*cells} != {cell}) or cell == f"Column {at + 1}":
             return True
     return False
 
 
-def _looks_like_headings(columns: Sequence[tuple[str, list[str]]]) -> bool:
-    """Whether a cell stands out, and none is a number like those below. In doubt it is a student's row."""
-    has_own_number = any(
-        _DIGITS.search(cell) and {_DIGITS.sub("0", each) for each in cells} == {_DIGITS.sub("0", cell)}
-        for cell, cells in columns
-    )
-    return not has_own_number and any(_stands_out(cell, cells) for cell, cells in columns)
-
-
-def _stands_out(first: str, cells: Sequence[str]) -> bool:
-    """Whether a word stands above addresses, or above numbers of one form, such as `s101` and `s102`."""
-    if not cells or not _WORD.match(first):
-        return False
-    forms = {_DIGITS.sub("0", cell) for cell in cells}
-    if all(map(ADDRESS.fullmatch, cells)) or all(
-        "0" in form and not any(map(str.isalpha, form)) for form in forms
-    ):
-        return True
-    return len(cells) > 1 and len(forms) == 1 and "0" in forms.pop() and not _DIGITS.search(first)
+def _is_known(cell: str) -> bool:
+    return bool(count_known_headings([cell])) or (may_be_id_heading(cell) and not _DIGITS.search(cell))
 
 
 def _arrange(records: Sequence[_Record], separator: str, file: str, headings: Collection[str]) -> Table:
@@ -213,8 +202,9 @@ def _arrange(records: Sequence[_Record], separator: str, file: str, headings: Co
         for each in records[:start]
     ]
     columns = [] if any(map(ADDRESS.fullmatch, header)) else _list_columns(header, body)
-    has_headings = not records or _has_known_heading(columns, headings)
-    if not has_headings and _looks_like_headings(columns):
+    has_headings = not records or _has_headings(columns, headings)
+    is_above_addresses = any(cell and cells and all(map(ADDRESS.fullmatch, cells)) for cell, cells in columns)
+    if not has_headings and is_above_addresses and not any(map(_DIGITS.search, header)):
         has_headings = True
         warnings.append(
             f"{file}: line {records[start].line} ({_quote(header)}) is read as the column names. If it is a "

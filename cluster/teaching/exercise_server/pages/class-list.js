@@ -23,7 +23,7 @@ export function drawQuestion({ key, text, is_return: isReturn }, answer) {
  * @type {(page: TeacherPage, course: Pick<Course, "id" | "name">) => Promise<CourseTable | null>} */
 export function importClassList({ root, gateway }, course) {
   const text = el("textarea", { rows: 6, spellcheck: "false", placeholder: "Name,Login\nAnn Lee,ann" });
-  const file = el("input", { type: "file", accept: ".csv,.tsv,.txt" });
+  const file = el("input", { type: "file", accept: ".csv,.tsv,.txt,.xlsx,.xls,.ods" });
   const column = el("select");
   const columnField = labelField("column", "Column of IDs", column, "It identifies a student all term.");
   const questions = el("div");
@@ -103,7 +103,7 @@ export function importClassList({ root, gateway }, course) {
   const content = [
     el("p", { class: "muted" }, "Students who are already enrolled keep their links and their work."),
     labelField("list", "Class list", text, "Paste the rows of a spreadsheet, with their headings."),
-    labelField("file", "Or a CSV file", file),
+    labelField("file", "Or a spreadsheet or CSV file", file),
     columnField,
     questions,
     summary,

@@ -1,13 +1,14 @@
 """Extracts the program from a submission: sources under the names that javac expects, and data files.
 
-It accepts IDE projects, nested zip files, copies and older versions, and legacy encodings.
+It accepts IDE projects, nested archives, copies and older versions, and legacy encodings.
 """
 
 from __future__ import annotations
 
+import math
 import re
 from collections import Counter
-from collections.abc import Collection, Iterable, Mapping, Sequence
+from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
 from posixpath import normpath
 from typing import NamedTuple
 
@@ -18,17 +19,29 @@ from cluster.formatting import abbreviate
 from cluster.limits import MIB
 from cluster.projects.layout import BUILD_FILES, BUILD_FOLDERS
 from cluster.source.declarations import Declarations, find_identifiers, read_declarations
-from cluster.source.java_text import DESCRIPTORS, expected_path, find_literals, find_words, is_source
+from cluster.source.java_text import (
+    DESCRIPTORS,
+    expected_path,
+    find_literals,
+    find_words,
+    fingerprint,
+    is_source,
+)
 from cluster.source.usage import find_used
 from cluster.teaching.scoring.files.online_text import NAMES, text_in
 from cluster.teaching.scoring.files.trees import (
+    ARCHIVES_BYTES_MAX,
     ENTRIES_MAX,
     has_prefix,
     inside,
     is_archive,
     is_other_archive,
+    list_jar_sources,
+    list_source_names,
+    strip_archive_ending,
     without_generated,
 )
+from cluster.teaching.scoring.model.doubts import Answer, Doubt, Notice, confirm, list_notes
 from cluster.teaching.scoring.model.files import Entry, Tree, Unreadable
 from cluster.teaching.scoring.model.paths import composed, normalize_path
 from cluster.teaching.scoring.model.submission import Contents
@@ -44,10 +57,7 @@ COPIES_MAX = 32 * MIB
 """Bytes of all sources, with their identical copies."""
 
 ARCHIVES_MAX = 20
-"""Zip files in a submission, also inside each other."""
-
-ARCHIVES_BYTES_MAX = 256 * MIB
-"""Bytes of these zip files together: all are in memory while a submission is read."""
+"""Archives in a submission, also inside each other."""
 
 SIMULTANEOUS_S = 60
 """Modification times this close come from one copy or extraction, and give no order."""
@@ -66,6 +76,8 @@ _TEST_FOLDER = re.compile(f"(?:^|(?<=/)){_TEST_ROOT}")
 _TOO_LARGE = f"the sources have more than {TOTAL_MAX // MIB} MiB"
 _VALID_PATH = re.compile(DATA_NAME)
 _STARTER_FOLDER = re.compile(r"(^|/)(starter|skeleton|template|vorlage|backup|old)[^/]*/", re.IGNORECASE)
+_DAY_FIRST = re.compile(r"(?<!\d)\d\d?\D\d\d?\D\d{4}")
+"""A date such as `28.12.2026`, whose numbers give no order."""
 
 _DOCUMENTS = (".pdf", ".doc", ".docx", ".odt", ".md", ".html", ".htm", ".jar", ".exe", ".rtf", ".pages")
 """Documents, which are data only if they are resources or a source names them."""
@@ -94,16 +106,15 @@ def contents_of(
     Raises:
         Unreadable: it is too large, or an archive in it can't be read.
     """
-    notes: list[str] = []
-    files = list(unpack(tree, notes))
+    unread: list[Entry] = []
+    files = unpack(tree, unread)
     found = [file for file in files if _is_source(file.name)]
     if len(found) > FILES_MAX:
         raise Unreadable(f"there are {len(found)} sources: at most {FILES_MAX} are allowed")
     read = _read_sources(found) or [*_read_online_text(files)]
     if not read:
-        return Contents({}, {}, tuple(notes), _explain_no_source(files, notes))
-    if not found:
-        notes.append("the source was typed into the platform's text field")
+        return Contents({}, {}, (), _explain_no_source(files, unread))
+    notes = [_report_unread(archive, read) for archive in unread]
     if not modules:
         return _assemble(_select_versions(read, tested, notes), files, supplied or {}, notes)
     selected = _select_in_modules(read, modules, tested, notes)
@@ -150,7 +161,7 @@ def _find_module(path: str, modules: Iterable[str]) -> str:
 
 
 def _select_in_modules(
-    read: Sequence[_Source], modules: Iterable[str], tested: Collection[str], notes: list[str]
+    read: Sequence[_Source], modules: Iterable[str], tested: Collection[str], notes: list[Notice]
 ) -> dict[str, list[_Source]]:
     """Choose among the versions in each module. A source outside all modules may belong to any of them."""
     located = [(_find_module(source.root, modules), source) for source in read]
@@ -187,7 +198,7 @@ def _add_used(own: list[_Source], others: Iterable[_Source], tested: Collection[
 
 
 def _assemble(
-    sources: Sequence[_Source], files: Tree, supplied: Mapping[str, bytes], notes: list[str]
+    sources: Sequence[_Source], files: Tree, supplied: Mapping[str, bytes], notes: list[Notice]
 ) -> Contents:
     """Return the program of these sources, with the data files among `files`."""
     left = TOTAL_MAX - sum(len(source.text) for source in sources)
@@ -200,22 +211,38 @@ def _assemble(
     others = [file for file in files if _is_data(file.name, endings)]
     places = {file.name: _data_paths(file.name, roots, quoted) for file in others}
     others = [file for file in others if not _is_copy(file, places[file.name], supplied)]
-    data = _data(others, places, FILES_MAX - len(texts), left, notes)
+    data, excess = _data(others, places, FILES_MAX - len(texts), left, notes)
+    if excess:
+        verb = "was" if len(excess) == 1 else "were"
+        cause = f"{abbreviate(excess)} {verb} left out: there are too many data files, or too large ones"
+        unused = confirm(f"no need for {excess[0]}", "the program does not need them")
+        is_named = any(has_prefix(endings, name.rpartition("/")[2][::-1]) for name in excess)
+        notes.append(Doubt(cause, (unused, Answer("delete other data files"))) if is_named else cause)
     jars = tuple(file.name for file in files if file.name.lower().endswith(".jar"))
     return Contents(
         texts,
         data,
-        tuple(dict.fromkeys(notes)),
+        tuple(list_notes(notes)),
+        doubts=tuple(each for each in notes if isinstance(each, Doubt)),
         jars=jars,
         originals={expected_path(source.declarations, source.file.name): source.file for source in sources},
     )
 
 
-def _explain_no_source(files: Tree, notes: Iterable[str]) -> str:
+def _report_unread(archive: Entry, sources: Iterable[_Source]) -> Notice:
+    """Return a doubt unless the sources are newer than an archive that was not unpacked."""
+    if any(source.file.modified > archive.modified + SIMULTANEOUS_S for source in sources):
+        return f"{archive.name} is older than the sources, and was not unpacked"
+    beside = confirm(f"sources beside {archive.name}", "grade the sources beside it")
+    cause = f"{archive.name} can't be unpacked, and may have a newer version"
+    return Doubt(cause, (Answer("replace it by a folder with its files"), beside))
+
+
+def _explain_no_source(files: Tree, unread: Tree) -> str:
     """Explain why there is nothing to compile."""
     names = [file.name for file in files]
-    if notes := [*notes]:
-        return "; ".join(["there is no Java source", *notes])
+    if unread:
+        return f"{unread[0].name} can't be unpacked: replace it by a folder with its files"
     if not names:
         return "there is no file"
     if not without_generated(files):
@@ -223,8 +250,28 @@ def _explain_no_source(files: Tree, notes: Iterable[str]) -> str:
     return f"there is no Java source, only {abbreviate(names)}"
 
 
-def unpack(tree: Iterable[Entry], notes: list[str]) -> Iterable[Entry]:
-    """Yield all files, including those in a bounded number of nested zip files."""
+def unpack(tree: Iterable[Entry], unread: list[Entry]) -> list[Entry]:
+    """Return all files, including those in a bounded number of nested archives.
+
+    A library may have sources too. So a jar is unpacked only if it has a version of each source beside it.
+
+    Args:
+        unread: gets the archives of other kinds, and the jars that can't be read.
+    """
+    files = [*_open_archives(tree, unread)]
+    own = list_source_names(files)
+    versions = set()
+    for jar in [file for file in files if file.name.lower().endswith(".jar")][:ARCHIVES_MAX]:
+        try:
+            if (names := list_jar_sources(jar)) and own <= names:
+                versions.add(jar)
+        except Unreadable:
+            unread.append(jar)
+    renamed = (file.named(f"{strip_archive_ending(file.name)}.zip") for file in files if file in versions)
+    return [*(file for file in files if file not in versions), *_open_archives(renamed, unread)]
+
+
+def _open_archives(tree: Iterable[Entry], unread: list[Entry]) -> Iterator[Entry]:
     opened = size = count = 0
     todo = list(reversed(tree if isinstance(tree, Sequence) else [*tree]))
     while todo:
@@ -234,17 +281,17 @@ def unpack(tree: Iterable[Entry], notes: list[str]) -> Iterable[Entry]:
         if is_archive(file.name):
             opened += 1
             if opened > ARCHIVES_MAX:
-                raise Unreadable(f"{file.name}: there are more than {ARCHIVES_MAX} zip files")
-            size += file.size
-            if size > ARCHIVES_BYTES_MAX:
-                raise Unreadable(f"{file.name}: the zip files have more than {ARCHIVES_BYTES_MAX // MIB} MiB")
+                raise Unreadable(f"{file.name}: there are more than {ARCHIVES_MAX} archives")
             members = inside(file)
+            size += file.size if file.name.lower().endswith(".zip") else sum(each.size for each in members)
+            if size > ARCHIVES_BYTES_MAX:
+                raise Unreadable(f"{file.name}: the archives have more than {ARCHIVES_BYTES_MAX // MIB} MiB")
             count += len(members)
             if count > ENTRIES_MAX:
-                raise Unreadable(f"{file.name}: the zip files have more than {ENTRIES_MAX} files")
+                raise Unreadable(f"{file.name}: the archives have more than {ENTRIES_MAX} files")
             todo += reversed(members)
         elif is_other_archive(file.name):
-            notes.append(f"{file.name} is no zip file, and was not unpacked")
+            unread.append(file)
         else:
             yield file
 
@@ -322,7 +369,7 @@ def source_text(name: str, data: bytes, notes: list[str]) -> str:
     return text
 
 
-def _select_versions(sources: list[_Source], tested: Collection[str], notes: list[str]) -> list[_Source]:
+def _select_versions(sources: list[_Source], tested: Collection[str], notes: list[Notice]) -> list[_Source]:
     """Leave out what declares a type a second time: copies, and whole earlier versions in other folders.
 
     A folder that needs classes of another one is no version of it: only single files in it are left out, or
@@ -335,19 +382,38 @@ def _select_versions(sources: list[_Source], tested: Collection[str], notes: lis
     latest = max(newest.values())
     relevant = {(each.root, name) for each in sources for name in each.declarations.types if name in tested}
     relevance = Counter(root for root, _name in relevant)
-    order = sorted(
-        sources,
-        key=lambda source: (
-            source.root in parts,
+
+    def rank(source: _Source) -> tuple[bool, int, float, bool]:
+        """Return the evidence for a source's folder. The lowest is the best."""
+        return (
             bool(_STARTER_FOLDER.search(source.root)),
             -relevance[source.root],
             -newest[source.root] if newest[source.root] < latest - SIMULTANEOUS_S else -latest,
             "/src/" not in f"/{source.root}",  # a clone gives all files the same time
-            -newest[source.root],
+        )
+
+    def is_settled(kept: _Source, other: _Source) -> bool:
+        """Whether evidence shows which of two versions counts, or the choice changes no result."""
+        if _is_later(kept.file, other.file) or (relevance and not relevance[other.root]):
+            return True
+        if kept.root != other.root and rank(kept) < rank(other):
+            return True
+        is_backup = kept.root == other.root and _is_copy_name(other) and not _is_copy_name(kept)
+        if is_backup and not _is_later(other.file, kept.file):
+            return True
+        return kept.text == other.text or fingerprint(kept.text) == fingerprint(other.text)
+
+    order = sorted(
+        sources,
+        key=lambda source: (
+            source.root in parts,
+            rank(source),
             source.root.count("/"),
+            _rank_numbers(source.root),
+            -newest[source.root],
             source.root,
-            expected_path(source.declarations, source.file.name)
-            != source.file.name.removeprefix(source.root),
+            _is_copy_name(source),
+            _rank_numbers(source.file.name),
             -source.file.modified,
             source.file.name,
         ),
@@ -377,7 +443,29 @@ def _select_versions(sources: list[_Source], tested: Collection[str], notes: lis
             this = source.root or "the top folder"
             other = rival.root or "the top folder"
             notes.append(f"{this} was left out: {other} has the same classes")
+    rivals = ((taken.get(place, other), other) for other in order for place in sorted(_list_places(other)))
+    if pair := next((each for each in rivals if not is_settled(*each)), None):
+        first, second = (each.file.name for each in pair)
+        cause = f"{first} and {second} differ, and neither names nor times show which of them counts"
+        notes.append(Doubt(cause, (Answer("delete one"), confirm(f"version {first}", f"grade {first}"))))
     return [source for source in chosen if source.root not in older]
+
+
+def _is_copy_name(source: _Source) -> bool:
+    return expected_path(source.declarations, source.file.name) != source.file.name.removeprefix(source.root)
+
+
+def _rank_numbers(name: str) -> list[float]:
+    """Return a key by which `v10` precedes `v2`, that precedes `v`, and later dates precede earlier ones."""
+    return [*(-int(each) for each in re.findall(r"\d{1,18}", _DAY_FIRST.sub("", name))), math.inf]
+
+
+def _is_later(file: Entry, other: Entry) -> bool:
+    """Whether the times show that a file is the later one, or else the numbers in otherwise equal paths."""
+    if abs(file.modified - other.modified) > SIMULTANEOUS_S:
+        return file.modified > other.modified
+    letters = {re.sub(r"[\W\d_]+", "", each.name) for each in (file, other)}
+    return len(letters) == 1 and _rank_numbers(file.name) < _rank_numbers(other.name)
 
 
 def _find_partial_roots(sources: Iterable[_Source]) -> set[str]:
@@ -427,8 +515,9 @@ def _is_copy(file: Entry, paths: Iterable[str], supplied: Mapping[str, bytes]) -
 
 
 def _data(
-    files: Tree, places: Mapping[str, Sequence[str]], most: int, left: int, notes: list[str]
-) -> dict[str, bytes]:
+    files: Tree, places: Mapping[str, Sequence[str]], most: int, left: int, notes: list[Notice]
+) -> tuple[dict[str, bytes], list[str]]:
+    """Return the data files by their places, and the names of those that exceed the limits."""
     found: dict[str, bytes] = {}
     origins: dict[str, Entry] = {}
     excess = []
@@ -455,9 +544,4 @@ def _data(
             is_different = found.setdefault(name, data) != data
             if is_different and name not in BUILD_FILES:  # each module has one, and no program reads it
                 notes.append(f"{file.name} was left out: {origin.name} has the same path in the program")
-    if excess:
-        verb = "was" if len(excess) == 1 else "were"
-        notes.append(
-            f"{abbreviate(excess)} {verb} left out: there are too many data files, or too large ones"
-        )
-    return found
+    return found, excess

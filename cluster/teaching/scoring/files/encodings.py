@@ -5,7 +5,8 @@ from __future__ import annotations
 from collections.abc import Iterator
 
 from cluster.formatting import abbreviate
-from cluster.source.java_text import is_source, strip_comments
+from cluster.source.java_text import is_source
+from cluster.source.lexer import strip_comments
 from cluster.teaching.scoring.model.assignment import Assignment, Role
 from cluster.teaching.scoring.model.doubts import Answer, Doubt, confirm
 from cluster.teaching.scoring.model.files import Entry, Tree

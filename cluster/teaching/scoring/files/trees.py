@@ -1,4 +1,4 @@
-"""File trees in folders and zip files, which may be nested.
+"""File trees in folders and archives, which may be nested.
 
 Nothing is extracted to disk. Files are read lazily, up to a size limit.
 """
@@ -6,6 +6,7 @@ Nothing is extracted to disk. Files are read lazily, up to a size limit.
 from __future__ import annotations
 
 import os
+import re
 from bisect import bisect_left
 from collections.abc import Callable, Collection, Iterator, Sequence
 from pathlib import Path
@@ -13,19 +14,26 @@ from pathlib import Path
 import attrs
 
 from cluster.archives.member import ArchiveError, Member, limit_path
+from cluster.archives.tar_file import list_tar
 from cluster.archives.zip_file import list_zip
 from cluster.limits import MIB
 from cluster.projects.data_files import ARCHIVES
+from cluster.projects.layout import BUILD_FOLDERS, LIBRARY_FOLDERS
+from cluster.source.java_text import is_source
 from cluster.teaching.scoring.model.files import Entry, Tree, Unreadable
 from cluster.teaching.scoring.model.paths import composed
 
 ENTRIES_MAX = 200_000
-"""Files of one folder or zip file."""
+"""Files of one folder or archive."""
 
 INNER_MAX = 64 * MIB
-"""Bytes of a zip file inside another one."""
+"""Bytes of an archive inside another one."""
 
-ARCHIVE = ".zip"
+ARCHIVES_BYTES_MAX = 256 * MIB
+"""Bytes of the archives that are in memory together: those of one submission, or an export as a tar file."""
+
+_TAR = re.compile(r"\.(?:t[gx]z|tbz2?|tar(?:(?:-\d+| ?\(\d+\))?\.(?:gz|bz2|xz))?)\Z", re.IGNORECASE)
+"""Canvas and browsers number a second upload or download as in `bank.tar-1.gz`."""
 
 _METADATA = frozenset(
     {"__macosx", "thumbs.db", "desktop.ini", "$recycle.bin", "node_modules", "package.bluej"}
@@ -37,7 +45,7 @@ _GENERATED_SUFFIXES = (".class", ".ctxt", ".iml", "~")
 
 
 def tree_of(path: Path, apart: Collection[Path] = (), *, links: bool = False) -> Tree:
-    """List the files of a folder or of a zip file, without generated files.
+    """List the files of a folder or of an archive, without generated files.
 
     Args:
         apart: files and folders that are no part of it, wherever they lie.
@@ -131,7 +139,7 @@ def entry_of(path: Path, name: str = "") -> Entry:
 
 
 def inside(archive: Entry) -> Tree:
-    """List the members of a zip file that lies in a folder or in another zip file; names begin with its own.
+    """List the members of an archive that lies in a folder or in another archive; names begin with its own.
 
     If people wrote none of them, those that a compiler wrote are listed.
 
@@ -141,15 +149,39 @@ def inside(archive: Entry) -> Tree:
     if not archive.size:
         raise Unreadable(f"{archive.name} is empty: the upload may have failed")
     members = _list_archive(archive.read(INNER_MAX), archive.name)
-    folder = archive.name[: -len(ARCHIVE)]
+    folder = strip_archive_ending(archive.name)
     return [
         member.named(f"{folder}/{member.name}") for member in without_generated(members) or files_of(members)
     ]
 
 
+def list_jar_sources(file: Entry) -> set[str]:
+    """Return the file names of the sources in a jar; none if it is no jar, a library or a build's output.
+
+    Raises:
+        Unreadable: it is too large, or it can't be read.
+    """
+    *folders, name = file.name.lower().split("/")
+    if file.is_sealed or not name.endswith(".jar") or {*folders} & (LIBRARY_FOLDERS | BUILD_FOLDERS):
+        return set()
+    return list_source_names(inside(file))
+
+
+def list_source_names(files: Tree) -> set[str]:
+    """Return the names of the sources, without their folders."""
+    return {file.name.rpartition("/")[2] for file in files if is_source(file.name)}
+
+
+def strip_archive_ending(name: str) -> str:
+    """Return the name of any archive or jar without its ending, and any other name as it is."""
+    if tar := _TAR.search(name):
+        return name[: tar.start()]
+    return name.rpartition(".")[0] if name.lower().endswith((*ARCHIVES, ".jar")) else name
+
+
 def is_archive(name: str) -> bool:
-    """Tell whether a file is a zip file, by its name."""
-    return name.lower().endswith(ARCHIVE)
+    """Tell whether a file is a zip file or a tar file, by its name."""
+    return name.lower().endswith(".zip") or bool(_TAR.search(name))
 
 
 def is_other_archive(name: str) -> bool:
@@ -173,11 +205,13 @@ def _is_visible(name: str) -> bool:
 
 
 def _list_archive(source: bytes | Path, label: str) -> Tree:
-    """List the visible files of a zip file, and its empty folders."""
+    """List the visible files of an archive, and its empty folders."""
+    kind = "tar" if _TAR.search(label) else "zip"
+    size_max = ARCHIVES_BYTES_MAX if isinstance(source, Path) else INNER_MAX
     try:
-        members = list_zip(source, ENTRIES_MAX)
+        members = list_tar(source, ENTRIES_MAX, size_max) if kind == "tar" else list_zip(source, ENTRIES_MAX)
     except ArchiveError as error:
-        raise Unreadable(f"{label}: this zip file can't be read: {error}") from error
+        raise Unreadable(f"{label}: this {kind} file can't be read: {error}") from error
     entries = (Entry(_sanitize(composed(member.name)), member) for member in members)
     visible = [entry for entry in entries if entry.name and _is_visible(entry.name)]
     files = [entry for entry in visible if not entry.member.is_folder]

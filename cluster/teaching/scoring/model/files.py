@@ -31,10 +31,12 @@ class Entry:
     Attributes:
         name: its place in its tree, with slashes, in Unicode's composed form.
         member: the file itself, which is the same under any name.
+        is_sealed: it is not unpacked if it is a jar. A gateway unpacks nothing for students.
     """
 
     name: str
     member: Member
+    is_sealed: bool = False
 
     @property
     def size(self) -> int:
@@ -126,4 +128,4 @@ class File:
 
     def as_entry(self, name: str) -> Entry:
         """Return the file as part of a submission."""
-        return Entry(name, Member(name, self.size, lambda: BytesIO(self.read())))
+        return Entry(name, Member(name, self.size, lambda: BytesIO(self.read())), is_sealed=True)

@@ -10,7 +10,7 @@ import attrs
 from cluster.api.doubts import Doubt
 from cluster.teaching.scoring.model.files import Entry, Tree
 
-Platform = Literal["", "moodle", "canvas", "blackboard", "ilias", "lti"]
+Platform = Literal["", "moodle", "canvas", "blackboard", "ilias", "gradescope", "vpl", "lti"]
 
 
 @attrs.frozen

@@ -8,8 +8,8 @@ from cluster.errors import ConfigError
 from cluster.teaching.class_grading.reports.csv_output import Dialect
 from cluster.teaching.class_grading.reports.results_folder import write_results
 from cluster.teaching.class_grading.students.class_list import read_class_list
-from cluster.teaching.class_grading.students.matching import match_rows
-from cluster.teaching.scoring.model.submission import Student
+from cluster.teaching.class_grading.students.matching import add_statuses, match_rows
+from cluster.teaching.scoring.model.submission import Student, Submission
 from tests.support.class_lists import UNKNOWN_LANGUAGE, full_worksheet, moodle, participant, worksheet
 from tests.support.grading_reports import GRADEBOOK, grade, rows
 
@@ -112,7 +112,10 @@ def test_plain_list_has_its_ids_as_written(text, identifier, name):
         ("Ann Lee,s1,Student\nBo Kim,s2,Student", "2", "Ann Lee"),
         ("Ann Lee,s1,absent\nBo Kim,s2,12\nCy Do,s3,14", "2", "Ann Lee"),
         ("Ann Lee,s1,none\nBo Kim,s2,bo@x.org", "2", "Ann Lee"),
-        ("Nimi,Tunnus\nAnn Lee,1001", "2", "Ann Lee"),
+        ("Ann,guest\nBo,1002\nCy,1003", "2", "Ann"),
+        ("sid,Sid Lee\nann,Ann Kim", "1", "sid"),
+        ("sid,Lab Group\n1002,Red Team", "1", "1002"),
+        ("Nimi,Osoite\nAnn Lee,ann@x.org", "2", "Ann Lee"),
         ("Nimi,Tunnus\nAnn Lee,ann", "Tunnus", "Ann Lee"),
         ("Column 1,Column 2\nAnn Lee,ann", "2", "Ann Lee"),
     ],
@@ -121,9 +124,9 @@ def test_first_row_is_a_student_unless_it_is_known_to_have_headings(text, label,
     assert read_class_list(text.encode(), "class.csv", label).rows[0][0] == first
 
 
-def test_first_row_that_only_looks_like_headings_is_reported():
-    listed = read_class_list(b"Ann Lee,guest\nBo Kim,1002\nCy Do,1003", "class.csv", "2")
-    assert "line 1 (Ann Lee, guest) is read as the column names" in listed.warnings[0]
+def test_first_row_without_a_known_heading_is_reported():
+    listed = read_class_list(b"Nimi,Tunnus\nBo Kim,1002\nCy Do,1003", "class.csv", "2")
+    assert "line 1 (Nimi, Tunnus) is read as a student" in listed.warnings[0]
 
 
 @pytest.mark.parametrize(("label", "identifier"), [("", "canvas:4002"), ("sis_login_id", "jg"), ("3", "s2")])
@@ -155,11 +158,17 @@ def test_submission_is_not_matched_with_the_row_of_another_student(text, label, 
     assert next(iter(found), None) == row
 
 
-def test_known_id_with_another_name_gets_a_warning():
+@pytest.mark.parametrize(("name", "label", "count"), [("cy", "", 1), ("cy", "Partner", 0), ("bo", "", 0)])
+def test_match_in_an_unknown_column_is_a_doubt(name, label, count):
+    listed = read_class_list(b"Login,Name,Partner\nbo,Bo Kim,cy\n", "class.csv", label)
+    assert len(add_statuses(listed, [Submission(Student(name), ())])[0].doubts) == count
+
+
+@pytest.mark.parametrize(("name", "count"), [("Ann Lee", 1), ("Bo Lee", 0), ("ann", 0)])
+def test_known_id_with_another_name_is_a_doubt(name, count):
     listed = read_class_list(b"Login,Name\nann,Bo Kim\n", "class.csv")
-    assert match_rows(listed, [Student("Ann Lee", login="ann")])[1] == [
-        "Ann Lee has the ID ann, which is that of Bo Kim in the class list: check this"
-    ]
+    (submission,) = add_statuses(listed, [Submission(Student(name, login="ann"), ())])
+    assert len(submission.doubts) == count
 
 
 @pytest.mark.parametrize(

@@ -2,7 +2,6 @@
 
 import pytest
 
-from cluster.errors import JobError
 from cluster.teaching.class_grading.students.submissions import find_submissions
 from tests.support.grading_submissions import BANK, folder
 
@@ -25,30 +24,43 @@ def test_blackboard_attempts_named_like_canvas_files_stay_attempts(tmp_path):
 BO = "Bo Kim_102_assignsubmission_file/Bank.java"
 
 
-def list_students(top, names, *paths):
+def find(top, names, *paths):
     folder(top, dict.fromkeys(names, BANK))
-    found, _warnings = find_submissions([top / path for path in paths])
-    return [each.student.name for each in found]
+    return find_submissions([top / path for path in paths])[0]
 
 
-def test_second_submissions_inside_another_folder_get_a_warning(tmp_path):
-    folder(tmp_path, dict.fromkeys([f"export/{ANN}", f"late/again/{ANN}", f"late/again/{BO}"], BANK))
-    _found, (warning,) = find_submissions([tmp_path / "export", tmp_path / "late"])
-    assert "late/again has one of several submissions of Ann Lee" in warning
+def list_students(top, names, *paths):
+    return [each.student.name for each in find(top, names, *paths)]
+
+
+@pytest.mark.parametrize(
+    "names",
+    [
+        (ANN, BO),
+        ("leeann_1001_5001_Bank.java", "kimbo_1002_5002_Bank.java"),
+        ("Lee_Ann_a_55/A.java", "Kim_Bo_b_56/A.java"),
+    ],
+)
+def test_second_submission_inside_another_folder_is_a_doubt(tmp_path, names):
+    files = [f"export/{names[0]}", "export/" + names[0].replace("1", "3").replace("5", "7")]
+    found = find(tmp_path, [*files, *(f"late/again/{name}" for name in names)], "export", "late")
+    (doubt,) = (doubt for each in found for doubt in each.doubts)
+    assert "late/again has a second submission" in doubt.cause
 
 
 @pytest.mark.parametrize("paths", [["export", "late"], ["."]])
 @pytest.mark.parametrize("inside", [[ANN], [f"CS1-Bank-77/{ANN}"], [ANN, BO, "Bank.java"]])
-def test_second_submission_inside_a_students_folder_is_refused(tmp_path, inside, paths):
+def test_second_submission_inside_a_students_folder_is_a_doubt(tmp_path, inside, paths):
     names = [f"export/{ANN}", *(f"late/vic/{name}" for name in inside)]
-    with pytest.raises(JobError, match=r"late/vic\S* has a second submission of Ann Lee"):
-        list_students(tmp_path, names, *paths)
+    (ann,) = (each for each in find(tmp_path, names, *paths) if each.doubts)
+    assert (ann.student.name, "late/vic" in ann.doubts[0].cause) == ("Ann Lee", True)
 
 
 @pytest.mark.parametrize("paths", [["a/export", "a/late"], ["."]])
 @pytest.mark.parametrize("wrapper", ["", "CS1-Bank-77/"])
 def test_second_submission_in_an_export_is_accepted(tmp_path, wrapper, paths):
-    assert list_students(tmp_path, [f"a/export/{ANN}", f"a/late/{wrapper}{ANN}"], *paths) == ["Ann Lee"]
+    (found,) = find(tmp_path, [f"a/export/{ANN}", f"a/late/{wrapper}{ANN}"], *paths)
+    assert (found.student.name, found.doubts) == ("Ann Lee", ())
 
 
 @pytest.mark.parametrize("wrapper", ["", "sheet3/"])
@@ -89,7 +101,11 @@ def test_export_with_one_student_keeps_her_beside_another_folder(tmp_path):
     assert "in no submission: mine/Bank.java" in warning
 
 
-def test_students_folder_that_may_be_an_export_gets_a_warning(tmp_path):
-    folder(tmp_path, dict.fromkeys([f"week3/{ANN}", "mine/Bank.java"], BANK))
-    _found, (warning,) = find_submissions([tmp_path])
-    assert "week3 was taken for a student, although it has the submission of Ann Lee" in warning
+def test_students_folder_that_may_be_an_export_is_a_doubt(tmp_path):
+    mine, week = find(tmp_path, [f"week3/{ANN}", "mine/Bank.java"], ".")
+    assert (mine.doubts, "week3 has only the submission of Ann Lee" in week.doubts[0].cause) == ((), True)
+
+
+def test_folder_named_like_vpls_displaces_no_classmate(tmp_path):
+    names = ["Lee 1 ann/2027-01-03-09-00-00/Bank.java", "bo/Bank.java"]
+    assert list_students(tmp_path, names, ".") == ["bo", "Lee 1 ann"]

@@ -1,13 +1,16 @@
-"""The exports of Moodle, Canvas, Blackboard, ILIAS and GitHub Classroom."""
+"""The exports of Moodle, Canvas, Blackboard, ILIAS, VPL, Gradescope and GitHub Classroom."""
 
 from __future__ import annotations
 
 import os
+import shutil
 from pathlib import Path
 
 import pytest
 
-from cluster.teaching.class_grading.students.submissions import submissions_in
+from cluster.teaching.class_grading.students.class_list import read_class_list
+from cluster.teaching.class_grading.students.matching import match_rows
+from cluster.teaching.class_grading.students.submissions import find_submissions, submissions_in
 from cluster.teaching.scoring.files.contents import contents_of
 from cluster.teaching.scoring.model.submission import Submission
 from tests.support.grading_submissions import BANK, MAIN, folder
@@ -18,7 +21,55 @@ def sources_by_student(found: list[Submission]) -> dict[str, list[str]]:
     return {each.student.name: sorted(contents_of(each.files).sources) for each in found}
 
 
+METADATA = """---
+submission_301:
+  :submitters:
+  - :name: Ann Lee
+    :sid: '0417'
+    :email: ann.lee@example.org
+  - :name: Bo Kim
+    :sid:
+    :email: bo@example.org
+  :results:
+    output: |
+      submission_302:
+        :submitters:
+        - :name: Ann Lee
+...
+submission_302:
+  :created_at: 2027-01-03 09:00:00.000000000 Z
+  :submitters:
+  - :name: "C\\u00FD Roe"
+    :sid: 9
+    :email: cy@example.org
+"""
+
 LAYOUTS = {
+    "gradescope": (
+        {
+            "assignment_7_export/submission_metadata.yml": METADATA,
+            "assignment_7_export/submission_301/src/Bank.java": BANK,
+            "assignment_7_export/submission_302/Main.java": MAIN,
+            "assignment_7_export/submission_302/Ann Lee_1_assignsubmission_file/a.txt": "",
+        },
+        {"Ann Lee": ["Bank.java"], "Bo Kim": ["Bank.java"], "Cý Roe": ["Main.java"]},
+        {
+            ("0417", "ann.lee@example.org", "gradescope"),
+            ("", "bo@example.org", "gradescope"),
+            ("9", "cy@example.org", "gradescope"),
+        },
+    ),
+    "vpl": (
+        {
+            "Lee Ann 21 ann_lee/2027-01-03-09-00-00/Main.java": MAIN,
+            "Lee Ann 21 ann_lee/2027-01-04-08-00-00/Bank.java": BANK,
+            "Lee Ann 21 ann_lee/2027-01-04-08-00-00.ceg/grade.txt": "7",
+            "Team 1 Group 7/2027-01-03-09-00-00/Bank.java": BANK,
+            "Report.txt": "Number of users: 2",
+        },
+        {"Lee Ann": ["Bank.java"], "Team 1": ["Bank.java"]},
+        {("21", "ann_lee", "vpl"), ("7", "", "vpl")},
+    ),
     "moodle": (
         {
             "Ann Lee_101_assignsubmission_file/Bank.java": BANK,
@@ -103,15 +154,45 @@ def test_the_last_attempt_counts(tmp_path: Path) -> None:
     assert "2 attempts" in ann.notes[0]
 
 
-def test_a_submission_that_was_exported_again_replaces_the_earlier_one(tmp_path: Path) -> None:
+@pytest.mark.parametrize("label", ["", "SID", "Email"])
+@pytest.mark.parametrize("layout", ["gradescope", "vpl"])
+def test_each_member_of_a_group_gets_a_row(tmp_path, layout, label):
+    text = (
+        'SID,Email,Groups\n0417,ann.lee@example.org,\n8,bo@example.org,Team 1\n9,cy@example.org,"A, Team 1"'
+    )
+    found, warnings = find_submissions([folder(tmp_path, LAYOUTS[layout][0])])
+    rows, _notes = match_rows(read_class_list(text.encode(), "list", label), [each.student for each in found])
+    expected = {0: 0, 1: 1, 2: 2 if layout == "gradescope" else 1}
+    assert (rows, warnings) == (expected, [])
+
+
+@pytest.mark.parametrize(
+    ("places", "counts", "is_doubtful"),
+    [
+        (("old", "new"), "new", False),
+        (("new", "old"), "old", True),
+        (("new", "late"), "late", False),
+        (("late", "new"), "late", False),
+        (("new.zip", "old.zip"), "new", False),
+    ],
+)
+def test_resubmission_or_last_argument_counts(tmp_path, places, counts, is_doubtful):
     name = "Ann_1_assignsubmission_file/Bank.java"
-    for place, text, time in (("new", "class New { }", 2e9), ("old", "class Old { }", 1e9)):
-        folder(tmp_path / place, {name: text, f"{place}_2_assignsubmission_file/Bank.java": BANK})
+    for place, time in (("new", 2e9), ("old", 1e9), ("late", 1e9)):
+        folder(tmp_path / place, {name: f"class Bank {{ }} // {place}"})
         os.utime(tmp_path / place / name, (time, time))
-    for places in (("new", "old"), ("old", "new")):
-        ann, *others = submissions_in([tmp_path / place for place in places])
-        assert list(contents_of(ann.files).sources.values()) == ["class New { }"]
-        assert (ann.student.name, ann.notes[0][:23], len(others)) == ("Ann", "2 submissions: that of ", 1)
+        shutil.make_archive(str(tmp_path / place), "zip", tmp_path / place)
+    (ann,) = submissions_in([tmp_path / place for place in places])
+    assert contents_of(ann.files).sources["Bank.java"].endswith(counts)
+    assert (ann.notes[0][:14], bool(ann.doubts)) == ("2 submissions:", is_doubtful)
+
+
+def test_unreadable_resubmission_replaces_the_first_submission(tmp_path):
+    folder(tmp_path, {"export/ann/Bank.java": BANK, "export/bo/Bank.java": BANK, "late/ann.7z": "x"})
+    assert sources_by_student(submissions_in([tmp_path / "export", tmp_path / "late"])) == {
+        "ann": [],
+        "bo": ["Bank.java"],
+    }
 
 
 @pytest.mark.parametrize("name", ["/texteenligne.html", "/نص في وضع متصل", "_texteenligne.html"])

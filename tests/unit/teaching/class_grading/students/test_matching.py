@@ -104,7 +104,6 @@ def test_a_marker_is_not_taken_for_a_group():
         ("???? ??????", "Иван Петров", {0: 0}, ""),
         ("Ann Kim", "Ann Lee", {0: 0}, ""),
         (None, "Participant", {0: 0}, ""),
-        (None, "Ann Lee", {0: 0}, "the worksheet has no names"),
         ("Ann Lee", "Red Pandas", {}, "not in the class list"),
     ],
 )
@@ -113,12 +112,15 @@ def test_an_id_matches_unless_the_name_contradicts_it(listed_name, name, matches
     assert (found, [each[: len(warning)] for each in warnings]) == (matches, [warning] * bool(warning))
 
 
-def test_a_plain_list_prefers_the_whole_name_and_reports_a_shortened_one():
-    listed = read_class_list(b"Team,Room\nRed,1\nRed (evening),2\nBlue,3\n", "list")
-    assert match_rows(listed, [Student("Red (evening)"), Student("Blue (v2)")]) == (
-        {1: 0, 2: 1},
-        ["Blue (v2) was matched with Blue in the class list: check this"],
-    )
+@pytest.mark.parametrize(("name", "count"), [("Ann Lee", 1), ("Participant", 0)])
+def test_worksheet_without_names_is_a_doubt_unless_the_export_is_anonymous(name, count):
+    (submission,) = add_statuses(full_worksheet(participant(1, None)), [Submission(moodle(name, 1), ())])
+    assert len(submission.doubts) == count
+
+
+def test_plain_list_matches_only_the_whole_name():
+    listed = read_class_list(b"Team,Room\nRed,1\nRed (evening),2\nBlue,3\n", "list", "Team")
+    assert match_rows(listed, [Student("Red (evening)"), Student("Blue (v2)")])[0] == {1: 0}
 
 
 @pytest.mark.parametrize(

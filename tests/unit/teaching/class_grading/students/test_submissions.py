@@ -75,11 +75,11 @@ def test_one_submission_is_one(tmp_path: Path, files: Mapping[str, str | bytes])
         {"bo/A.java": "package bo; class A { }"},
     ],
 )
-def test_a_package_beside_other_programs_is_a_student_with_a_warning(tmp_path, others):
+def test_a_package_beside_other_programs_is_a_student_with_a_doubt(tmp_path, others):
     files = {"ann/A.java": "package ann; class A { }", "cy/x.pdf": "", **others}
-    found, (warning,) = find_submissions([folder(tmp_path, files)])
+    found = submissions_in([folder(tmp_path, files)])
     assert [each.student.name for each in found] == ["ann", "bo", "cy"]
-    assert "each folder was taken for a student, although ann" in warning
+    assert "may be a Java package" in found[0].doubts[0].cause
 
 
 def test_each_path_may_be_a_submission(tmp_path: Path) -> None:
@@ -130,8 +130,7 @@ def test_the_only_student_of_a_class_keeps_their_name(tmp_path, name):
     assert (found.student.name, warnings) == ("ann", [])
 
 
-@pytest.mark.parametrize(("inner", "warns"), [("ann", True), ("src", False), ("Bank", False)])
-def test_a_folder_that_may_be_a_class_of_one_gets_a_warning(tmp_path, inner, warns):
-    (found,), warnings = find_submissions([made(tmp_path / "week3", **{f"{inner}/Bank.java": BANK})])
-    assert (found.student.name, bool(warnings)) == ("week3", warns)
-    assert submissions_in([tmp_path / "week3/ann"])[0].student.name == "ann" if warns else not warnings
+@pytest.mark.parametrize(("inner", "name"), [("ann", "ann"), ("src", "week3"), ("bank", "week3")])
+def test_folder_that_may_be_a_class_of_one_is_a_doubt(tmp_path, inner, name):
+    (found,) = submissions_in([made(tmp_path / "week3", **{f"{inner}/Bank.java": BANK})])
+    assert (found.student.name, bool(found.doubts)) == (name, name == "ann")

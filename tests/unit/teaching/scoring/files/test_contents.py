@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import os
+import re
 from collections.abc import Mapping
 from pathlib import Path
 
@@ -11,10 +12,11 @@ import pytest
 from cluster.teaching.class_grading.students.submissions import submissions_in
 from cluster.teaching.scoring.files import contents, trees
 from cluster.teaching.scoring.files.contents import contents_of
+from cluster.teaching.scoring.model.files import File
 from tests.support.grading_course import FULL, TESTS
 from tests.support.grading_files import made
 from tests.support.grading_submissions import BANK, folder, read_zip
-from tests.support.zips import zip_bytes
+from tests.support.zips import tar_bytes, zip_bytes
 
 
 def test_a_students_copy_of_the_assignments_data_counts_towards_no_limit(command, tmp_path, monkeypatch):
@@ -106,13 +108,13 @@ def test_zip_files_in_a_submission_are_bounded_together(
     monkeypatch.setattr(contents, "ARCHIVES_BYTES_MAX", 3 * len(inner))
     assert read_zip(files, tmp_path).sources
     monkeypatch.setattr(contents, "ARCHIVES_BYTES_MAX", 3 * len(inner) - 1)
-    with pytest.raises(trees.Unreadable, match="the zip files have more than"):
+    with pytest.raises(trees.Unreadable, match="the archives have more than"):
         read_zip(files, tmp_path)
 
 
 def test_few_zip_files_are_opened(tmp_path: Path) -> None:
     inner = zip_bytes({f"{number}.zip": zip_bytes({"a": "a"}) for number in range(contents.ARCHIVES_MAX)})
-    with pytest.raises(trees.Unreadable, match="more than 20 zip files"):
+    with pytest.raises(trees.Unreadable, match="more than 20 archives"):
         read_zip({"all.zip": inner}, tmp_path)
 
 
@@ -136,7 +138,7 @@ def test_sizes_are_bounded(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> N
             {"a.zip": zip_bytes({"out/Bank.class": "x"})},
             "there is no Java source, only what the compiler made of it: a/out/Bank.class",
         ),
-        ({"bank.rar": "x"}, "there is no Java source; bank.rar is no zip file, and was not unpacked"),
+        ({"bank.rar": "x"}, "bank.rar can't be unpacked: replace it by a folder with its files"),
         ({"a.zip": zip_bytes({})}, "there is no file"),
     ],
 )
@@ -180,3 +182,93 @@ def test_exact_spelling_of_a_path_wins_with_a_note(tmp_path, exact, variant):
 def test_the_build_files_of_several_modules_get_no_note(tmp_path):
     files = {"a/src/main/java/Bank.java": BANK, "b/src/main/java/Till.java": "class Till { }"}
     assert read_zip(files | {"a/pom.xml": "a", "b/pom.xml": "b"}, tmp_path).notes == ()
+
+
+OLD = "public class Bank { int old; }"
+
+
+@pytest.mark.parametrize(
+    ("name", "data"),
+    [
+        ("bank.jar", zip_bytes({"Bank.java": BANK, "Bank.class": "x"})),
+        ("bank.tar", tar_bytes({"./bank/Bank.java": BANK, "bank/._Bank.java": "x"})),
+        ("bank.TGZ", tar_bytes({"Bank.java": BANK}, "gz")),
+        ("bank.tar-1.gz", tar_bytes({"Bank.java": BANK}, "gz")),
+        ("bank.tar.bz2", tar_bytes({"Bank.java": BANK}, "bz2")),
+        ("bank.tar.xz", tar_bytes({"in.jar": zip_bytes({"Bank.java": BANK})}, "xz")),
+    ],
+    ids=lambda value: value if isinstance(value, str) else "",
+)
+def test_sources_in_jar_and_tar_files_are_read(tmp_path, name, data):
+    assert read_zip({name: data}, tmp_path).sources == {"Bank.java": BANK}
+    found = submissions_in([folder(tmp_path / "class", {name: data, "cy/Bank.java": OLD})])
+    assert [each.student.name for each in found] == ["bank", "cy"]
+
+
+@pytest.mark.parametrize("jar", ["draw.jar", "lib/draw.jar"])
+def test_sources_of_a_library_are_not_the_students(tmp_path, jar):
+    found = read_zip({"Bank.java": BANK, jar: zip_bytes({"Draw.java": "class Draw { }"})}, tmp_path)
+    assert (list(found.sources), found.jars, found.doubts) == (["Bank.java"], (jar,), ())
+
+
+def test_jar_that_is_sent_to_an_exercise_is_not_unpacked():
+    jar = File.of("bank.jar", zip_bytes({"Bank.java": BANK})).as_entry("bank.jar")
+    assert contents_of([jar]).sources == {}
+
+
+@pytest.mark.parametrize("name", ["bank.7z", "bank.rar", "bank.jar"])
+@pytest.mark.parametrize(("age", "is_doubtful"), [(-1000, True), (0, True), (1000, False)])
+def test_unreadable_archive_is_a_doubt_unless_it_is_older(tmp_path, name, age, is_doubtful):
+    folder(tmp_path, {"Bank.java": OLD, name: "x"})
+    os.utime(tmp_path / "Bank.java", (1e9, 1e9 + age))
+    os.utime(tmp_path / name, (1e9, 1e9))
+    assert bool(contents_of(trees.tree_of(tmp_path)).doubts) == is_doubtful
+
+
+@pytest.mark.parametrize(
+    ("old", "new"),
+    [
+        ("2027-01-03-09-00-00/Bank.java", "2027-01-04-08-00-00/Bank.java"),
+        ("v9/Bank.java", "v10/Bank.java"),
+        ("bank/Bank.java", "bank (1)/Bank.java"),
+        ("Bank-1.java", "Bank-2.java"),
+        ("Bank - Copy.java", "Bank.java"),
+        ("old/Bank.java", "work/Bank.java"),
+    ],
+)
+def test_names_decide_between_versions_of_the_same_time(tmp_path, old, new):
+    found = read_zip({old: OLD, new: BANK}, tmp_path)
+    assert (found.sources, found.doubts) == ({"Bank.java": BANK}, ())
+
+
+@pytest.mark.parametrize(
+    "names",
+    [
+        ("a/Bank.java", "b/Bank.java"),
+        ("28.12.2026/Bank.java", "03.01.2027/Bank.java"),
+        ("Bank.java", "Bank (1).java"),
+    ],
+)
+def test_versions_without_an_order_are_a_doubt_if_they_differ(tmp_path, names):
+    assert not read_zip(dict(zip(names, (BANK, f"{BANK} // again"), strict=True)), tmp_path).doubts
+    assert len(read_zip(dict(zip(names, (BANK, OLD), strict=True)), tmp_path).doubts) == 1
+
+
+def test_versions_of_an_untested_project_are_no_doubt(tmp_path):
+    files = {"bank/Bank.java": BANK, "a/Main.java": "class Main { }", "b/Main.java": "class Main { int b; }"}
+    assert not contents_of(trees.tree_of(folder(tmp_path, files)), {"Bank"}).doubts
+
+
+def test_confirmed_version_gets_its_grade(command, tmp_path):
+    sources = {"class/ann/a/Bank.java": FULL, "class/ann/b/Bank.java": OLD, "class/bo/Bank.java": FULL}
+    made(tmp_path, **{"task/Checks.java": TESTS}, **sources)
+    doubtful = command("task", "class")
+    assert (doubtful.exit_code, "affects: ann\n" in doubtful.output) == (78, True)
+    made(tmp_path, **{"task/assignment.yml": re.findall("`(confirmed: .*)`", doubtful.output)[0]})
+    assert command("task", "class").exit_code == 0
+
+
+def test_named_data_file_beyond_the_limits_is_a_doubt(tmp_path, monkeypatch):
+    monkeypatch.setattr(contents, "TOTAL_MAX", 100)
+    found = read_zip({"A.java": 'class A { String file = "a.txt"; }', "a.txt": "a" * 100}, tmp_path)
+    assert found.doubts[0].cause.startswith("a.txt was left out")

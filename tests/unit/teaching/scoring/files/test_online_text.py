@@ -14,7 +14,6 @@ def test_a_source_may_be_typed_into_the_platforms_text_field(tmp_path: Path) -> 
     html = "<title>x</title><p>public class Bank {</p><p>&nbsp; int a = 1 &lt; 2 ? 1 : 0;<br>}</p>"
     found = read_zip({"onlinetext.html": html}, tmp_path)
     assert found.sources == {"Bank.java": "public class Bank {\n  int a = 1 < 2 ? 1 : 0;\n}"}
-    assert "text field" in found.notes[0]
     assert read_zip({"onlinetext.html": "<p>please be kind</p>"}, tmp_path).sources == {}
 
 
