@@ -138,9 +138,9 @@ def grade(
 
     ASSIGNMENT may be a zip file of the folder, and may be a contest problem package (ICPC, Polygon or CMS).
 
-    SUBMISSIONS are files, folders and zip files with one submission or with those of a whole class, also as
-    Moodle, Canvas, Blackboard, ILIAS and GitHub Classroom export them. The folder of results gets
-    report.html, results.csv, with --grades the file that your platform imports, and for each student
+    SUBMISSIONS are files, folders and archives with one submission or with those of a whole class, also as
+    Moodle, Canvas, Blackboard, ILIAS, VPL, Gradescope and GitHub Classroom export them. The folder of results
+    gets report.html, results.csv, with --grades the file that your platform imports, and for each student
     feedback.txt, junit.xml and Gradescope's results.json. In place of files, give the link of an exercise to
     grade its attempts by its rules. That changes no grade on the gateway: see `exercises regrade`.
 
