@@ -6,9 +6,10 @@ import click
 
 from cluster.formatting import shown
 from cluster.teaching.scoring.model.assignment import Assignment
+from cluster.teaching.scoring.model.offers import offer
 from cluster.teaching.scoring.points.case_inputs import describe_input
 from cluster.teaching.scoring.points.case_outputs import describe_expected
-from cluster.teaching.scoring.points.prompt_hints import describe_setting, split_prompts
+from cluster.teaching.scoring.points.prompt_hints import guess_prompts
 
 
 def print_outputs(assignment: Assignment) -> None:
@@ -21,6 +22,6 @@ def print_outputs(assignment: Assignment) -> None:
     for case in cases:
         lines = [*describe_input(case).splitlines(), *describe_expected(case)]
         click.echo(shown("\n".join([f"  {case.name}", *(f"    {line}" for line in lines)])))
-    prompts = {tuple(split_prompts(assignment, case)[0]) for case in cases if not case.call}
+    prompts = {tuple(guess_prompts(assignment, case)) for case in cases if not case.call}
     if len(prompts) == 1 and (common := prompts.pop()):
-        click.echo(shown(f"If students may word prompts differently, {describe_setting(common)}"))
+        click.echo(shown(f"If students may word prompts differently, write {offer('prompts', common)}"))

@@ -2,11 +2,13 @@
 
 from __future__ import annotations
 
+import glob
 import re
 from collections import Counter
 from collections.abc import Callable, Collection, Iterable, Iterator, Sequence
 from fnmatch import fnmatchcase
 from functools import partial
+from posixpath import dirname
 from typing import Literal
 
 import attrs
@@ -29,8 +31,9 @@ from cluster.projects.case_files import (
 from cluster.projects.data_files import NamedPaths
 from cluster.source.java_text import ENDING
 from cluster.teaching.scoring.model.assignment import Assignment, Call, Case, OutputFile, Role
+from cluster.teaching.scoring.model.doubts import Answer, Doubt, Notice, confirm
 from cluster.teaching.scoring.model.paths import matches_pattern
-from cluster.teaching.scoring.model.settings import ARGUMENT, FILE, STDOUT, InlineTest, Settings
+from cluster.teaching.scoring.model.settings import ARGUMENT, STDOUT, InlineTest, Settings
 from cluster.teaching.scoring.model.settings_errors import SettingError
 from cluster.teaching.scoring.tasks.call_sources import is_balanced
 
@@ -83,11 +86,20 @@ def select_programs(cases: Iterable[Case]) -> list[Case]:
     return [case for case in cases if not (case.call or case.launch)]
 
 
-def _describe_written(pair: Pair) -> str:
-    return (
-        f"{pair.output} is an output file, and also the expected output for {pair.input}: if a run has left "
-        "it, remove both; otherwise rename them"
-    )
+def offer_no_points(settings: Settings, names: Iterable[str], subject: str = "") -> list[Answer]:
+    """Return the answer that takes some tests out of the grade; none if they may be part of a group.
+
+    Args:
+        subject: that of the doubt, if it would stand although the tests have no points.
+    """
+    change = {"points": dict.fromkeys(map(glob.escape, names), 0), **(confirm(subject, "").settings if subject else {})}
+    return [] if settings.groups else [Answer("give no points for that", change)]
+
+
+def _is_named_like(path: str, other: str) -> bool:
+    """Whether two inputs differ only in their numbers, or are in one folder such as `in`."""
+    is_in_folder = dirname(path) == dirname(other) and has_input_name(f"{dirname(path)}/x")
+    return is_in_folder or re.sub("[0-9]+", "0", path) == re.sub("[0-9]+", "0", other)
 
 
 class CaseReader:
@@ -107,8 +119,8 @@ class CaseReader:
         named = (*(solution_literals or ()), *(each for test in settings.tests for each in test.args))
         self._data_names = {each.rpartition("/")[2] for each in named}
         self._literals = solution_literals or ()
-        self._reported: set[str] = set()
-        self.warnings: list[str] = []
+        self._strays: list[str] = []
+        self.warnings: list[Notice] = []
         if not self._has_solution and (key := self._find_setting_for_solution()):
             raise SettingError(
                 key, "it takes the outputs from your solution: put that into the folder `solution`"
@@ -127,11 +139,9 @@ class CaseReader:
         has_inline_tests = any(not test.call for test in settings.tests) and not settings.input_file
         paths = drop_written(paths, written, match, has_other_tests=has_inline_tests)
         pairs = match(paths)
-        if len(pairs) > 1:
-            self.warnings += [_describe_written(pair) for pair in pairs if pair.output in written]
-        if self._has_solution and not self._is_judged:
-            self._report_unpaired(paths, pairs)
-            self._report_stray_outputs(paths, pairs)
+        if len(pairs) > 1 and not self._has_solution:  # a solution's run shows whether it is a valid test
+            self.warnings += [self._doubt_written(pair) for pair in pairs if pair.output in written]
+        self._strays = list(self._find_strays(paths, pairs))
         return pairs
 
     def _match(self, paths: Sequence[str], *, has_other_tests: bool) -> list[Pair]:
@@ -141,11 +151,10 @@ class CaseReader:
         pairs = pairs_of(paths, judged=self._is_judged or self._has_solution, inputs=listed, written=written)
         if self._is_judged or not self._has_solution:
             return pairs
-        if settings.expected == "solution" or not (
-            pairs or has_other_tests or settings.tests or settings.calls
-        ):
-            unpaired = self._list_unpaired(paths, pairs)
-            pairs = pairs_of(paths, judged=True, inputs=[*listed, *unpaired], written=written)
+        unpaired = self._list_unpaired(paths, pairs)
+        if settings.expected != "solution" and (pairs or has_other_tests or settings.tests or settings.calls):
+            unpaired = [path for path in unpaired if any(_is_named_like(path, pair.input) for pair in pairs)]
+        pairs = pairs_of(paths, judged=True, inputs=[*listed, *unpaired], written=written)
         return [
             pair
             for pair in pairs
@@ -158,36 +167,45 @@ class CaseReader:
             path for path in paths if path not in taken and has_input_name(path) and not self._is_data(path)
         ]
 
-    def _report_unpaired(self, paths: Sequence[str], pairs: Sequence[Pair]) -> None:
-        unpaired = self._list_unpaired(paths, pairs)
-        if unpaired and (pairs or list_calls(self._settings)):
-            self._reported.update(unpaired)
-            self.warnings.append(
-                f"{abbreviate(unpaired)} has no output, so it is a data file: to test it with the solution's "
-                f"output, write `expected: solution` in {FILE}"
-            )
+    def _doubt_written(self, pair: Pair) -> Doubt:
+        subject = f"{pair.output} is an expected output"
+        return Doubt(
+            f"{pair.output} is an output file that a run may have left, and the expected output for {pair.input}",
+            (*offer_no_points(self._settings, [pair.name], subject), confirm(subject, "the two are a test")),
+        )
+
+    def _find_strays(self, paths: Sequence[str], pairs: Sequence[Pair]) -> Iterator[str]:
+        """Yield the inputs that no test has, and the outputs that may be meant for an input without one."""
+        for path in self._list_unpaired(paths, pairs):
+            is_beside_tests = self._has_solution and (pairs or list_calls(self._settings))
+            if is_beside_tests or any(_is_named_like(path, pair.input) for pair in pairs):
+                yield path
+        if not self._is_judged and not all(pair.output or pair.files for pair in pairs):
+            yield from filter(has_output_name, paths)
 
     def report_unused(self, pairs: Sequence[Pair], paths: Sequence[str], literals: Collection[str]) -> None:
-        """Warn of those among the other files that are named after a test, and that nothing names.
+        """Doubt those among the other files that look like a part of a test, and that nothing names.
 
         Args:
             literals: the strings of the sources, and the words of the inputs.
         """
         named = NamedPaths(literals, paths)
         extensions = tuple(each for each in literals if each.startswith(".") and each[1:].isalnum())
+        # A test lacks nothing if the solution's run has to agree with its given output.
+        unverified = [pair for pair in pairs if not (self._has_solution and (pair.output or pair.files))]
         unused = [
             path
-            for path in find_relatives(pairs, paths)
-            if not (
-                path in self._reported or self._is_data(path) or named.has(path) or path.endswith(extensions)
-            )
+            for path in sorted({*find_relatives(unverified, paths), *self._strays}.intersection(paths))
+            if not (self._is_data(path) or named.has(path) or path.endswith(extensions))
         ]
-        if unused:
-            self.warnings.append(
-                f"{abbreviate(unused)} is named after a test, but is neither its input nor its output: name "
-                "an expected output like its input, as 1.out for 1.in, or list other files under `files` or "
-                f"`leave_out` in {FILE}"
-            )
+        if not unused:
+            return
+        answers = [confirm(f"no test has {' '.join(unused)}", "it is no part of a test")]
+        if self._has_solution and (inputs := list(filter(has_input_name, unused))):
+            answers.append(Answer("it is an input, for which the solution defines the output", {"inputs": inputs}))
+        answers.append(Answer("name each input and its output alike, as 1.in and 1.out"))
+        cause = f"{abbreviate(unused)} is named like a part of a test, but no test has it"
+        self.warnings.append(Doubt(cause, tuple(answers)))
 
     def create_case(self, pair: Pair, read: Callable[[str], bytes]) -> Case:
         """Return the test of an input file. `read` returns the content of each of its files.
@@ -273,10 +291,12 @@ class CaseReader:
             raise SettingError("output_file", "no test starts the program: add an input such as 1.in")
         unchecked = [case.name for case in cases if None in case.expected_outputs and not case.is_derived]
         if unchecked and not self._is_judged and settings.expected is UNSET:
-            self.warnings.append(
-                f"{FILE}: tests without `expected` accept any output ({abbreviate(unchecked)}): to compare "
-                "with the solution's, write `expected: solution` at the top level, or else `expected: any`"
-            )
+            step = Answer("give each its `expected`, or put your solution into the folder `solution`")
+            accept = Answer("programs need only end without an error", {"expected": "any"})
+            # A driver may check the submission itself, and fail with an exception.
+            has_drivers = all(test.main_class for test in settings.tests if test.expected is UNSET)
+            cause = f"tests without `expected` accept any output ({abbreviate(unchecked)})"
+            self.warnings.append(Doubt(cause, (accept, step) if has_drivers else (step, accept)))
         contains = settings.comparison.mode == "contains"
         return tuple(attrs.evolve(case, contains=contains) for case in self._assign_main_classes(cases))
 
@@ -288,18 +308,6 @@ class CaseReader:
             "expected": settings.expected == "solution",
         }
         return next((key for key, is_set in needs.items() if is_set), "")
-
-    def _report_stray_outputs(self, paths: Sequence[str], pairs: Sequence[Pair]) -> None:
-        """Warn of outputs that may be meant for the inputs that get the solution's."""
-        taken = {path for pair in pairs for path in pair.paths}
-        stray = [path for path in paths if path not in taken and has_output_name(path)]
-        stray = [path for path in stray if not self._is_data(path)]
-        if stray and not all(pair.output for pair in pairs):
-            self._reported.update(stray)
-            self.warnings.append(
-                f"{abbreviate(stray)} matches no input, so it is a data file that submissions can read: "
-                "name it like its input, as 1.out for 1.in, or remove it"
-            )
 
     def _is_rare_data(self, path: str) -> bool:
         """Whether a file such as `1.exp` is no expected output, because the solution may open it."""
@@ -321,6 +329,8 @@ class CaseReader:
                 "single quotes if it has `: ` or ` #`",
             )
         expected = None if isinstance(test.expected, UnsetType) else test.expected.encode()
+        stated = self._settings.expected
+        takes_output = stated == "solution" or (stated is UNSET and self._has_solution and not self._is_judged)
         case = Case(
             test.name or str(number),
             test.args,
@@ -330,7 +340,7 @@ class CaseReader:
             aliases=(test.call,) if test.call else (),
             main_class=test.main_class,
             call=Call(test.call.strip()) if test.call else None,
-            is_derived=bool(test.call) or (expected is None and self._settings.expected == "solution"),
+            is_derived=bool(test.call) or (expected is None and takes_output),
         )
         if test.call or not self._settings.output_paths:
             return case

@@ -6,7 +6,7 @@
 2. `solution_outputs`: settles the files and the expected outputs of input/output tests.
 3. `trust`: infers the classes that submissions may use and replace.
 4. `verification`: runs the teacher's programs, and builds the rubric.
-5. `idle_program`: warns of the tests that an empty `main` passes.
+5. `idle_program`: finds the tests that an empty `main` passes.
 6. `cluster.teaching.scoring.parts.submission_grader`: grades each submission.
 
 A function that returns `Rounds` runs programs on the cluster: call it with `yield from`. A step refuses an

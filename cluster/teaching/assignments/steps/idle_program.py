@@ -10,8 +10,9 @@ import msgspec
 
 from cluster.formatting import abbreviate
 from cluster.source.declarations import list_classes
+from cluster.teaching.assignments.cases import offer_no_points
 from cluster.teaching.scoring.model.assignment import Assignment, Case, Environment, Role
-from cluster.teaching.scoring.model.settings import FILE
+from cluster.teaching.scoring.model.doubts import Answer, Doubt, Notice, confirm
 from cluster.teaching.scoring.model.submission import Contents, Student, Submission
 from cluster.teaching.scoring.model.verdict import Verdict
 from cluster.teaching.scoring.points.case_review import CaseReview
@@ -28,16 +29,12 @@ _FAILED = CaseResult(Verdict.WRONG_ANSWER)
 
 
 def check_idle_program(rubric: Rubric, environment: Environment) -> Rounds[Rubric]:
-    """Return the rubric with a warning for each reason why an empty `main` passes tests."""
-    assignment = rubric.assignment
-    cases = _select_passable(assignment)
+    """Return the rubric with a warning for each reason why an empty `main` earns points."""
+    cases = _select_passable(rubric.assignment)
     if not cases:
         return rubric
-    runs = yield from _run(assignment, environment, cases)
-    grade = _score(rubric, runs)
-    earns_all = bool(grade.points) and grade.points == grade.points_max
-    warnings = (*rubric.warnings, *_warn(rubric, grade))
-    return attrs.evolve(rubric, warnings=warnings, idle_program_earns_all=earns_all)
+    runs = yield from _run(rubric.assignment, environment, cases)
+    return attrs.evolve(rubric, warnings=(*rubric.warnings, *_warn(rubric, _score(rubric, runs))))
 
 
 def _select_passable(assignment: Assignment) -> list[Case]:
@@ -50,6 +47,9 @@ def _select_passable(assignment: Assignment) -> list[Case]:
         needs_students_code = case.call or (
             _get_main_class(assignment, case) in drivers and not case.is_derived
         )
+        accepts_any = case.expected is None and not (case.launch or assignment.checker or assignment.interactor)
+        if accepts_any and not case.output_files:  # the teacher has chosen that, or has a doubt about it
+            continue
         required_files = {file.path for file in case.output_files if not file.may_be_missing}
         needs_new_file = required_files - data_paths - {case.input_path}
         if not (needs_students_code or needs_new_file or _needs_printed_text(assignment, case)):
@@ -102,7 +102,7 @@ def _score(rubric: Rubric, runs: dict[str, CaseResult]) -> Grade:
     return score(rubric, Submission(Student(""), ()), results, ())
 
 
-def _warn(rubric: Rubric, grade: Grade) -> Iterator[str]:
+def _warn(rubric: Rubric, grade: Grade) -> Iterator[Notice]:
     assignment = rubric.assignment
     tests = [test for item, test in zip(rubric.items, grade.tests, strict=True) if not item.unit]
     names_by_reason = defaultdict(list)
@@ -112,11 +112,19 @@ def _warn(rubric: Rubric, grade: Grade) -> Iterator[str]:
             unknown.append(f"{case.name} ({test.verdict.replace('_', ' ')})")
         elif test.share and test.points_max:
             names_by_reason[_explain_pass(assignment, case)].append(case.name)
-    for reason, names in names_by_reason.items():
-        yield (
-            f"a program that does nothing passes {abbreviate(names)}, because {reason}. To give no points "
-            f"for that, change the test or set `points` in {FILE}"
-        )
+    passes_all = all(test.share for test in tests if test.points_max)
+    for reason, names in names_by_reason.items() if grade.points else ():
+        cause = f"a program that does nothing passes {abbreviate(names)}, because {reason}"
+        # The solution's run shows that an empty output is right, and Classroom gives the same points.
+        if assignment.scheme or (assignment.solution and not passes_all):
+            yield f"{cause}. To give no points for that, change the test"
+        else:
+            answers = (
+                *(() if passes_all and not assignment.tests else offer_no_points(assignment.settings, names)),
+                Answer("correct the test"),
+                confirm(f"doing nothing passes {' '.join(names)}", "doing nothing is right there"),
+            )
+            yield Doubt(cause, answers)
     if unknown:
         yield f"a program that does nothing gets no grade, for lack of a result in {abbreviate(unknown)}"
 
@@ -130,8 +138,6 @@ def _explain_pass(assignment: Assignment, case: Case) -> str:
         return "the interactor accepts an empty output"
     if assignment.checker:
         return "the checker accepts an empty output"
-    if case.expected is None:
-        return "any output is accepted"
     if case.prompts:
         return "the expected output has only prompts"
     if case.is_derived:

@@ -6,7 +6,7 @@ it, a `main` that a student has added for trying things out must not take its pl
 
 from __future__ import annotations
 
-import re
+import glob
 from collections.abc import Iterable, Iterator, Sequence
 
 import attrs
@@ -18,33 +18,11 @@ from cluster.source.java_text import find_main_classes, fingerprint
 from cluster.source.lexer import strip_code
 from cluster.teaching.assignments.cases import select_programs
 from cluster.teaching.assignments.steps.solution_runs import Solution, SolutionRun, check_finished
-from cluster.teaching.scoring.model.assignment import Assignment, Case, Role, SourceFile
-from cluster.teaching.scoring.model.settings import FILE
+from cluster.teaching.scoring.model.assignment import Assignment, Case, Environment, Role, SourceFile
+from cluster.teaching.scoring.model.doubts import Answer, Doubt
+from cluster.teaching.scoring.model.verdict import Verdict
 from cluster.teaching.scoring.points.source_roles import BY_SUBMISSIONS, find_reachable
 from cluster.teaching.scoring.tasks.rounds import Rounds
-
-_CLOCK = re.compile(
-    r"""
-      \b(?:nanoTime|currentTimeMillis)\b
-    | (?:Instant|Time)\s*\.\s*now\b
-    | \b(?:Clock|InstantSource)\s*\.\s*system
-    | \bnew\s+(?:Date|Stop[wW]atch)\s*\(\s*\)
-    | \bTimeUnit\b  # each wait of `java.util.concurrent`, and `Process.waitFor`
-    | \b(?:await|park|join|tryAcquire\w*)(?:Nanos|Until)\b
-    | \b(?:wait|waitFor)\s*\(\s*[^\s)]
-    | \b(?:set(?:So|Read|Connect)Timeout|withTimeout)\b
-    """,
-    re.VERBOSE,
-)
-"""The JDK's clocks, and its methods that wait until a time has passed."""
-
-_TIMED_CALLS = {
-    "Thread": r"(?<!String\.)\b(?:join|sleep)\s*\(\s*[^\s)]",
-    "Timer": r"\bschedule(?:AtFixedRate)?\s*\(|\bnew\s+[\w.]*Timer\s*\(\s*\w+\s*,",
-    "ReferenceQueue": r"\bremove\s*\(\s*[^\s)]",
-    "Selector": r"\bselect\s*\(\s*[^\s)]",
-}
-"""Further waits, by their class. Their names are common, so they count only if a source names that class."""
 
 
 def name_fallback_driver(assignment: Assignment) -> Assignment:
@@ -73,55 +51,38 @@ def pin_driver(assignment: Assignment, solution: Solution) -> Rounds[Assignment]
         assignment = _lock(assignment, driver)
     # Only a test's own main class is also found in another package, where a student may have moved it.
     is_locked = needs_lock or driver.role is Role.PROVIDED
-    if not is_locked or assignment.settings.main_class:
-        return _set_main_class(assignment, cases, started)
-    settings = msgspec.structs.replace(assignment.settings, main_class=started)
-    return attrs.evolve(assignment, settings=settings)
+    return _pin(assignment, cases, started) if is_locked else _set_main_class(assignment, cases, started)
 
 
-def describe_unpinned_driver(assignment: Assignment) -> str:
-    """Warn of a provided `main`: without a solution, nothing shows whether the tests should start it."""
-    drivers = _list_main_classes(assignment.select(Role.PROVIDED))
-    if not drivers or not _select_without_main_class(assignment):
-        return ""
-    return (
-        f"a submission's own `main` may start in place of {abbreviate(drivers)}: if that is your driver, "
-        f"write `main_class: {drivers[0]}` in {FILE}, or add your solution"
-    )
+def pin_provided_driver(assignment: Assignment, environment: Environment) -> Rounds[Assignment]:
+    """Without a solution, a provided `main` is a driver if it does not compile without the students' code."""
+    cases = _select_without_main_class(assignment)
+    names = _list_main_classes(assignment.select(Role.PROVIDED))
+    if not cases or not names:
+        return assignment
+    probes = [Case(name, main_class=name) for name in names]
+    runs = yield from Solution(assignment, environment).run(assignment, probes)
+    check_finished(runs)
+    drivers = [run.case.name for run in runs if run.result.verdict == Verdict.COMPILE_ERROR]
+    if not drivers:
+        return assignment
+    # The `main` of starter code is the likelier program, and the driver only helps students to try it.
+    candidates = [*_list_main_classes(assignment.select(Role.STUDENT)), *drivers]
+    if len(candidates) > 1:
+        # A single name would replace the classes that `main_class` gives to other tests.
+        patterns = [glob.escape(case.name) for case in cases if assignment.settings.main_class]
+        answers = tuple(
+            Answer(f"start {name}", {"main_class": dict.fromkeys(patterns, name) or name}) for name in candidates
+        )
+        return assignment.with_warnings(Doubt(f"the tests could start {abbreviate(candidates)}", answers))
+    return _pin(assignment, cases, drivers[0])
 
 
-def describe_timed_drivers(assignment: Assignment) -> str:
-    """Warn of the drivers that read a clock: unlike `limits`, their stopwatch also counts the host's load."""
-    started = {
-        case.main_class or assignment.settings.common_main_class for case in select_programs(assignment.cases)
-    }
-    may_start_any = "" in started and not assignment.solution
-    supplied = assignment.select(Role.PROVIDED, Role.FALLBACK)
-    timed = []
-    for source in assignment.select(Role.PROVIDED, Role.FALLBACK, Role.STUDENT):
-        if source.role is Role.STUDENT and source.reason != BY_SUBMISSIONS:
-            continue
-        is_named = any(name.rpartition(".")[2] in source.types for name in started)
-        is_driver = is_named or (may_start_any and has_entry_point(source.text))
-        if not is_driver:
-            continue
-        helpers = find_reachable(supplied, find_identifiers(source.text))
-        if any(_keeps_time(each.text) for each in (source, *helpers)):
-            timed.append(source.path)
-    if not timed:
-        return ""
-    return (
-        f"the driver {abbreviate(timed)} reads a clock, or waits for a limited time: if its output depends "
-        f"on that, a busy host can cost points. To require speed, set `cpu_s` under `limits` in {FILE}"
-    )
-
-
-def _keeps_time(text: str) -> bool:
-    code = strip_code(text)
-    if _CLOCK.search(code):
-        return True
-    words = find_identifiers(text)
-    return any(owner in words and re.search(call, code) for owner, call in _TIMED_CALLS.items())
+def _pin(assignment: Assignment, cases: Sequence[Case], name: str) -> Assignment:
+    """Start a class that no submission can replace."""
+    if assignment.settings.main_class:
+        return _set_main_class(assignment, cases, name)
+    return attrs.evolve(assignment, settings=msgspec.structs.replace(assignment.settings, main_class=name))
 
 
 def prefer_started_class(assignment: Assignment, runs: Sequence[SolutionRun]) -> Assignment:

@@ -9,11 +9,9 @@ from pathlib import Path, PurePosixPath
 import attrs
 
 from cluster.api.returned_files import is_valid_name
-from cluster.formatting import abbreviate
 from cluster.teaching.assignments.cases import list_input_words, select_programs
-from cluster.teaching.assignments.steps.file_settings import OBSERVED_MAX
 from cluster.teaching.assignments.steps.leftover_outputs import list_output_data
-from cluster.teaching.assignments.steps.solution_runs import Solution, SolutionRun, count_passed
+from cluster.teaching.assignments.steps.solution_runs import OBSERVED_MAX, Solution, SolutionRun, count_passed
 from cluster.teaching.scoring.model.assignment import Assignment
 from cluster.teaching.scoring.model.paths import matches_pattern
 from cluster.teaching.scoring.tasks.rounds import Rounds
@@ -45,22 +43,9 @@ def add_output_folders(assignment: Assignment, solution: Solution | None) -> Rou
     return chosen
 
 
-def review_output_folders(assignment: Assignment, solution: Solution | None) -> Rounds[Assignment]:
-    """Drop the folders that given files create anyway, and warn of the others unless the solution needs them.
-
-    Creating them may then be a part of the task, which no test could check.
-    """
-    folders = set(assignment.output_folders) - _list_folders(assignment.data_paths)
-    assignment = _with_folders(assignment, folders)
-    if not folders or not select_programs(assignment.cases):
-        return assignment
-    finding = f"programs start with the folder {abbreviate(sorted(folders))}"
-    if solution is not None:
-        are_needed = yield from _works_better(solution, assignment, _with_folders(assignment, set()))
-        if are_needed:
-            return assignment
-        finding += ", although the solution does not need it"
-    return assignment.with_warnings(f"{finding}: if students must create it, remove it from the assignment")
+def drop_filled_folders(assignment: Assignment) -> Assignment:
+    """Drop the folders that given files create anyway."""
+    return _with_folders(assignment, set(assignment.output_folders) - _list_folders(assignment.data_paths))
 
 
 def _works_better(solution: Solution, variant: Assignment, other: Assignment) -> Rounds[bool]:

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import re
-from collections.abc import Sequence
+from collections.abc import Iterator, Sequence
 
 import attrs
 
@@ -12,25 +12,30 @@ from cluster.errors import ConfigError, DetailedConfigError
 from cluster.formatting import abbreviate
 from cluster.source.declarations import find_declared_types
 from cluster.source.java_text import find_main_classes
-from cluster.teaching.assignments.steps.file_settings import find_remedy
-from cluster.teaching.assignments.steps.main_classes import describe_timed_drivers
+from cluster.teaching.assignments.cases import CaseFiles, offer_no_points, select_programs
+from cluster.teaching.assignments.steps.file_settings import find_file_settings
 from cluster.teaching.assignments.steps.solution_runs import (
     Solution,
     SolutionRun,
     check_finished,
     clear_expected,
 )
-from cluster.teaching.scoring.model.assignment import Assignment
+from cluster.teaching.scoring.model.assignment import Assignment, Role
+from cluster.teaching.scoring.model.doubts import Answer, Doubt
 from cluster.teaching.scoring.model.settings import FILE
 from cluster.teaching.scoring.model.settings_errors import SettingError
 from cluster.teaching.scoring.model.verdict import LIMIT_VERDICTS, Verdict
 from cluster.teaching.scoring.points.call_outcomes import Outcome
 from cluster.teaching.scoring.points.case_review import CaseReview, decode_output
-from cluster.teaching.scoring.points.dialogs import describe_missing_screen, lacks_screen, suggest_dialogs
+from cluster.teaching.scoring.points.dialogs import describe_missing_screen, lacks_screen, offer_dialogs
+from cluster.teaching.scoring.points.gate import require_certainty
+from cluster.teaching.scoring.points.arguments import count_arguments, describe_own_arguments
+from cluster.teaching.scoring.points.timeouts import find_own_line, select_own_files
+from cluster.teaching.scoring.points.timers import find_timed_driver
 from cluster.teaching.scoring.points.grades import split_errors
-from cluster.teaching.scoring.points.locales import explain_case, suggest_locale
+from cluster.teaching.scoring.points.locales import explain_case, offer_locale
 from cluster.teaching.scoring.points.responses import ProgramOutcome
-from cluster.teaching.scoring.points.zeros import RAISE_LIMITS, suggest_main_class
+from cluster.teaching.scoring.points.zeros import RAISE_LIMITS, choose_main_class
 from cluster.teaching.scoring.tasks.rounds import Rounds
 
 _ADDRESS = re.compile(r"(?P<type>\[+[A-Z]|;|[\w$]+)@[0-9a-f]{5,8}\b")
@@ -40,14 +45,23 @@ _FAILURES_MAX = 5
 _COMPILER_LINES = 12
 
 
+def _refuse(assignment: Assignment, doubt: Doubt | None) -> None:
+    """Stop with all doubts so far, if there is a further one. Without outputs, grading can't go on."""
+    if doubt:
+        require_certainty([*assignment.warnings, doubt], assignment.settings)
+
+
+def _offer(assignment: Assignment, cause: str, answers: Sequence[Answer]) -> None:
+    _refuse(assignment, Doubt(cause, (*answers, Answer("correct the solution"))) if answers else None)
+
+
 def check_screen(assignment: Assignment, solution: Solution, runs: Sequence[SolutionRun]) -> None:
     """Refuse a solution that misses a screen. For a call, the exception would become the expected outcome."""
     for run in runs:
         outcome = Outcome.read(decode_output(run.output)).line if run.case.call else ""
         if lacks_screen(run.result.message) or lacks_screen(outcome.removeprefix("throws ")):
             problem = f"the solution opens a dialog or a window in {run.label}"
-            if remedy := suggest_dialogs(assignment.settings, solution.texts):
-                raise ConfigError(f"{problem}. {remedy}")
+            _offer(assignment, problem, offer_dialogs(assignment.settings, solution.texts))
             raise ConfigError(f"{problem}, but {describe_missing_screen(assignment.settings)}")
 
 
@@ -57,20 +71,36 @@ def check_success(assignment: Assignment, solution: Solution, runs: Sequence[Sol
     failed = [run for run in runs if run.result.verdict != Verdict.OK or run.is_cut]
     if not failed:
         return
-    lines = [f"{run.label}: {_describe_failure(run)}" for run in failed[:_FAILURES_MAX]]
+    job = failed[0].job
+    hints = filter(None, [job.hint, job.library_hint])
+    if errors := _list_compiler_errors(job)[:_COMPILER_LINES]:
+        raise DetailedConfigError("the solution does not compile:", *errors, *hints)
+    own_files = select_own_files(assignment, solution.contents.sources)
+    lines = [f"{run.label}: {_describe_failure(run, own_files)}" for run in failed[:_FAILURES_MAX]]
+    cause = f"the solution fails in {lines[0]}"
+    verdicts = {run.result.verdict for run in failed if not run.case.call}
+    if Verdict.COMPILE_ERROR in verdicts:
+        _refuse_start(assignment, solution, cause)
+    if any(explain_case(assignment.settings, run.case, run.result) for run in failed):
+        _offer(assignment, cause, [offer_locale(assignment.settings)])
     if len(failed) > _FAILURES_MAX:
         lines.append(f"and {len(failed) - _FAILURES_MAX} more")
-    job = failed[0].job
-    lines += _list_compiler_errors(job)[:_COMPILER_LINES]
-    remedies = yield from _suggest_remedies(assignment, solution, failed)
-    lines += filter(None, [job.hint, job.library_hint, *remedies])
-    raise DetailedConfigError("the solution fails, so its outputs cannot be the expected ones:", *lines)
+    if Verdict.RUNTIME_ERROR in verdicts:
+        _refuse(assignment, (yield from find_file_settings(assignment, solution)))
+        # A handler may have hidden the HeadlessException.
+        _offer(assignment, cause, offer_dialogs(assignment.settings, solution.texts))
+        lines.append(_advise_on_crash(assignment, solution))
+    if any(run.result.verdict in LIMIT_VERDICTS for run in failed):
+        lines.append(f"Look for an endless loop. {RAISE_LIMITS}")
+    raise DetailedConfigError("the solution fails, so its outputs cannot be the expected ones:", *lines, *hints)
 
 
-def _describe_failure(run: SolutionRun) -> str:
+def _describe_failure(run: SolutionRun, own_files: set[str]) -> str:
     if run.result.verdict == Verdict.OK and run.result.files_omitted:
         return describe_omission(run.result.files_omitted[0])
-    return run.result.message or run.job.message or "its output is too long"
+    message = run.result.message or run.job.message or "its output is too long"
+    place = find_own_line(run.result.stack or run.result.stderr, own_files)
+    return f"{message}, at {place}" if place else message
 
 
 def _list_compiler_errors(job: ProgramOutcome) -> list[str]:
@@ -80,31 +110,24 @@ def _list_compiler_errors(job: ProgramOutcome) -> list[str]:
     return "".join(message for _file, message in split_errors(job.compilation.text)).splitlines()
 
 
-def _suggest_remedies(
-    assignment: Assignment, solution: Solution, failed: Sequence[SolutionRun]
-) -> Rounds[list[str]]:
-    remedies = []
-    verdicts = {run.result.verdict for run in failed if not run.case.call}
-    lacks_entry_point = Verdict.COMPILE_ERROR in verdicts and not _list_compiler_errors(failed[0].job)
-    main_classes = [name for text in solution.texts for name in find_main_classes(text)]
-    if lacks_entry_point and main_classes:
-        remedies.append(suggest_main_class(assignment, main_classes))
-    elif lacks_entry_point:
-        remedies.append(
-            f'Name the class to start in {FILE}, as `main_class: Kiln` or `main_class: {{"part1*": Part1}}`'
-        )
-    if verdicts - {Verdict.COMPILE_ERROR}:  # a handler may have hidden the HeadlessException
-        remedies.append(suggest_dialogs(assignment.settings, solution.texts))
-    if any(run.result.verdict in LIMIT_VERDICTS for run in failed):
-        remedies.append(RAISE_LIMITS)
-    if any(explain_case(assignment.settings, run.case, run.result) for run in failed):
-        remedies.append(suggest_locale(assignment.settings))
-    elif Verdict.RUNTIME_ERROR in verdicts:
-        remedy, _ = yield from find_remedy(assignment, solution)
-        remedies.append(
-            remedy or "It must end with the exit status 0, and gets the assignment's other files as data"
-        )
-    return remedies
+def _refuse_start(assignment: Assignment, solution: Solution, cause: str) -> None:
+    """Offer a class to start. Starter code that kept its earlier name would be the wrong one to keep."""
+    own = [name for text in solution.sources for name in find_main_classes(text)]
+    supplied = assignment.select(Role.PROVIDED, Role.FALLBACK)
+    others = [source for source in supplied if set(find_main_classes(source.text)).difference(own)]
+    if own and (paths := [source.path for source in others if source.inferred]):
+        rename = Answer(f"{abbreviate(paths)} is starter code: give its class the name that your solution has")
+        cause = f"the solution does not start, and has no version of {abbreviate(paths)}"
+        _refuse(assignment, Doubt(cause, (rename, choose_main_class(assignment, own))))
+    names = own or [name for source in others for name in find_main_classes(source.text)]
+    _offer(assignment, cause, [choose_main_class(assignment, names)] if names else [])
+
+
+def _advise_on_crash(assignment: Assignment, solution: Solution) -> str:
+    read_count = max(count_arguments(solution.texts), default=0)
+    if read_count > max((len(case.args) for case in select_programs(assignment.cases)), default=read_count):
+        return describe_own_arguments(read_count)
+    return "It must end with the exit status 0"
 
 
 def check_written(assignment: Assignment, solution: Solution, runs: Sequence[SolutionRun]) -> Rounds[None]:
@@ -117,11 +140,8 @@ def check_written(assignment: Assignment, solution: Solution, runs: Sequence[Sol
     unwritten = [path for path in assignment.settings.output_paths if path not in known]
     if not unwritten:
         return
-    problem = f"the solution writes {abbreviate(unwritten)} in no test"
-    remedy, _ = yield from find_remedy(assignment, solution)
-    if remedy:
-        raise SettingError("output_file", f"{problem}. {remedy}")
-    raise SettingError("output_file", f"{problem}: correct the name")
+    _refuse(assignment, (yield from find_file_settings(assignment, solution)))
+    raise SettingError("output_file", f"the solution writes {abbreviate(unwritten)} in no test: correct the name")
 
 
 def check_comparable(solution: Solution, runs: Sequence[SolutionRun]) -> None:
@@ -183,10 +203,10 @@ def _describe_unusable_call(run: SolutionRun) -> str:
     return ""
 
 
-def check_repeatable(
+def find_variations(
     assignment: Assignment, runs: Sequence[SolutionRun], reruns: Sequence[SolutionRun]
-) -> None:
-    """Refuse a solution whose second run of a test would fail against its first."""
+) -> Iterator[tuple[str, str]]:
+    """Yield the name and the difference of each test whose second run would fail against its first."""
     review = CaseReview(assignment.settings.comparison)
     for run, rerun in zip(runs, reruns, strict=True):
         if run.outcome == rerun.outcome:
@@ -196,11 +216,21 @@ def check_repeatable(
         if not difference and not case.ignores_stdout and run.output != rerun.output:
             difference = review.find_difference(case, decode_output(rerun.output))
         if difference:
-            checker = "" if case.output_files else ", or judge with a `checker`"
-            remedy = f"seed random numbers and print no times{checker}"
-            if timed_drivers := describe_timed_drivers(assignment):
-                remedy += f". Note that {timed_drivers}"
-            raise ConfigError(
-                f"the solution's output for {run.label} varies between runs ({difference}), so it cannot "
-                f"be the expected one: {remedy}"
-            )
+            yield case.name, difference
+
+
+def doubt_variations(assignment: Assignment, differences: dict[str, str]) -> Doubt:
+    """Return the doubt about the tests of `find_variations`."""
+    settings = assignment.settings
+    cases = [case for case in assignment.cases if case.name in differences]
+    names = [case.name for case in cases]
+    cause = f"the solution's output for {abbreviate(names)} varies between runs ({differences[names[0]]})"
+    if driver := find_timed_driver(assignment, cases[0]):
+        cause += f", and the driver {driver} reads a clock"
+    answers = [Answer("seed random numbers and print no times, or judge standard output with a `checker`")]
+    files = CaseFiles(assignment)
+    if not any(case.call or files.get_input(case) for case in cases):
+        answers.append(Answer("`tests` without `expected` accept any output", {"expected": "any"}))
+    if len(cases) < len(assignment.cases) or assignment.tests:
+        answers += offer_no_points(settings, names, f"output of {' '.join(names)} varies")
+    return Doubt(cause, tuple(answers))

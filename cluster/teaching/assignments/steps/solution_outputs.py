@@ -17,12 +17,14 @@ from cluster.source.lexer import strip_code
 from cluster.teaching.assignments.steps import main_classes, solution_checks
 from cluster.teaching.assignments.steps.constant_outputs import check_input_matters
 from cluster.teaching.assignments.steps.file_settings import review_files
-from cluster.teaching.assignments.steps.given_outputs import decode_outputs, describe_doubtful_outputs
+from cluster.teaching.assignments.steps.given_outputs import decode_outputs
 from cluster.teaching.assignments.steps.leftover_outputs import withhold_leftovers
 from cluster.teaching.assignments.steps.misplaced_files import check_files_found
-from cluster.teaching.assignments.steps.output_folders import add_output_folders, review_output_folders
+from cluster.teaching.assignments.steps.output_folders import add_output_folders, drop_filled_folders
 from cluster.teaching.assignments.steps.solution_runs import Solution, SolutionRun, check_finished
 from cluster.teaching.scoring.model.assignment import Assignment, Case, Environment
+from cluster.teaching.scoring.model.doubts import Answer, Doubt, confirm, list_doubts
+from cluster.teaching.scoring.points.gate import Doubtful
 from cluster.teaching.scoring.model.paths import normalize_path
 from cluster.teaching.scoring.model.settings_errors import SettingError
 from cluster.teaching.scoring.model.verdict import Verdict
@@ -47,7 +49,10 @@ _CHANCE = frozenset(
     }
     | {"shuffle", "currentTimeMillis", "nanoTime", "Thread", "Executors", "parallel", "parallelStream"}
 )
-_TODAY = re.compile(r"\.\s*now\s*\(")
+_TODAY = re.compile(
+    r"(?:Instant|Year|YearMonth|MonthDay|Date|Time)\s*\.\s*now\s*\(|\bCalendar\s*\.\s*getInstance\b"
+    r"|\bnew\s+(?:java\.util\.)?(?:Date|GregorianCalendar)\s*\(\s*\)"
+)
 _PROMPTED_OUTPUT_MAX = OUTPUT_MAX // 2
 """Bytes of an expected output with prompts. The rest is room for a submission's longer prompts."""
 
@@ -56,33 +61,30 @@ def complete_cases(assignment: Assignment, environment: Environment) -> Rounds[A
     """Return the assignment with the main class, the expected output and the prompts of each test.
 
     Raises:
-        ConfigError: the solution fails, or its outputs cannot tell right programs from wrong ones.
+        ConfigError: the solution fails, or its outputs cannot be compared.
         SolutionUnfinished: it has no result.
     """
     assignment = main_classes.name_fallback_driver(assignment)
     if not assignment.solution or not assignment.cases:
-        assignment = yield from _prepare_files(assignment, None)
-        assignment = assignment.with_warnings(main_classes.describe_unpinned_driver(assignment))
-        assignment = assignment.with_warnings(main_classes.describe_timed_drivers(assignment))
-        return _locate_prompts(assignment)
+        assignment = yield from main_classes.pin_provided_driver(assignment, environment)
+        return _locate_prompts((yield from _prepare_files(assignment, None)))
     solution = Solution(assignment, environment)
     assignment = yield from main_classes.pin_driver(assignment, solution)
-    assignment = assignment.with_warnings(main_classes.describe_timed_drivers(assignment))
     assignment = yield from _prepare_files(assignment, solution)
     if any(case.awaits_solution for case in assignment.cases):
         assignment = yield from _take_outputs(assignment, solution)
     assignment = _locate_prompts(assignment)
-    assignment = yield from review_files(assignment, solution)
-    doubtful_outputs = yield from describe_doubtful_outputs(assignment, solution)
-    return assignment.with_warnings(doubtful_outputs)
+    doubts = [(yield from review_files(assignment, solution))]
+    if not list_doubts(filter(None, doubts), assignment.settings):  # else the results may be in those files
+        doubts.append((yield from check_input_matters(assignment, solution)))
+    return assignment.with_warnings(*filter(None, doubts), *_doubt_sources(assignment, solution))
 
 
 def _prepare_files(assignment: Assignment, solution: Solution | None) -> Rounds[Assignment]:
     """The folders come first: without its folder, the solution would seem to need a leftover."""
     assignment = yield from add_output_folders(assignment, solution)
     assignment = yield from withhold_leftovers(assignment, solution)
-    assignment = yield from review_output_folders(assignment, solution)
-    return (yield from decode_outputs(assignment, solution))
+    return (yield from decode_outputs(drop_filled_folders(assignment), solution))
 
 
 def _take_outputs(assignment: Assignment, solution: Solution) -> Rounds[Assignment]:
@@ -99,10 +101,10 @@ def _take_outputs(assignment: Assignment, solution: Solution) -> Rounds[Assignme
     try:
         assignment = yield from _accept_runs(assignment, solution, runs)
     except ConfigError as error:
-        if missed_files:  # a refusal prints no warnings, and these may name its cause
+        if missed_files and not isinstance(error, Doubtful):  # a refusal prints no warnings, and these may name its cause
             raise DetailedConfigError(*error.problems, *missed_files) from error
         raise
-    assignment = assignment.with_warnings(*missed_files, *_describe_risks(assignment, solution))
+    assignment = assignment.with_warnings(*missed_files)
     return main_classes.prefer_started_class(assignment, runs)
 
 
@@ -114,35 +116,41 @@ def _accept_runs(
     yield from solution_checks.check_written(assignment, solution, runs)
     solution_checks.check_comparable(solution, runs)
     run_count = RUNS if _CHANCE.isdisjoint(solution.words) else RUNS_WITH_CHANCE
+    differences: dict[str, str] = {}
     for repeat in range(1, run_count):
         reruns = yield from solution.run(assignment, [run.case for run in runs], repeat)
         yield from solution_checks.check_success(assignment, solution, reruns)
-        solution_checks.check_repeatable(assignment, runs, reruns)
+        differences.update(solution_checks.find_variations(assignment, runs, reruns))
+    if differences:
+        assignment = assignment.with_warnings(solution_checks.doubt_variations(assignment, differences))
+    return assignment.with_cases(run.complete_case() for run in runs)
 
-    assignment = assignment.with_cases(run.complete_case() for run in runs)
-    yield from check_input_matters(assignment, solution)
-    return assignment
 
+def _doubt_sources(assignment: Assignment, solution: Solution) -> Iterator[Doubt]:
+    """Yield a doubt for each thing that the solution has, and that a submission's run may lack.
 
-def _describe_risks(assignment: Assignment, solution: Solution) -> Iterator[str]:
-    """Yield a warning for each thing that the solution does, and that its outputs do not capture."""
+    `grade` runs a class on the same day, with all files that students have submitted. An exercise runs
+    sources for weeks, so there the step is the likelier answer.
+    """
+    is_exercise = assignment.shown is not None
+    if not is_exercise and not any(case.is_derived for case in assignment.cases):
+        return
+    order = -1 if is_exercise else 1
     if any(_TODAY.search(strip_code(text)) for text in solution.texts):
-        yield "the solution reads the date: if its outputs depend on it, give the date in the input"
-    if names := [case.name for case in assignment.cases if _lacks_a_file(case)]:
-        yield (
-            f"in {abbreviate(names)}, the solution does not write each file of `output_file`, so submissions "
-            "must not either. In a test without any file, standard output is compared"
+        answers = (
+            confirm("outputs do not depend on the date", "the outputs stay the same while you grade"),
+            Answer("give the date in the input"),
         )
-    supplied = assignment.data_paths
-    supplied |= {case.input_path for case in assignment.cases}
-    supplied.update(assignment.settings.output_paths)
+        yield Doubt("the solution reads the date, so the expected outputs may be wrong later", answers[::order])
+    supplied = {*assignment.data_paths, *assignment.settings.output_paths}
+    supplied.update(case.input_path for case in assignment.cases)
     literals = set(map(normalize_path, solution.literals))
     if private := sorted(literals.intersection(solution.contents.data) - supplied):
-        yield f"only the solution has {abbreviate(private)}: if students need it, move it beside the inputs"
-
-
-def _lacks_a_file(case: Case) -> bool:
-    return any(file.may_be_missing for file in case.output_files)
+        answers = (
+            confirm(f"only the solution has {' '.join(private)}", "students submit their own, or need none"),
+            Answer("move it beside the inputs"),
+        )
+        yield Doubt(f"the solution names {abbreviate(private)}, which submissions do not get", answers[::order])
 
 
 def _name_classes(case: Case, classes: Sequence[str]) -> Case:

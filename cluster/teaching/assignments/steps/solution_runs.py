@@ -18,13 +18,13 @@ from cluster.teaching.scoring.model.assignment import (
     ANY_FILE,
     Assignment,
     Case,
-    DataFile,
     Environment,
     OutputFile,
     Role,
 )
 from cluster.teaching.scoring.model.settings import FILE, CompareSettings
 from cluster.teaching.scoring.model.verdict import INCONCLUSIVE, Verdict
+from cluster.teaching.scoring.points.baseline import EMPTY
 from cluster.teaching.scoring.points.case_review import CaseReview, decode_output
 from cluster.teaching.scoring.points.output_files import compare_content, compare_files
 from cluster.teaching.scoring.points.outputs import shorten
@@ -41,6 +41,9 @@ _LIBRARY_FILE_CLASSES = frozenset({"In", "Out"})
 
 _WRITING = re.compile(r"[Ww]rite|OutputStream|PrintStream|Formatter|^(?:Out|copy|move)$")
 """Matches a name that a program needs to write a file."""
+
+OBSERVED_MAX = 10
+"""Tests of one job whose files are observed: they share the room for returned files."""
 
 _SUSPECTS_MAX = 20
 """Data files that are tested for being the solution's own output."""
@@ -135,16 +138,8 @@ class SolutionRun:
         return OutputFile(file.path, content)
 
 
-@attrs.frozen
-class _Suspect:
-    """A data file that may be the solution's own output, and the test that is most likely to write it."""
-
-    file: DataFile
-    case: Case
-
-
 class Solution:
-    """The solution's files.
+    """The solution's files. Without a solution, an empty submission takes its place.
 
     Attributes:
         sources: its own sources.
@@ -158,7 +153,8 @@ class Solution:
     def __init__(self, assignment: Assignment, environment: Environment) -> None:
         self.environment = environment
         try:
-            self.contents = contents_of(assignment.solution, modules=dict.fromkeys(assignment.modules, ()))
+            modules = dict.fromkeys(assignment.modules, ())
+            self.contents = contents_of(assignment.solution, modules=modules) if assignment.solution else EMPTY
         except JobError as error:
             raise ConfigError(f"the solution cannot be run: {error}") from error
         self.sources = list(self.contents.sources.values())
@@ -190,47 +186,26 @@ class Solution:
 
     def observe(self, assignment: Assignment, cases: Sequence[Case]) -> Rounds[list[SolutionRun]]:
         """Run some tests, and return each run with all files that it has written."""
-        runs = yield from self.watch(assignment, cases)
-        if not self.may_write:
+        runs: list[SolutionRun] = []
+        for start in range(0, len(cases), OBSERVED_MAX):
+            runs += yield from self.watch(assignment, cases[start : start + OBSERVED_MAX])
+        check_finished(runs)
+        if not self.may_write or not cases:
             return runs
         # Workers omit a data file that still has its content, as the result of an earlier run has.
-        suspects = self._list_suspects(assignment, runs)
-        findings = yield from gather([self._find_rewritten(assignment, suspect) for suspect in suspects])
-        for suspect, rewritten in zip(suspects, findings, strict=True):
-            position = cases.index(suspect.case)
-            runs[position] = runs[position].add_written(rewritten)
+        written = {path for run in runs for path in run.result.written}
+        words = [list_input_words([case]) for case in cases]
+        named = self.literals.union(*words)
+        unchanged = [file for file in assignment.data if written.isdisjoint(file.paths)]
+        suspects = sorted(unchanged, key=lambda file: named.isdisjoint(file.paths))[:_SUSPECTS_MAX]
+        writers = [next((at for at, own in enumerate(words) if own & {*file.paths}), 0) for file in suspects]
+        trials = yield from gather(
+            [self.watch(assignment.without_data(file), [cases[at]]) for file, at in zip(suspects, writers, strict=True)]
+        )
+        for file, at, (trial,) in zip(suspects, writers, trials, strict=True):
+            paths = (path for path in file.paths if trial.result.written.get(path) == file.content)
+            runs[at] = runs[at].add_written(dict.fromkeys(paths, file.content))
         return runs
-
-    def _find_rewritten(self, assignment: Assignment, suspect: _Suspect) -> Rounds[dict[str, bytes]]:
-        """Return the paths at which a test without a data file creates it."""
-        file = suspect.file
-        (run,) = yield from self.watch(assignment.without_data(file), [suspect.case])
-        return {path: file.content for path in file.paths if run.result.written.get(path) == file.content}
-
-    def _list_suspects(self, assignment: Assignment, runs: Sequence[SolutionRun]) -> list[_Suspect]:
-        """Return the data files that may be outputs; first those that a test or a string names."""
-        cases = [run.case for run in runs if run.result.verdict == Verdict.OK]
-        if not cases:
-            return []
-        input_words = [list_input_words([case]) for case in cases]
-        written: set[str] = set()
-        for run in runs:
-            written.update(run.result.written)
-        named = []
-        unnamed = []
-        for file in assignment.data:
-            if written.intersection(file.paths):
-                continue
-            naming_cases = [
-                case for case, words in zip(cases, input_words, strict=True) if words.intersection(file.paths)
-            ]
-            if naming_cases:
-                named.append(_Suspect(file, naming_cases[0]))
-            elif self.literals.intersection(file.paths):
-                named.append(_Suspect(file, cases[0]))
-            else:
-                unnamed.append(_Suspect(file, cases[0]))
-        return [*named, *unnamed][:_SUSPECTS_MAX]
 
     def watch(self, assignment: Assignment, cases: Sequence[Case]) -> Rounds[list[SolutionRun]]:
         """Run some tests, and ask for every file that is new or has changed."""

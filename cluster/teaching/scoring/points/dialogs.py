@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterable
 
 from cluster.source.declarations import find_identifiers
+from cluster.teaching.scoring.model.doubts import Answer
 from cluster.teaching.scoring.model.settings import FILE, Settings
 from cluster.teaching.scoring.points.responses import ProgramOutcome
 
@@ -22,9 +23,16 @@ def has_missed_screen(result: ProgramOutcome) -> bool:
     return any(lacks_screen(run.message) for run in result.runs)
 
 
-def suggest_dialogs(settings: Settings, sources: Iterable[str]) -> str:
-    """Return the teacher's remedy if a program has dialogs that its tests don't answer; otherwise empty."""
+def offer_dialogs(settings: Settings, sources: Iterable[str]) -> list[Answer]:
+    """Return the answer for a program with dialogs that its tests don't answer; otherwise none."""
     if settings.dialogs == "console" or not any("JOptionPane" in find_identifiers(text) for text in sources):
+        return []
+    return [Answer("the tests' input answers the dialogs of JOptionPane", {"dialogs": "console"})]
+
+
+def suggest_dialogs(settings: Settings, sources: Iterable[str]) -> str:
+    """Return `offer_dialogs` as a sentence."""
+    if not offer_dialogs(settings, sources):
         return ""
     return f"To answer the dialogs of JOptionPane with the tests' input, write `dialogs: console` in {FILE}"
 

@@ -1,4 +1,4 @@
-"""Recognises the failures that another locale may cause. No grade depends on it."""
+"""Recognises the failures that another locale may cause. No points depend on it."""
 
 from __future__ import annotations
 
@@ -6,6 +6,7 @@ import re
 
 from cluster.api.requests import list_given
 from cluster.teaching.scoring.model.assignment import Case
+from cluster.teaching.scoring.model.doubts import Answer
 from cluster.teaching.scoring.model.offers import offer
 from cluster.teaching.scoring.model.settings import FILE, Settings
 from cluster.teaching.scoring.model.verdict import Verdict
@@ -43,6 +44,13 @@ def explain_case(settings: Settings, case: Case, run: CaseResult) -> str:
         if expected and is_short and differ_in_separators(decode_output(expected), decode_output(found)):
             return OTHER_SEPARATORS
     return ""
+
+
+def offer_locale(settings: Settings) -> Answer:
+    """Return the answer for tests that were written with the other decimal separator."""
+    is_english = settings.java_settings.locale_properties.get("user.language", "en") == "en"
+    other, separators = ("de_DE", "commas") if is_english else ("en_US", "points")
+    return Answer(f"the tests were written with decimal {separators}", {"java": {"locale": other}})
 
 
 def suggest_locale(settings: Settings) -> str:

@@ -1,0 +1,100 @@
+"""Doubts the grade of a submission whose failed test may be due to something that grading has guessed.
+
+In an exercise, the student then waits for the teacher. So each doubt needs evidence in the failed run itself.
+"""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Collection, Iterator
+
+from cluster.source.java_text import find_main_classes
+from cluster.teaching.scoring.model.assignment import Assignment, Case
+from cluster.teaching.scoring.model.doubts import Answer, Doubt, confirm
+from cluster.teaching.scoring.model.verdict import Verdict
+from cluster.teaching.scoring.points.case_review import decode_output
+from cluster.teaching.scoring.points.grades import Grade, Test
+from cluster.teaching.scoring.points.locales import offer_locale
+from cluster.teaching.scoring.points.prompt_hints import find_reworded_prompts
+from cluster.teaching.scoring.points.timers import find_timed_driver
+from cluster.wire.hints import SEVERAL_MAINS
+
+_DECIMAL_COMMA = re.compile(rb"[0-9],[0-9]")
+_WALL_RATIO = 1.25
+_WALL_SPARE_S = 0.2
+"""A run that has a CPU to itself takes no more wall time than this multiple of its CPU time, plus this."""
+
+
+def doubt_guesses(assignment: Assignment, grade: Grade, sources: Collection[str]) -> Iterator[Doubt]:
+    """Yield the doubts about a student's grade, given the texts of the submission's sources."""
+    if grade.submission.is_reference or grade.points in {None, grade.points_max}:
+        return
+    # The student of an exercise is told at once, and can remove a `main`.
+    if SEVERAL_MAINS in grade.hint_codes and assignment.shown is None:
+        yield _doubt_main_class(sources)
+    cases = {case.name: case for case in assignment.cases}
+    for test in grade.tests:
+        if not test.is_failure or not (test.points_max or grade.groups):
+            continue
+        case = None if test.group else cases.get(test.key)
+        if test.is_locale_suspect and not assignment.settings.java_settings.locale and _has_comma(test, case):
+            yield Doubt(
+                "a test with decimal commas fails, because programs have an English locale",
+                (offer_locale(assignment.settings), Answer("keep that locale", {"java": {"locale": "en_US"}})),
+            )
+        elif case and test.verdict in {Verdict.WRONG_ANSWER, Verdict.RUNTIME_ERROR}:
+            yield from _doubt_case(assignment, case, test, sources)
+
+
+def _doubt_main_class(sources: Collection[str]) -> Doubt:
+    """`main_class` applies to all submissions, whose classes may have other names, so it is not the first."""
+    name = min((name for text in sources for name in find_main_classes(text)), default="Main")
+    return Doubt(
+        "the submission has several classes with `main`, so none is started",
+        (
+            Answer("remove the other `main` methods from the submission"),
+            Answer("start this class in all submissions", {"main_class": name}),
+            confirm("several mains fail", "such a submission fails"),
+        ),
+    )
+
+
+def _has_comma(test: Test, case: Case | None) -> bool:
+    """Whether the teacher's text has the commas. Otherwise the program has chosen a locale itself."""
+    texts = (case.stdin, *case.expected_outputs) if case else ((test.expected or "").encode(errors="replace"),)
+    return any(_DECIMAL_COMMA.search(text or b"") for text in texts)
+
+
+def _doubt_case(assignment: Assignment, case: Case, test: Test, sources: Collection[str]) -> Iterator[Doubt]:
+    has_waited = test.wall_s > _WALL_RATIO * test.cpu_s + _WALL_SPARE_S
+    if has_waited and (driver := find_timed_driver(assignment, case)):
+        yield Doubt(
+            f"a test fails after its program had to wait, and the driver {driver} reads a clock",
+            (
+                Answer("run it again on a less busy cluster: pass --again to `grade`, or regrade the exercise"),
+                confirm(f"{driver} measures no speed", "the driver's output does not depend on the time"),
+            ),
+        )
+    if test.verdict != Verdict.WRONG_ANSWER:
+        return
+    if prompts := find_reworded_prompts(assignment, case, test.stdout, sources):
+        yield Doubt(
+            f"a right result fails after another prompt than `{prompts[0]}`",
+            (
+                Answer("students may word prompts differently", {"prompts": prompts}),
+                confirm("prompts must match", "prompts must have your wording"),
+            ),
+        )
+    if case.converts_output and _differs_beyond_ascii(decode_output(case.expected or b""), test.stdout):
+        yield Doubt(
+            "a test fails only in letters beyond ASCII, and its expected output is not UTF-8",
+            (
+                Answer("save the tests' files as UTF-8"),
+                confirm("outputs are Windows-1252", "the expected outputs are in Windows-1252"),
+            ),
+        )
+
+
+def _differs_beyond_ascii(expected: str, found: str) -> bool:
+    one, other = (re.sub(r"[^\0-\x7f]+", "?", text).split() for text in (expected, found))
+    return one == other and expected.split() != found.split()
