@@ -68,7 +68,7 @@ def difference(
         case Comparison.LINES:
             return _in_lines(strip_bom(expected).rstrip(), strip_bom(output).rstrip(), bytes.rstrip, fold)
         case Comparison.TOKENS:
-            tolerant = _tolerant(relative, absolute)
+            tolerant = accept_within(relative, absolute)
             return find_token_difference(
                 strip_bom(expected),
                 strip_bom(output),
@@ -172,8 +172,8 @@ def _place(text: bytes, at: int) -> str:
     return f"line {number}, word {before + 1}" if before else f"line {number}"
 
 
-def _tolerant(relative: float, absolute: float) -> Callable[[bytes, bytes], bool]:
-    """Return a predicate for whether a token that differs in its bytes is right all the same."""
+def accept_within(relative: float, absolute: float) -> Callable[[bytes, bytes], bool]:
+    """Return a predicate for whether a token that differs from the expected one is right all the same."""
     of_value = _tolerance(relative)
     of_all = _tolerance(absolute)
     return partial(_near, of_value, of_all) if of_value or of_all else lambda _wanted, _got: False

@@ -1,86 +1,92 @@
-"""Runs the test classes of a module in as few JVMs as possible, and prints the results group by group."""
+"""Runs test classes in one JVM, as Maven and Gradle do, and prints each class as soon as it has finished."""
 
 from __future__ import annotations
 
-from collections import deque
+from collections import Counter, defaultdict
 from collections.abc import Iterator, Sequence
 from contextlib import closing
 
 import attrs
 
-from cluster.api.schemas import ProgramResult
+from cluster.api.schemas import CompiledEvent, ProgramResult, TestsEvent, UnitTestResult
 from cluster.cli.spinner import show_spinner
 from cluster.cli.testing.console import Console
-from cluster.cli.testing.partition import Partition
 from cluster.cli.testing.report import Sources, count_tests
 from cluster.cli.testing.schedule import Schedule
-from cluster.cli.testing.shared_run import SharedRun
 from cluster.cli.testing.suite import Suite
+from cluster.client.cli_requests import Event
 from cluster.source.name_patterns import outermost
-
-Group = Sequence[str]
-"""Test classes that have a JVM to themselves, unless they pass in a shared one."""
+from cluster.wire.jobs import TestVerdict
 
 
 @attrs.frozen
 class ClassRuns:
-    """The unit tests of a module. The methods return False if further tests can't run either.
+    """The unit tests of a module.
 
     Attributes:
         total: the number of the module's tests, including those by input and output.
     """
 
-    suite: Suite
     schedule: Schedule
     console: Console
     sources: Sources
     total: int
 
-    def run_separately(self, groups: Sequence[Group], partition: Partition) -> bool:
-        """Run each group in a job of its own."""
-        return all(
-            self._collect(classes, attrs.evolve(self.suite, files=files).run_classes(classes))
-            for group in groups
-            for classes, files in partition.split(group)
-        )
+    def run(self, suite: Suite, classes: Sequence[str]) -> bool:
+        """Run some classes; return False if further tests can't run either."""
+        console = self.console
+        includes = self.schedule.includes
+        with closing(suite.run_classes(classes)) as events:
+            job = _LiveJob(events)
+            for name in dict.fromkeys(map(outermost, classes)):
+                with show_spinner(self._describe_progress(name)):
+                    tests = job.wait_for(name)
+                if job.has_compile_errors:
+                    break
+                console.preview(filter(includes, tests), self.sources)
+            else:
+                return console.collect(self._describe_progress(name), job.list_results(), self.sources, includes)
+        # Only a job's result explains the errors, and a job with one class has it sooner.
+        with closing(suite.run_classes(classes[:1])) as events:
+            return console.collect("compiling", _LiveJob(events).list_results(), self.sources, includes)
 
-    def run_together(self, groups: Sequence[Group]) -> bool:
-        """Run the groups in shared jobs, and each that does not pass there in a job of its own."""
-        return all(map(self._run_shared, self.schedule.merge_batches(groups)))
+    def _describe_progress(self, running: str) -> str:
+        done = sum(count for name, count in self.schedule.classes.items() if name < running)  # in sorted order
+        return f"{done} of {count_tests(self.total)}, running {running.rpartition('.')[2]}"
 
-    def _run_shared(self, groups: Sequence[Group]) -> bool:
-        if len(groups) == 1:
-            return self._collect(groups[0], self.suite.run_classes(groups[0]))
-        declared = {name: self.schedule.classes[name] for group in groups for name in group}
-        unprinted = deque(groups)
-        events = self.suite.follow_classes(list(declared))
-        with closing(SharedRun(events, declared, has_conditions=self.schedule.has_conditions)) as shared:
-            for group in groups:
-                with show_spinner(self._describe_progress(group)):
-                    if group is groups[-1]:
-                        shared.wait_for_end()  # only the job's result has all warnings
-                    else:
-                        shared.wait_for(group)
-                if group is unprinted[0] and (passed := shared.find_passed(group)):
-                    self.console.add(passed, self.sources, self.schedule.includes)
-                    unprinted.popleft()
-        revoked = [group for group in groups if group not in unprinted and shared.has_failure(group)]
-        for group in revoked:
-            self.console.withdraw(shared.list_tests(group))
-        # The shared job has ended, so these jobs do not wait for its slot.
-        for group in (*revoked, *unprinted):
-            if passed := shared.find_passed(group):
-                self.console.add(passed, self.sources, self.schedule.includes)
-            elif not self._collect(group, self.suite.run_classes(group)):
-                return False
-        return True
 
-    def _collect(self, group: Group, results: Iterator[ProgramResult]) -> bool:
-        progress = self._describe_progress(group)
-        return self.console.collect(progress, results, self.sources, self.schedule.includes)
+class _LiveJob:
+    """Reads the events of `Suite.run_classes`. Live results may be missing, and are never final."""
 
-    def _describe_progress(self, group: Group) -> str:
-        counts = self.schedule.classes
-        done = sum(count for name, count in counts.items() if name < group[0])  # classes run in sorted order
-        first = outermost(next((name for name in group if counts[name]), group[0]))
-        return f"{done} of {count_tests(self.total)}, running {first.rpartition('.')[2]}"
+    def __init__(self, events: Iterator[Event]) -> None:
+        self._events = events
+        self._listed: Counter[str] = Counter()
+        self._finished: dict[str, dict[tuple[str, str], UnitTestResult]] = defaultdict(dict)
+        self._results: list[ProgramResult] = []
+        self.has_compile_errors = False
+
+    def wait_for(self, name: str) -> list[UnitTestResult]:
+        """Return the live results of a top-level class; none if the job ends or does not compile before."""
+        while not 0 < self._listed[name] <= len(self._finished[name]):
+            if self._results or self.has_compile_errors:
+                return []
+            self._receive(next(self._events))
+        return list(self._finished[name].values())
+
+    def list_results(self) -> Iterator[ProgramResult]:
+        """Yield the result of each job."""
+        yield from self._results
+        yield from (event for event in self._events if isinstance(event, ProgramResult))
+
+    def _receive(self, event: Event) -> None:
+        match event:
+            case CompiledEvent():
+                self.has_compile_errors = any(each.severity == "error" for each in event.diagnostics)
+            case TestsEvent():
+                if event.listed:
+                    self._listed = Counter(map(outermost, Counter(event.listed).elements()))
+                for test in event.unit_tests:
+                    if test.verdict is not TestVerdict.NOT_RUN:  # it may get another job
+                        self._finished[outermost(test.test_class)][test.test_class, test.name] = test
+            case ProgramResult():
+                self._results.append(event)

@@ -27,7 +27,6 @@ from cluster.cli.program_options import (
 from cluster.cli.testing.console import Console
 from cluster.cli.testing.junit_xml import encode_report
 from cluster.cli.testing.project_run import Options, ProjectRun, find_folder
-from cluster.cli.testing.schedule import BATCHES
 from cluster.cli.testing.watch import take_snapshot, wait_for_change
 from cluster.errors import ClusterError, EnvironmentFault
 from cluster.projects.boundary import confine
@@ -69,8 +68,9 @@ def _check_path(_ctx: click.Context, _parameter: click.Parameter, path: Path) ->
 @click.option(
     "--groups",
     type=click.IntRange(min=1),
+    default=1,
     help="Divide a module's test classes into so many groups, each with its own JVM. By default, "
-    f"{BATCHES} groups share one JVM, and a group that fails there runs again in its own.",
+    "all share one JVM, as under Maven.",
 )
 @limit_option
 @version_option

@@ -39,6 +39,8 @@ class Console:
         self.errors: list[str] = []
         self._failures: list[str] = []
         self._printed: set[str] = set()
+        self._previewed: set[str] = set()
+        self._final_counts = (0, 0)
         self._began = time.monotonic()
 
     def collect(
@@ -54,25 +56,27 @@ class Console:
                 result = next(results, None)
             if result is None:
                 return True
-            if not self.add(result, sources, includes):
+            if not self._add(result, sources, includes):
                 return False
 
-    def add(
+    def _add(
         self, result: ProgramResult, sources: Sources, includes: Callable[[UnitTestResult], bool]
     ) -> bool:
         """Print the included tests of one result; return False if further tests can't run either."""
+        tests, failures = self._final_counts
+        del self.tests[tests:], self._failures[failures:]
         if not self._add_compilation(result, sources):
             return False
         if len(result.unit_tests or ()) >= BATCH_TESTS_MAX and result.verdict is not Verdict.OK:
             self.note(f"warning: a group reports only its first {BATCH_TESTS_MAX} tests")
         self._add_tests(filter(includes, result.unit_tests or ()), sources)
+        self._final_counts = (len(self.tests), len(self._failures))
+        self._previewed.clear()
         return True
 
-    def withdraw(self, tests: Iterable[UnitTestResult]) -> None:
-        """Forget the printed results of these tests' classes, none of which is a failure."""
-        classes = {test.test_class for test in tests}
-        self.tests = [test for test in self.tests if test.test_class not in classes]
-        self.note("note: the shared JVM failed after its tests, so classes that had passed run again")
+    def preview(self, tests: Iterable[UnitTestResult], sources: Sources) -> None:
+        """Print live results, which the job's result replaces: an extension may fail after the last class."""
+        self._previewed.update(self._add_tests(tests, sources))
 
     def _add_compilation(self, result: ProgramResult, sources: Sources) -> bool:
         """Print what the compiler said, once; return whether the tests could run."""
@@ -99,8 +103,8 @@ class Console:
             return True
         return False
 
-    def _add_tests(self, tests: Iterable[UnitTestResult], sources: Sources) -> None:
-        """Print a line for each class."""
+    def _add_tests(self, tests: Iterable[UnitTestResult], sources: Sources) -> list[str]:
+        """Print the summary of each class, unless a preview has done so, and return these summaries."""
         classes: dict[str, list[UnitTestResult]] = {}
         for test in tests:
             classes.setdefault(outermost(test.test_class), []).append(test)
@@ -108,11 +112,13 @@ class Console:
             if has_failed(test):
                 title = f"{click.style(test.verdict.value.replace('_', ' '), fg='red')}: {format_name(test)}"
                 self._failures.append(f"{title}\n{describe_failure(test, sources)}".rstrip())
-        for name, results in classes.items():
+        summaries = {f"{name}: {summarize(results)}": results for name, results in classes.items()}
+        for summary, results in summaries.items():
             word = _judge(results)
             seconds = sum(test.wall_s for test in results)
-            label = click.style(f"{word:8}", fg=_COLOURS[word])
-            click.echo(f"{label}{name}: {summarize(results)} ({seconds:.2f} s)")
+            if summary not in self._previewed:
+                click.echo(f"{click.style(f'{word:8}', fg=_COLOURS[word])}{summary} ({seconds:.2f} s)")
+        return list(summaries)
 
     def finish(self) -> bool:
         """Print the failures and the summary; return whether tests passed and nothing failed."""

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import os
 from collections.abc import Callable, Mapping, Sequence
-from functools import cached_property
+from functools import cached_property, partial
 from pathlib import Path
 from typing import Any
 
@@ -13,6 +13,7 @@ from msgspec.structs import replace
 
 from cluster import client
 from cluster.api.compile_only import ADDED_BYTES
+from cluster.api.requests import list_given
 from cluster.api.schemas import SOURCE_ENDING, JavaAsked, LimitsAsked, RunRequest, Runtimes
 from cluster.cli.announcements import Announcer, select_named
 from cluster.cli.class_path import build_class_path
@@ -24,17 +25,10 @@ from cluster.cli.sources import read_source
 from cluster.cli.testing.class_runs import ClassRuns
 from cluster.cli.testing.console import Console
 from cluster.cli.testing.fields import choose_java, choose_limits
-from cluster.cli.testing.io_tests import (
-    GROUP,
-    find_cases,
-    list_output_folders,
-    load_batches,
-    read_file_settings,
-    remove_cases,
-)
+from cluster.cli.testing.io_tests import GROUP, find_pairs, read_cases, read_file_settings, remove_files, run_cases
 from cluster.cli.testing.partition import Partition
 from cluster.cli.testing.report import Sources, count_tests
-from cluster.cli.testing.schedule import BATCHES, Schedule
+from cluster.cli.testing.schedule import Schedule
 from cluster.cli.testing.stray_tests import describe_stray_tests
 from cluster.cli.testing.suite import Suite
 from cluster.client.calls import PATIENCE_S, Call
@@ -51,9 +45,10 @@ from cluster.projects.settings import BuildSettings
 from cluster.source.declarations import read_declarations
 from cluster.source.name_patterns import describe_mismatch, is_named, matches, outermost
 from cluster.source.timeouts import find_timeouts
-from cluster.teaching.scoring.model.settings import Settings
+from cluster.teaching.scoring.model.assignment import Assignment
+from cluster.teaching.scoring.model.paths import matches_pattern
+from cluster.teaching.scoring.model.settings import FILE, Settings
 from cluster.teaching.scoring.points.dialogs import lacks_screen, suggest_dialogs
-from cluster.teaching.scoring.tasks.options import choose_display
 
 
 @attrs.frozen
@@ -62,7 +57,7 @@ class Options:
 
     Attributes:
         java: the request's fields of that name.
-        groups: the number of groups, each with its own JVM. None: `BATCHES` groups, which first share one.
+        groups: the number of groups, each with its own JVM.
     """
 
     path: Path
@@ -75,7 +70,7 @@ class Options:
     main_class: str
     no_share_jvm: bool = False
     compile_only: bool = False
-    groups: int | None = None
+    groups: int = 1
     announcer: Announcer = attrs.Factory(Announcer)
 
 
@@ -104,7 +99,10 @@ class ProjectRun:
         self._project = read_project(find_folder(options.path))
         self._place = self._project.path_of(options.path) or "."
         self._declared: set[str] = set()
-        self._settings = Settings()
+        settings = read_file_settings(self._project.folder, lambda text: console.note(f"warning: {text}"))
+        if options.main_class:
+            settings = replace(settings, main_class=options.main_class)
+        self._settings = replace(settings, share_jvm=settings.share_jvm and not options.no_share_jvm)
 
     def run(self) -> None:
         """Run the tests, and give their results to the console.
@@ -115,13 +113,15 @@ class ProjectRun:
         project = self._project
         console = self._console
         patterns = self._options.patterns
-        self._settings = read_file_settings(project.folder, lambda text: console.note(f"warning: {text}"))
         if self._options.compile_only:
             with explain_jdk_wait(self._find_gateway):
                 self._compile()
             return
-        found = [(module, find_cases(project, module, self._settings)) for module in project.modules]
-        paths = [path for module, cases in found for path in (*module.tests, *_list_files(cases))]
+        settings = self._settings
+        apart = [*settings.leave_out, *filter(None, [settings.checker, settings.interactor])]
+        modules = [remove_files(module, partial(matches_pattern, patterns=apart)) for module in project.modules]
+        found = [(module, find_pairs(project, module, settings)) for module in modules]
+        paths = [path for module, pairs in found for path in self._list_test_files(module, pairs)]
         wanted = set(filter(self._is_named, paths))
         if not wanted and (strays := describe_stray_tests(project, self._is_named)):
             raise JobError("; ".join(strays))
@@ -129,11 +129,11 @@ class ProjectRun:
             console.note(f"warning: {line}")
         # A path without tests, such as a source or the build file, stands for its project.
         wanted = wanted or set(paths)
-        for module, cases in found:
-            if not wanted.isdisjoint((*module.tests, *_list_files(cases))):
-                narrowed = self._narrow(remove_cases(module, cases))
+        for module, pairs in found:
+            if not wanted.isdisjoint(self._list_test_files(module, pairs)):
+                narrowed = self._narrow(remove_files(module, set(_list_files(pairs)).__contains__))
                 with explain_jdk_wait(self._find_gateway):
-                    self._run_module(narrowed, cases, wanted)
+                    self._run_module(narrowed, pairs, wanted)
         if console.errors:
             return
         if not console.tests:
@@ -146,6 +146,12 @@ class ProjectRun:
         for pattern in patterns:
             if not any(matches(pattern, test.test_class, test.name) for test in console.tests):
                 console.errors.append(describe_mismatch([pattern], self._declared))
+
+    def _list_test_files(self, module: Module, pairs: Sequence[Pair]) -> list[str]:
+        """The `tests` of assignment.yml belong to the first module with sources."""
+        first = next((each for each in self._project.modules if each.sources), module)
+        has_inline_tests = bool(self._settings.tests) and module.folder == first.folder
+        return [*module.tests, *_list_files(pairs), *([FILE] if has_inline_tests else [])]
 
     def _compile(self) -> None:
         """Compile each module with its tests."""
@@ -167,7 +173,7 @@ class ProjectRun:
     def _read_files(self, module: Module, cases: Sequence[Pair] = ()) -> ModuleFiles:
         """Read a module. Announce its data, and the other files that are outside the command's path."""
         options = self._options
-        has_libraries = bool(options.libraries or options.jars or options.coordinates)
+        has_libraries = bool(options.libraries or self._settings.libraries or options.jars or options.coordinates)
         confirm = bool if self._place == "." else options.announcer.confirm
         files = read_module_files(self._project, module, has_libraries=has_libraries, confirm=confirm)
         code = [*files.origins.values(), *(self._project.folder / path for path in _list_files(cases))]
@@ -195,16 +201,20 @@ class ProjectRun:
             tests=tuple(path for path in module.tests if path in needed),
         )
 
-    def _run_module(self, module: Module, cases: Sequence[Pair], wanted: set[str]) -> None:
+    def _run_module(self, module: Module, pairs: Sequence[Pair], wanted: set[str]) -> None:
         project = self._project
         options = self._options
         console = self._console
-        cases = [
-            case
-            for case in cases
-            if not wanted.isdisjoint(_list_files([case])) and is_named(options.patterns, GROUP, case.name)
-        ]
-        files = self._read_files(module, cases)
+        unwanted = {pair.name for pair in pairs if wanted.isdisjoint(pair.paths)}
+        has_inline_tests = FILE in wanted and FILE in self._list_test_files(module, pairs)
+        settings = self._settings if has_inline_tests else replace(self._settings, tests=())
+        assignment = read_cases(project, pairs, settings) if len(unwanted) < len(pairs) or has_inline_tests else None
+        cases = {
+            case.name
+            for case in (assignment.cases if assignment else ())
+            if case.name not in unwanted and is_named(options.patterns, GROUP, case.name)
+        }
+        files = self._read_files(module, [pair for pair in pairs if pair.name in cases])
         build = self._read_build(module)
         if options.patterns or self._place in module.tests:
             build = build.without_names()
@@ -214,7 +224,11 @@ class ProjectRun:
         if not schedule.may_have_suite:
             self._note_excluded(module, schedule)
         if schedule.classes or cases:
-            self._run_schedule(schedule, cases, files, build)
+            suite = self._create_suite(attrs.evolve(files, tests=schedule.deselect()), build)
+            sources = Sources({**files.sources, **files.tests}, files.origins)
+            total = sum(schedule.classes.values()) + len(cases)
+            if self._run_classes(suite, ClassRuns(schedule, console, sources, total)) and assignment and cases:
+                self._run_cases(suite, assignment, cases, sources)
         # A suite can run excluded tests. Only its results show which, and an error leaves that unknown.
         if schedule.may_have_suite and not console.errors:
             self._note_excluded(module, schedule)
@@ -226,44 +240,26 @@ class ProjectRun:
                 f"note: {module.build_file} excludes {count_tests(len(excluded))} of {classes}"
             )
 
-    def _run_schedule(
-        self, schedule: Schedule, cases: Sequence[Pair], files: ModuleFiles, build: BuildSettings
-    ) -> None:
-        options = self._options
-        console = self._console
-        sources = Sources({**files.sources, **files.tests}, files.origins)
-        suite = self._create_suite(attrs.evolve(files, tests=schedule.deselect()), build)
+    def _run_classes(self, suite: Suite, runs: ClassRuns) -> bool:
+        """Return False if further tests can't run either."""
         partition = Partition(suite.files, self._runtimes.request.source_bytes)
         if partition.is_needed:
-            console.note(
+            self._console.note(
                 "note: the sources exceed gateway.source_bytes: only those that tests use are compiled"
             )
-        done = sum(schedule.classes.values())
-        total = done + len(cases)
-        runs = ClassRuns(suite, schedule, console, sources, total)
-        groups = schedule.split_batches(options.groups or BATCHES)
-        may_share = options.groups is None and not partition.is_needed
-        if not (runs.run_together(groups) if may_share else runs.run_separately(groups, partition)):
-            return
-        if missing := schedule.list_missing():
-            console.errors.append(f"JUnit ignored all tests of {abbreviate(missing)}")
-        if cases:
-            self._run_cases(suite, cases, sources, done)
+        for group in runs.schedule.split_batches(self._options.groups):
+            for classes, files in partition.split(group):
+                if not runs.run(attrs.evolve(suite, files=files), classes):
+                    return False
+        if missing := runs.schedule.list_missing():
+            self._console.errors.append(f"JUnit ignored all tests of {abbreviate(missing)}")
+        return True
 
-    def _run_cases(self, suite: Suite, cases: Sequence[Pair], sources: Sources, done: int) -> None:
+    def _run_cases(self, suite: Suite, assignment: Assignment, names: set[str], sources: Sources) -> None:
         console = self._console
         settings = self._settings
-        suite = attrs.evolve(suite, options=replace(suite.options, display=choose_display(settings)))
-        folders = list_output_folders(self._project.folder, settings, suite.files.sources.values())
-        suite = attrs.evolve(suite, files=attrs.evolve(suite.files, data={**suite.files.data, **folders}))
-        total = done + len(cases)
-        for loaded in load_batches(self._project, cases, settings):
-            progress = f"{done} of {count_tests(total)}, running input {loaded[0].name}"
-            if not console.collect(
-                progress, suite.run_cases(loaded, self._options.main_class), sources, bool
-            ):
-                return
-            done += len(loaded)
+        results = run_cases(suite, assignment, self._runtimes, names)
+        console.collect(f"running {count_tests(len(names))} by input and output", results, sources, bool)
         is_headless = any(test.test_class == GROUP and lacks_screen(test.message) for test in console.tests)
         if is_headless and (remedy := suggest_dialogs(settings, suite.files.sources.values())):
             console.note(f"hint: {remedy}")
@@ -279,9 +275,14 @@ class ProjectRun:
     def _create_suite(self, files: ModuleFiles, build: BuildSettings) -> Suite:
         options = self._options
         runtimes = self._runtimes
+        stated = self._settings.java_settings
+        given = {**list_given(replace(stated, locale="")), **options.java}
+        if stated.locale:
+            given["properties"] = {**stated.locale_properties, **given.get("properties", {})}
+        limits = {**list_given(self._settings.limits), **options.limits}
         release = self._project.layout.java_release
         java = plan_java(release, runtimes, preview=build.preview)
-        if java.is_missing and "version" not in options.java:
+        if java.is_missing and "version" not in given:
             java = attrs.evolve(java, version=java.available[-1])
             self._console.note(
                 f"warning: the project needs Java {release}, and the cluster's newest is {java.version}"
@@ -289,10 +290,9 @@ class ProjectRun:
         timeout_s = find_timeouts(list(files.tests.values()), build.timeout_s).longest_s
         sources = [*files.sources.values(), *files.tests.values()]
         request = RunRequest(
-            limits=LimitsAsked(**choose_limits(build, timeout_s, runtimes, options.limits)),
-            java=JavaAsked(**choose_java(java, build, sources, options.java)),
-            libraries=tuple(options.libraries),
-            share_jvm=not options.no_share_jvm,
+            limits=LimitsAsked(**choose_limits(build, timeout_s, runtimes, limits)),
+            java=JavaAsked(**choose_java(java, build, sources, given)),
+            libraries=tuple(dict.fromkeys((*options.libraries, *self._settings.libraries))),
         )
         jars = build_class_path(options.jars, options.coordinates, (), files.class_path)
         options.announcer.announce(jars)

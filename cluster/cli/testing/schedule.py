@@ -1,10 +1,4 @@
-"""Divides the selected tests of a module into requests, and decides which results count.
-
-The groups share one JVM for each 200 classes or 5,000 tests. A group gets its own if it has a suite, if the
-deadline interrupts it, if a condition such as `@EnabledIf` has skipped one of its tests, or if the sources
-exceed `gateway.source_bytes`. If an extension fails after the last class, all groups run and are printed
-again.
-"""
+"""Divides the selected tests of a module into requests, and decides which results count."""
 
 from __future__ import annotations
 
@@ -22,14 +16,9 @@ from cluster.source.deselection import TaggedTest, deselect_tests
 from cluster.source.java_text import find_words
 from cluster.source.name_patterns import is_named, outermost
 
-BATCHES = 10
-"""Default number of groups of a module's test classes. A failure counts only if it occurs in the JVM of its
-group, whose classes share static state, so another default would change results."""
 BATCH_TESTS_MAX = 5000
 """Unit tests that a worker lists in one result."""
 
-_CONDITION = re.compile(r"\b(?:EnabledIf|DisabledIf|ExecutionCondition)")
-"""The words with which JUnit 5 disables a test at run time, such as `@DisabledIfSystemProperty`."""
 _CLASS_FAILURES = frozenset({"", "initializationError"})
 """Names of results that stand for a whole class; the second is JUnit 4's."""
 
@@ -70,7 +59,6 @@ class Schedule:
             if is_wanted and not types.isdisjoint({name, outermost(name)}):
                 counts[name] = 0
         self.classes = dict(sorted(counts.items()))
-        self._annotated_suites = {name for name, is_suite in tests.classes.items() if is_suite}
         self._requested = set(map(outermost, counts))
         unselected = set(tests.declared) - set(self.selected)
         self._declared = {(test.test_class, test.method): test for test in tests.declared}
@@ -82,11 +70,6 @@ class Schedule:
     def may_have_suite(self) -> bool:
         """Whether a class to run declares no tests, and so may run those of other classes."""
         return not all(self.classes.values())
-
-    @cached_property
-    def has_conditions(self) -> bool:
-        """Whether the state of the JVM may decide that a test is skipped."""
-        return any(map(_CONDITION.search, self._sources.values()))
 
     def includes(self, test: UnitTestResult) -> bool:
         """Record a result, and return whether it counts. Some unselected tests can't be kept from running."""
@@ -115,7 +98,7 @@ class Schedule:
         """Return the classes that declare selected tests, and of which `includes` has seen no result."""
         return sorted({outermost(name) for name, count in self.classes.items() if count} - self._reported)
 
-    def split_batches(self, wanted: int = BATCHES) -> list[list[str]]:
+    def split_batches(self, wanted: int) -> list[list[str]]:
         """Divide the classes, in their order, into requests with equally many classes that have tests.
 
         There are more requests than `wanted` only if one would exceed a limit.
@@ -133,30 +116,6 @@ class Schedule:
                 class_count += 1
             test_count += tests
         return batches
-
-    def merge_batches(self, batches: Sequence[Sequence[str]]) -> list[list[Sequence[str]]]:
-        """Return the runs of consecutive batches that fit into one request.
-
-        A batch with a suite stays alone: its results have the names of other classes.
-        """
-        merged: list[list[Sequence[str]]] = []
-        for batch in batches:
-            if merged and self._can_share([name for each in (*merged[-1], batch) for name in each]):
-                merged[-1].append(batch)
-            else:
-                merged.append([batch])
-        return merged
-
-    def _can_share(self, classes: Sequence[str]) -> bool:
-        fits = len(classes) <= CLASSES_MAX and sum(self.classes[name] for name in classes) <= BATCH_TESTS_MAX
-        return fits and self._suites.isdisjoint(classes)
-
-    @cached_property
-    def _suites(self) -> set[str]:
-        """The annotated suites, and the classes without tests that may have JUnit 3's method `suite`."""
-        texts = (text for text in self._sources.values() if "suite" in text and "suite" in find_words(text))
-        names = {name for text in texts for name in read_declarations(text).names()}
-        return self._annotated_suites | {name for name in names if self.classes.get(name) == 0}
 
     def deselect(self) -> Mapping[str, str]:
         """Return the sources in which unselected tests are plain methods: requests select only classes."""

@@ -7,8 +7,9 @@ from itertools import zip_longest
 
 import attrs
 
+from cluster.api.output_comparison import accept_within
 from cluster.teaching.scoring.model.settings import CompareSettings
-from cluster.teaching.scoring.points.outputs import is_near, shorten
+from cluster.teaching.scoring.points.outputs import shorten
 
 RELATIVE = 1e-9
 FLOAT_RELATIVE = 1e-5
@@ -95,13 +96,12 @@ def _is_same_token(expected: re.Match[str], found: re.Match[str], compare: Compa
         return False
     if not expected["fraction"] and not found["fraction"]:  # `float` would round long integers
         return False
-    wanted = float(expected["number"].removesuffix("f"))
-    number = float(found["number"].removesuffix("f"))
+    wanted, number = (token["number"].removesuffix("f").encode() for token in (expected, found))
     if not expected["fraction"]:  # an expected integer has no rounding error to allow for
-        return wanted == number
+        return float(wanted) == float(number)
     if compare.relative or compare.absolute:
-        return is_near(wanted, number, compare.relative, compare.absolute)
-    return is_near(wanted, number, FLOAT_RELATIVE if expected["float"] else RELATIVE, ABSOLUTE)
+        return accept_within(compare.relative, compare.absolute)(wanted, number)
+    return accept_within(FLOAT_RELATIVE if expected["float"] else RELATIVE, ABSOLUTE)(wanted, number)
 
 
 def _count_common(expected: str, found: str) -> int:

@@ -11,7 +11,7 @@ from cluster.teaching.scoring.model.settings import CompareSettings
 from cluster.teaching.scoring.model.verdict import Verdict
 from cluster.teaching.scoring.points.call_outcomes import Outcome, compare_endings
 from cluster.teaching.scoring.points.legacy_text import convert_text
-from cluster.teaching.scoring.points.output_files import compare_files
+from cluster.teaching.scoring.points.output_files import compare_content, compare_files
 from cluster.teaching.scoring.points.outputs import PromptComparison, compare_contained
 from cluster.teaching.scoring.points.responses import CaseResult
 
@@ -74,4 +74,6 @@ class CaseReview:
     ) -> str:
         if case.contains:
             return compare_contained(expected, output)
-        return self._prompts.compare(expected, prompts, output)
+        if prompts:
+            return self._prompts.compare(expected, prompts, output)
+        return compare_content(expected.encode(), output.encode(errors="replace"), self._compare)

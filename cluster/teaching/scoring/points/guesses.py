@@ -6,7 +6,9 @@ In an exercise, the student then waits for the teacher. So each doubt needs evid
 from __future__ import annotations
 
 import re
-from collections.abc import Collection, Iterator
+from collections.abc import Collection, Iterator, Mapping
+
+import attrs
 
 from cluster.source.java_text import find_main_classes
 from cluster.teaching.scoring.model.assignment import Assignment, Case
@@ -16,6 +18,7 @@ from cluster.teaching.scoring.points.case_review import decode_output
 from cluster.teaching.scoring.points.grades import Grade, Test
 from cluster.teaching.scoring.points.locales import offer_locale
 from cluster.teaching.scoring.points.prompt_hints import find_reworded_prompts
+from cluster.teaching.scoring.points.scanners import explain_scanner
 from cluster.teaching.scoring.points.timers import find_timed_driver
 from cluster.wire.hints import SEVERAL_MAINS
 
@@ -25,8 +28,14 @@ _WALL_SPARE_S = 0.2
 """A run that has a CPU to itself takes no more wall time than this multiple of its CPU time, plus this."""
 
 
-def doubt_guesses(assignment: Assignment, grade: Grade, sources: Collection[str]) -> Iterator[Doubt]:
-    """Yield the doubts about a student's grade, given the texts of the submission's sources."""
+def review_failures(assignment: Assignment, grade: Grade, sources: Mapping[str, str]) -> Grade:
+    """Return a grade with its doubts, and with the causes that only the submission's sources show."""
+    tests = (attrs.evolve(each, message=explain_scanner(each.message, each.stack, sources)) for each in grade.tests)
+    doubts = {doubt.cause: doubt for doubt in _list_doubts(assignment, grade, sources.values())}
+    return attrs.evolve(grade, tests=tuple(tests), doubts=(*grade.doubts, *doubts.values()))
+
+
+def _list_doubts(assignment: Assignment, grade: Grade, sources: Collection[str]) -> Iterator[Doubt]:
     if grade.submission.is_reference or grade.points in {None, grade.points_max}:
         return
     # The student of an exercise is told at once, and can remove a `main`.

@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterable, Mapping, Sequence
 
 from cluster.api.output_comparison import difference
+from cluster.api.output_wording import alike
 from cluster.api.returned_files import BYTES_MAX, REQUEST_FILES_MAX, describe_omission
 from cluster.teaching.scoring.model.assignment import OutputFile
 from cluster.teaching.scoring.model.settings import CompareSettings
@@ -57,7 +58,7 @@ def _compare_file(file: OutputFile, written: bytes, compare: CompareSettings) ->
 def compare_content(expected: bytes, written: bytes, compare: CompareSettings) -> str:
     """Return the first difference of two files. In one that is not text, each byte counts."""
     if b"\0" in expected:
-        return "" if expected == written else f"byte {_count_common(expected, written) + 1} differs"
+        return "" if expected == written else f"byte {alike(expected, written) + 1} differs"
     if compare.mode == "contains" and expected.strip():
         expected_text = expected.decode("utf-8-sig", "replace")
         written_text = written.decode("utf-8-sig", "replace")
@@ -74,11 +75,3 @@ def _describe_missing(file: OutputFile, omitted: Sequence[OmittedFile]) -> str:
     if omission:
         return describe_omission(omission)
     return "" if file.may_be_missing else f"the program did not write the file {file.path}"
-
-
-def _count_common(expected: bytes, written: bytes) -> int:
-    length = min(len(expected), len(written))
-    for offset in range(length):
-        if expected[offset] != written[offset]:
-            return offset
-    return length

@@ -1,19 +1,21 @@
 """The comparisons of outputs that workers do not know: `contains`, and that with other prompts.
 
 Each returns the first difference in words, or an empty text. A worker has already found that the output is
-not the expected one, so these can only accept more.
+not the expected one, so these can only accept more. Between prompts, the worker's code compares the lines
+and the words.
 """
 
 from __future__ import annotations
 
-import math
 import re
+import string
 from collections import deque
 from collections.abc import Collection, Iterator, Sequence
 from itertools import islice, zip_longest
 
 import attrs
 
+from cluster.api.output_comparison import accept_within, describe_mismatch
 from cluster.teaching.scoring.model.settings import CompareSettings
 
 OUTPUT_MAX = 64 * 1024
@@ -27,8 +29,10 @@ _STARTS_MAX = 100
 """Places in an output at which each part of the expected one is tried."""
 
 _PROMPT_END = re.compile(r"[:?>](?![:?>])")
-_NUMBER = re.compile(r"[+-]?+(?:\d++\.?+\d*+|\.\d++)(?>[eE][+-]?+\d++)?+")
-_WORD = re.compile(r"\S+")
+_WHITE = string.whitespace
+"""As for workers, other characters are no white space."""
+
+_WORD = re.compile(r"\S+", re.ASCII)
 _UNIT = re.compile(r"-?\d++(?>[.,]\d++)*+(?!\w)|\w++|\S")
 """A number with its sign and fraction, a word, or another character."""
 
@@ -67,33 +71,12 @@ def shorten(text: str) -> str:
     return text if len(text) <= _SHOWN_MAX else f"{text[:_SHOWN_MAX]}..."
 
 
-def describe_mismatch(expected: str | None, found: str | None) -> str:
-    """Return two different lines or words in a sentence. None stands for the end of an output."""
-    if expected and found and expected.split() == found.split():  # quotes show the white space
-        return f'expected "{shorten(expected)}", got "{shorten(found)}"'
-    return f"expected {_describe_text(expected)}, got {_describe_text(found)}"
+def _encode(text: str) -> bytes:
+    return text.encode(errors="replace")
 
 
-def _describe_text(text: str | None) -> str:
-    if text is None:
-        return "nothing more"
-    return shorten(text) or "an empty line"
-
-
-def is_same_word(expected: str, found: str, compare: CompareSettings) -> bool:
-    """Whether two words are equal, or numbers within the tolerances."""
-    if expected == found:
-        return True
-    has_tolerance = compare.relative or compare.absolute
-    if not (has_tolerance and _NUMBER.fullmatch(expected) and _NUMBER.fullmatch(found)):
-        return False
-    return is_near(float(expected), float(found), compare.relative, compare.absolute)
-
-
-def is_near(expected: float, found: float, relative: float, absolute: float) -> bool:
-    """Whether a number is within one of the tolerances."""
-    allowed = max(absolute, relative * abs(expected)) + 2 * math.ulp(expected)
-    return math.isfinite(expected) and abs(expected - found) <= allowed
+def _describe(expected: str | None, found: str | None) -> str:
+    return describe_mismatch(*(None if text is None else _encode(text) for text in (expected, found)))
 
 
 def compare_contained(expected: str, output: str) -> str:
@@ -133,7 +116,7 @@ class PromptComparison:
     """
 
     def __init__(self, compare: CompareSettings, literals: Collection[str] = ()) -> None:
-        self._compare = compare
+        self._accepts = accept_within(compare.relative, compare.absolute)
         self._by_words = compare.mode == "tokens" or bool(compare.relative or compare.absolute)
         texts = {literal.replace("\\n", " ").replace("%n", " ").strip() for literal in literals}
         self._literals = frozenset(literal for literal in texts if 0 < len(literal) <= PROMPT_MAX)
@@ -141,7 +124,7 @@ class PromptComparison:
 
     def compare(self, expected: str, prompts: Sequence[tuple[int, int]], output: str) -> str:
         """Return the first difference. `prompts` are those that `find_prompts` returns."""
-        output = output.rstrip()
+        output = output.rstrip(_WHITE)
         parts = list(_split_at_prompts(expected, prompts))
         position = 0
         for part in parts:
@@ -160,9 +143,9 @@ class PromptComparison:
             end = self._match(part, output, start)
             if isinstance(end, Difference):
                 differences.append(end)
-            elif is_last and (extra := output[end:].strip()):
+            elif is_last and (extra := output[end:].strip(_WHITE)):
                 extra_line = extra.partition("\n")[0]
-                differences.append(Difference(len(part.text), describe_mismatch(None, extra_line)))
+                differences.append(Difference(len(part.text), _describe(None, extra_line)))
             else:
                 return end
         closest = _choose_closest(differences)
@@ -202,7 +185,7 @@ class PromptComparison:
         return self._match_lines(part, output, position)
 
     def _match_lines(self, part: _Part, output: str, position: int) -> int | Difference:
-        lines = part.text.rstrip().split("\n") if part.text.strip() else []
+        lines = part.text.rstrip(_WHITE).split("\n") if part.text.strip() else []
         if part.prompts and lines:
             position = _skip(_BLANK_LINES, output, position)
             is_line_start = output[position - 1 : position] in {"", "\n"}
@@ -212,22 +195,22 @@ class PromptComparison:
         for number, line in enumerate(lines):
             end = output.find("\n", position)
             end = len(output) if end < 0 else end
-            found = output[position:end].rstrip() if position < len(output) else None
-            wanted = line.rstrip()
+            found = output[position:end].rstrip(_WHITE) if position < len(output) else None
+            wanted = line.rstrip(_WHITE)
             is_unfinished = number == len(lines) - 1 and not part.text.rstrip(" \t").endswith("\n")
             if is_unfinished and found and found.startswith(f"{wanted} "):
                 return position + len(wanted)  # the next prompt may follow on this line
             if found != wanted:
-                return Difference(number, describe_mismatch(wanted, found))
+                return Difference(number, _describe(wanted, found))
             position = end + 1
         return position
 
     def _match_words(self, part: str, output: str, position: int) -> int | Difference:
-        words = part.split()
+        words = _WORD.findall(part)
         found_words = islice(_WORD.finditer(output, position), len(words))
         for number, (word, found) in enumerate(zip_longest(words, found_words)):
-            if found is None or not is_same_word(word, found[0], self._compare):
-                return Difference(number, describe_mismatch(word, found and found[0]))
+            if found is None or not (word == found[0] or self._accepts(_encode(word), _encode(found[0]))):
+                return Difference(number, _describe(word, found and found[0]))
             position = found.end()
         return position
 

@@ -6,7 +6,7 @@ A program can choose that line, and forge its stack. So a location is as secret 
 from __future__ import annotations
 
 import re
-from collections.abc import Iterable, Mapping, Set
+from collections.abc import Iterable, Set
 from posixpath import basename
 
 import attrs
@@ -14,7 +14,6 @@ import attrs
 from cluster.teaching.scoring.model.assignment import Assignment, Role
 from cluster.teaching.scoring.model.verdict import Verdict
 from cluster.teaching.scoring.points.grades import Grade, Test
-from cluster.teaching.scoring.points.scanners import explain_scanner
 
 _FRAME = re.compile(r"^\tat [^\s(/]+\(([^\s():]{1,200}\.java):([1-9]\d{0,8})\)$", re.MULTILINE)
 """A frame outside the JDK, whose frames have a module and a slash."""
@@ -43,12 +42,11 @@ def find_own_line(stack: str, own_files: Set[str]) -> str:
     return ""
 
 
-def locate_timeouts(grade: Grade, assignment: Assignment, sources: Mapping[str, str]) -> Grade:
-    """Set the `location` of each test that has timed out or crashed, and explain an exhausted `Scanner`."""
-    own_files = select_own_files(assignment, sources)
+def locate_timeouts(grade: Grade, assignment: Assignment, paths: Iterable[str]) -> Grade:
+    """Set the `location` of each test that has timed out or crashed, given the paths of the sources."""
+    own_files = select_own_files(assignment, paths)
 
     def locate(test: Test) -> Test:
-        test = attrs.evolve(test, message=explain_scanner(test.message, test.stack, sources))
         if test.verdict not in {Verdict.TIME_LIMIT, Verdict.RUNTIME_ERROR}:
             return test
         return attrs.evolve(test, location=find_own_line(test.stack or test.trace, own_files))
