@@ -38,7 +38,6 @@ from cluster.teaching.assignments.folder import read_assignment
 from cluster.teaching.assignments.packages.expectations import needs_all_tests
 from cluster.teaching.assignments.statement_files import label_statement_files
 from cluster.teaching.authoring.publication import turn_off_protection
-from cluster.teaching.class_grading.class_failure import warn_of_idle_program
 from cluster.teaching.class_grading.reports.platform_scale import adopt_scale
 from cluster.teaching.class_grading.reports.results_folder import STATE, retire_import_files, write_results
 from cluster.teaching.class_grading.reports.spool import GradeSpool
@@ -217,12 +216,10 @@ def grade(
                 output.print_points(rubric)
         remarks = ClassRemarks(grades)
         warnings += remarks.find_changed_tests()
-        warnings += remarks.find_reworded_prompts()
-        last = warn_of_idle_program(rubric)
         doubts = collect_doubts(grades)
         causes = [f"No grades until you decide this: {each.cause}" for each in doubts if not each.students]
         warnings += write_results(
-            folder, model.title, grades, listed, select_dialect(decimal), [*causes, *last, *warnings]
+            folder, model.title, grades, listed, select_dialect(decimal), [*causes, *warnings]
         )
         output.print_grades(grades, remarks)
         print_grades_as_json(model, folder, grades)
@@ -232,7 +229,6 @@ def grade(
     output.print_warnings(warnings)
     for line in remarks.list_ungraded():
         click.echo(shown(line), err=True)
-    output.print_warnings(last)
     require_certainty(doubts, model.settings)
     if remarks.unfinished:
         ctx.exit(EXIT_UNFINISHED)
@@ -271,7 +267,6 @@ def _check(gateway: str, assignment: Assignment, folder: Path, *, again: bool) -
         output.print_warnings(
             ["There is no solution to verify the tests: put yours into the folder `solution`"]
         )
-    output.print_warnings(warn_of_idle_program(result.rubric))
     require_certainty(result.doubts, assignment.settings)
     return EXIT_CHECK_FAILED if assignment.solution and result.points != result.points_max else 0
 

@@ -7,7 +7,6 @@ from collections.abc import Iterable, Iterator, Sequence
 
 from cluster.formatting import NAMED_MAX, abbreviate
 from cluster.teaching.scoring.points.grades import Grade
-from cluster.teaching.scoring.points.prompt_hints import describe_setting, find_reworded_prompts
 
 
 class ClassRemarks:
@@ -18,7 +17,6 @@ class ClassRemarks:
         self._notes: defaultdict[str, list[str]] = defaultdict(list)
         self._troubles: defaultdict[str, list[str]] = defaultdict(list)
         self._changed_tests: defaultdict[str, list[str]] = defaultdict(list)
-        self._reworded: dict[str, list[str]] = {}
         self.unfinished: list[str] = []
         """The students with a test that the cluster did not finish."""
         for grade in grades:
@@ -30,8 +28,6 @@ class ClassRemarks:
             self._notes[note].append(grade.name)
         for file in grade.changed_tests:
             self._changed_tests[file].append(grade.name)
-        if prompts := find_reworded_prompts(grade):
-            self._reworded[grade.name] = prompts
         if grade.points is None and not grade.doubts:
             self._troubles[grade.trouble].append(grade.name)
             if grade.inconclusive:
@@ -55,13 +51,6 @@ class ClassRemarks:
                 f"{self._name(names)}: changed {abbreviate([*self._changed_tests])}. The students' versions "
                 "are not graded, only yours runs. To grade tests that students write, add a folder `faulty`"
             )
-
-    def find_reworded_prompts(self) -> Iterator[str]:
-        """Yield a warning if submissions lose points for the wording of a prompt."""
-        if self._reworded:
-            setting = describe_setting(next(iter(self._reworded.values())))
-            names = self._name([*self._reworded])
-            yield f"{names}: a right result fails after another prompt. To accept it, {setting}"
 
     def list_ungraded(self) -> Iterator[str]:
         """Yield who has no grade. A reason that only one student has is in the table."""

@@ -147,21 +147,10 @@ def test_only_the_selected_tests_run_with_progress(project, run):
     assert remove_times(screen).endswith("\nok: 2 of 2 tests passed\n")
 
 
-@pytest.mark.parametrize(("options", "status"), [((), 0), (("--groups", "1"), 1)])
-def test_failure_counts_only_in_the_jvm_of_its_group(tmp_path, run, options, status):
+@pytest.mark.parametrize(("options", "status"), [((), 1), (("--groups", "2"), 0)])
+def test_static_state_fails_a_later_class_as_under_maven(tmp_path, run, options, status):
     test = "@org.junit.Test public void isFirst() { org.junit.Assert.assertEquals(0, Count.runs++); }"
     write(tmp_path, {f"{name}.java": f"public class {name} {{ {test} }}" for name in ("ATest", "BTest")})
-    write(tmp_path, {"Count.java": "class Count { static int runs; }"})
-    ended, screen = run("test", *options)
-    assert ended == status
-    assert f"{2 - status} of 2 tests passed" in screen
-
-
-@pytest.mark.parametrize(("options", "status"), [((), 0), (("--groups", "10"), 1)])
-def test_passing_classes_share_one_jvm_unless_groups_are_given(tmp_path, run, options, status):
-    test = "@org.junit.Test public void counts() { org.junit.Assert.assertEquals(%d, Count.runs++); }"
-    for runs, name in enumerate(("ATest", "BTest")):
-        write(tmp_path, {f"{name}.java": f"public class {name} {{ {test % runs} }}"})
     write(tmp_path, {"Count.java": "class Count { static int runs; }"})
     ended, screen = run("test", *options)
     assert ended == status

@@ -26,7 +26,6 @@ from pathlib import Path
 
 import attrs
 
-from cluster.cli.testing.schedule import BATCHES
 from cluster.java.host.libraries import distribution_jars
 from tests.manual.protection_cost import read_cpu_s
 
@@ -44,7 +43,7 @@ class Case:
 
 WARM_UP_RUNS = 6
 ROUNDS = 3
-CASES = (Case("all"), Case("one"), Case("one", ("--groups=1",)), Case("one", (f"--groups={BATCHES}",)))
+CASES = (Case("all"), Case("one"), Case("one", ("--groups=10",)))
 SUREFIRE = re.compile(r"Test.*|.*(Test|Tests|TestCase)")
 CONSOLE_JARS = ("junit-platform-reporting", "opentest4j-reporting-events", "opentest4j-reporting-schema")
 

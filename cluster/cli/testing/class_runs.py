@@ -45,13 +45,17 @@ class ClassRuns:
                     break
                 console.preview(filter(includes, tests), self.sources)
             else:
-                return console.collect(self._describe_progress(name), job.list_results(), self.sources, includes)
+                return console.collect(
+                    self._describe_progress(name), job.list_results(), self.sources, includes
+                )
         # Only a job's result explains the errors, and a job with one class has it sooner.
         with closing(suite.run_classes(classes[:1])) as events:
             return console.collect("compiling", _LiveJob(events).list_results(), self.sources, includes)
 
     def _describe_progress(self, running: str) -> str:
-        done = sum(count for name, count in self.schedule.classes.items() if name < running)  # in sorted order
+        done = sum(
+            count for name, count in self.schedule.classes.items() if name < running
+        )  # in sorted order
         return f"{done} of {count_tests(self.total)}, running {running.rpartition('.')[2]}"
 
 

@@ -58,9 +58,13 @@ def read_file_settings(folder: Path, warn: Callable[[str], None]) -> Settings:
     path = folder / FILE
     settings = read_settings(read_files({FILE: path})[FILE]) if path.exists() else Settings()
     needs_no_output = settings.expected == "any" or bool(settings.checker or settings.interactor)
-    tests = tuple(each for each in settings.tests if not each.call and (needs_no_output or each.expected is not UNSET))
+    tests = tuple(
+        each for each in settings.tests if not each.call and (needs_no_output or each.expected is not UNSET)
+    )
     if settings.calls or tests != settings.tests:
-        warn(f"{FILE}: calls, and tests without `expected`, need the solution: only javacluster grade runs them")
+        warn(
+            f"{FILE}: calls, and tests without `expected`, need the solution: only javacluster grade runs them"
+        )
     return replace(settings, calls=(), tests=tests, expected="any")
 
 
@@ -82,7 +86,9 @@ def find_pairs(project: Project, module: Module, settings: Settings) -> list[Pai
     # Beside unit tests, such files need not be tests. A reader for a solution accepts an input alone.
     reader = CaseReader(settings, () if module.tests else None)
     try:
-        pairs = reader.find_pairs([path for path in paths if not named.has(names[path])], has_other_tests=True)
+        pairs = reader.find_pairs(
+            [path for path in paths if not named.has(names[path])], has_other_tests=True
+        )
     except ConfigError:
         if module.tests:
             return []
@@ -127,7 +133,9 @@ def read_cases(project: Project, pairs: Sequence[Pair], settings: Settings) -> A
         cases=reader.complete([reader.create_case(pair, read) for pair in pairs]),
         checker=read_judge(settings.checker, Role.CHECKER, paths, read),
         interactor=read_judge(settings.interactor, Role.INTERACTOR, paths, read),
-        other_files=tuple(FileRole(path, Role.CASE, describe_case_file("output", name)) for name, path in outputs),
+        other_files=tuple(
+            FileRole(path, Role.CASE, describe_case_file("output", name)) for name, path in outputs
+        ),
         folder=str(project.folder),
     )
 
@@ -140,12 +148,16 @@ def run_cases(
     environment = Environment(settings.java_settings, "", runtimes.request.files, share_jvm=True)
     for _tasks in (loop := StepLoop(complete_cases(assignment, environment))):
         raise AssertionError("without a solution and provided sources, no program runs")
-    assignment = attrs.evolve(loop.value, cases=tuple(case for case in loop.value.cases if case.name in selected))
+    assignment = attrs.evolve(
+        loop.value, cases=tuple(case for case in loop.value.cases if case.name in selected)
+    )
     files = {**suite.files.sources, **encode_files(suite.files.data)}
     given = {name: files[name] for name in suite.files.data if matches_pattern(name, settings.files or ())}
     uploads: dict[str, bytes] = {}
     cases = iter(assignment.cases)
-    for task in CaseTasks(assignment, environment, RunRequest(), uploads, frozenset()).build(files, given, uploads):
+    for task in CaseTasks(assignment, environment, RunRequest(), uploads, frozenset()).build(
+        files, given, uploads
+    ):
         results: list[ProgramResult] = []
         for wanted in (rounds := StepLoop(run_task(task))):
             rounds.result = [_run_job(suite, each, results) for each in wanted]

@@ -25,7 +25,14 @@ from cluster.cli.sources import read_source
 from cluster.cli.testing.class_runs import ClassRuns
 from cluster.cli.testing.console import Console
 from cluster.cli.testing.fields import choose_java, choose_limits
-from cluster.cli.testing.io_tests import GROUP, find_pairs, read_cases, read_file_settings, remove_files, run_cases
+from cluster.cli.testing.io_tests import (
+    GROUP,
+    find_pairs,
+    read_cases,
+    read_file_settings,
+    remove_files,
+    run_cases,
+)
 from cluster.cli.testing.partition import Partition
 from cluster.cli.testing.report import Sources, count_tests
 from cluster.cli.testing.schedule import Schedule
@@ -47,7 +54,7 @@ from cluster.source.name_patterns import describe_mismatch, is_named, matches, o
 from cluster.source.timeouts import find_timeouts
 from cluster.teaching.scoring.model.assignment import Assignment
 from cluster.teaching.scoring.model.paths import matches_pattern
-from cluster.teaching.scoring.model.settings import FILE, Settings
+from cluster.teaching.scoring.model.settings import FILE
 from cluster.teaching.scoring.points.dialogs import lacks_screen, suggest_dialogs
 
 
@@ -119,7 +126,9 @@ class ProjectRun:
             return
         settings = self._settings
         apart = [*settings.leave_out, *filter(None, [settings.checker, settings.interactor])]
-        modules = [remove_files(module, partial(matches_pattern, patterns=apart)) for module in project.modules]
+        modules = [
+            remove_files(module, partial(matches_pattern, patterns=apart)) for module in project.modules
+        ]
         found = [(module, find_pairs(project, module, settings)) for module in modules]
         paths = [path for module, pairs in found for path in self._list_test_files(module, pairs)]
         wanted = set(filter(self._is_named, paths))
@@ -173,7 +182,9 @@ class ProjectRun:
     def _read_files(self, module: Module, cases: Sequence[Pair] = ()) -> ModuleFiles:
         """Read a module. Announce its data, and the other files that are outside the command's path."""
         options = self._options
-        has_libraries = bool(options.libraries or self._settings.libraries or options.jars or options.coordinates)
+        has_libraries = bool(
+            options.libraries or self._settings.libraries or options.jars or options.coordinates
+        )
         confirm = bool if self._place == "." else options.announcer.confirm
         files = read_module_files(self._project, module, has_libraries=has_libraries, confirm=confirm)
         code = [*files.origins.values(), *(self._project.folder / path for path in _list_files(cases))]
@@ -208,7 +219,9 @@ class ProjectRun:
         unwanted = {pair.name for pair in pairs if wanted.isdisjoint(pair.paths)}
         has_inline_tests = FILE in wanted and FILE in self._list_test_files(module, pairs)
         settings = self._settings if has_inline_tests else replace(self._settings, tests=())
-        assignment = read_cases(project, pairs, settings) if len(unwanted) < len(pairs) or has_inline_tests else None
+        assignment = (
+            read_cases(project, pairs, settings) if len(unwanted) < len(pairs) or has_inline_tests else None
+        )
         cases = {
             case.name
             for case in (assignment.cases if assignment else ())
@@ -227,7 +240,11 @@ class ProjectRun:
             suite = self._create_suite(attrs.evolve(files, tests=schedule.deselect()), build)
             sources = Sources({**files.sources, **files.tests}, files.origins)
             total = sum(schedule.classes.values()) + len(cases)
-            if self._run_classes(suite, ClassRuns(schedule, console, sources, total)) and assignment and cases:
+            if (
+                self._run_classes(suite, ClassRuns(schedule, console, sources, total))
+                and assignment
+                and cases
+            ):
                 self._run_cases(suite, assignment, cases, sources)
         # A suite can run excluded tests. Only its results show which, and an error leaves that unknown.
         if schedule.may_have_suite and not console.errors:

@@ -3,17 +3,14 @@
 from __future__ import annotations
 
 import math
-import re
 from collections import Counter
 from collections.abc import Collection, Mapping, Sequence
-from functools import cached_property
 
 from cluster.api.schemas import CLASSES_MAX, UnitTestResult
 from cluster.projects.plan import Decision, ModuleTests, decide_by_name, name_engine
 from cluster.projects.settings import BuildSettings
 from cluster.source.declarations import read_declarations
 from cluster.source.deselection import TaggedTest, deselect_tests
-from cluster.source.java_text import find_words
 from cluster.source.name_patterns import is_named, outermost
 
 BATCH_TESTS_MAX = 5000

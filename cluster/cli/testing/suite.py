@@ -73,7 +73,9 @@ class Suite:
     def _follow(self, program: RunRequest, uploads: Mapping[str, bytes]) -> Generator[Event, None, None]:
         """A stream outlasts the read timeout, and closing it after Ctrl-C cancels the job."""
         local = {sha256: LocalJar("a file of the tests", data) for sha256, data in uploads.items()}
-        request = msgspec.structs.replace(merge(self.options, program), jars=hash_jars(self.jars, local) or UNSET)
+        request = msgspec.structs.replace(
+            merge(self.options, program), jars=hash_jars(self.jars, local) or UNSET
+        )
 
         def attempt() -> Iterator[Event]:
             events = interruptible(follow_events(self.gateway, request, fresh=True, token=self.token))

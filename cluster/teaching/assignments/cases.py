@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import difflib
 import glob
 import re
 from collections import Counter
@@ -29,10 +30,12 @@ from cluster.projects.case_files import (
     pairs_of,
 )
 from cluster.projects.data_files import NamedPaths
-from cluster.source.java_text import ENDING
-from cluster.teaching.scoring.model.assignment import Assignment, Call, Case, OutputFile, Role
+from cluster.source.declarations import read_declarations
+from cluster.source.java_text import ENDING, expected_path
+from cluster.teaching.scoring.files.contents import source_text
+from cluster.teaching.scoring.model.assignment import Assignment, Call, Case, OutputFile, ProvidedFiles, Role
 from cluster.teaching.scoring.model.doubts import Answer, Doubt, Notice, confirm
-from cluster.teaching.scoring.model.paths import matches_pattern
+from cluster.teaching.scoring.model.paths import matches_pattern, normalize_path
 from cluster.teaching.scoring.model.settings import ARGUMENT, STDOUT, InlineTest, Settings
 from cluster.teaching.scoring.model.settings_errors import SettingError
 from cluster.teaching.scoring.tasks.call_sources import is_balanced
@@ -86,13 +89,35 @@ def select_programs(cases: Iterable[Case]) -> list[Case]:
     return [case for case in cases if not (case.call or case.launch)]
 
 
+def read_judge(
+    setting: str, role: Role, paths: Sequence[str], read: Callable[[str], bytes]
+) -> ProvidedFiles | None:
+    """Return the checker or the interactor that a setting names among some paths; None if it is not set."""
+    name = normalize_path(setting)
+    if not name:
+        return None
+    own = [path for path in paths if path == name or path.startswith(f"{name}/")]
+    if not any(path.endswith(ENDING) for path in own):
+        near = difflib.get_close_matches(name, [each for each in paths if each.endswith(ENDING)], 1)
+        hint = f": did you mean {near[0]}?" if near else ""
+        raise SettingError(role, f"`{name}` is no Java source{hint}")
+    texts = {path: source_text(path, read(path), []) for path in own if path.endswith(ENDING)}
+    return ProvidedFiles(
+        {expected_path(read_declarations(text), path): text for path, text in texts.items()},
+        {path.removeprefix(f"{name}/"): read(path) for path in own if path not in texts},
+    )
+
+
 def offer_no_points(settings: Settings, names: Iterable[str], subject: str = "") -> list[Answer]:
     """Return the answer that takes some tests out of the grade; none if they may be part of a group.
 
     Args:
         subject: that of the doubt, if it would stand although the tests have no points.
     """
-    change = {"points": dict.fromkeys(map(glob.escape, names), 0), **(confirm(subject, "").settings if subject else {})}
+    change = {
+        "points": dict.fromkeys(map(glob.escape, names), 0),
+        **(confirm(subject, "").settings if subject else {}),
+    }
     return [] if settings.groups else [Answer("give no points for that", change)]
 
 
@@ -202,7 +227,9 @@ class CaseReader:
             return
         answers = [confirm(f"no test has {' '.join(unused)}", "it is no part of a test")]
         if self._has_solution and (inputs := list(filter(has_input_name, unused))):
-            answers.append(Answer("it is an input, for which the solution defines the output", {"inputs": inputs}))
+            answers.append(
+                Answer("it is an input, for which the solution defines the output", {"inputs": inputs})
+            )
         answers.append(Answer("name each input and its output alike, as 1.in and 1.out"))
         cause = f"{abbreviate(unused)} is named like a part of a test, but no test has it"
         self.warnings.append(Doubt(cause, tuple(answers)))
@@ -330,7 +357,9 @@ class CaseReader:
             )
         expected = None if isinstance(test.expected, UnsetType) else test.expected.encode()
         stated = self._settings.expected
-        takes_output = stated == "solution" or (stated is UNSET and self._has_solution and not self._is_judged)
+        takes_output = stated == "solution" or (
+            stated is UNSET and self._has_solution and not self._is_judged
+        )
         case = Case(
             test.name or str(number),
             test.args,

@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import difflib
 import re
 from collections import Counter
 from collections.abc import Collection, Iterable, Iterator, Sequence
@@ -30,7 +29,13 @@ from cluster.source.java_text import (
     fingerprint,
 )
 from cluster.source.junit_source import declares_tests, find_tests
-from cluster.teaching.assignments.cases import CaseReader, describe_case_file, list_calls, list_input_words
+from cluster.teaching.assignments.cases import (
+    CaseReader,
+    describe_case_file,
+    list_calls,
+    list_input_words,
+    read_judge,
+)
 from cluster.teaching.assignments.classroom.autograding import Classroom
 from cluster.teaching.assignments.classroom.graders import read_graders
 from cluster.teaching.assignments.listed_files import settle_overlaps
@@ -55,6 +60,7 @@ from cluster.teaching.scoring.model.assignment import (
 from cluster.teaching.scoring.model.files import Entry, Unreadable
 from cluster.teaching.scoring.model.paths import composed, matches_pattern, normalize_path
 from cluster.teaching.scoring.model.settings import Settings, find_settings_file, read_settings
+from cluster.teaching.scoring.model.settings_errors import SettingError
 from cluster.teaching.scoring.parts.faulty.folder import (
     check_unread,
     find_versions,
@@ -270,24 +276,12 @@ class _Parser:
 
     def _take_program(self, setting: str, role: Role) -> ProvidedFiles | None:
         """Take the files of the checker or the interactor."""
-        name = normalize_path(setting)
-        if not name:
-            return None
-        paths = [path for path in self._remaining if path == name or path.startswith(f"{name}/")]
-        if not any(path.endswith(ENDING) for path in paths):
-            near = difflib.get_close_matches(
-                name, [each for each in self._remaining if each.endswith(ENDING)], 1
+        try:
+            return read_judge(
+                setting, role, list(self._remaining), lambda path: self._take(path, role, _SETTING).read()
             )
-            hint = f": did you mean {near[0]}?" if near else ""
-            raise self._error(role, f"`{name}` is no Java source{hint}")
-        contents = {path: self._take(path, role, _SETTING).read() for path in paths}
-        texts = {
-            path: source_text(path, data, []) for path, data in contents.items() if path.endswith(ENDING)
-        }
-        return ProvidedFiles(
-            {expected_path(read_declarations(text), path): text for path, text in texts.items()},
-            {path.removeprefix(f"{name}/"): data for path, data in contents.items() if path not in texts},
-        )
+        except SettingError as error:
+            raise self._error(role, str(error).removeprefix(f"{_SETTING}: {role}: ")) from error
 
     def _take_solution(self) -> tuple[Entry, ...]:
         if name := normalize_path(self._settings.solution):

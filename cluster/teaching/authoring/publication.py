@@ -15,7 +15,6 @@ from cluster.teaching.assignments.folder import read_assignment
 from cluster.teaching.assignments.statement_files import read_statement
 from cluster.teaching.assignments.student_files import add_empty_starters, select_student_files
 from cluster.teaching.assignments.zipped import name_origin, unpack_assignment
-from cluster.teaching.class_grading.class_failure import warn_of_idle_program
 from cluster.teaching.scoring.model.assignment import Assignment
 from cluster.teaching.scoring.model.doubts import Notice, list_notes
 from cluster.teaching.scoring.model.submission import Student, Submission
@@ -110,7 +109,6 @@ def _prepare(
         *warnings,
         *unshown,
         *describe_missing_in_run(version.rubric.assignment, read_solution(assignment)),
-        *warn_of_idle_program(grade.rubric),
     ]
     require_certainty(notices, assignment.settings)
     return version, list_notes(notices)

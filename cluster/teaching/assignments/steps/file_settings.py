@@ -74,7 +74,9 @@ def find_file_settings(assignment: Assignment, solution: Solution) -> Rounds[Dou
         return None
     example = max(cases[:OBSERVED_MAX], key=lambda case: len(case.stdin.strip()))  # most likely to matter
     passes_now = ARGUMENT in settings.outputs
-    for input_file, passes_output in product(_list_inputs(assignment, solution), (passes_now, not passes_now)):
+    for input_file, passes_output in product(
+        _list_inputs(assignment, solution), (passes_now, not passes_now)
+    ):
         probe, *connected = _connect(assignment, [example, *cases], input_file, passes_output=passes_output)
         if not (yield from _is_connected(assignment, solution, probe, passes_output=passes_output)):
             continue
@@ -155,7 +157,9 @@ def _passes_with(assignment: Assignment, run: SolutionRun, content: bytes | None
     return content is not None and not compare_content(given, content, assignment.settings.comparison)
 
 
-def _is_connected(assignment: Assignment, solution: Solution, case: Case, *, passes_output: bool) -> Rounds[bool]:
+def _is_connected(
+    assignment: Assignment, solution: Solution, case: Case, *, passes_output: bool
+) -> Rounds[bool]:
     """Whether a run shows that the solution has got its input, and has used the path for its output."""
     run, without_input = yield from solution.observe(assignment, [case, attrs.evolve(case, stdin=b"")])
     written = list_written([run])

@@ -7,18 +7,15 @@ from collections.abc import Sequence
 import attrs
 
 from cluster.formatting import abbreviate
-from cluster.projects.case_files import RARE_EXTENSIONS
 from cluster.teaching.assignments.cases import CaseFiles, select_programs
-from cluster.teaching.assignments.steps.solution_runs import Solution, check_finished, count_passed
+from cluster.teaching.assignments.steps.solution_runs import Solution, count_passed
 from cluster.teaching.scoring.model.assignment import Assignment, Case
 from cluster.teaching.scoring.model.doubts import Answer, Doubt, confirm
-from cluster.teaching.scoring.model.verdict import Verdict
 from cluster.teaching.scoring.points.legacy_text import (
     convert_expected,
     convert_text,
     expects_legacy_text,
     is_legacy,
-    is_windows_text,
 )
 from cluster.teaching.scoring.points.outputs import OUTPUT_MAX
 from cluster.teaching.scoring.tasks.rounds import Rounds
@@ -44,7 +41,9 @@ def decode_outputs(assignment: Assignment, solution: Solution | None) -> Rounds[
             return assignment
         return assignment.with_cases(map(_convert_with_input, cases))
     if not has_judge and _can_accept_both(assignment, cases):
-        return assignment.with_cases(attrs.evolve(convert_expected(each), converts_output=True) for each in cases)
+        return assignment.with_cases(
+            attrs.evolve(convert_expected(each), converts_output=True) for each in cases
+        )
     paths = [path for case in cases for path in files.get_outputs(case)]
     return assignment.with_warnings(
         Doubt(

@@ -47,7 +47,9 @@ def _select_passable(assignment: Assignment) -> list[Case]:
         needs_students_code = case.call or (
             _get_main_class(assignment, case) in drivers and not case.is_derived
         )
-        accepts_any = case.expected is None and not (case.launch or assignment.checker or assignment.interactor)
+        accepts_any = case.expected is None and not (
+            case.launch or assignment.checker or assignment.interactor
+        )
         if accepts_any and not case.output_files:  # the teacher has chosen that, or has a doubt about it
             continue
         required_files = {file.path for file in case.output_files if not file.may_be_missing}

@@ -92,5 +92,9 @@ def _doubt(assignment: Assignment, file: DataFile) -> Doubt:
     given = confirm(f"programs update {path}", "programs update it")
     leftover = Answer("a run has left it, and programs start without it", {"leave_out": [path]})
     expected = _collect_lines(_list_expected(assignment, file))
-    answers = (leftover, given) if expected and expected.isdisjoint(file.content.splitlines()) else (given, leftover)
+    answers = (
+        (leftover, given)
+        if expected and expected.isdisjoint(file.content.splitlines())
+        else (given, leftover)
+    )
     return Doubt(f"{path} is an output file, and programs start with its text", answers)

@@ -13,15 +13,13 @@ import attrs
 import msgspec
 
 from cluster.formatting import abbreviate
-from cluster.source.declarations import find_identifiers, has_entry_point, list_classes
+from cluster.source.declarations import has_entry_point, list_classes
 from cluster.source.java_text import find_main_classes, fingerprint
-from cluster.source.lexer import strip_code
-from cluster.teaching.assignments.cases import select_programs
 from cluster.teaching.assignments.steps.solution_runs import Solution, SolutionRun, check_finished
 from cluster.teaching.scoring.model.assignment import Assignment, Case, Environment, Role, SourceFile
 from cluster.teaching.scoring.model.doubts import Answer, Doubt
 from cluster.teaching.scoring.model.verdict import Verdict
-from cluster.teaching.scoring.points.source_roles import BY_SUBMISSIONS, find_reachable
+from cluster.teaching.scoring.points.source_roles import BY_SUBMISSIONS
 from cluster.teaching.scoring.tasks.rounds import Rounds
 
 
@@ -72,7 +70,8 @@ def pin_provided_driver(assignment: Assignment, environment: Environment) -> Rou
         # A single name would replace the classes that `main_class` gives to other tests.
         patterns = [glob.escape(case.name) for case in cases if assignment.settings.main_class]
         answers = tuple(
-            Answer(f"start {name}", {"main_class": dict.fromkeys(patterns, name) or name}) for name in candidates
+            Answer(f"start {name}", {"main_class": dict.fromkeys(patterns, name) or name})
+            for name in candidates
         )
         return assignment.with_warnings(Doubt(f"the tests could start {abbreviate(candidates)}", answers))
     return _pin(assignment, cases, drivers[0])

@@ -22,19 +22,18 @@ from cluster.teaching.assignments.steps.solution_runs import (
 )
 from cluster.teaching.scoring.model.assignment import Assignment, Role
 from cluster.teaching.scoring.model.doubts import Answer, Doubt
-from cluster.teaching.scoring.model.settings import FILE
 from cluster.teaching.scoring.model.settings_errors import SettingError
 from cluster.teaching.scoring.model.verdict import LIMIT_VERDICTS, Verdict
+from cluster.teaching.scoring.points.arguments import count_arguments, describe_own_arguments
 from cluster.teaching.scoring.points.call_outcomes import Outcome
 from cluster.teaching.scoring.points.case_review import CaseReview, decode_output
 from cluster.teaching.scoring.points.dialogs import describe_missing_screen, lacks_screen, offer_dialogs
 from cluster.teaching.scoring.points.gate import require_certainty
-from cluster.teaching.scoring.points.arguments import count_arguments, describe_own_arguments
-from cluster.teaching.scoring.points.timeouts import find_own_line, select_own_files
-from cluster.teaching.scoring.points.timers import find_timed_driver
 from cluster.teaching.scoring.points.grades import split_errors
 from cluster.teaching.scoring.points.locales import explain_case, offer_locale
 from cluster.teaching.scoring.points.responses import ProgramOutcome
+from cluster.teaching.scoring.points.timeouts import find_own_line, select_own_files
+from cluster.teaching.scoring.points.timers import find_timed_driver
 from cluster.teaching.scoring.points.zeros import RAISE_LIMITS, choose_main_class
 from cluster.teaching.scoring.tasks.rounds import Rounds
 
@@ -92,7 +91,9 @@ def check_success(assignment: Assignment, solution: Solution, runs: Sequence[Sol
         lines.append(_advise_on_crash(assignment, solution))
     if any(run.result.verdict in LIMIT_VERDICTS for run in failed):
         lines.append(f"Look for an endless loop. {RAISE_LIMITS}")
-    raise DetailedConfigError("the solution fails, so its outputs cannot be the expected ones:", *lines, *hints)
+    raise DetailedConfigError(
+        "the solution fails, so its outputs cannot be the expected ones:", *lines, *hints
+    )
 
 
 def _describe_failure(run: SolutionRun, own_files: set[str]) -> str:
@@ -116,7 +117,9 @@ def _refuse_start(assignment: Assignment, solution: Solution, cause: str) -> Non
     supplied = assignment.select(Role.PROVIDED, Role.FALLBACK)
     others = [source for source in supplied if set(find_main_classes(source.text)).difference(own)]
     if own and (paths := [source.path for source in others if source.inferred]):
-        rename = Answer(f"{abbreviate(paths)} is starter code: give its class the name that your solution has")
+        rename = Answer(
+            f"{abbreviate(paths)} is starter code: give its class the name that your solution has"
+        )
         cause = f"the solution does not start, and has no version of {abbreviate(paths)}"
         _refuse(assignment, Doubt(cause, (rename, choose_main_class(assignment, own))))
     names = own or [name for source in others for name in find_main_classes(source.text)]
@@ -141,7 +144,9 @@ def check_written(assignment: Assignment, solution: Solution, runs: Sequence[Sol
     if not unwritten:
         return
     _refuse(assignment, (yield from find_file_settings(assignment, solution)))
-    raise SettingError("output_file", f"the solution writes {abbreviate(unwritten)} in no test: correct the name")
+    raise SettingError(
+        "output_file", f"the solution writes {abbreviate(unwritten)} in no test: correct the name"
+    )
 
 
 def check_comparable(solution: Solution, runs: Sequence[SolutionRun]) -> None:

@@ -24,12 +24,12 @@ from cluster.teaching.assignments.steps.output_folders import add_output_folders
 from cluster.teaching.assignments.steps.solution_runs import Solution, SolutionRun, check_finished
 from cluster.teaching.scoring.model.assignment import Assignment, Case, Environment
 from cluster.teaching.scoring.model.doubts import Answer, Doubt, confirm, list_doubts
-from cluster.teaching.scoring.points.gate import Doubtful
 from cluster.teaching.scoring.model.paths import normalize_path
 from cluster.teaching.scoring.model.settings_errors import SettingError
 from cluster.teaching.scoring.model.verdict import Verdict
 from cluster.teaching.scoring.points.call_outcomes import Outcome
 from cluster.teaching.scoring.points.case_review import decode_output
+from cluster.teaching.scoring.points.gate import Doubtful
 from cluster.teaching.scoring.points.outputs import OUTPUT_MAX, find_prompts
 from cluster.teaching.scoring.tasks.rounds import Rounds
 
@@ -101,7 +101,9 @@ def _take_outputs(assignment: Assignment, solution: Solution) -> Rounds[Assignme
     try:
         assignment = yield from _accept_runs(assignment, solution, runs)
     except ConfigError as error:
-        if missed_files and not isinstance(error, Doubtful):  # a refusal prints no warnings, and these may name its cause
+        if missed_files and not isinstance(
+            error, Doubtful
+        ):  # a refusal prints no warnings, and these may name its cause
             raise DetailedConfigError(*error.problems, *missed_files) from error
         raise
     assignment = assignment.with_warnings(*missed_files)
@@ -141,7 +143,9 @@ def _doubt_sources(assignment: Assignment, solution: Solution) -> Iterator[Doubt
             confirm("outputs do not depend on the date", "the outputs stay the same while you grade"),
             Answer("give the date in the input"),
         )
-        yield Doubt("the solution reads the date, so the expected outputs may be wrong later", answers[::order])
+        yield Doubt(
+            "the solution reads the date, so the expected outputs may be wrong later", answers[::order]
+        )
     supplied = {*assignment.data_paths, *assignment.settings.output_paths}
     supplied.update(case.input_path for case in assignment.cases)
     literals = set(map(normalize_path, solution.literals))
@@ -150,7 +154,9 @@ def _doubt_sources(assignment: Assignment, solution: Solution) -> Iterator[Doubt
             confirm(f"only the solution has {' '.join(private)}", "students submit their own, or need none"),
             Answer("move it beside the inputs"),
         )
-        yield Doubt(f"the solution names {abbreviate(private)}, which submissions do not get", answers[::order])
+        yield Doubt(
+            f"the solution names {abbreviate(private)}, which submissions do not get", answers[::order]
+        )
 
 
 def _name_classes(case: Case, classes: Sequence[str]) -> Case:

@@ -154,7 +154,9 @@ class Solution:
         self.environment = environment
         try:
             modules = dict.fromkeys(assignment.modules, ())
-            self.contents = contents_of(assignment.solution, modules=modules) if assignment.solution else EMPTY
+            self.contents = (
+                contents_of(assignment.solution, modules=modules) if assignment.solution else EMPTY
+            )
         except JobError as error:
             raise ConfigError(f"the solution cannot be run: {error}") from error
         self.sources = list(self.contents.sources.values())
@@ -200,7 +202,10 @@ class Solution:
         suspects = sorted(unchanged, key=lambda file: named.isdisjoint(file.paths))[:_SUSPECTS_MAX]
         writers = [next((at for at, own in enumerate(words) if own & {*file.paths}), 0) for file in suspects]
         trials = yield from gather(
-            [self.watch(assignment.without_data(file), [cases[at]]) for file, at in zip(suspects, writers, strict=True)]
+            [
+                self.watch(assignment.without_data(file), [cases[at]])
+                for file, at in zip(suspects, writers, strict=True)
+            ]
         )
         for file, at, (trial,) in zip(suspects, writers, trials, strict=True):
             paths = (path for path in file.paths if trial.result.written.get(path) == file.content)

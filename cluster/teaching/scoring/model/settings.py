@@ -200,8 +200,7 @@ class InlineTest(Section, frozen=True):
         name: its name in results and in other settings. Default: its position among all input/output tests.
         args: the program's arguments.
         stdin: the program's input.
-        expected: the correct output. Without it, any output is accepted, unless the top level has `expected:
-            solution`, a checker or an interactor.
+        expected: the correct output. Default: as `expected` at the top of the file says.
         points: its points, unless `points` at the top of the file has others. Default: 1.
         main_class: the class that it starts. Default: as `main_class` at the top of the file says.
         call: a call as in `calls`, in place of the program. It excludes `args`, `expected` and `main_class`.
@@ -272,9 +271,9 @@ class Settings(Section, frozen=True):
             output. Default: only standard output is compared.
         dialogs: with `console`, the dialogs of `JOptionPane` print to standard output in input/output tests,
             and each question reads one line of the input. Unit tests have no dialogs.
-        expected: `solution` gives the solution's output to `tests` without `expected`, and to inputs that a
-            checker judges. `any` confirms that such `tests` accept any output. Default: `any`, with a
-            warning.
+        expected: the output of `tests` without `expected`: that of the `solution`, or `any`. If you write
+            `solution`, it also applies to inputs that a checker judges, and to each file that is named like an
+            input. Default: `solution`, unless a checker or an interactor judges.
         prompts: the prompts in the expected outputs, which a submission may word differently or omit. `*`
             stands for any text within a line.
         tests: input/output tests, in addition to those in files such as `1.in` and `1.out`.

@@ -25,6 +25,7 @@ from cluster.teaching.scoring.parts.visible_run import run_tasks
 from cluster.teaching.scoring.points.baseline import EMPTY
 from cluster.teaching.scoring.points.given_files import GivenFiles
 from cluster.teaching.scoring.points.grades import Grade, add_parts, split_errors, ungraded
+from cluster.teaching.scoring.points.guesses import review_failures
 from cluster.teaching.scoring.points.helper_classes import list_unit_helpers
 from cluster.teaching.scoring.points.responses import ProgramOutcome, Reason
 from cluster.teaching.scoring.points.rubric import Rubric
@@ -89,6 +90,7 @@ class SubmissionGrader:
         notes = (*submission.notes, *contents.notes, *notes)
         grade = grade_submission(rubric, self._environment, submission, notes, results)
         grade = locate_timeouts(grade, rubric.assignment, contents.sources)
+        grade = review_failures(rubric.assignment, grade, contents.sources)
         if not has_program:  # the worker's notes would be about the placeholder
             grade = attrs.evolve(grade, notes=notes)
         changed_tests = self._find_changed_tests(submission, contents)

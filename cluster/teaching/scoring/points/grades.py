@@ -51,7 +51,7 @@ class Test:
         hidden, visibility: see `Item`.
         given: the input or the call of a visible test that failed.
         title: the input or the call in one line, if its name is only a number.
-        stack: where its threads were at the time limit.
+        stack: where its threads were at the time limit, or the standard error of a program that crashed.
         location: the submission's line at that time, such as `Bank.java:7`.
         cpu_s: 0 for a unit test, whose result has only `wall_s`.
         is_locale_suspect: it may have failed because it was written with another locale.

@@ -30,7 +30,9 @@ _WALL_SPARE_S = 0.2
 
 def review_failures(assignment: Assignment, grade: Grade, sources: Mapping[str, str]) -> Grade:
     """Return a grade with its doubts, and with the causes that only the submission's sources show."""
-    tests = (attrs.evolve(each, message=explain_scanner(each.message, each.stack, sources)) for each in grade.tests)
+    tests = (
+        attrs.evolve(each, message=explain_scanner(each.message, each.stack, sources)) for each in grade.tests
+    )
     doubts = {doubt.cause: doubt for doubt in _list_doubts(assignment, grade, sources.values())}
     return attrs.evolve(grade, tests=tuple(tests), doubts=(*grade.doubts, *doubts.values()))
 
@@ -49,7 +51,10 @@ def _list_doubts(assignment: Assignment, grade: Grade, sources: Collection[str])
         if test.is_locale_suspect and not assignment.settings.java_settings.locale and _has_comma(test, case):
             yield Doubt(
                 "a test with decimal commas fails, because programs have an English locale",
-                (offer_locale(assignment.settings), Answer("keep that locale", {"java": {"locale": "en_US"}})),
+                (
+                    offer_locale(assignment.settings),
+                    Answer("keep that locale", {"java": {"locale": "en_US"}}),
+                ),
             )
         elif case and test.verdict in {Verdict.WRONG_ANSWER, Verdict.RUNTIME_ERROR}:
             yield from _doubt_case(assignment, case, test, sources)
@@ -70,7 +75,9 @@ def _doubt_main_class(sources: Collection[str]) -> Doubt:
 
 def _has_comma(test: Test, case: Case | None) -> bool:
     """Whether the teacher's text has the commas. Otherwise the program has chosen a locale itself."""
-    texts = (case.stdin, *case.expected_outputs) if case else ((test.expected or "").encode(errors="replace"),)
+    texts = (
+        (case.stdin, *case.expected_outputs) if case else ((test.expected or "").encode(errors="replace"),)
+    )
     return any(_DECIMAL_COMMA.search(text or b"") for text in texts)
 
 
@@ -80,7 +87,9 @@ def _doubt_case(assignment: Assignment, case: Case, test: Test, sources: Collect
         yield Doubt(
             f"a test fails after its program had to wait, and the driver {driver} reads a clock",
             (
-                Answer("run it again on a less busy cluster: pass --again to `grade`, or regrade the exercise"),
+                Answer(
+                    "run it again on a less busy cluster: pass --again to `grade`, or regrade the exercise"
+                ),
                 confirm(f"{driver} measures no speed", "the driver's output does not depend on the time"),
             ),
         )

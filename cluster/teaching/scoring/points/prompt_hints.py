@@ -31,7 +31,9 @@ def guess_prompts(assignment: Assignment, case: Case) -> list[str]:
     return list(dict.fromkeys(prompts[:-1] or prompts))
 
 
-def find_reworded_prompts(assignment: Assignment, case: Case, output: str, sources: Iterable[str]) -> list[str]:
+def find_reworded_prompts(
+    assignment: Assignment, case: Case, output: str, sources: Iterable[str]
+) -> list[str]:
     """Return the value of `prompts` with which a wrong output would pass; empty if none is found."""
     prompts = guess_prompts(assignment, case)
     if all(prompt in output for prompt in prompts):

@@ -167,7 +167,8 @@ def _score_case(item: Item, run: CaseResult) -> Test:
     if share is not None and run.points is not None and run.points_max:  # a checker may give partial points
         share = run.points / run.points_max
     test = _create_test(item, run.verdict, share, run.message)
-    return attrs.evolve(test, stdout=run.stdout, wall_s=run.wall_s, cpu_s=run.cpu_s, stack=run.stack or "")
+    stack = run.stderr if run.verdict == Verdict.RUNTIME_ERROR else run.stack or ""
+    return attrs.evolve(test, stdout=run.stdout, wall_s=run.wall_s, cpu_s=run.cpu_s, stack=stack)
 
 
 def _list_runs(jobs: Iterable[ProgramOutcome]) -> Iterator[CaseResult]:

@@ -1,6 +1,4 @@
-"""Groups of test classes share a job, and those that do not pass there run again by themselves."""
-
-from collections import Counter
+"""Test classes share a job, and each is printed as soon as it has finished."""
 
 import pytest
 
@@ -10,8 +8,6 @@ from cluster.cli.testing.class_runs import ClassRuns
 from cluster.cli.testing.console import Console
 from cluster.cli.testing.report import Sources
 from cluster.cli.testing.schedule import Schedule
-from cluster.client.errors import Unfinished
-from cluster.errors import Unavailable
 from cluster.projects.settings import BuildSettings
 from cluster.wire.jobs import Diagnostic, Verdict
 from tests.support.unit_test_results import make_result
@@ -34,71 +30,55 @@ def make_end(**verdicts):
 
 
 class FakeSuite:
-    """Plays the events of the shared job. By itself, a class passes unless `alone` has its verdict."""
+    """Plays the events of the first job. A later one has a compile error."""
 
-    def __init__(self, *events, alone=None, sources=SOURCES):
+    def __init__(self, *events):
         self._events = events
-        self._alone = alone or {}
         self.console = Console()
-        self.separate_jobs = []
+        self.jobs = []
         self.printed_before = []
-        schedule = Schedule(sources, sources, BuildSettings())
-        runs = ClassRuns(self, schedule, self.console, Sources({}, {}), len(sources))
-        self.goes_on = runs.run_together(schedule.split_batches())
+        runs = ClassRuns(Schedule(SOURCES, SOURCES, BuildSettings()), self.console, Sources({}, {}), 3)
+        self.goes_on = runs.run(self, "ABC")
 
     @property
     def verdicts(self):
         return [(test.test_class, test.verdict) for test in self.console.tests]
 
-    def follow_classes(self, _classes):
-        for event in self._events:
+    def run_classes(self, classes):
+        self.jobs.append(classes)
+        for event in self._events if len(self.jobs) == 1 else [BROKEN]:
             self.printed_before.append("".join(test.test_class for test in self.console.tests))
-            if isinstance(event, BaseException):
-                raise event
             yield event
 
-    def run_classes(self, classes):
-        self.separate_jobs.append("".join(classes))
-        yield make_end(**{name: self._alone.get(name, "passed") for name in classes})
 
-
+ERROR = Diagnostic("A.java", 1, 1, "error", "compiler.err.expected", "';' expected")
+BROKEN = ProgramResult(
+    "j", Verdict.COMPILE_ERROR, compilation=CompilationResult((ERROR,), "A.java:1", 0.1, "", "")
+)
 ALL_PASSED = [("A", "passed"), ("B", "passed"), ("C", "passed")]
 END = make_end(**dict(ALL_PASSED))
 
 
-def test_passing_groups_need_one_job_and_are_printed_as_they_finish():
+def test_classes_are_printed_once_and_as_they_finish(capsys):
     suite = FakeSuite(make_event(LISTED, A="passed"), make_event({}, B="passed"), END)
     assert suite.printed_before == ["", "A", "AB"]
-    assert suite.separate_jobs == []
     assert suite.verdicts == ALL_PASSED
+    assert [line.split()[1] for line in capsys.readouterr().out.splitlines()] == ["A:", "B:", "C:"]
 
 
-@pytest.mark.parametrize("verdict", ["failed", "error", "aborted", "time_limit", "crashed", "not_run"])
-@pytest.mark.parametrize("alone", ["passed", "failed"])
-def test_group_that_does_not_pass_gets_the_result_of_its_own_job(verdict, alone):
-    event = make_event(LISTED, A="passed", B=verdict, C="passed")
-    suite = FakeSuite(event, make_end(A="passed", B=verdict, C="passed"), alone={"B": alone})
-    assert suite.separate_jobs == ["B"]
-    assert suite.verdicts == [("A", "passed"), ("B", alone), ("C", "passed")]
+def test_a_failure_in_the_shared_jvm_counts(capsys):
+    suite = FakeSuite(
+        make_event(LISTED, A="passed", B="failed"), make_end(A="passed", B="failed", C="passed")
+    )
+    assert suite.jobs == ["ABC"]
+    assert not suite.console.finish()
+    assert capsys.readouterr().out.count("failed: B#t") == 1
 
 
-def test_printed_group_runs_again_if_the_result_of_the_job_revokes_its_passes():
-    event = make_event(LISTED, A="passed", B="passed")
-    suite = FakeSuite(event, make_end(A="passed", B="error", C="error"), alone={"B": "error"})
-    assert suite.printed_before[-1] == "AB"
-    assert suite.separate_jobs == ["B", "C"]
-    assert suite.verdicts == [("A", "passed"), ("B", "error"), ("C", "passed")]
-
-
-def test_disabled_test_needs_no_second_job():
-    assert FakeSuite(make_end(A="passed", B="skipped", C="passed")).separate_jobs == []
-
-
-def test_skipped_test_runs_again_if_a_condition_may_have_disabled_it():
-    sources = {**SOURCES, "B.java": 'class B { @DisabledIf("isOff") @Test void t() {} }'}
-    suite = FakeSuite(make_end(A="passed", B="skipped", C="passed"), alone={"B": "failed"}, sources=sources)
-    assert suite.separate_jobs == ["B"]
-    assert suite.verdicts == [("A", "passed"), ("B", "failed"), ("C", "passed")]
+def test_the_result_of_the_job_replaces_a_printed_pass(capsys):
+    suite = FakeSuite(make_event(LISTED, A="passed", B="passed"), make_end(A="passed", B="error", C="error"))
+    assert suite.verdicts == [("A", "passed"), ("B", "error"), ("C", "error")]
+    assert "FAILED  B:" in capsys.readouterr().out
 
 
 @pytest.mark.parametrize(
@@ -106,56 +86,18 @@ def test_skipped_test_runs_again_if_a_condition_may_have_disabled_it():
     [
         [],
         [make_event({}, A="passed")],
-        [make_event(LISTED, B="passed")],
+        [make_event(LISTED, A="not_run")],
         [make_event({**LISTED, "A": 2}, A="passed")],
         [make_event({**LISTED, "A$Inner": 1}, A="passed")],
     ],
 )
-def test_group_with_missing_live_results_waits_for_the_end_of_the_job(events):
+def test_a_class_with_missing_live_results_waits_for_the_end_of_the_job(events):
     suite = FakeSuite(*events, END)
     assert suite.printed_before[-1] == ""
-    assert suite.separate_jobs == []
     assert suite.verdicts == ALL_PASSED
 
 
-def test_group_with_fewer_results_than_declared_tests_runs_again():
-    assert FakeSuite(make_end(A="passed", C="passed")).separate_jobs == ["B"]
-
-
-def test_groups_that_the_deadline_cuts_off_get_their_own_jobs():
-    suite = FakeSuite(Unfinished("late", make_end(A="passed", B="not_run", C="not_run")))
-    assert suite.separate_jobs == ["B", "C"]
-    assert suite.verdicts == ALL_PASSED
-
-
-def test_error_of_the_shared_job_keeps_the_finished_groups():
-    suite = FakeSuite(make_event(LISTED, A="passed"), Unavailable("the worker was lost"))
-    assert suite.separate_jobs == ["B", "C"]
-    assert suite.verdicts == ALL_PASSED
-
-
-def test_class_that_no_group_has_cancels_the_shared_job():
-    suite = FakeSuite(make_event({**LISTED, "Other": 1}, A="passed"), AssertionError("not cancelled"))
-    assert suite.separate_jobs == ["A", "B", "C"]
-
-
-def test_compile_error_cancels_the_shared_job():
-    error = Diagnostic("A.java", 1, 1, "error", "compiler.err.expected", "';' expected")
-    suite = FakeSuite(CompiledEvent("j", 0.1, (error,), ""), AssertionError("not cancelled"))
-    assert suite.separate_jobs[0] == "A"
-
-
-def test_compiler_warnings_are_printed_once_and_before_the_results(monkeypatch):
-    lines = []
-    monkeypatch.setattr("click.echo", lambda line, **_options: lines.append(line))
-    compilation = CompilationResult((), "Note: deprecated\n", 0.1, "", "")
-    end = ProgramResult(job="j", verdict=Verdict.OK, compilation=compilation, unit_tests=END.unit_tests)
-    FakeSuite(CompiledEvent("j", 0.1, (), "", compilation.text), make_event(LISTED, A="passed"), end)
-    assert lines[0] == "Note: deprecated"
-    assert Counter(lines)["Note: deprecated"] == 1
-
-
-def test_group_with_a_suite_of_junit_3_has_its_own_job():
-    sources = {**SOURCES, "D.java": "class D { public static Test suite() { return null; } }"}
-    suite = FakeSuite(make_end(A="passed", B="passed"), sources=sources)
-    assert suite.separate_jobs == ["CD"]
+def test_a_compile_error_does_not_wait_for_all_classes():
+    suite = FakeSuite(CompiledEvent("j", 0.1, (ERROR,), ""), END)
+    assert (suite.jobs, suite.verdicts, suite.goes_on) == (["ABC", "A"], [], False)
+    assert suite.console.errors[0].startswith("the sources do not compile")

@@ -3,7 +3,7 @@
 import pytest
 
 from cluster.api.schemas import CLASSES_MAX
-from cluster.cli.testing.schedule import BATCHES, Schedule
+from cluster.cli.testing.schedule import Schedule
 from cluster.java.unit_tests.results import TESTS_MAX
 from cluster.projects.selection import NameFilter
 from cluster.projects.settings import BuildSettings
@@ -99,11 +99,11 @@ def test_names_of_the_build_apply_unless_the_command_names_tests():
 
 
 @pytest.mark.exhaustive
-@pytest.mark.parametrize(("count", "requests"), [(3, 3), (95, BATCHES), (2400, 2400 // CLASSES_MAX)])
+@pytest.mark.parametrize(("count", "requests"), [(3, 3), (95, 10), (2400, 2400 // CLASSES_MAX)])
 def test_each_class_is_in_one_of_a_few_requests(count, requests):
     sources = {f"T{at}.java": f"class T{at} {{ @Test void t() {{}} }}" for at in range(count)}
     many = Schedule(sources, sources, BuildSettings())
-    batches = many.split_batches()
+    batches = many.split_batches(10)
     assert len(batches) == requests
     assert [name for batch in batches for name in batch] == list(many.classes)
 
@@ -131,12 +131,3 @@ def test_tests_that_a_suite_runs_count_although_the_build_names_only_the_suite()
     assert planned.includes(make_result("app.CalcTest", "adds()"))
     assert not planned.includes(make_result("app.CalcTest", "addsMany()", tags=("slow",)))
     assert "CalcTest.adds" not in map(str, planned.list_excluded())
-
-
-@pytest.mark.parametrize(
-    ("classes", "tests", "sizes"), [(30, 1, [10]), (300, 1, [6, 4]), (10, TESTS_MAX // 4, [4, 4, 2])]
-)
-def test_batches_are_merged_as_far_as_one_request_allows(classes, tests, sizes):
-    many = plan()
-    many.classes = {f"T{at}": tests for at in range(classes)}
-    assert list(map(len, many.merge_batches(many.split_batches()))) == sizes

@@ -1,6 +1,5 @@
 """The requests of `javacluster test`."""
 
-from cluster import client
 from cluster.api.schemas import ProgramResult, RunRequest
 from cluster.cli.project_tests import ModuleFiles
 from cluster.cli.testing.suite import Suite
@@ -20,7 +19,7 @@ def test_classes_after_a_deadline_get_another_job_until_one_has_had_its_own(monk
             raise Unfinished("late", ProgramResult(job="j", verdict=Verdict.EXPIRED, unit_tests=tests))
         yield ProgramResult(job="j", verdict=Verdict.OK, unit_tests=(make_result("C"),))
 
-    monkeypatch.setattr(client, "follow_program", follow)
+    monkeypatch.setattr("cluster.cli.testing.suite.follow_events", follow)
     suite = Suite("unused", None, ModuleFiles({}, {}, {}, [], {}), RunRequest(), ())
     results = [
         (test.test_class, test.verdict) for each in suite.run_classes([*"ABC"]) for test in each.unit_tests

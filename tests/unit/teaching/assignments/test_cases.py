@@ -9,6 +9,8 @@ from cluster.errors import ConfigError
 from cluster.teaching.assignments.folder import read_assignment
 from cluster.teaching.scoring.feedback import feedback
 from cluster.teaching.scoring.model.assignment import Environment
+from cluster.teaching.scoring.model.doubts import apply_answers, list_doubts
+from cluster.teaching.scoring.model.offers import format_setting
 from cluster.teaching.scoring.model.settings import JavaSettings
 from cluster.teaching.scoring.model.submission import Contents
 from cluster.teaching.scoring.points.responses import Compilation, ProgramOutcome
@@ -38,6 +40,10 @@ def list_derived(assignment):
         ({**PAIR, "2.in": "5", "table.in": "data"}, "", ["2"]),
         ({"tests/input1.txt": "1", "tests/input2.txt": "2", "notes.txt": ""}, "", ["1", "2"]),
         ({**PAIR, "input2.txt": "2"}, "expected: solution", ["2"]),
+        ({"input1.txt": "1", "output1.txt": "2", "input2.txt": "2"}, "", ["2"]),
+        ({"in/small.txt": "1", "out/small.txt": "2", "in/large.txt": "2"}, "", ["large"]),
+        ({}, "tests: [{stdin: a}, {stdin: b, expected: c}]", ["1"]),
+        ({}, "expected: any\ntests: [{stdin: a}]", []),
         ({"mazes/small.txt": "#", "mazes/large.html": "##"}, "inputs: [mazes]", ["large.html", "small"]),
         ({}, "expected: solution\ntests: [{stdin: a}, {stdin: b, expected: c}]", ["1"]),
         (PAIR, "calls: [f(), g()]\ntests: [{name: h, call: h()}]", ["h", "call 1", "call 2"]),
@@ -57,25 +63,28 @@ def test_a_file_that_a_call_names_is_data(read_task, name):
     assert not assignment.warnings
 
 
-def test_an_output_that_matches_no_input_is_not_ignored_silently(read_task):
-    assignment = read_task(SOLUTION | {"tests/1.in": "20", "expected/1.txt": "30"})
-    assert list_derived(assignment) == ["1"]
-    assert "expected/1.txt matches no input" in assignment.warnings[0]
-
-
-def test_an_input_beside_calls_is_not_ignored_silently(read_task):
-    assignment = read_task(SOLUTION | {"input1.txt": "20"}, "calls: [f()]")
-    assert "input1.txt has no output" in assignment.warnings[0]
-
-
 @pytest.mark.parametrize(
-    ("files", "settings"), [({}, "tests: [{stdin: a}]"), ({**PAIR, "input2.txt": ""}, "")]
+    ("files", "settings", "cause"),
+    [
+        (SOLUTION | {"tests/1.in": "20", "expected/a.txt": "30"}, "", "expected/a.txt is named like"),
+        (SOLUTION | {"input1.txt": "20"}, "calls: [f()]", "input1.txt is named like"),
+        (SOLUTION | PAIR | {"input2.txt": ""}, "", "input2.txt is named like"),
+        ({"input1.txt": "1", "output1.txt": "2", "input2.txt": "2"}, "", "input2.txt is named like"),
+        ({}, "tests: [{stdin: a}]", "accept any output"),
+        ({"sales.in": "1", "sales.out": "kept", **PAIR}, "output_file: sales.out", "a run may have left"),
+    ],
 )
-def test_the_solution_defines_no_output_unasked_and_a_warning_offers_it(read_task, files, settings):
-    assignment = read_task(SOLUTION | files, settings)
-    assert len(assignment.cases) == 1
-    assert list_derived(assignment) == []
-    assert "`expected: solution`" in assignment.warnings[0]
+def test_each_offered_setting_ends_the_doubt_about_a_test(read_task, files, settings, cause):
+    assignment = read_task(files, settings)
+    (doubt,) = assignment.warnings
+    assert cause in doubt.cause
+    offers = [apply_answers(assignment.settings, [answer]) for answer in doubt.answers if answer.settings]
+    assert offers
+    for offered in offers:
+        answered = read_task(
+            files, "\n".join([settings, *(format_setting(*each) for each in offered.items())])
+        )
+        assert list_doubts(answered.warnings, answered.settings) == []
 
 
 @pytest.mark.parametrize(
@@ -166,14 +175,6 @@ def test_feedback_has_the_start_of_a_visible_input_and_no_hidden_one(url, tmp_pa
     assert "4711" not in text
 
 
-def test_a_provided_main_without_a_solution_gets_a_warning(url, tmp_path):
-    driver = "class Driver { public static void main(String[] args) { } }"
-    files = {**PAIR, "Driver.java": driver, "assignment.yml": "provided_files: [Driver.java]"}
-    student = made(tmp_path / "ida", **{"A.java": "class A { } // prints 30"})
-    (result,) = Client(url).grade(made(tmp_path / "task", **files), [student])
-    assert "`main_class: Driver`" in result.rubric.warnings[0]
-
-
 @pytest.mark.parametrize(
     ("files", "setting", "args", "expected"),
     [
@@ -261,10 +262,10 @@ def test_an_output_with_a_rare_extension_is_the_expected_one(read_task, solution
 
 
 @pytest.mark.parametrize("name", ["1.soll", "1.txt", "1_want.txt", "want1.txt", "want/1.txt", "1.html"])
-@pytest.mark.parametrize("output", [{}, {"1.out": "30"}])
-def test_an_unused_file_with_the_stem_of_an_input_is_named_in_a_warning(read_task, name, output):
-    (warning,) = read_task({"1.in": "20", name: "30", **output, **SOLUTION}).warnings
-    assert warning.startswith(f"{name} is named after a test")
+def test_an_unused_file_with_the_stem_of_an_input_is_a_doubt_unless_the_test_is_verified(read_task, name):
+    (doubt,) = read_task({"1.in": "20", name: "30", **SOLUTION}).warnings
+    assert doubt.cause.startswith(f"{name} is named like a part of a test")
+    assert not read_task(PAIR).warnings
 
 
 @pytest.mark.parametrize(
@@ -303,7 +304,7 @@ def test_the_output_file_is_no_test_beside_other_tests(read_task, solution, data
 def test_a_test_keeps_the_expected_output_that_it_needs(read_task, files, output_file, warns):
     assignment = read_task(files, f"output_file: {output_file}")
     assert b"kept" in [case.output_files[0].expected for case in assignment.cases]
-    assert ("also the expected output" in "".join(assignment.warnings)) == warns
+    assert bool(assignment.warnings) == warns
 
 
 @pytest.mark.parametrize(
@@ -323,7 +324,7 @@ def test_a_test_keeps_the_expected_output_that_it_needs(read_task, files, output
 def test_a_file_that_is_numbered_like_an_input_gets_a_warning(read_task, given, other, warns):
     inputs = {given.replace("#", number): number for number in "13"}
     assignment = read_task({**inputs, other: "30", **SOLUTION}, f"inputs: {list(inputs)}")
-    assert (f"{other} is named after a test" in "".join(assignment.warnings)) == warns
+    assert any(other in doubt.cause for doubt in assignment.warnings) == warns
 
 
 def test_drivers_without_tests_are_offered_main_class(read_task):

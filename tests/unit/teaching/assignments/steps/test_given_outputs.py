@@ -1,10 +1,10 @@
-"""Expected outputs in other encodings, and files that may be none."""
+"""Expected outputs in other encodings."""
 
 import base64
 
 import pytest
 
-from cluster.teaching.assignments.steps.given_outputs import decode_outputs, describe_doubtful_outputs
+from cluster.teaching.assignments.steps.given_outputs import decode_outputs
 from cluster.teaching.scoring.points.case_review import CaseReview
 from cluster.teaching.scoring.points.responses import CaseResult, WrittenFile
 from tests.support.fake_solution import finish, prepare
@@ -21,10 +21,10 @@ def write(content):
 @pytest.mark.parametrize(
     ("program", "saved", "settings", "expected", "warning"),
     [
-        (None, LEGACY, "", UTF_8, "(1.out) is not UTF-8"),
-        (None, b"a\rb\r", "", b"a\nb\n", "CR alone"),
+        (None, LEGACY, "", UTF_8, ""),
+        (None, b"a\rb\r", "", b"a\nb\n", ""),
         (None, LEGACY, "compare: exact", LEGACY, "must write the same bytes"),
-        (write(UTF_8), LEGACY, IN_FILE, UTF_8, "Windows-1252"),
+        (write(UTF_8), LEGACY, IN_FILE, UTF_8, ""),
         (write(LEGACY), LEGACY, IN_FILE, LEGACY, ""),
         (None, UTF_8, "", UTF_8, ""),
         (None, b"1%\r2%\r\n", "", b"1%\r2%\r\n", ""),
@@ -41,13 +41,7 @@ def test_an_expected_text_is_converted_unless_its_bytes_count(
     assert case.expected_outputs == (expected,)
     assert case.stdin == (expected if program else saved)
     assert bool(assignment.warnings) == bool(warning)
-    assert warning in "".join(assignment.warnings)
-
-
-def test_a_file_with_a_rare_extension_is_named_if_the_solution_contradicts_it(tmp_path):
-    files = {"1.in": "a", "1.exp": "It repeats its input.", "2.in": "b", "2.exp": "b"}
-    warning = finish(describe_doubtful_outputs(*prepare(tmp_path, lambda case, _files: case.stdin, files)))
-    assert warning.startswith("1.exp counts as an expected output")
+    assert warning in "".join(doubt.cause for doubt in assignment.warnings)
 
 
 @pytest.mark.parametrize("settings", ["", IN_FILE])

@@ -8,8 +8,8 @@ from tests.support.fake_solution import finish, prepare
 INPUTS = {"1.in": "a\n", "2.in": "b\n"}
 OUTPUTS = {"1.out": "a\n", "2.out": "b\n"}
 LISTED = "files: [plan.txt]"
-WITHHELD = "programs do not get it: remove it"
-UNCLEAR = "programs start with its text"
+LEFTOVER = {"leave_out": ["plan.txt"]}
+GIVEN = {"confirmed": ["programs update plan.txt"]}
 
 
 def overwrite(case, files):
@@ -31,31 +31,31 @@ def create_if_missing(case, files):
 
 
 @pytest.mark.parametrize(
-    ("program", "content", "outputs", "settings", "is_given", "warning"),
+    ("program", "content", "outputs", "settings", "is_given", "likeliest"),
     [
-        (overwrite, "a\n", {}, "", False, WITHHELD),
-        (overwrite, "A\n", {}, "", False, "rename it to 1.plan.txt"),
-        (overwrite, "A\n", OUTPUTS, "", False, WITHHELD),
-        (overwrite, "A\n", OUTPUTS, LISTED, True, ""),
-        (append, "b\na\nb\n", {}, "", False, WITHHELD),
-        (append, "old\n", OUTPUTS, "", False, WITHHELD),
-        (create_if_missing, "a\n", {}, "", False, WITHHELD),
-        (append, "start\n", {}, "", True, UNCLEAR),
-        (append, "a\n", {}, LISTED, True, ""),
-        (append, "a\n", {"1.out": "a\na\n"}, "", True, ""),
-        (update, "a\n", {}, "", True, ""),
-        (None, "a\n", OUTPUTS, "", False, WITHHELD),
-        (None, "a\n", OUTPUTS, LISTED, True, ""),
-        (None, "start\n", OUTPUTS, "", True, UNCLEAR),
+        (overwrite, "a\n", {}, "", False, None),
+        (overwrite, "A\n", {}, "", False, None),
+        (overwrite, "A\n", OUTPUTS, "", False, None),
+        (overwrite, "A\n", OUTPUTS, LISTED, True, None),
+        (append, "b\na\nb\n", {}, "", False, None),
+        (append, "old\n", OUTPUTS, "", False, None),
+        (create_if_missing, "a\n", {}, "", False, None),
+        (append, "start\n", {}, "", True, GIVEN),
+        (append, "a\n", {}, LISTED, True, None),
+        (append, "a\n", {"1.out": "a\na\n"}, "", True, None),
+        (update, "a\n", {}, "", True, None),
+        (None, "a\n", OUTPUTS, "", False, None),
+        (None, "a\n", OUTPUTS, LISTED, True, None),
+        (None, "start\n", OUTPUTS, "", True, LEFTOVER),
+        (None, "start\n", {"1.out": "start\na", "2.out": "start\nb"}, "", True, GIVEN),
     ],
 )
 def test_a_leftover_is_withheld_and_a_file_to_update_is_given(
-    tmp_path, program, content, outputs, settings, is_given, warning
+    tmp_path, program, content, outputs, settings, is_given, likeliest
 ):
     files = INPUTS | outputs | {"plan.txt": content}
     assignment = finish(
         withhold_leftovers(*prepare(tmp_path, program, files, f"output_file: plan.txt\n{settings}"))
     )
     assert bool(assignment.data) == is_given
-    assert bool(assignment.warnings) == bool(warning)
-    assert warning in "".join(assignment.warnings)
+    assert [doubt.answers[0].settings for doubt in assignment.warnings] == ([likeliest] if likeliest else [])

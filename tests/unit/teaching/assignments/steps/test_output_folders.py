@@ -2,7 +2,7 @@
 
 import pytest
 
-from cluster.teaching.assignments.steps.output_folders import add_output_folders, review_output_folders
+from cluster.teaching.assignments.steps.output_folders import add_output_folders, drop_filled_folders
 from tests.support.fake_solution import finish, prepare
 
 SETTING = "output_file: reports/plan.txt"
@@ -51,19 +51,7 @@ def test_a_folder_exists_as_in_the_assignment_unless_the_solution_needs_the_oppo
     assert finish(add_output_folders(assignment, solution)).output_folders == folders
 
 
-@pytest.mark.parametrize(
-    ("program", "files", "folders", "warns"),
-    [
-        (write_anyway, KEPT, ("reports",), True),
-        (need_folder, KEPT, ("reports",), False),
-        (None, KEPT, ("reports",), True),
-        (None, {}, (), False),
-        (write_anyway, {"reports/plan.txt": "given"}, (), False),
-    ],
-)
-def test_an_empty_folder_that_no_solution_needs_gets_a_warning(tmp_path, program, files, folders, warns):
-    assignment, solution = prepare(tmp_path, program, files | {"1.in": "20", "1.out": "30"}, SETTING)
-    assignment = finish(add_output_folders(assignment, solution))
-    assignment = finish(review_output_folders(assignment, solution))
-    assert assignment.output_folders == folders
-    assert ("if students must create it" in "".join(assignment.warnings)) == warns
+def test_a_folder_that_a_given_file_creates_needs_no_placeholder(tmp_path):
+    files = {"1.in": "20", "1.out": "30", "reports/plan.txt": "given"}
+    assignment = finish(add_output_folders(*prepare(tmp_path, write_anyway, files, SETTING)))
+    assert drop_filled_folders(assignment).output_folders == ()

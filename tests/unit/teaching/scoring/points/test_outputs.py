@@ -57,8 +57,8 @@ def test_an_output_with_other_prompts_is_accepted(expected, output):
         ("Number: is odd\n", "n: is even\nis odd\n", "expected is odd, got is even"),
         ("Number: 2\n3\n", "n: 1\n2\n3\n", "expected 2, got 1"),
         ("Number: Min: 3\n", "n: Max: 3\n", "expected Min: 3, got"),
-        ("Number:\n  *\n", "n:\n*\n", 'expected "  *", got "*"'),
-        ("Number: *\n ***\n", "n: *\n***\n", 'expected " ***", got "***"'),
+        ("Number:\n  *\n", "n:\n*\n", "<space>"),
+        ("Number: *\n ***\n", "n: *\n***\n", "<space>"),
         ("Welcome\nNumber: 3\n", "Hello\nNumber: 3\n", "expected Welcome, got Hello"),
     ],
 )
@@ -74,6 +74,7 @@ def test_tolerances_apply_between_prompts():
     settings = CompareSettings(absolute=0.01)
     assert compare("Number: 0.33 m\n", "n:0.333\nm", settings) == ""
     assert compare("Number: 0.33 m\n", "n: 0.35 m", settings) == "expected 0.33, got 0.35"
+    assert compare("Number: nan\n", "n: NaN", settings) == ""
 
 
 @pytest.mark.parametrize(

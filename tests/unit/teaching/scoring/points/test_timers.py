@@ -1,21 +1,16 @@
-"""The warning about a driver that reads a clock."""
+"""The drivers that read a clock."""
 
 import pytest
 
-from cluster.errors import ConfigError
-from cluster.teaching.assignments.steps.solution_checks import check_repeatable
-from cluster.teaching.assignments.steps.solution_outputs import complete_cases
-from cluster.teaching.scoring.model.assignment import Environment
-from cluster.teaching.scoring.model.settings import JavaSettings
-from tests.support.fake_solution import finish, prepare
+from cluster.teaching.scoring.points.timers import find_timed_driver
+from tests.support.fake_solution import prepare
 
 DRIVER = "class Demo { public static void main(String[] a) { %s } }"
 PROVIDED = "provided_files: [Demo.java]\n"
-WARNING = "the driver Demo.java reads a clock"
 
 
 @pytest.mark.parametrize(
-    ("code", "settings", "warns"),
+    ("code", "settings", "is_timed"),
     [
         ("System.nanoTime();", PROVIDED + "main_class: Demo", True),
         ("Instant.now();", PROVIDED + "main_class: {'1': Demo}", True),
@@ -35,17 +30,7 @@ WARNING = "the driver Demo.java reads a clock"
         ("System.nanoTime();", "student_files: [Demo.java]", False),
     ],
 )
-def test_started_driver_that_reads_a_clock_gets_a_warning(tmp_path, code, settings, warns):
+def test_a_started_driver_that_reads_a_clock_is_found(tmp_path, code, settings, is_timed):
     files = {"Demo.java": DRIVER % code, "1.in": "", "1.out": "fast"}
     assignment, _solution = prepare(tmp_path, None, files, settings)
-    assignment = finish(complete_cases(assignment, Environment(JavaSettings(), "", 100)))
-    assert (WARNING in "".join(assignment.warnings)) == warns
-
-
-def test_refusal_of_a_varying_output_names_the_drivers_clock(tmp_path):
-    outputs = [b"fast", b"slow"]
-    files = {"Demo.java": DRIVER % "System.nanoTime();", "1.in": ""}
-    assignment, solution = prepare(tmp_path, lambda *_: outputs.pop(), files, PROVIDED + "main_class: Demo")
-    runs = [finish(solution.run(assignment, assignment.cases, repeat)) for repeat in range(2)]
-    with pytest.raises(ConfigError, match=WARNING):
-        check_repeatable(assignment, *runs)
+    assert find_timed_driver(assignment, assignment.cases[0]) == ("Demo.java" if is_timed else "")
