@@ -63,7 +63,7 @@ def read_file_settings(folder: Path, warn: Callable[[str], None]) -> Settings:
     )
     if settings.calls or tests != settings.tests:
         warn(
-            f"{FILE}: calls, and tests without `expected`, need the solution: only javacluster grade runs them"
+            f"{FILE}: calls, and tests without `expected`, need the solution: use javacluster grade"
         )
     return replace(settings, calls=(), tests=tests, expected="any")
 

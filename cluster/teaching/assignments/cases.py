@@ -195,7 +195,7 @@ class CaseReader:
     def _doubt_written(self, pair: Pair) -> Doubt:
         subject = f"{pair.output} is an expected output"
         return Doubt(
-            f"{pair.output} is an output file that a run may have left, and the expected output for {pair.input}",
+            f"{pair.output} is the expected output for {pair.input}, but a run may have left it",
             (*offer_no_points(self._settings, [pair.name], subject), confirm(subject, "the two are a test")),
         )
 

@@ -272,8 +272,8 @@ class Settings(Section, frozen=True):
         dialogs: with `console`, the dialogs of `JOptionPane` print to standard output in input/output tests,
             and each question reads one line of the input. Unit tests have no dialogs.
         expected: the output of `tests` without `expected`: that of the `solution`, or `any`. If you write
-            `solution`, it also applies to inputs that a checker judges, and to each file that is named like an
-            input. Default: `solution`, unless a checker or an interactor judges.
+            `solution`, it also applies to inputs that a checker judges, and to each file that is named like
+            an input. Default: `solution`, unless a checker or an interactor judges.
         prompts: the prompts in the expected outputs, which a submission may word differently or omit. `*`
             stands for any text within a line.
         tests: input/output tests, in addition to those in files such as `1.in` and `1.out`.

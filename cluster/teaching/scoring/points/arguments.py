@@ -52,6 +52,5 @@ def describe_own_arguments(count: int) -> str:
     """Return the remedy that fits any arguments."""
     return (
         f"A program reads `args[{count - 1}]`: give each test its arguments in assignment.yml, as in "
-        "`tests: [{args: [a.txt, b.txt], expected: TEXT}]`. With `expected: solution` at the top level, the "
-        "solution defines the texts"
+        "`tests: [{args: [a.txt, b.txt], expected: TEXT}]`. Without `expected`, the solution defines the text"
     )
