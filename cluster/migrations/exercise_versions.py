@@ -18,7 +18,9 @@ from cluster.teaching.scoring.points.rubric import Rubric
 _QUALIFIER = re.compile(r"(?<![\w.])((?:[a-z]\w*+\.)*[a-z]\w*+)\.[A-Z*]")
 """The package of an import or of a qualified name."""
 
-DROPPED_FIELDS = frozenset({"is_solution_suspect", "solution_failure", "starter_earns_all"})
+DROPPED_FIELDS = frozenset(
+    {"idle_program_earns_all", "is_solution_suspect", "solution_failure", "starter_earns_all"}
+)
 """Fields that served only the verification before publishing."""
 
 TODAYS_RULES = (protect_stored,)

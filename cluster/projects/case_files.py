@@ -17,7 +17,6 @@ from collections.abc import Callable, Collection, Iterable, Mapping, Sequence
 import attrs
 
 from cluster.errors import ConfigError
-from cluster.projects.data_files import is_document
 
 _INPUT = frozenset({"in", "inp", "input", "inputs", "stdin"})
 _OUTPUT = frozenset(
@@ -66,7 +65,6 @@ _WORDS = re.compile(r"[A-Za-z]+|[0-9]+|[^A-Za-z0-9]")
 _INPUT_EXTENSION = re.compile(r"\.in[p]?\Z", re.IGNORECASE)
 """The extension of a file that is certainly an input."""
 
-_NUMBER = re.compile(r"[0-9]+")
 _GAP = re.compile(r"([. _-])[. _-]+")
 _EDGES = ". _-"
 _TEXT = ".txt"
@@ -256,45 +254,9 @@ def _find_expected_files(
     return {given: each for given, each in found.items() if each}
 
 
-def find_relatives(pairs: Sequence[Pair], files: Iterable[str]) -> list[str]:
-    """Return the files that are named after one of these tests, as `1.args`, `1_b.txt` and `b/1.txt` are.
-
-    The words may be of any language: `ausgabe1.txt` is numbered like the input `eingabe1.txt`.
-    """
-    numberings = {_read_numbering(pair.input) for pair in pairs if _NUMBER.search(pair.name)}
-    numberings.discard(())
-    stems = {posixpath.basename(remove_extension(pair.input)) for pair in pairs}
-    stems.update(posixpath.basename(pair.name) for pair in pairs)
-    found = []
-    for file in files:
-        name = posixpath.basename(file)
-        stem = remove_extension(name)
-        starts = {name[: gap.start()] for gap in re.finditer(f"[{_EDGES}]", name)}
-        # After a word, as in `want1.txt`, only a number is the name of a test.
-        ends = {stem[word.start() :] for word in _WORDS.finditer(stem) if word[0].isdecimal()}
-        is_numbered_alike = not is_document(file) and _read_numbering(file) in numberings
-        if is_numbered_alike or not stems.isdisjoint({name, *starts, *ends}):
-            found.append(file)
-    return found
-
-
-def _read_numbering(path: str) -> tuple[int | str, ...]:
-    """Return the numbers in a file's name, or else its folder if that has one. The 3 of `.mp3` is none."""
-    folder, name = posixpath.split(path)
-    stem, extension = posixpath.splitext(name)
-    if numbers := _NUMBER.findall(name if extension[1:].isdecimal() else stem):
-        return tuple(map(int, numbers))
-    return (folder,) if _NUMBER.search(folder) else ()
-
-
 def has_input_name(name: str) -> bool:
     """Whether a word of a file's path marks it as an input, as in `input1.txt` and `in/1.txt`."""
     return _split_role(name)[1] == "in"
-
-
-def has_output_name(name: str) -> bool:
-    """Whether a word of a file's path marks it as an output, as in `1.out` and `expected/1.txt`."""
-    return _split_role(name)[1] == "out" and not _is_solution(name)
 
 
 def _is_solution(name: str) -> bool:

@@ -114,7 +114,6 @@ def test_each_field_of_a_stored_exercise_has_the_value_that_its_release_read(ver
         rubrics = {name: decode_version(stored[name, 1]).rubric for name in inferred_fields.EXERCISES}
         assert rubrics["output_folders"].assignment.output_folders == ("reports",)
         assert rubrics["converts_output"].assignment.cases[0].converts_output
-        assert rubrics["idle_program_earns_all"].idle_program_earns_all
     if is_at_least(version, FIRST_WITH_PUNCTUAL_DRAFTS):
         names.add(punctual_drafts.EXERCISE)
     if is_at_least(version, FIRST_WITH_KEPT_FILES):

@@ -62,9 +62,7 @@ def read_file_settings(folder: Path, warn: Callable[[str], None]) -> Settings:
         each for each in settings.tests if not each.call and (needs_no_output or each.expected is not UNSET)
     )
     if settings.calls or tests != settings.tests:
-        warn(
-            f"{FILE}: calls, and tests without `expected`, need the solution: use javacluster grade"
-        )
+        warn(f"{FILE}: calls, and tests without `expected`, need the solution: use javacluster grade")
     return replace(settings, calls=(), tests=tests, expected="any")
 
 

@@ -55,7 +55,7 @@ from cluster.source.timeouts import find_timeouts
 from cluster.teaching.scoring.model.assignment import Assignment
 from cluster.teaching.scoring.model.paths import matches_pattern
 from cluster.teaching.scoring.model.settings import FILE
-from cluster.teaching.scoring.points.dialogs import lacks_screen, suggest_dialogs
+from cluster.teaching.scoring.points.dialogs import lacks_screen, offer_dialogs
 
 
 @attrs.frozen
@@ -274,12 +274,11 @@ class ProjectRun:
 
     def _run_cases(self, suite: Suite, assignment: Assignment, names: set[str], sources: Sources) -> None:
         console = self._console
-        settings = self._settings
         results = run_cases(suite, assignment, self._runtimes, names)
         console.collect(f"running {count_tests(len(names))} by input and output", results, sources, bool)
         is_headless = any(test.test_class == GROUP and lacks_screen(test.message) for test in console.tests)
-        if is_headless and (remedy := suggest_dialogs(settings, suite.files.sources.values())):
-            console.note(f"hint: {remedy}")
+        if is_headless and offer_dialogs(self._settings, suite.files.sources.values()):
+            console.note(f"hint: To answer dialogs with the tests' input, write `dialogs: console` in {FILE}")
 
     def _read_build(self, module: Module) -> BuildSettings:
         if not module.build_file:

@@ -23,9 +23,7 @@ from cluster.projects.case_files import (
     RARE_EXTENSIONS,
     Pair,
     drop_written,
-    find_relatives,
     has_input_name,
-    has_output_name,
     name_expected_file,
     pairs_of,
 )
@@ -118,7 +116,7 @@ def offer_no_points(settings: Settings, names: Iterable[str], subject: str = "")
         "points": dict.fromkeys(map(glob.escape, names), 0),
         **(confirm(subject, "").settings if subject else {}),
     }
-    return [] if settings.groups else [Answer("give no points for that", change)]
+    return [] if settings.groups else [Answer("Give no points for that", change)]
 
 
 def _is_named_like(path: str, other: str) -> bool:
@@ -166,7 +164,12 @@ class CaseReader:
         pairs = match(paths)
         if len(pairs) > 1 and not self._has_solution:  # a solution's run shows whether it is a valid test
             self.warnings += [self._doubt_written(pair) for pair in pairs if pair.output in written]
-        self._strays = list(self._find_strays(paths, pairs))
+        is_beside_tests = self._has_solution and (pairs or list_calls(settings))
+        self._strays = [
+            path
+            for path in self._list_unpaired(paths, pairs)
+            if is_beside_tests or any(_is_named_like(path, pair.input) for pair in pairs)
+        ]
         return pairs
 
     def _match(self, paths: Sequence[str], *, has_other_tests: bool) -> list[Pair]:
@@ -196,43 +199,24 @@ class CaseReader:
         subject = f"{pair.output} is an expected output"
         return Doubt(
             f"{pair.output} is the expected output for {pair.input}, but a run may have left it",
-            (*offer_no_points(self._settings, [pair.name], subject), confirm(subject, "the two are a test")),
+            (*offer_no_points(self._settings, [pair.name], subject), confirm(subject, "The two are a test")),
         )
 
-    def _find_strays(self, paths: Sequence[str], pairs: Sequence[Pair]) -> Iterator[str]:
-        """Yield the inputs that no test has, and the outputs that may be meant for an input without one."""
-        for path in self._list_unpaired(paths, pairs):
-            is_beside_tests = self._has_solution and (pairs or list_calls(self._settings))
-            if is_beside_tests or any(_is_named_like(path, pair.input) for pair in pairs):
-                yield path
-        if not self._is_judged and not all(pair.output or pair.files for pair in pairs):
-            yield from filter(has_output_name, paths)
-
-    def report_unused(self, pairs: Sequence[Pair], paths: Sequence[str], literals: Collection[str]) -> None:
-        """Doubt those among the other files that look like a part of a test, and that nothing names.
+    def report_unused(self, literals: Collection[str]) -> None:
+        """Doubt the files that are named like inputs, and that neither a test nor one of `literals` has.
 
         Args:
             literals: the strings of the sources, and the words of the inputs.
         """
-        named = NamedPaths(literals, paths)
-        extensions = tuple(each for each in literals if each.startswith(".") and each[1:].isalnum())
-        # A test lacks nothing if the solution's run has to agree with its given output.
-        unverified = [pair for pair in pairs if not (self._has_solution and (pair.output or pair.files))]
-        unused = [
-            path
-            for path in sorted({*find_relatives(unverified, paths), *self._strays}.intersection(paths))
-            if not (self._is_data(path) or named.has(path) or path.endswith(extensions))
-        ]
-        if not unused:
-            return
-        answers = [confirm(f"no test has {' '.join(unused)}", "it is no part of a test")]
-        if self._has_solution and (inputs := list(filter(has_input_name, unused))):
-            answers.append(
-                Answer("it is an input, for which the solution defines the output", {"inputs": inputs})
+        named = NamedPaths(literals, self._strays)
+        if unused := [path for path in self._strays if not named.has(path)]:
+            as_test = Answer("Add its expected output")
+            if self._has_solution:
+                as_test = Answer("It is a test, and the solution defines its output", {"inputs": unused})
+            answers = (confirm(f"no test has {' '.join(unused)}", "It is no test"), as_test)
+            self.warnings.append(
+                Doubt(f"{abbreviate(unused)} is named like an input, and has no output", answers)
             )
-        answers.append(Answer("name each input and its output alike, as 1.in and 1.out"))
-        cause = f"{abbreviate(unused)} is named like a part of a test, but no test has it"
-        self.warnings.append(Doubt(cause, tuple(answers)))
 
     def create_case(self, pair: Pair, read: Callable[[str], bytes]) -> Case:
         """Return the test of an input file. `read` returns the content of each of its files.
@@ -318,8 +302,8 @@ class CaseReader:
             raise SettingError("output_file", "no test starts the program: add an input such as 1.in")
         unchecked = [case.name for case in cases if None in case.expected_outputs and not case.is_derived]
         if unchecked and not self._is_judged and settings.expected is UNSET:
-            step = Answer("give each its `expected`, or put your solution into the folder `solution`")
-            accept = Answer("programs need only end without an error", {"expected": "any"})
+            step = Answer("Give each its `expected`, or put your solution into the folder `solution`")
+            accept = Answer("Programs need only end without an error", {"expected": "any"})
             # A driver may check the submission itself, and fail with an exception.
             has_drivers = all(test.main_class for test in settings.tests if test.expected is UNSET)
             cause = f"tests without `expected` accept any output ({abbreviate(unchecked)})"

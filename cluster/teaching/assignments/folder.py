@@ -506,11 +506,7 @@ class _Parser:
         pairs = reader.find_pairs([*paths, *sorted(listed)], has_other_tests=has_other_tests)
         cases = [reader.create_case(pair, partial(self._take_case_file, pair)) for pair in pairs]
         completed = reader.complete(cases)
-        documents = [file.path for file in self._roles if file.reason == _DOCUMENT]
-        others = [path for path in paths if path in self._remaining]
-        reader.report_unused(
-            pairs, [*others, *documents], {*(known or literals), *list_input_words(completed)}
-        )
+        reader.report_unused({*(known or literals), *list_input_words(completed)})
         self._warnings += reader.warnings
         return completed
 

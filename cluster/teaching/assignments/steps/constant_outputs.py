@@ -38,8 +38,8 @@ def check_input_matters(assignment: Assignment, solution: Solution) -> Rounds[Do
         text = shorten(" ".join(decode_output(b" ".join(outputs)).split())) or "nothing"
         answers = (
             *offer_dialogs(assignment.settings, solution.texts),
-            Answer("add an input that changes its output"),
-            confirm(f"the input of {example.name} has no effect", "programs need not read their input"),
+            Answer("Add an input that changes its output"),
+            confirm(f"the input of {example.name} has no effect", "Programs need not read their input"),
         )
         doubt = Doubt(f"the solution's output is the same for {names} as without any input ({text})", answers)
         return (yield from find_file_settings(assignment, solution)) or doubt

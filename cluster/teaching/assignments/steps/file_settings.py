@@ -56,13 +56,13 @@ def review_files(assignment: Assignment, solution: Solution) -> Rounds[Doubt | N
         return None
     runs += yield from solution.observe(assignment, cases[OBSERVED_MAX:])
     names = [name for name in list_written(runs) if name not in settings.output_paths]
-    answers = [confirm(f"{' '.join(names)} is not compared", "submissions need not write it")]
+    answers = [confirm(f"{' '.join(names)} is not compared", "Submissions need not write it")]
     if _can_compare([*settings.output_paths, *names]):
         added = [*settings.outputs, *map(_format_entry, names)]
         entries = added if settings.outputs else _fit_outputs(assignment, runs, names)[0]
-        answers.insert(0, _offer(assignment, "compare it", {"output_file": _spell(entries)}))
+        answers.insert(0, _offer(assignment, "Compare it", {"output_file": _spell(entries)}))
     else:
-        answers.append(Answer(f"write at most {OUTPUT_FILES_MAX} files, with names that all systems allow"))
+        answers.append(Answer(f"Write at most {OUTPUT_FILES_MAX} files, with names that all systems allow"))
     return Doubt(f"the solution writes {abbreviate(names)}, which no test compares", tuple(answers))
 
 
@@ -94,7 +94,7 @@ def find_file_settings(assignment: Assignment, solution: Solution) -> Rounds[Dou
         if passed:
             return Doubt(
                 "the solution works only with another `input_file` or `output_file`",
-                (_offer(assignment, "programs use files as it does", change), Answer("correct the solution")),
+                (_offer(assignment, "Programs use files as it does", change), Answer("Correct the solution")),
             )
     return None
 

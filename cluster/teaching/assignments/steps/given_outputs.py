@@ -49,8 +49,8 @@ def decode_outputs(assignment: Assignment, solution: Solution | None) -> Rounds[
         Doubt(
             f"{abbreviate(paths)} is not UTF-8 with line feeds, and programs must write the same bytes",
             (
-                Answer("save the tests' files as UTF-8 with line feeds"),
-                confirm(f"bytes of {paths[0]}", "the task asks for these bytes"),
+                Answer("Save the tests' files as UTF-8 with line feeds"),
+                confirm(f"bytes of {paths[0]}", "The task asks for these bytes"),
             ),
         )
     )

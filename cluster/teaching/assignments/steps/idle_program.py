@@ -123,8 +123,8 @@ def _warn(rubric: Rubric, grade: Grade) -> Iterator[Notice]:
         else:
             answers = (
                 *(() if passes_all and not assignment.tests else offer_no_points(assignment.settings, names)),
-                Answer("correct the test"),
-                confirm(f"doing nothing passes {' '.join(names)}", "doing nothing is right there"),
+                Answer("Correct the test"),
+                confirm(f"doing nothing passes {' '.join(names)}", "Doing nothing is right there"),
             )
             yield Doubt(cause, answers)
     if unknown:

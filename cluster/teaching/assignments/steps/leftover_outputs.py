@@ -89,8 +89,8 @@ def _collect_lines(texts: Iterable[bytes | None]) -> set[bytes]:
 def _doubt(assignment: Assignment, file: DataFile) -> Doubt:
     """A file is more likely a leftover if no expected text keeps one of its lines."""
     path = file.project_path
-    given = confirm(f"programs update {path}", "programs update it")
-    leftover = Answer("a run has left it, and programs start without it", {"leave_out": [path]})
+    given = confirm(f"programs update {path}", "Programs update it")
+    leftover = Answer("A run has left it, and programs start without it", {"leave_out": [path]})
     expected = _collect_lines(_list_expected(assignment, file))
     answers = (
         (leftover, given)

@@ -70,7 +70,7 @@ def pin_provided_driver(assignment: Assignment, environment: Environment) -> Rou
         # A single name would replace the classes that `main_class` gives to other tests.
         patterns = [glob.escape(case.name) for case in cases if assignment.settings.main_class]
         answers = tuple(
-            Answer(f"start {name}", {"main_class": dict.fromkeys(patterns, name) or name})
+            Answer(f"Start {name}", {"main_class": dict.fromkeys(patterns, name) or name})
             for name in candidates
         )
         return assignment.with_warnings(Doubt(f"the tests could start {abbreviate(candidates)}", answers))

@@ -20,11 +20,12 @@ from cluster.teaching.assignments.steps.solution_runs import (
     check_finished,
     clear_expected,
 )
-from cluster.teaching.scoring.model.assignment import Assignment, Role
+from cluster.teaching.scoring.model.assignment import Assignment
 from cluster.teaching.scoring.model.doubts import Answer, Doubt
 from cluster.teaching.scoring.model.settings_errors import SettingError
 from cluster.teaching.scoring.model.verdict import LIMIT_VERDICTS, Verdict
 from cluster.teaching.scoring.points.arguments import count_arguments, describe_own_arguments
+from cluster.teaching.scoring.points.baseline import suggest_renaming
 from cluster.teaching.scoring.points.call_outcomes import Outcome
 from cluster.teaching.scoring.points.case_review import CaseReview, decode_output
 from cluster.teaching.scoring.points.dialogs import describe_missing_screen, lacks_screen, offer_dialogs
@@ -51,7 +52,7 @@ def _refuse(assignment: Assignment, doubt: Doubt | None) -> None:
 
 
 def _offer(assignment: Assignment, cause: str, answers: Sequence[Answer]) -> None:
-    _refuse(assignment, Doubt(cause, (*answers, Answer("correct the solution"))) if answers else None)
+    _refuse(assignment, Doubt(cause, (*answers, Answer("Correct the solution"))) if answers else None)
 
 
 def check_screen(assignment: Assignment, solution: Solution, runs: Sequence[SolutionRun]) -> None:
@@ -112,18 +113,13 @@ def _list_compiler_errors(job: ProgramOutcome) -> list[str]:
 
 
 def _refuse_start(assignment: Assignment, solution: Solution, cause: str) -> None:
-    """Offer a class to start. Starter code that kept its earlier name would be the wrong one to keep."""
-    own = [name for text in solution.sources for name in find_main_classes(text)]
-    supplied = assignment.select(Role.PROVIDED, Role.FALLBACK)
-    others = [source for source in supplied if set(find_main_classes(source.text)).difference(own)]
-    if own and (paths := [source.path for source in others if source.inferred]):
-        rename = Answer(
-            f"{abbreviate(paths)} is starter code: give its class the name that your solution has"
-        )
-        cause = f"the solution does not start, and has no version of {abbreviate(paths)}"
-        _refuse(assignment, Doubt(cause, (rename, choose_main_class(assignment, own))))
-    names = own or [name for source in others for name in find_main_classes(source.text)]
-    _offer(assignment, cause, [choose_main_class(assignment, names)] if names else [])
+    """Offer a class to start: one of the solution's, or else a supplied one."""
+    own, every = (
+        [name for text in texts for name in find_main_classes(text)]
+        for texts in (solution.sources, solution.texts)
+    )
+    renaming = suggest_renaming(assignment, solution.sources) if own else ()
+    _offer(assignment, cause, [*renaming, choose_main_class(assignment, own or every)] if every else [])
 
 
 def _advise_on_crash(assignment: Assignment, solution: Solution) -> str:
@@ -232,7 +228,7 @@ def doubt_variations(assignment: Assignment, differences: dict[str, str]) -> Dou
     cause = f"the solution's output for {abbreviate(names)} varies between runs ({differences[names[0]]})"
     if driver := find_timed_driver(assignment, cases[0]):
         cause += f", and the driver {driver} reads a clock"
-    answers = [Answer("seed random numbers and print no times, or judge standard output with a `checker`")]
+    answers = [Answer("Seed random numbers and print no times, or judge standard output with a `checker`")]
     files = CaseFiles(assignment)
     if not any(case.call or files.get_input(case) for case in cases):
         answers.append(Answer("`tests` without `expected` accept any output", {"expected": "any"}))

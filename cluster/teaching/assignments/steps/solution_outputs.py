@@ -140,8 +140,8 @@ def _doubt_sources(assignment: Assignment, solution: Solution) -> Iterator[Doubt
     order = -1 if is_exercise else 1
     if any(_TODAY.search(strip_code(text)) for text in solution.texts):
         answers = (
-            confirm("outputs do not depend on the date", "the outputs stay the same while you grade"),
-            Answer("give the date in the input"),
+            confirm("outputs do not depend on the date", "The outputs stay the same while you grade"),
+            Answer("Give the date in the input"),
         )
         yield Doubt(
             "the solution reads the date, so the expected outputs may be wrong later", answers[::order]
@@ -151,8 +151,8 @@ def _doubt_sources(assignment: Assignment, solution: Solution) -> Iterator[Doubt
     literals = set(map(normalize_path, solution.literals))
     if private := sorted(literals.intersection(solution.contents.data) - supplied):
         answers = (
-            confirm(f"only the solution has {' '.join(private)}", "students submit their own, or need none"),
-            Answer("move it beside the inputs"),
+            confirm(f"only the solution has {' '.join(private)}", "Students submit their own, or need none"),
+            Answer("Move it beside the inputs"),
         )
         yield Doubt(
             f"the solution names {abbreviate(private)}, which submissions do not get", answers[::order]

@@ -60,15 +60,6 @@ class SolutionUnfinished(Unavailable):
 
 
 @attrs.frozen
-class RunOutcome:
-    """All that a test can observe of a run."""
-
-    verdict: Verdict
-    output: bytes
-    written: Mapping[str, bytes]
-
-
-@attrs.frozen
 class SolutionRun:
     """The solution's run of a test, and the result of its job."""
 
@@ -82,9 +73,9 @@ class SolutionRun:
         return self.result.output
 
     @property
-    def outcome(self) -> RunOutcome:
+    def outcome(self) -> tuple[Verdict, bytes, Mapping[str, bytes]]:
         """The result without times and messages, for a comparison with another run."""
-        return RunOutcome(self.result.verdict, self.output, self.result.written)
+        return self.result.verdict, self.output, self.result.written
 
     @property
     def is_cut(self) -> bool:

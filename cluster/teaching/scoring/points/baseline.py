@@ -270,14 +270,14 @@ def check_solution(rubric: Rubric, baseline: Baseline) -> Rubric:
         if outputs := [file.path for file in assignment.other_files if file.reason in wrong]:
             answers.append(Answer("The solution is right, and defines the output", {"leave_out": outputs}))
         if SEVERAL_MAINS in grade.hint_codes:
-            answers[:0] = _suggest_renaming(assignment, baseline.solution)
+            answers[:0] = suggest_renaming(assignment, baseline.solution)
     if list_doubts(rubric.warnings, assignment.settings):
         answers.insert(0, Answer("Answer the other doubts first: one of them may be the cause"))
     answers.append(confirm(f"{SOLUTION_FAILS} {names}", "The solution is wrong, and the tests are right"))
     return _add_warning(rubric, Doubt(cause, tuple(answers)))
 
 
-def _suggest_renaming(assignment: Assignment, solution: Collection[str]) -> Iterator[Answer]:
+def suggest_renaming(assignment: Assignment, solution: Collection[str]) -> Iterator[Answer]:
     """Name the supplied programs that the solution lacks, such as starter code with an earlier name."""
     solved = {name for text in solution for name in find_main_classes(text)}
     supplied = assignment.select(Role.PROVIDED, Role.FALLBACK, Role.UNDECIDED)

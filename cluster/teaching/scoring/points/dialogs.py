@@ -6,7 +6,7 @@ from collections.abc import Iterable
 
 from cluster.source.declarations import find_identifiers
 from cluster.teaching.scoring.model.doubts import Answer
-from cluster.teaching.scoring.model.settings import FILE, Settings
+from cluster.teaching.scoring.model.settings import Settings
 from cluster.teaching.scoring.points.responses import ProgramOutcome
 
 _EXCEPTION = "HeadlessException"
@@ -27,14 +27,7 @@ def offer_dialogs(settings: Settings, sources: Iterable[str]) -> list[Answer]:
     """Return the answer for a program with dialogs that its tests don't answer; otherwise none."""
     if settings.dialogs == "console" or not any("JOptionPane" in find_identifiers(text) for text in sources):
         return []
-    return [Answer("the tests' input answers the dialogs of JOptionPane", {"dialogs": "console"})]
-
-
-def suggest_dialogs(settings: Settings, sources: Iterable[str]) -> str:
-    """Return `offer_dialogs` as a sentence."""
-    if not offer_dialogs(settings, sources):
-        return ""
-    return f"To answer the dialogs of JOptionPane with the tests' input, write `dialogs: console` in {FILE}"
+    return [Answer("Answer the dialogs of JOptionPane with the tests' input", {"dialogs": "console"})]
 
 
 def describe_missing_screen(settings: Settings) -> str:

@@ -17,7 +17,7 @@ from cluster.teaching.scoring.model.verdict import Verdict
 from cluster.teaching.scoring.points.case_review import decode_output
 from cluster.teaching.scoring.points.grades import Grade, Test
 from cluster.teaching.scoring.points.locales import offer_locale
-from cluster.teaching.scoring.points.prompt_hints import find_reworded_prompts
+from cluster.teaching.scoring.points.prompt_hints import find_reworded_prompts, offer_prompts
 from cluster.teaching.scoring.points.scanners import explain_scanner
 from cluster.teaching.scoring.points.timers import find_timed_driver
 from cluster.wire.hints import SEVERAL_MAINS
@@ -53,7 +53,7 @@ def _list_doubts(assignment: Assignment, grade: Grade, sources: Collection[str])
                 "a test with decimal commas fails, because programs have an English locale",
                 (
                     offer_locale(assignment.settings),
-                    Answer("keep that locale", {"java": {"locale": "en_US"}}),
+                    Answer("Keep that locale", {"java": {"locale": "en_US"}}),
                 ),
             )
         elif case and test.verdict in {Verdict.WRONG_ANSWER, Verdict.RUNTIME_ERROR}:
@@ -66,9 +66,9 @@ def _doubt_main_class(sources: Collection[str]) -> Doubt:
     return Doubt(
         "the submission has several classes with `main`, so none is started",
         (
-            Answer("remove the other `main` methods from the submission"),
-            Answer("start this class in all submissions", {"main_class": name}),
-            confirm("several mains fail", "such a submission fails"),
+            Answer("Remove the other `main` methods from the submission"),
+            Answer("Start this class in all submissions", {"main_class": name}),
+            confirm("several mains fail", "Such a submission fails"),
         ),
     )
 
@@ -88,9 +88,9 @@ def _doubt_case(assignment: Assignment, case: Case, test: Test, sources: Collect
             f"a test fails after its program had to wait, and the driver {driver} reads a clock",
             (
                 Answer(
-                    "run it again on a less busy cluster: pass --again to `grade`, or regrade the exercise"
+                    "Run it again on a less busy cluster: pass --again to `grade`, or regrade the exercise"
                 ),
-                confirm(f"{driver} measures no speed", "the driver's output does not depend on the time"),
+                confirm(f"{driver} measures no speed", "The driver's output does not depend on the time"),
             ),
         )
     if test.verdict != Verdict.WRONG_ANSWER:
@@ -99,16 +99,16 @@ def _doubt_case(assignment: Assignment, case: Case, test: Test, sources: Collect
         yield Doubt(
             f"a right result fails after another prompt than `{prompts[0]}`",
             (
-                Answer("students may word prompts differently", {"prompts": prompts}),
-                confirm("prompts must match", "prompts must have your wording"),
+                offer_prompts(prompts),
+                confirm("prompts must match", "Prompts must have your wording"),
             ),
         )
     if case.converts_output and _differs_beyond_ascii(decode_output(case.expected or b""), test.stdout):
         yield Doubt(
             "a test fails only in letters beyond ASCII, and its expected output is not UTF-8",
             (
-                Answer("save the tests' files as UTF-8"),
-                confirm("outputs are Windows-1252", "the expected outputs are in Windows-1252"),
+                Answer("Save the tests' files as UTF-8"),
+                confirm("outputs are Windows-1252", "The expected outputs are in Windows-1252"),
             ),
         )
 

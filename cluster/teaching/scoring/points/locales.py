@@ -4,11 +4,9 @@ from __future__ import annotations
 
 import re
 
-from cluster.api.requests import list_given
 from cluster.teaching.scoring.model.assignment import Case
 from cluster.teaching.scoring.model.doubts import Answer
-from cluster.teaching.scoring.model.offers import offer
-from cluster.teaching.scoring.model.settings import FILE, Settings
+from cluster.teaching.scoring.model.settings import Settings
 from cluster.teaching.scoring.model.verdict import Verdict
 from cluster.teaching.scoring.points.case_review import decode_output
 from cluster.teaching.scoring.points.responses import OUTPUT_MAX, CaseResult
@@ -50,17 +48,4 @@ def offer_locale(settings: Settings) -> Answer:
     """Return the answer for tests that were written with the other decimal separator."""
     is_english = settings.java_settings.locale_properties.get("user.language", "en") == "en"
     other, separators = ("de_DE", "commas") if is_english else ("en_US", "points")
-    return Answer(f"the tests were written with decimal {separators}", {"java": {"locale": other}})
-
-
-def suggest_locale(settings: Settings) -> str:
-    """Return the remedy for tests that were written with another locale."""
-    java = settings.java_settings
-    is_english = java.locale_properties.get("user.language", "en") == "en"
-    other, separators = ("de_DE", "commas") if is_english else ("en_US", "points")
-    setting = offer("java", {**list_given(java), "locale": other})
-    present = f"the locale {java.locale}" if java.locale else "an English locale"
-    return (
-        f"Programs have {present}. If the tests were written with one that has decimal {separators}, "
-        f"name it in {FILE}, as in {setting}"
-    )
+    return Answer(f"Use a locale that has decimal {separators}", {"java": {"locale": other}})

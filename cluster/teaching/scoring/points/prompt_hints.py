@@ -6,6 +6,7 @@ import re
 from collections.abc import Iterable
 
 from cluster.teaching.scoring.model.assignment import Assignment, Case
+from cluster.teaching.scoring.model.doubts import Answer
 from cluster.teaching.scoring.points.case_review import decode_output
 from cluster.teaching.scoring.points.java_names import collect_literals
 from cluster.teaching.scoring.points.outputs import PromptComparison, find_prompts
@@ -41,3 +42,8 @@ def find_reworded_prompts(
     expected = decode_output(case.expected or b"")
     comparison = PromptComparison(assignment.settings.comparison, collect_literals(sources))
     return [] if comparison.compare(expected, find_prompts(expected, prompts), output) else prompts
+
+
+def offer_prompts(prompts: list[str]) -> Answer:
+    """Return the answer with which these prompts need not match."""
+    return Answer("Students may word prompts differently", {"prompts": prompts})

@@ -114,7 +114,6 @@ class Rubric:
         parts: the maximum points of each further part, such as style, by its name.
         may_omit_visible_job: a submission that passes the visible tests need not run them alone.
         is_from_solution: a solution's run defined the items. A published version does not keep that solution.
-        idle_program_earns_all: a program that does nothing gets all points of the tests.
     """
 
     assignment: Assignment
@@ -130,7 +129,6 @@ class Rubric:
     parts: Mapping[str, float] = attrs.Factory(dict)
     may_omit_visible_job: bool = False
     is_from_solution: bool = False
-    idle_program_earns_all: bool = False
 
     @property
     def has_hidden_units(self) -> bool:

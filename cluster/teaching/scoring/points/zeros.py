@@ -16,8 +16,7 @@ from cluster.source.declarations import has_entry_point
 from cluster.source.java_text import find_main_classes
 from cluster.source.lexer import strip_code
 from cluster.teaching.scoring.model.assignment import Assignment, Case, Role
-from cluster.teaching.scoring.model.doubts import Answer, apply_answers
-from cluster.teaching.scoring.model.offers import offer
+from cluster.teaching.scoring.model.doubts import Answer
 from cluster.teaching.scoring.model.paths import normalize_path
 from cluster.teaching.scoring.model.settings import ARGUMENT, CompareSettings, is_file_name
 from cluster.teaching.scoring.model.verdict import LIMIT_VERDICTS, Verdict
@@ -28,23 +27,23 @@ from cluster.teaching.scoring.points.arguments import (
     suggest_own_arguments,
     writes_files,
 )
-from cluster.teaching.scoring.points.dialogs import lacks_screen, suggest_dialogs
+from cluster.teaching.scoring.points.dialogs import lacks_screen, offer_dialogs
 from cluster.teaching.scoring.points.grades import Grade, Test
 from cluster.teaching.scoring.points.java_names import collect_literals, strip_package
+from cluster.teaching.scoring.points.locales import offer_locale
 from cluster.teaching.scoring.points.missing_classes import MissingClasses
 from cluster.teaching.scoring.points.output_files import compare_content
+from cluster.teaching.scoring.points.prompt_hints import find_reworded_prompts, offer_prompts
 from cluster.teaching.scoring.points.rubric import Rubric
 from cluster.wire.hints import NO_ENTRY_POINT, SEVERAL_MAINS
 
 RAISE_LIMITS = "To give the tests more time, memory or output, raise `limits` in assignment.yml"
 
-_ANSWER_DIALOGS = Answer("Answer the dialogs of JOptionPane with the tests' input", {"dialogs": "console"})
 _FAILURE_MAX = 200
 _STANDARD_INPUT = re.compile(r"\bSystem\s*+\.\s*+(?:in|console)\b|\b(?:readln|StdIn|JOptionPane)\b")
 _WRITTEN_NAME = re.compile(
     rf'(?:{OPENING_FOR_WRITING})\s*(?:(?:new\s+File|Path\.of|Paths\.get)\s*\(\s*)?"([^"]+)"'
 )
-_PROMPT = re.compile(r"[^\n:?]*[^\W\d_][:?]\s")
 _FILE_ERROR = re.compile(
     r"java\.(?:io\.FileNotFound|nio\.file\.(?:NoSuchFile|AccessDenied|FileSystem))Exception: ([^\n:(]+)"
 )
@@ -111,12 +110,6 @@ def choose_main_class(assignment: Assignment, main_classes: Sequence[str]) -> An
     )
 
 
-def suggest_main_class(assignment: Assignment, main_classes: Sequence[str]) -> str:
-    """Return the answer of `choose_main_class` as a line of an error."""
-    answer = choose_main_class(assignment, main_classes)
-    return f"{answer.meaning}, as in {offer(*apply_answers(assignment.settings, [answer]).popitem())}"
-
-
 def _describe_failure(grade: Grade, test: Test) -> str:
     text = test.message or test.verdict.replace("_", " ")
     if test.verdict == Verdict.COMPILE_ERROR:
@@ -133,12 +126,10 @@ def _find_fault(grade: Grade, rubric: Rubric, test: Test, sources: Collection[st
     is_misnamed = NO_ENTRY_POINT in grade.hint_codes and settings.main_class and main_classes
     if SEVERAL_MAINS in grade.hint_codes or is_misnamed:
         return choose_main_class(assignment, main_classes)
-    if lacks_screen(test.message) and _has_dialogs(assignment, test, sources):
-        return _ANSWER_DIALOGS
+    if lacks_screen(test.message) and (answers := _offer_dialogs(assignment, test, sources)):
+        return answers[0]
     if test.is_locale_suspect:
-        is_english = settings.java_settings.locale_properties.get("user.language", "en") == "en"
-        locale, separators = ("de_DE", "commas") if is_english else ("en_US", "points")
-        return Answer(f"Use a locale that has decimal {separators}", {"java": {"locale": locale}})
+        return offer_locale(settings)
     if _starts_program(assignment, test) and _lacks_arguments(assignment, test, sources):
         if remedy := suggest_own_arguments(sources):
             return Answer(remedy)
@@ -147,11 +138,11 @@ def _find_fault(grade: Grade, rubric: Rubric, test: Test, sources: Collection[st
     return _find_data_fault(rubric, path) if (path := _find_failed_path(test)) else None
 
 
-def _has_dialogs(assignment: Assignment, test: Test, sources: Collection[str]) -> bool:
+def _offer_dialogs(assignment: Assignment, test: Test, sources: Collection[str]) -> list[Answer]:
     if _find_case(assignment, test) is None or test.verdict == Verdict.COMPILE_ERROR:
-        return False
+        return []
     provided = (source.text for source in assignment.select(Role.PROVIDED))
-    return bool(suggest_dialogs(assignment.settings, [*sources, *provided]))
+    return offer_dialogs(assignment.settings, [*sources, *provided])
 
 
 def _find_case(assignment: Assignment, test: Test) -> Case | None:
@@ -254,9 +245,8 @@ def _list_unnamed_files(assignment: Assignment) -> Iterable[str]:
 
 def _suggest(grade: Grade, rubric: Rubric, test: Test, sources: Collection[str]) -> Iterator[Answer]:
     """Yield the settings that would help if the program is right, the most likely first."""
-    if _has_dialogs(rubric.assignment, test, sources):
-        yield _ANSWER_DIALOGS
-    if test.location:
+    yield from _offer_dialogs(rubric.assignment, test, sources)
+    if test.location and test.verdict == Verdict.TIME_LIMIT:
         yield Answer(f"If the loop at {test.location} is endless, correct it. {RAISE_LIMITS}")
     if test.verdict in LIMIT_VERDICTS:
         yield Answer(RAISE_LIMITS)
@@ -283,13 +273,11 @@ def _suggest_comparison(assignment: Assignment, test: Test) -> Iterator[Answer]:
     if not compare_content(case.expected, output, settings.comparison):  # a file is wrong
         return
     text = case.expected.decode(errors="replace").strip()
-    prompt = _PROMPT.match(text)
-    allows_prompts = settings.comparison.mode not in {"exact", "contains"}
     if not compare_content(case.expected, output, CompareSettings("tokens")):
         yield Answer("Ignore white space", {"compare": "tokens"})
     elif describe_unseen_difference(text, test.stdout):
         yield Answer("The texts only look the same: if yours was pasted, type that character again")
+    elif prompts := find_reworded_prompts(assignment, case, test.stdout, ()):
+        yield offer_prompts(prompts)
     elif not settings.prompts and not compare_content(case.expected, output, CompareSettings("contains")):
         yield Answer("Allow further output, such as prompts", {"compare": "contains"})
-    elif allows_prompts and case.stdin and prompt and prompt[0].strip() not in test.stdout:
-        yield Answer("To accept other wordings of prompts, list yours under `prompts` in assignment.yml")

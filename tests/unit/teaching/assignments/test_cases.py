@@ -66,7 +66,6 @@ def test_a_file_that_a_call_names_is_data(read_task, name):
 @pytest.mark.parametrize(
     ("files", "settings", "cause"),
     [
-        (SOLUTION | {"tests/1.in": "20", "expected/a.txt": "30"}, "", "expected/a.txt is named like"),
         (SOLUTION | {"input1.txt": "20"}, "calls: [f()]", "input1.txt is named like"),
         (SOLUTION | PAIR | {"input2.txt": ""}, "", "input2.txt is named like"),
         ({"input1.txt": "1", "output1.txt": "2", "input2.txt": "2"}, "", "input2.txt is named like"),
@@ -261,19 +260,12 @@ def test_an_output_with_a_rare_extension_is_the_expected_one(read_task, solution
     assert not assignment.data
 
 
-@pytest.mark.parametrize("name", ["1.soll", "1.txt", "1_want.txt", "want1.txt", "want/1.txt", "1.html"])
-def test_an_unused_file_with_the_stem_of_an_input_is_a_doubt_unless_the_test_is_verified(read_task, name):
-    (doubt,) = read_task({"1.in": "20", name: "30", **SOLUTION}).warnings
-    assert doubt.cause.startswith(f"{name} is named like a part of a test")
-    assert not read_task(PAIR).warnings
-
-
 @pytest.mark.parametrize(
     ("files", "settings"),
     [
-        ({"1.in": "1.dat", "1.dat": ""}, ""),
+        ({"1.in": "input.txt", "input.txt": ""}, ""),
         ({"1.in": "1", "1.exp": "", "solution/Kiln.java": 'class Kiln { String end = ".exp"; }'}, ""),
-        ({"1.in": "1", "1.dat": ""}, "files: [1.dat]"),
+        ({"1.in": "1", "input.txt": ""}, "files: [input.txt]"),
         ({"1.in": "1", "11.dat": "", "table.txt": ""}, ""),
     ],
 )
@@ -305,26 +297,6 @@ def test_a_test_keeps_the_expected_output_that_it_needs(read_task, files, output
     assignment = read_task(files, f"output_file: {output_file}")
     assert b"kept" in [case.output_files[0].expected for case in assignment.cases]
     assert bool(assignment.warnings) == warns
-
-
-@pytest.mark.parametrize(
-    ("given", "other", "warns"),
-    [
-        ("eingabe#.txt", "ausgabe1.txt", True),
-        ("vhod0#.txt", "izhodi/izhod1.txt", True),
-        ("#-вход.txt", "1-выход.txt", True),
-        ("entree.#", "sortie.1", True),
-        ("fall#/eingabe.txt", "fall1/ausgabe.txt", True),
-        ("eingabe#.txt", "preise2024.txt", False),
-        ("eingabe#.txt", "blatt1.pdf", False),
-        ("eingabe#.txt", "lied.mp3", False),
-        ("blatt1/eingabe#.txt", "blatt1/worte.txt", False),
-    ],
-)
-def test_a_file_that_is_numbered_like_an_input_gets_a_warning(read_task, given, other, warns):
-    inputs = {given.replace("#", number): number for number in "13"}
-    assignment = read_task({**inputs, other: "30", **SOLUTION}, f"inputs: {list(inputs)}")
-    assert any(other in doubt.cause for doubt in assignment.warnings) == warns
 
 
 def test_drivers_without_tests_are_offered_main_class(read_task):

@@ -8,7 +8,7 @@ from cluster.api.schemas import RunRequest
 from cluster.errors import ConfigError
 from cluster.teaching.scoring.model.assignment import Environment, UnitOptions
 from cluster.teaching.scoring.model.settings import read_settings
-from cluster.teaching.scoring.points.locales import differ_in_separators, suggest_locale
+from cluster.teaching.scoring.points.locales import differ_in_separators, offer_locale
 from cluster.teaching.scoring.tasks.options import add_unit_options, choose_java
 
 
@@ -53,14 +53,10 @@ def test_a_malformed_locale_is_refused_and_an_unknown_one_gets_a_warning():
     assert "`dk` is no known language" in warnings[0]
 
 
-def test_the_offered_locale_keeps_the_other_settings_of_java():
-    assert "`java: {version: 21, locale: de_DE}`" in suggest_locale(read_settings(b"java: 21"))
-
-
 @pytest.mark.parametrize(("present", "offered"), [("en_US", "de_DE"), ("EN-gb", "de_DE"), ("fr", "en_US")])
 def test_the_offered_locale_has_the_other_decimal_separator(present, offered):
     settings = read_settings(f"java: {{locale: {present}}}".encode())
-    assert f"`java: {{locale: {offered}}}`" in suggest_locale(settings)
+    assert offer_locale(settings).settings == {"java": {"locale": offered}}
 
 
 @pytest.mark.parametrize(
