@@ -53,7 +53,7 @@ class FakeSuite:
 
 ERROR = Diagnostic("A.java", 1, 1, "error", "compiler.err.expected", "';' expected")
 BROKEN = ProgramResult(
-    "j", Verdict.COMPILE_ERROR, compilation=CompilationResult((ERROR,), "A.java:1", 0.1, "", "")
+    job="j", verdict=Verdict.COMPILE_ERROR, compilation=CompilationResult((ERROR,), "A.java:1", 0.1, "", "")
 )
 ALL_PASSED = [("A", "passed"), ("B", "passed"), ("C", "passed")]
 END = make_end(**dict(ALL_PASSED))

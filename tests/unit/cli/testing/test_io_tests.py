@@ -21,7 +21,7 @@ RUNTIMES = SimpleNamespace(request=SimpleNamespace(files=100))
 
 def respond(verdict=Verdict.OK, **fields):
     return lambda request: ProgramResult(
-        "j", verdict, runs=(RunResult(verdict=verdict, **fields),) * len(request.tests)
+        job="j", verdict=verdict, runs=(RunResult(verdict=verdict, **fields),) * len(request.tests)
     )
 
 
@@ -93,7 +93,7 @@ def test_tests_that_a_deadline_cuts_off_get_another_job(run):
         if len(request.tests) == 1:
             return respond()(request)
         runs = (RunResult(verdict=Verdict.OK), RunResult(verdict=Verdict.EXPIRED))
-        raise Unfinished("late", ProgramResult("j", Verdict.EXPIRED, runs=runs))
+        raise Unfinished("late", ProgramResult(job="j", verdict=Verdict.EXPIRED, runs=runs))
 
     verdicts, requests = run(PAIR | {"2.in": "5", "2.out": "15"}, "", finish_one)
     assert (verdicts, [test.name for test in requests[1].tests]) == (["passed", "passed"], ["2"])
