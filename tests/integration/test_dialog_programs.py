@@ -69,7 +69,7 @@ def test_exercise_answers_the_dialogs_of_submissions_and_runs(url, tmp_path):
 
 @pytest.mark.parametrize(("settings", "files"), [("", PAIR), ("", {"1.in": "20\n"}), (CALL, {})])
 def test_refusal_of_a_solution_with_dialogs_names_the_setting(url, tmp_path, settings, files):
-    with pytest.raises(ConfigError, match=f"write `{SETTING}`"):
+    with pytest.raises(ConfigError, match=f"`{SETTING}`"):
         Client(url).prepare_exercise(create_task(tmp_path, settings, files))
 
 

@@ -99,10 +99,10 @@ def test_an_exercise_compares_the_file_whose_path_is_an_argument(url, tmp_path):
     assert result.tests[0].message.startswith("output.txt: line 1: expected AB, got ab")
 
 
-def test_a_file_that_no_test_compares_is_offered_in_a_warning(grade):
+def test_a_file_that_no_test_compares_is_a_doubt(grade):
     ida = grade({"solution/Kiln.java": PLANS, "1.in": "20\n", "2.in": "5\n"})["ida"]
-    assert ida.points == 2
-    assert any("write `output_file: plan.txt`" in each for each in ida.rubric.warnings)
+    assert ida.points is None
+    assert [doubt.answers[0].settings for doubt in ida.doubts] == [{"output_file": ["plan.txt", "stdout"]}]
 
 
 def lengthy(*values):
@@ -113,7 +113,7 @@ def lengthy(*values):
     ("solution", "files", "settings", "remedy"),
     [
         (read_or_report('name + ".txt"'), {"data/may.txt": "1"}, "", "move data/may.txt to the top"),
-        (COPIES, {}, "", "write `input_file: argument` and `output_file: argument`"),
+        (COPIES, {}, "", "`input_file: argument` and `output_file: argument`"),
         lengthy(read_or_report('"data", name + ".txt"'), {"may.txt": "1"}, "", "to the folder data"),
         lengthy(read_or_report('"May.txt"'), {"may.txt": "1"}, "", "rename it to May.txt"),
         lengthy(read_or_report('"../may.txt"'), {"may.txt": "1"}, "", "write that path as may.txt"),
@@ -127,12 +127,10 @@ def lengthy(*values):
             COPIES.replace("args[0]", '"words.txt"').replace("args[1]", '"upper.txt"'),
             {},
             "",
-            "write `input_file: words.txt` and `output_file: upper.txt`",
+            "`input_file: words.txt` and `output_file: upper.txt`",
         ),
-        lengthy(COPIES, {}, "input_file: argument\noutput_file: upper.txt", "write `output_file: argument`"),
-        lengthy(PLANS, {"1.in": "20"}, "output_file: plans.txt", "write `output_file: plan.txt`"),
-        lengthy(PLANS.replace(' " + t', '"'), {"1.in": "20", "2.in": "5"}, "", "`output_file: plan.txt`"),
-        lengthy(PLANS.replace("10", "Math.random()"), {"1.in": "20"}, "output_file: plan.txt", "varies"),
+        lengthy(COPIES, {}, "input_file: argument\noutput_file: upper.txt", "`output_file: argument`"),
+        lengthy(PLANS, {"1.in": "20"}, "output_file: plans.txt", "`output_file: plan.txt`"),
     ],
     ids=[
         "top",
@@ -145,8 +143,6 @@ def lengthy(*values):
         "names",
         "passed",
         "typo",
-        "same",
-        "chance",
     ],
 )
 def test_a_refusal_names_the_remedy(grade, solution, files, settings, remedy):

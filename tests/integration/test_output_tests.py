@@ -130,7 +130,7 @@ def test_calls_are_compared_with_the_values_of_the_solution(grade):
         "call 8": r'expected "a\n b", got "a b"',
         "call 9": 'expected null, got "null"',
         "call 10": "expected [1, 2], got [2, 1]",
-        "call 11": "its output: expected Hello, got Hi",
+        "call 11": "its output: line 1: expected Hello, got Hi",
         "call 12": 'expected IllegalArgumentException, but it threw IllegalStateException "too cold"',
         "call 15": "expected 3, but it ended the program",
     }
@@ -178,6 +178,36 @@ def test_every_submission_starts_the_driver_that_the_solution_starts(grade, fold
     assert list_failures(grades["jon"]) == {"1": "line 1: expected 30, got 0"}
 
 
+def test_without_a_solution_a_provided_main_that_needs_the_submission_is_the_driver(grade):
+    heat = "static int heat(int t) { return t + %d; }"
+    provided = {
+        "Demo.java": program("Demo", "System.out.println(Kiln.heat(20));"),
+        "Tool.java": program("Tool", ""),
+    }
+    grades = grade(
+        {**provided, "1.in": "", "1.out": "30"},
+        "provided_files: [Demo.java, Tool.java]",
+        ida={"Kiln.java": program("Kiln", "", heat % 10)},
+        jon={"Kiln.java": program("Kiln", "System.out.println(30);", heat % 0)},
+    )
+    assert (grades["ida"].points, grades["jon"].points) == (1, 0)
+
+
+def test_a_second_scanner_is_explained_and_another_prompt_withholds_only_that_grade(grade):
+    asks = ADDS.replace("System.out.println(", 'System.out.print("Heat: "); System.out.println(')
+    grades = grade(
+        {"1.in": "20\n", "1.out": "Heat: 30\n"},
+        ida={"Kiln.java": asks},
+        jon={"Kiln.java": asks.replace("Heat:", "How hot?")},
+        kim={"Kiln.java": asks.replace("+ 10", "+\nnew Scanner(System.in).nextInt()")},
+    )
+    assert [grades[name].points for name in ("ida", "jon", "kim")] == [1, None, 0]
+    assert grades["jon"].doubts[0].answers[0].settings == {"prompts": ["Heat:"]}
+    text = feedback(grades["kim"], "Kiln")
+    assert "Kiln.java:2 creates a second Scanner" in text
+    assert "    at Kiln.java:2\n" in text
+
+
 def test_the_class_of_the_solution_starts_if_a_submission_has_it(grade):
     grades = grade(
         {"solution/Kiln.java": ADDS, "1.in": "20\n"},
@@ -214,18 +244,14 @@ def test_each_program_of_a_sheet_gets_its_input_files_and_its_own_prompts(grade)
 @pytest.mark.parametrize(
     ("solution", "settings", "reason"),
     [
-        (ADDS.replace("System.in", "Paths.get(args[0])"), "", r"(?s)solution fails.*input_file: argument"),
-        (ADDS.replace("+ 10", "+ Math.random()"), "", "test 1 varies between runs"),
-        (
-            program("Kiln", 'System.out.println("usage: Kiln FILE");'),
-            "",
-            "the same for 1 as without any input",
-        ),
+        (ADDS.replace("System.in", "Paths.get(args[0])"), "", r"(?s)works only with.*input_file: argument"),
+        (program("Kiln", "\nint t = 1 / args.length;"), "", "by zero, at Kiln.java:2"),
+        (program("Kiln", "int t"), "", "the solution does not compile"),
         (program("Kiln", "System.out.println(new int[1]);"), "", "prints an object's address"),
         (ADDS, "calls: [new Kiln()]", "an object of Kiln without `toString`"),
         (program("Kiln", "", "static void f() { }"), "calls: [Kiln.f()]", "an empty method would pass"),
     ],
-    ids=["failure", "chance", "usage", "address", "object", "void"],
+    ids=["failure", "crash", "syntax", "address", "object", "void"],
 )
 def test_outputs_that_cannot_judge_a_submission_are_refused(grade, solution, settings, reason):
     with pytest.raises(ConfigError, match=reason):

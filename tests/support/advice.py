@@ -88,7 +88,6 @@ GRADEBOOK = (
     "Student,ID,SIS User ID,SIS Login ID,Section,task (7),task (8)\n"
     "    Points Possible,,,,,1,1\nann,1,1,ann,A,,\nbo,2,2,bo,A,,\n"
 )
-LOCALE = "Programs have an English locale"
 PROBLEMS = {
     "locale of outputs": Problem(
         "java", "has decimal commas", {"1.in": "2", "1.out": "4,00", "2.in": "NaN", "2.out": "NaN"}, FARE
@@ -113,7 +112,7 @@ PROBLEMS = {
         program(f'{PRINT}(Files.readString(Path.of("words.txt")));'),
         "published",
     ),
-    "locale of an input": Problem("java", LOCALE, {"1.in": "38,2"}, FARE, "solved"),
+    "locale of an input": Problem("java", "has decimal commas", {"1.in": "38,2"}, FARE, "solved"),
     "locale of an assertion": Problem(
         "java",
         "has decimal commas",
@@ -157,31 +156,30 @@ PROBLEMS = {
     ),
     "solution's input file": Problem(
         "input_file",
-        "The solution works if you",
+        "works only with",
         {"1.in": "2"},
         program(f'{PRINT}(2 * new Scanner(new File("heat.txt")).nextInt());'),
         "solved",
     ),
     "dialogs": Problem(
         "dialogs",
-        "To answer the dialogs",
+        "Answer the dialogs",
         {"1.in": "2\n"},
         program(f'{PRINT}(javax.swing.JOptionPane.showInputDialog("Heat"));'),
         "solved",
     ),
     "unchecked tests": Problem(
-        "expected", "accept any output", {"assignment.yml": "tests: [{stdin: '2'}]"}, TWICE, "solved"
+        "expected", "accept any output", {"assignment.yml": "tests: [{stdin: '2'}]"}, TWICE
     ),
-    "input without output": Problem(
-        "expected", "so it is a data file", {**PAIR, "input2.txt": "3"}, TWICE, "solved"
-    ),
-    "driver": Problem(
+    "input without output": Problem("inputs", "It is a test", {**PAIR, "input2.txt": "3"}, TWICE, "solved"),
+    "drivers": Problem(
         "main_class",
-        "if that is your driver",
+        "the tests could start",
         {
             **PAIR,
             "Demo.java": program(f"{PRINT}(Kiln.heat());", "Demo"),
-            "assignment.yml": "provided_files: [Demo.java]",
+            "Trial.java": program("Kiln.heat();", "Trial"),
+            "assignment.yml": "provided_files: [Demo.java, Trial.java]",
         },
         method("return 4;"),
     ),
@@ -226,7 +224,7 @@ PROBLEMS = {
     ),
     "both as arguments, with a solution": Problem(
         "input_file output_file",
-        "The solution works if you",
+        "works only with",
         {"1.in": "2"},
         program('Files.writeString(Path.of(args[1]), "" + 2 * new Scanner(new File(args[0])).nextInt());'),
         "solved",
@@ -445,9 +443,6 @@ PROBLEMS = {
         {"statement/KilnTest.java": HEATS},
         method("return 2;"),
         typed="test_files: [statement/KilnTest.java]",
-    ),
-    "data named after a test": Problem(
-        "files", "is named after a test", {**PAIR, "1.csv": "2"}, TWICE, typed="files: [1.csv]"
     ),
     "driver without a test": Problem(
         "tests",

@@ -10,7 +10,7 @@ import msgspec
 
 from cluster.api.requests import list_given
 
-_PLAIN = re.compile(r"(?!(?i:null)\Z)\w[\w./$-]*")
+_PLAIN = re.compile(r"(?!(?i:null|true|false|yes|no|on|off)\Z)\w[\w./$-]*")
 """A text that needs no quotes, also inside brackets."""
 
 

@@ -57,7 +57,7 @@ def test_an_output_with_other_prompts_is_accepted(expected, output):
         ("Number: is odd\n", "n: is even\nis odd\n", "expected is odd, got is even"),
         ("Number: 2\n3\n", "n: 1\n2\n3\n", "expected 2, got 1"),
         ("Number: Min: 3\n", "n: Max: 3\n", "expected Min: 3, got"),
-        ("Number:\n  *\n", "n:\n*\n", "<space>"),
+        ("Number:\n  *\n", "n:\n*\n", "expected <2 spaces>*, got *"),
         ("Number: *\n ***\n", "n: *\n***\n", "<space>"),
         ("Welcome\nNumber: 3\n", "Hello\nNumber: 3\n", "expected Welcome, got Hello"),
     ],
