@@ -63,7 +63,7 @@ nav:
       - Use an existing project: teach/projects.md
       - Write a statement: teach/statements.md
       - Grade more than your tests: teach/more-points.md
-      - Protect the tests of an exam: teach/exams.md
+      - Grade an exam with protected tests: teach/exams.md
       - Run a contest: teach/contest.md
       - Use an exercise in Moodle: teach/moodle.md
       - Runnable code on a course page: teach/embed.md

@@ -22,15 +22,14 @@ def protect_stored(rubric: Rubric) -> Rubric:
     if assignment.settings.strict or not policy.is_protected or not assignment.tests:
         return rubric
     shown = find_shown(assignment)
-    harmless = infer_trusted(assignment, (), shown)
     # The solution may have used any class that students see, so all of them stay trusted.
     known = replace(assignment.settings, trusted=tuple(list_classes(source.text for source in shown)))
-    trusted = harmless | infer_trusted(attrs.evolve(assignment, settings=known), (), shown)
+    trusted = infer_trusted(attrs.evolve(assignment, settings=known), (), shown)
     exposed = [
         source.path
         for source in assignment.select(Role.PROVIDED, Role.FALLBACK)
         if (names := list_classes([source.text])) & trusted
-        and (may_open_tests(source) or (source.reason != NEEDED and not names <= harmless))
+        and (may_open_tests(source) or (source.reason != NEEDED and may_have_answers(assignment, names)))
     ]
     given = list_given_sources(assignment)
     exposed += [source.path for source in given if may_have_answers(assignment, source.types)]

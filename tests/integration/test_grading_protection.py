@@ -253,12 +253,17 @@ def test_the_maximum_is_the_same_without_a_solution_whatever_compiles(grade):
       class TwoTest extends Contract { int n() { return 2; } }
       class LostTest { Missing field; @ParameterizedTest @ValueSource(ints = 0) void lost(Missing n) { } }"""
     students = {"ann": {"Calc.java": calc("return 0;")}, "bo": {"Calc.java": "class Calc { }"}}
-    grades = grade({"Contract.java": HEADER + test}, "java: {assertions: false}", **students)
+    task = {"Contract.java": HEADER + test}
+    doubts = grade(task, "java: {assertions: false}", **students)["ann"].doubts
+    assert any("ZeroTest.forgotten does not run" in doubt.cause for doubt in doubts)
+    subjects = [
+        each for doubt in doubts for answer in doubt.answers for each in answer.settings.get("confirmed", ())
+    ]
+    grades = grade(task, f"java: {{assertions: false}}\nconfirmed: {subjects}", **students)
     assert {name: (each.points, each.points_max) for name, each in grades.items()} == {
         "ann": (3, 5),
         "bo": (0, 5),
     }
-    assert any("ZeroTest.forgotten does not run" in warning for warning in grades["ann"].rubric.warnings)
     assert "forgotten" not in grades["ann"].compiler
 
 

@@ -34,7 +34,7 @@ from cluster.teaching.scoring.parts.submission_grader import SubmissionGrader
 from cluster.teaching.scoring.parts.visible_run import verify_visible_part
 from cluster.teaching.scoring.points.gate import withhold
 from cluster.teaching.scoring.points.grades import Grade
-from cluster.teaching.scoring.points.source_roles import resolve_roles
+from cluster.teaching.scoring.points.source_roles import Survey, resolve_roles
 from cluster.teaching.scoring.published.size import check_assignment_size
 from cluster.teaching.scoring.tasks.job_queue import JobQueue, Step, Steps
 from cluster.teaching.scoring.tasks.modules import ModuleRequests
@@ -135,12 +135,13 @@ def _verify_and_grade(
     *,
     submissions: Sequence[Submission],
 ) -> Steps:
+    survey = Survey()
     if any(source.inferred for source in assignment.sources):
         survey = yield Work(lambda: survey_class(assignment, submissions))
         assignment = yield Work(lambda: resolve_roles(assignment, survey))
     try:
         assignment = yield from queue.run(complete_cases(assignment, environment))
-        assignment = yield Work(lambda: protect(assignment))
+        assignment = yield Work(lambda: protect(assignment, survey))
         requests = yield Work(lambda: ModuleRequests(assignment, environment))
         rubric = yield from Verifier(queue, assignment, environment, requests).verify(submissions)
         rubric = yield from queue.run(check_idle_program(rubric, environment))

@@ -22,9 +22,10 @@ from cluster.source.lexer import strip_code
 from cluster.teaching.scoring.files.contents import contents_of
 from cluster.teaching.scoring.model.assignment import Assignment, Role
 from cluster.teaching.scoring.model.doubts import Answer, Doubt, confirm
-from cluster.teaching.scoring.points.given_files import forbid_changes, list_given_data, list_given_sources
+from cluster.teaching.scoring.points.given_files import list_given_data, list_given_sources
 from cluster.teaching.scoring.points.helper_classes import select_helpers, select_students_code
-from cluster.teaching.scoring.points.java_names import collect_types
+from cluster.teaching.scoring.points.java_names import collect_types, list_test_names
+from cluster.teaching.scoring.points.source_roles import Survey, find_test_words
 from cluster.teaching.scoring.points.trusted_classes import (
     infer_trusted,
     is_named_like_reference,
@@ -36,8 +37,10 @@ from cluster.teaching.scoring.tasks.visible_part import find_shown
 _SUPERCLASS = re.compile(r"(?<![?\s])\s++extends\s++(?>\w++\.)*+([\w$]++)")
 
 
-def protect(assignment: Assignment) -> Assignment:
+def protect(assignment: Assignment, survey: Survey) -> Assignment:
     """Return the assignment with the inferred settings, and with the doubts about them.
+
+    The `survey` of the submissions can only raise a doubt.
 
     Raises:
         ConfigError: `trusted` is ambiguous.
@@ -48,7 +51,9 @@ def protect(assignment: Assignment) -> Assignment:
     modules = dict.fromkeys(assignment.modules, ())
     solution = contents_of(assignment.solution, modules=modules).sources.values()
     if assignment.tests and assignment.shown is not None:
-        assignment = _lock(assignment, solution) if solution else _doubt_roles(assignment)
+        assignment = (
+            _lock(assignment, solution) if solution else assignment.with_warnings(*_doubt_roles(assignment))
+        )
     supplied = assignment.select(Role.PROVIDED, Role.FALLBACK)
     trusted = infer_trusted(assignment, solution, find_shown(assignment))
     others = list_classes(source.text for source in supplied) - trusted
@@ -64,7 +69,7 @@ def protect(assignment: Assignment) -> Assignment:
         trusted=tuple(sorted(trusted.union(stated.trusted))),
     )
     assignment = attrs.evolve(assignment, settings=settings)
-    return assignment.with_warnings(*_doubt_classes(assignment, solution, stated.trusted))
+    return assignment.with_warnings(*_doubt_classes(assignment, solution, stated.trusted, survey))
 
 
 def _lock(assignment: Assignment, solution: Collection[str]) -> Assignment:
@@ -86,26 +91,29 @@ def _lock(assignment: Assignment, solution: Collection[str]) -> Assignment:
     )
 
 
-def _doubt_roles(assignment: Assignment) -> Assignment:
+def _doubt_roles(assignment: Assignment) -> Iterator[Doubt]:
     """Ask for the role of each file from which the tests of an exercise without a solution take values."""
     sources = list_given_sources(assignment)
-    has_other_work = len(sources) < len(assignment.select(Role.STUDENT))
-    paths = [file.project_path for file in list_given_data(assignment)]
-    for source in sources:
-        names = list_classes([source.text])
-        if any(map(is_named_like_reference, names)) or (
-            has_other_work and may_have_answers(assignment, names)
-        ):
-            paths.append(source.path)
-    for path in map(glob.escape, paths):
-        answers = (forbid_changes([path]), Answer("students write it", {"student_files": [path]}))
-        cause = f"the tests take values from {path}, which a submission can replace"
-        assignment = assignment.with_warnings(Doubt(cause, answers))
-    return assignment
+    tests = assignment.list_types(Role.TEST)
+    is_named_after_class = any(
+        tests.intersection(list_test_names(word)) for word in find_test_words(assignment)
+    )
+    if not is_named_after_class and len(sources) == len(assignment.select(Role.STUDENT)):
+        sources = []  # students would have nothing else to write
+    paths = {each.path: not each.in_main for each in sources if may_have_answers(assignment, each.types)}
+    paths |= {file.project_path: False for file in list_given_data(assignment)}
+    for path, can_hide in paths.items():
+        names = [glob.escape(path)]
+        answers = (
+            *([Answer("only the tests use it", {"test_files": names})] if can_hide else ()),
+            Answer("students get it, and must not change it", {"provided_files": names}),
+            Answer("students write it", {"student_files": names}),
+        )
+        yield Doubt(f"the tests take values from {path}, which a submission can replace", answers)
 
 
 def _doubt_classes(
-    assignment: Assignment, solution: Collection[str], stated: Collection[str]
+    assignment: Assignment, solution: Collection[str], stated: Collection[str], survey: Survey
 ) -> Iterator[Doubt]:
     """Yield a doubt for each class through which a submission could reach the unit tests."""
     if not assignment.tests:
@@ -120,6 +128,14 @@ def _doubt_classes(
                 (
                     Answer("it does not read or change the tests for its caller", {"trusted": names}),
                     Answer("move that code into a class that only the tests use"),
+                ),
+            )
+        if source in helpers and not solution and 2 * survey.using[source.path] > max(survey.total, 2):
+            yield Doubt(
+                f"most submissions use {source.path}, which seems to be a helper of the tests",
+                (
+                    Answer("students may use it", {"trusted": names}),
+                    confirm(f"helper {names[0]}", "they may not"),
                 ),
             )
         # A superclass's constructor gets the object, and can call its methods without naming its class.

@@ -83,13 +83,9 @@ class GivenFiles:
     def doubt(self, changed: list[str], *, is_needed: bool) -> Doubt:
         """Return the doubt about changes that gain points. `is_needed`: they avoid compile errors."""
         names = abbreviate(changed)
-        answers = [forbid_changes(changed), confirm(f"own {' '.join(changed)}", "students may change it")]
+        locking = Answer("students must not change it", {"provided_files": [*map(basename, changed)]})
+        answers = [locking, confirm(f"own {' '.join(changed)}", "students may change it")]
         classes = list_classes(source.text for source in self._sources if source.name in changed)
         if (is_needed or not self._assignment.solution) and not may_have_answers(self._assignment, classes):
             answers.reverse()
         return Doubt(f"points depend on a change of {names}, on which the tests rely", tuple(answers))
-
-
-def forbid_changes(names: list[str]) -> Answer:
-    """Return the answer that locks some files."""
-    return Answer("students must not change it", {"provided_files": [basename(name) for name in names]})

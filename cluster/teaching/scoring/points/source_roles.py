@@ -8,7 +8,7 @@ from __future__ import annotations
 
 import glob
 from collections import Counter
-from collections.abc import Collection, Iterable, Mapping, Sequence
+from collections.abc import Collection, Iterable, Mapping
 from posixpath import basename
 
 import attrs
@@ -19,8 +19,6 @@ from cluster.source.java_text import find_words, fingerprint, is_pure_interface
 from cluster.source.usage import find_used
 from cluster.teaching.scoring.model.assignment import Assignment, Role, SourceFile
 from cluster.teaching.scoring.model.doubts import Answer, Doubt
-from cluster.teaching.scoring.model.offers import offer_list
-from cluster.teaching.scoring.model.settings import Settings
 from cluster.teaching.scoring.points.java_names import collect_words, list_test_names
 
 INTERFACE = "an interface"
@@ -83,6 +81,7 @@ class Survey:
     Attributes:
         present, changed, missing: by path of an assignment's source, the submissions that have the class,
             that have a different version, and that need it but lack it.
+        using: likewise, the submissions whose further classes name it.
         adding: the submissions that have a class that the tests need and the assignment lacks.
         names: the packages and simple class names that submissions declare.
     """
@@ -91,6 +90,7 @@ class Survey:
     present: Counter[str] = attrs.Factory(Counter)
     changed: Counter[str] = attrs.Factory(Counter)
     missing: Counter[str] = attrs.Factory(Counter)
+    using: Counter[str] = attrs.Factory(Counter)
     adding: int = 0
     names: set[str] = attrs.Factory(set)
 
@@ -122,6 +122,8 @@ def survey_submissions(assignment: Assignment, submissions: Iterable[Mapping[str
             words = test_words | collect_words(sources.values())
             needed = absent if assignment.cases else find_reachable(absent, words)
             survey.missing.update(source.path for source in needed)
+        words = collect_words(by_class[name] for name in added)
+        survey.using.update(source.path for source in inferred if source.types & words)
         for source, original in inferred.items():
             if versions := {fingerprint(by_class[name]) for name in source.types & by_class.keys()}:
                 survey.present[source.path] += 1
@@ -162,28 +164,6 @@ def _is_lacking(assignment: Assignment, source: SourceFile) -> bool:
     return (
         source.reason in {INTERFACE, _NOT_IN_SOLUTION} and bool(names) and basename(source.path) not in names
     )
-
-
-def describe_settings(
-    settings: Settings, written: Sequence[SourceFile], provided: Sequence[SourceFile] = ()
-) -> str:
-    """Return the remedy for ambiguous sources, given those that students seem to write, and the others.
-
-    A source that the solution lacks is offered as provided: otherwise the solution would not compile.
-    """
-    needed = [source for source in written if source.reason == _NOT_IN_SOLUTION]
-    student_paths = [source.path for source in written if source.reason != _NOT_IN_SOLUTION]
-    provided_paths = [source.path for source in (*needed, *provided)]
-    offers = []
-    if student_paths:
-        offers.append(offer_list("student_files", settings.student_files, student_paths))
-    if provided_paths:
-        offers.append(offer_list("provided_files", settings.provided_files, provided_paths))
-    remedy = f"write {' and '.join(offers)} in assignment.yml, but list those that students"
-    if student_paths:
-        return f"{remedy} must not change under `provided_files`"
-    addition = ", and add these to your solution" if needed else ""
-    return f"{remedy} write under `student_files`{addition}"
 
 
 def _resolve(source: SourceFile, survey: Survey, *, is_plain: bool) -> Role | None:

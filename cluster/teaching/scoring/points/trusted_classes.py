@@ -52,7 +52,10 @@ def infer_trusted(
         runs_tests = read_declarations(source.text).imports_junit or test_classes & collect_words(
             [source.text]
         )
-        if not is_known or runs_tests or may_open_tests(source) or may_have_answers(assignment, names):
+        # Without a solution, nothing says that students can do without a class that they were given.
+        may_be_needed = not solution and source in given and not any(map(is_named_like_reference, names))
+        has_answers = not may_be_needed and may_have_answers(assignment, names)
+        if not is_known or runs_tests or has_answers or may_open_tests(source):
             secret |= names - needed
     harmless = (
         source.text for source in supplied if secret.isdisjoint(find_needed(assignment, [source.text]))

@@ -7,12 +7,12 @@ from msgspec.structs import replace
 from cluster.errors import ConfigError
 from cluster.migrations.exercise_protection import protect_stored
 from cluster.teaching.assignments.folder import read_assignment
-from cluster.teaching.assignments.steps.trust import protect
+from cluster.teaching.assignments.steps import trust
 from cluster.teaching.scoring.model.assignment import Role
 from cluster.teaching.scoring.model.doubts import apply_answers, list_doubts
 from cluster.teaching.scoring.points.protection import Policy
 from cluster.teaching.scoring.points.rubric import Rubric
-from cluster.teaching.scoring.points.source_roles import Survey, resolve_roles
+from cluster.teaching.scoring.points.source_roles import Survey, resolve_roles, survey_submissions
 from tests.support.grading_files import made
 
 TEST = "class CalcTest { @org.junit.jupiter.api.Test void a() { Calc.of(new Money(), Rows.due()); } }"
@@ -42,6 +42,10 @@ def read(folder, files, settings="", shown=None):
     return attrs.evolve(resolve_roles(assignment, Survey()), shown=shown)
 
 
+def protect(assignment):
+    return trust.protect(assignment, Survey())
+
+
 def list_causes(assignment):
     return [doubt.cause for doubt in list_doubts(assignment.warnings, assignment.settings)]
 
@@ -60,9 +64,18 @@ def test_solution_and_harmless_known_classes_decide_the_trust(tmp_path, settings
     assert [*protect(read(tmp_path, PLAIN | SOLUTION, settings, shown)).settings.trusted] == trusted.split()
 
 
-def test_without_a_solution_a_class_that_gives_the_tests_values_is_not_trusted(tmp_path):
+def test_without_a_solution_each_given_class_is_trusted_unless_it_is_named_like_one(tmp_path):
     assignment = read(tmp_path, PLAIN, "provided_files: ['*.java']")
-    assert protect(assignment).settings.trusted == ("Coin", "Money", "Util")
+    assert protect(assignment).settings.trusted == ("Coin", "Demo", "Money", "Rows", "Util")
+
+
+@pytest.mark.parametrize(("users", "doubts"), [(1, 0), (2, 1)])
+def test_submissions_raise_a_doubt_about_a_helper_and_trust_nothing(tmp_path, users, doubts):
+    assignment = read_assignment(made(tmp_path, **PLAIN))
+    texts = ["class Calc { int due = Rows.due(); }"] * users + ["class Calc { }"]
+    survey = survey_submissions(assignment, [{"Calc.java": text} for text in texts])
+    assignment = trust.protect(resolve_roles(assignment, survey), survey)
+    assert (assignment.settings.trusted, len(assignment.warnings)) == (("Coin", "Money", "Util"), doubts)
 
 
 @pytest.mark.parametrize("solution", ['String text = "Rows";', "class Rows { } Rows rows;"])
@@ -91,6 +104,7 @@ def test_trusted_package_with_a_helper_is_refused(tmp_path):
             "students need",
         ),
         (PLAIN | SOLUTION | {"CalcSolution.java": "class CalcSolution extends Calc { }"}, None, "extends a"),
+        (PLAIN, (), "take values from Rows.java"),
         (PROJECT, (), "take values from src/main/java/Rows.java"),
     ],
 )
