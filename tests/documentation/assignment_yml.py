@@ -46,7 +46,7 @@ TOPICS = {
             "language",
             "points",
             "points_per_invocation",
-            "run_disabled",
+            "ignore_annotations",
             "groups",
             "out_of",
             "hidden",

@@ -15,6 +15,7 @@ import msgspec
 
 from cluster.config.yaml import one_line, read_yaml, warn_of_repeated_keys
 from cluster.errors import ConfigError
+from cluster.formatting import abbreviate
 from cluster.source.java_text import ENDING, find_main_classes
 from cluster.teaching.assignments.classroom.commands import Program, Reader, Unsupported, parse_command
 from cluster.teaching.assignments.classroom.javascript_regex import InvalidPattern, translate_regex
@@ -195,9 +196,9 @@ def _read_workflow(path: str, text: str, found: Classroom) -> list[_Test]:
             found.java_release = int(release[1]) if release else None
     # A step after the last grader, such as one that draws a badge, can't change the points.
     last = max((at for at, step in enumerate(steps) if _ANY_GRADER.match(step.uses)), default=len(steps))
-    unknown = (step.name or step.uses or step.run for step in steps[: last + 1] if not _is_understood(step))
-    if names := ", ".join(name.strip()[:_SHOWN_MAX] for name in unknown):
-        ignore = confirm(f"steps without effect: {names}", "They change no test and give no points")
+    unknown = [step for step in steps[: last + 1] if not _is_understood(step)]
+    if names := abbreviate([(step.name or step.uses or step.run).strip()[:_SHOWN_MAX] for step in unknown]):
+        ignore = confirm(f"{len(unknown)} steps of {path}", "They change no test and give no points")
         answers = [ignore, Answer("Put the tests that they add into the assignment, and set `points`")]
         if last == len(steps):  # the course computes its own score
             settings = {**ignore.settings, "points_per_invocation": True}

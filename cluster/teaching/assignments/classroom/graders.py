@@ -9,6 +9,7 @@ from pathlib import Path
 
 from msgspec import UNSET
 
+from cluster.formatting import abbreviate
 from cluster.teaching.assignments.classroom.autograding import (
     TESTS_FILE,
     WORKFLOWS,
@@ -81,6 +82,7 @@ def read_graders(
 
 def _check_others(starts: Mapping[str, bytes], *, has_scheme: bool) -> Iterator[Notice]:
     """Doubt the files that have tests or weights, and name the others that seem to grade."""
+    others = []
     for path, start in sorted(starts.items()):
         text = f"{path.rpartition('/')[2]} ".encode(errors="replace") + start
         is_grader = _CONFIGURATION.fullmatch(path) or (
@@ -94,7 +96,9 @@ def _check_others(starts: Mapping[str, bytes], *, has_scheme: bool) -> Iterator[
                 path, "states points, and is not applied", f"Write them under `points` in {FILE}"
             )
         elif is_grader:
-            yield f"{path} is not run: if it has further tests, add them, or else list it under `leave_out`"
+            others.append(path)
+    if others:
+        yield f"{abbreviate(others)} is not run: add any further tests that it has, or see `leave_out`"
 
 
 def _read(folder: Path, path: str, limit: int = FILE_MAX) -> bytes | None:

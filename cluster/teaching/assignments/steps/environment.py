@@ -9,7 +9,7 @@ from msgspec import UNSET
 from cluster.api.schemas import Runtimes
 from cluster.projects.plan import plan_java
 from cluster.teaching.assignments.steps import build_options, junit_options
-from cluster.teaching.assignments.steps.excluded_tests import enable_tests, select_tests
+from cluster.teaching.assignments.steps.excluded_tests import remove_annotations, select_tests
 from cluster.teaching.assignments.steps.libraries import resolve_libraries
 from cluster.teaching.assignments.steps.style_options import prepare_style
 from cluster.teaching.scoring.model.assignment import Assignment, Environment
@@ -28,10 +28,8 @@ def prepare_environment(assignment: Assignment, runtimes: Runtimes) -> tuple[Ass
     """
     if assignment.settings.dialogs == "console" and not assignment.cases:
         raise SettingError("dialogs", "it applies to input/output tests, and there are none: remove it")
-    if assignment.settings.run_disabled:
-        assignment = enable_tests(assignment)
     builds = build_options.read_builds(assignment)
-    assignment = select_tests(assignment, builds)
+    assignment = select_tests(remove_annotations(assignment), builds)
     build = build_options.merge_builds(assignment, builds)
     warnings = build_options.list_warnings(build)
 

@@ -1,4 +1,4 @@
-"""Selects the unit tests that count: by the filters of the build files, and by `run_disabled`."""
+"""Selects the unit tests that count: by the filters of the build files, and by `ignore_annotations`."""
 
 from __future__ import annotations
 
@@ -18,14 +18,16 @@ from cluster.teaching.scoring.model.doubts import Answer, Doubt
 from cluster.teaching.scoring.model.settings import FILE
 from cluster.teaching.scoring.points.rubric import has_named_points
 
-_DISABLED = re.compile(r'@(?:[\w.]+\.)?(?:Disabled|Ignore)\b(?:\s*\((?:"(?:[^"\\]|\\.)*"|[^()"])*\))?')
+_ARGUMENTS = r'(?:\s*\((?:"(?:[^"\\]|\\.)*"|[^()"])*\))?'
 
 
-def enable_tests(assignment: Assignment) -> Assignment:
-    """Return the assignment without the annotations that disable tests. Line numbers stay."""
+def remove_annotations(assignment: Assignment) -> Assignment:
+    """Return the assignment without the ignored annotations and their imports. Line numbers stay."""
+    names = "|".join(re.escape(name.removeprefix("@")) for name in assignment.settings.ignore_annotations)
+    pattern = re.compile(rf"@(?:[\w.]+\.)?(?:{names})\b{_ARGUMENTS}|\bimport\s+[\w.]+\.(?:{names})\s*;")
     sources = (
-        attrs.evolve(each, text=_DISABLED.sub(lambda found: blank(found[0]), each.text))
-        if each.role is Role.TEST
+        attrs.evolve(each, text=pattern.sub(lambda found: blank(found[0]), each.text))
+        if names and each.role in {Role.TEST, Role.PROVIDED}
         else each
         for each in assignment.sources
     )

@@ -289,7 +289,8 @@ class Settings(Section, frozen=True):
             Default: those of the test's tag or annotation, else 1.
         points_per_invocation: each invocation of a parameterized, repeated or dynamic test earns the test's
             points. Default: only in PrairieLearn's tests.
-        run_disabled: runs and counts the tests with `@Disabled` or `@Ignore`, which students are to enable.
+        ignore_annotations: annotations that are removed from your tests and provided classes, such as
+            `Disabled`, or those of another grader.
         groups: tests that earn points only together.
         confirmed: the subjects of doubts for which you confirm that all is as you intend. Each doubt that
             can be confirmed prints its subject.
@@ -377,7 +378,7 @@ class Settings(Section, frozen=True):
     keep_files: bool = False
     confirmed: Names = ()
     points_per_invocation: bool | UnsetType = UNSET
-    run_disabled: bool = False
+    ignore_annotations: Names = ()
 
     @property
     def outputs(self) -> tuple[str, ...]:

@@ -150,7 +150,7 @@ def check_libraries(
     survey: Survey,
     environment: Environment,
     solution: Collection[str] = (),
-) -> list[Notice]:
+) -> list[str]:
     """Verify that each missing package is one that submissions declare, and return warnings.
 
     Args:
@@ -167,10 +167,11 @@ def check_libraries(
     if not assignment.solution and not survey.names and _may_be_students(unknown, assignment, environment):
         return [f"{doubt.cause}. {doubt.answers[-1].meaning}"]
     needed = _collect_imports(assignment, rf"{_IMPORT}|@\w+")
-    if all(missing[name] and not _select_imported_classes(name, needed) for name in unknown):
-        # The compiler drops unknown annotations, so the tests run.
-        ignore = confirm(f"no effect: {', '.join(unknown)}", "Its annotations do not affect the tests")
-        return [Doubt(doubt.cause, (ignore, *doubt.answers))]
+    names = sorted({each for name in unknown for each in missing[name]})
+    is_annotation = all(missing[name] and not _select_imported_classes(name, needed) for name in unknown)
+    if is_annotation and set(names).isdisjoint(assignment.settings.ignore_annotations):
+        ignore = Answer("Its annotations do not affect the tests", {"ignore_annotations": names})
+        doubt = Doubt(doubt.cause, (ignore, *doubt.answers))
     raise Doubtful([doubt], assignment.settings)
 
 
@@ -349,12 +350,11 @@ def _check_disabled(rubric: Rubric) -> Iterator[Notice]:
     """Warn of disabled tests. If most are, the project probably leaves it to students to enable them."""
     keys = [item.key for item in rubric.items if item.disabled]
     cause = f"{len(keys)} of {len(rubric.items)} tests are disabled or skipped ({abbreviate(keys)})"
-    enable = Answer("They count", {"run_disabled": True})
-    if rubric.assignment.settings.run_disabled:
-        enable = Answer("Remove the conditions that skip them")
+    marks = sorted({"Disabled", "Ignore"} & collect_words(rubric.assignment.tests.values()))
+    enable = Answer("They count", {"ignore_annotations": marks}) if marks else Answer("Enable them")
     if keys and len(keys) == len(rubric.items):
         yield Doubt(cause, (enable,))
-    elif 2 * len(keys) > len(rubric.items):
+    elif marks and 2 * len(keys) > len(rubric.items):
         yield Doubt(cause, (enable, confirm(f"{len(keys)} tests are disabled", "Grade without them")))
     elif keys:
         yield f"{cause}, and are worth no points"

@@ -12,13 +12,13 @@ from typing import NamedTuple
 from cluster.api.output_wording import describe_unseen_difference
 from cluster.formatting import shown
 from cluster.projects.data_files import NamedPaths
-from cluster.source.declarations import has_entry_point
+from cluster.source.declarations import has_entry_point, read_declarations
 from cluster.source.java_text import find_main_classes
 from cluster.source.lexer import strip_code
 from cluster.teaching.scoring.model.assignment import Assignment, Case, Role
 from cluster.teaching.scoring.model.doubts import Answer
 from cluster.teaching.scoring.model.paths import normalize_path
-from cluster.teaching.scoring.model.settings import ARGUMENT, CompareSettings, is_file_name
+from cluster.teaching.scoring.model.settings import ARGUMENT, FILE, CompareSettings, is_file_name
 from cluster.teaching.scoring.model.verdict import LIMIT_VERDICTS, Verdict
 from cluster.teaching.scoring.points.arguments import (
     MAIN_PARAMETER,
@@ -126,6 +126,8 @@ def _find_fault(grade: Grade, rubric: Rubric, test: Test, sources: Collection[st
     is_misnamed = NO_ENTRY_POINT in grade.hint_codes and settings.main_class and main_classes
     if SEVERAL_MAINS in grade.hint_codes or is_misnamed:
         return choose_main_class(assignment, main_classes)
+    if paths := _list_lacking(grade, assignment, test, sources):
+        return Answer("Students do not write the missing class", {"provided_files": paths})
     if lacks_screen(test.message) and (answers := _offer_dialogs(assignment, test, sources)):
         return answers[0]
     if test.is_locale_suspect:
@@ -136,6 +138,18 @@ def _find_fault(grade: Grade, rubric: Rubric, test: Test, sources: Collection[st
         keys = ("input_file", "output_file")[: max(count_arguments(sources), default=1)]
         return Answer("The program reads `args`: pass it the paths of files", dict.fromkeys(keys, ARGUMENT))
     return _find_data_fault(rubric, path) if (path := _find_failed_path(test)) else None
+
+
+def _list_lacking(grade: Grade, assignment: Assignment, test: Test, sources: Collection[str]) -> list[str]:
+    """Return the sources that a test misses because they were taken for the students' work."""
+    missing = MissingClasses(grade).names if test.verdict == Verdict.COMPILE_ERROR else ()
+    declared = {name for text in sources for name in read_declarations(text).names()}
+    return [
+        source.path
+        for source in assignment.select(Role.STUDENT)
+        if source.reason != FILE and not assignment.solution and not source.types.isdisjoint(missing)
+        if declared.isdisjoint(read_declarations(source.text).names())
+    ]
 
 
 def _offer_dialogs(assignment: Assignment, test: Test, sources: Collection[str]) -> list[Answer]:

@@ -102,6 +102,15 @@ def test_weights_that_can_be_read_are_applied_without_a_doubt(run, files, points
     assert (grade.points, grade.points_max, grade.doubts) == (*points, ())
 
 
+def test_annotations_of_a_missing_package_can_be_ignored(run):
+    tests = TESTS.replace("class", 'import org.absent.Title; @Title("a") class')
+    with pytest.raises(Doubtful) as raised:
+        run({"Checks.java": tests, **SOLUTION})
+    settings = raised.value.doubts[0].answers[0].settings
+    assert settings == {"ignore_annotations": ["Title"]}
+    assert run({"assignment.yml": json.dumps(settings)}).points == 1
+
+
 def test_no_points_are_dropped_first_while_another_doubt_may_explain_the_solutions_failure(run):
     files = {"Checks.java": TESTS, "solution/Bank.java": HALF, "assignment.yml": "points: {payz: 2}"}
     _name, solution = run(files).doubts
