@@ -26,6 +26,7 @@ REMEDIES = (
 """Advice for the sender of a request whose protected tests were refused."""
 
 _REPLACEMENTS = {
+    "java.lang.Throwable.getStackTrace": "print the exception, or call printStackTrace()",
     "java.lang.Throwable.printStackTrace": "call it without an argument",
     "java.nio.file.Files.copy": "copy from or to a stream",
     "java.nio.file.Files.move": "use File.renameTo",

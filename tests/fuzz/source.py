@@ -89,7 +89,7 @@ def _seeds() -> tuple[bytes, ...]:
         b'void main() { IO.println("\\\\u0022"); } class \\uuD835\\uDC00 {} class \\ud800 {} /* open',
         b"import a.*; static int n = 1, m[] = {2}; <T> int f() { return n; } record R() {} for (;;) f();",
         b"class A extends B<C> { @Nested class D { @Test(a = 1, b = {2}) void e(int f) { } } }",
-        b'A<B> a = new A<>(); assertEquals("m", a.b(c(1)), 2); assertThat(A.d()).isEqualTo(Math.random());',
+        b'A<B> a = new A<>(); assertEquals("m", a.b(c(1)), 2); assertThat(A.d()).isEqualTo(3);',
     )
 
 

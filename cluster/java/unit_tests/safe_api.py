@@ -220,6 +220,8 @@ _TABLE: allowlist.Table = (
         geom/Point2D$Float geom/Rectangle2D$Float geom/RectangularShape""",
         ALL,
     ),
+    # Pure geometry on copies of a shape's coordinates, without native code or global state.
+    ("java/awt/geom", "Area", ALL),
     # Images in memory. Not rasters, colour models and fonts that the submission makes:
     # native code trusts their layout.
     (

@@ -1,4 +1,4 @@
-"""Finds the assertions and inputs with which a wrong submission can pass without any forbidden API.
+"""Finds the assertions with which a wrong submission can pass without any forbidden API.
 
 Only patterns that are weak in every context are listed. A loop over a result, for example, is not: another
 assertion may check the result's size.
@@ -73,10 +73,10 @@ _WEAKNESSES = (
     ),
     _Weakness(
         _compile(
-            r"Math \. random \(|ThreadLocalRandom \. current \(|new\s++SplittableRandom \( \)"
-            r"|Collections \. shuffle \( \w++ \)"
+            r"try \{(?=[^{}]*?\bassert)[^{}]*+\} catch \( InterruptedException \w++ \) "
+            r"\{ (?>\w++ \. printStackTrace \( \) ; )?\}"
         ),
-        "a submission can steer these random numbers: take them from `new Random()`",
+        "a submission that interrupts the test skips these assertions: let the test throw the exception",
     ),
 )
 

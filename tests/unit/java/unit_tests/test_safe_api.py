@@ -55,9 +55,11 @@ javax/crypto/Cipher getProvider
 javax/crypto/SealedObject getObject
 javax/imageio/ImageIO scanForPlugins
 javax/own/OwnException getAllStackTraces setWritable
+javax/swing/JOptionPane showInputDialog showMessageDialog
 javax/xml/transform/TransformerException <init>
 """
 ALLOWED = f"""
+java/awt/geom/Area <init> contains intersect
 java/awt/geom/Point2D$Float distance
 java/awt/image/BufferedImage <init>:(III)V getRGB setRGB
 java/io/File delete renameTo

@@ -29,8 +29,7 @@ def describe(*texts):
         ("assertThat(Calc.answer(), is('a'));", "to a variable"),
         ("assertEquals(new Money(5), Calc.add(2, 3));", "numbers and strings"),
         ("if (Math.abs(Calc.root(4) - 2) > 1e-9) fail();", "with a tolerance"),
-        ("int n = (int) (Math.random() * 999);", "`new Random()`"),
-        ("Collections.shuffle(all);", "`new Random()`"),
+        ("try { t.join(); assertTrue(is); } catch (InterruptedException e) { }", "throw the exception"),
     ],
 )
 def test_weak_test_gets_its_remedy(code, remedy):
@@ -52,8 +51,9 @@ def test_weak_test_gets_its_remedy(code, remedy):
         "assertEquals(new Point(2, 3), Calc.middle());",
         "int got = Calc.answer(); assertThat(got).isEqualTo(49);",
         "if (Math.abs(Calc.count() - 20) > 1) fail();",
-        "Collections.shuffle(all, new Random());",
-        '// assertEquals(Calc.answer(), 49);\nString s = "Math.random()";',
+        "try { t.join(); } catch (InterruptedException e) { } assertTrue(is);",
+        "try { t.join(); assertTrue(is); } catch (InterruptedException e) { fail(); }",
+        '// assertEquals(Calc.answer(), 49);\nString s = "assertEquals(Calc.answer(), 49)";',
     ],
 )
 def test_sound_test_gets_no_note(code):
