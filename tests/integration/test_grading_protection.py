@@ -56,6 +56,17 @@ def jar(tmp_path):
     return data.getvalue()
 
 
+@pytest.mark.lengthy
+def test_weak_assertion_gets_a_note_and_a_dialog_in_main_costs_nothing(grade):
+    test = "class CalcTest { @Test void a() throws Exception { assertEquals(Calc.square(7), 49); } }"
+    main = "return n * n; } static void main() { javax.swing.JOptionPane.showInputDialog(1);"
+    task = {"CalcTest.java": HEADER + test, "solution/Calc.java": calc("return n * n;")}
+    ann = grade(task, "on_forbidden: refuse", ann={"Calc.java": calc(main)})["ann"]
+    assert ann.points == ann.points_max
+    (note,) = ann.rubric.warnings
+    assert note.startswith("CalcTest.java:4: the result is the first argument")
+
+
 def test_an_exam_refuses_reflection_and_keeps_hidden_tests_out_of_feedback(url, jar, tmp_path, monkeypatch):
     test = """class CalcTest {
       static final String WALNUT = "walnut";

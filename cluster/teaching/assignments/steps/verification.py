@@ -21,6 +21,8 @@ from cluster.teaching.scoring.model.submission import Contents, Submission
 from cluster.teaching.scoring.model.verdict import INCONCLUSIVE, Verdict
 from cluster.teaching.scoring.points import baseline
 from cluster.teaching.scoring.points.data_size import describe_data_size
+from cluster.teaching.scoring.points.helper_classes import select_students_code
+from cluster.teaching.scoring.points.java_names import collect_types
 from cluster.teaching.scoring.points.protection import (
     Policy,
     allow_apis,
@@ -271,7 +273,8 @@ class Verifier:
         )
         if policy.is_protected:
             tests = assignment.select(Role.TEST)
-            warnings += yield Work(lambda: list(describe_weak_tests(tests, policy.simple_names)))
+            own = yield Work(lambda: collect_types(select_students_code(assignment, solution)))
+            warnings += yield Work(lambda: list(describe_weak_tests(tests, own | policy.simple_names)))
         return attrs.evolve(rubric, warnings=(*rubric.warnings, *warnings))
 
     def _review_starter(self, rubric: Rubric, policy: Policy) -> Generator[Step, Any, Rubric]:
