@@ -82,11 +82,7 @@ _WEAKNESSES = (
 
 
 def describe_weak_tests(tests: Sequence[SourceFile], submitted: Collection[str]) -> Iterator[str]:
-    """Yield a note for each kind of weakness, with its first place.
-
-    Args:
-        submitted: simple names of the classes that students write.
-    """
+    """Yield a note for each kind of weakness, given the simple names of the classes that students write."""
     codes = {source.path: blank_tokens(source.text) for source in tests}
     roots = {path: _find_roots(code, submitted) for path, code in codes.items()}
     for pattern, advice in _WEAKNESSES:
@@ -105,7 +101,7 @@ def describe_weak_tests(tests: Sequence[SourceFile], submitted: Collection[str])
 
 def _find_roots(code: str, submitted: Collection[str]) -> set[str]:
     """Return the students' classes, and the variables that are declared only with such a type."""
-    own, others = set(submitted), set()
+    own, others = set(submitted), set[str]()
     for found in _DECLARATION.finditer(code):
         type_name = found["new"] if found["type"] == "var" else found["type"]
         (own if type_name in submitted else others).add(found["name"])
