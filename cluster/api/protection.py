@@ -20,8 +20,8 @@ NEEDS_PROTECTION = "only protected tests forbid APIs: add `protected: true`"
 """The error for a setting that has no effect without protection."""
 
 REMEDIES = (
-    "If the task needs this, list the API in `protected` or the class in `trusted`. "
-    "For a program that you trust, set `protected: false`"
+    "If the task needs this, list the API in `protected`, your class or jar in `trusted`, or the class that "
+    "the task asks for in `submitted_classes`. For a program that you trust, set `protected: false`"
 )
 """Advice for the sender of a request whose protected tests were refused."""
 

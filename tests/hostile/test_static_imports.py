@@ -16,7 +16,7 @@ def run(java, body, members, head=""):
     tests = {"CalcTest.java": f"{JUNIT5} {imports} class CalcTest {{ @Test void a() {{ {body} }} }}"}
     tests["app/Base.java"] = f"package app; public class Base {{ {METHOD} }}"
     files = {"app/Calc.java": f"package app; public class Calc {head} {{ {members} }}"}
-    outcome = submit(java, files, tests, protected=True)
+    outcome = submit(java, files, tests, protected=True, trusted=("app.Base",))
     return sum_points(outcome)[0], [(each.kind, each.api) for each in outcome.unverified]
 
 
