@@ -14,6 +14,7 @@ from cluster.source.lexer import strip_code
 from cluster.teaching.scoring.model.assignment import Assignment
 from cluster.teaching.scoring.points.protection import read_starter, select_in_jars
 from cluster.teaching.scoring.points.rubric import Rubric
+from cluster.teaching.scoring.tasks.data_access import restrict_stored_data
 
 _QUALIFIER = re.compile(r"(?<![\w.])((?:[a-z]\w*+\.)*[a-z]\w*+)\.[A-Z*]")
 """The package of an import or of a qualified name."""
@@ -23,7 +24,7 @@ DROPPED_FIELDS = frozenset(
 )
 """Fields that served only the verification before publishing."""
 
-TODAYS_RULES = (protect_stored,)
+TODAYS_RULES = (protect_stored, restrict_stored_data)
 """Each leaves a version unchanged that today's `publish` has made."""
 
 

@@ -29,6 +29,9 @@ _DOCUMENTS = (
 )
 _BUILD_TOOLS = frozenset({"pom.xml", "build.xml", "makefile", "gradlew", "gradlew.bat", "mvnw", "mvnw.cmd"})
 _SEPARATOR = re.compile(r"[/\\:]")
+_TEXT_START = 16 * 1024
+"""Bytes of an input that are searched for names of files."""
+_TOKEN = re.compile(r"""[^\s"',;=<>|]+""")
 _WORD = re.compile(r"[^\W\d_]+|.")
 _PLACEHOLDER = re.compile(r"[%*?{]")
 """The start of a format specifier or of a wildcard."""
@@ -54,6 +57,12 @@ def list_providers(service_file: bytes) -> list[str]:
     return [name for line in lines if (name := line.partition("#")[0].strip())]
 
 
+def list_words(content: bytes) -> set[str]:
+    """Return the lines and words with which an input begins."""
+    text = content[:_TEXT_START].decode(errors="replace")
+    return {*map(str.strip, text.splitlines()), *_TOKEN.findall(text)}
+
+
 class NamedPaths:
     """The files and folders that some strings name. Paths are relative to the working directory."""
 
@@ -71,7 +80,15 @@ class NamedPaths:
     @classmethod
     def in_code(cls, sources: Iterable[str], paths: Collection[str], words: Iterable[str] = ()) -> NamedPaths:
         """Return those of the sources' string literals, and of further words such as a program's input."""
-        return cls({*words, *(literal for text in sources for literal in find_literals(text))}, paths)
+        literals = {literal for text in sources for literal in find_literals(text)}
+        # A string may have several names, as a row of `@CsvSource` or a typed input has.
+        inner = (
+            word
+            for text in literals
+            for word in _TOKEN.findall(text.replace("\\n", " "))
+            if "." in word[1:-1]
+        )
+        return cls({*words, *literals, *inner}, paths)
 
     def find_folder(self, path: str) -> str:
         """Return the deepest named folder above a file, with a slash at its end; empty if there is none."""

@@ -8,8 +8,9 @@ from typing import NamedTuple
 
 from cluster.source import file_api
 from cluster.source.call_edges import CallEdges
-from cluster.source.declarations import read_declarations
+from cluster.source.declarations import find_identifiers, read_declarations
 from cluster.source.folded_tokens import fold_tokens
+from cluster.source.java_text import find_imports
 from cluster.source.lexer import strip_code
 from cluster.source.text_flow import Call, TextFlow
 
@@ -19,6 +20,16 @@ _READING = re.compile(
     r"|CsvFileSource|get(System)?ResourceAsStream|getBundle|(content|lines)Of|hasSame\w*ContentAs)"
 )
 """Matches `qualifier.name` of the calls that read the file which an argument names."""
+_TOP_FOLDER = re.compile(r'(?:File|of|get|Resource|Property)\("(?:\.?/?|user\.dir)"\)')
+_PATHS = frozenset({"File", "Files", *file_api.PATH_CLASSES})
+_FILE_LIBRARY = re.compile(r"(?!org\.junit\.)(org|com|net|io|javax)\.")
+_OWN_READERS = file_api.RESOURCE_READERS | {
+    "Files",
+    "FileReader",
+    "FileInputStream",
+    "RandomAccessFile",
+    "In",
+}
 
 
 class TextUses(NamedTuple):
@@ -61,6 +72,20 @@ def sort_test_texts(tests: Collection[str], program: Collection[str] = ()) -> Te
     return TextUses(select(reads), select(passes), select(hands))
 
 
+def may_read_files(tests: Iterable[str]) -> bool:
+    """Whether tests may read a file with the JDK, or pass one to a library that compares it."""
+    texts = list(tests)
+    words = {word for text in texts for word in find_identifiers(text)}
+    imports = {name for text in texts for name in find_imports(text)}
+    has_readers = "Scanner" in words or any(_FILE_LIBRARY.match(name) for name in imports)
+    return bool((has_readers and words & _PATHS) or words & _OWN_READERS)
+
+
 def lists_folders(sources: Iterable[str]) -> bool:
     """Whether sources may find a file without its name."""
-    return any(_LISTING.search(strip_code(text)) for text in sources)
+    return any(_LISTING.search(code) and _PATHS & find_identifiers(code) for code in map(strip_code, sources))
+
+
+def lists_top_folder(sources: Iterable[str]) -> bool:
+    """Whether they may do so without a folder's name too."""
+    return lists_folders(text for text in sources if _TOP_FOLDER.search(text))

@@ -13,6 +13,7 @@ from cluster.source.junit_source import find_tests
 from cluster.source.lexer import mask_code, normalize, strip_code, strip_comments
 from cluster.source.path_texts import find_path_texts
 from cluster.source.plain_classes import list_plain_classes
+from cluster.source.tested_files import sort_test_texts
 from cluster.teaching.scoring.model.assignment import Role, SourceFile
 from cluster.teaching.scoring.parts.faulty.allowed_api import find_refused
 from cluster.teaching.scoring.parts.faulty.suite import create_suite, list_bodies, remove_copies
@@ -59,6 +60,8 @@ def scan(data: bytes) -> None:
     has_top_level_main(source)
     paths = find_path_texts([source], has_libraries=True)
     require(paths.certain <= {*paths.read}, "a certain path is a possible one")
+    uses = sort_test_texts([source], [source])
+    require(all(isinstance(text, str) for texts in uses for text in texts), "tests pass texts")
     _wrap(source)
     hint_for(source)
     _explain_as_error(source)

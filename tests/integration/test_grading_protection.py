@@ -184,7 +184,7 @@ def test_unchanged_starter_code_costs_nothing_and_is_not_reported(grade, setting
     assert (ann.points, ann.remarks) == (2, "")
 
 
-def test_a_solution_that_writes_data_files_gets_the_setting_that_lets_it(grade):
+def test_only_the_data_files_that_the_solution_writes_are_writable(grade):
     files = "java.nio.file.Files.%s(java.nio.file.Path.of(%s))"
     saves = calc(
         'new java.io.FileWriter("out/last.txt").close(); new java.io.FileWriter("out/new.txt").close();'
@@ -194,12 +194,21 @@ def test_a_solution_that_writes_data_files_gets_the_setting_that_lets_it(grade):
     task = {"CalcTest.java": HEADER + TWO_TESTS, "out/last.txt": "0", "want.txt": "4"}
     task |= {"solution/Calc.java": saves, "solution/Store.java": f"class Store {{ {SAVES} }}"}
     students = {"ann": {"Calc.java": saves}, "bo": {"Calc.java": forges}}
-    ann = grade(task, "protected: true", ann=students["ann"])["ann"]
-    (warning,) = (each for each in ann.rubric.warnings if "read-only" in each)
-    assert (ann.points, warning.endswith("`writable_files: [out]`")) == (0, True)
-    grades = grade(task, "protected: true\nwritable_files: [out]", **students)
+    grades = grade(task, "files: [out, want.txt]", **students)
     assert (grades["ann"].points, grades["bo"].points) == (2, 0)
-    assert not [each for each in grades["ann"].rubric.warnings if "read-only" in each]
+    assert grades["ann"].rubric.policy.writable == ("out/last.txt",)
+
+
+def test_a_submission_reads_the_input_file_but_not_the_expected_one(grade):
+    read = "Integer.parseInt(java.nio.file.Files.readString(java.nio.file.Path.of(%s)))"
+    test = f"""class CalcTest {{ @Test void a() throws Exception {{
+        assertEquals({read % '"want" + 1'}, Calc.square(1)); }} }}"""
+    honest = calc(f"""int given = {read % '"given" + n'}; return given * given;""")
+    task = {"CalcTest.java": HEADER + test, "solution/Calc.java": honest, "given1": "3", "want1": "9"}
+    spy = calc(f"""return {read % '"want1"'};""")
+    grades = grade(task | {"notes.txt": "?"}, ann={"Calc.java": honest}, bo={"Calc.java": spy})
+    assert (grades["ann"].points, grades["bo"].points) == (1, 0)
+    assert grades["ann"].rubric.assignment.data_paths == {"given1", "want1"}
 
 
 def test_a_solution_with_a_reason_names_the_setting_that_allows_it(grade):

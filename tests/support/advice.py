@@ -192,10 +192,15 @@ PROBLEMS = {
     ),
     "read-only data": Problem(
         "writable_files",
-        "that may change",
-        {"KilnTest.java": HEATS, "log.txt": "", "assignment.yml": "protected: true"},
+        "programs may change it",
+        {"KilnTest.java": HEATS, "log.txt": "", "assignment.yml": "files: [log.txt]"},
         method('new java.io.FileWriter("log.txt").close(); return 2;'),
-        "solved",
+    ),
+    "file that only submissions name": Problem(
+        "files",
+        "programs read it",
+        {"1.in": "", "1.out": "tea", "words.txt": "tea"},
+        program(f'{PRINT}(Files.readString(Path.of("words.txt")));'),
     ),
     "tests that read their class files": Problem(
         "unprotected",

@@ -27,7 +27,7 @@ from cluster.projects.case_files import (
     name_expected_file,
     pairs_of,
 )
-from cluster.projects.data_files import NamedPaths
+from cluster.projects.data_files import NamedPaths, list_words
 from cluster.source.declarations import read_declarations
 from cluster.source.java_text import ENDING, expected_path
 from cluster.teaching.scoring.files.contents import source_text
@@ -37,11 +37,6 @@ from cluster.teaching.scoring.model.paths import matches_pattern, normalize_path
 from cluster.teaching.scoring.model.settings import ARGUMENT, STDOUT, InlineTest, Settings
 from cluster.teaching.scoring.model.settings_errors import SettingError
 from cluster.teaching.scoring.tasks.call_sources import is_balanced
-
-_INPUT_START = 16 * 1024
-"""Bytes of each input that are searched for names of files."""
-
-_WORD = re.compile(r"""[^\s"',;=<>|]+""")
 
 
 def list_calls(settings: Settings) -> list[str]:
@@ -53,8 +48,7 @@ def list_input_words(cases: Iterable[Case]) -> set[str]:
     """Return the arguments of some tests, and the lines and words with which their inputs begin."""
     words: set[str] = set()
     for case in cases:
-        text = case.stdin[:_INPUT_START].decode(errors="replace")
-        words.update(case.args, map(str.strip, text.splitlines()), _WORD.findall(text))
+        words.update(case.args, list_words(case.stdin))
     return words
 
 

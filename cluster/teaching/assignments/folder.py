@@ -16,7 +16,7 @@ from cluster.errors import ConfigError
 from cluster.formatting import abbreviate
 from cluster.projects.case_files import Pair, is_expected_file
 from cluster.projects.data_files import NamedPaths, is_document, is_source_backup
-from cluster.projects.layout import PLAIN, TEST_FRAMEWORK_JAR, Layout
+from cluster.projects.layout import PLAIN, TEST_FRAMEWORK_JAR
 from cluster.projects.recognition import read_layout
 from cluster.projects.skipped_paths import describe_skipped_paths
 from cluster.source.declarations import has_entry_point, read_declarations
@@ -38,15 +38,16 @@ from cluster.teaching.assignments.cases import (
 )
 from cluster.teaching.assignments.classroom.autograding import Classroom
 from cluster.teaching.assignments.classroom.graders import read_graders
+from cluster.teaching.assignments.data_files import place_data
 from cluster.teaching.assignments.listed_files import settle_overlaps
 from cluster.teaching.assignments.packages.files import list_files
 from cluster.teaching.assignments.packages.formats import is_package, read_package
 from cluster.teaching.assignments.packages.overrides import read_overrides
-from cluster.teaching.assignments.statement_files import separate_statement_files
 from cluster.teaching.scoring.files.contents import INVALID_PATH, contents_of, is_valid_path, source_text
 from cluster.teaching.scoring.files.encodings import doubt_teachers_encoding
 from cluster.teaching.scoring.files.trees import entry_of, is_archive, tree_of
 from cluster.teaching.scoring.model.assignment import (
+    DOCUMENT,
     IN_TEST_FOLDER,
     LEFT_OUT,
     Assignment,
@@ -57,6 +58,7 @@ from cluster.teaching.scoring.model.assignment import (
     Role,
     SourceFile,
 )
+from cluster.teaching.scoring.model.doubts import Answer, Doubt
 from cluster.teaching.scoring.model.files import Entry, Unreadable
 from cluster.teaching.scoring.model.paths import composed, matches_pattern, normalize_path
 from cluster.teaching.scoring.model.settings import Settings, find_settings_file, read_settings
@@ -84,8 +86,8 @@ _RESERVED_FOLDERS = (
 )
 """Folders, in lower case, that are not part of the tests. Packages and resources may have these names."""
 
+_NESTED_SOLUTION = re.compile(r"(src/main/java/(?:[^/]+/)*solution)/")
 _SETTING = "assignment.yml"
-_DOCUMENT = "a document or build file"
 
 
 def read_assignment(
@@ -96,7 +98,7 @@ def read_assignment(
     Args:
         apart: files and folders to exclude, such as the submissions.
         run_validators: a package's output validators that are not in Java may run on this machine.
-        shown: patterns of files that stay data even if only the statement names them.
+        shown: patterns of files that stay data even if no test needs them.
 
     Raises:
         ConfigError: it is invalid; one line for each problem.
@@ -114,7 +116,7 @@ def read_assignment(
         except _NoTests:  # the starter project may be the only one
             assignment = _Parser(folder, files, apart, _RESERVED_FOLDERS - _STARTER_FOLDERS).read()
         assignment = assignment.with_warnings(*doubt_teachers_encoding(assignment, files))
-        return separate_statement_files(assignment, folder, shown)
+        return place_data(assignment, shown)
     except Unreadable as error:
         raise ConfigError(str(error)) from error
 
@@ -175,7 +177,7 @@ class _Parser:
         """Return the model."""
         layout = self._layout
         unread = [*check_unread(self._remaining), *describe_skipped_paths(self._folder, self._is_wanted)]
-        unread += _check_source_extensions(filter(self._is_wanted, self._remaining))
+        unread += self._doubt_nested_solution()
         sources = self._take_sources()
         faulty, ignored = read_versions(self._faulty, self._solution, self._settings, self._error)
         if faulty:
@@ -187,6 +189,7 @@ class _Parser:
         classroom = self._take_graders(sources, literals)
         sources = self._drop_other_modules(sources, classroom)
         named = NamedPaths(literals, {layout.in_module(path) for path in self._remaining})
+        entries = dict(self._remaining)
         self._drop_unused(literals, named)
         has_other_tests = has_tests or bool(faulty or classroom.cases)
         cases = classroom.add_cases(
@@ -206,7 +209,12 @@ class _Parser:
                 *(["add such files for the course's tests"] if classroom.warnings else []),
             )
         self._check_unique(sources)
-        data = tuple(self._take_data(named, _list_nested_roots(sources, layout), literals))
+        # Only now are the inputs known, which may name a document, as the solution may.
+        spelled = NamedPaths.in_code(self._read_solution(), (), list_input_words(cases)).spelled
+        for file in [each for each in self._roles if each.reason == DOCUMENT and each.path in spelled]:
+            self._roles.remove(file)
+            self._remaining[file.path] = entries[file.path]
+        data = tuple(self._take_data(named))
         return Assignment(
             self._settings.title or composed(self._folder.resolve().name),
             self._settings,
@@ -228,6 +236,16 @@ class _Parser:
             faulty=faulty,
             scheme=classroom.scheme,
         )
+
+    def _doubt_nested_solution(self) -> Iterator[Doubt]:
+        """The sources of a folder `solution` are ignored unless it is their package."""
+        for path in self._remaining if not self._solution else ():
+            if path.endswith(ENDING) and (found := _NESTED_SOLUTION.match(path)):
+                text = source_text(path, self._remaining[path].read(), [])
+                if "solution" not in read_declarations(text).package.split("."):
+                    take = Answer("it is the solution", {"solution": found[1]})
+                    drop = Answer("it is not", {"leave_out": [found[1]]})
+                    yield Doubt(f"{found[1]} is ignored, because it is not at the top", (take, drop))
 
     def _suggest_tests(self) -> str:
         """Offer `inputs` only if the solution can do with one file for each test."""
@@ -297,9 +315,8 @@ class _Parser:
         )
 
     def _take_sources(self) -> tuple[SourceFile, ...]:
-        paths = [
-            path for path in self._remaining if path.endswith(ENDING) or path in self._settings.test_files
-        ]
+        listed = self._settings.test_files
+        paths = [path for path in self._remaining if path.lower().endswith(ENDING) or path in listed]
         sources = [source for path in paths if (source := self._take_source(path))]
         declared = find_tests(
             source.text for source in sources if not (source.in_main and self._has_test_root)
@@ -458,7 +475,7 @@ class _Parser:
             elif is_asked_for or is_expected_file(path, self._settings.output_paths):
                 continue
             elif is_document(path) and not named.has(inner):
-                self._take(path, Role.IGNORED, _DOCUMENT)
+                self._take(path, Role.IGNORED, DOCUMENT)
             elif is_source_backup(path) and not named.has(inner):
                 self._take(path, Role.IGNORED, "a backup of a source")
 
@@ -521,18 +538,11 @@ class _Parser:
         texts = self._read_solution()
         return {*others, *(literal for text in texts for literal in find_literals(text))}
 
-    def _take_data(
-        self, named: NamedPaths, roots: Sequence[str], literals: Iterable[str]
-    ) -> Iterator[DataFile]:
+    def _take_data(self, named: NamedPaths) -> Iterator[DataFile]:
         layout = self._layout
-        selection = self._settings.files
-        nested = _locate_nested_data(self._remaining, roots, named, literals)
         for path in list(self._remaining):
-            if isinstance(selection, tuple) and not matches_pattern(path, selection):
-                self._take(path, Role.IGNORED, "not in `files`")
-                continue
             in_project = self._layout.in_module(path)
-            on_class_path = layout.on_class_path(path) or nested.get(path) or in_project
+            on_class_path = layout.on_class_path(path) or in_project
             replaceable = in_project.startswith("src/main/") and layout.name != PLAIN
             is_fallback = replaceable and not matches_pattern(path, self._settings.provided_files)
             content = self._take(path, Role.FALLBACK if is_fallback else Role.DATA).read()
@@ -544,27 +554,6 @@ class _Parser:
                 replaceable,
                 layout.module_of(path),
             )
-
-
-def _list_nested_roots(sources: Iterable[SourceFile], layout: Layout) -> list[str]:
-    """Return the source roots below the top of a plain folder: its tests may be started in one of them."""
-    roots = {each.path.removesuffix(each.name) for each in sources if each.path.endswith(f"/{each.name}")}
-    return sorted(roots) if layout.name == PLAIN else []
-
-
-def _locate_nested_data(
-    paths: Collection[str], roots: Iterable[str], named: NamedPaths, literals: Iterable[str]
-) -> dict[str, str]:
-    """Return the paths relative to a source root, for the files that the sources name only in this way."""
-    spelled = set(map(normalize_path, literals))
-    owners: dict[str, str] = {}
-    for root in roots:
-        for path in paths:
-            relative = path.removeprefix(root)
-            is_reached = path in spelled or named.find_folder(path)
-            if relative not in paths and named.has(relative) and not is_reached:
-                owners.setdefault(relative, path)
-    return {path: relative for relative, path in owners.items()}
 
 
 def _guess_source_roots(sources: Iterable[SourceFile], literals: Iterable[str]) -> list[str]:
@@ -587,12 +576,6 @@ def _provide(source: SourceFile) -> SourceFile:
     if source.role is Role.UNDECIDED:
         source = attrs.evolve(source, role=Role.PROVIDED, reason="students write only tests")
     return attrs.evolve(source, inferred=False)
-
-
-def _check_source_extensions(paths: Iterable[str]) -> Iterator[str]:
-    """Warn of a name such as `BankTest.JAVA`, which javac does not take for a source either."""
-    if others := [path for path in paths if path.lower().endswith(ENDING) and not path.endswith(ENDING)]:
-        yield f"{abbreviate(others)} is not compiled: write its extension as `{ENDING}`"
 
 
 def _explain_drivers(sources: Iterable[SourceFile]) -> Iterator[str]:

@@ -1,22 +1,19 @@
-"""Finds an assignment's statement, and separates its images and handouts from the tests' data."""
+"""Finds an assignment's statement, and its images and handouts."""
 
 from __future__ import annotations
 
 import posixpath
-import re
-from collections.abc import Iterator, Sequence
+from contextlib import suppress
 from pathlib import Path
 from typing import NamedTuple
 
 import attrs
 
 from cluster.errors import ConfigError
-from cluster.projects.data_files import NamedPaths
-from cluster.source.java_text import ENDING, find_literals
 from cluster.teaching.scoring.files.contents import source_text
 from cluster.teaching.scoring.files.trees import entry_of
-from cluster.teaching.scoring.model.assignment import Assignment, DataFile, FileRole, Role
-from cluster.teaching.scoring.model.paths import composed, matches_pattern
+from cluster.teaching.scoring.model.assignment import Assignment, FileRole, Role
+from cluster.teaching.scoring.model.paths import composed
 from cluster.teaching.scoring.published.version import STATEMENT_MAX
 from cluster.teaching.scoring.statement.renderer import render_statement
 
@@ -25,9 +22,6 @@ STATEMENTS = ("readme.md", "statement/problem.en.md", "problem_statement/problem
 
 IMAGES = (".png", ".jpg", ".jpeg", ".gif", ".webp", ".avif", ".bmp", ".svg")
 HANDOUTS = (".pdf", ".md", ".doc", ".docx", ".odt", ".rtf", ".ppt", ".pptx", ".odp")
-
-_ONLY_STATEMENT = "only the statement uses it"
-_WORD = re.compile(r"[^\s,;:=\"'()\[\]]+")
 
 
 class Statement(NamedTuple):
@@ -56,76 +50,20 @@ def read_statement(folder: Path, warnings: list[str]) -> Statement:
     return Statement(markdown, file.parent.relative_to(folder).as_posix())
 
 
-def separate_statement_files(assignment: Assignment, folder: Path, shown: Sequence[str]) -> Assignment:
-    """Take the images and handouts that only the statement uses out of the data. In doubt, a file stays."""
-    settings = assignment.settings
-    patterns = (*shown, *settings.show, *(settings.files or ()), *settings.writable_files)
-    candidates = {
-        path: file
-        for file in assignment.data
-        if (path := file.project_path).lower().endswith((*IMAGES, *HANDOUTS))
-        and not _is_resource(file)
-        and not matches_pattern(path, patterns)
-    }
-    if not candidates:
-        return assignment
-    statement = read_statement(folder, [])
-    try:
-        rendering = render_statement(statement.markdown[:STATEMENT_MAX], {})
-    except ConfigError:  # `publish` reports it, and `grade` needs no statement
-        return assignment
-    linked = {composed(statement.locate(target)) for target in rendering.paths} & candidates.keys()
-    if not linked:
-        return assignment
-    named = NamedPaths(_list_names(assignment), {file.paths[-1] for file in assignment.data})
-    texts = [rendering.text.encode(), *(file.content for file in assignment.data if _is_list(file))]
-    texts += [text or b"" for case in assignment.cases for text in (case.stdin, *case.expected_outputs)]
-    separated = {
-        path
-        for path in linked
-        if not named.has(candidates[path].paths[-1])
-        and not any(posixpath.basename(path).encode() in text for text in texts)
-    }
-    roles = (
-        FileRole(each.path, Role.IGNORED, _ONLY_STATEMENT) if each.path in separated else each
-        for each in assignment.other_files
-    )
-    data = (file for file in assignment.data if file.project_path not in separated)
-    return attrs.evolve(assignment, data=tuple(data), other_files=tuple(roles))
-
-
 def label_statement_files(assignment: Assignment) -> Assignment:
-    """Return the assignment for the list of its files, which must not call the statement ignored."""
+    """Return the assignment for the list of its files, which must not call the statement's files ignored."""
     folder = Path(assignment.folder)
-    statement = _find_statement(folder)
+    statement = read_statement(folder, [])
+    linked: set[str] = set()
+    with suppress(ConfigError):  # `publish` reports it, and `grade` needs no statement
+        targets = render_statement(statement.markdown[:STATEMENT_MAX], {}).paths
+        linked = {composed(statement.locate(target)) for target in targets}
+    own = _find_statement(folder)
 
     def label(file: FileRole) -> FileRole:
-        if file.role is Role.IGNORED and folder / file.path == statement:
+        is_attached = file.path in linked and file.path.lower().endswith((*IMAGES, *HANDOUTS))
+        if file.role is Role.IGNORED and (is_attached or folder / file.path == own):
             return FileRole(file.path, Role.STATEMENT, "")
-        return attrs.evolve(file, role=Role.STATEMENT) if file.reason == _ONLY_STATEMENT else file
+        return file
 
     return attrs.evolve(assignment, other_files=tuple(map(label, assignment.other_files)))
-
-
-def _is_resource(file: DataFile) -> bool:
-    return file.replaceable or len(file.paths) > 1
-
-
-def _is_list(file: DataFile) -> bool:
-    """Whether a data file may list the names of others."""
-    return not file.paths[-1].lower().endswith((*IMAGES, *HANDOUTS))
-
-
-def _list_names(assignment: Assignment) -> Iterator[str]:
-    """Yield the strings from which a program may build a path: literals, and the words of short inputs."""
-    programs = filter(None, (assignment.checker, assignment.interactor))
-    sources = [source.text for source in assignment.sources]
-    sources += [text for program in programs for text in program.sources.values()]
-    sources += [
-        source_text(file.name, file.read(), []) for file in assignment.solution if file.name.endswith(ENDING)
-    ]
-    for text in sources:
-        yield from find_literals(text)
-    for case in assignment.cases:
-        yield from case.args
-        yield from set(_WORD.findall(case.stdin[:1000].decode(errors="replace")))

@@ -16,6 +16,7 @@ from cluster.api.schemas import Runtimes
 from cluster.api.steps import Send, Work
 from cluster.errors import ConfigError
 from cluster.teaching.assignments.folder import read_assignment
+from cluster.teaching.assignments.steps.data_needs import settle_data
 from cluster.teaching.assignments.steps.environment import prepare_environment
 from cluster.teaching.assignments.steps.idle_program import check_idle_program
 from cluster.teaching.assignments.steps.junit_options import probe_junit
@@ -144,6 +145,9 @@ def _verify_and_grade(
         assignment = yield Work(lambda: protect(assignment, survey))
         requests = yield Work(lambda: ModuleRequests(assignment, environment))
         rubric = yield from Verifier(queue, assignment, environment, requests).verify(submissions)
+        rubric = yield from queue.run(settle_data(rubric, environment))
+        if rubric.assignment.data != assignment.data:
+            requests = yield Work(lambda: ModuleRequests(rubric.assignment, environment))
         rubric = yield from queue.run(check_idle_program(rubric, environment))
         rubric = yield from queue.run(verify_parts(rubric, environment))
         rubric = yield from queue.run(verify_visible_part(rubric, requests))

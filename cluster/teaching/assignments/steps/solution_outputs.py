@@ -10,7 +10,6 @@ from collections.abc import Iterator, Sequence
 
 import attrs
 
-from cluster.errors import ConfigError, DetailedConfigError
 from cluster.formatting import abbreviate
 from cluster.source.declarations import find_identifiers, list_classes
 from cluster.source.lexer import strip_code
@@ -19,7 +18,6 @@ from cluster.teaching.assignments.steps.constant_outputs import check_input_matt
 from cluster.teaching.assignments.steps.file_settings import review_files
 from cluster.teaching.assignments.steps.given_outputs import decode_outputs
 from cluster.teaching.assignments.steps.leftover_outputs import withhold_leftovers
-from cluster.teaching.assignments.steps.misplaced_files import check_files_found
 from cluster.teaching.assignments.steps.output_folders import add_output_folders, drop_filled_folders
 from cluster.teaching.assignments.steps.solution_runs import Solution, SolutionRun, check_finished
 from cluster.teaching.scoring.model.assignment import Assignment, Case, Environment
@@ -29,7 +27,6 @@ from cluster.teaching.scoring.model.settings_errors import SettingError
 from cluster.teaching.scoring.model.verdict import Verdict
 from cluster.teaching.scoring.points.call_outcomes import Outcome
 from cluster.teaching.scoring.points.case_review import decode_output
-from cluster.teaching.scoring.points.gate import Doubtful
 from cluster.teaching.scoring.points.outputs import OUTPUT_MAX, find_prompts
 from cluster.teaching.scoring.tasks.rounds import Rounds
 
@@ -94,19 +91,10 @@ def _take_outputs(assignment: Assignment, solution: Solution) -> Rounds[Assignme
     runs = yield from solution.run(assignment, cases)
     runs = yield from _retry_as_void(assignment, solution, runs)
 
-    # A missing screen or file also makes the solution fail, so these causes are looked for first.
+    # A missing screen also makes the solution fail, so this cause is looked for first.
     check_finished(runs)
     solution_checks.check_screen(assignment, solution, runs)
-    missed_files = yield from check_files_found(assignment, solution, runs)
-    try:
-        assignment = yield from _accept_runs(assignment, solution, runs)
-    except ConfigError as error:
-        if missed_files and not isinstance(
-            error, Doubtful
-        ):  # a refusal prints no warnings, and these may name its cause
-            raise DetailedConfigError(*error.problems, *missed_files) from error
-        raise
-    assignment = assignment.with_warnings(*missed_files)
+    assignment = yield from _accept_runs(assignment, solution, runs)
     return main_classes.prefer_started_class(assignment, runs)
 
 

@@ -13,6 +13,7 @@ from cluster.errors import ConfigError, JobError, Unavailable
 from cluster.source.declarations import find_identifiers
 from cluster.source.java_text import find_literals
 from cluster.teaching.assignments.cases import list_input_words
+from cluster.teaching.assignments.data_files import may_open_files
 from cluster.teaching.scoring.files.contents import contents_of
 from cluster.teaching.scoring.model.assignment import (
     ANY_FILE,
@@ -32,12 +33,6 @@ from cluster.teaching.scoring.points.responses import CaseResult, ProgramOutcome
 from cluster.teaching.scoring.tasks.modules import ModuleRequests
 from cluster.teaching.scoring.tasks.rounds import Rounds, gather
 from cluster.wire.jobs import HostFault
-
-_FILE_CLASSES = ("File", "Path", "RandomAccessFile", "PrintWriter", "PrintStream", "Formatter", "getResource")
-"""A program can open a file only through a name that begins with one of these, or through a library."""
-
-_LIBRARY_FILE_CLASSES = frozenset({"In", "Out"})
-"""The classes for files in Princeton's library, which a program gets without asking for it."""
 
 _WRITING = re.compile(r"[Ww]rite|OutputStream|PrintStream|Formatter|^(?:Out|copy|move)$")
 """Matches a name that a program needs to write a file."""
@@ -161,8 +156,8 @@ class Solution:
         for case in assignment.cases:
             if case.call:
                 self.words.update(find_identifiers(case.call.text))
-        has_library = bool(assignment.jars or assignment.settings.libraries)
-        self.may_use_files = has_library or any(map(_can_open_files, self.words))
+        calls = (case.call.text for case in assignment.cases if case.call)
+        self.may_use_files = may_open_files(assignment, [*self.texts, *calls])
         self.may_write = any(map(_WRITING.search, self.words))
 
     def run(
@@ -223,10 +218,6 @@ class Solution:
         jobs = yield from requests.run([task for task in tasks if task.tests])
         results = [(result, job) for job in jobs for result in job.runs]
         return [SolutionRun(case, result, job) for case, (result, job) in zip(cases, results, strict=True)]
-
-
-def _can_open_files(identifier: str) -> bool:
-    return identifier.startswith(_FILE_CLASSES) or identifier in _LIBRARY_FILE_CLASSES
 
 
 def check_finished(runs: Sequence[SolutionRun]) -> None:

@@ -11,7 +11,6 @@ import attrs
 from cluster.api.steps import Work
 from cluster.errors import ConfigError, JobError
 from cluster.formatting import abbreviate
-from cluster.teaching.assignments.steps.read_only_data import check_read_only_data
 from cluster.teaching.assignments.steps.solution_runs import SolutionUnfinished
 from cluster.teaching.assignments.steps.trusted_jars import trust_jars
 from cluster.teaching.scoring.files.contents import contents_of
@@ -36,7 +35,7 @@ from cluster.teaching.scoring.points.responses import ProgramOutcome, summarize_
 from cluster.teaching.scoring.points.rubric import Rubric
 from cluster.teaching.scoring.points.source_roles import Survey, find_test_words, survey_submissions
 from cluster.teaching.scoring.points.violations import allow, list_blocking, list_forbidden
-from cluster.teaching.scoring.points.weak_tests import describe_weak_tests
+from cluster.teaching.scoring.tasks.data_trials import find_writable
 from cluster.teaching.scoring.tasks.job_queue import JobQueue, Step
 from cluster.teaching.scoring.tasks.modules import ModuleRequests
 from cluster.teaching.scoring.tasks.rounds import Rounds, gather
@@ -107,7 +106,7 @@ class Verifier:
         baseline.check_environment(self._assignment, self._environment, runs)
         yield from self._check_libraries(runs, submissions)
         rubric: Rubric = yield Work(lambda: baseline.build_rubric(self._assignment, runs, policy))
-        rubric = yield from self._review_unit_tests(rubric, policy)
+        rubric = yield Work(lambda: self._review_unit_tests(rubric, policy))
         rubric = baseline.check_solution(rubric, runs)
         return (yield from self._review_starter(rubric, policy))
 
@@ -152,6 +151,12 @@ class Verifier:
                 learned = yield from self._add_namesakes(learned)
             if learned == policy and policy.is_protected:
                 learned = yield from self._allow_needed(policy)
+            if learned == policy and assignment.solution:
+                result = _get_unit_result(self._results[_SOLUTION])
+                search = find_writable(assignment, self._requests, policy, self._programs[_SOLUTION], result)
+                learned = attrs.evolve(
+                    policy, writable=(*policy.writable, *(yield from self._queue.run(search)))
+                )
             if not _may_change_results(policy, learned):
                 return learned
             policy = learned
@@ -261,20 +266,13 @@ class Verifier:
         warnings = baseline.check_libraries(assignment, missing, survey, self._environment, runs.solution)
         self._assignment = assignment.with_warnings(*warnings)
 
-    def _review_unit_tests(self, rubric: Rubric, policy: Policy) -> Generator[Step, Any, Rubric]:
-        """Add the warnings about the unit tests' data files, and about weak assertions."""
+    def _review_unit_tests(self, rubric: Rubric, policy: Policy) -> Rubric:
+        """Add the warnings about weak assertions."""
         assignment = self._assignment
-        if not assignment.tests:
+        if not assignment.tests or not policy.is_protected:
             return rubric
-        solution = self._solution_sources
-        reference = _get_unit_result(self._reference_results)
-        warnings = yield from check_read_only_data(
-            assignment, policy, solution, reference, self._run_solution
-        )
-        if policy.is_protected:
-            tests = assignment.select(Role.TEST)
-            own = yield Work(lambda: collect_types(select_students_code(assignment, solution)))
-            warnings += yield Work(lambda: list(describe_weak_tests(tests, own | policy.simple_names)))
+        own = collect_types(select_students_code(assignment, self._solution_sources))
+        warnings = describe_weak_tests(assignment.select(Role.TEST), own | policy.simple_names)
         return attrs.evolve(rubric, warnings=(*rubric.warnings, *warnings))
 
     def _review_starter(self, rubric: Rubric, policy: Policy) -> Generator[Step, Any, Rubric]:
@@ -288,10 +286,6 @@ class Verifier:
             except ConfigError:  # too large to run: grading does not depend on it
                 return rubric
         return baseline.check_starter(rubric, self._results[_STARTER])
-
-    def _run_solution(self, policy: Policy) -> Generator[Step, Any, ProgramOutcome]:
-        results = yield from self._run(policy, {_SOLUTION: self._programs[_SOLUTION]})
-        return _get_unit_result(results[_SOLUTION])
 
     def _run(self, policy: Policy, programs: Mapping[str, Contents]) -> Generator[Step, Any, _Results]:
         requests = self._requests.configure(policy)

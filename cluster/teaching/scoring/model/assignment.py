@@ -24,6 +24,14 @@ STARTER_TEST = "students write their tests in it"
 LEFT_OUT = "`leave_out`"
 """The reason for the role of a file that this setting names."""
 
+DOCUMENT = "a document or build file"
+UNNAMED = "nothing names it"
+UNNEEDED = "no test needs it"
+"""The reasons for which a file is no data file. Only a solution's runs show the last."""
+
+ONLY_HIDDEN = "a hidden test's input names it, and no visible test needs it"
+"""The reason for the role of a data file that no run of a visible input/output test has."""
+
 ANY_FILE = ""
 """The path of an `OutputFile` with which a run of the solution returns every file that it writes."""
 
@@ -184,12 +192,20 @@ class DataFile:
         paths: its paths in the working directory: on the class path, then in the project if that differs.
         replaceable: it is among the students' own resources; see `Assignment.can_replace`.
         module: the folder of its module.
+        is_secret: only the unit tests may open it.
+        is_hidden: only hidden tests need it.
     """
 
     paths: tuple[str, ...]
     content: bytes
     replaceable: bool = False
     module: str = ""
+    is_secret: bool = False
+    is_hidden: bool = False
+
+    def is_shown(self, patterns: Iterable[str]) -> bool:
+        """Whether students see it in an exercise that shows these further files."""
+        return self.replaceable or matches_pattern(self.project_path, patterns)
 
     @property
     def path(self) -> str:
@@ -288,6 +304,11 @@ class Assignment:
         """Return the assignment with these tests in place of those of the same names."""
         by_name = {case.name: case for case in changed}
         return attrs.evolve(self, cases=tuple(by_name.get(case.name, case) for case in self.cases))
+
+    def list_unnamed(self) -> list[str]:
+        """Return the paths of the files that are left out, although no solution shows them to be unneeded."""
+        reasons = {UNNAMED} if self.solution else {UNNAMED, DOCUMENT}
+        return [file.path for file in self.other_files if file.reason in reasons]
 
     def without_data(self, removed: DataFile) -> Assignment:
         """Return the assignment without one of its data files."""

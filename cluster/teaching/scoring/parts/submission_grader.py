@@ -33,6 +33,7 @@ from cluster.teaching.scoring.points.scorer import grade_submission
 from cluster.teaching.scoring.points.source_roles import find_test_words
 from cluster.teaching.scoring.points.timeouts import locate_timeouts
 from cluster.teaching.scoring.points.violations import doubt_forbidden, list_blocking
+from cluster.teaching.scoring.tasks.data_trials import doubt_data
 from cluster.teaching.scoring.tasks.modules import ModuleRequests
 from cluster.teaching.scoring.tasks.requests import NoProgram
 from cluster.teaching.scoring.tasks.rounds import Rounds, gather
@@ -102,6 +103,8 @@ class SubmissionGrader:
         if has_program and not submission.is_reference:
             doubts += tuple(self._doubt_violations(grade, contents, results))
             doubts += tuple((yield from self._doubt_changes(grade, contents)))
+            if grade.points is not None and not all(test.passed for test in grade.tests):
+                doubts += tuple((yield from doubt_data(rubric, requests, contents, results)))
         grade = attrs.evolve(grade, changed_tests=changed_tests, doubts=doubts)
         return add_parts(rubric, grade, parts)
 

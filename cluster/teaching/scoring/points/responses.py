@@ -248,7 +248,6 @@ class ProgramOutcome(msgspec.Struct, frozen=True, omit_defaults=True):
     runs: tuple[CaseResult, ...] = ()
     unit_tests: tuple[UnitResult, ...] = ()
     left_out: tuple[str, ...] = ()
-    opened_files: tuple[str, ...] = ()
     hint: str = ""
     library_hint: str = ""
     unverified: tuple[Reason, ...] | None = None
@@ -262,6 +261,7 @@ class ProgramOutcome(msgspec.Struct, frozen=True, omit_defaults=True):
     public_uses: UseReport | None = None
     host_fault: str = ""
     is_too_large: bool = False
+    opened_files: tuple[str, ...] = ()
 
     @property
     def has_compile_errors(self) -> bool:

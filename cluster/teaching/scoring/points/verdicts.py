@@ -144,10 +144,12 @@ def choose_details(scored: Test, alone: Test) -> Test:
 
 
 def score_cases(rubric: Rubric, jobs: Iterable[ProgramOutcome]) -> Iterator[Test]:
-    """Yield the input/output tests. Workers apply `stop` only if all tests are plain."""
+    """Yield the input/output tests. Workers apply `stop` only to plain tests of one job."""
     assignment = rubric.assignment
     items = [item for item in rubric.items if not item.unit]
-    stops_at_failure = assignment.settings.stop and not all(case.is_plain for case in assignment.cases)
+    is_divided = any(file.is_hidden for file in assignment.data)
+    is_plain = all(case.is_plain for case in assignment.cases)
+    stops_at_failure = assignment.settings.stop and (is_divided or not is_plain)
     has_stopped = False
     for item, case, run in zip(items, assignment.cases, _list_runs(jobs), strict=True):
         test = _score_case(item, CaseResult(Verdict.NOT_RUN) if has_stopped else run)

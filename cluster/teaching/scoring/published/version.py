@@ -19,7 +19,6 @@ from cluster.teaching.scoring.model.paths import matches_pattern
 from cluster.teaching.scoring.points.rubric import Rubric
 from cluster.teaching.scoring.published.codec import Codec, count_values
 from cluster.teaching.scoring.published.stored_names import STORED_CLASSES
-from cluster.teaching.scoring.tasks.secret_data import is_shown_data
 from cluster.teaching.scoring.tasks.visible_part import find_given
 
 STATEMENT_MAX = 100_000
@@ -90,13 +89,14 @@ def create_version(rubric: Rubric, points_max: float, statement: str, shown: Seq
     public = tuple(_select_public(rubric, shown))
     if (size := sum(len(each.content) for each in public)) > PUBLIC_BYTES_MAX:
         raise ConfigError(f"students would see {size} bytes of files: at most {PUBLIC_BYTES_MAX} are allowed")
+    graded = {*assignment.list_unnamed(), *(file.project_path for file in assignment.data)}
     stripped = attrs.evolve(
         assignment,
         settings=msgspec.structs.replace(assignment.settings, language=""),
         solution=(),
         build_files=(),
         folder="",
-        other_files=(),
+        other_files=tuple(file for file in assignment.other_files if file.path in graded),
         warnings=(),
         # With a stated version, a submission that needs a newer Java is graded, and is told why it fails.
         java_release=assignment.java_release or _OLDEST_JAVA,
@@ -158,7 +158,7 @@ def _select_public(rubric: Rubric, shown: Sequence[str]) -> Iterator[PublicFile]
             name = source.path if assignment.modules else source.name  # modules may have equal names
             yield PublicFile(name, source.text.encode(), source.role is not Role.STUDENT)
     for data in assignment.data:
-        if is_shown_data(data, shown):
+        if data.is_shown(shown):
             name = data.project_path if assignment.modules else data.paths[0]
             yield PublicFile(name, data.content, locked=not assignment.can_replace(data))
     if assignment.problem:

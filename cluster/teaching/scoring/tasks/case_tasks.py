@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Iterator, Mapping, Sequence, Set
 from functools import partial
+from itertools import compress
 
 import attrs
 from msgspec import UNSET, UnsetType
@@ -88,7 +89,10 @@ class CaseTasks:
         self._test_classes = test_classes
         self._judging = self._create_judging_options()
         self._has_own_jobs = not all(case.is_plain for case in assignment.cases)
-        self._hidden_drivers = _find_hidden_drivers(assignment)
+        self._hidden_drivers = find_hidden_drivers(assignment)
+        hidden_data = (file for file in assignment.data if file.is_hidden and not file.is_secret)
+        self._hidden_data = encode_files({path: f.content for f in hidden_data for path in f.paths}, uploads)
+        self._hidden_names = {case.name for case in compress(assignment.cases, list_hidden_cases(assignment))}
         self._batches = [[self._prepare(case) for case in batch] for batch in _divide(assignment)]
 
     def build(
@@ -121,7 +125,9 @@ class CaseTasks:
         for batch in self._batches:
             case = batch[0].case  # all tests of a batch start alike
             withheld = frozenset() if case.main_class in self._hidden_drivers else secret
-            given = omit_files(supplied, withheld)
+            if case.name not in self._hidden_names:
+                withheld |= self._hidden_data.keys() - supplied.keys()
+            given = omit_files(self._hidden_data | {**supplied}, withheld)
             uses = self._common.uses
             if uses is not UNSET:
                 uses = replace(uses, provided=tuple(sorted(select_sources(given))))
@@ -213,7 +219,7 @@ class CaseTasks:
         return key
 
 
-def _find_hidden_drivers(assignment: Assignment) -> dict[str, str]:
+def find_hidden_drivers(assignment: Assignment) -> dict[str, str]:
     """Return the names of the sources that only hidden tests start or use, by these tests' main classes."""
     hidden_mains = set()
     visible_mains = {assignment.settings.common_main_class}
@@ -249,7 +255,7 @@ class _JobProfile:
     """The properties in which all tests of a job agree.
 
     Attributes:
-        has_secret_file: a program can read its job's files, so hidden calls and input files are kept apart.
+        has_secret_file: a program can read its job's files, so hidden calls, inputs and data are kept apart.
     """
 
     launch: Launch | None
@@ -264,6 +270,7 @@ class _JobProfile:
 def _divide(assignment: Assignment) -> list[list[Case]]:
     """Return the tests of each job. Only neighbours share one, so that the results keep their order."""
     are_all_plain = all(case.is_plain for case in assignment.cases)
+    has_hidden_data = any(file.is_hidden for file in assignment.data)
     batches: list[list[Case]] = []
     previous_profile = None
     for case, is_hidden in zip(assignment.cases, list_hidden_cases(assignment), strict=True):
@@ -272,7 +279,7 @@ def _divide(assignment: Assignment) -> list[list[Case]]:
             main_class=case.main_class,
             is_main_optional=case.is_main_optional,
             is_call=case.call is not None,
-            has_secret_file=is_hidden and bool(case.call or case.input_path),
+            has_secret_file=is_hidden and bool(case.call or case.input_path or has_hidden_data),
             is_compared=are_all_plain or case.expected is not None,
             output_paths=tuple(file.path for file in case.output_files),
         )

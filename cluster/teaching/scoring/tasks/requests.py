@@ -23,8 +23,9 @@ from cluster.projects.layout import JUNIT_JAR
 from cluster.source.declarations import find_identifiers, list_classes, read_declarations
 from cluster.source.java_text import find_imports, fingerprint
 from cluster.source.junit_source import declares_tests
+from cluster.source.tested_files import sort_test_texts
 from cluster.source.usage import find_used
-from cluster.teaching.scoring.model.assignment import Assignment, Environment, Role, SourceFile
+from cluster.teaching.scoring.model.assignment import ONLY_HIDDEN, Assignment, Environment, Role, SourceFile
 from cluster.teaching.scoring.model.paths import find_clashing
 from cluster.teaching.scoring.model.submission import Contents
 from cluster.teaching.scoring.points import protection
@@ -42,7 +43,6 @@ from cluster.teaching.scoring.tasks.task import SubmissionTasks, Task, TaskKind,
 from cluster.teaching.scoring.tasks.unit_runs import UnitRunner, hash_unit_tests
 from cluster.teaching.scoring.tasks.visible_part import VisiblePart
 
-_BUNDLE = ".properties"
 _SHOWN_MAX = 40
 _EXTRA_FILES = 50
 """Files that an ordinary submission may have beyond those of the solution."""
@@ -109,6 +109,9 @@ class Requests:
         self._test_words = find_test_words(assignment)
         self._uploads: Uploads = {}
         self._data = [(file, encode_data(file.content, self._uploads)) for file in assignment.data]
+        self._secret_paths = {path for file in assignment.data if file.is_secret for path in file.paths}
+        # Without `secret_files`, a worker keeps the files that the tests read from the program.
+        self._overrules_worker = bool(assignment.data and sort_test_texts(assignment.tests.values()).read)
         self.fixed_data = _find_fixed_data(assignment)
         self._common = build_options(assignment, environment, self._uploads)
         self._common = replace(self._common, uses=choose_uses(assignment))
@@ -237,8 +240,6 @@ class Requests:
             yield f"{', '.join(own.replaced)} ignored: the assignment provides its own version"
         if own.clashing:
             yield f"{abbreviate(sorted(own.clashing))} ignored: a file and a folder have the same name"
-        if added := self._find_added_data(own.data):
-            yield f"{abbreviate(added)} is in a folder of the assignment, where the tests may read it"
 
     def _describe_no_program(self, sources: Mapping[str, str], replaced: Iterable[str]) -> str:
         message = f"there are only tests and provided classes: {abbreviate([*sources])}"
@@ -266,20 +267,6 @@ class Requests:
         locked_words = collect_words(source.text for source in self._assignment.locked)
         used = self._policy.select_public(self._test_words | locked_words)
         return find_runners(own, self._test_classes, used)
-
-    def _find_added_data(self, names: Iterable[str]) -> list[str]:
-        """Return a protected submission's files that a test may read in place of the assignment's.
-
-        A test may list a read-only folder, and `ResourceBundle` prefers `cases_en` to `cases`.
-        """
-        if not (self._policy.is_protected and self._assignment.tests):
-            return []
-        paths = {path: file for file in self._assignment.data for path in file.paths}
-        read_only = [path for path, file in paths.items() if not self._policy.is_writable(file, path)]
-        folders = {f"{_get_top_folder(path)}/" for path in read_only} - {"META-INF/"}
-        bundles = (f"{path.removesuffix(_BUNDLE)}_" for path in read_only if path.endswith(_BUNDLE))
-        prefixes = (*folders, *bundles)
-        return [name for name in names if name not in paths and name.startswith(prefixes)]
 
     def _is_students_jar(self, name: str) -> bool:
         is_tool = JUNIT_JAR.fullmatch(name) or name.startswith("hamcrest") or name.endswith("-wrapper.jar")
@@ -376,8 +363,12 @@ class Requests:
         # The worker guards only the tests' files, so the writable ones go with the program.
         guarded = omit_files(tests, self._find_writable_paths())
         writable = omit_files(tests, guarded)
+        secret = tuple(sorted(self._secret_paths.intersection(guarded)))
         unit_tests = UnitTestsAsked(
-            files=guarded, junit=tuple(unit.junit_jars), limits_per_invocation=unit.limits_per_invocation
+            files=guarded,
+            junit=tuple(unit.junit_jars),
+            limits_per_invocation=unit.limits_per_invocation,
+            secret_files=secret if secret or self._overrules_worker else UNSET,
         )
         request = replace(
             self._unit_common, files=files | writable, unit_tests=self._policy.apply(unit_tests)
@@ -395,12 +386,16 @@ class Requests:
         self, own: dict[str, Content], supplied: dict[str, Content], uploads: Uploads
     ) -> Iterator[Task]:
         """Yield the input/output tests without the secret files, each with the task that has them."""
-        supplied = omit_files(supplied, self._unit_helpers)
+        supplied = omit_files(supplied, self._unit_helpers | self._secret_paths)
         withheld = self._visible.withheld if self._visible else frozenset()
-        public = omit_files(supplied, withheld)
+        hidden = [file for file in self._assignment.data if file.is_hidden]
+        public = omit_files(supplied, withheld.union(*(file.paths for file in hidden)))
+        certain = {file.path for file in self._assignment.other_files if file.reason == ONLY_HIDDEN}
+        supplied = omit_files(
+            supplied, {path for f in hidden if f.project_path in certain for path in f.paths}
+        )
         if self._assignment.shown is not None:  # in an exercise, no student has a secret class
-            secret_sources = {name for name in withheld if name.endswith(".java")}
-            supplied = omit_files(supplied, secret_sources)
+            supplied = omit_files(supplied, withheld)
         tasks = self._cases.build(own, public, uploads)
         if public.keys() == supplied.keys():
             yield from tasks

@@ -11,7 +11,6 @@ from cluster.teaching.scoring.model.assignment import Assignment, Role
 from cluster.teaching.scoring.model.offers import offer_list
 from cluster.teaching.scoring.model.settings import ARGUMENT, FILE
 from cluster.teaching.scoring.points.java_names import collect_literals
-from cluster.teaching.scoring.tasks.secret_data import is_shown_data
 from cluster.teaching.scoring.tasks.visible_part import find_given
 
 
@@ -24,7 +23,7 @@ def describe_missing_in_run(assignment: Assignment, solution: Iterable[str]) -> 
     missing = []
     entries: dict[str, None] = {}
     for file in assignment.data:
-        if not is_shown_data(file, shown) and any(map(named.has, file.paths)):
+        if not (file.is_shown(shown) or file.is_secret or file.is_hidden) and any(map(named.has, file.paths)):
             missing.append(file.project_path)
             # A long list would be of no use, and only a named folder can make one.
             is_named_alone = not literals.isdisjoint(file.paths)

@@ -8,7 +8,6 @@ The rule is the same for `grade` and for exercises.
 from __future__ import annotations
 
 from collections.abc import Iterable, Iterator, Mapping, Sequence
-from posixpath import basename
 
 import attrs
 
@@ -16,16 +15,12 @@ from cluster.api.requests import Content
 from cluster.source.declarations import read_declarations
 from cluster.source.hidden_tests import blank_hidden_tests
 from cluster.source.java_text import find_main_classes
-from cluster.source.junit_source import Outline
-from cluster.source.lexer import blank_comments
-from cluster.teaching.scoring.model.assignment import IN_TEST_FOLDER, Assignment, DataFile, Role, SourceFile
+from cluster.teaching.scoring.model.assignment import IN_TEST_FOLDER, Assignment, Role, SourceFile
 from cluster.teaching.scoring.model.paths import matches_pattern
 from cluster.teaching.scoring.points.helper_classes import select_helpers
-from cluster.teaching.scoring.points.java_names import collect_literals, collect_words
-from cluster.teaching.scoring.points.protection import JUNIT_FILES
+from cluster.teaching.scoring.points.java_names import collect_words
 from cluster.teaching.scoring.points.rubric import Item
 from cluster.teaching.scoring.points.source_roles import INTERFACE, find_reachable
-from cluster.teaching.scoring.tasks.secret_data import classify_data
 from cluster.teaching.scoring.tasks.task import omit_files
 from cluster.text_files import decode_source
 
@@ -46,22 +41,19 @@ class VisiblePart:
     Attributes:
         tests: the test sources by name, without the hidden tests.
         helpers: provided sources that only hidden tests use.
-        data: paths of the data files that only hidden tests may open.
-        withheld: those of both that are not meant for students. No job whose output they see has them, even
-            if the submission names them.
-        doubtful: the files in that job that hidden tests may use, and that no visible test names; also
-            the tests' helpers with a member that only hidden tests name.
+        data: paths of the data files that only hidden tests need.
+        withheld: names of the helpers that are not meant for students. No job whose output they see has them,
+            even if the submission names them.
     """
 
     tests: Mapping[str, str]
     helpers: Sequence[SourceFile]
     data: frozenset[str]
     withheld: frozenset[str] = frozenset()
-    doubtful: frozenset[str] = frozenset()
 
     def select_files(self, files: Mapping[str, Content], own: Iterable[str]) -> dict[str, Content]:
         """Return the visible tests' files, given those of all tests and the submission's sources."""
-        usable = [helper for helper in self.helpers if not _is_test_utility(helper)]
+        usable = [helper for helper in self.helpers if not is_test_utility(helper)]
         used = find_reachable(usable, collect_words(own)) if usable else []
         unused = {helper.name for helper in self.helpers if helper not in used}
         public = omit_files(files, self.data | self.withheld | unused)
@@ -82,18 +74,9 @@ def find_visible_part(assignment: Assignment, items: Sequence[Item]) -> VisibleP
     needed = find_reachable(tested, collect_words(public_code))
     helpers = [source for source in tested if source not in needed]
 
-    # Likewise, a data file is secret unless public code names it.
-    public_code += [source.text for source in (*needed, *assignment.select(Role.STUDENT))]
-    public_literals = collect_literals(public_code)
-    test_code = [*assignment.tests.values(), *(helper.text for helper in helpers)]
-    hidden_literals = collect_literals(test_code) - public_literals
-    data = classify_data(assignment.data, public_literals, hidden_literals, assignment.shown or ())
-
-    withheld = _find_withheld(assignment, helpers, data.secret)
-    doubtful = _find_doubtful_sources(assignment, tested, tests)
-    doubtful |= {file.path for file in data.unknown if not file.path.startswith(JUNIT_FILES)}
-    secret_paths = frozenset(path for file in data.secret for path in file.paths)
-    return VisiblePart(tests, helpers, secret_paths, withheld, frozenset(doubtful - withheld))
+    withheld = {helper.name for helper in set(helpers).difference(_find_needed_sources(assignment, helpers))}
+    data = (path for file in assignment.data if file.is_hidden for path in file.paths)
+    return VisiblePart(tests, helpers, frozenset(data), frozenset(withheld))
 
 
 def _remove_hidden_tests(assignment: Assignment, items: Sequence[Item]) -> dict[str, str]:
@@ -107,24 +90,6 @@ def _remove_hidden_tests(assignment: Assignment, items: Sequence[Item]) -> dict[
         filler = f"{header}public class {_FILLER} {{ @org.junit.jupiter.api.Test void compiles() {{ }} }}"
         tests[f"{first.folder}{_FILLER}.java"] = filler
     return tests
-
-
-def _find_doubtful_sources(
-    assignment: Assignment, tested: Sequence[SourceFile], visible_tests: Mapping[str, str]
-) -> set[str]:
-    """Return the sources that may hold a secret: only hidden tests use them, or one of their members."""
-    visible_words = collect_words(visible_tests.values())
-    hidden_words = collect_words(assignment.tests.values()) - visible_words
-    used_by_visible = find_reachable(tested, visible_words)
-    doubtful = set()
-    for source in tested:
-        if source in used_by_visible:
-            is_doubtful = _is_test_utility(source) and _declares_member(source, hidden_words)
-        else:
-            is_doubtful = not _is_handed_out(source, assignment)
-        if is_doubtful:
-            doubtful.add(source.name)
-    return doubtful
 
 
 def find_given(assignment: Assignment) -> list[SourceFile]:
@@ -154,29 +119,11 @@ def _is_handed_out(source: SourceFile, assignment: Assignment) -> bool:
     return source.in_main or matches_pattern(source.path, assignment.settings.provided_files)
 
 
-def _find_withheld(
-    assignment: Assignment, helpers: Sequence[SourceFile], data: Sequence[DataFile]
-) -> frozenset[str]:
-    """Return the names of the hidden tests' files that neither students nor input/output tests need."""
-    needed = _find_needed_sources(assignment, helpers)
-    withheld = {helper.name for helper in helpers if helper not in needed}
-    mentions = collect_literals(source.text for source in needed)
-    for case in assignment.cases:
-        mentions.update(case.args)
-    named_parts = {part for mention in mentions for part in mention.split("/")}
-    inputs = b"\n".join(case.stdin for case in assignment.cases)
-    for file in data:
-        is_named = not named_parts.isdisjoint(file.path.split("/"))
-        if not is_named and basename(file.path).encode() not in inputs:
-            withheld.update(file.paths)
-    return frozenset(withheld)
-
-
 def _find_needed_sources(assignment: Assignment, helpers: Sequence[SourceFile]) -> list[SourceFile]:
     """Return the supplied sources that students have, or that an input/output test may start."""
     needed = find_given(assignment)
     if assignment.shown is None:  # no list says what students have, but they need what the solution needs
-        usable = [helper for helper in helpers if not _is_test_utility(helper)]
+        usable = [helper for helper in helpers if not is_test_utility(helper)]
         needed += find_reachable(usable, collect_words(read_solution(assignment)))
     else:
         needed += [helper for helper in helpers if matches_pattern(helper.path, assignment.shown)]
@@ -196,10 +143,6 @@ def read_solution(assignment: Assignment) -> Iterator[str]:
                 yield text
 
 
-def _declares_member(source: SourceFile, names: set[str]) -> bool:
-    (members,) = Outline([blank_comments(source.text)]).members
-    return any(not names.isdisjoint(member.names) for member in members)
-
-
-def _is_test_utility(source: SourceFile) -> bool:
+def is_test_utility(source: SourceFile) -> bool:
+    """Whether its folder or its imports show that a source only serves tests."""
     return source.reason == IN_TEST_FOLDER or read_declarations(source.text).imports_junit

@@ -36,7 +36,7 @@ PROJECT = {
 def grade_all(assignment, _submissions):
     items = build_items(assignment, None, is_solution=False)
     rubric = Rubric(assignment, items, environment=Environment(JavaSettings(), "", 100))
-    return [SimpleNamespace(rubric=rubric, points=1, points_max=1)]
+    return [SimpleNamespace(rubric=rubric, points=1, points_max=1, doubts=())]
 
 
 def publish(folder, statement, *shown, **files):
@@ -111,10 +111,9 @@ def test_a_packages_statement_gets_its_images_samples_and_attachments(tmp_path):
     ("files", "is_data"),
     [
         ({}, False),
-        ({"README.md": "Your program reads `maze.png`: ![](img/maze.png)"}, True),
         ({"solution/Main.java": 'class Main { String folder = "img"; }'}, True),
         ({"1.in": "img"}, True),
-        ({"list.txt": "img/maze.png"}, True),
+        ({"1.in": "list.txt", "list.txt": "img/maze.png"}, True),
         ({"assignment.yml": "files: [img]"}, True),
     ],
 )

@@ -282,7 +282,7 @@ def test_the_output_file_is_no_test_beside_other_tests(read_task, solution, data
     leftovers = {data: "10", "sales_output.txt": "30"}
     assignment = read_task(files | leftovers | solution, f"output_file: sales_output.txt\n{tests}")
     assert [case.name for case in assignment.cases] == ["1"]
-    assert assignment.data_paths == set(leftovers)
+    assert assignment.data_paths == {"sales_output.txt"}
 
 
 @pytest.mark.parametrize(

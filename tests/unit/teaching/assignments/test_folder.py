@@ -21,7 +21,7 @@ def test_each_file_gets_a_role(tmp_path: Path) -> None:
             "accounts.csv": "ann,3",
             "tests/1.in": "3\n".encode("utf-16"),
             "tests/1.out": "9\n".encode("utf-8-sig"),
-            "solution/Bank.java": "class Bank { }",
+            "solution/Bank.java": 'class Bank { String file = "accounts.csv"; }',
             "sheet.pdf": "%PDF",
             "submissions/ann/Bank.java": "class Bank { }",
             "export.zip": "PK",
@@ -113,7 +113,7 @@ def test_refusal_names_the_tests_in_an_ignored_folder(tmp_path):
     [
         ("./goal.txt", {}, ("goal.txt", "java/goal.txt")),
         ("./java/goal.txt", {}, ("java/goal.txt",)),
-        ("other.txt", {}, ("java/goal.txt",)),
+        ("java", {}, ("java/goal.txt",)),
         ("goal.txt", {"goal.txt": "top"}, ("java/goal.txt",)),
     ],
 )

@@ -45,9 +45,11 @@ def test_a_resource_that_students_change_is_not_locked_by_its_folder(tmp_path):
     assert [file.path for file in assignment.data if assignment.can_replace(file)] == ["mine.txt"]
 
 
-def test_a_source_with_its_extension_in_capitals_is_a_doubt(tmp_path):
-    assignment = read_assignment(made(tmp_path, **FILES, **{"TaxTest.JAVA": TEST}))
-    assert "TaxTest.JAVA is not compiled" in "".join(assignment.warnings)
+def test_a_source_with_its_extension_in_capitals_is_compiled(tmp_path):
+    assignment = read_assignment(
+        made(tmp_path, **FILES, **{"TaxTest.JAVA": TEST.replace("BankTest", "TaxTest")})
+    )
+    assert "TaxTest.java" in assignment.tests
 
 
 def test_a_packages_input_with_its_extension_in_capitals_is_a_doubt(tmp_path):

@@ -4,7 +4,6 @@ import pytest
 from click.testing import CliRunner
 
 from cluster.cli import main
-from cluster.client import Client
 from tests.support.grading_course import FULL, STUB, TESTS
 from tests.support.grading_files import made
 
@@ -22,15 +21,6 @@ def test_publish_counts_one_test_in_the_singular_and_marks_its_warnings(url, tmp
     _start, cost, *warnings = result.stderr.splitlines()
     assert {line.partition(":")[0] for line in warnings} == {"warning"}
     assert cost.startswith("An endless loop costs")
-
-
-def test_publish_warns_of_read_only_data_if_no_solution_verifies_the_tests(url, tmp_path):
-    made(tmp_path, **{"Checks.java": TESTS, "logs/last.txt": "0"})
-    assert not any("read-only" in warning for warning in Client(url).prepare_exercise(tmp_path)[1])
-    made(tmp_path, **{"Checks.java": TESTS.replace("{ }", '{ save("logs/last.txt"); }')})
-    for protected in (True, False):
-        _version, warnings = Client(url).prepare_exercise(tmp_path, protected=protected)
-        assert any("read-only" in warning for warning in warnings) is protected
 
 
 @pytest.mark.parametrize("folder", ["", "src/test/java/"])

@@ -13,10 +13,10 @@ from cluster.api.protection import GROUPS
 from cluster.api.schemas import UsesAsked
 from cluster.errors import ConfigError, Unavailable
 from cluster.formatting import abbreviate
-from cluster.projects.data_files import is_document
+from cluster.projects.data_files import NamedPaths, is_document
 from cluster.source.declarations import read_declarations
 from cluster.source.flattening import split_tokens
-from cluster.source.java_text import find_literals, find_words
+from cluster.source.java_text import find_words
 from cluster.teaching.scoring.files.contents import contents_of
 from cluster.teaching.scoring.model.assignment import (
     IN_TEST_FOLDER,
@@ -43,7 +43,6 @@ from cluster.teaching.scoring.points.responses import ProgramOutcome
 from cluster.teaching.scoring.points.rubric import Rubric
 from cluster.teaching.scoring.points.source_roles import find_reachable
 from cluster.teaching.scoring.tasks.rounds import Rounds
-from cluster.teaching.scoring.tasks.secret_data import is_shown_data
 from cluster.teaching.scoring.tasks.task import hash_json
 from cluster.teaching.scoring.tasks.visible_part import find_given, find_visible_part
 from cluster.wire.uses import ApiRemarkKind
@@ -113,23 +112,19 @@ def _assemble(rubric: Rubric, solution: Contents) -> ProvidedFiles:
         others = [e for e in others if e in known or matches_pattern(e.path, assignment.shown or ())]
     sources = apply_changes({each.name: each.text for each in others}, own)
     # Tests can read data files, and pass on their contents as verdicts.
-    named = {part for text in sources.values() for each in find_literals(text) for part in each.split("/")}
-    secret = find_visible_part(assignment, rubric.items).data if rubric.has_hidden_units else frozenset()
-
-    def is_needed(path: str, *, is_known: bool) -> bool:
-        return not named.isdisjoint(path.split("/")) or (is_known and path not in secret)
-
+    named = NamedPaths.in_code(sources.values(), assignment.data_paths)
     shown = assignment.shown
     data = {
         path: file.content
         for file in assignment.data
         for path in file.paths
-        if is_needed(path, is_known=shown is None or is_shown_data(file, shown))
+        if not file.is_secret
+        and (named.has(path) or (not file.is_hidden and (shown is None or file.is_shown(shown))))
     }
     data |= {
         path: content
         for path, content in solution.data.items()
-        if is_needed(path, is_known=shown is None and not is_document(path))
+        if named.has(path) or (shown is None and not is_document(path))
     }
     return ProvidedFiles(sources, data)
 

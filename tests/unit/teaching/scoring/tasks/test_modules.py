@@ -11,6 +11,7 @@ from cluster.teaching.scoring.files.trees import tree_of
 from cluster.teaching.scoring.model.assignment import Environment
 from cluster.teaching.scoring.model.settings import JavaSettings
 from cluster.teaching.scoring.points.rubric import Rubric, build_items
+from cluster.teaching.scoring.tasks.data_access import settle_by_names
 from cluster.teaching.scoring.tasks.modules import ModuleRequests
 from tests.support.grading_files import made
 
@@ -30,8 +31,8 @@ PROJECT = {
 
 def build_requests(tmp_path, submission, **files):
     assignment = read_assignment(made(tmp_path / "task", **PROJECT, **files))
-    rubric = Rubric(assignment, build_items(assignment, None, is_solution=False))
-    requests = ModuleRequests(assignment, Environment(JavaSettings(), "", 100)).for_submissions(rubric)
+    rubric = settle_by_names(Rubric(assignment, build_items(assignment, None, is_solution=False)))
+    requests = ModuleRequests(rubric.assignment, Environment(JavaSettings(), "", 100)).for_submissions(rubric)
     tree = tree_of(made(tmp_path / "ann", **submission))
     tasks, _notes = requests.tasks(contents_of(tree, modules=requests.module_words))
     return [task.request for task in tasks]

@@ -45,18 +45,6 @@ def test_without_protection_a_students_version_replaces_a_fallback_class(tmp_pat
     assert (own, "shop/Money.java" in supplied, notes) == (SUBMISSION, False, ())
 
 
-@pytest.mark.parametrize(
-    ("settings", "count"), [("protected: true", 1), ("protected: true\nwritable_files: [a.csv]", 0), ("", 0)]
-)
-def test_submitted_file_in_a_read_only_folder_gets_a_remark(tmp_path, settings, count):
-    made(tmp_path, **{"src/test/resources/cases/a.csv": "1"})
-    data = {"cases/0.csv": b"2", "own/words.txt": b"", "notes.txt": b""}
-    contents = Contents({"shop/Till.java": SUBMISSION["shop/Till.java"]}, data, ())
-    assignment = read(tmp_path, settings)
-    _tasks, notes = Requests(assignment, ENVIRONMENT).configure(create_policy(assignment, ())).tasks(contents)
-    assert notes == ("cases/0.csv is in a folder of the assignment, where the tests may read it",) * count
-
-
 @pytest.mark.parametrize("money", [SUBMISSION["shop/Money.java"], "class Money { int withoutPackage; }"])
 def test_each_source_that_an_unprotected_exercise_shows_as_locked_is_the_teachers(tmp_path, money):
     assignment = attrs.evolve(read(tmp_path), shown=())
@@ -101,14 +89,6 @@ def test_file_that_is_also_a_folder_is_left_out_with_a_remark(tmp_path):
     (task,), notes = Requests(read(tmp_path), ENVIRONMENT).tasks(contents)
     assert [*task.request.files] == ["shop/Till.java", "data/a.txt"]
     assert notes == ("cases/a.txt, data ignored: a file and a folder have the same name",)
-
-
-def test_submitted_translation_of_a_protected_bundle_gets_a_remark(tmp_path):
-    made(tmp_path, **{"src/test/resources/cases.properties": "n=7"})
-    contents = Contents({"shop/Till.java": SUBMISSION["shop/Till.java"]}, {"cases_en.properties": b"n=0"}, ())
-    assignment = read(tmp_path, "protected: true")
-    _tasks, notes = Requests(assignment, ENVIRONMENT).configure(create_policy(assignment, ())).tasks(contents)
-    assert notes == ("cases_en.properties is in a folder of the assignment, where the tests may read it",)
 
 
 def test_source_whose_path_the_gateway_would_refuse_is_left_out_with_a_remark(tmp_path):

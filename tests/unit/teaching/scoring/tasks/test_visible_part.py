@@ -16,12 +16,14 @@ from cluster.teaching.scoring.points.protection import Policy
 from cluster.teaching.scoring.points.responses import Compilation, ProgramOutcome, Reason, UnitResult
 from cluster.teaching.scoring.points.rubric import Rubric, build_items
 from cluster.teaching.scoring.points.scorer import grade_submission
+from cluster.teaching.scoring.tasks.data_access import settle_by_names
 from tests.support.grading_course import FULL, TESTS
 from tests.support.grading_files import made
 
 
 def test_the_visible_job_lacks_hidden_tests_with_their_helpers_and_data(grade, gateway):
-    tests = """import org.junit.jupiter.api.Test; class Checks { @Test void pays() { read("open/a.txt"); }
+    tests = """import org.junit.jupiter.api.Test; class Checks {
+        @GradedTest @Test void pays() { read("open/a.txt"); }
         @GradedTest(visibility = "hidden")
         @Test void owes() { Walnut.check(new Coin(), "walnuts", "open/walnut.txt"); } }"""
     task = {
@@ -33,7 +35,7 @@ def test_the_visible_job_lacks_hidden_tests_with_their_helpers_and_data(grade, g
     }
     assert grade(task, ann=f"{FULL} class A implements Coin {{ Walnut guess; }}") == {"ann": (2, 2)}
     files = gateway.last_program["unit_tests"]["files"]
-    assert sorted(files) == ["Checks.java", "Coin.java", "open/a.txt", "other.txt"]
+    assert sorted(files) == ["Checks.java", "Coin.java", "open/a.txt"]
     assert "walnut" not in json.dumps(files).lower()
 
 
@@ -49,7 +51,7 @@ TABLE = {
 
 def test_a_submission_that_names_a_helper_of_hidden_tests_does_not_get_it(grade, gateway):
     assert grade(TABLE, ann=f"{FULL} class Spy {{ Cases cases; }}") == {"ann": (2, 2)}
-    assert sorted(gateway.last_program["unit_tests"]["files"]) == ["2.txt", "Checks.java", "a.txt"]
+    assert sorted(gateway.last_program["unit_tests"]["files"]) == ["Checks.java", "a.txt"]
 
 
 @pytest.mark.parametrize(
@@ -69,9 +71,9 @@ def test_feedback_runs_with_a_class_that_the_solution_or_a_setting_gives_to_stud
 
 def test_students_tests_do_not_get_the_data_of_hidden_tests(tmp_path):
     assignment = read_assignment(made(tmp_path, **TABLE, **{"faulty/one/Bank.java": "class Bank { }"}))
-    rubric = Rubric(assignment, build_items(assignment, None, is_solution=False))
+    rubric = settle_by_names(Rubric(assignment, build_items(assignment, None, is_solution=False)))
     tasks = next(verify(rubric, Environment(JavaSettings(), "", 100)))
-    assert tasks[0].request.unit_tests.files.keys() & TABLE.keys() == {"a.txt", "2.txt"}
+    assert tasks[0].request.unit_tests.files.keys() & TABLE.keys() == {"a.txt"}
 
 
 @pytest.fixture

@@ -1,0 +1,105 @@
+"""The data files that each test gets, by the runs of a solution that a Python function plays."""
+
+import attrs
+import pytest
+
+from cluster.teaching.assignments.folder import read_assignment
+from cluster.teaching.assignments.steps.data_needs import settle_data
+from cluster.teaching.scoring.model.assignment import Environment
+from cluster.teaching.scoring.model.settings import JavaSettings
+from cluster.teaching.scoring.model.submission import Contents
+from cluster.teaching.scoring.points.protection import Policy
+from cluster.teaching.scoring.points.responses import CaseResult, ProgramOutcome, UnitResult
+from cluster.teaching.scoring.points.rubric import Rubric, build_items
+from cluster.teaching.scoring.tasks.modules import ModuleRequests
+from tests.support.grading_files import made
+
+ENVIRONMENT = Environment(JavaSettings(), "", 100)
+SOLUTION = {"solution/Tax.java": 'class Tax { File file = new File("level" + n + ".txt"); }'}
+
+
+def settle(folder, files, run, *, is_derived=False):
+    assignment = read_assignment(made(folder, **SOLUTION, **files))
+    assignment = assignment.with_cases(attrs.evolve(case, is_derived=is_derived) for case in assignment.cases)
+    rubric = Rubric(
+        assignment, build_items(assignment, None, is_solution=False), policy=Policy(protected=True)
+    )
+    rounds = settle_data(rubric, ENVIRONMENT)
+    results = None
+    while True:
+        try:
+            results = list(map(run, rounds.send(results)))
+        except StopIteration as end:
+            return end.value
+
+
+def reading(name):
+    """Return a solution that passes an input/output test if it has the file of its input."""
+
+    def run(task):
+        has_files = (name(test.stdin) in task.request.files for test in task.tests)
+        return ProgramOutcome(
+            "ok", runs=tuple(CaseResult("ok" if has else "wrong_answer") for has in has_files)
+        )
+
+    return run
+
+
+def list_data(rubric):
+    """Return the data files of each job of input/output tests, and of its second run."""
+    requests = ModuleRequests(rubric.assignment, ENVIRONMENT).for_submissions(rubric)
+    tasks = requests.build_tasks(Contents({"Tax.java": "class Tax { }"}, {}, ())).cases
+    return [
+        [sorted(each.request.files.keys() - {"Tax.java"}) for each in (task, task.complete) if each]
+        for task in tasks
+    ]
+
+
+def create_cases(*inputs):
+    files = {"assignment.yml": "hidden: ['2']"}
+    for number, text in enumerate(inputs, 1):
+        files |= {f"{number}.in": text, f"{number}.out": "1"}
+    return files
+
+
+def test_computed_names_reach_only_the_tests_that_need_them(tmp_path):
+    data = dict.fromkeys(["level4.txt", "level5.txt", "level6.txt", "notes.txt"], "x")
+    rubric = settle(tmp_path, create_cases("4", "5") | data, reading("level{}.txt".format))
+    visible, hidden = list_data(rubric)
+    assert visible == [["level4.txt"], ["level4.txt", "level5.txt"]]
+    assert hidden[0] == ["level4.txt", "level5.txt"]
+    assert rubric.warnings[0].startswith("Left out, because no test needs it: level6.txt, notes.txt.")
+
+
+def test_no_run_of_a_visible_test_has_the_file_that_a_hidden_input_names(tmp_path):
+    rubric = settle(tmp_path, create_cases("a.txt", "b.txt") | {"a.txt": "1", "b.txt": "2"}, reading(str))
+    assert list_data(rubric) == [[["a.txt"]], [["a.txt", "b.txt"]]]
+
+
+@pytest.mark.parametrize("path", ["may.txt", "../may.txt"])
+def test_named_file_that_the_solution_misses_is_a_doubt(tmp_path, path):
+    files = create_cases(path, "other") | {"may.txt": "3"}
+    rubric = settle(tmp_path, files, reading(lambda _input: "Tax.java"), is_derived=True)
+    assert "names may.txt, but the solution's outputs are the same without it" in rubric.warnings[0].cause
+
+
+def test_file_is_secret_unless_the_solution_opens_it(tmp_path):
+    test = """import org.junit.Test; class T {
+        @Test void a() { check("cases/", 1); } @Test void b() { check("cases/", 2); } }"""
+    data = dict.fromkeys(["cases/1.src", "cases/1.want", "cases/2.src", "cases/2.want", "notes.txt"], "x")
+
+    def run(task):
+        tests = task.request.unit_tests
+        opened = ["cases/1.src", *(["cases/2.src"] if "void b" in tests.files["T.java"] else [])]
+        assert tests.protected or set(opened) < set(tests.secret_files)
+        return ProgramOutcome(
+            "ok", unit_tests=(UnitResult("T", "a()", "passed"),), opened_files=tuple(opened)
+        )
+
+    rubric = settle(tmp_path, {"T.java": test, "assignment.yml": "hidden: [b]", **data}, run)
+    assert {file.path: (file.is_secret, file.is_hidden) for file in rubric.assignment.data} == {
+        "cases/1.src": (False, False),
+        "cases/1.want": (True, False),
+        "cases/2.src": (False, True),
+        "cases/2.want": (True, False),
+    }
