@@ -419,7 +419,11 @@ PROBLEMS = {
     "starter code that a student extends": Problem(
         "confirmed",
         "depend on a change of Price.java",
-        {**PROJECT, "src/main/java/Price.java": PRICE},
+        {
+            **PROJECT,
+            "src/test/java/KilnTest.java": unit("assertEquals(Price.unit(), Kiln.heat());"),
+            "src/main/java/Price.java": PRICE,
+        },
         UNIT_PRICE,
         "solved",
         beside={

@@ -11,6 +11,7 @@ WITHOUT_ROW = {
     "jars": "it only explains why a file is ignored",
     "checker": "the teacher must write a program",
     "rules": "errors only name the key that is wrong",
+    "strict": "an error only names it as a contradiction",
 }
 
 _KEY = re.compile(rf"(?:`|\boffer\w*\([\"'])({'|'.join(Settings.__struct_fields__)})[:`\"']")
