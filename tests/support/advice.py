@@ -421,7 +421,7 @@ PROBLEMS = {
         "depend on a change of Price.java",
         {
             **PROJECT,
-            "src/test/java/KilnTest.java": unit("assertEquals(Price.unit(), Kiln.heat());"),
+            "src/test/java/KilnTest.java": unit("assertEquals(new Price().unit(), Kiln.heat());"),
             "src/main/java/Price.java": PRICE,
         },
         UNIT_PRICE,

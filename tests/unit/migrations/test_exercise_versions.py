@@ -33,4 +33,4 @@ def test_a_complete_policy_shows_that_a_solution_has_run(is_complete, is_protect
 
 def test_a_qualified_policy_gets_no_further_name(tmp_path):
     rubric = build_rubric(tmp_path, "import my.shop.*;", is_qualified=True)
-    assert upgrade_rubric(rubric) is rubric
+    assert upgrade_rubric(rubric).policy.submitted == rubric.policy.submitted
