@@ -35,6 +35,7 @@ from cluster.teaching.scoring.points.responses import ProgramOutcome, summarize_
 from cluster.teaching.scoring.points.rubric import Rubric
 from cluster.teaching.scoring.points.source_roles import Survey, find_test_words, survey_submissions
 from cluster.teaching.scoring.points.violations import allow, list_blocking, list_forbidden
+from cluster.teaching.scoring.points.weak_tests import describe_weak_tests
 from cluster.teaching.scoring.tasks.data_trials import find_writable
 from cluster.teaching.scoring.tasks.job_queue import JobQueue, Step
 from cluster.teaching.scoring.tasks.modules import ModuleRequests
