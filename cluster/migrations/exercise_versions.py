@@ -8,6 +8,8 @@ from typing import Any
 import attrs
 import msgspec
 
+from cluster.api.doubts import Answer, Doubt
+from cluster.formatting import abbreviate
 from cluster.migrations.exercise_protection import protect_stored
 from cluster.source.declarations import read_declarations
 from cluster.source.lexer import strip_code
@@ -19,18 +21,43 @@ from cluster.teaching.scoring.tasks.data_access import restrict_stored_data
 _QUALIFIER = re.compile(r"(?<![\w.])((?:[a-z]\w*+\.)*[a-z]\w*+)\.[A-Z*]")
 """The package of an import or of a qualified name."""
 
-DROPPED_FIELDS = frozenset(
-    {"idle_program_earns_all", "is_solution_suspect", "solution_failure", "starter_earns_all"}
-)
+_IDLE = "idle_program_earns_all"
+DROPPED_FIELDS = frozenset({_IDLE, "is_solution_suspect", "solution_failure", "starter_earns_all"})
 """Fields that served only the verification before publishing."""
 
-TODAYS_RULES = (protect_stored, restrict_stored_data)
-"""Each leaves a version unchanged that today's `publish` has made."""
+_PUBLISH_AGAIN = Answer("Publish again: `publish` and Check then ask about these tests")
+_IDLE_DOUBT = Doubt("a program that does nothing gets all points of the tests", (_PUBLISH_AGAIN,))
 
 
 def merge_fields(encoded: list[Any]) -> dict[str, Any]:
     """Return the fields of an object. Releases 0.5.0 to 0.10.0 hid some from 0.4.0, in a second map."""
-    return {name: value for fields in encoded for name, value in fields.items() if name not in DROPPED_FIELDS}
+    merged = {name: value for fields in encoded for name, value in fields.items()}
+    if merged.get(_IDLE):  # only a run has shown this
+        merged["warnings"] = (_IDLE_DOUBT,)
+    return {name: value for name, value in merged.items() if name not in DROPPED_FIELDS}
+
+
+def _doubt_unchecked(rubric: Rubric) -> Rubric:
+    """Release 0.10.0 let tests without `expected` accept any output."""
+    assignment = rubric.assignment
+    is_judged = assignment.problem or assignment.checker or assignment.interactor
+    names = [case.name for case in assignment.cases if None in case.expected_outputs and not case.launch]
+    if (
+        is_judged
+        or not names
+        or assignment.settings.expected is not msgspec.UNSET
+        or assignment.settings.confirmed
+    ):
+        return rubric
+    accept = Answer("Programs need only end without an error", {"expected": "any"})
+    doubt = Doubt(
+        f"tests without `expected` accept any output ({abbreviate(names)})", (_PUBLISH_AGAIN, accept)
+    )
+    return attrs.evolve(rubric, warnings=(*rubric.warnings, doubt))
+
+
+TODAYS_RULES = (protect_stored, restrict_stored_data, _doubt_unchecked)
+"""Each leaves a version unchanged that today's `publish` has made."""
 
 
 def upgrade_rubric(rubric: Rubric) -> Rubric:

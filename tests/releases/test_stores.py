@@ -16,6 +16,7 @@ from click.testing import CliRunner
 from cluster.cli import main
 from cluster.client import Client
 from cluster.migrations import exercise_versions
+from cluster.teaching.scoring.model.doubts import list_doubts
 from cluster.teaching.scoring.published.version import decode_version
 from tests.integration.live import Live, eventually, live_cluster
 from tests.releases.differential.courses import RIGHT, build_course
@@ -65,6 +66,8 @@ NEVER_STORED = (".rubric.environment.reports_uses = False", ".rubric.environment
 """Fields that today's classes lack. Each release reset them before it stored a version."""
 NEW_DEFAULTS = (".rubric.assignment.settings.on_forbidden = 'stub'",)
 """Defaults are not stored, so a stored version gets today's."""
+IDLE = "idle_program_earns_all"
+"""The only recorded exercise in which today's rules find a doubt."""
 
 MAKE_DUE = """
 UPDATE attempts SET due = 0 WHERE due IS NOT NULL;
@@ -96,6 +99,9 @@ def test_stored_exercise_gets_todays_protection_unless_it_was_unprotected(versio
     with_tests = {name: each.policy for name, each in rubrics.items() if each.assignment.tests}
     assert [name for name, policy in with_tests.items() if not policy.is_strict] == ["classroom"]
     assert not with_tests["classroom"].is_protected
+    assert {
+        name for name, each in rubrics.items() if list_doubts(each.warnings, each.assignment.settings)
+    } == {IDLE} & rubrics.keys()
     assert all(exercise_versions.upgrade_rubric(each) == each for each in rubrics.values())
 
 
@@ -130,7 +136,9 @@ def test_each_field_of_a_stored_exercise_has_the_value_that_its_release_read(ver
     for (name, data), fields in zip(stored.items(), json.loads(done.stdout), strict=True):
         assert len(fields) > 100
         lost = set(fields) - set(list_fields(decode_version(data)))
-        assert {line for line in lost if not line.startswith((*NEVER_STORED, *NEW_DEFAULTS))} == set(), name
+        lost = {line for line in lost if not line.startswith((*NEVER_STORED, *NEW_DEFAULTS))}
+        dropped = {f".{each} = " for each in exercise_versions.DROPPED_FIELDS}
+        assert {line for line in lost if not any(each in line for each in dropped)} == set(), name
 
 
 def restore_sqlite(cluster, dump, changes):
@@ -157,7 +165,7 @@ def export_term(cluster, folder):
 
     def run(*arguments):
         result = CliRunner().invoke(main, [*map(str, arguments), f"--directory={cluster.directory}"])
-        assert result.exit_code == 0, result.output
+        assert result.exit_code == (78 if IDLE in arguments else 0), result.output
 
     for name in find_exercises(cluster):
         run("exercises", "export", name, folder / name)
@@ -218,14 +226,38 @@ class Restored:
     platform: LearningPlatform
     responses: list
 
+    def check_forbidden_use(self):
+        """Return the exercise and number of the student whose pending attempt has a forbidden use, if any.
+
+        That attempt is now free, and the student's next one replaces it.
+        """
+        unit = find_exercises(self.cluster)["unit"]
+        students = ask(self.cluster, "GET", f"/v1/exercises/{unit}/students")["students"]
+        (number,) = (each["number"] for each in students if each["id"] == "s2")
+        details = ask(self.cluster, "GET", f"/v1/exercises/{unit}/students/{number}")
+        assert details["student"]["points"] == 3
+        return f"{unit}.{number}" if "doubt" in details["attempts"][0] else ""
+
     def check_responses(self):
+        idle = find_exercises(self.cluster).get(IDLE)
+        forbidden = self.check_forbidden_use()
         for recorded in self.responses:
+            if forbidden and forbidden in (recorded["path"] + recorded["credential"]).replace("/students/", "."):
+                continue
+            if idle and idle in recorded["path"] + recorded["credential"]:
+                continue  # its pending attempts are in doubt: see `check_inferred_fields`
             status, body = call(self.cluster, "GET", recorded["path"], recorded["credential"])
             if (recorded["credential"], recorded["status"], status) == ("", 403, 200):
                 continue  # the owner's token opens the kept files, which nobody could read
             assert status == recorded["status"], body
             actual = remove_variable(select_recorded(body, recorded["body"]))
             expected = remove_variable(recorded["body"])
+            if forbidden and forbidden.partition(".")[0] in recorded["path"]:
+                for each in (actual, expected):
+                    listed = each["students"] if recorded["path"].endswith("/students") else ()
+                    rows = [*listed, *(row["student"] for row in each.get("rows", ()))]
+                    for row in (row for row in rows if row["id"] == "s2"):
+                        row.pop("attempts_left", None)
             if recorded["was_pending"]:
                 for each in (actual, expected):
                     each["result"] = summarise_result(each["result"])
@@ -384,14 +416,14 @@ def check_output_files(cluster):
 
 
 def check_inferred_fields(cluster):
-    """An attempt that was graded and one that was pending get the same points."""
+    """An attempt that was graded and one that was pending get the same points, unless it is in doubt."""
     exercises = find_exercises(cluster)
     for name in inferred_fields.EXERCISES:
         students = ask(cluster, "GET", f"/v1/exercises/{exercises[name]}/students")["students"]
         credentials = {student["id"]: student["credential"] for student in students}
         for kind, points in inferred_fields.POINTS.items():
             attempts = ask(cluster, "GET", "/v1/student", credentials[kind])["attempts"]
-            assert [attempt["points"] for attempt in attempts] == [points] * 2, name
+            assert [each["points"] for each in attempts] == [points, None if name == IDLE else points], name
 
 
 def check_punctual_draft(cluster):

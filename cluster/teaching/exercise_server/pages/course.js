@@ -72,8 +72,11 @@ function drawCourse({ exercises, now }) {
     points: exercises.reduce((sum, { grade, points_max }) => sum + scalePoints(grade, points_max), 0),
     points_max: exercises.reduce((sum, { points_max }) => sum + points_max, 0),
   };
+  const ending = exercises.some(({ in_doubt }) => in_doubt)
+    ? ", besides those that your teacher will decide."
+    : ".";
   return [
-    el("p", { id: "total" }, "You have ", el("b", {}, formatScore(total)), "."),
+    el("p", { id: "total" }, "You have ", el("b", {}, formatScore(total)), ending),
     el("ol", { id: "exercises" }, ...exercises.map((exercise) => drawExercise(exercise, now))),
     el("p", { class: "muted" }, "This link is your password for the course: do not share it."),
   ];

@@ -8,7 +8,8 @@ import pytest
 from cluster.errors import ConfigError
 from cluster.teaching.assignments.folder import read_assignment
 from cluster.teaching.scoring.model.assignment import Environment
-from cluster.teaching.scoring.model.settings import JavaSettings
+from cluster.teaching.scoring.model.doubts import list_doubts
+from cluster.teaching.scoring.model.settings import JavaSettings, Settings
 from cluster.teaching.scoring.model.submission import Contents
 from cluster.teaching.scoring.points.rubric import Rubric, build_items
 from cluster.teaching.scoring.published.version import create_version, decode_version, encode_version
@@ -120,3 +121,11 @@ def test_the_language_is_stored(tmp_path):
 def test_a_language_that_is_no_code_is_refused(tmp_path, language):
     with pytest.raises(ConfigError, match="language: expected the code"):
         publish(made(tmp_path, **PROJECT | {"assignment.yml": f"language: {language}"}))
+
+
+@pytest.mark.parametrize(("settings", "count"), [(Settings(), 1), (Settings(expected="any"), 0)])
+def test_stored_test_without_an_expected_output_is_a_doubt_unless_the_teacher_asked_for_it(settings, count):
+    version = build_version(secret_output=None)
+    assignment = attrs.evolve(version.rubric.assignment, settings=settings)
+    stored = encode_version(attrs.evolve(version, rubric=attrs.evolve(version.rubric, assignment=assignment)))
+    assert len(list_doubts(decode_version(stored).rubric.warnings, settings)) == count
