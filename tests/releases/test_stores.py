@@ -242,7 +242,9 @@ class Restored:
         idle = find_exercises(self.cluster).get(IDLE)
         forbidden = self.check_forbidden_use()
         for recorded in self.responses:
-            if forbidden and forbidden in (recorded["path"] + recorded["credential"]).replace("/students/", "."):
+            if forbidden and forbidden in (recorded["path"] + recorded["credential"]).replace(
+                "/students/", "."
+            ):
                 continue
             if idle and idle in recorded["path"] + recorded["credential"]:
                 continue  # its pending attempts are in doubt: see `check_inferred_fields`
