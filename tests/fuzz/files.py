@@ -18,6 +18,7 @@ from cluster.errors import ConfigError, StorageError
 from cluster.net.disk.state_file import RecordStore, StoredRecord
 from cluster.teaching.class_grading.reports import canvas_import, moodle_import
 from cluster.teaching.class_grading.reports.gradebooks import Gradebook, fill_plain_list
+from cluster.teaching.class_grading.reports.import_record import ImportRecord
 from cluster.teaching.class_grading.students.class_list import read_class_list
 from cluster.teaching.class_grading.students.enrolments import adopt_id_column, plan_enrolments
 from cluster.teaching.class_grading.students.matching import add_statuses
@@ -158,7 +159,8 @@ def class_list(data: bytes) -> None:
         return
     students = (Student("Ann Lee", "1", platform="moodle"), Student("Red", "2", platform="canvas"))
     submissions = add_statuses(listed, [Submission(student, ()) for student in students])
-    book = Gradebook("Bank", [Grade(each, 7.5, 10) for each in submissions], listed)
+    record = ImportRecord(Path("/nonexistent"))
+    book = Gradebook("Bank", [Grade(each, 7.5, 10) for each in submissions], listed, record)
     for build in (moodle_import.build_table, canvas_import.build_table, fill_plain_list):
         require(len(list(build(book) or ())) <= len(listed.rows) + 2, "no row is written twice")
     try:
