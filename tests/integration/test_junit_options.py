@@ -87,3 +87,10 @@ def test_invocations_have_limits_of_their_own_only_on_request(run, separate, ver
     test = "@RepeatedTest(12) void waits() throws Exception { Thread.sleep(500); }"
     result = run(test, None, {"limits": {"wall_s": 5}}, limits_per_invocation=separate)
     assert result["unit_tests"][0]["verdict"] == verdict
+
+
+def test_a_result_counts_the_invocations_that_ran_and_passed(run):
+    test = """@RepeatedTest(4) void most(RepetitionInfo info) {
+        Assertions.assertNotEquals(2, info.getCurrentRepetition()); }"""
+    (result,) = run(test, None, {})["unit_tests"]
+    assert (result["verdict"], result["invocations"], result["invocations_passed"]) == ("failed", 4, 3)

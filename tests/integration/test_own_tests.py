@@ -9,6 +9,7 @@ from click.testing import CliRunner
 
 from cluster.cli import main
 from cluster.client import Client
+from cluster.errors import ConfigError
 from cluster.teaching.scoring.points.responses import ProgramOutcome
 from tests.support.faulty_versions import ASSIGNMENT, BOUNDARY, NEGATIVE, SOLUTION, write_suite
 from tests.support.grading_files import made
@@ -98,13 +99,13 @@ def test_the_response_has_the_verdicts_of_each_variant_in_the_requests_order(url
     assert verdicts == [["failed"], ["passed"]], result.message
 
 
-def test_check_warns_of_versions_that_do_not_compile_or_equal_the_solution(command, url, tmp_path):
+def test_check_doubts_versions_that_do_not_compile_or_equal_the_solution(command, url, tmp_path):
     others = {
         "faulty/broken/Price.java": SOLUTION.replace("9 * count", "9 * amount"),
         "faulty/same/Price.java": SOLUTION.replace("{\n", "{ // opens\n\n"),
     }
     made(tmp_path / "task", **ASSIGNMENT, **others)
-    output = command("grade", "--gateway", url, "--check", "task")
+    output = command("grade", "--gateway", url, "--check", "task", status=78)
     assert "faulty/broken gives no points: it does not compile (shop/Price.java:6: cannot find" in output
     assert "faulty/same gives no points: it equals the solution" in output
     assert "The solution has 2 of 2 points" in output
@@ -204,10 +205,11 @@ def test_tests_in_another_package_than_the_solution_count(grade, home, header):
     )
 
 
-def test_each_name_in_allow_that_does_not_exist_gets_a_warning(grade):
+def test_each_name_in_allow_that_does_not_exist_is_refused(grade):
     right = "org.mockito, org.mockito.Mockito.mock, reflection, extracting, java.net.*"
     wrong = ["org.mokito", "org.mockito.Mokito", "java.lang.System.setPropery", "mockito"]
     settings = {"assignment.yml": f"faulty: {{allow: [{right}, {', '.join(wrong)}]}}"}
-    result = grade({**ONE_VERSION, **settings}, {"A.java": "class A { }"})
-    named = [each.split("`")[1] for each in result.rubric.warnings if "faulty.allow" in each]
+    with pytest.raises(ConfigError) as error:
+        grade({**ONE_VERSION, **settings}, {"A.java": "class A { }"})
+    named = [line.split("`")[1] for line in str(error.value).splitlines()]
     assert sorted(named) == sorted(wrong)

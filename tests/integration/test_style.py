@@ -9,6 +9,7 @@ from click.testing import CliRunner
 from cluster.cli import main
 from cluster.client import Client
 from cluster.errors import ConfigError
+from cluster.teaching.assignments.steps.checkstyle_jars import find_installed
 from cluster.teaching.scoring.model.part import FINDINGS_MAX
 from tests.support.checkstyle import configuration, module, needs_checkstyle, plugin, pom
 from tests.support.grading_files import made
@@ -81,7 +82,8 @@ def test_inline_rules_of_a_pom_give_checkstyles_own_violations_and_cost_points(g
         "modern/Shape.java": "// Shop\nsealed interface Shape { record Dot() implements Shape { } }\n",
         "broken/Cart.java": CLEAN + "class {",
     }
-    grades = grade(files, "style: {points: 5, penalty: 0.5}", submissions)
+    setting = f"style: {{points: 5, penalty: 0.5, version: {find_installed().version}}}"
+    grades = grade(files, setting, submissions)
     messy, many = (grades[name].parts[-1] for name in ("messy", "many"))
 
     made(
