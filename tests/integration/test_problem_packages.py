@@ -78,7 +78,7 @@ def test_cms_compares_lines_and_ignores_other_white_space(grade):
 def test_a_package_with_settings_has_a_point_for_each_test_only_by_request(grade):
     files = {"problem.yaml": "limits: {memory: 256}", "data/secret/0.in": "", "data/secret/0.ans": "0"} | SUM
     for settings, points in (("points: 1", (1, 2)), ("title: A", (0, 1))):
-        (result,) = grade(files | {"assignment.yml": settings}, 'System.out.print("5 5");')
+        result, _idle = grade(files | {"assignment.yml": settings}, 'System.out.print("5 5");', "")
         assert (result.points, result.points_max) == points, result.trouble
 
 

@@ -176,7 +176,11 @@ class _Parser:
     def read(self) -> Assignment:
         """Return the model."""
         layout = self._layout
-        unread = [*check_unread(self._remaining), *describe_skipped_paths(self._folder, self._is_wanted)]
+        unread = check_unread(self._remaining)
+        for cause in describe_skipped_paths(self._folder, self._is_wanted):
+            unread.append(
+                Doubt(cause, (Answer("Copy the files there, or list the paths under `leave_out`"),))
+            )
         unread += self._doubt_nested_solution()
         sources = self._take_sources()
         faulty, ignored = read_versions(self._faulty, self._solution, self._settings, self._error)

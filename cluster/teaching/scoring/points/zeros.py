@@ -3,15 +3,14 @@
 from __future__ import annotations
 
 import re
-from collections.abc import Collection, Iterable, Iterator, Sequence
+from collections.abc import Collection, Iterator, Sequence
 from itertools import islice
-from posixpath import basename, dirname
+from posixpath import dirname
 from statistics import mode
 from typing import NamedTuple
 
 from cluster.api.output_wording import describe_unseen_difference
 from cluster.formatting import shown
-from cluster.projects.data_files import NamedPaths
 from cluster.source.declarations import has_entry_point, read_declarations
 from cluster.source.java_text import find_main_classes
 from cluster.source.lexer import strip_code
@@ -137,7 +136,11 @@ def _find_fault(grade: Grade, rubric: Rubric, test: Test, sources: Collection[st
             return Answer(remedy)
         keys = ("input_file", "output_file")[: max(count_arguments(sources), default=1)]
         return Answer("The program reads `args`: pass it the paths of files", dict.fromkeys(keys, ARGUMENT))
-    return _find_data_fault(rubric, path) if (path := _find_failed_path(test)) else None
+    path = _find_failed_path(test)
+    is_locked = (not rubric.policy.is_writable(each, path) for each in assignment.data if path in each.paths)
+    if rubric.policy.is_protected and assignment.tests and any(is_locked):
+        return Answer(f"Protected data is read-only: let {path} change", {"writable_files": [path]})
+    return None
 
 
 def _list_lacking(grade: Grade, assignment: Assignment, test: Test, sources: Collection[str]) -> list[str]:
@@ -230,33 +233,6 @@ def _find_failed_path(test: Test) -> str:
     return shown(normalize_path(found[1].strip())[:_FAILURE_MAX]) if found else ""
 
 
-def _find_data_fault(rubric: Rubric, path: str) -> Answer | None:
-    """Return why a program could not open a file that the assignment has."""
-    assignment = rubric.assignment
-    for file in assignment.data:
-        if path not in file.paths:
-            continue
-        if rubric.policy.is_protected and assignment.tests and not rubric.policy.is_writable(file, path):
-            return Answer(f"Protected data is read-only: let {path} change", {"writable_files": [path]})
-        return None
-    for other in _list_unnamed_files(assignment):
-        if other == path:
-            return Answer(f"The tests do not get {path}: list it under `files` in assignment.yml")
-        if basename(other) == basename(path):
-            return Answer(f"The assignment has {other}: move it to {path}")
-    return None
-
-
-def _list_unnamed_files(assignment: Assignment) -> Iterable[str]:
-    """Return the paths that may be meant by another. A test may compare `out.txt` with `expected/out.txt`."""
-    paths = [file.path for file in assignment.other_files if file.role in {Role.DATA, Role.IGNORED}]
-    texts = [source.text for source in assignment.sources]
-    literals = set(map(normalize_path, collect_literals(texts)))
-    named = NamedPaths(literals, paths)
-    data = {file.project_path for file in assignment.data if not literals.isdisjoint(file.paths)}
-    return (path for path in paths if path not in data and not named.find_folder(path))
-
-
 def _suggest(grade: Grade, rubric: Rubric, test: Test, sources: Collection[str]) -> Iterator[Answer]:
     """Yield the settings that would help if the program is right, the most likely first."""
     yield from _offer_dialogs(rubric.assignment, test, sources)
@@ -271,7 +247,7 @@ def _suggest(grade: Grade, rubric: Rubric, test: Test, sources: Collection[str])
     if path in rubric.assignment.settings.output_paths and dirname(path):
         yield Answer(f"If programs need not create the folder {dirname(path)}, add it to the assignment")
     elif path:
-        yield Answer(f"If programs are to read {path}, add it to the assignment's folder")
+        yield Answer(f"If programs are to read {path}, put it there, and list it under `files`")
     yield from _suggest_comparison(rubric.assignment, test)
 
 

@@ -56,8 +56,6 @@ def run(command, gateway, tmp_path, monkeypatch):
             fail_with("runtime_error", "index"),
             "`input_file: argument` and `output_file: argument`",
         ),
-        ({"data/a.txt": ""}, "", lack("./a.txt"), "has data/a.txt: move it to a.txt"),
-        ({"a.md": ""}, "", lack("a.md"), "list it under `files`"),
         (
             {},
             "JOptionPane.ask();",
