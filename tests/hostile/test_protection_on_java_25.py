@@ -80,3 +80,9 @@ def test_compact_source_file_with_the_name_of_a_class_of_the_tests_is_ignored(ne
 
 def test_submission_reads_only_the_file_that_its_test_passes(newest):
     check_spies(newest)
+
+
+def test_tests_draw_from_their_own_generators(newest):
+    body = """var all = Arrays.asList(1, 2); Collections.shuffle(all); assertTrue(Math.random() < 1);
+        assertEquals(4, ThreadLocalRandom.current().nextInt(4, 5));"""
+    assert submit(newest, {"Calc.java": "class Calc { }"}, suite(body), protected=True).verdict is Verdict.OK

@@ -42,6 +42,11 @@ def test_dialog_is_no_violation_and_throws_before_swing_reads_its_message(java):
     assert run(java, code) == ["passed"] * 3
 
 
+def test_allowed_jdbc_has_no_log_that_shows_stack_traces(java):
+    code = "java.sql.DriverManager.setLogWriter(null);"
+    assert run(java, code, allowed=("java.sql",)) == ["passed", "error", "passed"]
+
+
 def test_caught_lack_of_heap_fails_only_its_test(java):
     code = """try { var all = new java.util.ArrayList<byte[]>(); while (true) all.add(new byte[8 << 20]); }
         catch (OutOfMemoryError full) { }"""
@@ -154,7 +159,8 @@ def test_tests_share_no_random_generator_with_the_submission(java, release):
             Runnable mix = () -> {{ shuffle(all); Collections.shuffle(all); }};
             mix.run();
             assertEquals(3, new HashSet<>(all).size());
-            assertTrue(random() < 1 && local.nextInt(1) == 0 && ThreadLocalRandom.current().nextInt(4, 5) == 4);
+            assertTrue(random() < 1 && local.nextInt(1) == 0);
+            assertEquals(4, ThreadLocalRandom.current().nextInt(4, 5));
             assertEquals(2, local.ints(2, 0, 9).count()); }} }}"""
     outcome = submit(java, {"Calc.java": solution}, {"CalcTest.java": tests}, release=release, protected=True)
     assert list_verdicts(outcome) == {"CalcTest.predicted": "failed", "CalcTest.drawn": "passed"}

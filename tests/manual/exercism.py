@@ -37,7 +37,11 @@ def program(exercise: Path) -> dict[str, Any]:
     solution = sources(exercise / REFERENCE)
     shown = {name: text for name, text in sources(exercise / SHOWN).items() if Path(name).name in given}
     tests = {name: DISABLED.sub("", text) for name, text in sources(exercise / TESTS).items()}
-    return {"files": {**shown, **solution}, "unit_tests": {"files": tests}, "limits": LIMITS}
+    return {
+        "files": {**shown, **solution},
+        "unit_tests": {"files": tests, "protected": False},
+        "limits": LIMITS,
+    }
 
 
 def graded(gateway: str, asked: dict[str, Any]) -> dict[str, Any]:

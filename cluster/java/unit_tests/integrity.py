@@ -42,6 +42,8 @@ _DELEGATING_TYPE = re.compile(
     rb"|org/mockito/internal/creation/bytebuddy/MockMethodInterceptor"
 )
 """With these types, `assertThat` returns an object of the program, or a mocked class gets its interceptor."""
+_JDBC_LOGS = frozenset({"setLogStream", "setLogWriter"})
+"""Each `SQLException` prints its stack trace to this log, so only their exact names allow these."""
 _TIES = {
     "hides": UnverifiedKind.HIDES,
     "displaced": UnverifiedKind.DISPLACED,
@@ -333,6 +335,8 @@ def _is_of_jdk(name: str) -> bool:
 
 
 def _is_allowed(use: _Use, allowed: Collection[str]) -> bool:
+    if use.member in _JDBC_LOGS:
+        return use.api in allowed
     return use.kind is UnverifiedKind.API and is_covered(use.api, allowed)
 
 

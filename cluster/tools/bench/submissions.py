@@ -71,7 +71,8 @@ class Submission:
     def request(self) -> Mapping[str, object]:
         """The body of `POST /v1/run`."""
         if self.junit:
-            return {"source": self.source, "unit_tests": {"files": {"MainTest.java": self.junit}}}
+            unit_tests = {"files": {"MainTest.java": self.junit}, "protected": False}  # as with plain `java`
+            return {"source": self.source, "unit_tests": unit_tests}
         tests = [{"stdin": stdin, "expected": expected} for stdin, expected in self.tests]
         return {"source": self.source, "tests": tests}
 
