@@ -42,12 +42,8 @@ def _doubt_unchecked(rubric: Rubric) -> Rubric:
     assignment = rubric.assignment
     is_judged = assignment.problem or assignment.checker or assignment.interactor
     names = [case.name for case in assignment.cases if None in case.expected_outputs and not case.launch]
-    if (
-        is_judged
-        or not names
-        or assignment.settings.expected is not msgspec.UNSET
-        or assignment.settings.confirmed
-    ):
+    is_decided = assignment.settings.expected is not msgspec.UNSET or assignment.settings.confirmed
+    if is_judged or is_decided or not names:
         return rubric
     accept = Answer("Programs need only end without an error", {"expected": "any"})
     doubt = Doubt(

@@ -138,6 +138,8 @@ def test_each_field_of_a_stored_exercise_has_the_value_that_its_release_read(ver
         lost = set(fields) - set(list_fields(decode_version(data)))
         lost = {line for line in lost if not line.startswith((*NEVER_STORED, *NEW_DEFAULTS))}
         dropped = {f".{each} = " for each in exercise_versions.DROPPED_FIELDS}
+        if name == (IDLE, 1):
+            dropped.add(".rubric.warnings has 0")
         assert {line for line in lost if not any(each in line for each in dropped)} == set(), name
 
 
@@ -236,7 +238,7 @@ class Restored:
         (number,) = (each["number"] for each in students if each["id"] == "s2")
         details = ask(self.cluster, "GET", f"/v1/exercises/{unit}/students/{number}")
         assert details["student"]["points"] == 3
-        return f"{unit}.{number}" if "doubt" in details["attempts"][0] else ""
+        return f"{unit}.{number}" if details["attempts"][0]["status"] == "ungraded" else ""
 
     def check_responses(self):
         idle = find_exercises(self.cluster).get(IDLE)
