@@ -112,17 +112,8 @@ def lengthy(*values):
 @pytest.mark.parametrize(
     ("solution", "files", "settings", "remedy"),
     [
-        (read_or_report('name + ".txt"'), {"data/may.txt": "1"}, "", "move data/may.txt to the top"),
         (COPIES, {}, "", "`input_file: argument` and `output_file: argument`"),
-        lengthy(read_or_report('"data", name + ".txt"'), {"may.txt": "1"}, "", "to the folder data"),
-        lengthy(read_or_report('"May.txt"'), {"may.txt": "1"}, "", "rename it to May.txt"),
-        lengthy(read_or_report('"../may.txt"'), {"may.txt": "1"}, "", "write that path as may.txt"),
-        lengthy(
-            program('new FileReader("may.txt");'), {"may.txt": "1"}, "leave_out: [may.txt]", "remove it from"
-        ),
-        lengthy(
-            program(""), {"data/may.txt": "1"}, "calls: ['new Scanner(new File(\"may.txt\")).next()']", "move"
-        ),
+        lengthy(program('new FileReader("may.txt");'), {"may.txt": "1"}, "leave_out: [may.txt]", "may.txt"),
         lengthy(
             COPIES.replace("args[0]", '"words.txt"').replace("args[1]", '"upper.txt"'),
             {},
@@ -132,22 +123,26 @@ def lengthy(*values):
         lengthy(COPIES, {}, "input_file: argument\noutput_file: upper.txt", "`output_file: argument`"),
         lengthy(PLANS, {"1.in": "20"}, "output_file: plans.txt", "`output_file: plan.txt`"),
     ],
-    ids=[
-        "top",
-        "arguments",
-        "folder",
-        "case",
-        "parent",
-        "ignored",
-        "call",
-        "names",
-        "passed",
-        "typo",
-    ],
+    ids=["arguments", "ignored", "names", "passed", "typo"],
 )
 def test_a_refusal_names_the_remedy(grade, solution, files, settings, remedy):
     with pytest.raises(ConfigError, match=remedy):
         grade({"solution/Kiln.java": solution, "1.in": "may\n", **files}, settings)
+
+
+@pytest.mark.parametrize(
+    ("path", "place"),
+    [
+        ('name + ".txt"', "data/may.txt"),
+        lengthy('"data", name + ".txt"', "may.txt"),
+        lengthy('"May.txt"', "may.txt"),
+        lengthy('"../may.txt"', "may.txt"),
+    ],
+)
+def test_no_grade_rests_on_the_solutions_message_about_a_misplaced_file(grade, path, place):
+    ida = grade({"solution/Kiln.java": read_or_report(path), "1.in": "may\n", place: "1"})["ida"]
+    is_supplied = ida.rubric.assignment.cases[0].expected == b"1\n"
+    assert ida.points == (1 if is_supplied else None)
 
 
 @pytest.mark.lengthy
@@ -193,10 +188,3 @@ def test_a_submission_may_create_the_output_folder_that_the_assignment_has(grade
     points = {name: result.points for name, result in grades.items()}
     assert points == {"creates": 1, "checks": 1, "other": 1, "wrong": 0}
     assert "31" in list_failures(grades["wrong"])["1"]
-
-
-@pytest.mark.lengthy
-def test_a_later_refusal_names_the_file_that_seemed_optional(grade):
-    solution = program('if (new File("may.txt").exists()) Files.copy(Path.of("may.txt"), Path.of("plan"));')
-    with pytest.raises(ConfigError, match=r"(?s)writes plan in no test.*move data/may\.txt to the top"):
-        grade({"solution/Kiln.java": solution, "1.in": "", "data/may.txt": "1"}, "output_file: plan")

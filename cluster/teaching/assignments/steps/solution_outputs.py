@@ -85,7 +85,7 @@ def _prepare_files(assignment: Assignment, solution: Solution | None) -> Rounds[
 
 
 def _take_outputs(assignment: Assignment, solution: Solution) -> Rounds[Assignment]:
-    """Give the solution's outputs to the tests that lack expected ones."""
+    """Give the solution's outputs to the tests that lack expected ones, if they can judge a submission."""
     classes = sorted(list_classes(solution.texts))
     cases = [_name_classes(case, classes) for case in assignment.cases if case.awaits_solution]
     runs = yield from solution.run(assignment, cases)
@@ -94,14 +94,6 @@ def _take_outputs(assignment: Assignment, solution: Solution) -> Rounds[Assignme
     # A missing screen also makes the solution fail, so this cause is looked for first.
     check_finished(runs)
     solution_checks.check_screen(assignment, solution, runs)
-    assignment = yield from _accept_runs(assignment, solution, runs)
-    return main_classes.prefer_started_class(assignment, runs)
-
-
-def _accept_runs(
-    assignment: Assignment, solution: Solution, runs: Sequence[SolutionRun]
-) -> Rounds[Assignment]:
-    """Return the assignment with the outputs of these runs, unless they can't judge a submission."""
     yield from solution_checks.check_success(assignment, solution, runs)
     yield from solution_checks.check_written(assignment, solution, runs)
     solution_checks.check_comparable(solution, runs)
@@ -113,7 +105,8 @@ def _accept_runs(
         differences.update(solution_checks.find_variations(assignment, runs, reruns))
     if differences:
         assignment = assignment.with_warnings(solution_checks.doubt_variations(assignment, differences))
-    return assignment.with_cases(run.complete_case() for run in runs)
+    assignment = assignment.with_cases(run.complete_case() for run in runs)
+    return main_classes.prefer_started_class(assignment, runs)
 
 
 def _doubt_sources(assignment: Assignment, solution: Solution) -> Iterator[Doubt]:

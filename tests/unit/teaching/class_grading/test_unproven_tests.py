@@ -107,7 +107,7 @@ def test_confirming_one_test_does_not_confirm_another(run):
 def test_class_with_other_prompts_gets_the_setting_for_them(run):
     result = fail_with("wrong_answer", stdout="Your number? 9")
     ran = run({"1.in": "1", "1.out": "Number: 9"}, PROGRAM % "", PROGRAM % ";", result=result)
-    assert "`prompts`" in ran.stderr
+    assert "`prompts: [" in ran.stderr
 
 
 @pytest.mark.parametrize(
