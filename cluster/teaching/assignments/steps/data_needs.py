@@ -14,6 +14,7 @@ import attrs
 from cluster.errors import ConfigError
 from cluster.formatting import abbreviate
 from cluster.projects.data_files import NamedPaths
+from cluster.source.java_text import find_literals
 from cluster.source.path_texts import find_path_texts
 from cluster.source.tested_files import lists_top_folder
 from cluster.teaching.assignments.statement_files import label_statement_files
@@ -201,8 +202,13 @@ class _Trials:
             words.update(texts.certain)
         spelled = NamedPaths(words, ()).spelled
         names = set(map(basename, spelled)) - outputs
-        missed = [file for file in unneeded if basename(file.path) in names]
         inputs = list_case_words(cases) - outputs
+        # The program may append an extension to a word of its input.
+        endings = {
+            each for text in self._mentions.program_code for each in find_literals(text) if each[:1] == "."
+        }
+        names |= {word + ending for word in inputs for ending in endings} - outputs
+        missed = [file for file in unneeded if basename(file.path) in names]
         named = [file for file in self._assignment.data if inputs.intersection(file.paths) and file.content]
         if named and (yield from self._list_verdicts(named, cases)) == (
             yield from self._list_verdicts((), cases)
