@@ -58,7 +58,7 @@ from cluster.teaching.scoring.model.assignment import (
     Role,
     SourceFile,
 )
-from cluster.teaching.scoring.model.doubts import Answer, Doubt
+from cluster.teaching.scoring.model.doubts import Answer, Doubt, Notice
 from cluster.teaching.scoring.model.files import Entry, Unreadable
 from cluster.teaching.scoring.model.paths import composed, matches_pattern, normalize_path
 from cluster.teaching.scoring.model.settings import Settings, find_settings_file, read_settings
@@ -147,15 +147,14 @@ class _Parser:
         self._folder = folder
         self._apart = {path.resolve() for path in apart}
         self._reserved = reserved
-        self._warnings: list[str] = []
+        notes: list[str] = []
         self._ignored_tests: list[str] = []
         self._remaining = {file.name: file for file in files}
         self._roles: list[FileRole] = []
         self._settings_file = find_settings_file(self._remaining)
         self._settings_text = self._remaining.pop(self._settings_file).read() if self._settings_file else b""
-        self._settings = read_settings(
-            self._settings_text, f"{folder.name}/{self._settings_file}", self._warnings
-        )
+        self._settings = read_settings(self._settings_text, f"{folder.name}/{self._settings_file}", notes)
+        self._warnings: list[Notice] = [*notes]
         self._check_patterns()
         self._checker = self._take_program(self._settings.checker, Role.CHECKER)
         self._interactor = self._take_program(self._settings.interactor, Role.INTERACTOR)
