@@ -127,5 +127,5 @@ def test_linked_folder_gets_a_warning_unless_it_is_left_out(tmp_path):
     made(tmp_path, **{"task/BankTest.java": TEST, "common/MoreTest.java": TEST})
     (tmp_path / "task/more").symlink_to(tmp_path / "common")
     (warning,) = read_assignment(tmp_path / "task").warnings
-    assert "more is not read: links to folders are not followed" in warning
+    assert "more is not read: links to folders are not followed" in warning.cause
     assert not read_assignment(made(tmp_path / "task", **{"assignment.yml": "leave_out: [more]"})).warnings

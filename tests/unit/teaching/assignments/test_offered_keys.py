@@ -10,6 +10,9 @@ WITHOUT_ROW = {
     "solution": "messages mean the folder of this name",
     "jars": "it only explains why a file is ignored",
     "checker": "the teacher must write a program",
+    "faulty": "messages mean the folder of this name",
+    "groups": "a doubt only names the key that is wrong",
+    "stop": "a doubt only names the key that is wrong",
     "rules": "errors only name the key that is wrong",
     "strict": "an error only names it as a contradiction",
 }
