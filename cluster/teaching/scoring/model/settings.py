@@ -296,7 +296,8 @@ class Settings(Section, frozen=True):
             can be confirmed prints its subject.
         out_of: the maximum grade. The total of all tests and other parts is scaled to it. Default: no
             scaling.
-        files: the data files that programs get. Default: all that have no other role.
+        files: all data files that programs get; unit tests also get the others that they name. Default: those
+            that the tests need.
         leave_out: files that are ignored, such as notes or a second solution.
         student_files: sources that students write. The assignment's version is never compiled with a
             submission. Default: inferred.
@@ -322,7 +323,8 @@ class Settings(Section, frozen=True):
         strict: has no effect, because protected tests are always strict.
         trusted: further classes of yours that submissions may use, each with its package, and packages and
             classes of jars. Default: inferred.
-        writable_files: data files that may change while protected tests run; the others are read-only.
+        writable_files: data files that may change while protected tests run, beside those that the solution
+            must change.
         submitted_classes: all classes that students write. Only these can hide a class of the JDK or replace
             one of a jar. Default: those of the solution and the starter code.
         rules: APIs that submissions must not use.
