@@ -14,7 +14,7 @@ from cluster.cli.sources import read_files, read_source
 from cluster.projects.data_files import NamedPaths, is_document
 from cluster.projects.model import Module, Project
 from cluster.source.declarations import read_declarations
-from cluster.source.java_text import expected_path, find_literals, find_words
+from cluster.source.java_text import expected_path, find_words
 from cluster.source.path_texts import can_open_files
 from cluster.source.usage import find_used
 
@@ -66,7 +66,7 @@ def read_module_files(
 
     own = (*module.data, *module.resources.values(), *module.test_resources.values())
     data = {path.removeprefix(module.folder): path for path in own}
-    named = NamedPaths({literal for text in texts.values() for literal in find_literals(text)}, data)
+    named = NamedPaths.in_code(texts.values(), data)
     for name in (path.removeprefix(module.folder) for path in module.data):
         if (is_document(name) or name.endswith(".jar")) and not named.has(name):
             del data[name]

@@ -22,7 +22,6 @@ from cluster.projects.case_files import Pair, is_expected_file
 from cluster.projects.data_files import NamedPaths, is_document
 from cluster.projects.layout import PLAIN
 from cluster.projects.model import Module, Project
-from cluster.source.java_text import find_literals
 from cluster.teaching.assignments.cases import CaseReader, describe_case_file, read_judge
 from cluster.teaching.assignments.steps.solution_outputs import complete_cases
 from cluster.teaching.scoring.model.assignment import Assignment, Case, Environment, FileRole, Role
@@ -80,7 +79,7 @@ def find_pairs(project: Project, module: Module, settings: Settings) -> list[Pai
         return []
     texts = (read_source(project.folder / path) for path in (*module.sources, *module.tests))
     names = {path: path.removeprefix(module.folder) for path in paths}
-    named = NamedPaths({literal for text in texts for literal in find_literals(text)}, set(names.values()))
+    named = NamedPaths.in_code(texts, set(names.values()))
     # Beside unit tests, such files need not be tests. A reader for a solution accepts an input alone.
     reader = CaseReader(settings, () if module.tests else None)
     try:

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import re
 from collections.abc import Callable, Sequence
+from posixpath import basename
 from typing import TypeVar
 
 import attrs
@@ -91,6 +92,8 @@ def doubt_data(
         named = NamedPaths.in_code(program.sources.values(), left_out)
         for path in filter(named.has, left_out):
             give = offer_files(assignment, [path], "programs read it")
+            if path not in named.spelled and basename(path) in named.spelled and not named.find_folder(path):
+                give = Answer("programs read it: move it to the top, and list it under `files`")
             cause = f"it names {path}, which is left out, because nothing in the assignment names it"
             doubts.append(Doubt(cause, (give, Answer("programs must not get it", {"leave_out": [path]}))))
     if rubric.is_from_solution or not assignment.tests or not rubric.policy.is_protected:

@@ -15,6 +15,8 @@ from cluster.gateway.parsing.tests_request import OUTPUTS_MAX, RETURNED_BYTES, S
 from cluster.gateway.problems import HttpProblem
 from cluster.gateway.routes.openapi import document
 from cluster.limits import HIGHEST, Limits
+from cluster.version import LEVEL
+from cluster.wire.features import level_need, list_needs
 from cluster.wire.jobs import (
     Comparison,
     DataFile,
@@ -104,6 +106,16 @@ def test_separate_tests_are_protected_except_in_a_trace_and_trust_their_interfac
     assert not read(unit_tests=asked, trace={"test": "T.a"}).unit_tests.protected
 
 
+@pytest.mark.parametrize(
+    ("asked", "secret"),
+    [({}, None), ({"secret_files": ["d"]}, ("d",)), ({"secret_files": []}, ()), ({"protected": False}, ())],
+)
+def test_secret_files_need_a_worker_of_this_release(asked: dict[str, Any], secret: object) -> None:
+    program = read(unit_tests={"files": {"T.java": "class T {}", "d": "x"}, **asked})
+    assert program.unit_tests.secret_files == secret
+    assert (level_need(LEVEL) in list_needs(program)) is (secret != ())
+
+
 ONE = [{"expected": "1"}]
 BY_CHECKER = {"checker": {"source": "x"}}
 
@@ -168,6 +180,11 @@ CONTRADICTIONS = [
     ({"unit_tests": {"protected": "yes"}}, "$.unit_tests.protected", "must be true or false or"),
     ({"unit_tests": {"trusted": ["a"] * 1001}}, "$.unit_tests.trusted", "more than 1000 entries"),
     ({"unit_tests": {"trusted": ["gson.jar "]}}, "$.unit_tests.trusted[0]", "no name of a class or"),
+    (
+        {"unit_tests": {"files": {"T.java": "class T {}"}, "secret_files": ["d"]}},
+        "$.unit_tests.secret_files",
+        "is no data file",
+    ),
     ({"protected": True}, "$", "write `unit_tests.protected`"),
     ({"checker": {}}, "$.checker", "at least one of `source` and `files`"),
     (
