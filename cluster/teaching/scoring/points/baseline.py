@@ -119,9 +119,10 @@ def _select_imported_classes(package: str, imports: Iterable[str]) -> set[str]:
     classes = set()
     for name in imports:
         if name.startswith(f"{package}."):
-            class_name, _dot, _member = name.removeprefix(f"{package}.").partition(".")
-            classes.add(class_name)
-    return classes
+            class_name, _dot, member = name.removeprefix(f"{package}.").partition(".")
+            if not (member and class_name.islower()):  # else it is a subpackage
+                classes.add(class_name)
+    return classes - {"GradedTest"}  # the tests get that annotation
 
 
 def check_environment(assignment: Assignment, environment: Environment, baseline: Baseline) -> None:
