@@ -84,7 +84,7 @@ def test_the_tests_of_a_parameterized_class_count(arguments, tmp_path, monkeypat
         @ParameterizedClass @org.junit.jupiter.params.provider.ValueSource(ints = {0, 2}) class EachTest {
         @Parameter int n; @org.junit.jupiter.api.Test void isLonger() { assert Names.type.length() > n; } }"""
     tests = {"EachTest.java": each, "NamesTest.java": source_of_test("assert Names.type != null;")}
-    settings = "dependencies: ['org.junit.jupiter:junit-jupiter:5.14.4']"
+    settings = "unprotected: true\ndependencies: ['org.junit.jupiter:junit-jupiter:5.14.4']"
     made(tmp_path / "task", **tests, **{"assignment.yml": settings})
     result = CliRunner().invoke(main, arguments)
     assert result.exit_code == 0, result.output
