@@ -110,7 +110,7 @@ def select_for_grade(folder):
     assignment = read_assignment(folder)
     assignment = select_tests(assignment, read_builds(assignment))
     keys = {item.key for item in build_items(assignment, None, is_solution=False) if item.unit}
-    return keys, "\n".join(assignment.warnings)
+    return keys, assignment.warnings
 
 
 @pytest.mark.parametrize("row", LAYOUTS, ids=[row["name"] for row in LAYOUTS])
@@ -139,11 +139,11 @@ def test_test_and_grade_apply_the_same_filters(tmp_path, files, selected):
     assert select_for_test(tmp_path) == select_for_grade(tmp_path)[0] == selected
 
 
-def test_grade_warns_of_each_test_that_it_counts_although_maven_and_test_overlook_it(tmp_path):
+def test_grade_doubts_each_test_that_maven_and_test_overlook(tmp_path):
     made(tmp_path, **BANK, **UNUSUAL, **surefire(""))
     selected, (counted, warnings) = select_for_test(tmp_path), select_for_grade(tmp_path)
     assert (selected, counted - selected) == (ALL | {"GroupTest$In.a"}, {"Checks.named", "OuterTest$In.a"})
-    assert warnings.endswith("skips for the name of their class: Checks.named, OuterTest$In.a")
+    assert warnings[0].cause.endswith("skips tests for the name of their class: Checks.named, OuterTest$In.a")
 
 
 @pytest.mark.parametrize(("release", "fields"), [(26, {"version": 27, "release": 26}), (27, {"version": 27})])
