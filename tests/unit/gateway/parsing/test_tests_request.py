@@ -116,6 +116,12 @@ def test_secret_files_need_a_worker_of_this_release(asked: dict[str, Any], secre
     assert (level_need(LEVEL) in list_needs(program)) is (secret != ())
 
 
+def test_secret_file_that_the_tests_lack_is_refused() -> None:
+    with pytest.raises(HttpProblem) as caught:
+        read(unit_tests={"files": {"T.java": "class T {}"}, "secret_files": ["d"]})
+    assert (caught.value.status, caught.value.path) == (422, "$.unit_tests.secret_files")
+
+
 ONE = [{"expected": "1"}]
 BY_CHECKER = {"checker": {"source": "x"}}
 
@@ -180,11 +186,6 @@ CONTRADICTIONS = [
     ({"unit_tests": {"protected": "yes"}}, "$.unit_tests.protected", "must be true or false or"),
     ({"unit_tests": {"trusted": ["a"] * 1001}}, "$.unit_tests.trusted", "more than 1000 entries"),
     ({"unit_tests": {"trusted": ["gson.jar "]}}, "$.unit_tests.trusted[0]", "no name of a class or"),
-    (
-        {"unit_tests": {"files": {"T.java": "class T {}"}, "secret_files": ["d"]}},
-        "$.unit_tests.secret_files",
-        "is no data file",
-    ),
     ({"protected": True}, "$", "write `unit_tests.protected`"),
     ({"checker": {}}, "$.checker", "at least one of `source` and `files`"),
     (

@@ -73,7 +73,7 @@ def test_starter_file_without_a_class_is_shown_unless_its_comments_have_code(pub
     assert publish({"Checks.java": TESTS % "", "Bank.java": text, "Old.java": ""}) == files
 
 
-def test_licences_scripts_runners_and_badges_get_no_warning(publish):
+def test_licences_and_scripts_are_left_out_and_runners_and_badges_get_no_warning(publish):
     files = {
         "Checks.java": TESTS % "",
         "solution/Bank.java": SOLVED % "",
@@ -84,4 +84,5 @@ def test_licences_scripts_runners_and_badges_get_no_warning(publish):
         **dict.fromkeys(["LICENSE", "run.sh"], ""),
     }
     publish(files)
-    assert publish.warnings == []
+    (note,) = publish.warnings
+    assert note.startswith("Left out, because no test needs it: LICENSE, run.sh.")

@@ -81,9 +81,9 @@ def test_a_test_class_that_students_are_to_fill_is_named(tmp_path):
 @pytest.mark.parametrize(
     ("code", "kept"),
     [
-        ('"menus/" + day + ".html"', ["menus/monday.html", "top.html"]),
-        ('new File("menus").list()', ["menus/monday.html"]),
-        ('"menus/list.txt"', []),
+        ('"menus/" + day + ".html"', ["menus/list.txt", "menus/monday.html", "top.html"]),
+        ('new File("menus").list()', ["menus/list.txt", "menus/monday.html"]),
+        ('"menus/list.txt"', ["menus/list.txt"]),
         ('Path.of("templates", name)', ["templates/cake.txt"]),
         ('"data/students/" + name', ["data/students/ann.yaml"]),
         ('"data"', []),
@@ -102,7 +102,7 @@ def test_a_folder_that_a_test_names_keeps_its_files_unless_it_has_programs(tmp_p
     files += ["submissions/ann/Bank.java", "submissions/ann/answers.txt", "target/report.txt", "pom.xml"]
     test = {"src/test/java/BankTest.java": f"{TEST} class Reader {{ Object path = {code}; }}"}
     found = read_assignment(made(tmp_path, **dict.fromkeys(files, ""), **test))
-    assert sorted(file.paths[0] for file in found.data) == sorted([*kept, "menus/list.txt"])
+    assert sorted(file.paths[0] for file in found.data) == kept
 
 
 @pytest.mark.parametrize(

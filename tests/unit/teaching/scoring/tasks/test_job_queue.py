@@ -59,7 +59,7 @@ def test_a_request_that_is_too_large_harms_no_other(url: str, gateway: GradingGa
 
 def test_an_assignment_that_is_too_large_is_refused_with_its_data_files(url, gateway, tmp_path):
     gateway.most = 2000
-    tests = "class SumTest { @Test void adds() { } }"
+    tests = 'class SumTest { @Test void adds() { sum("data"); } }'
     made(tmp_path, **{"SumTest.java": tests, "data/large.txt": "x" * 2000})
     with pytest.raises(ConfigError, match=r"the largest are data/"):
         list(Client(url).grade(tmp_path, []))
@@ -105,9 +105,8 @@ def test_requests_are_plain_json(url: str, gateway: GradingGateway, course: Path
 def test_data_files_that_exceed_the_limit_of_a_batch_cost_nobody_a_grade(grade, gateway):
     gateway.batch_max = 2
     students = {name: f"{HALF} // {name}" for name in ("ann", "bo", "cy", "di", "ed")}
-    assert grade({"Checks.java": TESTS, "words.txt": "a" * 5000, **NOBODY_OWES}, **students) == dict.fromkeys(
-        students, (1, 2)
-    )
+    task = {"Checks.java": TESTS.replace("{ }", '{ read("words.txt"); }'), "words.txt": "a" * 5000}
+    assert grade(task | NOBODY_OWES, **students) == dict.fromkeys(students, (1, 2))
     gateway.batch_max = 0
     with pytest.raises(
         ConfigError, match=r"too many bytes(.|\n)*list those that no test reads under `leave_out`"
