@@ -22,7 +22,7 @@ def run(shared):
     def post(test, files=None, fields=None, **options):
         source = f"import org.junit.jupiter.api.*; class ATest {{ {test} }}"
         request = {"files": files or {"A.java": "class A { }"}, **(fields or {})}
-        request["unit_tests"] = {"files": {"ATest.java": source}, **options}
+        request["unit_tests"] = {"files": {"ATest.java": source}, "protected": False, **options}
         url = f"http://127.0.0.1:{shared.http_port}/v1/run"
         call = urllib.request.Request(url, json.dumps(request).encode(), {"Content-Type": "application/json"})
         with urllib.request.urlopen(call, timeout=120) as response:
