@@ -9,10 +9,11 @@ from difflib import get_close_matches
 from msgspec import UNSET, UnsetType
 from msgspec.structs import replace
 
-from cluster.api.protection import GROUPS, NEEDS_PROTECTION
+from cluster.api.protection import GROUPS, NEEDS_PROTECTION, is_covered
 from cluster.api.schema_errors import quoted
 from cluster.api.schemas import API_NAME, CLASS_NAME, UnitTestsAsked
 from cluster.gateway.problems import invalid
+from cluster.source.declarations import find_identifiers, list_classes
 from cluster.source.plain_classes import list_plain_classes
 from cluster.wire.jobs import UnitTests
 
@@ -52,12 +53,17 @@ def parse_protection(requested: UnitTestsAsked, *, is_traced: bool = False) -> U
     )
 
 
-def trust_plain_classes(tests: UnitTests) -> UnitTests:
-    """Let a submission use those sources of its protected tests that only declare types."""
+def add_default_trust(tests: UnitTests) -> UnitTests:
+    """Trust the sources that only declare types, or all sources if the program's own tests check them."""
     if not tests.protected:
         return tests
-    plain = list_plain_classes([source.text for source in tests.sources])
-    return replace(tests, trusted=tuple(sorted(plain.union(tests.trusted))))
+    texts = [source.text for source in tests.sources]
+    names = list_plain_classes(texts)
+    if tests.classes and is_covered("org.junit.jupiter.api.Test", tests.trusted):
+        simple_names = (re.split(r"[./$]", name.removesuffix(".java"))[-1] for name in tests.classes)
+        if not find_identifiers("\n".join(texts)).issuperset(simple_names):
+            names = list_classes(texts)
+    return replace(tests, trusted=tuple(sorted(names.union(tests.trusted))))
 
 
 def _read_names(names: Sequence[str], field: str, check: Callable[[str], str]) -> tuple[str, ...]:

@@ -24,7 +24,7 @@ from cluster.api.schemas import (
 from cluster.gateway.parsing.compare_request import parse_comparison
 from cluster.gateway.parsing.java_request import options_of
 from cluster.gateway.parsing.program_files import data_of, from_base64, program_files, sources_of
-from cluster.gateway.parsing.protection_request import parse_protection, trust_plain_classes
+from cluster.gateway.parsing.protection_request import add_default_trust, parse_protection
 from cluster.gateway.problems import invalid
 from cluster.limits import MIB, Limits
 from cluster.wire.jobs import Helper, Input, Judging, TestCase, UnitTests, Upload
@@ -247,7 +247,7 @@ def _unit_tests(request: RunRequest, maximum: Limits) -> Tests:
     names = [*(file.name for file in data.files), *(upload.name for upload in uploads)]
     secret = _choose_secret_files(requested, tests, names)
     tests = msgspec.structs.replace(tests, sources=sources, files=data.files, secret_files=secret)
-    return Tests(unit_tests=trust_plain_classes(tests), uploads=uploads)
+    return Tests(unit_tests=add_default_trust(tests), uploads=uploads)
 
 
 def _choose_secret_files(

@@ -25,7 +25,7 @@ from cluster.gateway.core_bridge import JobResponse
 from cluster.gateway.parsing.data_files import InvalidFiles
 from cluster.gateway.parsing.ignored_input import Ignored, report_unknown
 from cluster.gateway.parsing.json_body import JsonLimitError, parse_json
-from cluster.gateway.parsing.protection_request import trust_plain_classes
+from cluster.gateway.parsing.protection_request import add_default_trust
 from cluster.limits import MIB, Limits
 from cluster.source.declarations import read_declarations
 from cluster.source.junit_source import declares_tests
@@ -254,7 +254,7 @@ def _protect(program: Program, asked: RunCode, sources: Sequence[Source]) -> Pro
         program,
         sources=(Source("", asked.code),),
         files=(),
-        unit_tests=trust_plain_classes(tests),
+        unit_tests=add_default_trust(tests),
         support=Support(binaries=binaries) if binaries else None,
     )
 

@@ -315,7 +315,7 @@ UPLOAD = {"sha256": "a" * 64}
         ({"unit_tests": True, "java": {"assertions": False}}, "3e599611b5f3237a"),
         (
             {
-                "unit_tests": {"files": {"T.java": "class T {}"}, "classes": ["T"]},
+                "unit_tests": {"files": {"T.java": "class T {}"}, "classes": ["T"], "protected": False},
                 "java": {"assertions": False, "release": 11},
             },
             "706b5cca32a9b96c",

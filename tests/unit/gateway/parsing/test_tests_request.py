@@ -99,6 +99,12 @@ def test_unit_tests() -> None:
     assert read(unit_tests=asked | {"protected": False}).unit_tests == expected
 
 
+@pytest.mark.parametrize(("tested", "trusted"), [("OwnTest", ("T", "org.junit")), ("T", ("org.junit",))])
+def test_program_may_use_all_files_only_if_its_own_tests_run(tested, trusted) -> None:
+    asked = {"files": {"T.java": "class T { int due = 7; }"}, "classes": [tested], "trusted": ["org.junit"]}
+    assert read(unit_tests=asked).unit_tests.trusted == trusted
+
+
 def test_separate_tests_are_protected_except_in_a_trace_and_trust_their_interfaces() -> None:
     asked = {"files": {"T.java": "class T { int due = 7; }", "Shape.java": "interface Shape { }"}}
     tests = read(unit_tests=asked).unit_tests
