@@ -143,7 +143,7 @@ def test_tests_that_cannot_open_files_get_only_junits_settings():
 
 
 def test_an_assignments_data_and_links_to_other_places_are_announced(tmp_path, capsys):
-    made(tmp_path, **{"task/1.in": "1", "task/grades.csv": "ann", "task/README.md": "text"})
+    made(tmp_path, **{"task/1.in": "grades.csv", "task/grades.csv": "ann", "task/README.md": "text"})
     Path("task/1.out").symlink_to("../a.txt")
     announce_assignment(read_assignment(Path("task")))
     lines = ["sending task/1.out (2 B, a link to a.txt)", "sending task/grades.csv (3 B)"]

@@ -58,7 +58,7 @@ def test_a_zip_file_gives_the_same_version_and_grade_as_its_folder(url, tmp_path
     "files",
     [
         {"1.in": "1" * 200_000, "1.out": "2" * 200_000},
-        {**TASK, "words.txt": "a" * 400_000},
+        {**TASK, "words.txt": "a" * 400_000, "assignment.yml": "files: [words.txt]"},
         {**TASK, "lib/large.jar": "a" * 400_000},
         {"problem.yaml": "name: Sum", "data/secret/1.in": "1" * 400_000, "data/secret/1.ans": "2"},
     ],
