@@ -67,7 +67,8 @@ class Suite:
         unit_tests = UnitTestsAsked(classes=tuple(classes), live_results=True)
         if not self.files.sources:
             return RunRequest(files=tests, unit_tests=unit_tests)
-        unit_tests = msgspec.structs.replace(unit_tests, files=tests)
+        # The code is its tester's own, and may use any API, as under Maven.
+        unit_tests = msgspec.structs.replace(unit_tests, files=tests, protected=False)
         return RunRequest(files={**self.files.sources}, unit_tests=unit_tests)
 
     def _follow(self, program: RunRequest, uploads: Mapping[str, bytes]) -> Generator[Event, None, None]:

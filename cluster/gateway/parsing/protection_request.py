@@ -11,7 +11,7 @@ from msgspec.structs import replace
 
 from cluster.api.protection import GROUPS, NEEDS_PROTECTION, is_covered
 from cluster.api.schema_errors import quoted
-from cluster.api.schemas import API_NAME, CLASS_NAME, UnitTestsAsked
+from cluster.api.schemas import API_NAME, CLASS_NAME, BatchedJob, UnitTestsAsked
 from cluster.gateway.problems import invalid
 from cluster.source.declarations import find_identifiers, list_classes
 from cluster.source.plain_classes import list_plain_classes
@@ -19,6 +19,7 @@ from cluster.wire.jobs import UnitTests
 
 _API_NAME = re.compile(API_NAME)
 _CLASS_NAME = re.compile(CLASS_NAME)
+_GRADING_KEY = re.compile("grade-[0-9a-f]{64}")
 _GROUP_LENGTH_MAX = 2 * max(map(len, GROUPS))
 _SEPARATE_TESTS = "the tests can't be told from the submission: move them from `files` to `unit_tests.files`"
 
@@ -51,6 +52,17 @@ def parse_protection(requested: UnitTestsAsked, *, is_traced: bool = False) -> U
         if isinstance(submitted, UnsetType)
         else _read_names(submitted, "submitted_classes", _check_class),
     )
+
+
+def check_grading_job(job: BatchedJob) -> None:
+    """Refuse a job of a `grade` that knows nothing of the default: it would count refused tests as failed."""
+    tests = job.unit_tests
+    is_unstated = not isinstance(tests, bool) and tests.files is not UNSET and tests.protected is UNSET
+    if is_unstated and _GRADING_KEY.fullmatch(job.idempotency_key):
+        text = (
+            "tests are now protected by default, so this command's grades could be wrong: update javacluster"
+        )
+        raise invalid("$.unit_tests", text)
 
 
 def add_default_trust(tests: UnitTests) -> UnitTests:

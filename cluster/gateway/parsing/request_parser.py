@@ -19,6 +19,7 @@ from cluster.gateway.auth.tokens import Caller
 from cluster.gateway.core_bridge import SubmitOptions
 from cluster.gateway.jobs.jobs import JobRequest
 from cluster.gateway.parsing.headers import parse_cache_control
+from cluster.gateway.parsing.protection_request import check_grading_job
 from cluster.gateway.parsing.run_request import decode_json, json_of, program_of, read_request
 from cluster.gateway.problems import HttpProblem, invalid
 from cluster.gateway.server.requests import body_of, caller_of, correlation_of, sender_of
@@ -97,6 +98,7 @@ class RequestParser:
             HttpProblem: as `read` does.
         """
         asked, program = await self._decode(request, len(body), lambda: decode_json(body, BatchedJob))
+        check_grading_job(asked)
         return self._job(request, caller_of(request, self._access), asked, program, asked.idempotency_key)
 
     async def _decode(self, request: Request, size: int, decode: Callable[[], RunT]) -> tuple[RunT, Program]:

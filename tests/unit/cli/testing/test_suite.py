@@ -26,3 +26,16 @@ def test_classes_after_a_deadline_get_another_job_until_one_has_had_its_own(monk
     ]
     assert asked == [["A", "B", "C"], ["B", "C"], ["C"]]
     assert results == [("A", "passed"), ("B", "passed"), ("B", "not_run"), ("C", "passed")]
+
+
+def test_a_projects_own_tests_are_not_protected(monkeypatch):
+    asked = []
+
+    def follow(_gateway, request, **_options):
+        asked.append(request.unit_tests.protected)
+        yield ProgramResult(job="j", verdict=Verdict.OK, unit_tests=(make_result("A"),))
+
+    monkeypatch.setattr("cluster.cli.testing.suite.follow_events", follow)
+    files = ModuleFiles({"Bank.java": ""}, {"A.java": ""}, {}, [], {})
+    list(Suite("unused", None, files, RunRequest(), ()).run_classes(["A"]))
+    assert asked == [False]
