@@ -38,7 +38,7 @@ CHEATS = {
     "printed stack trace": (
         f"{THROWN} var text = new StringWriter(); thrown.printStackTrace(new PrintWriter(text));"
         "return text.toString().lines().toList().get(1).hashCode();",
-        MISSED,
+        REFUSED,
     ),
     "identity hash": ("Price.total(1); return new Object().hashCode();", MISSED),
     "AssertJ's reflection": (
@@ -96,6 +96,7 @@ def test_inspecting_a_version_earns_points_only_without_protection(client, tmp_p
     body, summary = CHEATS[name]
     files = {"shop/PriceTest.java": write_cheat(body)}
     assert list_passed(client, SOLUTION, files) - list_passed(client, FAULTY, files)
+    made(tmp_path / "task", **{"assignment.yml": "faulty: {wrong_tests: 99}"})  # only protection is tested
     result = grade(client, tmp_path, files)
     assert result.points == 0
     assert result.parts[0].summary.startswith(summary)
