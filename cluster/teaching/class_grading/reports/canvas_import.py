@@ -69,7 +69,9 @@ def _fill_gradebook(book: Gradebook, listed: ClassList, column: int | None) -> T
     matches = [(row, grade and (grade.submission.student, grade.points)) for row, grade in book.match(listed)]
     others = [row for row, graded in matches if not graded and POINTS_POSSIBLE not in map(str.strip, row)]
     # Canvas gives a group's grade to all members, and its export does not say who they are.
-    may_grade_groups = all(book.record.may_replace(_GROUPS, _read_grade(row, column)) for row in others)
+    members = [[cell] for cell in {_read_grade(row, column) for row in others}]
+    may_grade_groups = all(book.may_replace(_GROUPS, each) for each in members)
+    group_grades = []
     for row, graded in matches:
         if not graded:
             continue
@@ -89,8 +91,10 @@ def _fill_gradebook(book: Gradebook, listed: ClassList, column: int | None) -> T
         new = number(points or 0.0)
         if book.claim_row(f"canvas:{cells['ID']}", who, [_read_grade(row, column)], [new]):
             if is_group:
-                book.record.add(_GROUPS, new)
+                group_grades.append([new])
             yield [name, *(cells.get(key) for key in identity), points]
+    if group_grades:
+        book.record_rows(_GROUPS, members, group_grades)
 
 
 def _read_grade(row: Row, column: int | None) -> str:

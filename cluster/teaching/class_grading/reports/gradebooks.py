@@ -2,14 +2,17 @@
 
 from __future__ import annotations
 
+import hashlib
+import json
 import math
-from collections.abc import Iterator, Sequence
+from collections.abc import Iterable, Iterator, Sequence
 
 from cluster.formatting import number
 from cluster.teaching.class_grading.reports.csv_output import Cell
 from cluster.teaching.class_grading.reports.import_record import ImportRecord
 from cluster.teaching.class_grading.students.class_list import ClassList
 from cluster.teaching.class_grading.students.matching import match_rows
+from cluster.teaching.scoring.model.submission import Student
 from cluster.teaching.scoring.points.grades import Grade
 
 Table = Iterator[list[Cell]]
@@ -24,6 +27,7 @@ class Gradebook:
         platforms: `moodle` and `canvas`, if the submissions or the class list come from them.
         record: gets the cells of the tables while these are consumed.
         kept: the students whose rows are left out, because a person has graded them on the platform.
+        left_out: the authors of the grades that Moodle's table lacks, whose feedback would contradict it.
         warnings: for the teacher; complete when the tables have been consumed.
     """
 
@@ -38,7 +42,9 @@ class Gradebook:
         self.maximum = grades[0].points_max if grades else 0.0
         platforms = {each.platform for each in self.students} | {class_list.platform if class_list else ""}
         self.platforms = platforms & {"moodle", "canvas"}
+        self._export = hashlib.sha256(json.dumps(class_list and class_list.rows).encode()).hexdigest()
         self.kept: list[str] = []
+        self.left_out: set[Student] = set()
         self.warnings: list[str] = []
         if class_list is None:  # without the platform's present grades and scale, no import is safe
             self.warnings += [
@@ -59,19 +65,31 @@ class Gradebook:
             grade = self.grades[matches[at]] if at in matches else None
             yield row, grade if grade and grade.points is not None else None
 
+    def may_replace(self, key: str, present: Sequence[str]) -> bool:
+        """Whether the cells of a row are empty, or those of the last import file.
+
+        An older import counts only in the export from which that file was made, so that the command can be
+        repeated. In a later export, it may be a grade that a person has restored.
+        """
+        return not any(present) or any(
+            self.record.has(key, each) for each in (present, [self._export, present])
+        )
+
     def claim_row(self, key: str, who: str, present: Sequence[str], new: Sequence[str]) -> bool:
-        """Return whether a row may be imported, and then record its new cells.
+        """Return whether a row may be imported, and then record it.
 
         Args:
             present, new: the grade and any comment, each in the form in which equal values are equal texts.
         """
-        for old, cell in zip(present, new, strict=True):
-            if old != cell and not self.record.may_replace(key, old):
-                self.kept.append(who)
-                return False
-        for cell in new:
-            self.record.add(key, cell)
+        if present != new and not self.may_replace(key, present):
+            self.kept.append(who)
+            return False
+        self.record_rows(key, [present], [new])
         return True
+
+    def record_rows(self, key: str, present: Iterable[Sequence[str]], new: Iterable[Sequence[str]]) -> None:
+        """Record the rows that an import file replaces, and those that it has."""
+        self.record.put(key, [*([self._export, each] for each in present), *new])
 
     def list_warnings(self) -> list[str]:
         """Return the warnings, after the tables have been consumed."""

@@ -1,8 +1,10 @@
-"""Records the cells of import files, to tell them from those that a person has entered on a platform."""
+"""Records the rows of import files, to tell them from those that a person has entered on a platform."""
 
 from __future__ import annotations
 
 import hashlib
+import json
+from collections.abc import Iterable
 from pathlib import Path
 
 import msgspec
@@ -13,10 +15,7 @@ FILE = "imports.json"
 
 
 class ImportRecord:
-    """The digests of all cells that import files have had, by the platform's id of each row.
-
-    No cell is forgotten, because only the teacher knows which of the files were imported.
-    """
+    """The digests of the contents that an import may replace, by the platform's id of each row."""
 
     def __init__(self, folder: Path) -> None:
         path = folder / FILE
@@ -26,18 +25,18 @@ class ImportRecord:
         except (OSError, msgspec.DecodeError) as error:
             raise ConfigError(f"{path} can't be read ({error}): delete it") from error
 
-    def add(self, row: str, cell: str) -> None:
-        """Record a cell."""
-        self._digests.setdefault(row, set()).add(_digest(cell))
+    def has(self, key: str, content: object) -> bool:
+        """Whether a row has this content among its recorded ones."""
+        return _digest(content) in self._digests.get(key, ())
 
-    def may_replace(self, row: str, cell: str) -> bool:
-        """Whether a cell on the platform is empty, or comes from an import file."""
-        return not cell or _digest(cell) in self._digests.get(row, ())
+    def put(self, key: str, contents: Iterable[object]) -> None:
+        """Replace the recorded contents of a row."""
+        self._digests[key] = set(map(_digest, contents))
 
     def encode(self) -> bytes:
         """Return the content of `FILE`."""
         return msgspec.json.encode(self._digests, order="sorted")
 
 
-def _digest(cell: str) -> str:
-    return hashlib.sha256(cell.encode(errors="replace")).hexdigest()[:16]
+def _digest(content: object) -> str:
+    return hashlib.sha256(json.dumps(content).encode()).hexdigest()[:16]

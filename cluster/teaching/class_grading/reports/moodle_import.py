@@ -51,7 +51,7 @@ def build_feedback_zip(book: Gradebook) -> bytes | None:
     with zipfile.ZipFile(data, "w", zipfile.ZIP_DEFLATED) as archive:
         for grade in book.graded():
             student = grade.submission.student
-            if student.platform != "moodle":
+            if student.platform != "moodle" or student in book.left_out:
                 continue
             if not student.number:
                 book.warnings.append(f"{FEEDBACK_ZIP} lacks {student.name}, which has no id in the export")
@@ -78,6 +78,7 @@ def _fill_worksheet(book: Gradebook, listed: ClassList, columns: Columns) -> Tab
         who = _describe(row, columns, grade)
         if columns.is_locked(row):  # Moodle would keep the grade, but replace the comment
             book.warnings.append(f"{TABLE} lacks {who}: the grade is locked or overridden in Moodle")
+            book.left_out.add(grade.submission.student)
             continue
         cells: list[Cell] = list(row)
         cells[columns.grade] = grade.points
@@ -90,6 +91,8 @@ def _fill_worksheet(book: Gradebook, listed: ClassList, columns: Columns) -> Tab
             new.append(_normalize_comment(html.unescape(_TAG.sub("", comment))))
         if book.claim_row(listed.read_id(row, columns.identifier), who, present, new):
             yield [cells[at] for at in kept]
+        else:
+            book.left_out.add(grade.submission.student)
 
 
 def _describe(row: Row, columns: Columns, grade: Grade) -> str:

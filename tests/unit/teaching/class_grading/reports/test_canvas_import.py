@@ -41,6 +41,15 @@ def test_a_regrade_replaces_an_earlier_import(tmp_path):
     assert list_imported(tmp_path) == ["9"]
 
 
+def test_an_older_import_is_replaced_only_in_the_export_of_the_last_one(tmp_path):
+    write(tmp_path)
+    imported = GRADEBOOK.replace("4,,80", "4,7.50,80")
+    for _again in range(2):
+        assert write(tmp_path, imported, points=5) == []
+    write(tmp_path, imported.replace(",5,1,", ",5,2,"), points=5)
+    assert list_imported(tmp_path) == []
+
+
 def test_a_group_is_left_out_while_a_possible_member_has_a_persons_grade(tmp_path):
     (note,) = write(tmp_path, name="redpandas")
     assert (note.startswith("canvas.csv lacks redpandas"), list_imported(tmp_path)) == (True, [])

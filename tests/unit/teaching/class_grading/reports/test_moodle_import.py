@@ -52,7 +52,7 @@ def test_an_unchanged_import_needs_no_record_of_the_earlier_one(tmp_path):
     assert write(tmp_path / "other", participant(1, grade="7.50", comment=export_comment(tmp_path))) == []
 
 
-def test_a_regrade_replaces_any_earlier_import_but_no_edit_of_it(tmp_path):
+def test_a_regrade_replaces_the_last_import_but_no_edit_of_it(tmp_path):
     write(tmp_path, participant(1))
     imported = {"grade": "7,50", "comment": export_comment(tmp_path)}
     for points in (8, 9):
@@ -61,6 +61,16 @@ def test_a_regrade_replaces_any_earlier_import_but_no_edit_of_it(tmp_path):
     for edit in ({"grade": "6"}, {"comment": imported["comment"] + " Well done"}):
         write(tmp_path, participant(1, **imported | edit))
         assert rows(tmp_path / "moodle.csv")[1:] == []
+
+
+def test_a_grade_that_a_person_has_restored_is_kept_and_gets_no_feedback_file(tmp_path):
+    regraded = [attrs.evolve(ANN, points=5)]
+    write(tmp_path, participant(1))
+    write(tmp_path, participant(1, grade="7.5", comment=export_comment(tmp_path)), grades=regraded)
+    assert (tmp_path / "moodle-feedback.zip").exists()
+    write(tmp_path, participant(1, grade="7.5", comment=export_comment(tmp_path)), grades=regraded)
+    assert rows(tmp_path / "moodle.csv")[1:] == []
+    assert not (tmp_path / "moodle-feedback.zip").exists()
 
 
 def test_one_students_imported_grade_says_nothing_about_anothers(tmp_path):
