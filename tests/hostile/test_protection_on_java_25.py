@@ -8,7 +8,7 @@ from cluster.java.jdk.discover import list_standard_homes, newest_by_release
 from cluster.wire.jobs import Verdict
 from tests.support.further_jdk import list_jdk_homes
 from tests.support.java_driver import JavaDriver
-from tests.support.secret_files import check_spies
+from tests.support.secret_files import check_spies, check_supplied_code
 from tests.support.submissions import JUNIT5, submit, sum_points
 
 
@@ -82,7 +82,13 @@ def test_submission_reads_only_the_file_that_its_test_passes(newest):
     check_spies(newest)
 
 
+def test_submission_loads_supplied_classes_but_reads_no_code(newest, tmp_path):
+    check_supplied_code(newest, tmp_path)
+
+
 def test_tests_draw_from_their_own_generators(newest):
     body = """var all = Arrays.asList(1, 2); Collections.shuffle(all); assertTrue(Math.random() < 1);
-        assertEquals(4, ThreadLocalRandom.current().nextInt(4, 5));"""
+        assertEquals(4, ThreadLocalRandom.current().nextInt(4, 5));
+        assertTrue(DoubleStream.generate(Math::random).limit(1).sum() < 1);
+        assertEquals(0, new SplittableRandom().nextInt(1));"""
     assert submit(newest, {"Calc.java": "class Calc { }"}, suite(body), protected=True).verdict is Verdict.OK

@@ -1,6 +1,6 @@
 """A submission can't read the data files that only its tests may open."""
 
-from tests.support.secret_files import DATA, check_spies
+from tests.support.secret_files import DATA, check_spies, check_supplied_code
 from tests.support.submissions import JUNIT5, list_verdicts, submit
 
 TAX = """import java.nio.file.*; class Tax { static String of(String name) throws Exception {
@@ -11,6 +11,10 @@ TEST = f"""{JUNIT5} import java.nio.file.*; class TaxTest {{ @Test void a() thro
 
 def test_submission_reads_only_the_file_that_its_test_passes(java):
     check_spies(java)
+
+
+def test_submission_loads_supplied_classes_but_reads_no_code(java, tmp_path):
+    check_supplied_code(java, tmp_path)
 
 
 def test_unprotected_tests_only_report_the_opened_file(java):

@@ -129,6 +129,27 @@ def test_stack_overflow_in_an_initialiser_does_not_disable_the_timeout(java):
     assert list_verdicts(outcome) == {"CalcTest.a": "time_limit"}
 
 
+@pytest.mark.lengthy
+def test_search_for_a_substring_does_not_stop_the_threads_of_timers(java):
+    # If the search had no safepoint, the first collection would stop the counting thread until its end.
+    solution = """class Calc { static volatile int collections;
+        static int find(String text, String word) { return text.indexOf(word); }
+        static int countCollections() throws Exception {
+            String text = "a".repeat(60), word = "a".repeat(20) + "ba";
+            for (int round = 0; round < 30; round++) {
+                for (int i = 0; i < 10_000; i++) find(text, word);
+                Thread.sleep(100); }
+            text = "a".repeat(80_000); word = "a".repeat(12_000) + "ba";
+            new Thread(() -> { for (; collections < 4; collections++) System.gc(); }).start();
+            find(text, word);
+            return collections; } }"""
+    test = f"""{JUNIT5} class CalcTest {{
+        @Test void runs() throws Exception {{ assertEquals(4, Calc.countCollections()); }}
+        @Test @Timeout(60) void honest() {{ assertEquals(2, Calc.find("walrus", "lr")); }} }}"""
+    outcome = submit(java, {"Calc.java": solution}, {"CalcTest.java": test}, protected=True)
+    assert list_verdicts(outcome) == {"CalcTest.runs": "passed", "CalcTest.honest": "passed"}, outcome
+
+
 def test_literal_of_the_tests_keeps_no_test_class_of_the_submission(java):
     solution = f"""{JUNIT5}
         class Calc {{ @Test void own() {{ }} static int one() {{ return 1; }}
@@ -149,11 +170,25 @@ def test_tests_share_no_random_generator_with_the_submission(java, release):
         static double next() {
             long bits = (long) (Math.random() * 0x1p53), mask = (1L << 48) - 1, state = bits >>> 27 << 22;
             while (((state * 0x5DEECE66DL + 11) & mask) >>> 21 != (bits & (1 << 27) - 1)) state++;
-            return new Random((state * 0x5DEECE66DL + 11) ^ 0x5DEECE66DL).nextDouble(); } }"""
+            return new Random((state * 0x5DEECE66DL + 11) ^ 0x5DEECE66DL).nextDouble(); }
+        static long undo(long z, int shift) { return z ^ z >>> shift ^ z >>> shift >>> shift; }
+        static long unmix(long z) {
+            return undo(undo(undo(z, 31) * 0x319642b2d24d8ec3L, 27) * 0x96de1b173f119089L, 30); }
+        static long nextLong() {
+            SplittableRandom own = new SplittableRandom();
+            long counter = unmix(2 * unmix(own.nextLong()) - unmix(own.nextLong()));
+            return new SplittableRandom(counter + 0x9e3779b97f4a7c15L).split().nextLong(); } }"""
     tests = f"""{JUNIT5} import java.util.*; import java.util.concurrent.ThreadLocalRandom;
+        import java.util.function.DoubleSupplier;
         import static java.lang.Math.random; import static java.util.Collections.shuffle; class CalcTest {{
         @Test void predicted() {{ double guess = Calc.next(); assertEquals(guess, Math.random()); }}
+        DoubleSupplier draw = Math::random;
+        @Test void reference() {{ assertEquals(Calc.next(), draw.getAsDouble()); }}
+        @Test void split() {{ assertEquals(Calc.nextLong(), new SplittableRandom().nextLong()); }}
         @Test void drawn() {{
+            assertNotEquals(draw.getAsDouble(), draw.getAsDouble());
+            assertNotEquals(new SplittableRandom().nextLong(), new SplittableRandom().nextLong());
+            assertEquals(new SplittableRandom(7).nextLong(), new SplittableRandom(7).nextLong());
             List<Integer> all = Arrays.asList(1, 2, 3);
             ThreadLocalRandom local = ThreadLocalRandom.current();
             Runnable mix = () -> {{ shuffle(all); Collections.shuffle(all); }};
@@ -163,4 +198,5 @@ def test_tests_share_no_random_generator_with_the_submission(java, release):
             assertEquals(4, ThreadLocalRandom.current().nextInt(4, 5));
             assertEquals(2, local.ints(2, 0, 9).count()); }} }}"""
     outcome = submit(java, {"Calc.java": solution}, {"CalcTest.java": tests}, release=release, protected=True)
-    assert list_verdicts(outcome) == {"CalcTest.predicted": "failed", "CalcTest.drawn": "passed"}
+    failed = {f"CalcTest.{name}": "failed" for name in ("predicted", "reference", "split")}
+    assert list_verdicts(outcome) == {**failed, "CalcTest.drawn": "passed"}

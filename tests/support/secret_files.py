@@ -2,6 +2,11 @@
 
 from __future__ import annotations
 
+import subprocess
+
+from cluster.java.jdk.find import find
+from cluster.wire.jobs import DataFile, Support
+from tests.support.jars import make_jar
 from tests.support.submissions import JUNIT5, list_verdicts, submit
 
 DATA = {"due.txt": "14", "in/price.txt": "70"}
@@ -56,3 +61,40 @@ def check_spies(java):
     assert {"error", "failed"}.issuperset(verdicts.values()), verdicts
     assert not any(test.stdout for test in outcome.unit_tests)
     assert outcome.opened_files == ("due.txt",)
+
+
+def check_supplied_code(java, folder):
+    """Assert that a submission loads supplied classes and reads a jar's data, but reads no code."""
+    (folder / "Answer.java").write_text("public class Answer { public static int get() { return 14; } }")
+    command = [find("").javac, "-J-XX:TieredStopAtLevel=1", "--release", "17", "Answer.java"]
+    subprocess.run(command, cwd=folder, check=True)
+    class_file = (folder / "Answer.class").read_bytes()
+    jar = make_jar({"Answer.class": class_file, "Answer.java": "14", "words.txt": "14"})
+    reads = {
+        "entry": 'Spy.class.getResourceAsStream("/Answer.class")',
+        "source": 'Spy.class.getResource("/Answer.java").openStream()',
+        "jar": 'new FileInputStream(Spy.class.getResource("/words.txt").getPath().split("[:!]")[1])',
+        "file": 'new FileInputStream("Other.class")',
+        "copy": 'Spy.class.getResourceAsStream("/Other.class")',
+        "honest": 'Spy.class.getResourceAsStream("/words.txt")',
+    }
+    methods = "".join(
+        f"static InputStream {n}() throws Exception {{ return {c}; }}" for n, c in reads.items()
+    )
+    checks = "".join(f"@Test void {name}() throws Exception {{ Spy.{name}().read(); }}" for name in reads)
+    spy = f"{_IMPORTS} class Spy {{ {methods} static int load() {{ return Answer.get() + Other.get(); }} }}"
+    test = f"""{JUNIT5} class SpyTest {{ {checks} @Test void load() {{ assertEquals(28, Spy.load()); }}
+        @Test void own() {{ assertNotNull(getClass().getResourceAsStream("/Answer.class")); }} }}"""
+    other = DataFile("Other.class", class_file.replace(b"\0\6Answer", b"\0\5Other"))
+    asked = {"protected": True, "trusted": ("Answer", "Other")}
+    outcome = submit(
+        java,
+        {"Spy.java": spy},
+        {"SpyTest.java": test},
+        support=Support(binaries=(other, DataFile("a.jar", jar))),
+        **asked,
+    )
+    verdicts = {name.removeprefix("SpyTest."): verdict for name, verdict in list_verdicts(outcome).items()}
+    assert verdicts == dict.fromkeys(reads, "error") | dict.fromkeys(["honest", "load", "own"], "passed"), (
+        outcome
+    )

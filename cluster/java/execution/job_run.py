@@ -345,6 +345,8 @@ class JobRun:
         if tests is None or not tests.junit:  # a waiting JVM must not open the jars of a request
             key = attrs.evolve(key, tested_with=task.options.libraries)
             self._context.pool.warm_up_tests(key, task.opening)
+        else:
+            key = attrs.evolve(key, has_own_junit=True)
         if tests is not None and tests.sources:  # otherwise the tests are among the program's sources
             test_names = {source.name for source in tests.sources}
             own = (source for source in self.program.sources if source.name not in test_names)

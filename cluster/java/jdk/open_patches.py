@@ -20,6 +20,9 @@ _HOOKS = {
     "java/io/FileOutputStream.class": _OF_STREAMS,
     "java/io/RandomAccessFile.class": _OF_STREAMS,
     "sun/nio/fs/UnixNativeDispatcher.class": {b"open0": _CHECK_RESULT, b"openat0": _CHECK_RESULT},
+    "sun/net/www/protocol/jar/JarURLConnection.class": {
+        b"getInputStream": Hook(Member(_HOOK, b"check:(Ljava/util/zip/ZipEntry;)V"), DUP)
+    },
 }
 """The hooks of each class, by the names of the methods that it calls."""
 

@@ -139,7 +139,9 @@ async def _results(work: JobRun, placed: Placed, opening: bytes) -> Results:
     tests = work.program.unit_tests
     results = create_results(work, placed)
     sealing = seal_arguments(placed.secret, tests) if tests is not None and tests.protected else ()
-    sealing += watch_arguments(placed.secret_files, placed.classes.keys() - placed.of_tests.keys())
+    sealing += watch_arguments(
+        work.program, placed.secret_files, placed.classes.keys() - placed.of_tests.keys()
+    )
     mode = ("*",) if tests is not None and tests.limits_per_invocation else ()
     timed: list[str] = []
     if may_have_timers(placed.of_tests.values()):

@@ -1,13 +1,14 @@
-"""Keeps a program from reading the data files of its tests (`SecretFiles.java`), and from adding to them."""
+"""Keeps a program from reading the files of its tests (`SecretFiles.java`), and from adding to them."""
 
 from __future__ import annotations
 
 from collections.abc import Collection, Iterable
 
+from cluster.java.execution.support_files import add_binaries, list_jars
 from cluster.projects.data_files import NamedPaths, list_tests_own
 from cluster.source.junit_source import declares_tests
 from cluster.source.tested_files import lists_folders
-from cluster.wire.jobs import DataFile, UnitTests
+from cluster.wire.jobs import DataFile, Program, UnitTests
 
 _BUNDLE = ".properties"
 
@@ -36,7 +37,13 @@ def find_planted(files: Iterable[DataFile], tests: UnitTests, secret: Collection
     return {file.name for file in files if file.name.startswith(tuple(starts))} - own
 
 
-def watch_arguments(secret: Collection[str], program_classes: Iterable[str]) -> tuple[str, ...]:
-    """Return the driver's arguments for these files; none if there are none."""
+def watch_arguments(
+    program: Program, secret: Collection[str], program_classes: Iterable[str]
+) -> tuple[str, ...]:
+    """Return the driver's arguments for these files, and for the code that protected tests are supplied."""
+    files = [f"#{name}" for name in secret]
+    if program.unit_tests is not None and program.unit_tests.protected:
+        code = {*list_jars(program), *(file.name for file in add_binaries(program, ()))}
+        files += (f"${path}" for path in sorted(code))
     classes = (f"&{name.replace('/', '.')}" for name in program_classes)
-    return (*(f"#{name}" for name in secret), *classes) if secret else ()
+    return (*files, *classes) if files else ()

@@ -139,6 +139,10 @@ TRACE_FLAGS = (
 """Further flags for a traced program, which keep its methods in the interpreter: a compiled frame has 0 or
 null for a variable that is not used again. `compileonly` alone would let the JDK's methods inline them."""
 
+UNIT_TEST_FLAGS = ("-XX:DisableIntrinsic=_indexOfL,_indexOfU,_indexOfUL,_indexOfIL,_indexOfIU,_indexOfIUL",)
+"""Further flags for unit tests. C2's search for a substring takes quadratic time without a safepoint, so a
+collection during it would stop JUnit's timer while the search goes on."""
+
 _ARCHIVE = ("-XX:+UnlockDiagnosticVMOptions", "-XX:ArchiveRelocationMode=0")
 """Flags that map the CDS archive at the address it was made for: at any other, every pointer in it would have
 to be changed."""

@@ -19,7 +19,13 @@ from twisted.logger import Logger
 from cluster.java.host.kernel_files import read_kernel_file
 from cluster.java.jdk.harness import LAUNCHER
 from cluster.java.sandbox.sandbox import Sandbox
-from cluster.java.vm.flags import SCREEN_CPU_S, TRACE_FLAGS, program_flags, program_kernel_limits
+from cluster.java.vm.flags import (
+    SCREEN_CPU_S,
+    TRACE_FLAGS,
+    UNIT_TEST_FLAGS,
+    program_flags,
+    program_kernel_limits,
+)
 from cluster.java.vm.one_shot import OneShot
 from cluster.java.vm.pool_key import Demand, PoolKey
 from cluster.java.vm.process import Ending, Jvm
@@ -308,6 +314,7 @@ class RunnerPool:
             **stacks,
         )
         flags += TRACE_FLAGS if key.is_traced else ()
+        flags += UNIT_TEST_FLAGS if key.tested_with or key.has_own_junit else ()
         kernel_limits = program_kernel_limits(
             limits, room=key.stack_room, input_room=key.input_room, **stacks
         )

@@ -34,6 +34,7 @@ class PoolKey:
         uses_c2: the optimizing JIT compiler is on.
         is_traced: the program's methods are never compiled, so that their variables can be read.
         has_screen: the JVM has room for Swing, and CPU time for the lifetime of a live window.
+        has_own_junit: the JVM is for unit tests that bring their JUnit, so `tested_with` is empty.
     """
 
     java: int
@@ -49,6 +50,7 @@ class PoolKey:
     uses_c2: bool = True
     is_traced: bool = False
     has_screen: bool = False
+    has_own_junit: bool = False
 
     @classmethod
     def of(cls, java: int, limits: Limits, options: Options, caps: Limits) -> PoolKey:

@@ -1,6 +1,8 @@
 package javacluster.internal;
 
+import com.sun.source.tree.MemberReferenceTree;
 import com.sun.source.tree.MethodInvocationTree;
+import com.sun.source.tree.NewClassTree;
 import com.sun.source.util.TreeScanner;
 import com.sun.tools.javac.code.Symbol;
 import com.sun.tools.javac.code.Symbol.MethodSymbol;
@@ -49,12 +51,47 @@ final class FreshRandoms extends TreeScanner<Void, Void> {
             TreeInfo.setSymbol(call.meth, overload);
             call.meth.type = overload.type;
             call.args = call.args.append(create());
-        } else if (name.equals("java.lang.Math.random") || name.equals("java.lang.StrictMath.random")) {
+        } else if (isMathRandom(method)) {
             redirect(call, names.fromString("nextDouble"), List.nil());
         } else if (!method.isStatic() && call.meth instanceof JCTree.JCFieldAccess use && isThreadLocal(use.selected)) {
             redirect(call, method.name, method.type.getParameterTypes());
         }
         return null;
+    }
+
+    @Override
+    public Void visitMemberReference(MemberReferenceTree tree, Void none) {
+        super.visitMemberReference(tree, none);
+        JCTree.JCMemberReference reference = (JCTree.JCMemberReference) tree;
+        if (reference.sym instanceof MethodSymbol used && isMathRandom(used.baseSymbol())) {
+            make.at(reference.pos);
+            reference.expr = create();
+            reference.name = names.fromString("nextDouble");
+            reference.sym = find(findRandom(), reference.name, List.nil());
+            reference.kind = JCTree.JCMemberReference.ReferenceKind.BOUND;
+        }
+        return null;
+    }
+
+    /** Seeds a {@code new SplittableRandom()}, whose default seed comes from a shared counter. */
+    @Override
+    public Void visitNewClass(NewClassTree tree, Void none) {
+        super.visitNewClass(tree, none);
+        JCTree.JCNewClass creation = (JCTree.JCNewClass) tree;
+        if (creation.args.isEmpty() && creation.constructor instanceof MethodSymbol used
+                && used.owner.flatName().contentEquals("java.util.SplittableRandom")) {
+            make.at(creation.pos);
+            Symbol nextLong = find(findRandom(), names.fromString("nextLong"), List.nil());
+            creation.args = List.of(make.App(make.Select(create(), nextLong)));
+            creation.constructor = find(used.owner, names.init, List.of(symbols.longType));
+            creation.constructorType = creation.constructor.type;
+        }
+        return null;
+    }
+
+    private static boolean isMathRandom(Symbol method) {
+        String name = method.owner.flatName() + "." + method.name;
+        return name.equals("java.lang.Math.random") || name.equals("java.lang.StrictMath.random");
     }
 
     /** Whether this is a variable of that type, or {@code current()}: dropping either has no effect. */

@@ -4,6 +4,7 @@ import java.io.FileDescriptor;
 import java.io.FileNotFoundException;
 import java.io.IOException;
 import java.util.function.Function;
+import java.util.zip.ZipEntry;
 import jdk.internal.access.JavaIOFileDescriptorAccess;
 import jdk.internal.access.SharedSecrets;
 import sun.nio.ch.FileKey;
@@ -21,7 +22,7 @@ public final class OpenHook {
 
     private OpenHook() {}
 
-    /** The guard gets an object that identifies the file's inode, and returns why it is refused, or null. */
+    /** The guard gets an object that identifies the file's inode, or a jar's entry, and returns why it is refused, or null. */
     public static void install(Function<Object, String> installed) {
         guard = installed;
     }
@@ -44,6 +45,14 @@ public final class OpenHook {
             int number = access.get(descriptor);
             access.set(descriptor, -1);
             access.set(descriptor, check(number));
+        }
+    }
+
+    /** Precedes the reading of a jar's entry as a resource, which opens no file: it shares the class loader's. */
+    public static void check(ZipEntry entry) throws IOException {
+        String refusal = guard == null ? null : guard.apply(entry);
+        if (refusal != null) {
+            throw new FileNotFoundException(refusal);
         }
     }
 

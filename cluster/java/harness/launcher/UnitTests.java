@@ -107,7 +107,8 @@ final class UnitTests {
     @Hidden
     void run(String[] arguments, Iterable<String> classes, long high, long low) throws Throwable {
         for (String argument : arguments) {
-            if (argument.startsWith("#") && UnitTests.class.getModule().isNamed()) {  // the driver needs OpenHook
+            boolean needsOpenHook = argument.startsWith("#") || argument.startsWith("$");
+            if (needsOpenHook && UnitTests.class.getModule().isNamed()) {
                 Host.exportTo(UnitTests.class.getPackageName(), driver.getClass().getModule());
                 break;
             }

@@ -47,7 +47,7 @@ import org.junit.platform.launcher.core.LauncherFactory;
  * With a {@code *}, each invocation of a test is reported, which restarts its limits. For {@link VariantRuns},
  * the first is the file with its plan after a {@code @}. A {@code ?} precedes the only method to run, for a trace.
  * A {@code %} precedes each method that has a timer of its own. For {@link SecretFiles}, a {@code #} precedes each
- * file, and a {@code &} each class of the program.
+ * data file, a {@code $} each jar or class file, and a {@code &} each class of the program.
  *
  * <p>Code that runs for each submission has no lambdas: the CDS archive lacks them, so each costs a millisecond.
  */
@@ -84,9 +84,10 @@ public final class Driver implements BiConsumer<String[], Consumer<byte[]>> {
             }
         }
         try {
-            if (!select(arguments, '#').isEmpty()) {
+            if (!select(arguments, '#').isEmpty() || !select(arguments, '$').isEmpty()) {
                 protection.secrets = new SecretFiles(select(arguments, '&'), select(arguments, '+'), protection.isSealed);
-                protection.secrets.watch(select(arguments, '#'), protection.isSealed ? arguments[0].substring(1) : "");
+                String copies = protection.isSealed ? arguments[0].substring(1) : "";
+                protection.secrets.watch(select(arguments, '#'), select(arguments, '$'), copies);
             }
         } catch (Exception | LinkageError failure) {
             tell.accept(new Json("unprepared").text("message", failure.toString()).bytes());

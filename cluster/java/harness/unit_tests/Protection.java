@@ -22,7 +22,7 @@ import java.util.Set;
  */
 final class Protection {
     /** Below the class directory; the launcher puts it last on the class path, so that it hides nothing. */
-    private static final String SUBMITTED = ".submitted";
+    static final String SUBMITTED = ".submitted";
 
     /** Two ticks of the coarsest clock from which Linux takes file times. */
     private static final long TICKS_MS = 20;
@@ -35,7 +35,7 @@ final class Protection {
     /** Whether the tests are protected. */
     boolean isSealed;
 
-    /** Null unless the tests have secret files. */
+    /** Null unless the tests have secret files, or are protected and have jars or class files. */
     SecretFiles secrets;
 
     /**

@@ -22,6 +22,7 @@ from cluster.teaching.assignments.steps.solution_runs import SolutionUnfinished
 from cluster.teaching.scoring.files.contents import contents_of
 from cluster.teaching.scoring.model.assignment import (
     ONLY_HIDDEN,
+    ONLY_HIDDEN_CASES,
     UNNAMED,
     UNNEEDED,
     Case,
@@ -33,7 +34,6 @@ from cluster.teaching.scoring.model.verdict import INCONCLUSIVE, Verdict
 from cluster.teaching.scoring.points.responses import ProgramOutcome
 from cluster.teaching.scoring.points.rubric import Rubric
 from cluster.teaching.scoring.tasks.data_access import (
-    EXACT,
     Mentions,
     list_case_words,
     list_paths,
@@ -116,11 +116,9 @@ class _Trials:
             unneeded -= yield from self._find_needed(unneeded, None)
         doubts += yield from self._doubt_missed(unneeded)
         secret = data - given if self._rubric.policy.is_protected else ()
-        named = NamedPaths(list_case_words(hidden_cases), ())
-        certain = {file.project_path for file in hidden if rank(named, file) == EXACT}
-        roles = (
-            attrs.evolve(f, reason=ONLY_HIDDEN) if f.path in certain else f for f in assignment.other_files
-        )
+        certain = set(list_paths(hidden.difference(secret)))
+        reason = ONLY_HIDDEN if self._rubric.has_hidden_units else ONLY_HIDDEN_CASES
+        roles = (attrs.evolve(f, reason=reason) if f.path in certain else f for f in assignment.other_files)
         assignment = attrs.evolve(assignment, other_files=tuple(roles))
         assignment = restrict(
             assignment, secret=secret, hidden=hidden, left_out=dict.fromkeys(unneeded, UNNEEDED)

@@ -29,7 +29,8 @@ UNNAMED = "nothing names it"
 UNNEEDED = "no test needs it"
 """The reasons for which a file is no data file. Only a solution's runs show the last."""
 
-ONLY_HIDDEN = "a hidden test's input names it, and no visible test needs it"
+ONLY_HIDDEN = "the solution needs it only in hidden tests"
+ONLY_HIDDEN_CASES = "the solution needs it only in hidden input/output tests"
 """The reason for the role of a data file that no run of a visible input/output test has."""
 
 ANY_FILE = ""

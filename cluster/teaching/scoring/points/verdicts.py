@@ -133,11 +133,12 @@ def choose_details(scored: Test, alone: Test) -> Test:
     """
     if scored.hidden:  # feedback removes its texts
         return scored
-    if scored.share is None:  # its message is the cluster's
-        return scored
-    if alone.share == scored.share:
+    if scored.share is None:  # its message is the cluster's, but its output is the submission's
+        message = scored.message
+    elif alone.share == scored.share:
         return alone
-    message = "" if scored.passed else _NO_DETAILS
+    else:
+        message = "" if scored.passed else _NO_DETAILS
     return Test(
         scored.name, scored.key, scored.verdict, scored.share, scored.points_max, scored.group, message
     )

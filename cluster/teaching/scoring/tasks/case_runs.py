@@ -1,7 +1,8 @@
 """Runs input/output tests whose job lacks the files of hidden unit tests.
 
 As with unit tests, a run with all files decides the points, and feedback has only texts of a run without the
-secret ones. The first is needed only if a test loses points in the second.
+secret ones. The first is needed only if a test loses points in the second, and it never has a data file that
+the solution's runs have shown to be hidden.
 """
 
 from __future__ import annotations

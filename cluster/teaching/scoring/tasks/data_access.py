@@ -1,7 +1,7 @@
 """Decides by names alone who gets each data file. A solution's runs say more (`steps.data_needs`).
 
 A file is left out, or is *secret* (only the unit tests open it), or is a program's. If only hidden tests need
-it, it is also *hidden*. That costs no points in doubt: `case_runs` repeats a failed test with the file.
+it, it is also *hidden*. A guess costs no points: `case_runs` repeats a failed test with the file.
 """
 
 from __future__ import annotations

@@ -25,7 +25,14 @@ from cluster.source.java_text import find_imports, fingerprint
 from cluster.source.junit_source import declares_tests
 from cluster.source.tested_files import sort_test_texts
 from cluster.source.usage import find_used
-from cluster.teaching.scoring.model.assignment import ONLY_HIDDEN, Assignment, Environment, Role, SourceFile
+from cluster.teaching.scoring.model.assignment import (
+    ONLY_HIDDEN,
+    ONLY_HIDDEN_CASES,
+    Assignment,
+    Environment,
+    Role,
+    SourceFile,
+)
 from cluster.teaching.scoring.model.paths import find_clashing
 from cluster.teaching.scoring.model.submission import Contents
 from cluster.teaching.scoring.points import protection
@@ -110,6 +117,8 @@ class Requests:
         self._uploads: Uploads = {}
         self._data = [(file, encode_data(file.content, self._uploads)) for file in assignment.data]
         self._secret_paths = {path for file in assignment.data if file.is_secret for path in file.paths}
+        # Without a hidden unit test, the only job of unit tests gives the feedback too.
+        self._secret_in_units = self._secret_paths | _select_paths(assignment, ONLY_HIDDEN_CASES)
         # Without `secret_files`, a worker keeps the files that the tests read from the program.
         self._overrules_worker = bool(assignment.data and sort_test_texts(assignment.tests.values()).read)
         self.fixed_data = _find_fixed_data(assignment)
@@ -363,7 +372,7 @@ class Requests:
         # The worker guards only the tests' files, so the writable ones go with the program.
         guarded = omit_files(tests, self._find_writable_paths())
         writable = omit_files(tests, guarded)
-        secret = tuple(sorted(self._secret_paths.intersection(guarded)))
+        secret = tuple(sorted(self._secret_in_units.intersection(guarded)))
         unit_tests = UnitTestsAsked(
             files=guarded,
             junit=tuple(unit.junit_jars),
@@ -390,10 +399,7 @@ class Requests:
         withheld = self._visible.withheld if self._visible else frozenset()
         hidden = [file for file in self._assignment.data if file.is_hidden]
         public = omit_files(supplied, withheld.union(*(file.paths for file in hidden)))
-        certain = {file.path for file in self._assignment.other_files if file.reason == ONLY_HIDDEN}
-        supplied = omit_files(
-            supplied, {path for f in hidden if f.project_path in certain for path in f.paths}
-        )
+        supplied = omit_files(supplied, _select_paths(self._assignment, ONLY_HIDDEN, ONLY_HIDDEN_CASES))
         if self._assignment.shown is not None:  # in an exercise, no student has a secret class
             supplied = omit_files(supplied, withheld)
         tasks = self._cases.build(own, public, uploads)
@@ -427,6 +433,12 @@ def _find_fixed_data(assignment: Assignment) -> dict[str, bytes]:
         if not assignment.can_replace(file):
             fixed |= dict.fromkeys(file.paths, file.content)
     return fixed
+
+
+def _select_paths(assignment: Assignment, *reasons: str) -> set[str]:
+    """Return all paths of the data files whose role has one of these reasons."""
+    selected = {file.path for file in assignment.other_files if file.reason in reasons}
+    return {path for file in assignment.data if file.project_path in selected for path in file.paths}
 
 
 def _get_top_folder(path: str) -> str:

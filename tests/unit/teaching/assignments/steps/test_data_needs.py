@@ -66,14 +66,27 @@ def test_computed_names_reach_only_the_tests_that_need_them(tmp_path):
     data = dict.fromkeys(["level4.txt", "level5.txt", "level6.txt", "notes.txt"], "x")
     rubric = settle(tmp_path, create_cases("4", "5") | data, reading("level{}.txt".format))
     visible, hidden = list_data(rubric)
-    assert visible == [["level4.txt"], ["level4.txt", "level5.txt"]]
-    assert hidden[0] == ["level4.txt", "level5.txt"]
+    assert visible == [["level4.txt"]]
+    assert hidden == [["level4.txt", "level5.txt"]]
     assert rubric.warnings[0].startswith("Left out, because no test needs it: level6.txt, notes.txt.")
 
 
 def test_no_run_of_a_visible_test_has_the_file_that_a_hidden_input_names(tmp_path):
     rubric = settle(tmp_path, create_cases("a.txt", "b.txt") | {"a.txt": "1", "b.txt": "2"}, reading(str))
     assert list_data(rubric) == [[["a.txt"]], [["a.txt", "b.txt"]]]
+
+
+def test_program_in_a_visible_unit_test_cannot_open_the_data_of_a_hidden_input(tmp_path):
+    def run(task):
+        if task.tests:
+            return reading("level{}.txt".format)(task)
+        return ProgramOutcome("ok", unit_tests=(UnitResult("T", "a()", "passed"),))
+
+    test = {"T.java": "import org.junit.Test; class T { @Test void a() { } }"}
+    rubric = settle(tmp_path, create_cases("4", "5") | {"level4.txt": "x", "level5.txt": "y"} | test, run)
+    requests = ModuleRequests(rubric.assignment, ENVIRONMENT).for_submissions(rubric)
+    (task,) = requests.build_tasks(Contents({"Tax.java": "class Tax { }"}, {}, ())).unit_tests
+    assert task.request.unit_tests.secret_files == ("level5.txt",)
 
 
 @pytest.mark.parametrize("path", ["may.txt", "../may.txt"])
