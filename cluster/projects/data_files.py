@@ -8,7 +8,7 @@ from collections.abc import Collection, Iterable
 from cluster.source.java_text import find_literals
 from cluster.source.tested_files import sort_test_texts
 
-ARCHIVES = (".zip", ".rar", ".7z", ".tar", ".gz", ".tgz", ".xz", ".bz2")
+ARCHIVES = (".zip", ".rar", ".7z", ".tar", ".gz", ".tgz", ".xz", ".bz2", ".zst", ".tzst", ".lz", ".zipx")
 
 SERVICES = "META-INF/services/"
 

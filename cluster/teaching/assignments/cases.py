@@ -32,7 +32,7 @@ from cluster.source.declarations import read_declarations
 from cluster.source.java_text import ENDING, expected_path
 from cluster.teaching.scoring.files.contents import source_text
 from cluster.teaching.scoring.model.assignment import Assignment, Call, Case, OutputFile, ProvidedFiles, Role
-from cluster.teaching.scoring.model.doubts import Answer, Doubt, Notice, confirm
+from cluster.teaching.scoring.model.doubts import Answer, Doubt, Notice, Omission, confirm
 from cluster.teaching.scoring.model.paths import matches_pattern, normalize_path
 from cluster.teaching.scoring.model.settings import ARGUMENT, STDOUT, InlineTest, Settings
 from cluster.teaching.scoring.model.settings_errors import SettingError
@@ -110,7 +110,7 @@ def offer_no_points(settings: Settings, names: Iterable[str], subject: str = "")
         "points": dict.fromkeys(map(glob.escape, names), 0),
         **(confirm(subject, "").settings if subject else {}),
     }
-    return [] if settings.groups else [Answer("Give no points for that", change)]
+    return [] if settings.groups else [Omission("Give no points for that", change)]
 
 
 def _is_named_like(path: str, other: str) -> bool:
@@ -207,7 +207,7 @@ class CaseReader:
             as_test = Answer("Add its expected output")
             if self._has_solution:
                 as_test = Answer("It is a test, and the solution defines its output", {"inputs": unused})
-            answers = (confirm(f"no test has {' '.join(unused)}", "It is no test"), as_test)
+            answers = (confirm(f"no test has {' '.join(unused)}", "It is no test", Omission), as_test)
             self.warnings.append(
                 Doubt(f"{abbreviate(unused)} is named like an input, and has no output", answers)
             )

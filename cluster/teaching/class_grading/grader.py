@@ -8,7 +8,7 @@ from __future__ import annotations
 from collections.abc import Generator, Sequence
 from contextlib import ExitStack, closing, suppress
 from pathlib import Path
-from typing import Any
+from typing import Any, TypeVar
 
 import attrs
 
@@ -21,7 +21,6 @@ from cluster.teaching.assignments.steps.environment import prepare_environment
 from cluster.teaching.assignments.steps.idle_program import check_idle_program
 from cluster.teaching.assignments.steps.junit_options import probe_junit
 from cluster.teaching.assignments.steps.solution_outputs import complete_cases
-from cluster.teaching.assignments.steps.solution_runs import SolutionUnfinished
 from cluster.teaching.assignments.steps.trust import protect
 from cluster.teaching.assignments.steps.verification import Verifier, survey_class
 from cluster.teaching.assignments.zipped import unpack_assignment
@@ -40,6 +39,9 @@ from cluster.teaching.scoring.published.size import check_assignment_size
 from cluster.teaching.scoring.tasks.job_queue import JobQueue, Step, Steps
 from cluster.teaching.scoring.tasks.modules import ModuleRequests
 from cluster.teaching.scoring.tasks.result_cache import InMemory, Kept
+from cluster.teaching.scoring.tasks.rounds import Rounds, Unfinished, require_runs
+
+T = TypeVar("T")
 
 
 def grading_steps(
@@ -136,22 +138,25 @@ def _verify_and_grade(
     *,
     submissions: Sequence[Submission],
 ) -> Steps:
+    def check(rounds: Rounds[T]) -> Generator[Step, Any, T]:
+        return queue.run(require_runs(rounds, "a check of the assignment"))
+
     survey = Survey()
     if any(source.inferred for source in assignment.sources):
         survey = yield Work(lambda: survey_class(assignment, submissions))
         assignment = yield Work(lambda: resolve_roles(assignment, survey))
     try:
-        assignment = yield from queue.run(complete_cases(assignment, environment))
+        assignment = yield from check(complete_cases(assignment, environment))
         assignment = yield Work(lambda: protect(assignment, survey))
         requests = yield Work(lambda: ModuleRequests(assignment, environment))
         rubric = yield from Verifier(queue, assignment, environment, requests).verify(submissions)
-        rubric = yield from queue.run(settle_data(rubric, environment))
+        rubric = yield from check(settle_data(rubric, environment))
         if rubric.assignment.data != assignment.data:
             requests = yield Work(lambda: ModuleRequests(rubric.assignment, environment))
-        rubric = yield from queue.run(check_idle_program(rubric, environment))
-        rubric = yield from queue.run(verify_parts(rubric, environment))
+        rubric = yield from check(check_idle_program(rubric, environment))
+        rubric = yield from check(verify_parts(rubric, environment))
         rubric = yield from queue.run(verify_visible_part(rubric, requests))
-    except (ConfigError, SolutionUnfinished):
+    except (ConfigError, Unfinished):
         yield Work(cache.finish)  # otherwise the next run would find the same jobs
         raise
     requests = yield Work(lambda: requests.for_submissions(rubric))

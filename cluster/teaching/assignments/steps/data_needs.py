@@ -18,7 +18,6 @@ from cluster.source.java_text import find_literals
 from cluster.source.path_texts import find_path_texts
 from cluster.source.tested_files import lists_top_folder
 from cluster.teaching.assignments.statement_files import label_statement_files
-from cluster.teaching.assignments.steps.solution_runs import SolutionUnfinished
 from cluster.teaching.scoring.files.contents import contents_of
 from cluster.teaching.scoring.model.assignment import (
     ONLY_HIDDEN,
@@ -44,7 +43,7 @@ from cluster.teaching.scoring.tasks.data_access import (
 )
 from cluster.teaching.scoring.tasks.data_trials import find_needed
 from cluster.teaching.scoring.tasks.modules import ModuleRequests
-from cluster.teaching.scoring.tasks.rounds import Rounds
+from cluster.teaching.scoring.tasks.rounds import Rounds, Unfinished
 from cluster.teaching.scoring.tasks.task import Task
 
 _CHANCE = re.compile(r"[Rr]andom|shuffle")
@@ -175,7 +174,7 @@ class _Trials:
             if result.verdict == Verdict.REFUSED:
                 raise ConfigError(f"the gateway refuses the assignment's data files: {result.message}")
             if result.verdict in INCONCLUSIVE:
-                raise SolutionUnfinished(f"the solution has no result: {result.message}", result)
+                raise Unfinished(f"the solution has no result: {result.message}", result)
         return results
 
     def _doubt_writable(self, files: Collection[DataFile]) -> Iterator[Doubt]:

@@ -14,7 +14,7 @@ from cluster.projects.settings import BuildSettings
 from cluster.source.deselection import TaggedTest, deselect_tests
 from cluster.source.lexer import blank
 from cluster.teaching.scoring.model.assignment import Assignment, Role
-from cluster.teaching.scoring.model.doubts import Answer, Doubt
+from cluster.teaching.scoring.model.doubts import Answer, Doubt, Omission
 from cluster.teaching.scoring.model.settings import FILE
 from cluster.teaching.scoring.points.rubric import has_named_points
 
@@ -116,10 +116,10 @@ class _Filters:
         if len(tests) in {0, len(counted)}:
             return []
         files = sorted({test.file for test in tests})
-        omit = Answer("They do not count", {"leave_out": files})
+        omit = Omission("They do not count", {"leave_out": files})
         if any(test.file in files and test not in tests for test in counted):
-            omit = Answer("They do not count: mark them with `@Disabled`")
-        return [Doubt(self.warn(remark, tests)[0], (omit, Answer("They count", {"test_files": files})))]
+            omit = Omission("They do not count: mark them with `@Disabled`")
+        return [Doubt(self.warn(remark, tests)[0], (Answer("They count", {"test_files": files}), omit))]
 
     def _find_build(self, test: TaggedTest) -> BuildSettings:
         build_file = self._build_file_by_source.get(test.file)

@@ -59,7 +59,7 @@ def complete_cases(assignment: Assignment, environment: Environment) -> Rounds[A
 
     Raises:
         ConfigError: the solution fails, or its outputs cannot be compared.
-        SolutionUnfinished: it has no result.
+        Unfinished: it has no result.
     """
     assignment = main_classes.name_fallback_driver(assignment)
     if not assignment.solution or not assignment.cases:

@@ -9,7 +9,7 @@ from collections.abc import Mapping, Sequence
 import attrs
 import msgspec
 
-from cluster.errors import ConfigError, JobError, Unavailable
+from cluster.errors import ConfigError, JobError
 from cluster.source.declarations import find_identifiers
 from cluster.source.java_text import find_literals
 from cluster.teaching.assignments.cases import list_input_words
@@ -23,7 +23,7 @@ from cluster.teaching.scoring.model.assignment import (
     OutputFile,
     Role,
 )
-from cluster.teaching.scoring.model.settings import FILE, CompareSettings
+from cluster.teaching.scoring.model.settings import CompareSettings
 from cluster.teaching.scoring.model.verdict import INCONCLUSIVE, Verdict
 from cluster.teaching.scoring.points.baseline import EMPTY
 from cluster.teaching.scoring.points.case_review import CaseReview, decode_output
@@ -31,8 +31,7 @@ from cluster.teaching.scoring.points.output_files import compare_content, compar
 from cluster.teaching.scoring.points.outputs import shorten
 from cluster.teaching.scoring.points.responses import CaseResult, ProgramOutcome, WrittenFile
 from cluster.teaching.scoring.tasks.modules import ModuleRequests
-from cluster.teaching.scoring.tasks.rounds import Rounds, gather
-from cluster.wire.jobs import HostFault
+from cluster.teaching.scoring.tasks.rounds import Rounds, Unfinished, gather
 
 _WRITING = re.compile(r"[Ww]rite|OutputStream|PrintStream|Formatter|^(?:Out|copy|move)$")
 """Matches a name that a program needs to write a file."""
@@ -42,16 +41,6 @@ OBSERVED_MAX = 10
 
 _SUSPECTS_MAX = 20
 """Data files that are tested for being the solution's own output."""
-
-
-class SolutionUnfinished(Unavailable):
-    """The cluster did not finish a program that verifies the assignment."""
-
-    def __init__(self, problem: str, result: ProgramOutcome) -> None:
-        is_damaged = result.host_fault == HostFault.DAMAGED  # its message has the operator's remedy
-        super().__init__(
-            problem if is_damaged else f"{problem}: repeat the command, or raise `limits` in {FILE}"
-        )
 
 
 @attrs.frozen
@@ -225,14 +214,14 @@ def check_finished(runs: Sequence[SolutionRun]) -> None:
 
     Raises:
         ConfigError: the gateway refuses the assignment.
-        SolutionUnfinished: the cluster did not finish a run.
+        Unfinished: the cluster did not finish a run.
     """
     for run in runs:
         if run.result.verdict == Verdict.REFUSED:
             raise ConfigError(f"the gateway refuses the assignment: {run.job.message}")
         if run.result.verdict in INCONCLUSIVE:
             problem = f"the solution has no result: {run.job.message or run.result.message}"
-            raise SolutionUnfinished(problem, run.job)
+            raise Unfinished(problem, run.job)
 
 
 def count_passed(assignment: Assignment, runs: Sequence[SolutionRun]) -> int:

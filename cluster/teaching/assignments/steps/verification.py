@@ -11,7 +11,6 @@ import attrs
 from cluster.api.steps import Work
 from cluster.errors import ConfigError, JobError
 from cluster.formatting import abbreviate
-from cluster.teaching.assignments.steps.solution_runs import SolutionUnfinished
 from cluster.teaching.assignments.steps.trusted_jars import trust_jars
 from cluster.teaching.scoring.files.contents import contents_of
 from cluster.teaching.scoring.model.assignment import Assignment, Environment, Role
@@ -39,7 +38,7 @@ from cluster.teaching.scoring.points.weak_tests import describe_weak_tests
 from cluster.teaching.scoring.tasks.data_trials import find_writable
 from cluster.teaching.scoring.tasks.job_queue import JobQueue, Step
 from cluster.teaching.scoring.tasks.modules import ModuleRequests
-from cluster.teaching.scoring.tasks.rounds import Rounds, gather
+from cluster.teaching.scoring.tasks.rounds import Rounds, Unfinished, gather, require_runs
 from cluster.wire.jobs import UnverifiedKind
 
 _SOLUTION = "solution"
@@ -89,7 +88,7 @@ class Verifier:
 
         Raises:
             ConfigError: the assignment is broken.
-            SolutionUnfinished: the cluster did not finish one of the programs.
+            Unfinished: the cluster did not finish one of the programs.
         """
         if not self._assignment.tests and not self._assignment.cases:  # students write only tests
             return baseline.build_rubric(self._assignment, baseline.Baseline([], []), Policy())
@@ -155,9 +154,8 @@ class Verifier:
             if learned == policy and assignment.solution:
                 result = _get_unit_result(self._results[_SOLUTION])
                 search = find_writable(assignment, self._requests, policy, self._programs[_SOLUTION], result)
-                learned = attrs.evolve(
-                    policy, writable=(*policy.writable, *(yield from self._queue.run(search)))
-                )
+                writable = yield from self._queue.run(require_runs(search, "the solution"))
+                learned = attrs.evolve(policy, writable=(*policy.writable, *writable))
             if not _may_change_results(policy, learned):
                 return learned
             policy = learned
@@ -233,14 +231,15 @@ class Verifier:
 
     def _check_finished(self, name: str) -> None:
         """Stop if a program has no result, or drop it with a warning if grading can do without."""
+        results = self._results[name]
         unfinished = [
-            result for result in self._results[name] if result.verdict in INCONCLUSIVE and not result.runs
+            each for each in results if each.is_lost or (each.verdict in INCONCLUSIVE and not each.runs)
         ]
         if not unfinished:
             return
         message = f"the {name} has no result: {unfinished[0].message}"
         if not self._is_optional(name):
-            raise SolutionUnfinished(message, unfinished[0])
+            raise Unfinished(message, unfinished[0])
         self._assignment = self._assignment.with_warnings(message)
         del self._results[name]
         del self._programs[name]
@@ -300,7 +299,8 @@ def _run_program(requests: ModuleRequests, name: str, contents: Contents) -> Rou
         tasks, _notes = requests.tasks(contents)
     except JobError as error:
         raise ConfigError(f"the {name} cannot be run: {error}") from error
-    return (yield from requests.run(tasks))
+    rounds = requests.run(tasks)
+    return (yield from require_runs(rounds, f"the {name}") if name in {_SOLUTION, _STARTER} else rounds)
 
 
 def _get_unit_result(results: Sequence[ProgramOutcome]) -> ProgramOutcome:

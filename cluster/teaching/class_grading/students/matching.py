@@ -15,7 +15,7 @@ from cluster.teaching.class_grading.students.lms_exports import GROUP_NAME
 from cluster.teaching.class_grading.students.table import Row, clean_cell
 from cluster.teaching.class_grading.students.worksheet import Columns
 from cluster.teaching.scoring.gradebook.student_identity import fold_id, split_words
-from cluster.teaching.scoring.model.doubts import Answer, Doubt, confirm
+from cluster.teaching.scoring.model.doubts import Answer, Doubt, confirm, confirm_for_student
 from cluster.teaching.scoring.model.paths import composed
 from cluster.teaching.scoring.model.submission import Student, Submission
 
@@ -161,7 +161,7 @@ class _Index:
         """Yield the doubts about a student's row. `narrow` searches only the columns of names and IDs."""
         if self._list.name_columns and self.find(student) and not narrow.find(student):
             cause = "only a column that is not known to have names or IDs matches, such as that of a partner"
-            right = confirm("other columns identify students", "that column identifies the row's student")
+            right = confirm_for_student("found by another column", "that column identifies the row's student")
             yield Doubt(cause, (Answer("name the column of IDs with --id"), right))
         if self._has_only_ids and student.platform == "moodle":
             cause = "the worksheet has no names, and the ids of groups may be those of other participants"

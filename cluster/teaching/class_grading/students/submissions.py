@@ -56,7 +56,7 @@ from cluster.teaching.scoring.files.trees import (
     whole_tree_of,
     without_generated,
 )
-from cluster.teaching.scoring.model.doubts import Answer, Doubt, confirm
+from cluster.teaching.scoring.model.doubts import Answer, Doubt, confirm, confirm_for_student
 from cluster.teaching.scoring.model.files import Entry, Tree, Unreadable
 from cluster.teaching.scoring.model.paths import composed
 from cluster.teaching.scoring.model.submission import Student, Submission
@@ -394,7 +394,7 @@ def _select_last(own: Sequence[_Found]) -> Submission:
         is_newer = _time_of(other.submission) > _time_of(counted) + SIMULTANEOUS_S
         if is_newer and _sample(other.submission) != _sample(counted):
             cause = f"the submission in {other.path} has newer files than that in {last.path}"
-            stays = confirm(f"{last.path.name} after {other.path.name}", f"{last.path} counts")
+            stays = confirm_for_student(f"{last.path.name} after {other.path.name}", f"{last.path} counts")
             return _add_doubts(counted, [Doubt(cause, (Answer(f"{other.path} counts: name it last"), stays))])
     return counted
 

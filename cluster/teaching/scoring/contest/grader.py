@@ -11,6 +11,7 @@ from cluster.teaching.scoring.contest.review import NEAR_LIMIT, TRUNCATED
 from cluster.teaching.scoring.contest.scoring import judge
 from cluster.teaching.scoring.contest.tasks import Tasks
 from cluster.teaching.scoring.files.contents import contents_of
+from cluster.teaching.scoring.model.doubts import Doubt
 from cluster.teaching.scoring.model.settings import overrides_scoring
 from cluster.teaching.scoring.model.submission import Submission
 from cluster.teaching.scoring.model.verdict import Verdict
@@ -38,6 +39,7 @@ class Outcome:
     result: ProgramOutcome
     notes: tuple[str, ...]
     sources: tuple[str, ...] = ()
+    doubts: tuple[Doubt, ...] = ()
 
 
 class ContestGrader:
@@ -81,7 +83,9 @@ class ContestGrader:
         if (limit := self._problem.limits.code_bytes) and size > limit:
             message = f"the code has {size} bytes, and the limit is {limit}"
             run = CaseResult(Verdict.COMPILE_ERROR, message=message)
-            return Outcome([run for _test in self._problem.tests], whole, (*notes, run.message))
+            return Outcome(
+                [run for _test in self._problem.tests], whole, (*notes, run.message), doubts=contents.doubts
+            )
         runs: dict[int, CaseResult] = {}
         batches = self._tasks.batches
         tasks = [self._tasks.build(program, batch) for batch in batches]
@@ -96,9 +100,8 @@ class ContestGrader:
                 self._tasks.build(program, [at], reason, final=reason == NEAR_LIMIT)
                 for at, reason in undecided.items()
             ]
-        return Outcome(
-            [runs[original] for original in self._tasks.originals], whole, notes, tuple(contents.sources)
-        )
+        ordered = [runs[original] for original in self._tasks.originals]
+        return Outcome(ordered, whole, notes, tuple(contents.sources), contents.doubts)
 
     def score(self, submission: Submission, outcome: Outcome) -> Grade:
         """Score by the package's rules, unless `assignment.yml` has its own."""
@@ -106,7 +109,8 @@ class ContestGrader:
         whole = ProgramOutcome(result.verdict, result.message, result.compilation, tuple(outcome.runs))
         notes = (*outcome.notes, *filter(None, [result.student_hint]))
         judgement = judge(self._problem, outcome.runs)
-        grade = attrs.evolve(score(self._rubric, submission, [whole], notes), judgement=judgement)
+        grade = score(self._rubric, submission, [whole], notes)
+        grade = attrs.evolve(grade, judgement=judgement, doubts=outcome.doubts)
         grade = locate_timeouts(grade, self._rubric.assignment, outcome.sources)
         if self._has_own_scoring:
             return grade

@@ -27,7 +27,7 @@ from cluster.teaching.scoring.model.problem import Code, ContestProblem, JurySol
 from cluster.teaching.scoring.model.submission import Student, Submission
 from cluster.teaching.scoring.points.rubric import Rubric, build_items, check_patterns
 from cluster.teaching.scoring.tasks.job_queue import JobQueue, Steps
-from cluster.teaching.scoring.tasks.rounds import Rounds, gather
+from cluster.teaching.scoring.tasks.rounds import Rounds, gather, require_runs
 
 
 def submission_of(solution: JurySolution) -> Submission:
@@ -67,7 +67,9 @@ def judging_steps(
                 rubric, calibrated = yield from queue.run(_calibrate(rubric, problem, tasks, runtimes))
             # `grade --check` compares all of the jury's solutions itself.
             if not any(each.is_reference and each.files for each in submissions) and not calibrated:
-                rubric = yield from queue.run(_check_solution(rubric, problem, tasks))
+                rubric = yield from queue.run(
+                    require_runs(_check_solution(rubric, problem, tasks), "the solution")
+                )
             grader = ContestGrader(rubric, tasks)
             for submission in submissions:
                 if submission.is_reference and submission.student.name in calibrated:

@@ -9,7 +9,7 @@ import math
 import re
 from collections import Counter
 from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
-from posixpath import normpath
+from posixpath import basename, normpath, splitext
 from typing import NamedTuple
 
 import attrs
@@ -17,12 +17,14 @@ import attrs
 from cluster.api.schemas import DATA_NAME, FILE_NAME_CHARACTERS_MAX, NAME_BYTES_MAX
 from cluster.formatting import abbreviate
 from cluster.limits import MIB
+from cluster.projects.data_files import is_document, is_source_backup
 from cluster.projects.layout import BUILD_FILES, BUILD_FOLDERS
 from cluster.source.declarations import Declarations, find_identifiers, read_declarations
 from cluster.source.java_text import (
     DESCRIPTORS,
     expected_path,
     find_literals,
+    find_main_classes,
     find_words,
     fingerprint,
     is_source,
@@ -36,12 +38,14 @@ from cluster.teaching.scoring.files.trees import (
     inside,
     is_archive,
     is_other_archive,
+    is_own_jar,
     list_jar_sources,
+    list_members,
     list_source_names,
     strip_archive_ending,
     without_generated,
 )
-from cluster.teaching.scoring.model.doubts import Answer, Doubt, Notice, confirm, list_notes
+from cluster.teaching.scoring.model.doubts import Answer, Doubt, Notice, confirm_for_student, list_notes
 from cluster.teaching.scoring.model.files import Entry, Tree, Unreadable
 from cluster.teaching.scoring.model.paths import composed, normalize_path
 from cluster.teaching.scoring.model.submission import Contents
@@ -70,12 +74,24 @@ INVALID_PATH = "its name has `:` or a control character, or is too long"
 _PROJECT = ("src/main/java/", "src/", "")
 """Where projects keep their sources."""
 
+_PEEK_MAX = 64 * 1024
+"""Bytes of a data file in which a class is looked for."""
+
+_CODE = (".class", ".java")
+_CLASS_BODY = re.compile(rb"\bclass\b[^{;]{1,200}\{")
 _RESOURCES = "src/main/resources/"
 _TEST_ROOT = "src/test/"
 _TEST_FOLDER = re.compile(f"(?:^|(?<=/)){_TEST_ROOT}")
 _TOO_LARGE = f"the sources have more than {TOTAL_MAX // MIB} MiB"
 _VALID_PATH = re.compile(DATA_NAME)
-_STARTER_FOLDER = re.compile(r"(^|/)(starter|skeleton|template|vorlage|backup|old)[^/]*/", re.IGNORECASE)
+_STARTER_FOLDER = re.compile(r"(^|/)(starter|skeleton|template|vorlage)[^/]*/", re.IGNORECASE)
+_DISCARDED = re.compile(
+    rf"(^|/)(old|backup|{'|'.join(sorted(BUILD_FOLDERS))})[\d_ ()-]*/"
+    r"|[_ (.-](old|backup|copy|kopie)[^a-z/][^/]*$",
+    re.IGNORECASE,
+)
+"""Paths that say that a source is not the current one, such as `old/A.java` or `A - Copy.java`."""
+
 _DAY_FIRST = re.compile(r"(?<!\d)\d\d?\D\d\d?\D\d{4}")
 """A date such as `28.12.2026`, whose numbers give no order."""
 
@@ -95,6 +111,7 @@ def contents_of(
     tested: Collection[str] = (),
     supplied: Mapping[str, bytes] | None = None,
     modules: Mapping[str, Collection[str]] | None = None,
+    started: Collection[str] = (),
 ) -> Contents:
     """Read a submission.
 
@@ -102,6 +119,7 @@ def contents_of(
         tested: names that the tests use. Of several projects, the one with most of these classes is chosen.
         supplied: the assignment's data files by path. Copies of them are omitted, and count towards no limit.
         modules: the names that each module's tests use, by its folder. No module is a version of another.
+        started: the simple names of the classes that the tests start by name.
 
     Raises:
         Unreadable: it is too large, or an archive in it can't be read.
@@ -114,9 +132,12 @@ def contents_of(
     read = _read_sources(found) or [*_read_online_text(files)]
     if not read:
         return Contents({}, {}, (), _explain_no_source(files, unread))
-    notes = [_report_unread(archive, read) for archive in unread]
+    unread += [*_find_unread_versions(tree, [file for file in files if file not in unread], read)]
+    notes = [_report_unread(file, read) for file in unread]
     if not modules:
-        return _assemble(_select_versions(read, tested, notes), files, supplied or {}, notes)
+        chosen = _select_versions(read, tested, notes)
+        notes += _doubt_programs(chosen, {*tested, *started})
+        return _assemble(chosen, files, supplied or {}, notes)
     selected = _select_in_modules(read, modules, tested, notes)
     everything = _without_namesakes(source for sources in selected.values() for source in sources)
     by_module: dict[str, list[Entry]] = {}
@@ -215,7 +236,7 @@ def _assemble(
     if excess:
         verb = "was" if len(excess) == 1 else "were"
         cause = f"{abbreviate(excess)} {verb} left out: there are too many data files, or too large ones"
-        unused = confirm(f"no need for {excess[0]}", "the program does not need them")
+        unused = confirm_for_student(f"no need for {excess[0]}", "the program does not need them")
         is_named = any(has_prefix(endings, name.rpartition("/")[2][::-1]) for name in excess)
         notes.append(Doubt(cause, (unused, Answer("delete other data files"))) if is_named else cause)
     jars = tuple(file.name for file in files if file.name.lower().endswith(".jar"))
@@ -229,13 +250,39 @@ def _assemble(
     )
 
 
-def _report_unread(archive: Entry, sources: Iterable[_Source]) -> Notice:
-    """Return a doubt unless the sources are newer than an archive that was not unpacked."""
-    if any(source.file.modified > archive.modified + SIMULTANEOUS_S for source in sources):
-        return f"{archive.name} is older than the sources, and was not unpacked"
-    beside = confirm(f"sources beside {archive.name}", "grade the sources beside it")
-    cause = f"{archive.name} can't be unpacked, and may have a newer version"
-    return Doubt(cause, (Answer("replace it by a folder with its files"), beside))
+def _find_unread_versions(tree: Tree, files: Tree, sources: Sequence[_Source]) -> Iterator[Entry]:
+    """Yield the other files that may have the sources' classes: as class files, or as a different text."""
+    paths = {name.replace(".", "/") for source in sources for name in source.declarations.names()}
+    loose = {file.member for file in tree}
+    for jar in [*filter(is_own_jar, files)][:ARCHIVES_MAX]:
+        code = {splitext(each.name)[0] for each in list_members(jar) if each.name.endswith(_CODE)}
+        is_namesake = splitext(basename(jar.name))[0].lower() in map(str.lower, paths)
+        if not code or is_namesake or any(root + path in code for root in _PROJECT for path in paths):
+            yield jar
+    for file in [each for each in files if not is_source(each.name)][:FILES_MAX]:
+        name = basename(file.name)
+        if name.lower().endswith(".jar") or is_source_backup(name) or _DISCARDED.search(file.name):
+            continue
+        if name.endswith(".class"):  # unpacking keeps these only if their archive has nothing else
+            if file.member not in loose and splitext(name)[0] in map(basename, paths):
+                yield file
+        elif name in NAMES or not (is_document(name) or name.lower().startswith("readme")):
+            data = file.peek(_PEEK_MAX)
+            text = decode_source(data).text if _CLASS_BODY.search(data.replace(b"\0", b"")) else ""
+            text = text_in(text) if name in NAMES else text
+            types = set(read_declarations(text).types)
+            rivals = {fingerprint(each.text) for each in sources if types & {*each.declarations.types}}
+            if rivals and fingerprint(text) not in rivals:
+                yield file
+
+
+def _report_unread(file: Entry, sources: Iterable[_Source]) -> Notice:
+    """Return a doubt unless the sources are newer than a file that may have another version of them."""
+    if any(source.file.modified > file.modified + SIMULTANEOUS_S for source in sources):
+        return f"{file.name} is older than the sources, and was not read"
+    beside = confirm_for_student(f"sources beside {file.name}", "grade the sources beside it")
+    cause = f"{file.name} can't be read as sources, and may have a newer version"
+    return Doubt(cause, (Answer("replace it by its sources, as `.java` files"), beside))
 
 
 def _explain_no_source(files: Tree, unread: Tree) -> str:
@@ -261,7 +308,7 @@ def unpack(tree: Iterable[Entry], unread: list[Entry]) -> list[Entry]:
     files = [*_open_archives(tree, unread)]
     own = list_source_names(files)
     versions = set()
-    for jar in [file for file in files if file.name.lower().endswith(".jar")][:ARCHIVES_MAX]:
+    for jar in [*filter(is_own_jar, files)][:ARCHIVES_MAX]:
         try:
             if (names := list_jar_sources(jar)) and own <= names:
                 versions.add(jar)
@@ -384,9 +431,9 @@ def _select_versions(sources: list[_Source], tested: Collection[str], notes: lis
     relevance = Counter(root for root, _name in relevant)
 
     def rank(source: _Source) -> tuple[bool, int, float, bool]:
-        """Return the evidence for a source's folder. The lowest is the best."""
+        """Return the guess about a source's folder, which settles nothing. The lowest is the likeliest."""
         return (
-            bool(_STARTER_FOLDER.search(source.root)),
+            bool(_DISCARDED.search(source.root) or _STARTER_FOLDER.search(source.root)),
             -relevance[source.root],
             -newest[source.root] if newest[source.root] < latest - SIMULTANEOUS_S else -latest,
             "/src/" not in f"/{source.root}",  # a clone gives all files the same time
@@ -394,14 +441,12 @@ def _select_versions(sources: list[_Source], tested: Collection[str], notes: lis
 
     def is_settled(kept: _Source, other: _Source) -> bool:
         """Whether evidence shows which of two versions counts, or the choice changes no result."""
-        if _is_later(kept.file, other.file) or (relevance and not relevance[other.root]):
+        if kept.text == other.text or fingerprint(kept.text) == fingerprint(other.text):
             return True
-        if kept.root != other.root and rank(kept) < rank(other):
-            return True
-        is_backup = kept.root == other.root and _is_copy_name(other) and not _is_copy_name(kept)
-        if is_backup and not _is_later(other.file, kept.file):
-            return True
-        return kept.text == other.text or fingerprint(kept.text) == fingerprint(other.text)
+        is_untested = bool(relevance) and not relevance[other.root]
+        if _is_later(other, kept):
+            return is_untested and not relevance[kept.root]
+        return is_untested or _is_later(kept, other) or _is_discarded(other) > _is_discarded(kept)
 
     order = sorted(
         sources,
@@ -443,12 +488,42 @@ def _select_versions(sources: list[_Source], tested: Collection[str], notes: lis
             this = source.root or "the top folder"
             other = rival.root or "the top folder"
             notes.append(f"{this} was left out: {other} has the same classes")
-    rivals = ((taken.get(place, other), other) for other in order for place in sorted(_list_places(other)))
-    if pair := next((each for each in rivals if not is_settled(*each)), None):
-        first, second = (each.file.name for each in pair)
-        cause = f"{first} and {second} differ, and neither names nor times show which of them counts"
-        notes.append(Doubt(cause, (Answer("delete one"), confirm(f"version {first}", f"grade {first}"))))
-    return [source for source in chosen if source.root not in older]
+    chosen = [source for source in chosen if source.root not in older]
+    taken = {place: source for source in chosen for place in _list_places(source)}
+    last = max(chosen, key=lambda source: source.file.modified)
+    rivals = ((taken.get(place, last), other) for other in order for place in sorted(_list_places(other)))
+    notes += _doubt_versions(each for each in rivals if not is_settled(*each))
+    return chosen
+
+
+def _doubt_programs(sources: Sequence[_Source], named: set[str]) -> list[Doubt]:
+    """Return a doubt if independent folders have a `main`: one may be a version with other class names."""
+    if len({source.root for source in sources}) < 2:
+        return []
+    parts = _find_partial_roots(sources)
+    used = {source.root for source in sources if named.intersection(source.declarations.types)}
+    mains = [source for source in sources if source.root not in parts and find_main_classes(source.text)]
+    mains.sort(key=lambda source: "Main" not in source.declarations.types)  # workers prefer that class
+    return _doubt_versions(
+        (kept, other)
+        for kept in mains
+        for other in mains
+        if other.root not in used
+        if (kept.root in used and _is_later(other, kept) if used else kept.root != other.root)
+    )
+
+
+def _doubt_versions(pairs: Iterator[tuple[_Source, _Source]]) -> list[Doubt]:
+    """Return the doubt about the first pair of a graded source and its rival."""
+    for kept, other in pairs:
+        cause = f"{kept.file.name} and {other.file.name} differ, and nothing shows which of them counts"
+        grade = confirm_for_student(f"version {kept.file.name}", f"grade {kept.file.name}")
+        return [Doubt(cause, (Answer("delete one"), grade))]
+    return []
+
+
+def _is_discarded(source: _Source) -> bool:
+    return bool(_DISCARDED.search(source.file.name))
 
 
 def _is_copy_name(source: _Source) -> bool:
@@ -460,12 +535,13 @@ def _rank_numbers(name: str) -> list[float]:
     return [*(-int(each) for each in re.findall(r"\d{1,18}", _DAY_FIRST.sub("", name))), math.inf]
 
 
-def _is_later(file: Entry, other: Entry) -> bool:
-    """Whether the times show that a file is the later one, or else the numbers in otherwise equal paths."""
-    if abs(file.modified - other.modified) > SIMULTANEOUS_S:
-        return file.modified > other.modified
-    letters = {re.sub(r"[\W\d_]+", "", each.name) for each in (file, other)}
-    return len(letters) == 1 and _rank_numbers(file.name) < _rank_numbers(other.name)
+def _is_later(source: _Source, other: _Source) -> bool:
+    """Whether the times show that a source is the later one, or else the numbers in otherwise equal paths."""
+    if abs(source.file.modified - other.file.modified) > SIMULTANEOUS_S:
+        return source.file.modified > other.file.modified
+    names = [each.file.name if source.root == other.root else each.root for each in (source, other)]
+    letters = {re.sub(r"[\W\d_]+", "", name) for name in names}
+    return len(letters) == 1 and _rank_numbers(names[0]) < _rank_numbers(names[1])
 
 
 def _find_partial_roots(sources: Iterable[_Source]) -> set[str]:

@@ -8,7 +8,7 @@ from cluster.formatting import abbreviate
 from cluster.source.java_text import is_source
 from cluster.source.lexer import strip_comments
 from cluster.teaching.scoring.model.assignment import Assignment, Role
-from cluster.teaching.scoring.model.doubts import Answer, Doubt, confirm
+from cluster.teaching.scoring.model.doubts import Answer, Doubt, confirm, confirm_for_student
 from cluster.teaching.scoring.model.files import Entry, Tree
 from cluster.teaching.scoring.model.submission import Contents
 from cluster.teaching.scoring.points.grades import Grade, split_errors
@@ -30,19 +30,29 @@ def doubt_teachers_encoding(assignment: Assignment, files: Tree) -> Iterator[Dou
 def doubt_students_encoding(assignment: Assignment, contents: Contents, grade: Grade) -> Iterator[Doubt]:
     """Yield a doubt if a failed test may be due to guessed letters.
 
-    A letter that the tests have too is guessed right. Tests in ASCII notice a wrong one only through javac.
+    Letters that Western tests have too are right. Tests in ASCII notice wrong ones only through javac.
     """
     files = (file for name, file in contents.originals.items() if not contents.sources[name].isascii())
-    if any(test.is_failure for test in grade.tests) and (guessed := set().union(*map(_find_guessed, files))):
-        texts = [source.text for source in assignment.sources]
-        for case in assignment.cases:
-            texts += (each.decode(errors="ignore") for each in (case.stdin, *case.expected_outputs) if each)
-        known = set().union(*map(_find_letters, texts))
-        if guessed - known and (known or split_errors(grade.compiler)):
+    failed = [test for test in grade.tests if test.is_failure]
+    if failed and (guessed := set().union(*map(_find_guessed, files))):
+        known = _find_letters("".join(_list_texts(assignment)))
+        # A test may compute its letters. Its message also quotes those of the submission.
+        known |= _find_letters("".join(f"{test.message}{test.expected or ''}" for test in failed)) - guessed
+        is_western = all(letter.encode("cp1252", "ignore") for letter in known)
+        if not is_western or (guessed - known and (known or split_errors(grade.compiler))):
             cause = f"a test fails, perhaps because a source{LEGACY_ENCODING}"
-            right = confirm("Windows-1252 in submissions", "the letters in report.html are right")
-            is_western = all(letter.encode("cp1252", "ignore") for letter in known)
+            right = confirm_for_student("Windows-1252", "the letters in report.html are right")
             yield Doubt(cause, (right, _CONVERT) if is_western else (_CONVERT, right))
+
+
+def _list_texts(assignment: Assignment) -> Iterator[str]:
+    """Yield the texts with which tests may compare a program's letters, with Unicode escapes translated."""
+    yield from (strip_comments(source.text) for source in assignment.sources)
+    contents: list[bytes | None] = [file.content for file in assignment.data if b"\0" not in file.content]
+    for case in assignment.cases:
+        yield from (*case.args, strip_comments(case.call.text if case.call else ""))
+        contents += (case.stdin, *case.expected_outputs)
+    yield from (each.decode(errors="ignore") for each in contents if each)
 
 
 def _find_guessed(file: Entry) -> set[str]:

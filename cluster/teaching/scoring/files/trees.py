@@ -9,7 +9,7 @@ import os
 import re
 from bisect import bisect_left
 from collections.abc import Callable, Collection, Iterator, Sequence
-from pathlib import Path
+from pathlib import Path, PurePosixPath
 
 import attrs
 
@@ -146,13 +146,24 @@ def inside(archive: Entry) -> Tree:
     Raises:
         Unreadable: it is too large, or it can't be read.
     """
-    if not archive.size:
-        raise Unreadable(f"{archive.name} is empty: the upload may have failed")
-    members = _list_archive(archive.read(INNER_MAX), archive.name)
+    members = list_members(archive)
     folder = strip_archive_ending(archive.name)
     return [
         member.named(f"{folder}/{member.name}") for member in without_generated(members) or files_of(members)
     ]
+
+
+def list_members(archive: Entry) -> Tree:
+    """List all members of an archive, also the generated ones. Raises `Unreadable` as `inside` does."""
+    if not archive.size:
+        raise Unreadable(f"{archive.name} is empty: the upload may have failed")
+    return _list_archive(archive.read(INNER_MAX), archive.name)
+
+
+def is_own_jar(file: Entry) -> bool:
+    """Whether a file is a jar that may be unpacked, and lies among neither libraries nor a build's output."""
+    *folders, name = file.name.lower().split("/")
+    return name.endswith(".jar") and not (file.is_sealed or {*folders} & (LIBRARY_FOLDERS | BUILD_FOLDERS))
 
 
 def list_jar_sources(file: Entry) -> set[str]:
@@ -161,10 +172,7 @@ def list_jar_sources(file: Entry) -> set[str]:
     Raises:
         Unreadable: it is too large, or it can't be read.
     """
-    *folders, name = file.name.lower().split("/")
-    if file.is_sealed or not name.endswith(".jar") or {*folders} & (LIBRARY_FOLDERS | BUILD_FOLDERS):
-        return set()
-    return list_source_names(inside(file))
+    return list_source_names(inside(file)) if is_own_jar(file) else set()
 
 
 def list_source_names(files: Tree) -> set[str]:
@@ -176,7 +184,9 @@ def strip_archive_ending(name: str) -> str:
     """Return the name of any archive or jar without its ending, and any other name as it is."""
     if tar := _TAR.search(name):
         return name[: tar.start()]
-    return name.rpartition(".")[0] if name.lower().endswith((*ARCHIVES, ".jar")) else name
+    return (
+        name.rpartition(".")[0].removesuffix(".tar") if name.lower().endswith((*ARCHIVES, ".jar")) else name
+    )
 
 
 def is_archive(name: str) -> bool:
@@ -185,8 +195,9 @@ def is_archive(name: str) -> bool:
 
 
 def is_other_archive(name: str) -> bool:
-    """Tell whether a file is an archive of a kind that can't be read, by its name."""
-    return name.lower().endswith(ARCHIVES) and not is_archive(name)
+    """Tell whether a file is an archive of a kind that can't be read, such as `a.tar.zst` or `a.zip.001`."""
+    endings = PurePosixPath(name.lower()).suffixes[-2:]
+    return not ({*endings}.isdisjoint(ARCHIVES) or is_archive(name) or is_source(name))
 
 
 def without_generated(tree: Tree) -> Tree:

@@ -11,7 +11,7 @@ from cluster.api.doubts import Answer, Doubt
 from cluster.api.requests import list_given
 from cluster.teaching.scoring.model.settings import Settings
 
-__all__ = ["Answer", "Doubt", "Notice", "apply_answers", "confirm", "list_doubts", "list_notes"]
+__all__ = ["Answer", "Doubt", "Notice", "Omission", "apply_answers", "confirm", "list_doubts", "list_notes"]
 
 Notice = str | Doubt
 """A warning for the teacher. A text is a *note*: the points are right, whatever the teacher does about it."""
@@ -19,14 +19,47 @@ Notice = str | Doubt
 _CONFIRMED = "confirmed"
 
 
-def confirm(subject: str, meaning: str) -> Answer:
+class Omission(Answer, frozen=True):
+    """An answer that takes tests or their points out of the grade. `list_doubts` never leaves it first."""
+
+
+class _Personal(Answer, frozen=True):
+    """A confirmation that holds for one student."""
+
+
+def confirm(subject: str, meaning: str, kind: type[Answer] = Answer) -> Answer:
     """Return the answer that leaves everything as it is, for a doubt that no other setting ends.
 
     Args:
         subject: a few words with the test or the file, such as `nobody passes 3`. Teachers keep them in
             their files, so they must not change, and must not confirm a later doubt of another cause.
     """
-    return Answer(meaning, {_CONFIRMED: [subject]})
+    return kind(meaning, {_CONFIRMED: [subject]})
+
+
+def confirm_for_student(subject: str, meaning: str) -> Answer:
+    """Return a confirmation of what one student has submitted. The gate adds the name with `address`."""
+    return confirm(subject, meaning, _Personal)
+
+
+def address(doubt: Doubt, student: str) -> Doubt:
+    """Return a doubt whose personal confirmations end it for this student alone."""
+    answers = (
+        confirm(f"{student}: {each.settings[_CONFIRMED][0]}", each.meaning)
+        if isinstance(each, _Personal)
+        else each
+        for each in doubt.answers
+    )
+    return msgspec.structs.replace(doubt, answers=tuple(answers))
+
+
+def unite(doubt: Doubt, other: Doubt) -> Doubt:
+    """Return one doubt for two of the same cause, whose confirmations hold for the students of both."""
+    answers = list(doubt.answers)
+    for at, (own, added) in enumerate(zip(doubt.answers, other.answers, strict=False)):
+        if own.meaning == added.meaning and _CONFIRMED in own.settings.keys() & added.settings:
+            answers[at] = msgspec.structs.replace(own, settings=_merge(own.settings, added.settings))
+    return Doubt(doubt.cause, tuple(answers), doubt.students + other.students)
 
 
 def list_notes(notices: Iterable[Notice]) -> list[str]:
@@ -39,13 +72,22 @@ def list_doubts(notices: Iterable[Notice], settings: Settings) -> list[Doubt]:
     confirmed = set(settings.confirmed)
     doubts = {each.cause: each for each in notices if isinstance(each, Doubt)}
     return [
-        doubt
+        _defer_omission(doubt)
         for doubt in doubts.values()
         if not any(
             _CONFIRMED in answer.settings and confirmed.issuperset(answer.settings[_CONFIRMED])
             for answer in doubt.answers
         )
     ]
+
+
+def _defer_omission(doubt: Doubt) -> Doubt:
+    """A first answer is pasted unread. So a step without settings precedes one that drops tests."""
+    if not isinstance(doubt.answers[0], Omission):
+        return doubt
+    steps = (each for each in doubt.answers if not each.settings and not isinstance(each, Omission))
+    step = next(steps, Answer("Correct the assignment, so that these tests can count"))
+    return msgspec.structs.replace(doubt, answers=(step, *(each for each in doubt.answers if each != step)))
 
 
 def apply_answers(settings: Settings, answers: Iterable[Answer]) -> dict[str, Any]:

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 from contextlib import suppress
+from itertools import chain
 from typing import Any
 
 import attrs
@@ -36,7 +37,7 @@ from cluster.teaching.scoring.points.violations import doubt_forbidden, list_blo
 from cluster.teaching.scoring.tasks.data_trials import doubt_data
 from cluster.teaching.scoring.tasks.modules import ModuleRequests
 from cluster.teaching.scoring.tasks.requests import NoProgram
-from cluster.teaching.scoring.tasks.rounds import Rounds, gather
+from cluster.teaching.scoring.tasks.rounds import Rounds, Unfinished, gather, require_runs
 from cluster.wire.jobs import UnverifiedKind
 
 
@@ -57,6 +58,8 @@ class SubmissionGrader:
         )
         omitted = list_unit_helpers(assignment) if assignment.cases and assignment.shown is None else ()
         self._omitted = list_classes(source.text for source in assignment.sources if source.name in omitted)
+        mains = (each.launch.main_class if each.launch else each.main_class for each in assignment.cases)
+        self._started = {name.rpartition(".")[2] for name in (assignment.settings.common_main_class, *mains)}
         self._test_words = find_test_words(assignment)
         self._scorers = create_scorers(rubric, environment)
         self._rules = code_rules.RuleScorer(rubric, environment) if code_rules.NAME in rubric.parts else None
@@ -68,7 +71,11 @@ class SubmissionGrader:
         has_program = True
         try:
             contents = contents_of(
-                submission.files, requests.tested_names, requests.fixed_data, requests.module_words
+                submission.files,
+                requests.tested_names,
+                requests.fixed_data,
+                requests.module_words,
+                self._started,
             )
             if submission.is_reference and not submission.files:
                 contents = EMPTY
@@ -102,9 +109,14 @@ class SubmissionGrader:
         )
         if has_program and not submission.is_reference:
             doubts += tuple(self._doubt_violations(grade, contents, results))
-            doubts += tuple((yield from self._doubt_changes(grade, contents)))
+            trials = [self._doubt_changes(grade, contents)]
             if grade.points is not None and not all(test.passed for test in grade.tests):
-                doubts += tuple((yield from doubt_data(rubric, requests, contents, results)))
+                trials.append(doubt_data(rubric, requests, contents, results))
+            try:
+                doubts += tuple(chain(*(yield from require_runs(gather(trials), "a trial of its files"))))
+            except Unfinished as error:
+                tests = tuple(attrs.evolve(each, verdict=Verdict.EXPIRED, share=None) for each in grade.tests)
+                grade = attrs.evolve(grade, points=None, tests=tests, trouble=error.problem)
         grade = attrs.evolve(grade, changed_tests=changed_tests, doubts=doubts)
         return add_parts(rubric, grade, parts)
 

@@ -14,7 +14,7 @@ from cluster.source.declarations import read_declarations
 from cluster.source.java_text import find_imports, find_main_classes, find_words
 from cluster.source.lexer import strip_code
 from cluster.teaching.scoring.model.assignment import Assignment, Environment, Role, SourceFile
-from cluster.teaching.scoring.model.doubts import Answer, Doubt, Notice, confirm, list_doubts
+from cluster.teaching.scoring.model.doubts import Answer, Doubt, Notice, Omission, confirm, list_doubts
 from cluster.teaching.scoring.model.submission import Contents, Student, Submission
 from cluster.teaching.scoring.model.verdict import Verdict
 from cluster.teaching.scoring.points.gate import Doubtful
@@ -242,7 +242,7 @@ def _find_unused_sources(assignment: Assignment) -> frozenset[str]:
 def _check_compilation(compilation: Compilation, unused: Collection[str]) -> Iterator[Notice]:
     for warning in compilation.ignored_tests:
         subject, _colon, _reason = warning.partition(":")
-        yield Doubt(warning, (confirm(subject, "Grade without it"), Answer("Correct the test")))
+        yield Doubt(warning, (confirm(subject, "Grade without it", Omission), Answer("Correct the test")))
     broken = {file for file, _message in split_errors(compilation.text)}
     if names := sorted(broken.intersection(unused)):
         yield f"no test uses {abbreviate(names)}, which the compiler rejects: see `leave_out`"
@@ -267,7 +267,7 @@ def check_solution(rubric: Rubric, baseline: Baseline) -> Rubric:
         answers[:0] = diagnosis.answers
         if grade.points and lost and grouped.isdisjoint(lost):
             zeros = {"points": {glob.escape(test.key): 0 for test in lost.values()}}
-            answers.insert(int(diagnosis.is_fault), Answer("These tests are wrong: give no points", zeros))
+            answers.insert(int(diagnosis.is_fault), Omission("These tests are wrong: give no points", zeros))
         wrong = {f"output of {test.key}" for test in lost.values() if test.verdict == Verdict.WRONG_ANSWER}
         if outputs := [file.path for file in assignment.other_files if file.reason in wrong]:
             answers.append(Answer("The solution is right, and defines the output", {"leave_out": outputs}))
@@ -356,7 +356,9 @@ def _check_disabled(rubric: Rubric) -> Iterator[Notice]:
     if keys and len(keys) == len(rubric.items):
         yield Doubt(cause, (enable,))
     elif marks and 2 * len(keys) > len(rubric.items):
-        yield Doubt(cause, (enable, confirm(f"{len(keys)} tests are disabled", "Grade without them")))
+        yield Doubt(
+            cause, (enable, confirm(f"{len(keys)} tests are disabled", "Grade without them", Omission))
+        )
     elif keys:
         yield f"{cause}, and are worth no points"
 

@@ -8,6 +8,7 @@ A check reports a doubt where it finds it, and grading goes on, so that one run 
 
 from __future__ import annotations
 
+import hashlib
 from collections.abc import Iterable, Iterator, Sequence
 
 import attrs
@@ -15,9 +16,10 @@ import msgspec
 
 from cluster.errors import DetailedConfigError
 from cluster.formatting import abbreviate, pluralize
-from cluster.teaching.scoring.model.doubts import Doubt, Notice, apply_answers, list_doubts
+from cluster.teaching.scoring.model.doubts import Doubt, Notice, address, apply_answers, list_doubts, unite
 from cluster.teaching.scoring.model.offers import format_setting
 from cluster.teaching.scoring.model.settings import FILE, Settings
+from cluster.teaching.scoring.model.submission import Submission
 from cluster.teaching.scoring.points.grades import Grade
 
 
@@ -29,8 +31,8 @@ class Doubtful(DetailedConfigError):
     """
 
     def __init__(self, doubts: Sequence[Doubt], settings: Settings) -> None:
-        super().__init__(*_describe(doubts, settings))
-        self.doubts = tuple(doubts)
+        self.doubts = tuple(list_doubts(doubts, settings))
+        super().__init__(*_describe(self.doubts, settings))
         self.settings = settings
 
 
@@ -41,11 +43,8 @@ def withhold(grade: Grade) -> Grade:
     """
     if grade.rubric is None:
         return grade
-    own = (*grade.submission.doubts, *grade.doubts)
-    notices = (
-        *grade.rubric.warnings,
-        *(msgspec.structs.replace(each, students=(grade.name,)) for each in own),
-    )
+    own = (_assign(each, grade.submission) for each in (*grade.submission.doubts, *grade.doubts))
+    notices = (*grade.rubric.warnings, *own)
     doubts = tuple(list_doubts(notices, grade.rubric.assignment.settings))
     if not doubts or grade.submission.is_reference:
         return attrs.evolve(grade, doubts=doubts)
@@ -62,13 +61,23 @@ def withhold(grade: Grade) -> Grade:
     )
 
 
+def _assign(doubt: Doubt, submission: Submission) -> Doubt:
+    """Name the student in a doubt. An exercise grades attempts without names, so a digest stands for one."""
+    name = submission.student.name
+    if not name and address(doubt, "") != doubt:
+        files = sorted((file.name, file.read()) for file in submission.files)
+        name = f"attempt {hashlib.sha256(msgspec.msgpack.encode(files)).hexdigest()[:12]}"
+        doubt = Doubt(f"{doubt.cause} ({name})", doubt.answers)
+    return msgspec.structs.replace(address(doubt, name), students=(submission.student.name,))
+
+
 def collect_doubts(grades: Iterable[Grade]) -> list[Doubt]:
     """Return each doubt of grades that have passed `withhold` once, with all the students that it affects."""
-    found: dict[str, tuple[Doubt, list[str]]] = {}
+    found: dict[str, Doubt] = {}
     for grade in grades:
         for doubt in grade.doubts:
-            found.setdefault(doubt.cause, (doubt, []))[1].extend(doubt.students)
-    return [msgspec.structs.replace(doubt, students=tuple(names)) for doubt, names in found.values()]
+            found[doubt.cause] = unite(found[doubt.cause], doubt) if doubt.cause in found else doubt
+    return list(found.values())
 
 
 def require_certainty(notices: Iterable[Notice], settings: Settings) -> None:

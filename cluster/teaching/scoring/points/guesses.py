@@ -12,7 +12,7 @@ import attrs
 
 from cluster.source.java_text import find_main_classes
 from cluster.teaching.scoring.model.assignment import Assignment, Case
-from cluster.teaching.scoring.model.doubts import Answer, Doubt, confirm
+from cluster.teaching.scoring.model.doubts import Answer, Doubt, confirm, confirm_for_student
 from cluster.teaching.scoring.model.verdict import Verdict
 from cluster.teaching.scoring.points.case_review import decode_output
 from cluster.teaching.scoring.points.grades import Grade, Test
@@ -68,7 +68,7 @@ def _doubt_main_class(sources: Collection[str]) -> Doubt:
         (
             Answer("Remove the other `main` methods from the submission"),
             Answer("Start this class in all submissions", {"main_class": name}),
-            confirm("several mains fail", "Such a submission fails"),
+            confirm_for_student("several mains fail", "The submission fails"),
         ),
     )
 

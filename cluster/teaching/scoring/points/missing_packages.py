@@ -10,7 +10,7 @@ from cluster.formatting import abbreviate
 from cluster.source.declarations import find_declared_types, find_identifiers
 from cluster.source.lexer import strip_code
 from cluster.teaching.scoring.model.assignment import Assignment, Environment, Role, SourceFile
-from cluster.teaching.scoring.model.doubts import Answer, Doubt
+from cluster.teaching.scoring.model.doubts import Answer, Doubt, Omission
 from cluster.teaching.scoring.points.source_roles import find_reachable
 
 LOMBOK = "lombok"
@@ -43,7 +43,7 @@ def doubt_missing_packages(
         settings = {"leave_out": _shorten_paths(assignment, dependent)}
         if environment.unresolved_groups and _UNSUPPORTED_GROUPS.issuperset(environment.unresolved_groups):
             settings["dependencies"] = []
-        answers.insert(0, Answer("Grade without that part", settings))
+        answers.insert(0, Omission("Grade without that part", settings))
     if not solution and not unsupported:
         answers.append(Answer("If students write this package, add your solution in the folder `solution`"))
     return Doubt(cause, tuple(answers))

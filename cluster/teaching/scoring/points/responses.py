@@ -9,7 +9,7 @@ from functools import reduce
 import msgspec
 
 from cluster.formatting import abbreviate
-from cluster.teaching.scoring.model.verdict import Verdict
+from cluster.teaching.scoring.model.verdict import LOST, Verdict
 from cluster.wire.hints import JAVAFX, NEEDS_DISPLAY, Hint, quote_code
 from cluster.wire.jobs import IGNORED_TEST_CODE, MOVED_PACKAGE_CODE, OmittedFile, SourceLine
 from cluster.wire.uses import UseReport
@@ -281,12 +281,22 @@ class ProgramOutcome(msgspec.Struct, frozen=True, omit_defaults=True):
         return quote_code(text)
 
     @property
+    def has_slow_compilation(self) -> bool:
+        """Whether the compiler timed out, if only on one of the workers that share its tests."""
+        return any(run.detail == "compile" for run in self.runs)
+
+    @property
+    def is_lost(self) -> bool:
+        """Whether the cluster gave up before it reported a unit test, or all input/output tests."""
+        return self.verdict in LOST and not self.unit_tests and not self.variants
+
+    @property
     def unfinished(self) -> str:
         """Why the result is incomplete through no fault of the program; empty if it is complete."""
         for test in self.unit_tests:
             if test.discovery_timed_out:
                 return f"JUnit did not list the tests of {test.test_class}: {test.message}"
-        has_run = self.unit_tests or any(run.detail != "compile" for run in self.runs)
+        has_run = self.unit_tests or (self.runs and not self.has_slow_compilation)
         if has_run or self.verdict in {Verdict.OK, Verdict.COMPILE_ERROR}:
             return ""
         return self.message or self.verdict

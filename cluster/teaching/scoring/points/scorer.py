@@ -27,7 +27,7 @@ from cluster.wire.hints import JAVAFX, Hint
 
 _REFUSED = "the tests are protected, and did not run"
 _STUBBED = "the tests are protected, and those that reach this code fail"
-_PARTIAL_BUILD = "a build would fail, and give no points: here the tests that compile count"
+_PARTIAL_BUILD = "some sources do not compile here: the tests that do not need them count"
 _REASONS_MAX = 10
 """Reasons that feedback lists."""
 

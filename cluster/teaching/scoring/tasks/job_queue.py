@@ -387,6 +387,8 @@ class JobQueue:
         """Retry a program that the cluster did not finish; after the last attempt, use its partial result."""
         program.tries += 1
         partial_result = problem.result or ProgramOutcome(Verdict.ABSENT)
+        if partial_result.has_slow_compilation:
+            partial_result = ProgramOutcome(Verdict.ABSENT)
         has_timed_out = any(test.verdict == Verdict.TIME_LIMIT for test in partial_result.unit_tests)
         is_final = program.task.accepts_partial and has_timed_out
         if program.tries < ATTEMPTS_MAX and not is_final:

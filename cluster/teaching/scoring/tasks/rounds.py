@@ -6,13 +6,42 @@ from collections.abc import Generator, Sequence
 from itertools import chain, islice
 from typing import TypeVar
 
+from cluster.errors import Unavailable
+from cluster.teaching.scoring.model.settings import FILE
 from cluster.teaching.scoring.points.responses import ProgramOutcome
 from cluster.teaching.scoring.tasks.task import Task
+from cluster.wire.jobs import HostFault
 
 T = TypeVar("T")
 
 Rounds = Generator[Sequence[Task], Sequence[ProgramOutcome], T]
 """Yields tasks that may run at the same time, and receives their results in the same order."""
+
+
+class Unfinished(Unavailable):
+    """The cluster did not finish a program from whose result a check draws conclusions."""
+
+    def __init__(self, problem: str, result: ProgramOutcome) -> None:
+        is_damaged = result.host_fault == HostFault.DAMAGED  # its message has the operator's remedy
+        super().__init__(
+            problem if is_damaged else f"{problem}: repeat the command, or raise `limits` in {FILE}"
+        )
+        self.problem = problem
+
+
+def require_runs(rounds: Rounds[T], subject: str) -> Rounds[T]:
+    """Act as `yield from rounds`, but raise `Unfinished` before it can take a lost job for a failure."""
+    try:
+        tasks = next(rounds)
+        while True:
+            results = yield tasks
+            for result in results:
+                if result.is_lost:
+                    raise Unfinished(f"{subject} has no result: {result.message}", result)
+            tasks = rounds.send(results)
+    except StopIteration as end:
+        value: T = end.value
+        return value
 
 
 def run_task(task: Task) -> Rounds[ProgramOutcome]:

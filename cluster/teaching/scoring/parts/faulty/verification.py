@@ -27,7 +27,7 @@ from cluster.teaching.scoring.model.assignment import (
     ProvidedFiles,
     Role,
 )
-from cluster.teaching.scoring.model.doubts import Answer, Doubt, Notice, confirm
+from cluster.teaching.scoring.model.doubts import Answer, Doubt, Notice, Omission, confirm
 from cluster.teaching.scoring.model.paths import matches_pattern
 from cluster.teaching.scoring.model.settings import FILE, FaultySettings
 from cluster.teaching.scoring.model.settings_errors import SettingError
@@ -79,7 +79,7 @@ def verify(rubric: Rubric, environment: Environment) -> Rounds[Rubric]:
     warnings: list[Notice] = [
         Doubt(
             f"{path} gives no points: it {text}",
-            (confirm(f"{path} is unusable", "Grade without it"), Answer("Correct that version")),
+            (confirm(f"{path} is unusable", "Grade without it", Omission), Answer("Correct that version")),
         )
         for path, text in unusable.items()
     ]

@@ -3,7 +3,7 @@
 import pytest
 
 from cluster.teaching.assignments.steps.file_settings import find_file_settings, list_written, review_files
-from cluster.teaching.assignments.steps.solution_runs import SolutionUnfinished
+from cluster.teaching.assignments.steps.solution_runs import Unfinished
 from cluster.teaching.scoring.model.offers import format_setting
 from cluster.teaching.scoring.model.settings import read_settings
 from tests.support.fake_solution import finish, prepare
@@ -87,5 +87,5 @@ def test_an_unfinished_run_is_not_blamed_on_its_test(tmp_path, program):
             raise TimeoutError
         return program(case, files)
 
-    with pytest.raises(SolutionUnfinished):
+    with pytest.raises(Unfinished):
         finish(review_files(*prepare(tmp_path, starve_last, TWELVE_PAIRS)))

@@ -15,7 +15,7 @@ from cluster.teaching.scoring.files.contents import contents_of
 from cluster.teaching.scoring.model.files import File
 from tests.support.grading_course import FULL, TESTS
 from tests.support.grading_files import made
-from tests.support.grading_submissions import BANK, folder, read_zip
+from tests.support.grading_submissions import BANK, MAIN, folder, read_zip
 from tests.support.zips import tar_bytes, zip_bytes
 
 
@@ -234,6 +234,7 @@ def test_unreadable_archive_is_a_doubt_unless_it_is_older(tmp_path, name, age, i
         ("Bank-1.java", "Bank-2.java"),
         ("Bank - Copy.java", "Bank.java"),
         ("old/Bank.java", "work/Bank.java"),
+        ("out/production/Bank.java", "src/Bank.java"),
     ],
 )
 def test_names_decide_between_versions_of_the_same_time(tmp_path, old, new):
@@ -247,11 +248,84 @@ def test_names_decide_between_versions_of_the_same_time(tmp_path, old, new):
         ("a/Bank.java", "b/Bank.java"),
         ("28.12.2026/Bank.java", "03.01.2027/Bank.java"),
         ("Bank.java", "Bank (1).java"),
+        ("Bank.java", "Bank.java.txt"),
+        ("Bank.java", "Bank_final.java"),
+        ("oldham/Bank.java", "work/Bank.java"),
+        ("starter/Bank.java", "work/Bank.java"),
+        ("src/Bank.java", "final/Bank.java"),
     ],
 )
 def test_versions_without_an_order_are_a_doubt_if_they_differ(tmp_path, names):
     assert not read_zip(dict(zip(names, (BANK, f"{BANK} // again"), strict=True)), tmp_path).doubts
     assert len(read_zip(dict(zip(names, (BANK, OLD), strict=True)), tmp_path).doubts) == 1
+
+
+def read_uploads(top, older, newer, tested=(), started=()):
+    folder(top, older | newer)
+    for name in older:
+        os.utime(top / name, (1e8, 1e8))
+    return contents_of(trees.tree_of(top), tested, started=started)
+
+
+def program(name):
+    return MAIN.replace("Main", name)
+
+
+CART = "class Cart { }"
+
+
+@pytest.mark.parametrize("place", ["oldham", "final"])
+def test_newer_version_is_graded_in_the_place_of_src(tmp_path, place):
+    found = read_uploads(tmp_path, {"src/Bank.java": OLD}, {f"{place}/Bank.java": BANK})
+    assert (found.sources, found.doubts) == ({"Bank.java": BANK}, ())
+
+
+@pytest.mark.parametrize(
+    "newer",
+    [
+        {"starter/Bank.java": BANK},
+        {"old/Bank.java": BANK},
+        {"b/Bank.java": BANK},
+        {"b/Cart.java": CART, "b/Till.java": "class Till { }"},
+        {"empty.jar": zip_bytes({"META-INF/MANIFEST.MF": ""})},
+        {"work.jar": zip_bytes({"META-INF/MANIFEST.MF": "", "Bank.class": "x"})},
+        {"part.jar": zip_bytes({"Bank.java": BANK})},
+        {"bank.jar": zip_bytes({"Main.class": "x"})},
+        {"work.zip": zip_bytes({"Bank.class": "x"})},
+        {"work.tar.zst": "x"},
+        {"work.7z.001": "x"},
+        {"Bank.java.txt": BANK},
+        {"Bank.txt": BANK},
+        {"final": BANK.encode("utf-16")},
+        {"onlinetext.html": f"<p>{BANK}</p>"},
+    ],
+    ids=lambda newer: next(iter(newer)),
+)
+def test_older_version_beside_a_newer_upload_is_a_doubt(tmp_path, newer):
+    older = {"a/Bank.java": OLD, "a/Cart.java": CART}
+    assert len(read_uploads(tmp_path, older, newer, {"Bank", "Cart"}).doubts) == 1
+
+
+@pytest.mark.parametrize(("started", "count"), [((), 1), (["Main"], 1), (["Kiln"], 0), (["Main", "Kiln"], 0)])
+def test_newer_program_with_another_main_class_is_a_doubt_unless_tests_start_it(tmp_path, started, count):
+    found = read_uploads(tmp_path, {"a/Main.java": MAIN}, {"b/Kiln.java": program("Kiln")}, started=started)
+    assert len(found.doubts) == count
+
+
+def test_ordinary_files_beside_the_sources_are_no_doubt(tmp_path):
+    newer = {
+        "README.txt": BANK,
+        "report.md": BANK,
+        "Bank.pdf": "%PDF",
+        "notes.txt": "The class Bank has the accounts.",
+        "Bank.txt": OLD,
+        "algs4.jar": zip_bytes({"edu/Bank.class": "x", "edu/Bank.java": BANK}),
+        "out/production/Bank.class": "x",
+        "out/artifacts/bank.jar": zip_bytes({"Bank.class": "x"}),
+        "src/Bank.java.bak": BANK,
+        "test/Demo.java": program("Demo") + " class Sample { Bank bank; }",
+    }
+    assert read_uploads(tmp_path, {"src/Bank.java": OLD, "src/Main.java": MAIN}, newer).doubts == ()
 
 
 def test_versions_of_an_untested_project_are_no_doubt(tmp_path):
@@ -266,6 +340,8 @@ def test_confirmed_version_gets_its_grade(command, tmp_path):
     assert (doubtful.exit_code, "affects: ann\n" in doubtful.output) == (78, True)
     made(tmp_path, **{"task/assignment.yml": re.findall("`(confirmed: .*)`", doubtful.output)[0]})
     assert command("task", "class").exit_code == 0
+    made(tmp_path, **{"class/cy/a/Bank.java": FULL, "class/cy/b/Bank.java": OLD})
+    assert "affects: cy\n" in command("task", "class").output
 
 
 def test_named_data_file_beyond_the_limits_is_a_doubt(tmp_path, monkeypatch):

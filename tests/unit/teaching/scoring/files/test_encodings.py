@@ -12,13 +12,24 @@ LETTERS = ' class Text {{ String text = "{}"; }}'.format
     ("expected", "source", "is_doubtful"),
     [
         ("č", (HALF + LETTERS("č")).encode("cp1250"), True),
+        ("\\u010d", (HALF + LETTERS("č")).encode("cp1250"), True),
+        ("č è", (HALF + LETTERS("č")).encode("cp1250"), True),
         ("č", (FULL + LETTERS("č")).encode("cp1250"), False),
         ("č", f"{HALF} // č".encode("cp1250"), False),
         ("č", (HALF + LETTERS("è")).encode(), False),
         ("ü", (HALF + LETTERS("ü")).encode("cp1252"), False),
         ("u", (HALF + LETTERS("ü")).encode("cp1252"), False),
     ],
-    ids=["failure", "no failure", "comment", "UTF-8", "letter of the tests", "tests in ASCII"],
+    ids=[
+        "failure",
+        "escape",
+        "both readings",
+        "no failure",
+        "comment",
+        "UTF-8",
+        "letter of the tests",
+        "tests in ASCII",
+    ],
 )
 def test_failure_beside_guessed_letters_is_a_doubt(command, tmp_path, expected, source, is_doubtful):
     tests = TESTS.replace("Audit audit;", f'String text = "{expected}";')
@@ -26,7 +37,7 @@ def test_failure_beside_guessed_letters_is_a_doubt(command, tmp_path, expected, 
     result = command("task", "class")
     assert (result.exit_code == 78, "affects: ann\n" in result.output) == (is_doubtful, is_doubtful)
     if is_doubtful:
-        folder(tmp_path, {"task/assignment.yml": "confirmed: [Windows-1252 in submissions]"})
+        folder(tmp_path, {"task/assignment.yml": "confirmed: ['ann: Windows-1252']"})
         assert command("task", "class").exit_code == 0
 
 

@@ -55,7 +55,7 @@ DOUBTS = {
     "questions of CodeRunner": ({"quiz.xml": '<quiz><question type="coderunner">'}, [(1, 2)]),
     "`mvn test` skips": (
         {"pom.xml": POM, "src/test/java/OtherTest.java": OTHER.replace("Other", "OtherTest")},
-        [(1, 1), (2, 3)],
+        [(2, 3), (1, 1)],
     ),
     "the assignment's own Audit.java": ({"Audit.java": "class Audit { void owes() { } }"}, [(2, 2), (1, 2)]),
 }

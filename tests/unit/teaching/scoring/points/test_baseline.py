@@ -16,6 +16,12 @@ def test_an_empty_submission_may_time_out_only_if_no_provided_code_is_in_doubt(g
         grade({"Audit.java": "class Audit { }"})
 
 
+@pytest.mark.parametrize("tests", [{"Checks.java": TESTS}, {"1.in": "1", "1.out": "9"}])
+def test_a_compiler_timeout_of_the_solution_is_no_doubt(grade, tests):
+    with pytest.raises(Unavailable, match="has no result: compiling took longer"):
+        grade({**tests, "solution/Bank.java": f"{FULL} // compiles slowly"}, ann=HALF)
+
+
 @pytest.mark.exhaustive
 @pytest.mark.parametrize(
     ("change", "message"),

@@ -5,7 +5,15 @@ import pytest
 
 from cluster.teaching.scoring.feedback import feedback, gradescope_json, junit_xml
 from cluster.teaching.scoring.model.assignment import Assignment
-from cluster.teaching.scoring.model.doubts import Answer, Doubt, apply_answers, confirm
+from cluster.teaching.scoring.model.doubts import (
+    Answer,
+    Doubt,
+    Omission,
+    apply_answers,
+    confirm,
+    confirm_for_student,
+)
+from cluster.teaching.scoring.model.files import File
 from cluster.teaching.scoring.model.offers import format_setting
 from cluster.teaching.scoring.model.settings import read_settings
 from cluster.teaching.scoring.model.submission import Student, Submission
@@ -51,6 +59,35 @@ def test_equal_doubts_are_listed_once_with_their_students():
     grades = [create_grade("ann", own=(DOUBT,)), create_grade("bo"), create_grade("cy", own=(DOUBT,))]
     (doubt,) = collect_doubts(map(withhold, grades))
     assert doubt.students == ("ann", "cy")
+
+
+PERSONAL = Doubt("versions differ", (confirm_for_student("version a", "Grade a"),))
+
+
+def test_a_personal_confirmation_ends_the_doubt_only_for_the_named_students():
+    (doubt,) = collect_doubts(withhold(create_grade(name, own=(PERSONAL,))) for name in ("ann", "bo"))
+    assert doubt.answers[0].settings == {"confirmed": ["ann: version a", "bo: version a"]}
+    settings = format_setting("confirmed", doubt.answers[0].settings["confirmed"])
+    grades = (create_grade(name, own=(PERSONAL,), settings=settings) for name in ("ann", "bo", "cy"))
+    assert [withhold(grade).points for grade in grades] == [1, 1, None]
+
+
+def test_a_personal_confirmation_in_an_exercise_holds_for_one_attempt():
+    def grade(content, settings=""):
+        attempt = Submission(Student(""), (File.of("A.java", content).as_entry("A.java"),))
+        return withhold(attrs.evolve(create_grade(own=(PERSONAL,), settings=settings), submission=attempt))
+
+    settings = format_setting("confirmed", grade(b"one").doubts[0].answers[0].settings["confirmed"])
+    assert (grade(b"one", settings).points, grade(b"two", settings).points) == (1, None)
+
+
+@pytest.mark.parametrize("others", [(), (Answer("Correct it"),), DOUBT.answers[1:]])
+def test_an_answer_that_drops_tests_is_offered_but_not_pasted(others):
+    omission = Omission("Drop it", {"leave_out": ["ATest.java"]})
+    with pytest.raises(Doubtful) as raised:
+        require_certainty([Doubt("it is odd", (omission, *others))], read(""))
+    first, second, *_others = raised.value.doubts[0].answers
+    assert (first.settings, second) == ({}, omission)
 
 
 def test_the_first_answers_of_all_doubts_are_printed_as_one_setting_for_each_key():

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from pathlib import Path
 
+import attrs
 import pytest
 
 from cluster.client import Client
@@ -11,8 +12,9 @@ from cluster.teaching.assignments.folder import read_assignment
 from cluster.teaching.scoring.model.assignment import Environment
 from cluster.teaching.scoring.model.settings import JavaSettings
 from cluster.teaching.scoring.model.submission import Student, Submission
+from cluster.teaching.scoring.model.verdict import Verdict
 from cluster.teaching.scoring.points.protection import Policy
-from cluster.teaching.scoring.points.responses import ProgramOutcome, UnitResult
+from cluster.teaching.scoring.points.responses import CaseResult, ProgramOutcome, UnitResult
 from cluster.teaching.scoring.points.rubric import Rubric, build_items
 from cluster.teaching.scoring.points.scorer import grade_submission, score
 from cluster.teaching.scoring.points.withholding import find_mock_limit
@@ -36,6 +38,22 @@ def test_a_compiler_timeout_leaves_the_grade_empty(url: str, gateway: GradingGat
         (ann,) = Client(url).grade(course / "sum", course / "class/ann", kept=kept)
         assert (ann.points, ann.trouble) == (None, "compiling took longer than 10 s")
         assert gateway.ran["compiler"] == tries, "it is tried anew"
+
+
+def test_a_compiler_timeout_on_one_of_several_workers_leaves_the_job_unfinished() -> None:
+    runs = (CaseResult(Verdict.OK), CaseResult(Verdict.TIME_LIMIT, "compile"))
+    assert ProgramOutcome(Verdict.TIME_LIMIT, "too slow", runs=runs).unfinished == "too slow"
+
+
+def test_a_lost_trial_leaves_the_grade_empty(url: str, course: Path, monkeypatch) -> None:
+    def try_files(_rubric, requests, program, _results):
+        sources = {name: f"{text} // compiles slowly" for name, text in program.sources.items()}
+        yield from requests.run(requests.tasks(attrs.evolve(program, sources=sources))[0])
+        return []
+
+    monkeypatch.setattr("cluster.teaching.scoring.parts.submission_grader.doubt_data", try_files)
+    (ann,) = Client(url).grade(course / "sum", course / "class/ann")
+    assert (ann.points, ann.doubts, ann.inconclusive) == (None, (), {Verdict.EXPIRED})
 
 
 def test_a_discovery_timeout_leaves_the_grade_empty(url: str, gateway: GradingGateway, course: Path) -> None:
