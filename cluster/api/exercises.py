@@ -341,6 +341,7 @@ class Student(msgspec.Struct, frozen=True):
         unsubmitted: the time of a draft with new work since the last attempt; absent if there is none.
         extension_overtaken: present if the deadline of `adjustments` has given way to the class's later one.
         doubts: present while attempts in doubt could change the grade, which is null until you decide.
+        refused: those of `attempts` that were refused for a forbidden use, at no cost; absent if none.
     """
 
     number: int
@@ -365,6 +366,12 @@ class Student(msgspec.Struct, frozen=True):
     unsubmitted: datetime | UnsetType = UNSET
     extension_overtaken: bool | UnsetType = UNSET
     doubts: tuple[Doubt, ...] | UnsetType = UNSET
+    refused: int | UnsetType = UNSET
+
+    @property
+    def accepted_attempts(self) -> int:
+        """The number of attempts that tables show."""
+        return self.attempts - (self.refused or 0)
 
     @property
     def own_deadline(self) -> datetime | None:

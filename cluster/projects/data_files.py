@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import re
 from collections.abc import Collection, Iterable
+from functools import cached_property
 
 from cluster.source.java_text import find_literals
 from cluster.source.tested_files import sort_test_texts
@@ -32,6 +33,7 @@ _SEPARATOR = re.compile(r"[/\\:]")
 _TEXT_START = 16 * 1024
 """Bytes of an input that are searched for names of files."""
 _TOKEN = re.compile(r"""[^\s"',;=<>|]+""")
+_LETTERS = re.compile(r"[^\W\d_]+")
 _WORD = re.compile(r"[^\W\d_]+|.")
 _PLACEHOLDER = re.compile(r"[%*?{]")
 """The start of a format specifier or of a wildcard."""
@@ -109,6 +111,18 @@ class NamedPaths:
         """Whether the strings have a file's name or its computed end, and not only its folder."""
         name = path.rpartition("/")[2]
         return name in self._names or (name.endswith(self._suffixes) and self.has(path))
+
+    def hints_at(self, path: str) -> bool:
+        """Whether the strings have more of a file's name than its extension. Numbers may be computed."""
+        name = path.rpartition("/")[2]
+        word = _LETTERS.search(name.rpartition(".")[0] or name)
+        return name in self._names or (word[0].lower() in self._words if word else self.has(path))
+
+    @cached_property
+    def _words(self) -> set[str]:
+        """The words of the strings that are no sentences."""
+        parts = (part for part in self._parts if " " not in part)
+        return {word.lower() for part in parts for word in _LETTERS.findall(part)}
 
     def list_clues(self, path: str) -> set[str]:
         """Return the strings from which a path may be computed: its parts, and `case` for `case1.txt`."""

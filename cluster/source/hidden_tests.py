@@ -5,15 +5,15 @@ Members are matched by simple name, so one that shares its name with a visible t
 
 from __future__ import annotations
 
-from collections.abc import Collection, Iterable, Mapping, Sequence
+from collections.abc import Collection, Iterable, Mapping
 
 import attrs
 
-from cluster.source.edits import apply_edits
 from cluster.source.java_text import find_words
 from cluster.source.junit_source import Outline
-from cluster.source.lexer import blank_comments, blank_range
+from cluster.source.lexer import blank_comments
 from cluster.source.members import Member
+from cluster.source.used_members import blank_members, select_used
 
 Signature = tuple[str, str, int]
 """A test: the class that runs it, its method, and the number of parameters."""
@@ -42,7 +42,7 @@ def blank_hidden_tests(
     blanked = {}
     for file, members in zip(texts, outline.members, strict=True):
         removed = [member for member in members if member not in kept]
-        blanked[file] = _blank_members(texts[file], removed)
+        blanked[file] = blank_members(texts[file], removed)
     return blanked
 
 
@@ -84,10 +84,10 @@ def _find_kept(words: Mapping[Member, set[str]], shown: _Selection, secret: _Sel
     so does all that it names, or it would not compile.
     """
     helpers = _find_helpers(words.keys(), shown, secret)
-    used_by_any_test = _find_used(words, optional=helpers, removed=())
-    used_by_visible_tests = _find_used(words, optional=helpers | secret.classes, removed=secret.methods)
+    used_by_any_test = select_used(words, optional=helpers, removed=())
+    used_by_visible_tests = select_used(words, optional=helpers | secret.classes, removed=secret.methods)
     secret_helpers = helpers & (used_by_any_test - used_by_visible_tests)
-    return _find_used(words, optional=secret_helpers | secret.classes, removed=secret.methods)
+    return select_used(words, optional=secret_helpers | secret.classes, removed=secret.methods)
 
 
 def _find_helpers(members: Iterable[Member], shown: _Selection, secret: _Selection) -> set[Member]:
@@ -101,35 +101,3 @@ def _find_helpers(members: Iterable[Member], shown: _Selection, secret: _Selecti
         if is_beside_tests and is_used_by_name:
             helpers.add(member)
     return helpers - test_classes - test_methods
-
-
-def _find_used(
-    words: Mapping[Member, set[str]], *, optional: Collection[Member], removed: Collection[Member]
-) -> set[Member]:
-    """Return the members that remain, where an optional one remains only if a remaining one names it."""
-    used: set[Member] = set()
-    used_words: set[str] = set()
-    pending = [member for member in words if member not in removed]
-    while True:
-        still_pending = []
-        for member in pending:
-            is_wanted = member not in optional or not used_words.isdisjoint(member.names)
-            is_owner_used = member.owner is None or member.owner in used
-            if is_wanted and is_owner_used:
-                used.add(member)
-                used_words |= words[member]
-            else:
-                still_pending.append(member)
-        if len(still_pending) == len(pending):
-            return used
-        pending = still_pending
-
-
-def _blank_members(text: str, members: Sequence[Member]) -> str:
-    edits = []
-    blanked_to = 0
-    for member in members:
-        if member.start >= blanked_to:  # otherwise its class is blank already
-            edits.append(blank_range(text, member.start, member.end))
-            blanked_to = member.end
-    return apply_edits(text, edits)

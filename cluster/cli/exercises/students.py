@@ -43,7 +43,9 @@ def students(
     if output:
         write_csv(output, tabulate_students(found), select_dialect(decimal))
     else:
-        rows = [(each, (str(each.attempts), format_points(each), list_remarks(each))) for each in found]
+        rows = [
+            (each, (str(each.accepted_attempts), format_points(each), list_remarks(each))) for each in found
+        ]
         print_student_table(target, ("ATTEMPTS", "POINTS", "REMARK"), rows)
     print_json({"students": [omit_credential(each) for each in found]})
     require_decisions(target.exercise, found)

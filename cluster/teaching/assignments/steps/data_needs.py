@@ -91,9 +91,10 @@ class _Trials:
         opened_by_visible: set[DataFile] = set()
         if assignment.tests and data - (given & public if has_hidden else given):
             opened, opened_by_visible = yield from self._trace()
+        guessed = self._guess_alternatives(opened)
         writable = {file for file in data if self._rubric.policy.is_writable(file, file.module_path)}
-        doubts = list(self._doubt_writable(writable - given - opened))
-        given |= opened | writable
+        doubts = list(self._doubt_writable(writable - given - opened - guessed))
+        given |= opened | opened_by_visible | guessed | writable
 
         visible_cases = select_cases(assignment, hidden=False)
         hidden_cases = select_cases(assignment, hidden=True)
@@ -104,7 +105,7 @@ class _Trials:
             data - (given & (public | named_by_hidden)), hidden_cases
         )
         given |= used_by_hidden
-        hidden = (named_by_hidden | opened | used_by_hidden) - public
+        hidden = (named_by_hidden | opened | used_by_hidden | (guessed if has_hidden else set())) - public
 
         unneeded = {file for file in data - given if not rank(mentions.tests, file)}
         if lists_top_folder(
@@ -115,7 +116,7 @@ class _Trials:
             unneeded -= yield from self._find_needed(unneeded, None)
         doubts += yield from self._doubt_missed(unneeded)
         secret = data - given if self._rubric.policy.is_protected else ()
-        certain = set(list_paths(hidden.difference(secret)))
+        certain = set(list_paths(hidden.difference(secret, guessed - used_by_hidden)))
         reason = ONLY_HIDDEN if self._rubric.has_hidden_units else ONLY_HIDDEN_CASES
         roles = (attrs.evolve(f, reason=reason) if f.path in certain else f for f in assignment.other_files)
         assignment = attrs.evolve(assignment, other_files=tuple(roles))
@@ -132,15 +133,20 @@ class _Trials:
         requests = requests.for_submissions(attrs.evolve(self._rubric, policy=policy))
         tasks = requests.build_tasks(self._solution)
         results = yield from self._run(requests, [*tasks.unit_tests, *tasks.visible_tests])
-        # Another run may choose another of the numbered files.
-        is_random = any(map(_CHANCE.search, (*self._mentions.test_code, *self._mentions.program_code)))
-        found = []
-        for result in (results[0], results[-1]):
-            names = set(result.opened_files)
-            patterns = {_NUMBER.sub("#", name) for name in names - self._mentions.tests.spelled if is_random}
-            names.update(path for path in traced.data_paths if _NUMBER.sub("#", path) in patterns)
-            found.append({file for file in self._assignment.data if names.intersection(file.paths)})
-        return found[0], found[1]
+        by_all, by_visible = (
+            {file for file in self._assignment.data if set(result.opened_files).intersection(file.paths)}
+            for result in (results[0], results[-1])
+        )
+        return by_all, by_visible
+
+    def _guess_alternatives(self, opened: set[DataFile]) -> set[DataFile]:
+        """Return the numbered files that another run may choose. A guess gives no file to a visible test."""
+        mentions = self._mentions
+        if not any(map(_CHANCE.search, (*mentions.test_code, *mentions.program_code))):
+            return set()
+        computed = {file for file in self._assignment.data if mentions.tests.spelled.isdisjoint(file.paths)}
+        patterns = {_NUMBER.sub("#", file.path) for file in opened & computed}
+        return {file for file in computed - opened if _NUMBER.sub("#", file.path) in patterns}
 
     def _find_needed(
         self, files: Collection[DataFile], cases: Sequence[Case] | None

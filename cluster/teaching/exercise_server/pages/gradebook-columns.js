@@ -20,6 +20,9 @@ const DELIVERY = { none: "", waiting: "Being sent", delivered: "Delivered", fail
 const hasExtension = ({ adjustments, extension_overtaken }) =>
   (adjustments.deadline !== null && !extension_overtaken) || adjustments.attempts !== null;
 
+/** @param {Student} student */
+const countAttempts = ({ attempts, refused }) => attempts - (refused ?? 0);
+
 /** @satisfies {Record<string, Filter>} */
 export const FILTERS = {
   idle: { name: "Not started", accepts: ({ attempts, unsubmitted }) => !attempts && !unsubmitted },
@@ -108,7 +111,7 @@ export function listColumns(rows, labels, open) {
       draw: ({ grade }) => [formatShare(grade)],
     },
     ...labels.map(testColumn),
-    { name: "Attempts", kind: "number", key: (row) => row.attempts, draw: (row) => [String(row.attempts)] },
+    { name: "Attempts", kind: "number", key: countAttempts, draw: (row) => [String(countAttempts(row))] },
     {
       name: "Submitted",
       kind: "time",

@@ -250,6 +250,7 @@ def describe_student(
         unsubmitted=unsubmitted or UNSET,
         extension_overtaken=record.adjustments.deadline not in {None, standing.rules.deadline} or UNSET,
         doubts=tuple(doubts.values()) or UNSET,
+        refused=sum(each.doubt == "correctable" for each in own) or UNSET,
     )
 
 

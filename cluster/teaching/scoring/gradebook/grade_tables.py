@@ -56,7 +56,7 @@ _COLUMNS: Mapping[str, Callable[[Student], Cell]] = {
     "Course ID": lambda student: student.course,
     "Points": lambda student: student.points,
     "Out of": lambda student: student.points_max,
-    "Attempts": lambda student: student.attempts,
+    "Attempts": lambda student: student.accepted_attempts,
     "Counted attempt": lambda student: student.counted,
     "Remarks": list_remarks,
     "Comment": lambda student: student.adjustments.comment,

@@ -136,7 +136,7 @@ class SubmissionGrader:
             for file in sorted(sources.keys() & dict(split_errors(grade.compiler))):
                 names = sorted(find_named_classes(sources[file], omitted))
                 reasons += [Reason(UnverifiedKind.TEST_CLASS, file, 1, name) for name in names]
-        return doubt_forbidden(self._rubric.assignment.settings, reasons)
+        return doubt_forbidden(self._rubric.assignment, reasons)
 
     def _doubt_changes(self, grade: Grade, contents: Contents) -> Rounds[list[Doubt]]:
         """Return the doubt about the points that a submission gains by changing given files."""

@@ -37,10 +37,11 @@ def infer_trusted(
     """
     supplied = assignment.select(Role.PROVIDED, Role.FALLBACK)
     code = select_students_code(assignment, solution)
-    if not solution and "" in list_launched(assignment):  # each `main` may be the one that tests start
-        code += [source.text for source in supplied if has_entry_point(source.text)]
-    needed = find_needed(assignment, code, assignment.settings.trusted)
     tested = find_needed(assignment, assignment.tests.values())
+    if not solution and "" in list_launched(assignment):  # tests may start each `main`, except a helper's
+        others = (each for each in supplied if each in given or tested.isdisjoint(list_classes([each.text])))
+        code += [source.text for source in others if has_entry_point(source.text)]
+    needed = find_needed(assignment, code, assignment.settings.trusted)
     test_classes = assignment.list_types(Role.TEST)
     secret = set()
     for source in supplied:

@@ -8,8 +8,11 @@ from collections.abc import Iterable, Mapping, Sequence
 from msgspec import UNSET
 
 from cluster.api.protection import GROUPS, NOT_ALLOWED, is_covered
+from cluster.formatting import abbreviate
+from cluster.source.declarations import list_classes
+from cluster.source.junit_source import declares_tests
+from cluster.teaching.scoring.model.assignment import Assignment, Role
 from cluster.teaching.scoring.model.doubts import Answer, Doubt
-from cluster.teaching.scoring.model.settings import Settings
 from cluster.teaching.scoring.points.java_names import get_package, strip_package
 from cluster.teaching.scoring.points.responses import ProgramOutcome, Reason, summarize_reasons
 from cluster.wire.jobs import UnverifiedKind
@@ -84,11 +87,15 @@ def allow(reasons: Sequence[Reason]) -> Answer:
     return Answer("the task allows it", settings)
 
 
-def doubt_forbidden(settings: Settings, reasons: Sequence[Reason]) -> list[Doubt]:
+def doubt_forbidden(assignment: Assignment, reasons: Sequence[Reason]) -> list[Doubt]:
     """Return the doubt about a submission whose points depend on these uses, unless it is decided."""
-    if not reasons or settings.on_forbidden is not UNSET:
+    if not reasons or assignment.settings.on_forbidden is not UNSET:
         return []
-    answers = [Answer("the tests that it affects fail", {"on_forbidden": "stub"}), allow(reasons)]
+    other = allow(reasons)
+    texts = [each.text for each in assignment.sources if each.role is Role.TEST or declares_tests(each.text)]
+    if tests := sorted(list_classes(texts).intersection(other.settings.get("trusted", ()))):
+        other = Answer(f"students need a part of {abbreviate(tests)}: move that part out of the tests")
+    answers = [Answer("the tests that it affects fail", {"on_forbidden": "stub"}), other]
     if all(reason.is_starter or is_harmless(reason.api) for reason in reasons):
         answers.reverse()
     cause = f"points may depend on a use that protected tests forbid: {summarize_reasons(reasons)}"

@@ -122,7 +122,7 @@ class Grader:
         queue = _DirectQueue(kept, partial(disclose_timeout, rubric, tuple(files)))
         if is_correctable and self._finder:
             uses = yield from queue.run(self._finder.find(submission, kept))
-            if doubts := doubt_forbidden(rubric.assignment.settings, uses):
+            if doubts := doubt_forbidden(rubric.assignment, uses):
                 refused = withhold(attrs.evolve(ungraded(rubric, submission, ""), doubts=tuple(doubts)))
                 yield attrs.evolve(refused, unverified=tuple(uses))
                 return

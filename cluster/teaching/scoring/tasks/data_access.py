@@ -6,6 +6,7 @@ it, it is also *hidden*. A guess costs no points: `case_runs` repeats a failed t
 
 from __future__ import annotations
 
+import glob
 from collections import Counter
 from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
 from posixpath import basename
@@ -16,9 +17,15 @@ from msgspec import UNSET
 from cluster.formatting import abbreviate
 from cluster.projects.data_files import NamedPaths, list_tests_own, list_words
 from cluster.source.java_text import find_literals
-from cluster.source.tested_files import lists_top_folder, may_read_files, sort_test_texts
-from cluster.teaching.scoring.model.assignment import Assignment, Case, DataFile, FileRole, Role
+from cluster.source.tested_files import lists_folders, lists_top_folder, may_read_files, sort_test_texts
+from cluster.source.used_members import SharedSources
+from cluster.teaching.scoring.model.assignment import UNNAMED, Assignment, Case, DataFile, FileRole, Role
 from cluster.teaching.scoring.model.doubts import Answer, Doubt, confirm
+from cluster.teaching.scoring.points.helper_classes import (
+    list_launched,
+    list_unit_helpers,
+    select_students_code,
+)
 from cluster.teaching.scoring.points.java_names import collect_words
 from cluster.teaching.scoring.points.protection import JUNIT_FILES
 from cluster.teaching.scoring.points.rubric import Rubric, list_hidden_cases
@@ -56,8 +63,8 @@ class Mentions:
     """The names in an assignment's code.
 
     Attributes:
-        test_code: the unit tests and their helpers.
-        program_code: the solution, and all other sources.
+        test_code: the unit tests, their helpers, and the members that they use of the other supplied classes.
+        program_code: the solution and all other sources, without the members that only unit tests use.
         tests: the names in `test_code`.
         program: those in `program_code`, and in the input/output tests.
     """
@@ -65,13 +72,24 @@ class Mentions:
     def __init__(self, assignment: Assignment) -> None:
         self._assignment = assignment
         sources = [source for source in assignment.sources if source.role not in {Role.TEST, Role.STUDENT}]
-        helpers = set(find_reachable(sources, collect_words(assignment.tests.values())))
-        helpers -= {*find_given(assignment)}
-        self._helpers = {each for each in helpers if is_test_utility(each) or not assignment.cases}
-        self.test_code = [*assignment.tests.values(), *sorted(each.text for each in self._helpers)]
-        others = (each for each in assignment.sources if each.role is not Role.TEST)
-        self.program_code = [each.text for each in others if each not in self._helpers]
-        self.program_code += read_solution(assignment)
+        self._tested = tested = find_reachable(sources, collect_words(assignment.tests.values()))
+        not_given = set(tested).difference(find_given(assignment))
+        self._helpers = {each for each in not_given if is_test_utility(each) or not assignment.cases}
+        forbidden = list_unit_helpers(assignment) if assignment.tests else ()
+        self._helpers.update(each for each in sources if each.name in forbidden)
+        self._shared = SharedSources(each.text for each in tested if each not in self._helpers)
+        tests = [*assignment.tests.values(), *sorted(each.text for each in self._helpers)]
+        by_tests = self._shared.find_used(tests)
+        self.test_code = [*tests, *self._shared.keep(by_tests)]
+
+        self._students_code = select_students_code(assignment, read_solution(assignment))
+        others = set(assignment.sources).difference(assignment.select(Role.TEST), tested, self._helpers)
+        callers = sorted({*self._students_code, *(each.text for each in others)})
+        starts = [f"{name}.main()" for name in list_launched(assignment)]
+        starts += (case.call.text for case in assignment.cases if case.call)
+        by_programs = self._shared.find_used([*callers, *starts])
+        self.program_code = [*callers, *self._shared.remove(by_tests - by_programs)]
+        self._reached = self._name([*callers, *self._shared.keep(by_programs)], assignment.cases)
         self.tests = self._name(self.test_code)
         self.program = self._name(self.program_code, assignment.cases)
 
@@ -93,17 +111,22 @@ class Mentions:
 
     def list_given(self) -> set[DataFile]:
         """Return the files that a program may need, even if a solution does not open them."""
-        texts = sort_test_texts(self.test_code, self.program_code)
+        texts = sort_test_texts(self.test_code, self._students_code)
         handed = NamedPaths(texts.handed - texts.read, ())
         reads_none = not self.tests_may_read
+
+        def is_named(file: DataFile) -> bool:
+            """A member that nothing uses does not give away a file of the tests."""
+            names = self._reached if rank(self.tests, file) == EXACT else self.program
+            return EXACT in {rank(names, file), rank(handed, file), reads_none and rank(self.tests, file)}
+
         return {
             file
             for file in self._assignment.data
             if not file.is_secret
             and (
                 self.is_declared(file)
-                or EXACT
-                in {rank(self.program, file), rank(handed, file), reads_none and rank(self.tests, file)}
+                or is_named(file)
                 or (not file.content and rank(self.program, file))  # its absence may have the same effect
             )
         }
@@ -123,6 +146,21 @@ class Mentions:
         least = 0 if lists_top_folder(self.test_code) else 1
         return [file for file in others if rank(self.tests, file) >= max(rank(self.program, file), least)]
 
+    def list_vague(self) -> list[DataFile]:
+        """Return the files that only their folder or their extension marks as data."""
+        data = self._assignment.data
+        if self._assignment.settings.files is not UNSET:
+            return []
+        is_listing = lists_folders([*self.test_code, *self.program_code])
+        names = (self.tests, self.program)
+        vague = []
+        for file in data:
+            is_near = not is_listing if any(rank(each, file) for each in names) else len(file.paths) > 1
+            if is_near and not (self.is_declared(file) or any(each.hints_at(file.path) for each in names)):
+                vague.append(file)
+        listed = {basename(word) for file in set(data).difference(vague) for word in list_words(file.content)}
+        return [file for file in vague if basename(file.path) not in listed]
+
     def split_by_visibility(self, rubric: Rubric) -> tuple[set[DataFile], set[DataFile]]:
         """Return the files that visible code names, and those to which only hidden tests have a clue."""
         assignment = self._assignment
@@ -132,7 +170,13 @@ class Mentions:
         code = self.test_code
         if rubric.has_hidden_units:
             part = find_visible_part(assignment, rubric.items)
-            code = [*part.tests.values(), *(each.text for each in self._helpers.difference(part.helpers))]
+            code = [*part.tests.values()]
+            code += (
+                each.text
+                for each in find_reachable(self._tested, collect_words(code))
+                if each in self._helpers
+            )
+            code += self._shared.keep(self._shared.find_used(code))
         code = [*code, *(text for text in self.program_code if text not in drivers)]
         visible = self._name(code, select_cases(assignment, hidden=False))
         everything = self._name([*self.test_code, *self.program_code], assignment.cases)
@@ -185,15 +229,25 @@ def settle_by_names(rubric: Rubric) -> Rubric:
     assignment = rubric.assignment
     mentions = Mentions(assignment)
     unclear = mentions.list_unclear() if rubric.policy.is_protected else []
+    vague = [file for file in mentions.list_vague() if file not in unclear]
+    if mentions.tests_may_read:  # so may their libraries, without a name
+        unclear += (file for file in vague if rubric.policy.is_protected and not rank(mentions.program, file))
+        vague = [file for file in vague if rank(mentions.program, file)]
     public, hidden = mentions.split_by_visibility(rubric)
     notices: list[str | Doubt] = []
-    computed = [file for file in assignment.data if file not in {*public, *hidden, *unclear}]
+    computed = [file for file in assignment.data if file not in {*public, *hidden, *unclear, *vague}]
     if len(computed) > 1 and any(item.hidden for item in rubric.items):
         notices.append(
             f"Visible tests get {abbreviate(list_paths(computed))} too: add a solution, whose runs show "
             "which of these files only hidden tests need"
         )
-    assignment = restrict(assignment, secret=unclear, hidden=hidden)
+    assignment = restrict(assignment, secret=unclear, hidden=hidden, left_out=dict.fromkeys(vague, UNNAMED))
+    if paths := list_paths(
+        file for file in vague if rank(mentions.tests, file) or rank(mentions.program, file)
+    ):
+        cause = f"nothing names {abbreviate(paths)}, and no solution shows whether programs need it"
+        leave_out = Answer("programs must not get it", {"leave_out": [*map(glob.escape, paths)]})
+        notices.append(Doubt(cause, (leave_out, offer_files(assignment, paths, "programs read it"))))
     if assignment.shown is not None:
         notices += (doubt for _files, doubt in doubt_secrets(assignment))
     return attrs.evolve(rubric, assignment=assignment, warnings=(*rubric.warnings, *notices))

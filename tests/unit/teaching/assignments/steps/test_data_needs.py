@@ -116,3 +116,45 @@ def test_file_is_secret_unless_the_solution_opens_it(tmp_path):
         "cases/2.src": (False, True),
         "cases/2.want": (True, False),
     }
+
+
+def opening(by_visible, by_hidden=()):
+    """Return a solution that passes each test, and opens these files in the unit tests `a` and `b`."""
+
+    def run(task):
+        if task.tests:
+            return ProgramOutcome("ok", runs=tuple(CaseResult("ok") for _test in task.tests))
+        opened = (*by_visible, *(by_hidden if "void b" in task.request.unit_tests.files["T.java"] else ()))
+        return ProgramOutcome("ok", unit_tests=(UnitResult("T", "a()", "passed"),), opened_files=opened)
+
+    return run
+
+
+@pytest.mark.parametrize("call", ['Util.read("due.txt")', "Util.due()"])
+@pytest.mark.parametrize(
+    "others",
+    [{"assignment.yml": "provided_files: [Util.java]"}, {"1.in": "", "1.out": "1"}],
+    ids=["provided", "beside input/output tests"],
+)
+def test_file_that_tests_read_through_a_supplied_class_is_secret(tmp_path, call, others):
+    files = {
+        "T.java": f"import org.junit.Test; class T {{ @Test void a() {{ check({call}, Tax.of()); }} }}",
+        "Util.java": """class Util {
+            static String read(String name) { return Files.readString(Path.of(name)); }
+            static String due() { return read("due.txt"); } }""",
+        "due.txt": "14",
+    }
+    (file,) = settle(tmp_path, files | others, opening(())).assignment.data
+    assert file.is_secret
+
+
+def test_chance_gives_no_numbered_file_to_a_visible_test(tmp_path):
+    test = "import org.junit.Test; class T { @Test void a() { new Random(); } @Test void b() { } }"
+    data = dict.fromkeys(["level1.txt", "level2.txt", "level3.txt"], "x")
+    files = {"T.java": test, "assignment.yml": "hidden: [b]", **data}
+    rubric = settle(tmp_path, files, opening(["level1.txt"], ["level2.txt"]))
+    assert [(file.is_secret, file.is_hidden) for file in rubric.assignment.data] == [
+        (False, False),
+        (False, True),
+        (False, True),
+    ]

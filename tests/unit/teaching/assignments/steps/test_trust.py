@@ -69,6 +69,13 @@ def test_without_a_solution_each_given_class_is_trusted_unless_it_is_named_like_
     assert protect(assignment).settings.trusted == ("Coin", "Demo", "Money", "Rows", "Util")
 
 
+def test_helper_of_unit_tests_is_not_trusted_for_its_main_method(tmp_path):
+    rows = "class Rows { static int due() { return 7; } public static void main(String[] words) { } }"
+    files = {name: text for name, text in PROJECT.items() if "Rows" not in name}
+    files |= {"src/test/java/Rows.java": rows, "1.in": "", "1.out": "1"}
+    assert "Rows" not in protect(read(tmp_path, files, shown=())).settings.trusted
+
+
 @pytest.mark.parametrize(("users", "doubts"), [(1, 0), (2, 1)])
 def test_submissions_raise_a_doubt_about_a_helper_and_trust_nothing(tmp_path, users, doubts):
     assignment = read_assignment(made(tmp_path, **PLAIN))

@@ -1,8 +1,10 @@
 """An attempt in doubt is kept, and no grade that it could change leaves the gateway."""
 
 import attrs
+import msgspec
 import pytest
 
+from cluster.api import exercises
 from cluster.api.doubts import Answer, Doubt
 from cluster.api.exercises import FREE_FAILURES
 from cluster.teaching.scoring.model.submission import Student, Submission
@@ -139,6 +141,8 @@ def test_forbidden_use_is_free_and_in_doubt_until_it_is_corrected(world, monkeyp
     assert (world.view(world.first)["attempts_left"], len(find_row(world, "s1")["doubts"])) == (1, 1)
     world.solve(world.first, "v2=2 v3=2")
     assert world.list_points()["s1"] == 2
+    student = msgspec.convert(find_row(world, "s1"), exercises.Student)
+    assert (student.attempts, student.accepted_attempts) == (FREE_FAILURES + 2, 1)
 
     hand_in_forbidden(world, monkeypatch, world.second, "v3=4")
     hand_in_forbidden(world, monkeypatch, world.second, "v3=3")

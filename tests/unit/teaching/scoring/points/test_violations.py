@@ -2,9 +2,10 @@
 
 import pytest
 
-from cluster.teaching.scoring.model.settings import Settings
+from cluster.teaching.assignments.folder import read_assignment
 from cluster.teaching.scoring.points.responses import ProgramOutcome, Reason, UnitResult
 from cluster.teaching.scoring.points.violations import doubt_forbidden, list_blocking, widen
+from tests.support.grading_files import made
 
 STUB = {"on_forbidden": "stub"}
 
@@ -49,9 +50,13 @@ def test_a_stubbed_use_blocks_only_if_a_failed_test_may_depend_on_it(verdict, me
         ("api", "java.lang.Class.forName", [STUB, {"protected": ["reflection"]}]),
         ("api", "java.sql.Statement", [{"protected": ["java.sql", "javax.sql"]}, STUB]),
         ("test_class", "shop.Rows$Row", [STUB, {"trusted": ["shop.Rows"]}]),
+        ("test_class", "shop.CartTest", [STUB, {}]),
+        ("test_class", "shop.CartTest$Row", [STUB, {}]),
         ("hides", "java.lang.Math", [STUB, {}]),
     ],
 )
-def test_the_first_answer_allows_only_a_harmless_api(kind, api, settings):
-    (doubt,) = doubt_forbidden(Settings(), [Reason(kind, "A.java", 1, api)])
+def test_answers_put_only_a_harmless_api_first_and_trust_no_test_class(tmp_path, kind, api, settings):
+    test = "package shop; import org.junit.Test; class CartTest { @Test void a() { } }"
+    assignment = read_assignment(made(tmp_path, **{"CartTest.java": test}))
+    (doubt,) = doubt_forbidden(assignment, [Reason(kind, "A.java", 1, api)])
     assert [answer.settings for answer in doubt.answers] == settings

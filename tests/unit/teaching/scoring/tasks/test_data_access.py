@@ -43,7 +43,9 @@ def select(rubric, flag):
 )
 def test_file_is_hidden_if_only_hidden_code_can_compute_its_name(tmp_path, visible, hidden, public, expected):
     visible, hidden = ("".join(f'f("{each}");' for each in names.split()) for names in (visible, hidden))
-    rubric = settle_by_names(prepare(tmp_path, visible, hidden, f"{public} {expected}"))
+    paths = f"{public} {expected}"
+    settings = {"assignment.yml": json.dumps({"hidden": ["b"], "files": paths.split()})}
+    rubric = settle_by_names(prepare(tmp_path, visible, hidden, paths, **settings))
     assert (select(rubric, "is_hidden"), select(rubric, "is_secret")) == (expected, "")
 
 
@@ -67,6 +69,42 @@ def test_each_answer_ends_the_doubts_about_secret_files(tmp_path, choice, secret
     answered = settle_by_names(prepare(tmp_path, *code, **{"assignment.yml": answers}))
     assert select(answered, "is_secret") == secret
     assert not list_doubts(answered.warnings, answered.assignment.settings)
+
+
+@pytest.mark.parametrize(("call", "secret"), [("Util.rate()", "due.txt"), ("due", "due.txt rate.txt")])
+def test_supplied_member_names_files_for_programs_only_if_their_code_reaches_it(tmp_path, call, secret):
+    files = {
+        "Tax.java": f"class Tax {{ Util util; int due; int of() {{ return {call}; }} }}",
+        "Util.java": f"""class Util {{ static final String RATE = "rate.txt";
+            int rate() {{ Files.readString(Path.of(RATE)); }} int due() {{ {READS} }} }}""",
+        "assignment.yml": "student_files: [Tax.java]\nprovided_files: [Util.java]",
+    }
+    rubric = prepare(tmp_path, "Util.rate(); Util.due();", "", "due.txt rate.txt", **files)
+    assert select(settle_by_names(rubric), "is_secret") == secret
+
+
+@pytest.mark.parametrize("choice", [0, 1])
+def test_file_that_only_its_folder_names_is_left_out_until_the_doubt_is_answered(tmp_path, choice):
+    code = (
+        'Tax.of("data/" + "May" + ".txt"); Tax.of("data/" + 1);',
+        "",
+        "data/may.txt data/1 data/notes.txt",
+    )
+    rubric = settle_by_names(prepare(tmp_path, *code))
+    assert select(rubric, "path") == "data/1 data/may.txt"
+    (doubt,) = list_doubts(rubric.warnings, rubric.assignment.settings)
+    answers = json.dumps(apply_answers(rubric.assignment.settings, [doubt.answers[choice]]))
+    answered = settle_by_names(prepare(tmp_path, *code, **{"assignment.yml": answers}))
+    assert ("notes" in select(answered, "path")) == bool(choice)
+    assert not list_doubts(answered.warnings, answered.assignment.settings)
+
+
+def test_test_resource_that_nothing_names_is_left_out(tmp_path):
+    test = "import org.junit.Test; class T { @Test void a() { } }"
+    files = {"pom.xml": "<project/>", "src/test/java/T.java": test, "src/test/resources/notes.txt": "B"}
+    assignment = read_assignment(made(tmp_path, **files))
+    rubric = settle_by_names(Rubric(assignment, (), policy=Policy(protected=True)))
+    assert (rubric.assignment.data, rubric.warnings) == ((), ())
 
 
 def test_stored_version_gets_its_hidden_files_and_a_note_on_the_unclear_ones(tmp_path):
