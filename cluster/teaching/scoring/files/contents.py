@@ -9,6 +9,7 @@ import math
 import re
 from collections import Counter
 from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
+from itertools import permutations
 from posixpath import basename, normpath, splitext
 from typing import NamedTuple
 
@@ -492,7 +493,11 @@ def _select_versions(sources: list[_Source], tested: Collection[str], notes: lis
     taken = {place: source for source in chosen for place in _list_places(source)}
     last = max(chosen, key=lambda source: source.file.modified)
     rivals = ((taken.get(place, last), other) for other in order for place in sorted(_list_places(other)))
-    notes += _doubt_versions(each for each in rivals if not is_settled(*each))
+    if pair := next((each for each in rivals if not is_settled(*each)), None):
+        first, second = (each.file.name for each in pair)
+        cause = f"{first} and {second} differ, and nothing shows which of them counts"
+        grade = confirm_for_student(f"version {first}", f"grade {first}")
+        notes.append(Doubt(cause, (Answer("delete one"), grade)))
     return chosen
 
 
@@ -503,22 +508,12 @@ def _doubt_programs(sources: Sequence[_Source], named: set[str]) -> list[Doubt]:
     parts = _find_partial_roots(sources)
     used = {source.root for source in sources if named.intersection(source.declarations.types)}
     mains = [source for source in sources if source.root not in parts and find_main_classes(source.text)]
-    mains.sort(key=lambda source: "Main" not in source.declarations.types)  # workers prefer that class
-    return _doubt_versions(
-        (kept, other)
-        for kept in mains
-        for other in mains
-        if other.root not in used
-        if (kept.root in used and _is_later(other, kept) if used else kept.root != other.root)
-    )
-
-
-def _doubt_versions(pairs: Iterator[tuple[_Source, _Source]]) -> list[Doubt]:
-    """Return the doubt about the first pair of a graded source and its rival."""
-    for kept, other in pairs:
-        cause = f"{kept.file.name} and {other.file.name} differ, and nothing shows which of them counts"
-        grade = confirm_for_student(f"version {kept.file.name}", f"grade {kept.file.name}")
-        return [Doubt(cause, (Answer("delete one"), grade))]
+    for kept, other in permutations(mains, 2):
+        is_rival = kept.root in used and _is_later(other, kept) if used else kept.root != other.root
+        if is_rival and other.root not in used:
+            cause = f"{kept.file.name} and {other.file.name} have a `main`, and may be versions of each other"
+            both = confirm_for_student(f"program {other.file.name}", "they are different programs")
+            return [Doubt(cause, (Answer("delete one"), both))]
     return []
 
 
