@@ -24,7 +24,7 @@ def test_a_students_copy_of_the_assignments_data_counts_towards_no_limit(command
     copies = {f"{folder}/words.txt": "a" * 2000 for folder in ("task", "class/ann")}
     own = {f"class/bo/{number}.txt": "b" * 2000 for number in range(5)}
     sources = {"task/Checks.java": TESTS, "class/ann/Bank.java": FULL, "class/bo/Bank.java": FULL}
-    made(tmp_path, **copies, **own, **sources)
+    made(tmp_path, **copies, **own, **sources, **{"task/assignment.yml": "files: [words.txt]"})
     rows = [line.split(maxsplit=3) for line in command("task", "class").stdout.splitlines()]
     assert ["ann", "2/2", "2/2"] in rows
     remark = "0.txt, 1.txt, 2.txt, ... were left out: there are too many data files, or too large ones"

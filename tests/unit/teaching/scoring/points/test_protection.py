@@ -199,7 +199,7 @@ def test_a_class_that_its_own_test_creates_is_no_guess(tmp_path):
 
 
 def test_junits_settings_stay_with_the_tests_if_all_data_is_writable(tmp_path):
-    files = {**TASK, "junit-platform.properties": "", "saved.txt": ""}
+    files = {**TASK, "junit-platform.properties": "", "saved.txt": "", "assignment.yml": "files: [saved.txt]"}
     data, policy = read_assignment(made(tmp_path, **files)).data, Policy(True, writable=("*",))
     assert [each.paths[0] for each in data if policy.is_writable(each, each.paths[0])] == ["saved.txt"]
 
