@@ -163,6 +163,17 @@ def test_inherited_members_method_references_and_inlined_constants_are_reasons(j
     ]
 
 
+def test_submission_may_look_for_deadlocks_but_not_at_stack_traces(java):
+    bean = "var bean = java.lang.management.ManagementFactory.getThreadMXBean();"
+    honest = calc(bean + "return bean.findDeadlockedThreads() == null ? 7 : 0;")
+    outcome = submit(java, honest, suite(), protected=True)
+    assert (outcome.unverified, list_verdicts(outcome)) == ((), {"CalcTest.a": "passed"})
+    spying = calc(bean + "return bean.dumpAllThreads(false, false).length;")
+    outcome = submit(java, spying, suite(), protected=True)
+    assert [each.api for each in outcome.unverified] == ["java.lang.management.ThreadMXBean.dumpAllThreads"]
+    assert list_verdicts(outcome) == {"CalcTest.a": "not_run"}
+
+
 def test_submissions_own_tests_are_no_reason(java):
     own = {"MyTest.java": JUNIT5 + "class MyTest { @Test void mine() { fail(); } }"}
     outcome = submit(java, calc("return 7;") | own, suite(), protected=True)

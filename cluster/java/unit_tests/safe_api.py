@@ -68,6 +68,12 @@ _TABLE: allowlist.Table = (
             getPackageName getResource getResourceAsStream getSimpleName getSuperclass getTypeName is[A-Z]\w+
             toString"""),
     ),
+    # Not `ThreadInfo`, which has stack traces, nor other beans, which can dump the heap.
+    (
+        "java/lang/management",
+        "ManagementFactory ThreadMXBean",
+        only("getThreadMXBean find(Monitor)?DeadlockedThreads getCurrentThread(Cpu|User)Time"),
+    ),
     ("java/lang/reflect", "Modifier", ALL),
     ("java/lang", "Package", only("getName toString")),
     ("java/lang", "ClassLoader", only("get(System)?Resource(AsStream)? getSystemClassLoader")),

@@ -22,6 +22,9 @@ java/lang/Thread enumerate getAllStackTraces getThreadGroup setDefaultUncaughtEx
 java/lang/StackWalker getInstance
 java/util/concurrent/locks/LockSupport getBlocker
 java/lang/invoke/MethodHandles lookup
+java/lang/management/ManagementFactory getPlatformMBeanServer getPlatformMXBean getRuntimeMXBean
+java/lang/management/ThreadInfo toString
+java/lang/management/ThreadMXBean dumpAllThreads getThreadInfo setThreadCpuTimeEnabled
 java/lang/reflect/Method invoke
 java/beans/Statement execute
 java/io/File setExecutable setReadable setReadOnly setWritable toURL
@@ -65,6 +68,8 @@ java/awt/image/BufferedImage <init>:(III)V getRGB setRGB
 java/io/File delete renameTo
 java/lang/Class getModifiers getResourceAsStream getSimpleName
 java/lang/Thread interrupt join start
+java/lang/management/ManagementFactory getThreadMXBean
+java/lang/management/ThreadMXBean findDeadlockedThreads getCurrentThreadCpuTime
 java/net/http/HttpClient newHttpClient send
 java/net/http/HttpRequest$Builder GET build uri
 java/nio/file/FileVisitOption FOLLOW_LINKS
