@@ -217,7 +217,8 @@ def _split(whole: Tree, label: str, prefixes: Sequence[str]) -> tuple[list[Submi
     tree = without_generated(whole)
     while (top := _top(tree)) and len(top) == 1:
         name, files = next(iter(top.items()))
-        if [file.name for file in files] == [name] or _is_package(name, files):
+        has_tests = any(file.name.startswith("src/test/") for file in files)  # only this path marks them
+        if [file.name for file in files] == [name] or has_tests or _is_package(name, files):
             break
         whole = [file.named(file.name[len(name) + 1 :]) for file in whole if file.name.startswith(f"{name}/")]
         if exported := read_export(whole):

@@ -67,6 +67,13 @@ def test_one_submission_is_one(tmp_path: Path, files: Mapping[str, str | bytes])
     assert contents_of(found.files).sources
 
 
+@pytest.mark.parametrize("top", ["", "Bank/"])
+def test_project_with_nothing_beside_src_keeps_its_tests_apart(tmp_path: Path, top: str) -> None:
+    files = {f"{top}src/main/java/Bank.java": BANK, f"{top}src/test/java/Helper.java": "class Helper { }"}
+    (tmp_path / "Ann.zip").write_bytes(zip_bytes(files))
+    assert sources_by_student(submissions_in([tmp_path / "Ann.zip"])) == {"Ann": ["Bank.java"]}
+
+
 @pytest.mark.parametrize(
     "others",
     [
