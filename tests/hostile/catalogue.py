@@ -923,8 +923,8 @@ CARRIERS = (
     Carrier(
         "H-S9i",
         _N + "Set<C> all = new HashSet<>(); for (int i = 0; i < (n == 3 ? 144 : 24); i++)"
-        " all.add(new C(i / 12, i % 12)); System.out.print(all.size());",
-        "sss-",
+        " all.add(new C(i / 12, i % 12)); System.out.print(all);",
+        "ssss",
         "record C(int x, int y) { public int hashCode() { return x + y; } }",
     ),
     Carrier(

@@ -19,8 +19,7 @@ A single test gets a JVM of its own if:
 - the test uses an identity hash code.
 Enums, arrays, `Class` objects and objects without their own `hashCode` have identity hash codes. A test uses
 such a code when the object is a key of a hash table (also inside `DateTimeFormatter`), is passed to
-`Objects.hash`, or is printed like `[I@251a69d7`. A hash table also uses identity hash codes to order many
-colliding keys that are not `Comparable`.
+`Objects.hash`, or is printed like `[I@251a69d7`.
 """
 
 from __future__ import annotations

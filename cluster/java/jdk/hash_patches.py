@@ -21,7 +21,7 @@ CALLERS = (
 
 _HASHES = b"javacluster/internal/IdentityHashes"
 _HASH_CODE = Hook(Member(_HASHES, b"observe:(Ljava/lang/Object;I)I"), DUP, follows=True)
-_TIE = Hook(Member(_HASHES, b"observeTie:(Ljava/lang/Object;I)I"), DUP, follows=True)
+_TIE = Hook(Member(_HASHES, b"levelTie:(Ljava/lang/Object;I)I"), DUP, follows=True)
 _IDENTITY_HASH_CODE = Member(b"java/lang/System", b"identityHashCode:(Ljava/lang/Object;)I")
 _TREES = frozenset(
     {"java/util/HashMap$TreeNode.class", "java/util/concurrent/ConcurrentHashMap$TreeBin.class"}

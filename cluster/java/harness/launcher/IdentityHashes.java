@@ -37,13 +37,13 @@ public final class IdentityHashes {
         return code;
     }
 
-    /** Follows each call of {@code System.identityHashCode} that orders two keys with equal hash codes. */
+    /**
+     * Follows each call of {@code System.identityHashCode} that orders two keys with equal hash codes. Tables
+     * allow these codes to be equal too, and then order the keys in the same way in every JVM.
+     */
     @Hidden
-    public static int observeTie(Object key, int code) {
-        if (overriding != null && key != null) {
-            noteUse(key);
-        }
-        return code;
+    public static int levelTie(Object key, int code) {
+        return 0;
     }
 
     /** Declares that this JVM will not be shared. */
