@@ -123,7 +123,8 @@ def test_response_to_a_forbidden_use_depends_on_no_test_and_exports_withhold_its
         responses.update(command("submit", student, "own", status=1) for student in (ann, bo))
     (response,) = responses
     assert "Account.java:" in response
-    made(tmp_path, **{"own/Account.java": SOLUTION})
+    window = "class Window extends javax.swing.JFrame { Window() { setVisible(true); } }"
+    made(tmp_path, **{"own/Account.java": SOLUTION, "own/Window.java": window})
     assert command("submit", bo, "own").splitlines()[-1] == "10 of 10 points"
 
     command("exercises", "export", link, "out", status=78)

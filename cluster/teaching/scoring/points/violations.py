@@ -25,10 +25,12 @@ _HARMLESS = (
 )
 """APIs beyond the allowlist that a task gets without a doubt. Any other may open the tests."""
 
+WINDOWS = ("javax.swing", "java.awt")
+
 _WHOLE_APIS = (
     *_HARMLESS,
     *((group,) for group in GROUPS),
-    ("javax.swing", "java.awt"),
+    WINDOWS,
     ("javax.xml", "org.w3c.dom", "org.xml.sax"),
     ("java.util.logging",),
 )

@@ -11,12 +11,14 @@ from collections.abc import Sequence
 
 import attrs
 
+from cluster.api.protection import is_covered
 from cluster.errors import JobError
 from cluster.teaching.scoring.files.contents import contents_of
 from cluster.teaching.scoring.model.submission import Submission
 from cluster.teaching.scoring.points.protection import sort_reasons
 from cluster.teaching.scoring.points.responses import ProgramOutcome, Reason
 from cluster.teaching.scoring.points.rubric import Rubric
+from cluster.teaching.scoring.points.violations import WINDOWS
 from cluster.teaching.scoring.tasks.modules import ModuleRequests
 from cluster.teaching.scoring.tasks.result_cache import Kept
 from cluster.teaching.scoring.tasks.rounds import Rounds
@@ -60,4 +62,6 @@ class UseFinder:
 
 
 def _select_own(result: ProgramOutcome) -> list[Reason]:
-    return sort_reasons(each for each in result.unverified or () if each.stops_tests and not each.is_starter)
+    """Return the uses that a student can remove. A window is not one, and unit tests can't open it anyway."""
+    own = (each for each in result.unverified or () if each.stops_tests and not each.is_starter)
+    return sort_reasons(each for each in own if not is_covered(each.api, WINDOWS))
