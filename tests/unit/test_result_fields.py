@@ -63,7 +63,7 @@ LIMITS = {
     # These repeat names from the request, and nothing cuts them further.
     "limits.py FRAME_MAX": (
         "compilation.hints.message compilation.hints.parameters query.hints.message query.hints.parameters "
-        "query.prefix left_out missing"
+        "query.prefix left_out missing opened_files"
     ),
     "wire/jobs.py CAUSE_MAX": "retries.cause",
     "wire/traces.py BYTES_MAX": "trace",
@@ -91,7 +91,7 @@ UNDESCRIBED = {
 
 UNMERGED = {
     # A program with these is not divided.
-    *("unit_tests", "left_out", "query", "unverified", "variants", "trace"),
+    *("unit_tests", "left_out", "query", "unverified", "variants", "trace", "opened_files"),
     # The first shard stands for all; for the times, the earliest does.
     *("worker", "missing", "points_max", "preparing", "retries", "request_fault", "queue_s", "transfer_s"),
 }

@@ -10,6 +10,7 @@ import pytest
 from cluster.cli.project_tests import read_module_files
 from cluster.projects.model import find_project_folder, read_project
 from cluster.teaching.assignments.folder import read_assignment
+from cluster.teaching.scoring.model.assignment import UNNAMED
 from tests.support.grading_files import made
 
 LAYOUTS = json.loads((Path(__file__).parents[2] / "support/project_layouts.json").read_text(encoding="utf-8"))
@@ -31,7 +32,8 @@ def test_an_assignment_has_the_same_sources_and_resources(tmp_path, row):
     sources = {path for module in row["modules"] for path in module["sources"] + module["tests"]}
     resources = {name for module in row["modules"] for name in module["resources"] | module["test_resources"]}
     assert ({source.path for source in found.sources}, found.java_release) == (sources, row["java"])
-    assert resources <= {file.paths[0] for file in found.data}
+    left_out = {Path(file.path).name for file in found.other_files if file.reason == UNNAMED}
+    assert resources <= {file.paths[0] for file in found.data} | left_out
     assert len(found.jars) == len(row["jars"])
 
 

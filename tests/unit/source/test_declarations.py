@@ -25,7 +25,6 @@ from cluster.source import lexer
 from cluster.source.declarations import find_identifiers, read_declarations
 from cluster.source.java_text import expected_path
 from cluster.source.lexer import strip_code
-from cluster.teaching.scoring.points.baseline import _find_tags
 from cluster.wire.jobs import Program, Source
 from cluster.wire.runtimes import Library
 
@@ -116,7 +115,6 @@ def decisions(text):
         find_test_runners(program.sources),
         expected_path(read_declarations(text), "my file.java"),
         find_identifiers(text),
-        [tag for _line, tag in _find_tags(text)],
         [source.name for source in call_of(fusion, *limits).program.sources],
         jobe.program_of(run_spec, {}, *limits, lambda _id: None, print).options,
         piston.program_of(execute, ["17"], "17", *limits)[0].options,

@@ -52,7 +52,7 @@ class _Weakness(NamedTuple):
 _WEAKNESSES = (
     _Weakness(
         # JUnit 4 has the message first. In JUnit 5, a result between two texts is in its right place.
-        _compile(rf'assertEquals \( (?P<text>" , )?+{_RESULT} , (?(text)(?!")){_LITERAL} (?>, " )?\)'),
+        _compile(rf'assertEquals \( (?>(?P<text>" , ))?+{_RESULT} , (?(text)(?!")){_LITERAL} (?>, " )?\)'),
         "the result is the first argument of `assertEquals`, so an object whose `equals` is always true "
         "passes: put the expected value first",
     ),

@@ -117,6 +117,7 @@ def test_with_protection_code_is_the_submission_and_files_are_the_tests(setting,
         protected=True,
         strict=True,
         trusted=("CalcTest", "org.javatuples"),
+        secret_files=None,
     )
     assert asked.support == Support(binaries=(DataFile("lib.jar", b"PK"),))
     assert program(gateway).unit_tests is None
