@@ -165,7 +165,7 @@ def grade(
         model = attrs.evolve(model, settings=msgspec.structs.replace(model.settings, share_jvm=False))
     students = target.exercises.students(target.exercise.id, target.find_course(course)) if target else ()
     listed, current_ids = load_for_grading(class_list, id_label, target, students)
-    found, warnings = find_submissions(paths, [assignment, folder]) if paths else ([], [])
+    found, warnings = find_submissions(paths, [assignment, folder], source) if paths else ([], [])
     if target:
         work = fetch_work(target, students, current_ids)
         found = [each for own in work for each in own.submissions]

@@ -117,6 +117,7 @@ def _read_arguments(
     found = [argument for argument in arguments if isinstance(argument, Submission)]
     paths = [Path(argument) for argument in arguments if not isinstance(argument, Submission)]
     excluded = []
+    source = None
     if isinstance(assignment, Assignment):
         model = assignment
     else:
@@ -125,7 +126,7 @@ def _read_arguments(
         source = yield Work(lambda: stack.enter_context(unpack_assignment(folder)))
         model = yield Work(lambda: read_assignment(source, paths))
     if paths:
-        found += yield Work(lambda: submissions_in(paths, excluded))
+        found += yield Work(lambda: submissions_in(paths, excluded, source))
     return model, found
 
 

@@ -88,18 +88,21 @@ class _Found(NamedTuple):
     is_repeat: bool = False
 
 
-def submissions_in(paths: Sequence[Path], apart: Collection[Path] = ()) -> list[Submission]:
+def submissions_in(
+    paths: Sequence[Path], apart: Collection[Path] = (), project: Path | None = None
+) -> list[Submission]:
     """Return the submissions of `find_submissions`."""
-    return find_submissions(paths, apart)[0]
+    return find_submissions(paths, apart, project)[0]
 
 
 def find_submissions(
-    paths: Sequence[Path], apart: Collection[Path] = ()
+    paths: Sequence[Path], apart: Collection[Path] = (), project: Path | None = None
 ) -> tuple[list[Submission], list[str]]:
     """Return all submissions, sorted by name, and a warning for each path with files that belong to none.
 
     Args:
         apart: files and folders to exclude, such as the assignment.
+        project: the assignment's folder, whose layout a student's copy repeats.
 
     Raises:
         JobError: there is none, or something can't be read.
@@ -120,7 +123,7 @@ def find_submissions(
                 warnings.append(str(error))  # it may have been an export
                 found.append(_Found(_single(label, [entry_of(path)]), path, bool(LATE.search(name))))
                 continue
-            submissions, prefix = _split(tree, label, prefixes)
+            submissions, prefix = _split(tree, label, prefixes, project)
             is_repeat = bool(LATE.search(name)) or prefix in prefixes
             prefixes += [prefix] if prefix else []
             warnings += _report_unassigned(path, tree, submissions)
@@ -204,7 +207,9 @@ def _was_package(submission: Submission) -> bool:
     return source is not None and _is_package(name, [source.named(f"{name}/{source.name}")])
 
 
-def _split(whole: Tree, label: str, prefixes: Sequence[str]) -> tuple[list[Submission], str]:
+def _split(
+    whole: Tree, label: str, prefixes: Sequence[str], project: Path | None
+) -> tuple[list[Submission], str]:
     """Return the submissions of a tree, which may be one, and the prefix that was removed from their names.
 
     Args:
@@ -228,7 +233,7 @@ def _split(whole: Tree, label: str, prefixes: Sequence[str]) -> tuple[list[Submi
             label = name
     if not top:
         return [_single(label, whole)] if files_of(whole) else [], ""
-    if len(top) == 1 or _is_single_submission(top, label):
+    if len(top) == 1 or _is_single_submission(top, label) or _is_copy(top, label, project):
         label = next(iter(top)) if is_collection(label) else label
         prefix = next((each for each in prefixes if label.startswith(each)), "")
         return [_single(label.removeprefix(prefix), tree)], prefix
@@ -311,6 +316,15 @@ def _is_single_submission(top: Mapping[str, Sequence[Entry]], label: str) -> boo
     if folders:
         return _has_only_packages(top, folders)
     return not any(_is_program(files[0]) for files in top.values())
+
+
+def _is_copy(top: Mapping[str, Sequence[Entry]], label: str, project: Path | None) -> bool:
+    """Whether each folder with sources is one of the assignment's, as in a course's repository of weeks."""
+    if project is None or is_collection(label) or is_export(label):
+        return False
+    programs = [names for files in top.values() if (names := [f.name for f in files if _is_program(f)])]
+    shared = (any("/" in name and os.path.isfile(project / name) for name in own) for own in programs)
+    return bool(programs) and all(shared)
 
 
 def _has_rival_programs(top: Mapping[str, Sequence[Entry]], label: str) -> bool:

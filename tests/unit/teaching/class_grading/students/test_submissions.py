@@ -141,3 +141,12 @@ def test_the_only_student_of_a_class_keeps_their_name(tmp_path, name):
 def test_folder_that_may_be_a_class_of_one_is_a_doubt(tmp_path, inner, name):
     (found,) = submissions_in([made(tmp_path / "week3", **{f"{inner}/Bank.java": BANK})])
     assert (found.student.name, bool(found.doubts)) == (name, name == "ann")
+
+
+@pytest.mark.parametrize(
+    ("folders", "students"), [("week2 week3", "ann"), ("week2 bo", "bo week2"), ("bo cy", "bo cy")]
+)
+def test_folders_of_the_assignments_project_are_not_students(tmp_path, folders, students):
+    project = made(tmp_path / "task", **{"week2/src/Bank.java": BANK, "week3/src/Bank.java": BANK})
+    copy = made(tmp_path / "ann", **{f"{name}/src/Bank.java": BANK for name in folders.split()})
+    assert [each.student.name for each in submissions_in([copy], project=project)] == students.split()
