@@ -112,11 +112,12 @@ def render_report(title: str, grades: Sequence[Grade], warnings: Sequence[str]) 
     yield "</table></section><section><h2>Failures and sources</h2>"
     assignment = rubric.assignment if rubric else None
     tested = find_test_words(assignment) if assignment else set()
+    starter = assignment.source_texts if assignment else set()
     supplied = {each.name for each in assignment.select(Role.TEST, Role.PROVIDED)} if assignment else set()
     for at, grade in enumerate(grades):
         yield f'<details id="student-{at}"><summary>{_escape(grade.name)}: {points_of(grade)}</summary>'
         yield f'<div class="columns"><div>{"".join(_failures(grade)) or "<p>No test failed."}</div>'
-        yield f"<div>{''.join(_sources(grade, tested, supplied))}</div></div></details>"
+        yield f"<div>{''.join(_sources(grade, tested, starter, supplied))}</div></div></details>"
     yield f"</section><section>{''.join(_pass_rates(grades))}</section><script>{_SCRIPT}</script></html>\n"
 
 
@@ -226,13 +227,15 @@ def _failures(grade: Grade) -> Iterator[str]:
             yield f"<pre>{_escape(text)}</pre>"
 
 
-def _sources(grade: Grade, tested: Collection[str], supplied: Collection[str]) -> Iterator[str]:
+def _sources(
+    grade: Grade, tested: Collection[str], starter: Collection[str], supplied: Collection[str]
+) -> Iterator[str]:
     """Yield the student's sources, with the lines marked that a trace, a reason or the compiler names.
 
     Each finding of a part follows its line.
     """
     try:
-        sources = contents_of(grade.submission.files, tested).sources
+        sources = contents_of(grade.submission.files, tested, starter=starter).sources
     except JobError:
         return  # it is the grade's `trouble`
     traces = "".join(f"{test.trace}({test.location})" for test in grade.tests if test.is_failure)

@@ -105,6 +105,7 @@ class _Source(NamedTuple):
     text: str
     declarations: Declarations
     root: str
+    is_starter: bool = False
 
 
 def contents_of(
@@ -113,6 +114,7 @@ def contents_of(
     supplied: Mapping[str, bytes] | None = None,
     modules: Mapping[str, Collection[str]] | None = None,
     started: Collection[str] = (),
+    starter: Collection[str] = (),
 ) -> Contents:
     """Read a submission.
 
@@ -121,6 +123,7 @@ def contents_of(
         supplied: the assignment's data files by path. Copies of them are omitted, and count towards no limit.
         modules: the names that each module's tests use, by its folder. No module is a version of another.
         started: the simple names of the classes that the tests start by name.
+        starter: the texts of the assignment's sources.
 
     Raises:
         Unreadable: it is too large, or an archive in it can't be read.
@@ -130,10 +133,10 @@ def contents_of(
     found = [file for file in files if _is_source(file.name)]
     if len(found) > FILES_MAX:
         raise Unreadable(f"there are {len(found)} sources: at most {FILES_MAX} are allowed")
-    read = _read_sources(found) or [*_read_online_text(files)]
+    read = _read_sources(found, starter) or [*_read_online_text(files)]
     if not read:
         return Contents({}, {}, (), _explain_no_source(files, unread))
-    unread += [*_find_unread_versions(tree, [file for file in files if file not in unread], read)]
+    unread += [*_find_unread_versions([file for file in files if file not in unread], read)]
     notes = [_report_unread(file, read) for file in unread]
     if not modules:
         chosen = _select_versions(read, tested, notes)
@@ -251,12 +254,18 @@ def _assemble(
     )
 
 
-def _find_unread_versions(tree: Tree, files: Tree, sources: Sequence[_Source]) -> Iterator[Entry]:
-    """Yield the other files that may have the sources' classes: as class files, or as a different text."""
+def _find_unread_versions(files: Tree, sources: Sequence[_Source]) -> Iterator[Entry]:
+    """Yield the other files that may have the sources' classes: as class files, or as a different text.
+
+    Class files that were handed in with the sources are made of them.
+    """
+    last_upload = max(source.file.uploaded for source in sources) + SIMULTANEOUS_S
     paths = {name.replace(".", "/") for source in sources for name in source.declarations.names()}
-    loose = {file.member for file in tree}
     for jar in [*filter(is_own_jar, files)][:ARCHIVES_MAX]:
-        code = {splitext(each.name)[0] for each in list_members(jar) if each.name.endswith(_CODE)}
+        names = [each.name for each in list_members(jar) if each.name.endswith(_CODE)]
+        if names and not any(map(is_source, names)) and jar.uploaded <= last_upload:
+            continue
+        code = {splitext(name)[0] for name in names}
         is_namesake = splitext(basename(jar.name))[0].lower() in map(str.lower, paths)
         if not code or is_namesake or any(root + path in code for root in _PROJECT for path in paths):
             yield jar
@@ -265,7 +274,7 @@ def _find_unread_versions(tree: Tree, files: Tree, sources: Sequence[_Source]) -
         if name.lower().endswith(".jar") or is_source_backup(name) or _DISCARDED.search(file.name):
             continue
         if name.endswith(".class"):  # unpacking keeps these only if their archive has nothing else
-            if file.member not in loose and splitext(name)[0] in map(basename, paths):
+            if file.archive and file.uploaded > last_upload and splitext(name)[0] in map(basename, paths):
                 yield file
         elif name in NAMES or not (is_document(name) or name.lower().startswith("readme")):
             data = file.peek(_PEEK_MAX)
@@ -391,12 +400,12 @@ def _read_texts(files: Tree) -> list[str]:
     return texts
 
 
-def _read_sources(files: Tree) -> list[_Source]:
+def _read_sources(files: Tree, starter: Collection[str]) -> list[_Source]:
     texts = _read_texts(files)
     declared = {text: read_declarations(text) for text in set(texts)}
     folders = ("".join(file.name.rpartition("/")[:2]) for file in files)
     return [
-        _Source(file, text, declared[text], folder.removesuffix(declared[text].folder))
+        _Source(file, text, declared[text], folder.removesuffix(declared[text].folder), text in starter)
         for file, text, folder in zip(files, texts, folders, strict=True)
     ]
 
@@ -423,7 +432,8 @@ def _select_versions(sources: list[_Source], tested: Collection[str], notes: lis
     A folder that needs classes of another one is no version of it: only single files in it are left out, or
     take the place of older ones.
     """
-    parts = _find_partial_roots(sources)
+    sources = _without_starter_copies(sources)
+    parts = _find_partial_roots(sources) | _find_corrections(sources)
     newest = {source.root: source.file.modified for source in sources}
     for source in sources:
         newest[source.root] = max(newest[source.root], source.file.modified)
@@ -501,6 +511,13 @@ def _select_versions(sources: list[_Source], tested: Collection[str], notes: lis
     return chosen
 
 
+def _without_starter_copies(sources: Sequence[_Source]) -> list[_Source]:
+    """Drop the other versions in folders that have only unchanged starter code, however new they are."""
+    edited = {source.root for source in sources if not source.is_starter}
+    own = {name for source in sources if source.root in edited for name in source.declarations.types}
+    return [each for each in sources if each.root in edited or own.isdisjoint(each.declarations.types)]
+
+
 def _doubt_programs(sources: Sequence[_Source], named: set[str]) -> list[Doubt]:
     """Return a doubt if independent folders have a `main`: one may be a version with other class names."""
     if len({source.root for source in sources}) < 2:
@@ -531,9 +548,17 @@ def _rank_numbers(name: str) -> list[float]:
 
 
 def _is_later(source: _Source, other: _Source) -> bool:
-    """Whether the times show that a source is the later one, or else the numbers in otherwise equal paths."""
-    if abs(source.file.modified - other.file.modified) > SIMULTANEOUS_S:
-        return source.file.modified > other.file.modified
+    """Whether the times show that a source is the later one, or else the numbers in otherwise equal paths.
+
+    A loose file has the time of its upload, so it is compared with the archive that has its rival.
+    """
+    is_mixed = (source.file.archive is None) != (other.file.archive is None)
+    if is_mixed and not _list_places(source).isdisjoint(_list_places(other)):
+        lead = source.file.uploaded - other.file.uploaded
+    else:
+        lead = source.file.modified - other.file.modified
+    if abs(lead) > SIMULTANEOUS_S:
+        return lead > 0
     names = [each.file.name if source.root == other.root else each.root for each in (source, other)]
     letters = {re.sub(r"[\W\d_]+", "", name) for name in names}
     return len(letters) == 1 and _rank_numbers(names[0]) < _rank_numbers(names[1])
@@ -550,6 +575,15 @@ def _find_partial_roots(sources: Iterable[_Source]) -> set[str]:
         )
     every = set().union(*types.values())
     return {root for root, own in types.items() if used[root] & (every - own)}
+
+
+def _find_corrections(sources: Sequence[_Source]) -> set[str]:
+    """Return the top folder if its loose sources change only some classes of an archive beside them."""
+    loose = [source for source in sources if not (source.root or source.file.archive)]
+    packed = [source for source in sources if source.file.archive]
+    own, every = ({name for each in found for name in each.declarations.types} for found in (loose, packed))
+    is_changed = not {each.text for each in loose} <= {each.text for each in packed}
+    return {""} if is_changed and own < every else set()
 
 
 def _supersedes(source: _Source, other: _Source) -> bool:

@@ -30,7 +30,8 @@ def doubt_teachers_encoding(assignment: Assignment, files: Tree) -> Iterator[Dou
 def doubt_students_encoding(assignment: Assignment, contents: Contents, grade: Grade) -> Iterator[Doubt]:
     """Yield a doubt if a failed test may be due to guessed letters.
 
-    Letters that Western tests have too are right. Tests in ASCII notice wrong ones only through javac.
+    Letters that Western tests have too are right. Tests in ASCII notice wrong ones only through javac,
+    whose errors quote their lines.
     """
     files = (file for name, file in contents.originals.items() if not contents.sources[name].isascii())
     failed = [test for test in grade.tests if test.is_failure]
@@ -39,10 +40,11 @@ def doubt_students_encoding(assignment: Assignment, contents: Contents, grade: G
         # A test may compute its letters. Its message also quotes those of the submission.
         known |= _find_letters("".join(f"{test.message}{test.expected or ''}" for test in failed)) - guessed
         is_western = all(letter.encode("cp1252", "ignore") for letter in known)
-        if not is_western or (guessed - known and (known or split_errors(grade.compiler))):
+        is_rejected = any(guessed.intersection(error) for _file, error in split_errors(grade.compiler))
+        if not is_western or (guessed - known and (known or is_rejected)):
             cause = f"a test fails, perhaps because a source{LEGACY_ENCODING}"
             right = confirm_for_student("Windows-1252", "the letters in report.html are right")
-            yield Doubt(cause, (right, _CONVERT) if is_western else (_CONVERT, right))
+            yield Doubt(cause, (_CONVERT, right))  # pasted unread, `right` would cost the points
 
 
 def _list_texts(assignment: Assignment) -> Iterator[str]:

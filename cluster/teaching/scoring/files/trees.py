@@ -149,7 +149,8 @@ def inside(archive: Entry) -> Tree:
     members = list_members(archive)
     folder = strip_archive_ending(archive.name)
     return [
-        member.named(f"{folder}/{member.name}") for member in without_generated(members) or files_of(members)
+        attrs.evolve(member, name=f"{folder}/{member.name}", archive=archive.archive or archive.member)
+        for member in without_generated(members) or files_of(members)
     ]
 
 

@@ -293,6 +293,11 @@ class Assignment:
         """Return the sources that have one of these roles."""
         return [source for source in self.sources if source.role in roles]
 
+    @property
+    def source_texts(self) -> set[str]:
+        """The texts of all sources, which show what a student has left unchanged."""
+        return {source.text for source in self.sources}
+
     def list_types(self, *roles: Role) -> set[str]:
         """Return the simple names of the classes whose sources have one of these roles."""
         return {name for source in self.select(*roles) for name in source.types}

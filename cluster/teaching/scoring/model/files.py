@@ -32,11 +32,13 @@ class Entry:
         name: its place in its tree, with slashes, in Unicode's composed form.
         member: the file itself, which is the same under any name.
         is_sealed: it is not unpacked if it is a jar. A gateway unpacks nothing for students.
+        archive: the outermost archive of a submission that contains it.
     """
 
     name: str
     member: Member
     is_sealed: bool = False
+    archive: Member | None = None
 
     @property
     def size(self) -> int:
@@ -47,6 +49,11 @@ class Entry:
     def modified(self) -> float:
         """Seconds since 1970, by the clock of the machine that wrote it."""
         return self.member.modified
+
+    @property
+    def uploaded(self) -> float:
+        """The time of the file that was handed in. A platform may give all files the time of its export."""
+        return (self.archive or self.member).modified
 
     def read(self, most: int = FILE_MAX) -> bytes:
         """Return the contents.

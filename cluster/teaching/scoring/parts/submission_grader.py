@@ -76,6 +76,7 @@ class SubmissionGrader:
                 requests.fixed_data,
                 requests.module_words,
                 self._started,
+                rubric.assignment.source_texts,
             )
             if submission.is_reference and not submission.files:
                 contents = EMPTY

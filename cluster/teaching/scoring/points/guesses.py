@@ -42,8 +42,10 @@ def _list_doubts(assignment: Assignment, grade: Grade, sources: Collection[str])
         return
     # The student of an exercise is told at once, and can remove a `main`.
     if SEVERAL_MAINS in grade.hint_codes and assignment.shown is None:
-        yield _doubt_main_class(sources)
+        yield _doubt_main_class(sources, "so none is started")
     cases = {case.name: case for case in assignment.cases}
+    if assignment.shown is None and _may_start_wrong_class(cases, grade, sources):
+        yield _doubt_main_class(sources, "and the one that was started passes no test")
     for test in grade.tests:
         if not test.is_failure or not (test.points_max or grade.groups):
             continue
@@ -60,11 +62,26 @@ def _list_doubts(assignment: Assignment, grade: Grade, sources: Collection[str])
             yield from _doubt_case(assignment, case, test, sources)
 
 
-def _doubt_main_class(sources: Collection[str]) -> Doubt:
+def _may_start_wrong_class(cases: Mapping[str, Case], grade: Grade, sources: Collection[str]) -> bool:
+    """Whether one of several `main` methods was guessed, such as an IDE's `Main`, and has passed nothing."""
+    mains = [name.rpartition(".")[2] for text in sources for name in find_main_classes(text)]
+    guessed = [
+        test
+        for test in grade.tests
+        if (case := None if test.group else cases.get(test.key))
+        and not (case.call or case.launch)
+        and (case.is_main_optional or not case.main_class)
+        and mains.count(case.main_class.rpartition(".")[2]) != 1
+    ]
+    has_run = any(test.verdict == Verdict.WRONG_ANSWER for test in guessed)
+    return len(mains) > 1 and has_run and not any(test.passed for test in guessed)
+
+
+def _doubt_main_class(sources: Collection[str], effect: str) -> Doubt:
     """`main_class` applies to all submissions, whose classes may have other names, so it is not the first."""
     name = min((name for text in sources for name in find_main_classes(text)), default="Main")
     return Doubt(
-        "the submission has several classes with `main`, so none is started",
+        f"the submission has several classes with `main`, {effect}",
         (
             Answer("Remove the other `main` methods from the submission"),
             Answer("Start this class in all submissions", {"main_class": name}),

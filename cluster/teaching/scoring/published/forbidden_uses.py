@@ -30,6 +30,7 @@ class UseFinder:
     def __init__(self, requests: ModuleRequests, rubric: Rubric) -> None:
         refusing = attrs.evolve(rubric, policy=attrs.evolve(rubric.policy, stubs_forbidden=False))
         self._requests = requests.for_submissions(refusing)
+        self._starter = rubric.assignment.source_texts
         self._may_omit_visible_job = rubric.may_omit_visible_job
 
     def find(self, submission: Submission, kept: Kept) -> Rounds[list[Reason]]:
@@ -50,7 +51,11 @@ class UseFinder:
     def _find(self, submission: Submission) -> Rounds[Sequence[Reason]]:
         requests = self._requests
         contents = contents_of(
-            submission.files, requests.tested_names, requests.fixed_data, requests.module_words
+            submission.files,
+            requests.tested_names,
+            requests.fixed_data,
+            requests.module_words,
+            starter=self._starter,
         )
         tasks = requests.build_tasks(contents)
         if self._may_omit_visible_job:

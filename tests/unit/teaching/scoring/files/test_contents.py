@@ -2,8 +2,10 @@
 
 from __future__ import annotations
 
+import io
 import os
 import re
+import zipfile
 from collections.abc import Mapping
 from pathlib import Path
 
@@ -13,7 +15,7 @@ from cluster.teaching.class_grading.students.submissions import submissions_in
 from cluster.teaching.scoring.files import contents, trees
 from cluster.teaching.scoring.files.contents import contents_of
 from cluster.teaching.scoring.model.files import File
-from tests.support.grading_course import FULL, TESTS
+from tests.support.grading_course import FULL, STUB, TESTS
 from tests.support.grading_files import made
 from tests.support.grading_submissions import BANK, MAIN, folder, read_zip
 from tests.support.zips import tar_bytes, zip_bytes
@@ -326,6 +328,43 @@ def test_ordinary_files_beside_the_sources_are_no_doubt(tmp_path):
         "test/Demo.java": program("Demo") + " class Sample { Bank bank; }",
     }
     assert read_uploads(tmp_path, {"src/Bank.java": OLD, "src/Main.java": MAIN}, newer).doubts == ()
+
+
+@pytest.mark.parametrize(
+    "compiled",
+    [{"bank.jar": zip_bytes({"Bank.class": "x"})}, {"classes.zip": zip_bytes({"Bank.class": "x"})}],
+    ids=["jar", "zip"],
+)
+def test_class_files_that_were_handed_in_with_the_sources_are_no_doubt(tmp_path, compiled):
+    assert read_uploads(tmp_path, {}, {"Bank.java": BANK, **compiled}).doubts == ()
+
+
+@pytest.mark.parametrize(("packed", "count"), [(BANK, 1), (OLD, 0)])
+def test_loose_source_is_not_newer_than_an_archive_of_the_same_upload(tmp_path, packed, count):
+    archive = io.BytesIO()
+    with zipfile.ZipFile(archive, "w") as opened:
+        for name, text in {"Bank.java": packed, "Cart.java": CART}.items():
+            opened.writestr(zipfile.ZipInfo(name, (2001, 1, 1, 0, 0, 0)), text)
+    found = read_uploads(tmp_path, {}, {"Bank.java": OLD, "fixed.zip": archive.getvalue()})
+    assert len(found.doubts) == count
+
+
+def test_later_loose_source_corrects_one_class_of_an_archive(tmp_path):
+    archive = io.BytesIO()
+    with zipfile.ZipFile(archive, "w") as opened:
+        for name, text in {"src/Bank.java": OLD, "src/Cart.java": CART}.items():
+            opened.writestr(zipfile.ZipInfo(name, (2001, 1, 1, 0, 0, 0)), text)
+    found = read_uploads(tmp_path, {"work.zip": archive.getvalue()}, {"Bank.java": BANK})
+    assert (found.sources, found.doubts) == ({"Bank.java": BANK, "Cart.java": CART}, ())
+
+
+def test_newer_copy_of_the_starter_code_is_not_graded(command, tmp_path):
+    task = {"task/Checks.java": TESTS, "task/Bank.java": STUB, "task/solution/Bank.java": FULL}
+    work = {"class/ann/mine/Bank.java": FULL, "class/ann/main/Bank.java": STUB, "class/bo/Bank.java": STUB}
+    folder(tmp_path, task | work)
+    os.utime(tmp_path / "class/ann/mine/Bank.java", (1e8, 1e8))
+    rows = [line.split()[:2] for line in command("task", "class").stdout.splitlines()]
+    assert (["ann", "2/2"] in rows, ["bo", "0/2"] in rows) == (True, True)
 
 
 def test_versions_of_an_untested_project_are_no_doubt(tmp_path):

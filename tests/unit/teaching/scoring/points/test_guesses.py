@@ -64,3 +64,19 @@ def test_several_mains_are_a_doubt_unless_the_student_can_submit_again(shown, is
     assignment = Assignment("", read_settings(b""), "", shown=shown)
     grade = attrs.evolve(FAILED, hint_codes=frozenset({SEVERAL_MAINS}))
     assert bool(review_failures(assignment, grade, {}).doubts) == is_doubted
+
+
+@pytest.mark.parametrize(
+    ("classes", "named", "is_doubted"),
+    [
+        (["Main", "Work"], "", True),
+        (["Main", "Work"], "Kiln", True),
+        (["Main", "Kiln"], "Kiln", False),
+        (["Work"], "", False),
+    ],
+)
+def test_a_guessed_main_class_that_passes_nothing_is_a_doubt(classes, named, is_doubted):
+    case = Case("1", main_class=named, is_main_optional=bool(named))
+    assignment = Assignment("", read_settings(b""), "", cases=(case,))
+    sources = {f"{name}.java": TIMED.replace("Demo", name) for name in classes}
+    assert bool(review_failures(assignment, FAILED, sources).doubts) == is_doubted
