@@ -1,5 +1,7 @@
 """A submission can't read the data files that only its tests may open."""
 
+import pytest
+
 from tests.support.secret_files import DATA, check_spies, check_supplied_code
 from tests.support.submissions import JUNIT5, list_verdicts, submit
 
@@ -15,6 +17,21 @@ def test_submission_reads_only_the_file_that_its_test_passes(java):
 
 def test_submission_loads_supplied_classes_but_reads_no_code(java, tmp_path):
     check_supplied_code(java, tmp_path)
+
+
+@pytest.mark.parametrize(("path", "verdict"), [("due.txt", "error"), ("in/price.txt", "passed")])
+def test_returned_object_of_a_trusted_class_opens_no_secret_file_for_the_test(java, path, verdict):
+    files = {"Tax.java": f'class Tax {{ static Text of() {{ return new Text("{path}"); }} }}'}
+    tests = {
+        "TaxTest.java": f"""{JUNIT5} class TaxTest {{ @Test void a() throws Exception {{ Tax.of().read(); }}
+            @Test void b() throws Exception {{ assertEquals("14", Disk.read("due.txt")); }} }}""",
+        "Text.java": "record Text(String at) { String read() throws Exception { return Disk.read(at); } }",
+        "Disk.java": """import java.nio.file.*; class Disk {
+            static String read(String name) throws Exception { return Files.readString(Path.of(name)); } }""",
+        **DATA,
+    }
+    outcome = submit(java, files, tests, protected=True, trusted=("Disk", "Text"), secret_files=("due.txt",))
+    assert list_verdicts(outcome) == {"TaxTest.a": verdict, "TaxTest.b": "passed"}
 
 
 def test_unprotected_tests_only_report_the_opened_file(java):

@@ -21,6 +21,7 @@ from cluster.api.schemas import LimitsInfo
 _TEST = re.compile(r"@Test void (\w+)")
 _PACKAGE = re.compile(r"package \w+")
 _REASON = re.compile(r"// reason (\w+) (\S+)")
+_OPENS = re.compile(r"// opens (\S+)")
 _PRINTS = re.compile(r"// prints (.*)")
 
 
@@ -171,7 +172,8 @@ class GradingGateway:
                 {"kind": kind, "file": "Bank.java", "line": 1, "api": api}
                 for kind, api in _REASON.findall(text)
             ]
-            return {"job": "x", "verdict": "ok", "unit_tests": units, "unverified": reasons}
+            result = {"job": "x", "verdict": "ok", "unit_tests": units, "unverified": reasons}
+            return result | {"opened_files": _OPENS.findall(text)}
         runs = []
         for test in program["tests"]:
             self.ran[test["name"]] += 1

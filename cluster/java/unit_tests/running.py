@@ -17,7 +17,7 @@ from cluster.java.unit_tests.own_timers import find_timed_methods, may_have_time
 from cluster.java.unit_tests.placing import Placed, compiled_with_tests
 from cluster.java.unit_tests.protection import describe_refusal, find_suspicions, seal_arguments
 from cluster.java.unit_tests.results import Results
-from cluster.java.unit_tests.secret_files import watch_arguments
+from cluster.java.unit_tests.secret_files import list_lent, watch_arguments
 from cluster.java.vm.flags import START_CPU_S
 from cluster.java.vm.one_shot import JvmTask
 from cluster.java.vm.protocol import (
@@ -139,9 +139,11 @@ async def _results(work: JobRun, placed: Placed, opening: bytes) -> Results:
     tests = work.program.unit_tests
     results = create_results(work, placed)
     sealing = seal_arguments(placed.secret, tests) if tests is not None and tests.protected else ()
-    sealing += watch_arguments(
-        work.program, placed.secret_files, placed.classes.keys() - placed.of_tests.keys()
-    )
+    of_program = placed.classes.keys() - placed.of_tests.keys()
+    if tests is not None and placed.secret_files:
+        running = {name.replace(".", "/") for name in placed.test_classes}
+        of_program |= await work.in_thread(list_lent, placed.classes, placed.of_tests, running, tests.trusted)
+    sealing += watch_arguments(work.program, placed.secret_files, of_program)
     mode = ("*",) if tests is not None and tests.limits_per_invocation else ()
     timed: list[str] = []
     if may_have_timers(placed.of_tests.values()):

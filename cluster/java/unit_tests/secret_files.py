@@ -2,12 +2,18 @@
 
 from __future__ import annotations
 
-from collections.abc import Collection, Iterable
+from collections.abc import Collection, Iterable, Mapping
+from contextlib import suppress
 
+from cluster.api.protection import is_covered
+from cluster.java.compile.classfile import MalformedClass, run_steps
+from cluster.java.compile.references import References, read_references
 from cluster.java.execution.support_files import add_binaries, list_jars
+from cluster.java.unit_tests.safe_api import OF_OBJECT
 from cluster.projects.data_files import NamedPaths, list_tests_own
 from cluster.source.junit_source import declares_tests
 from cluster.source.tested_files import lists_folders
+from cluster.source.usage import find_closure
 from cluster.wire.jobs import DataFile, Program, UnitTests
 
 _BUNDLE = ".properties"
@@ -35,6 +41,39 @@ def find_planted(files: Iterable[DataFile], tests: UnitTests, secret: Collection
         folders = {name[: name.rfind("/") + 1] for name in own}
         starts += (folder for folder in folders if folder and named.find_folder(folder) == folder)
     return {file.name for file in files if file.name.startswith(tuple(starts))} - own
+
+
+def list_lent(
+    classes: Mapping[str, bytes], of_tests: Collection[str], running: Iterable[str], trusted: Collection[str]
+) -> set[str]:
+    """Return the supplied classes whose objects the tests can get only from the program; blocks.
+
+    The program chooses which file such an object opens, so the class counts as the program's. One class
+    *starts* another if it extends it, creates it or uses a static member. `running` has the test classes.
+    """
+    read: dict[bytes, References] = {}
+    for name, data in classes.items():
+        with suppress(MalformedClass):
+            read[name.encode(errors="replace")] = run_steps(read_references(data))
+    started: dict[str, set[str]] = {_get_outermost(name): set() for name in classes}
+    for key, user in read.items():
+        owners = user.supertypes & read.keys()
+        for owner, member in user.members:
+            needs_object = member in OF_OBJECT or (owner in read and member in read[owner].virtual)
+            if owner in read and (member.startswith(b"<init>:") or not needs_object):
+                owners.add(owner)
+        started[_get_outermost(key.decode())].update(_get_outermost(each.decode()) for each in owners)
+    supplied = set(map(_get_outermost, of_tests))
+    shared = set(find_closure(started.keys() - supplied, started.__getitem__))
+    shared.update(name for name in supplied if is_covered(name.replace("/", "."), trusted))
+    tests = supplied - shared.difference(map(_get_outermost, running))
+    used = find_closure(tests, lambda name: started[name] & supplied)
+    lent = shared.difference(used)
+    return {name for name in of_tests if _get_outermost(name) in lent}
+
+
+def _get_outermost(name: str) -> str:
+    return name.encode(errors="replace").decode().partition("$")[0]
 
 
 def watch_arguments(

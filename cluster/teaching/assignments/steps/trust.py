@@ -19,6 +19,7 @@ from cluster.formatting import abbreviate
 from cluster.source.declarations import list_classes
 from cluster.source.java_text import fingerprint
 from cluster.source.lexer import strip_code
+from cluster.source.tested_files import may_read_files
 from cluster.teaching.scoring.files.contents import contents_of
 from cluster.teaching.scoring.model.assignment import Assignment, Role
 from cluster.teaching.scoring.model.doubts import Answer, Doubt, confirm
@@ -32,6 +33,7 @@ from cluster.teaching.scoring.points.trusted_classes import (
     may_have_answers,
     may_open_tests,
 )
+from cluster.teaching.scoring.points.weak_tests import list_open_expectations
 from cluster.teaching.scoring.tasks.visible_part import find_shown
 
 _SUPERCLASS = re.compile(r"(?<![?\s])\s++extends\s++(?>\w++\.)*+([\w$]++)")
@@ -54,6 +56,8 @@ def protect(assignment: Assignment, survey: Survey) -> Assignment:
         assignment = (
             _lock(assignment, solution) if solution else assignment.with_warnings(*_doubt_roles(assignment))
         )
+    elif assignment.tests and assignment.data:
+        assignment = _supply_readers(assignment)
     supplied = assignment.select(Role.PROVIDED, Role.FALLBACK)
     trusted = infer_trusted(assignment, solution, find_shown(assignment))
     others = list_classes(source.text for source in supplied) - trusted
@@ -89,6 +93,22 @@ def _lock(assignment: Assignment, solution: Collection[str]) -> Assignment:
     return attrs.evolve(
         assignment, sources=sources, settings=replace(assignment.settings, provided_files=provided)
     )
+
+
+def _supply_readers(assignment: Assignment) -> Assignment:
+    """Make the given classes that read files overridable, so that an unchanged copy is not the program's.
+
+    Otherwise programs would get the expected values that the tests read through such a class.
+    """
+    given = [each for each in list_given_sources(assignment) if each.role is Role.STUDENT]
+    readers = [each for each in given if may_read_files([each.text])]
+    sources = tuple(
+        attrs.evolve(each, role=Role.FALLBACK, reason="the tests read files with it")
+        if each in readers
+        else each
+        for each in assignment.sources
+    )
+    return attrs.evolve(assignment, sources=sources)
 
 
 def _doubt_roles(assignment: Assignment) -> Iterator[Doubt]:
@@ -137,6 +157,12 @@ def _doubt_classes(
                     Answer("students may use it", {"trusted": names}),
                     confirm(f"helper {names[0]}", "they may not"),
                 ),
+            )
+        is_open = assignment.shown is not None and source not in helpers
+        if is_open and (fields := abbreviate(list_open_expectations(source, assignment.select(Role.TEST)))):
+            yield Doubt(
+                f"the tests take an expected value from {fields}, which a submission can change",
+                (Answer("declare it `final`"), confirm(f"variable {fields}", "submissions are to change it")),
             )
         # A superclass's constructor gets the object, and can call its methods without naming its class.
         is_heir = not written.isdisjoint(_SUPERCLASS.findall(strip_code(source.text)))

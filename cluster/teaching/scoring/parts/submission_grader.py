@@ -24,7 +24,7 @@ from cluster.teaching.scoring.parts.registry import create_scorers
 from cluster.teaching.scoring.parts.rules import code_rules
 from cluster.teaching.scoring.parts.visible_run import run_tasks
 from cluster.teaching.scoring.points.baseline import EMPTY
-from cluster.teaching.scoring.points.given_files import GivenFiles
+from cluster.teaching.scoring.points.given_files import GivenFiles, doubt_refusal
 from cluster.teaching.scoring.points.grades import Grade, add_parts, split_errors, ungraded
 from cluster.teaching.scoring.points.guesses import review_failures
 from cluster.teaching.scoring.points.helper_classes import list_unit_helpers
@@ -110,7 +110,7 @@ class SubmissionGrader:
         )
         if has_program and not submission.is_reference:
             doubts += tuple(self._doubt_violations(grade, contents, results))
-            trials = [self._doubt_changes(grade, contents)]
+            trials = [self._doubt_changes(grade, contents, results[0].opened_files if results else ())]
             if grade.points is not None and not all(test.passed for test in grade.tests):
                 trials.append(doubt_data(rubric, requests, contents, results))
             try:
@@ -139,12 +139,16 @@ class SubmissionGrader:
                 reasons += [Reason(UnverifiedKind.TEST_CLASS, file, 1, name) for name in names]
         return doubt_forbidden(self._rubric.assignment, reasons)
 
-    def _doubt_changes(self, grade: Grade, contents: Contents) -> Rounds[list[Doubt]]:
-        """Return the doubt about the points that a submission gains by changing given files."""
-        if not self._given or not grade.points:
+    def _doubt_changes(self, grade: Grade, contents: Contents, opened: Sequence[str]) -> Rounds[list[Doubt]]:
+        """Return the doubt about the points that a submission gains or loses by changing given files."""
+        if not self._given:
             return []
         restored, changed = self._given.restore(contents)
         if not changed:
+            return []
+        if opened and grade.points != grade.points_max:
+            return [doubt_refusal(changed, opened)]
+        if not grade.points:
             return []
         try:
             tasks, _notes = self._requests.tasks(restored)

@@ -6,7 +6,7 @@ students of `grade` had no such lock, so their versions count, unless they gain 
 
 from __future__ import annotations
 
-from collections.abc import Iterator
+from collections.abc import Iterator, Sequence
 from posixpath import basename
 
 import attrs
@@ -83,9 +83,19 @@ class GivenFiles:
     def doubt(self, changed: list[str], *, is_needed: bool) -> Doubt:
         """Return the doubt about changes that gain points. `is_needed`: they avoid compile errors."""
         names = abbreviate(changed)
-        locking = Answer("students must not change it", {"provided_files": [*map(basename, changed)]})
-        answers = [locking, confirm(f"own {' '.join(changed)}", "students may change it")]
+        answers = [_offer_lock(changed), confirm(f"own {' '.join(changed)}", "students may change it")]
         classes = list_classes(source.text for source in self._sources if source.name in changed)
         if (is_needed or not self._assignment.solution) and not may_have_answers(self._assignment, classes):
             answers.reverse()
         return Doubt(f"points depend on a change of {names}, on which the tests rely", tuple(answers))
+
+
+def doubt_refusal(changed: list[str], opened: Sequence[str]) -> Doubt:
+    """Return the doubt about lost points if the tests may have read secret files through changed classes."""
+    cause = f"it changes {abbreviate(changed)}, and its code may not open {abbreviate(opened)} for the tests"
+    accept = confirm(f"no secret files for {' '.join(changed)}", "these tests fail")
+    return Doubt(cause, (_offer_lock(changed), accept))
+
+
+def _offer_lock(changed: list[str]) -> Answer:
+    return Answer("students must not change it", {"provided_files": [*map(basename, changed)]})

@@ -15,9 +15,11 @@ from cluster.teaching.scoring.model.assignment import IN_TEST_FOLDER, Assignment
 from cluster.teaching.scoring.points.helper_classes import find_needed, list_launched, select_students_code
 from cluster.teaching.scoring.points.java_names import collect_words
 
-_WORDS = "Solutions?|Sol|Reference|Ref|Oracle|Answer|Correct|Teacher|Staff|Muster|(?:Muster)?[Ll](?:ö|oe)sung"
-REFERENCE_AFFIX = re.compile(rf"\A(?:{_WORDS})_?(?=[A-Z])|(?<=\w)_?(?:{_WORDS})\Z")
-REFERENCE_PACKAGE = re.compile(rf"(?:\A|\.)(?:{_WORDS})(?:\.|\Z)", re.IGNORECASE)
+REFERENCE_WORDS = (
+    "Solutions?|Sol|Reference|Ref|Oracle|Answer|Correct|Teacher|Staff|Muster|(?:Muster)?[Ll](?:ö|oe)sung"
+)
+REFERENCE_AFFIX = re.compile(rf"\A(?:{REFERENCE_WORDS})_?(?=[A-Z])|(?<=\w)_?(?:{REFERENCE_WORDS})\Z")
+REFERENCE_PACKAGE = re.compile(rf"(?:\A|\.)(?:{REFERENCE_WORDS})(?:\.|\Z)", re.IGNORECASE)
 
 _OPENS_TESTS = re.compile(
     r"\b(?:getDeclared(?:Constructor|Field|Method)s?|setAccessible|Object(?:In|Out)putStream|MethodHandles"

@@ -12,6 +12,7 @@ from typing import NamedTuple
 
 from cluster.source.lexer import blank_tokens
 from cluster.teaching.scoring.model.assignment import SourceFile
+from cluster.teaching.scoring.points.trusted_classes import REFERENCE_WORDS
 
 _DEPTH_MAX = 4
 """Levels of parentheses in an argument that the patterns follow."""
@@ -37,9 +38,12 @@ _RESULT = (
     rf"(?>new\s++)?+(?P<root>\w++) {_GENERICS}(?>{_ARGUMENTS})?+"
     rf"(?> \. (?!(?>toString|hashCode|equals|getClass)\b)\w++ {_ARGUMENTS})++"
 )
+_REFERENCE = rf"(?>new\s++)?+(?:(?:{REFERENCE_WORDS})(?P=root)|(?P=root)(?:{REFERENCE_WORDS}))\b"
 _DECLARATION = _compile(
     rf"(?P<type>[A-Z]\w*+|var)(?=[\s<]) {_GENERICS}(?P<name>\w++) (?>= new\s++(?P<new>\w++)|[=;:])"
 )
+_EXPECTED = _compile(rf"assertEquals \( (?P<expected>(?>[^(),;]++|{_ARGUMENTS})++), (?!{_LITERAL} [,)])")
+_STATIC_FIELD = _compile(r"((?>final\s++)?+static\s[^;=(){}]{0,200}?)\b(\w++) [=;]")
 
 
 class _Weakness(NamedTuple):
@@ -66,6 +70,18 @@ _WEAKNESSES = (
         _compile(rf'assertEquals \( (?>" , )?+{_NEW} , (?!new\b)[\w.]++ \('),
         "the expected value has a class that students write, so an `equals` that is always true passes: "
         "compare the result's numbers and strings",
+    ),
+    _Weakness(
+        _compile(
+            r"(?!String|Integer|Long|Double|Boolean|Character)[A-Z]\w*+\s++(?P<name>\w++) = (?>new\s++)?+"
+            rf"(?P<root>\w++)[^{{}}]{{0,400}}?assertEquals \( (?P=name) , {_REFERENCE}"
+        ),
+        "this result is compared by its own `equals`, which a submission can make always true: make the "
+        "reference's value the first argument of `assertEquals`",
+    ),
+    _Weakness(
+        _compile(rf"new\s++(?P<root>\w++) {_GENERICS}\( {_REFERENCE}"),
+        "a submission can let this object of the reference class do its work: pass plain values instead",
     ),
     _Weakness(
         _compile(rf"if \( Math \. abs {_ARGUMENTS} >=? \d++(?>\.\d|[eE]-)[\w.-]*+ \) \{{? fail\b"),
@@ -97,6 +113,19 @@ def describe_weak_tests(tests: Sequence[SourceFile], submitted: Collection[str])
             line = codes[path].count("\n", 0, offset) + 1
             others = f" (and {len(places) - 1} more)" if places[1:] else ""
             yield f"{path}:{line}{others}: {advice}"
+
+
+def list_open_expectations(source: SourceFile, tests: Sequence[SourceFile]) -> list[str]:
+    """Return the variable static fields of a source from which the tests compute an expected value."""
+    code = "\n".join(blank_tokens(test.text) for test in tests)
+    expected = " ".join(found["expected"] for found in _EXPECTED.finditer(code))
+    fields = {name for head, name in _STATIC_FIELD.findall(blank_tokens(source.text)) if "final" not in head}
+    return sorted(
+        f"{owner}.{name}"
+        for owner, name in set(re.findall(r"\b(\w++)\.(\w++)", expected))
+        # A test that assigns the field chooses its value.
+        if owner in source.types and name in fields and not re.search(rf"\b{owner}\.{name}\s*+=(?!=)", code)
+    )
 
 
 def _find_roots(code: str, submitted: Collection[str]) -> set[str]:

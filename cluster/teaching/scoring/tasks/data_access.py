@@ -272,7 +272,13 @@ def offer_files(assignment: Assignment, paths: Iterable[str], meaning: str) -> A
 
 
 def _select_own(assignment: Assignment, files: Sequence[DataFile]) -> list[DataFile]:
-    own = set(list_tests_own(Mentions(assignment).test_code, (), assignment.data_paths)) if files else set()
+    """Return the files that the tests surely read; in an exercise also the unnamed ones, such as notes."""
+    if not files:
+        return []
+    mentions = Mentions(assignment)
+    own = set(list_tests_own(mentions.test_code, (), assignment.data_paths))
+    if assignment.shown is not None:
+        own.update(file.path for file in files if not rank(mentions.tests, file))
     return [file for file in files if own.intersection(file.paths)]
 
 

@@ -260,7 +260,7 @@ class Requests:
     def _find_copies(self, own: Mapping[str, str]) -> set[str]:
         """Return the unchanged fallback sources. Protected tests get the teacher's, which are not checked."""
         originals = self._fallback_fingerprints
-        if not self._policy.is_protected or not originals:
+        if not (self._policy.is_protected or self._policy.is_strict) or not originals:
             return set()
         copies = {
             name

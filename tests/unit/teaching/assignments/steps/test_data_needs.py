@@ -118,6 +118,18 @@ def test_file_is_secret_unless_the_solution_opens_it(tmp_path):
     }
 
 
+def test_unprotected_run_that_traces_files_takes_an_unchanged_copy_for_the_teachers(tmp_path):
+    util = "class Util { }"
+    files = {"pom.xml": "<project/>", "src/main/java/Util.java": util}
+    files["src/test/java/T.java"] = "class T { @org.junit.Test void a() { Util.read(); } }"
+    assignment = read_assignment(made(tmp_path, **SOLUTION, **files))
+    requests = ModuleRequests(assignment, ENVIRONMENT).configure(Policy(protected=False, is_strict=True))
+    (task,) = requests.build_tasks(
+        Contents({"Tax.java": "class Tax { }", "Util.java": util}, {}, ())
+    ).unit_tests
+    assert task.request.unit_tests.files["Util.java"] == util
+
+
 def opening(by_visible, by_hidden=()):
     """Return a solution that passes each test, and opens these files in the unit tests `a` and `b`."""
 

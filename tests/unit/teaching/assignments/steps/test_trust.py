@@ -64,6 +64,30 @@ def test_solution_and_harmless_known_classes_decide_the_trust(tmp_path, settings
     assert [*protect(read(tmp_path, PLAIN | SOLUTION, settings, shown)).settings.trusted] == trusted.split()
 
 
+@pytest.mark.parametrize(("code", "role"), [("Files.readString(path)", Role.FALLBACK), ("7", Role.STUDENT)])
+def test_given_class_with_which_tests_read_files_is_overridable_in_grade(tmp_path, code, role):
+    rows = f"class Rows {{ static Object due() {{ return {code}; }} }}"
+    files = PLAIN | SOLUTION | {"Rows.java": rows, "solution/Rows.java": rows}
+    files |= {"CalcTest.java": TEST.replace("due()", 'due("due.txt")'), "due.txt": "7"}
+    assignment = protect(read(tmp_path, files))
+    assert [each.role for each in assignment.sources if "Rows" in each.types] == [role]
+
+
+@pytest.mark.parametrize(
+    ("field", "code", "doubts"),
+    [
+        ("static int rate = 2", "assertEquals((1 + Money.rate) * 7, Calc.of(7));", 1),
+        ("static final int rate = 2", "assertEquals(7 * Money.rate, Calc.of(7));", 0),
+        ("static int rate = 2", "Money.rate = 3; assertEquals(7 * Money.rate, Calc.of(7));", 0),
+        ("static int rate", "Calc.raise(); assertEquals(1, Money.rate); assertEquals(Money.rate, 1);", 0),
+    ],
+)
+def test_expected_value_in_a_variable_of_a_trusted_class_is_a_doubt(tmp_path, field, code, doubts):
+    test = f"class CalcTest {{ @org.junit.jupiter.api.Test void a() {{ {code} }} }}"
+    files = SOLUTION | {"CalcTest.java": test, "Money.java": f"class Money {{ {field}; }}"}
+    assert len(list_causes(protect(read(tmp_path, files, shown=())))) == doubts
+
+
 def test_without_a_solution_each_given_class_is_trusted_unless_it_is_named_like_one(tmp_path):
     assignment = read(tmp_path, PLAIN, "provided_files: ['*.java']")
     assert protect(assignment).settings.trusted == ("Coin", "Demo", "Money", "Rows", "Util")

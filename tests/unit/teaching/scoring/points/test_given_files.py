@@ -35,3 +35,9 @@ def test_change_that_gains_points_is_a_doubt_with_an_answer_either_way(grade):
     (doubt,) = grade(HALF).doubts
     settings = [f"{key}: {value}" for answer in doubt.answers for key, value in answer.settings.items()]
     assert [grade(HALF, each).points for each in settings] == [1, 2]
+
+
+def test_changed_class_that_is_refused_a_secret_file_is_a_doubt(grade):
+    (doubt,) = grade(f"{STUB} // opens due.txt").doubts
+    assert "changes Audit.java, and its code may not open due.txt" in doubt.cause
+    assert not grade(f"{STUB} // opens due.txt", "provided_files: [Audit.java]").doubts

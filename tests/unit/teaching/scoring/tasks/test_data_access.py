@@ -129,3 +129,11 @@ def test_submission_that_names_a_left_out_file_is_in_doubt(command, tmp_path):
     assert "it names words.txt, which is left out" in result.output
     assert "affects: ann\n" in result.output
     assert "files: [words.txt]" in result.output
+
+
+def test_first_answers_in_an_exercise_give_programs_no_unnamed_file(tmp_path):
+    code = (f'Tax.of("data/price.csv"); {READS}', "", "due.txt data/price.csv src/test/resources/notes.txt")
+    rubric = settle_by_names(prepare(tmp_path, *code, **{"pom.xml": "<project/>"}))
+    settings = rubric.assignment.settings
+    answers = [doubt.answers[0] for doubt in list_doubts(rubric.warnings, settings)]
+    assert apply_answers(settings, answers)["files"] == ["data/price.csv"]
