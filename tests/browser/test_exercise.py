@@ -191,7 +191,8 @@ def test_a_submission_is_retried_with_its_key_and_uses_one_attempt(browser, url)
 def test_a_pending_attempt_is_polled_and_an_ungraded_one_explained(browser, url):
     page = ExercisePage.open(browser, publish(url).links[0])
     pending = {"number": 1, "created": "2027-01-01T00:00:00Z", "status": "pending", "result": None}
-    ungraded = pending | {"status": "ungraded", "result": {"points": None, "message": "submit it again"}}
+    result = {"points": None, "message": "submit it again", "compiler": ""}
+    ungraded = pending | {"status": "ungraded", "result": result}
     script = """const real = fetch; window.attempt = arguments[0];
         window.fetch = async (url, options) => `${url}`.includes('/attempts') ? Response.json(attempt) : real(url, options)"""  # noqa: E501 (JavaScript)
     page.script(script, pending)

@@ -98,11 +98,12 @@ def test_a_submission_cannot_hide_a_use_from_the_rules(grade):
         broken={"Bag.java": bag(use), "Other.java": "package shop; class Other { int"},
         own={"Bag.java": bag(use), "ArrayList.java": "package shop; class ArrayList<T> { }"},
     )
-    assert {name: each.points for name, each in grades.items()} == dict.fromkeys(grades, 0) | {"own": 2}
+    points = {name: each.points for name, each in grades.items()}
+    assert points == dict.fromkeys(grades, 0) | {"own": 2, "shadowing": None}  # hiding a class is a doubt
     assert [each.describe() for each in grades["moved"].parts[1].findings] == [
         "other/Bag.java:2: java.util.ArrayList is not allowed: Write your own."
     ]
-    assert all(each.parts[1].forfeits for name, each in grades.items() if name != "own")
+    assert all(each.parts[1].forfeits for name, each in grades.items() if points[name] == 0)
 
 
 def test_rules_apply_to_input_output_tests_and_warn_of_the_solution(grade):

@@ -149,6 +149,7 @@ def test_classrooms_comparisons_judge_the_output_of_the_class_that_each_command_
     files = {
         "task/.github/classroom/autograding.json": json.dumps({"tests": tests}),
         "task/right.txt": "got 8\n",
+        "task/assignment.yml": 'confirmed: ["nobody passes test 2", "nobody passes test 7"]',
         "class/Ann Lee_11_assignsubmission_file/Echo.java": program.format("Echo", echo),
         "class/Ann Lee_11_assignsubmission_file/Asserts.java": program.format("Asserts", "assert false;"),
     }

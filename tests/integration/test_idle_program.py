@@ -1,6 +1,7 @@
 """The doubts about tests that a program passes by doing nothing, on a real cluster."""
 
 import json
+import re
 
 import pytest
 from click.testing import CliRunner
@@ -41,13 +42,15 @@ def url(shared):
 
 def test_an_empty_expected_output_withholds_the_grades_until_it_has_no_points(url, tmp_path):
     task = made(tmp_path / "task", **PAIR, **EMPTY_PAIR, **{"assignment.yml": LIMITS})
-    export = made(tmp_path / "export", **{"jon/Kiln.java": program("Kiln")})
+    export = made(tmp_path / "export", **{"jon/Kiln.java": HEATS})
     command = ["grade", "--gateway", url, str(task), str(export)]
     ran = CliRunner().invoke(main, command)
     assert ran.exit_code == 78, ran.output
     assert "passes 2, because the expected output is empty" in ran.output
-    made(task, **{"assignment.yml": LIMITS + ran.output.splitlines()[-1]})
-    assert CliRunner().invoke(main, command).exit_code == 0
+    answer = re.search("Give no points for that: `(.+)`", ran.output)[1]
+    made(task, **{"assignment.yml": LIMITS + answer})
+    answered = CliRunner().invoke(main, command)
+    assert answered.exit_code == 0, ran.output + answered.output
 
 
 @pytest.mark.lengthy

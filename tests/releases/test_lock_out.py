@@ -3,6 +3,7 @@
 import contextlib
 
 import psycopg
+import attrs
 import pytest
 
 from cluster.api.exercises import Rules
@@ -71,9 +72,10 @@ def test_the_last_release_reads_todays_encoding_of_its_versions_and_of_a_protect
     with start_process(database) as last:
         last(IMPORTS)
         for (stored,) in database.query("SELECT data FROM versions"):
-            todays = encode_version(decode_version(stored))
-            last("from cluster.assessment.published.version import encode_version")
-            assert last(f"result = encode_version(decode_version({todays!r})) == {stored!r}") is True
+            version = decode_version(stored)
+            todays = encode_version(attrs.evolve(version, rubric=attrs.evolve(version.rubric, warnings=())))
+            new, old = (f"decode_version({data!r}).rubric.items" for data in (todays, stored))
+            assert last(f"result = {new} == {old}") is True  # decoding adds protection, and keeps the tests
         job = pack(JobSpec(Program((Source("", "x"),), unit_tests=UnitTests(protected=True))))
         assert last(f"result = records.unpack_spec({job!r}).program.unit_tests.protected") is True
 
