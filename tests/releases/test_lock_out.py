@@ -2,8 +2,8 @@
 
 import contextlib
 
-import psycopg
 import attrs
+import psycopg
 import pytest
 
 from cluster.api.exercises import Rules
