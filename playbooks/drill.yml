@@ -27,7 +27,7 @@
 
     - name: Stop it
       ansible.builtin.systemd_service:
-        name: javacluster
+        name: "{{ javacluster_service | default('javacluster') }}"
         state: stopped
 
 - name: See that the others go on
@@ -50,7 +50,7 @@
   tasks:
     - name: Start it
       ansible.builtin.systemd_service:
-        name: javacluster
+        name: "{{ javacluster_service | default('javacluster') }}"
         state: started
 
 - name: Say what the others did

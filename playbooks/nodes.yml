@@ -99,6 +99,12 @@
         msg: "{{ (__javacluster_peers.summary + __javacluster_plan.summary) or 'no node changes' }}"
       run_once: true
 
+    - name: Record the nodes' ids on the controller
+      ansible.builtin.import_role: {name: javacluster, tasks_from: record}
+      vars:
+        __javacluster_record_file: "{{ __inventory_record_file }}"
+        __javacluster_record: "{{ groups | inventory_record_nodes(hostvars, __inventory_record) }}"
+
     - name: Sort the hosts into the plan's steps
       ansible.builtin.add_host:
         name: "{{ item[1] }}"

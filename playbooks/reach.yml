@@ -5,6 +5,9 @@
 # unknown group, so `reachable` consists of `remaining` and the retired `departing`.
 # A dead host costs ssh's timeout of 10 s at most.
 # Vagrant names its running machines in `reach_awaited`, and the new ones among them in `reach_required`.
+- name: Derive the nodes from the groups
+  ansible.builtin.import_playbook: inventory.yml
+
 - name: Find the hosts that respond
   # A filter and a test here make Ansible's main process load these kinds of plugins. Otherwise the process of
   # each task would load them again, which doubles the controller's CPU time.
@@ -55,8 +58,11 @@
       run_once: true
       when: ansible_become | bool
 
-    - name: Connect to the host, and look for a node
-      ansible.builtin.raw: ls /etc/systemd/system/javacluster.service
+    # The unit names the node's role and id, and needs no sudo.
+    - name: Connect to the host, and look for its addresses and a node
+      ansible.builtin.raw: >-
+        ip -oneline route show default; ip -oneline address show scope global;
+        cat /etc/systemd/system/{{ javacluster_service | default('javacluster') }}.service
       register: reach_attempt
       ignore_unreachable: true
       become: false
@@ -120,6 +126,34 @@
         ansible_ssh_pipelining: false
       when: reach_sudo.rc | default(0) != 0
 
+    - name: Stop if the id of an installed node is unknown # noqa run-once[task]
+      ansible.builtin.fail:
+        msg: >-
+          this run does not reach {{ reach_unknown | join(', ') }}, and {{ __inventory_record_file }} is
+          missing. Nothing was changed. Run on all hosts once, or give each such host its `javacluster_id`
+      vars:
+        reach_unknown: "{{ groups | inventory_list_unknown(hostvars, __inventory_record) }}"
+      run_once: true
+      any_errors_fatal: true
+      when: reach_installs | default(false) and reach_unknown | length > 0
+
+    - name: Derive the ids and the addresses
+      ansible.builtin.add_host:
+        name: "{{ item.key }}"
+        javacluster_id: "{{ item.value }}"
+        javacluster_address: >-
+          {{ hostvars[hostvars[item.key].javacluster_machine | default(item.key)]
+             | javacluster_choose_address }}
+      loop: "{{ groups | inventory_derive_ids(hostvars, __inventory_record) | dict2items }}"
+      changed_when: false
+
+    - name: Derive the addresses of the database's own hosts
+      ansible.builtin.add_host:
+        name: "{{ item }}"
+        javacluster_address: "{{ hostvars[item] | javacluster_choose_address }}"
+      loop: "{{ groups['jobs_database'] | default([]) | difference(groups['cluster']) }}"
+      changed_when: false
+
     - name: Replace names by addresses
       ansible.builtin.import_role: {name: javacluster, tasks_from: resolve_addresses}
       vars:
@@ -128,3 +162,18 @@
         __javacluster_retired: "{{ groups['retired'] | default([]) }}"
         __javacluster_reachable: "{{ groups['reachable'] }}"
         __javacluster_needs_all: "{{ reach_installs | default(false) }}"
+
+    - name: Refuse nodes that do not fit their hosts # noqa run-once[task]
+      ansible.builtin.fail:
+        msg: "{{ reach_problems | join('. ') }}. Nothing was changed"
+      vars:
+        reach_problems: "{{ groups | inventory_check_machines(hostvars, __inventory_record) }}"
+      run_once: true
+      any_errors_fatal: true
+      when: reach_installs | default(false) and reach_problems | length > 0
+
+    - name: Derive the members and the tokens' file
+      ansible.builtin.add_host: "{{ item }}" # noqa args[module]
+      loop: "{{ groups | inventory_derive_members(hostvars) }}"
+      no_log: true # a peer gets the secrets of its host
+      changed_when: false

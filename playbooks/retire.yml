@@ -12,7 +12,7 @@
   any_errors_fatal: true
   vars:
     retire_configs: >-
-      {{ groups['peers'] | difference(groups['retired']) | map('extract', hostvars)
+      {{ javacluster_peer_hosts | map('extract', hostvars)
          | selectattr('javacluster_found', 'defined') | map(attribute='javacluster_found.config') | select
          | map('from_yaml') }}
     # A lost peer that returns after a recovery has a quorum of its own, which serves nobody.
@@ -56,6 +56,15 @@
       ansible.builtin.include_role:
         name: firewall
         tasks_from: reset
+
+    - name: Drop the node from the controller's record
+      ansible.builtin.import_role: {name: javacluster, tasks_from: record}
+      vars:
+        __javacluster_record_file: "{{ __inventory_record_file }}"
+        __javacluster_record: >-
+          {{ __inventory_record | combine({'nodes': __inventory_record.nodes | dict2items
+                                           | rejectattr('key', 'equalto', inventory_hostname) | items2dict}) }}
+      when: inventory_hostname in __inventory_record.nodes | default({})
 
 - name: Close the firewalls to former members
   hosts: "{{ groups['admits_former_members'] | default('!all') }}" # of provision.yml

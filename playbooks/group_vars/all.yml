@@ -6,3 +6,13 @@ javacluster_database_hosts: >-
 javacluster_peer_hosts: >-
   {{ groups['cluster'] | difference(groups['retired'] | default([])) | map('extract', hostvars)
      | selectattr('javacluster_role', 'equalto', 'peer') | map(attribute='inventory_hostname') | sort }}
+# The controller's record of the nodes, by which a host keeps its id while it is dead or outside --limit.
+__inventory_first: >-
+  {{ ['gateways', 'peers', 'workers', 'cluster'] | select('in', groups) | map('extract', groups)
+     | flatten | first | default(inventory_hostname) }}
+__inventory_record_file: >-
+  {{ hostvars[__inventory_first].pki_controller_directory
+     | default(hostvars[__inventory_first].inventory_dir | default('') ~ '/secrets') }}/nodes.yml
+__inventory_record: >-
+  {{ lookup('ansible.builtin.file', __inventory_record_file) | from_yaml
+     if __inventory_record_file is file else {} }}

@@ -76,7 +76,7 @@ class Campus:
     def write_inventory(self, hosts: list[str], *, is_plain: bool = False) -> Path:
         """Write one that has only the manual's groups. A plain one has what release 0.9.0 needs."""
         path = self.directory / ("plain" if is_plain else "hardened")
-        shutil.copytree(ROOT / "inventory/example/group_vars", path / "group_vars", dirs_exist_ok=True)
+        shutil.copytree(ROOT / "tests/hosts/explicit_group_vars", path / "group_vars", dirs_exist_ok=True)
         groups = {"gateways": {"hosts": {}}, "peers": {"hosts": {}}, "workers": {"hosts": {}}}
         for number, host in enumerate(hosts):
             group = {self.gateway: "gateways", self.peer: "peers"}.get(host, "workers")

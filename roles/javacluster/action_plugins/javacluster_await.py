@@ -44,8 +44,8 @@ def describe_stall(timeout_s: float, result: dict[str, Any], closed: list[str], 
     ports = "".join(f"{line}\n" for line in [*closed, FIREWALL_ADVICE.format(own_udp)]) if closed else ""
     return (
         f"No progress for {timeout_s:g} s{step}: {result['obstacle']}\n{ports}"
-        "For the cause, see `javacluster status`, `journalctl -u javacluster` and docs/operate/incidents.md. "
-        "After the repair, site.yml completes an installation or an update."
+        "For the cause, see `javacluster status`, `journalctl -u 'javacluster*'` and "
+        "docs/operate/incidents.md. After the repair, site.yml completes an installation or an update."
     )
 
 

@@ -50,7 +50,8 @@ javacluster_release: ""
 # Releases that stay on a node beside the current one; older ones are removed.
 javacluster_releases_kept: 2
 
-# The service's own user, and where things are on a node.
+# The service's name and its own user, and where things are on a node.
+javacluster_service: javacluster
 javacluster_user: javacluster
 javacluster_prefix: /opt/javacluster
 javacluster_directory: /etc/javacluster

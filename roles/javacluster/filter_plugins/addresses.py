@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import re
 import socket
 from collections import defaultdict
 from collections.abc import Callable, Collection, Iterable, Mapping
@@ -9,6 +10,9 @@ from ipaddress import ip_address
 from typing import Any
 
 SETTINGS = ("javacluster_settings", "javacluster_role_settings")
+
+_ADDRESS = re.compile(r"^\d+: (\S+)\s+inet6? ([0-9a-f.:]+)(?!.* temporary )", re.MULTILINE)
+_DEFAULT_DEVICE = re.compile(r"^default .*?dev (\S+)", re.MULTILINE)
 
 
 def is_literal(address: str) -> bool:
@@ -30,6 +34,25 @@ def find_addresses(name: str) -> list[str]:
     usable = [address for address in found if not address.is_loopback and not address.is_link_local]
     version = min((address.version for address in usable), default=0)
     return sorted(str(address) for address in usable if address.version == version)
+
+
+def choose_address(host: Mapping[str, Any]) -> str:
+    """Return the inventory's address for the node, or else one that the host has.
+
+    Ansible may log in through NAT, an alias or the loopback. The node then keeps its recorded address, or
+    gets that of the default route. `reach_attempt` has the output of `ip`, unless the run misses the host.
+    """
+    if "javacluster_address" in host:
+        return str(host["javacluster_address"])
+    name = str(host.get("ansible_host", host["inventory_hostname"]))
+    recorded = host.get("javacluster_recorded", {}).get(host["inventory_hostname"], {}).get("address")
+    output = host.get("reach_attempt", {}).get("stdout", "")
+    routed = _DEFAULT_DEVICE.findall(output)
+    found = sorted(_ADDRESS.findall(output), key=lambda each: (":" in each[1], each[0] not in routed))
+    own = [address for _device, address in found]
+    if not own:
+        return str(recorded or name)
+    return next(address for address in (*find_addresses(name), recorded, *own) if address in own)
 
 
 def resolve(hosts: Iterable[Mapping[str, Any]], retired: Collection[str]) -> dict[str, Any]:
@@ -72,6 +95,7 @@ class FilterModule:
     def filters(self) -> dict[str, Callable[..., Any]]:
         """Return the filters by name."""
         return {
+            "javacluster_choose_address": choose_address,
             "javacluster_resolve": resolve,
             "javacluster_recall": recall,
             "javacluster_is_literal": is_literal,

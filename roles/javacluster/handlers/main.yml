@@ -3,7 +3,7 @@
 - name: Restart the service
   listen: Restart javacluster
   ansible.builtin.systemd_service:
-    name: javacluster
+    name: "{{ javacluster_service }}"
     state: restarted
     daemon_reload: true
   when: not ansible_check_mode
@@ -11,6 +11,6 @@
 - name: Reload the service
   listen: Reload javacluster
   ansible.builtin.systemd_service:
-    name: javacluster
+    name: "{{ javacluster_service }}"
     state: reloaded
   when: not ansible_check_mode

@@ -29,6 +29,7 @@ options:
     choices: [ready, dispensable, idle, led]
     required: true
   member: {description: This node's entry of C(members)., type: dict, required: true}
+  service: {description: The name of the node's unit., type: str, default: javacluster}
   members: {description: The cluster's members., type: list, elements: dict, default: []}
   alive: {description: Ids that the node must see alive., type: list, elements: int, default: []}
   former_leader: {description: Id of a node that must not lead., type: int}
@@ -39,6 +40,7 @@ options:
 ARGUMENTS = {
     "state": {"type": "str", "choices": ["ready", "dispensable", "idle", "led"], "required": True},
     "member": {"type": "dict", "required": True},
+    "service": {"type": "str", "default": "javacluster"},
     "members": {"type": "list", "elements": "dict", "default": []},
     "alive": {"type": "list", "elements": "int", "default": []},
     "former_leader": {"type": "int"},
@@ -67,7 +69,7 @@ def check_ready(params: dict[str, Any]) -> dict[str, Any]:
 def check_dispensable(params: dict[str, Any]) -> dict[str, Any]:
     """Return if the cluster keeps its quorum without this node."""
     required = probes.count_required_votes(params["member"], params["members"])
-    if required and probes.is_running():
+    if required and probes.is_running(params["service"]):
         votes = probes.find_other_votes(params["member"], params["members"])
         if len(votes) < required:
             raise probes.ProbeError(

@@ -22,7 +22,7 @@ from typing import Any
 
 from ansible.module_utils import javacluster_probes as probes
 from ansible.module_utils.basic import AnsibleModule
-from ansible.module_utils.javacluster_files import MARKER, set_attributes, write
+from ansible.module_utils.javacluster_files import locate_marker, set_attributes, write
 from ansible.module_utils.javacluster_records import grant_vote, store_voter_list
 
 DOCUMENTATION = """
@@ -49,6 +49,7 @@ options:
   releases_kept: {description: How many other releases stay., type: int, required: true}
   prefix: {description: The directory of the releases., type: path, required: true}
   config: {description: The path of node.yml., type: path, required: true}
+  service: {description: The name of the node's unit., type: str, default: javacluster}
   user: {description: The service's user and group., type: str, required: true}
   directories: {description: The service's directories with their modes., type: dict, required: true}
   member: {description: The running node's entry of C(members)., type: dict, required: true}
@@ -84,6 +85,7 @@ ARGUMENTS = {
     "releases_kept": {"type": "int", "required": True},
     "prefix": {"type": "path", "required": True},
     "config": {"type": "path", "required": True},
+    "service": {"type": "str", "default": "javacluster"},
     "user": {"type": "str", "required": True},
     "directories": {"type": "dict", "required": True},
     "member": {"type": "dict", "required": True},
@@ -96,7 +98,6 @@ ARGUMENTS = {
     "restart": {"type": "bool", "default": False},
     "stops_first": {"type": "bool", "default": False},
 }
-DROP_IN = Path("/run/systemd/system/javacluster.service.d/accept-voters.conf")
 ELECTION_S = 8.0
 """A node that knows no leader for this long is not merely in an election."""
 POLL_S = 0.5
@@ -134,6 +135,8 @@ class NodeUpdate:
     def __init__(self, module: AnsibleModule) -> None:
         self._module = module
         self._params = module.params
+        self._service: str = module.params["service"]
+        self._marker = locate_marker(self._service)
         self._current = Path(module.params["prefix"], "current")
         self._release = Path(module.params["prefix"], "releases", module.params["release"])
         self._files: list[dict[str, Any]] = []
@@ -175,7 +178,7 @@ class NodeUpdate:
             self._add(Action.RESTART, f"release {self._release.name}")
             self._add_diff(self._current, f"{installed}\n" if installed else "", f"{self._release.name}\n")
         python = (self._current / "bin/python").resolve().name
-        if probes.find_running_python() not in {"", python}:
+        if probes.find_running_python(self._service) not in {"", python}:
             self._add(Action.RESTART, python)
         for release in self._list_old_releases():
             self._add(Action.UPDATE, f"removal of release {release.name}")
@@ -185,15 +188,16 @@ class NodeUpdate:
         for directory, mode in self._params["directories"].items():
             if not has_attributes(Path(directory), user, user, mode):
                 self._add(Action.UPDATE, directory)
-        if probes.read_service()["UnitFileState"] != "enabled":
+        if probes.read_service(self._service)["UnitFileState"] != "enabled":
             self._add(Action.UPDATE, "start at boot")
-        if MARKER.exists():
-            self._add(Action.RELOAD if MARKER.read_text() == "RELOAD" else Action.RESTART, "interrupted run")
+        if self._marker.exists():
+            is_reload = self._marker.read_text() == "RELOAD"
+            self._add(Action.RELOAD if is_reload else Action.RESTART, "interrupted run")
         if self._params["accept_voters"] or self._params["rejoin"] or self._params["voter_list"]:
             self._add(Action.RESTART, "list of peers")
         if self._params["restart"]:
             self._add(Action.RESTART, "javacluster_restart")
-        if not probes.is_running():
+        if not probes.is_running(self._service):
             self._add(Action.START, "not running")
         elif self._params["stops_first"]:
             self._add(Action.START, "after its stop")
@@ -223,19 +227,19 @@ class NodeUpdate:
         """Make the changes."""
         old_releases = self._list_old_releases()
         if self.action >= Action.RELOAD:
-            MARKER.write_text(self.action.name)
+            self._marker.write_text(self.action.name)
         for file in self._files:
             write(Path(file["path"]), encode(file), file["group"], file["mode"])
         user = self._params["user"]
         for directory, mode in self._params["directories"].items():
             Path(directory).mkdir(parents=True, exist_ok=True)
             set_attributes(Path(directory), user, user, mode)
-        self._run("systemctl", "enable", "--no-reload", probes.SERVICE)
+        self._run("systemctl", "enable", "--no-reload", self._service)
         if self.action >= Action.RESTART:
             self._restart()
         elif self.action is Action.RELOAD:
-            self._run("systemctl", "reload", probes.SERVICE)
-        MARKER.unlink(missing_ok=True)
+            self._run("systemctl", "reload", self._service)
+        self._marker.unlink(missing_ok=True)
         for release in old_releases:
             (release / "bin/javacluster").unlink(missing_ok=True)  # first, as it marks a complete release
             shutil.rmtree(release)
@@ -244,7 +248,7 @@ class NodeUpdate:
         return [str(self._current / "bin/javacluster"), "init", "--config", self._params["config"], option]
 
     def _init(self, option: str) -> None:
-        self._run("systemctl", "stop", probes.SERVICE)  # also ends systemd's own attempts to start it
+        self._run("systemctl", "stop", self._service)  # also ends systemd's own attempts to start it
         self._run("runuser", "-u", self._params["user"], "--", *self._list_init(option))
 
     def _restart(self) -> None:
@@ -255,27 +259,28 @@ class NodeUpdate:
         link.replace(self._current)
         # A stop would release a gateway's port, which systemd keeps open only during a restart.
         keeps_port = self._params["member"]["role"] == "gateway" and self.action is Action.RESTART
-        DROP_IN.unlink(missing_ok=True)
+        drop_in = Path(f"/run/systemd/system/{self._service}.service.d/accept-voters.conf")
+        drop_in.unlink(missing_ok=True)
         if self._params["accept_voters"] and keeps_port:
-            DROP_IN.parent.mkdir(parents=True, exist_ok=True)
-            DROP_IN.write_text(f"[Service]\nExecStartPre={shlex.join(self._list_init('--voters'))}\n")
+            drop_in.parent.mkdir(parents=True, exist_ok=True)
+            drop_in.write_text(f"[Service]\nExecStartPre={shlex.join(self._list_init('--voters'))}\n")
         self._run("systemctl", "daemon-reload")
         if self._params["rejoin"]:
             self._init("--rejoin")
         elif self._params["voter_list"]:
-            self._run("systemctl", "stop", probes.SERVICE)
+            self._run("systemctl", "stop", self._service)
             store_voter_list(record, self._params["voter_list"])
         elif self._params["accept_voters"] and not keeps_port:
             self._init("--voters")
         elif self.action is Action.START:
             self._init("--record-only")
-        if self._params["grant_epoch"] and not probes.is_running():
+        if self._params["grant_epoch"] and not probes.is_running(self._service):
             grant_vote(record, self._params["grant_epoch"])
         # systemd does not start a service that has failed too often. The command fails for an unloaded unit.
-        self._module.run_command(["systemctl", "reset-failed", probes.SERVICE])
-        self._run("systemctl", "restart", probes.SERVICE)
-        if DROP_IN.exists():
-            DROP_IN.unlink()
+        self._module.run_command(["systemctl", "reset-failed", self._service])
+        self._run("systemctl", "restart", self._service)
+        if drop_in.exists():
+            drop_in.unlink()
             self._run("systemctl", "daemon-reload")
 
 

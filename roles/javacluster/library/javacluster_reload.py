@@ -9,7 +9,7 @@ from pathlib import Path
 
 from ansible.module_utils import javacluster_probes as probes
 from ansible.module_utils.basic import AnsibleModule
-from ansible.module_utils.javacluster_files import MARKER, replace_members, write
+from ansible.module_utils.javacluster_files import locate_marker, replace_members, write
 
 DOCUMENTATION = """
 module: javacluster_reload
@@ -18,6 +18,7 @@ description: Fails unless the node then reports these peers.
 author: javacluster
 options:
   config: {description: The path of node.yml., type: path, required: true}
+  service: {description: The name of the node's unit., type: str, default: javacluster}
   node: {description: The node's id., type: int, required: true}
   members: {description: The new members., type: list, elements: dict, required: true}
   section: {description: The same as YAML with the key C(members)., type: str, required: true}
@@ -25,6 +26,7 @@ options:
 
 ARGUMENTS = {
     "config": {"type": "path", "required": True},
+    "service": {"type": "str", "default": "javacluster"},
     "node": {"type": "int", "required": True},
     "members": {"type": "list", "elements": "dict", "required": True},
     "section": {"type": "str", "required": True},
@@ -52,7 +54,7 @@ def reload(module: AnsibleModule) -> None:
     """Repeat the reload until it takes effect: a node keeps a voter until it has heard of its removal."""
     deadline = time.monotonic() + RELOAD_S  # noqa: TID251
     while True:
-        module.run_command(["systemctl", "reload", probes.SERVICE], check_rc=True)
+        module.run_command(["systemctl", "reload", module.params["service"]], check_rc=True)
         time.sleep(POLL_S)
         try:
             require_peers(module.params["node"], module.params["members"])
@@ -73,15 +75,16 @@ def main() -> None:
         text = replace_members(installed, module.params["section"])
     except ValueError as error:
         module.fail_json(msg=f"{config}: {error}")
-    owns_marker = not MARKER.exists()
+    marker = locate_marker(module.params["service"])
+    owns_marker = not marker.exists()
     if owns_marker:
-        MARKER.write_text("RELOAD")
+        marker.write_text("RELOAD")
     if text != installed:
         write(config, text.encode(), config.group(), "0640")
-    if probes.is_running():  # a retired gateway has stopped by now
+    if probes.is_running(module.params["service"]):  # a retired gateway has stopped by now
         reload(module)
     if owns_marker:
-        MARKER.unlink()
+        marker.unlink()
     module.exit_json(changed=text != installed)
 
 

@@ -21,6 +21,7 @@ options:
   directory: {description: The directory of the configuration., type: path, required: true}
   state_directory: {description: The directory of the durable record., type: path, required: true}
   prefix: {description: The directory of the releases., type: path, required: true}
+  service: {description: The name of the node's unit., type: str, default: javacluster}
   address: {description: An address to look for on the host., type: str, default: ""}
 """
 
@@ -76,7 +77,8 @@ def has_address(address: str) -> bool:
 def main() -> None:
     """Run the module."""
     paths = {name: {"type": "path", "required": True} for name in ("directory", "state_directory", "prefix")}
-    module = AnsibleModule({**paths, "address": {"type": "str", "default": ""}}, supports_check_mode=True)
+    names = {"address": {"type": "str", "default": ""}, "service": {"type": "str", "default": "javacluster"}}
+    module = AnsibleModule(paths | names, supports_check_mode=True)
     directory = Path(module.params["directory"])
     prefix = Path(module.params["prefix"])
     current = prefix / "current"
@@ -91,7 +93,7 @@ def main() -> None:
         "releases": sorted(pythons),
         "pythons": pythons,
         "version_files": read_version_files(prefix),
-        "running": is_running(),
+        "running": is_running(module.params["service"]),
         "has_address": has_address(module.params["address"]),
     }
     # Not among `ansible_facts`, which a fact cache would keep for later runs.

@@ -40,6 +40,8 @@ argument_specs:
       - >-
         `verify` waits for all nodes, and runs a program.
       - >-
+        `record` writes `_record` to the controller's `_record_file`.
+      - >-
         `show_address` prints the address.
       - >-
         `read_cluster` reads `/cluster-info`. Sets `_view`.
@@ -184,6 +186,10 @@ argument_specs:
         type: int
         description: Releases that stay on a node beside the current one; older ones are removed.
         default: 2
+      javacluster_service:
+        type: str
+        description: The name of the node's unit, without its ending.
+        default: javacluster
       javacluster_user:
         type: str
         description: The service's own user and group.

@@ -7,10 +7,12 @@ import re
 import shutil
 from pathlib import Path
 
-MARKER = Path("/run/javacluster.pending")
-"""Names the action that changed files still need. A reboot removes it, and restarts the node too."""
-
 _MEMBERS = re.compile(r"^members:.*\n(?:[ -].*\n)*", re.MULTILINE)
+
+
+def locate_marker(service: str) -> Path:
+    """Return the file that names the action which changed files still need. A reboot removes both."""
+    return Path(f"/run/{service}.pending")
 
 
 def set_attributes(path: Path, user: str, group: str, mode: str) -> None:

@@ -9,7 +9,6 @@ from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 from typing import Any
 
-SERVICE = "javacluster.service"
 TIMEOUT_S = 5.0
 FAULT_TOLERANT_PEERS = 3
 """A cluster with fewer peers has no quorum during any restart of a peer, so waiting would not help."""
@@ -22,22 +21,22 @@ class ProbeError(Exception):
     """A node does not respond, or is not in the wanted state."""
 
 
-def read_service() -> dict[str, str]:
+def read_service(service: str) -> dict[str, str]:
     """Return systemd's `ActiveState`, `UnitFileState` and `MainPID` of the node's service."""
-    command = ["systemctl", "show", "--property=ActiveState,UnitFileState,MainPID", SERVICE]
+    command = ["systemctl", "show", "--property=ActiveState,UnitFileState,MainPID", service]
     output = subprocess.run(command, capture_output=True, text=True, check=True).stdout
     return dict(line.split("=", 1) for line in output.splitlines())
 
 
-def is_running() -> bool:
-    """Whether this host's node runs."""
-    return read_service()["ActiveState"] in {"active", "reloading"}
+def is_running(service: str) -> bool:
+    """Whether the node of this service runs."""
+    return read_service(service)["ActiveState"] in {"active", "reloading"}
 
 
-def find_running_python() -> str:
+def find_running_python(service: str) -> str:
     """Return the name of the node's interpreter, such as `python3.11`; empty if the node does not run."""
     try:
-        program = Path("/proc", read_service()["MainPID"], "exe").readlink()
+        program = Path("/proc", read_service(service)["MainPID"], "exe").readlink()
     except OSError:
         return ""
     # dpkg renames a program that it replaces, and the kernel marks it as deleted.

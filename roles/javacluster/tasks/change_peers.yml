@@ -10,6 +10,7 @@
 - name: Peers | Reload the members with the old and the new peers
   javacluster_reload: &reload
     config: "{{ __javacluster_config }}"
+    service: "{{ javacluster_service }}"
     node: "{{ javacluster_id }}"
     members: "{{ __javacluster_step_members }}"
     section: "{{ __javacluster_step_section }}"

@@ -10,7 +10,8 @@
 
 - name: Move | Reload the members of the other nodes
   javacluster_reload:
-    config: "{{ hostvars[item].javacluster_directory | default(javacluster_directory) }}/node.yml"
+    config: "{{ hostvars[item].javacluster_directory | default('/etc/javacluster') }}/node.yml"
+    service: "{{ hostvars[item].javacluster_service | default('javacluster') }}"
     node: "{{ hostvars[item].javacluster_id }}"
     members: "{{ __javacluster_step_members }}"
     section: "{{ __javacluster_step_section }}"

@@ -49,11 +49,12 @@
 
 - name: Preflight | Check that the tokens are there
   ansible.builtin.assert:
-    that: javacluster_tokens_file | length == 0 or javacluster_tokens_file is file
+    that: >-
+      javacluster_tokens_file | length == 0 or javacluster_tokens_file is file or __javacluster_lacks_tokens
     fail_msg: >-
-      no file {{ javacluster_tokens_file }}. For an installed cluster, get it from a colleague, or copy
-      {{ javacluster_directory }}/tokens.yml from a gateway: a new file would revoke all tokens. For a new
-      cluster, make it with `javacluster keys token NAME --file {{ javacluster_tokens_file }}`
+      javacluster_tokens_file: no file {{ javacluster_tokens_file }}. For an installed cluster, get it from a
+      colleague, or copy {{ javacluster_directory }}/tokens.yml from a gateway: a new file would revoke all
+      tokens. For a new cluster, remove the variable, and the run makes a file
     quiet: true
 
 - name: Preflight | Check the virtual address

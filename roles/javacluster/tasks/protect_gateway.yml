@@ -10,6 +10,19 @@
     - __javacluster_installed.gateway.tokens_file | default('') | length > 0
     - __javacluster_document.gateway.tokens_file | default('') | length == 0
 
+- name: Tokens | Stop if a new file could replace them
+  ansible.builtin.fail:
+    msg: >-
+      {{ javacluster_tokens_file }} is missing, and a new file would revoke the gateways' tokens. Nothing was
+      changed. Get it from a colleague, or copy {{ javacluster_directory }}/tokens.yml from a gateway. If
+      there are no tokens yet, run on all gateways
+  when:
+    - __javacluster_lacks_tokens
+    - >-
+      __javacluster_installed.gateway.tokens_file | default('') | length > 0
+      or javacluster_members | selectattr('role', 'equalto', 'gateway') | map(attribute='id')
+         is not subset(ansible_play_hosts | map('extract', hostvars, 'javacluster_id'))
+
 - name: Store | Stop if the gateway would leave its jobs and grades behind
   ansible.builtin.fail:
     msg: >-

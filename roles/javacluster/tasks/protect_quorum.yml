@@ -3,6 +3,7 @@
 - name: Quorum | Wait until the cluster can do without this peer
   javacluster_await:
     state: dispensable
+    service: "{{ javacluster_service }}"
     member: "{{ __javacluster_running_me }}"
     members: "{{ __javacluster_running_members }}"
     timeout_s: "{{ [javacluster_ready_s | int, 60] | min }}"

@@ -1,12 +1,12 @@
 ---
 - name: Reset | Ask systemd for the unit
   ansible.builtin.stat:
-    path: /etc/systemd/system/javacluster.service
+    path: /etc/systemd/system/{{ javacluster_service }}.service
   register: __javacluster_unit
 
 - name: Reset | Stop and disable the service
   ansible.builtin.systemd_service:
-    name: javacluster
+    name: "{{ javacluster_service }}"
     state: stopped
     enabled: false
   when: __javacluster_unit.stat.exists
@@ -20,14 +20,19 @@
     path: "{{ item }}"
     state: absent
   loop:
-    - /etc/systemd/system/javacluster.service
+    - /etc/systemd/system/{{ javacluster_service }}.service
     - "{{ javacluster_directory }}"
     - "{{ javacluster_state_directory }}"
     - "{{ javacluster_log_directory }}"
     - "{{ javacluster_prefix }}"
-    - /run/javacluster.pending
-    - /etc/needrestart/conf.d/javacluster.conf
+    - /run/{{ javacluster_service }}.pending
   diff: false # it would list each file of a folder
+
+- name: Reset | Remove the rule for needrestart, unless it is the gateway's of this host
+  ansible.builtin.file:
+    path: /etc/needrestart/conf.d/javacluster.conf
+    state: absent
+  when: javacluster_machine is not defined
 
 - name: Reset | Have systemd forget the unit
   ansible.builtin.systemd_service:

@@ -5,7 +5,7 @@
     method: POST
     headers: >-
       {{ {'Content-Type': 'text/x-java-source', 'Cache-Control': 'no-cache'}
-         | combine({'Authorization': 'Bearer ' ~ javacluster_token} if javacluster_token else {}) }}
+         | combine({'Authorization': 'Bearer ' ~ __javacluster_token} if __javacluster_token else {}) }}
     body: >-
       public class Verify { public String run() { return "verified {{ inventory_hostname }}"; } }
     return_content: true
@@ -15,6 +15,11 @@
   until: __javacluster_run is succeeded
   retries: 3
   delay: 2
-  no_log: "{{ javacluster_token | length > 0 }}"
-  when: javacluster_token | length > 0 or javacluster_tokens_file | length == 0
+  no_log: "{{ __javacluster_token | length > 0 }}"
+  when: __javacluster_token | length > 0 or javacluster_tokens_file | length == 0
   failed_when: __javacluster_run.content | default('') != 'verified ' ~ inventory_hostname
+
+- name: Program | Say why none ran
+  ansible.builtin.debug:
+    msg: "WARNING: no test program ran on {{ inventory_hostname }}: set javacluster_token to one of its tokens"
+  when: __javacluster_run is skipped

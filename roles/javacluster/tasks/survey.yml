@@ -4,6 +4,7 @@
     directory: "{{ javacluster_directory }}"
     state_directory: "{{ javacluster_state_directory }}"
     prefix: "{{ javacluster_prefix }}"
+    service: "{{ javacluster_service }}"
     address: "{{ javacluster_address | default('') }}"
   register: __javacluster_survey
   become: true

@@ -7,6 +7,7 @@
     releases_kept: "{{ javacluster_releases_kept }}"
     prefix: "{{ javacluster_prefix }}"
     config: "{{ __javacluster_config }}"
+    service: "{{ javacluster_service }}"
     user: "{{ javacluster_user }}"
     directories: "{{ {javacluster_state_directory: '0700', javacluster_log_directory: '0750'} }}"
     member: "{{ __javacluster_running_me }}"

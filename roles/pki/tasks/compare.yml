@@ -6,9 +6,9 @@
     # A new host has no secrets, and one that returns has old ones: neither shows what the cluster uses.
     - name: Compare | Read the hosts outside --limit
       javacluster_survey:
-        directory: "{{ pki_directory }}"
-        state_directory: "{{ javacluster_state_directory | default('/var/lib/javacluster') }}"
-        prefix: "{{ javacluster_prefix | default('/opt/javacluster') }}"
+        directory: "{{ hostvars[item].pki_directory | default('/etc/javacluster') }}"
+        state_directory: "{{ hostvars[item].javacluster_state_directory | default('/var/lib/javacluster') }}"
+        prefix: "{{ hostvars[item].javacluster_prefix | default('/opt/javacluster') }}"
       delegate_to: "{{ item }}"
       loop: "{{ pki_excluded_hosts if not __pki_comparison.current else [] }}"
       ignore_unreachable: true

@@ -13,14 +13,14 @@
 
     - name: Rotate | Have the node read the key
       ansible.builtin.systemd_service:
-        name: javacluster
+        name: "{{ javacluster_service | default('javacluster') }}"
         state: reloaded
 
     - name: Rotate | See that the node has taken it
       ansible.builtin.command:
         argv:
           - journalctl
-          - --unit=javacluster
+          - --unit={{ javacluster_service | default('javacluster') }}
           - --since=@{{ pki_reload_time.stdout }}
           - --grep=keys (not )?read again
           - --output=cat

@@ -1,3 +1,0 @@
----
-# How Ansible logs in; the user needs sudo.
-ansible_user: admin
