@@ -60,7 +60,7 @@
 
     # The unit names the node's role and id, and needs no sudo.
     - name: Connect to the host, and look for its addresses and a node
-      ansible.builtin.raw: >-
+      ansible.builtin.raw: &probe >-
         ip -oneline route show default; ip -oneline address show scope global;
         cat /etc/systemd/system/{{ javacluster_service | default('javacluster') }}.service
       register: reach_attempt
@@ -82,6 +82,23 @@
         ansible_become: false
       when: reach_attempt is unreachable and reach_wait_s > 0 and 'retired' not in group_names
 
+    - name: Look at a host that was late
+      when: reach_wait is not skipped and reach_wait is success
+      become: false
+      vars:
+        ansible_become: false
+      block:
+        - name: Look for its addresses and a node
+          ansible.builtin.raw: *probe
+          register: reach_late
+          changed_when: false
+          failed_when: false
+          check_mode: false
+
+        - name: Replace the first attempt
+          ansible.builtin.set_fact:
+            reach_attempt: "{{ reach_late }}"
+
     - name: Sort the host into its group
       ansible.builtin.group_by:
         key: >-
@@ -89,8 +106,7 @@
              else 'departing' if 'retired' in group_names else 'remaining' }}
         parents: "{{ 'reachable' if reach_responds else 'all' }}"
       vars:
-        reach_responds: >-
-          {{ reach_attempt is reachable or (reach_wait is not skipped and reach_wait is success) }}
+        reach_responds: "{{ reach_attempt is reachable }}"
       changed_when: false
 
     - name: Stop if no host responds # noqa run-once[task]

@@ -5,10 +5,14 @@ Most return arguments of `add_host`, which unlike `set_fact` also reaches the ho
 
 from __future__ import annotations
 
+import json
 import re
 from collections import defaultdict
 from collections.abc import Callable, Mapping
+from contextlib import suppress
 from typing import Any
+
+from jinja2 import UndefinedError
 
 Groups = Mapping[str, list[str]]
 Hosts = Mapping[str, Mapping[str, Any]]
@@ -53,7 +57,14 @@ def _list_hosts(groups: Groups) -> list[str]:
 
 
 def _inherit(host: Mapping[str, Any], *prefixes: str) -> dict[str, Any]:
-    return {key: host[key] for key in host if key.startswith(prefixes) and key not in NOT_INHERITED}
+    """Return the host's variables. One that reads `hostvars` has no value here, and comes from a group."""
+    inherited = {}
+    for key in host:
+        if key.startswith(prefixes) and key not in NOT_INHERITED:
+            with suppress(UndefinedError):
+                json.dumps(host[key], default=str)  # evaluates the nested templates too
+                inherited[key] = host[key]
+    return inherited
 
 
 def check_groups(groups: Groups, hosts: Hosts, installs: bool) -> list[str]:

@@ -38,14 +38,15 @@ def describe_closed_ports(closed: list[dict[str, Any]], own_address: str, task_v
     return lines[:NAMED_MAX]
 
 
-def describe_stall(timeout_s: float, result: dict[str, Any], closed: list[str], own_udp: object) -> str:
-    """Return the message for a wait that has failed."""
+def describe_stall(timeout_s: float, result: dict[str, Any], closed: list[str], own: Any) -> str:
+    """Return the message for a wait that has failed. `own` has the host's variables."""
+    own_udp, service = own.get("javacluster_udp"), own.get("javacluster_service", "javacluster")
     step = f" at the step `{result['step']}`" if result["step"] else ""
     ports = "".join(f"{line}\n" for line in [*closed, FIREWALL_ADVICE.format(own_udp)]) if closed else ""
     return (
         f"No progress for {timeout_s:g} s{step}: {result['obstacle']}\n{ports}"
-        "For the cause, see `javacluster status`, `journalctl -u 'javacluster*'` and "
-        "docs/operate/incidents.md. After the repair, site.yml completes an installation or an update."
+        f"For the cause, see `javacluster status`, `journalctl -u {service}` and docs/operate/incidents.md. "
+        "After the repair, site.yml completes an installation or an update."
     )
 
 
@@ -75,8 +76,8 @@ class ActionModule(ActionBase):
                 seen.update(result["steps"])
                 deadline = now + timeout_s
             elif now >= deadline:
-                own_udp = task_vars["hostvars"][host].get("javacluster_udp")
-                return {"failed": True, "msg": describe_stall(timeout_s, result, closed, own_udp)}
+                own = task_vars["hostvars"][host]
+                return {"failed": True, "msg": describe_stall(timeout_s, result, closed, own)}
             progress = "\n      ".join([result["step"] or result["obstacle"], *closed])
             if progress != shown:
                 Display().display(f"    {host}: {progress}")

@@ -52,7 +52,8 @@ def choose_address(host: Mapping[str, Any]) -> str:
     own = [address for _device, address in found]
     if not own:
         return str(recorded or name)
-    return next(address for address in (*find_addresses(name), recorded, *own) if address in own)
+    named = [] if host.get("ansible_connection") == "local" else find_addresses(name)
+    return next(address for address in (*named, recorded, *own) if address in own)
 
 
 def resolve(hosts: Iterable[Mapping[str, Any]], retired: Collection[str]) -> dict[str, Any]:

@@ -21,7 +21,7 @@ def make_dead_host(directory):
     ssh = directory / "ssh"
     ssh.write_text("#!/bin/sh\necho 'No route to host' >&2\nexit 255\n")
     ssh.chmod(0o755)
-    return {"ansible_connection": "ssh", "ansible_ssh_executable": str(ssh)}
+    return {"ansible_connection": "ssh", "ansible_ssh_executable": str(ssh), "ansible_host": "192.0.2.7"}
 
 
 @pytest.mark.parametrize(
@@ -33,7 +33,12 @@ def make_dead_host(directory):
     ],
 )
 def test_run_stops_with_the_error_of_ssh_only_for_a_necessary_host(tmp_path, option, error):
-    done = run_playbook(tmp_path, {"live": {}, "dead": make_dead_host(tmp_path)}, PLAYBOOK, option)
+    done = run_playbook(
+        tmp_path,
+        {"live": {"javacluster_address": "192.0.2.8"}, "dead": make_dead_host(tmp_path)},
+        PLAYBOOK,
+        option,
+    )
     assert (done.returncode != 0) == bool(error), done.stdout
     assert "No route to host" in done.stdout[done.stdout.index(error) :]
 
@@ -42,7 +47,9 @@ def test_run_waits_for_a_late_machine_of_vagrant(tmp_path):
     ssh = tmp_path / "ssh"
     ssh.write_text('#!/bin/sh\nmkdir "$0.tried" 2>/dev/null && exit 255\nshift $(($# - 1))\nsh -c "$1"\n')
     ssh.chmod(0o755)
-    hosts = {"late": {"ansible_connection": "ssh", "ansible_ssh_executable": str(ssh)}}
+    hosts = {
+        "late": {"ansible_connection": "ssh", "ansible_ssh_executable": str(ssh), "ansible_host": "192.0.2.7"}
+    }
     done = run_playbook(tmp_path, hosts, PLAYBOOK, '--extra-vars={"reach_awaited": ["late"]}')
     assert "no response" in done.stdout
     assert done.returncode == 0, done.stdout
@@ -60,8 +67,9 @@ def test_run_waits_for_a_late_machine_of_vagrant(tmp_path):
 )
 def test_lost_name_stops_only_a_run_that_needs_it(tmp_path, is_dead, number, installs, expected):
     (tmp_path / "node.yml").write_text("members: [{id: 1, host: 192.0.2.1}]")
-    lost = {"javacluster_id": number, "javacluster_address": NO_NAME}
-    hosts = {"live": {}, "lost": lost | (make_dead_host(tmp_path) if is_dead else {})}
+    lost = {"javacluster_id": number, "javacluster_address": NO_NAME, "javacluster_role": "peer"}
+    live = {"javacluster_address": "192.0.2.8", "javacluster_role": "gateway"}
+    hosts = {"live": live, "lost": lost | (make_dead_host(tmp_path) if is_dead else {})}
     show = '- {hosts: live, gather_facts: false, tasks: [debug: {msg: "address {{ shown }}."}]}'
     variables = {
         "reach_installs": installs,
@@ -77,7 +85,7 @@ def test_lost_name_stops_only_a_run_that_needs_it(tmp_path, is_dead, number, ins
 
 
 def test_only_the_clusters_hosts_are_completed_also_outside_the_limit(tmp_path):
-    groups = "[cluster]\nlive\n[monitoring]\nwatcher\n[routers]\nrouter ansible_connection=not_installed\n"
+    groups = "[cluster]\nlive javacluster_address=192.0.2.8\n[monitoring]\nwatcher\n[routers]\nrouter ansible_connection=not_installed\n"
     (tmp_path / "groups.ini").write_text(groups)
     playbook = f"""
     - import_playbook: "{ROOT}/playbooks/reach.yml"
