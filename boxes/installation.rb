@@ -43,6 +43,7 @@ class Installation
     outsiders.select { |machine| marked?(machine, :bare) }.each do |machine|
       machine.ui.warn("Not installed: raise PEERS or WORKERS, or set HA=1, so that the cluster has this machine")
     end
+    members.each { |machine| unmark(machine, :bare) if installed_by_hand?(machine) }
     due = members.find { |machine| (@is_requested || marked?(machine, :bare)) && running?(machine) }
     install(due) if due
   end
@@ -75,8 +76,15 @@ class Installation
       return
     end
     required = running.select { |member| marked?(member, :bare) }
+    FileUtils.touch(required.map { |member| locate_mark(member, :tried) })
     run_playbook(machine, "reach_awaited" => list_names(running), "reach_required" => list_names(required))
-    required.product(%i[bare booting]) { |member, mark| unmark(member, mark) }
+    required.product(%i[bare booting tried]) { |member, mark| unmark(member, mark) }
+  end
+
+  # The user ran site.yml after `--no-provision`. After a failed run of ours, a service proves nothing.
+  def installed_by_hand?(machine)
+    marked?(machine, :bare) && !marked?(machine, :tried) && running?(machine) &&
+      machine.communicate.test("systemctl is-active --quiet javacluster")
   end
 
   def run_playbook(machine, variables)

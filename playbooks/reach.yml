@@ -142,6 +142,16 @@
         ansible_ssh_pipelining: false
       when: reach_sudo.rc | default(0) != 0
 
+    - name: Stop at a server whose unit runs `javacluster up`
+      ansible.builtin.fail:
+        msg: >-
+          {{ inventory_hostname }} runs `javacluster up` as a service. Nothing was changed. List it in
+          `gateways`, and run playbooks/move_server.yml, which keeps its grades, links and tokens
+      any_errors_fatal: true
+      when:
+        - "'bin/javacluster up' in reach_attempt.stdout | default('')"
+        - not reach_moves_server | default(false) or 'gateways' not in group_names
+
     - name: Stop if the id of an installed node is unknown # noqa run-once[task]
       ansible.builtin.fail:
         msg: >-

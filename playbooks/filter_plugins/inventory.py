@@ -235,11 +235,23 @@ def record_nodes(groups: Groups, hosts: Hosts, record: Record) -> dict[str, Any]
     return {"next_id": next_id, "nodes": nodes}
 
 
+def order_reboots(groups: Groups) -> list[list[str]]:
+    """Return the nodes of each machine, the leader's last. A gateway shares the turn of its host's peer."""
+    turns = ("turn_broken", "turn_gateway", "turn_follower", "turn_leader")
+    cohosted = groups.get("cohosted", ())
+    ordered = [name for turn in turns for name in groups.get(turn, ())]
+    return [
+        [name.removesuffix(SUFFIX), name] if name in cohosted else [name]
+        for name in ordered
+        if not (name + SUFFIX in cohosted and name + SUFFIX in ordered)
+    ]
+
+
 class FilterModule:
     """Ansible's entry point."""
 
     def filters(self) -> dict[str, Callable[..., Any]]:
         """Return the filters by name."""
         checks = (check_groups, check_machines, list_unknown)
-        functions = (*checks, derive_nodes, derive_ids, derive_members, record_nodes)
+        functions = (*checks, derive_nodes, derive_ids, derive_members, record_nodes, order_reboots)
         return {f"inventory_{function.__name__}": function for function in functions}

@@ -40,6 +40,8 @@ argument_specs:
       - >-
         `verify` waits for all nodes, and runs a program.
       - >-
+        `read_server` and `take_server` take over a server that runs `javacluster up`.
+      - >-
         `record` writes `_record` to the controller's `_record_file`.
       - >-
         `show_address` prints the address.

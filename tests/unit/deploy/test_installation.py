@@ -12,20 +12,23 @@ pytestmark = [pytest.mark.exhaustive, pytest.mark.skipif(not shutil.which("ruby"
 # The cluster has the machines a and b.
 STAND_IN = """
 Provisioner = Struct.new(:name, :extra_vars) { def config = self }
-Machine = Struct.new(:name, :id, :is_running) do
-  %i[env ui config vm].each { |part| define_method(part) { self } }
+Machine = Struct.new(:name, :id, :is_running, :has_service) do
+  %i[env ui config vm communicate].each { |part| define_method(part) { self } }
   def state = Struct.new(:id).new(is_running ? :running : :stopped)
   def provisioners = @provisioners ||= [Provisioner.new(:site)]
   def active_machines = MACHINES.values.select(&:id).map { |machine| [machine.name, :lxc] }
   def machine(name, _provider) = MACHINES[name]
+  def test(_command) = has_service
   def warn(_text) = puts("warn #{name}")
   def action(action, _options)
     return puts("reload #{name}") if action == :reload
     puts "site(#{provisioners[0].extra_vars['reach_required'].join})"
+    install
     raise IOError if $failure == :playbook
   end
 end
 MACHINES = Hash.new { |machines, name| machines[name] = Machine.new(name) }
+def install = MACHINES.each_value { |machine| machine.has_service = true }
 def halt(name) = MACHINES[name].is_running = false
 def destroy(name) = MACHINES.delete(name)
 def up(names = "ab", failure: nil, **options)
@@ -55,6 +58,7 @@ end
         ("up; halt 'b'; destroy 'a'; up 'a'", "site(ab), site(a)"),
         ("up; destroy 'a'; destroy 'b'; up 'ba'", "site(ab), site(ba)"),
         ("up provision_enabled: false; puts 'bare'; up", "bare, site(ab)"),
+        ("up provision_enabled: false; install; up 'a', machine_action: :reload; up", ""),
         ("up provision_enabled: true, provision_types: [:shell]", ""),
         ("up; up provision_enabled: true, provision_types: [:ansible]", "site(ab), site()"),
         ("up; up machine_action: :provision", "site(ab), site()"),

@@ -85,7 +85,8 @@ def test_lost_name_stops_only_a_run_that_needs_it(tmp_path, is_dead, number, ins
 
 
 def test_only_the_clusters_hosts_are_completed_also_outside_the_limit(tmp_path):
-    groups = "[cluster]\nlive javacluster_address=192.0.2.8\n[monitoring]\nwatcher\n[routers]\nrouter ansible_connection=not_installed\n"
+    groups = "[cluster]\nlive javacluster_address=192.0.2.8\n[monitoring]\nwatcher\n"
+    groups += "[routers]\nrouter ansible_connection=not_installed\n"
     (tmp_path / "groups.ini").write_text(groups)
     playbook = f"""
     - import_playbook: "{ROOT}/playbooks/reach.yml"

@@ -1,0 +1,10 @@
+---
+# Needs read_server.yml.
+- name: Server | Stop it, and copy its store
+  ansible.builtin.script:
+    cmd: >-
+      take-server {{ __javacluster_account.stdout.split(':')[5] | quote }} {{ javacluster_user | quote }}
+      {{ javacluster_state_directory | quote }}
+
+- name: Server | Read the host again
+  ansible.builtin.import_tasks: survey.yml
