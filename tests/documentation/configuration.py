@@ -21,7 +21,7 @@ The same rule holds for the file of tokens. For editors,
 | cluster | change a setting with |
 | --- | --- |
 | local | `javacluster up --set KEY=VALUE`. A list is `'KEY=[a, b]'`. `--set KEY=` restores the default |
-| [Ansible](../operate/ansible.md) | `javacluster_settings` in `group_vars/all/javacluster.yml`; \
+| [Ansible](../operate/ansible.md) | `javacluster_settings` in the inventory; \
 then run `site.yml` |
 | [containers](../operate/containers.md) | `containers/node.yml` |
 | [Kubernetes](../operate/kubernetes.md) | the chart's value `settings`; then run `helm upgrade` |

@@ -1,7 +1,8 @@
 ---
-# Given by the inventory, for each node (meta/argument_specs.yml): javacluster_id, javacluster_role (peer,
-# worker or gateway), javacluster_address, and the ports javacluster_udp, javacluster_tcp, javacluster_http;
-# and, the same for all, javacluster_members: id, role, host, udp, tcp, http of every node.
+# Derived by the playbooks, or given by the inventory, for each node
+# (meta/argument_specs.yml): javacluster_id, javacluster_role (peer, worker or gateway), javacluster_address,
+# and the ports javacluster_udp, javacluster_tcp, javacluster_http; and, the same for all,
+# javacluster_members: id, role, host, udp, tcp, http of every node.
 
 # The cluster's name; every node's is the same.
 javacluster_name: javacluster
@@ -10,12 +11,12 @@ javacluster_settings: {}
 # The same for the nodes of one role, merged over them.
 javacluster_role_settings: {}
 # On the controller: the tokens that a gateway asks for (docs/operate/access.md). Empty: it asks for none, and
-# its node.yml must say so (gateway.allow_anonymous).
+# its node.yml must say so (gateway.allow_anonymous). Without either, the playbooks make a file.
 javacluster_tokens_file: ""
 # Lets a gateway that has tokens continue without any. Otherwise such a run stops before any change.
 javacluster_remove_tokens: false
-# The token that verify.yml and drill.yml send their program with. Where a gateway asks for one and there is
-# none here, they send no program.
+# The token that verify.yml and drill.yml send their program with. Empty: the first teacher's token.
+# Where a gateway asks for one and there is none, they warn, and send no program.
 javacluster_token: ""
 # Secrets from the vault, which only gateways get. Each is written to a file that node.yml names. Empty: none.
 # The libpq connection string of the job database (docs/operate/high-availability.md).
