@@ -16,10 +16,9 @@ java:
   default: 17  # runs programs that ask for no version; the image's JDK
   cache_directory: /var/cache/javacluster  # the peers share it, so that the first start makes one copy
 
-# compose.yml publishes the gateway to this machine alone. Whoever lets others in gives them tokens instead:
-# `gateway: {tokens_file: tokens.yml}`.
+# compose.yml publishes the gateway to this machine alone. Whoever lets others in gives them tokens and HTTPS
+# instead: docs/operate/containers.md#accept-programs-from-other-hosts.
 gateway: {allow_anonymous: true, local_only: true}
 
 # Two programs at once fit into the memory that compose.yml gives a peer.
 work: {slots: 2}
-sandbox: {require: [namespaces, seccomp]}

@@ -192,3 +192,19 @@
       ansible.builtin.import_role:
         name: javacluster
         tasks_from: restart
+
+- name: Serve the gateways' public name
+  hosts: gateways:&remaining
+  gather_facts: false
+  become: true
+  any_errors_fatal: true
+  tags: [pki, javacluster]
+  vars:
+    caddy_others: >-
+      {{ groups['gateways'] | difference(groups['retired'] | default([]) + [inventory_hostname])
+         | map('extract', hostvars) | selectattr('javacluster_public_name', 'defined')
+         | selectattr('javacluster_public_name', 'equalto', javacluster_public_name)
+         | map(attribute='javacluster_address') | sort }}
+  tasks:
+    - name: Run or remove Caddy
+      ansible.builtin.import_role: {name: javacluster, tasks_from: serve_https}

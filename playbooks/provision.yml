@@ -37,6 +37,11 @@
       {{ (provision_listed + provision_retired)
          | difference(provision_dead + javacluster_members | map(attribute='host')) }}
   pre_tasks:
+    - &name_https_port
+      name: Name the port of the gateway's clients
+      ansible.builtin.import_role: {name: javacluster, tasks_from: name_https_port}
+      tags: [firewall]
+
     - name: Resolve the firewall's names before any change
       ansible.builtin.import_role: {name: firewall, tasks_from: resolve}
       tags: [firewall]
@@ -63,6 +68,8 @@
   become: true
   any_errors_fatal: true
   vars: *variables
+  pre_tasks:
+    - *name_https_port
   roles:
     - role: firewall
       tags: [firewall]

@@ -40,5 +40,9 @@
   hosts: gateways:&remaining
   gather_facts: false
   tasks:
+    # So late, because a name that does not resolve yet must not keep the cluster from its backups.
+    - name: Wait for the certificate
+      ansible.builtin.import_role: {name: javacluster, tasks_from: verify_https}
+
     - name: Show the address and the next commands
       ansible.builtin.import_role: {name: javacluster, tasks_from: show_address}

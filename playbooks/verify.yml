@@ -15,6 +15,13 @@
         name: database
         tasks_from: wait_until_replicating
 
+- name: See that the public name has a valid certificate
+  hosts: gateways:&remaining
+  gather_facts: false
+  tasks:
+    - name: Verify Caddy
+      ansible.builtin.import_role: {name: javacluster, tasks_from: verify_https}
+
 - name: Name what was skipped
   ansible.builtin.import_playbook: report.yml
 

@@ -166,6 +166,9 @@ class GatewaySettings(Section, frozen=True):
     docs/operate/access.md#tls."""
     tls_key_file: str = ""
     """PEM file with the private key of the certificate for HTTPS."""
+    allow_plain_http: bool = False
+    """Whether a gateway that other hosts can reach may have `tokens_file` without a certificate or
+    `trusted_proxies`. Everybody on the network can then read tokens and links."""
     tokens_file: str = ""
     """File with the tokens that clients need. Empty: programs need no token, which is allowed only on
     loopback or with `allow_anonymous`, and all else needs the owner's token.

@@ -13,6 +13,7 @@ from cluster.errors import ConfigError
 READ_BY_GATEWAYS = (
     "cache",
     "gateway.allow_anonymous",
+    "gateway.allow_plain_http",
     "gateway.compat",
     "gateway.jobs_bytes",
     "gateway.jobs_max",

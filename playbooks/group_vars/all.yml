@@ -16,3 +16,10 @@ __inventory_record_file: >-
 __inventory_record: >-
   {{ lookup('ansible.builtin.file', __inventory_record_file) | from_yaml
      if __inventory_record_file is file else {} }}
+firewall_monitoring: >-
+  {%- set addresses = [] -%}
+  {%- for host in groups['monitoring'] | default([]) | map('extract', hostvars) -%}
+  {%- set _ = addresses.append(host.javacluster_address | default(host.ansible_host)
+                               | default(host.inventory_hostname)) -%}
+  {%- endfor -%}
+  {{ addresses }}

@@ -116,6 +116,7 @@ def test_a_setting_of_one_role_restarts_no_other_and_large_numbers_stay_integers
     [
         ((), "image.repository"),
         ((IMAGE, "gateway.replicas=2"), "gateway.databaseSecret"),
+        ((IMAGE, "gateway.service.type=LoadBalancer"), "gateway.tlsSecret"),
         ((IMAGE, "peers.replicas=4"), "replicas"),
         ((IMAGE, "workers.replicas=4"), "replicas"),
         ((IMAGE, "workers.autoscaling.enabled=true,workers.autoscaling.cpuPercent=0"), "cpuPercent"),
@@ -126,6 +127,13 @@ def test_wrong_values_are_refused_by_name(values, message):
     done = helm("template", "jc", values=values)
     assert done.returncode != 0
     assert message in done.stderr
+
+
+@pytest.mark.parametrize("choice", ["tlsSecret=https", "settings.gateway.allow_plain_http=true"])
+def test_a_gateway_that_is_published_needs_one_choice_about_https(choice):
+    rendered = render(f"gateway.service.type=NodePort,gateway.{choice}")
+    release = find_release(find_pod(rendered, "jc-gateway")["initContainers"][0])
+    assert release.configure(*release.identify("jc-gateway-0"), "10.0.0.5")["gateway"]["tokens_file"]
 
 
 @pytest.mark.parametrize("name", ["2026-exam", "java.101", "a" * 45])

@@ -38,6 +38,14 @@ app.kubernetes.io/managed-by: {{ .Release.Service }}
   {{- end }}
   {{- if $own.tlsSecret }}
     {{- $_ := merge $gateway (dict "tls_certificate_file" "/secrets/tls/tls.crt" "tls_key_file" "/secrets/tls/tls.key") }}
+  {{- else if eq $own.service.type "ClusterIP" }}
+    {{- /* Clients outside come through an Ingress or `kubectl port-forward`, which encrypt. */}}
+    {{- $_ := set $gateway "allow_plain_http" true }}
+  {{- else }}
+    {{- $given := (mergeOverwrite (deepCopy $values.settings) (deepCopy $own.settings)).gateway | default dict }}
+    {{- if not (or $given.trusted_proxies $given.allow_plain_http) }}
+      {{- fail "gateway.service.type: tokens would travel unencrypted: set gateway.tlsSecret, or under gateway.settings.gateway either trusted_proxies or allow_plain_http=true" }}
+    {{- end }}
   {{- end }}
   {{- $_ := set $paths "gateway" $gateway }}
 {{- end }}

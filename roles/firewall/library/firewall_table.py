@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import fcntl
 import os
 import shutil
 from pathlib import Path
@@ -139,6 +140,8 @@ def main() -> None:
     """Run the module."""
     module = AnsibleModule(ARGUMENTS, supports_check_mode=True)
     os.umask(0o022)
+    # Two nodes of one machine share the loader. The lock ends with this process.
+    fcntl.flock(os.open(DIRECTORY.parent, os.O_RDONLY), fcntl.LOCK_EX)
     table = Table(module)
     if module.params["rules"]:
         table.install(module.params["rules"], module.params["loader"])

@@ -48,7 +48,18 @@ argument_specs:
         default: '{{ javacluster_http }}'
       firewall_http_allowed:
         type: list
-        description: Addresses, networks and names that reach http beside the members. Empty leaves it open.
+        description: >-
+          Addresses, networks and names that reach http and https beside the members. With an empty list,
+          everybody reaches the port for a gateway's clients.
+        elements: str
+        default: []
+      firewall_https:
+        type: int
+        description: The port of Caddy, for the gateway's clients; 0 without. The playbook sets it.
+        default: 0
+      firewall_monitoring:
+        type: list
+        description: The hosts that read the metrics, and so always reach http; the playbook sets it.
         elements: str
         default: []
       firewall_other_tcp:

@@ -6,5 +6,5 @@
 - name: Protect the node's ports
   ansible.builtin.import_tasks: table.yml
   vars:
-    __firewall_table: javacluster
+    __firewall_table: "{{ __firewall_node_table }}"
     __firewall_template: javacluster.nft.j2

@@ -1,4 +1,4 @@
 ---
 - name: Reset | Remove the node's table
   firewall_table:
-    name: javacluster
+    name: "{{ __firewall_node_table }}"

@@ -27,8 +27,14 @@ javacluster_callback_key: ""
 # host name, if clients use one. Empty: none.
 javacluster_virtual_address: ""
 javacluster_virtual_name: ""
+# The host name or IP address at which clients reach the gateway. Caddy then serves it on port 443
+# (docs/operate/access.md#https). Empty: clients use the gateway's own address and port.
+javacluster_public_name: ""
+# `authority`: the cluster's authority signs the HTTPS certificate, even for a public name. `none`: plain HTTP.
+# Empty: a public authority signs for a public name, and otherwise the cluster's.
+javacluster_https: ""
 # On the controller: PEM files with a gateway's HTTPS certificate chain and its key, which ansible-vault may
-# have encrypted (docs/operate/access.md#tls). Empty: no TLS.
+# have encrypted (docs/operate/access.md#tls). Empty: see javacluster_https.
 javacluster_tls_certificate_file: ""
 javacluster_tls_key_file: ""
 # On the controller: the absolute path of the directory that backup.yml writes and restore.yml reads.

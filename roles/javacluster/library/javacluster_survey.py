@@ -31,15 +31,13 @@ def read_text(path: Path) -> str:
     return path.read_text(encoding="utf-8") if path.exists() else ""
 
 
-def read_certificate(directory: Path) -> str:
-    """Return the node's certificate; empty unless the node has the key for it."""
+def read_certificate(path: Path) -> str:
+    """Return a certificate; empty unless the node has the key for it."""
     try:
-        ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER).load_cert_chain(
-            directory / "node.pem", directory / "node.key"
-        )
+        ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER).load_cert_chain(path, path.with_suffix(".key"))
     except OSError:
         return ""
-    return read_text(directory / "node.pem")
+    return read_text(path)
 
 
 def describe_keys(path: Path) -> dict[str, Any]:
@@ -86,7 +84,8 @@ def main() -> None:
     found = {
         "config": read_text(directory / "node.yml"),
         "authority": read_text(directory / "authority.pem"),
-        "certificate": read_certificate(directory),
+        "certificate": read_certificate(directory / "node.pem"),
+        "server_certificate": read_certificate(directory / "server.pem"),
         **describe_keys(directory / "cluster.key"),
         "record": read_record(Path(module.params["state_directory"]) / "record.json"),
         "release": current.readlink().name if current.is_symlink() else "",

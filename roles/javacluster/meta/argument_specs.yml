@@ -144,9 +144,19 @@ argument_specs:
         description: The key with which gateways sign callbacks, 16 characters or more. Empty means none.
         no_log: true
         default: ""
+      javacluster_public_name:
+        type: str
+        description: The host name or IP address at which clients reach the gateway, through Caddy.
+        default: ""
+      javacluster_https:
+        type: str
+        description: >-
+          `authority` for a certificate of the cluster's authority, `none` for plain HTTP. If it is empty, a
+          public authority signs for a public name, and otherwise the cluster's.
+        default: ""
       javacluster_tls_certificate_file:
         type: str
-        description: PEM file on the controller with a gateway's HTTPS certificate chain. Empty means no TLS.
+        description: PEM file on the controller with your own HTTPS certificate chain for a gateway.
         default: ""
       javacluster_tls_key_file:
         type: str

@@ -6,6 +6,9 @@
 - name: Read what is installed
   ansible.builtin.include_tasks: survey.yml
 
+- name: Check how clients reach the gateway
+  ansible.builtin.include_tasks: check_https.yml
+
 - name: Compare the installed release with the wanted one
   ansible.builtin.include_tasks: check_release.yml
   vars:
@@ -31,6 +34,9 @@
 - name: Update the node
   ansible.builtin.include_tasks: update.yml
   when: not ansible_check_mode
+
+- name: Serve the public name
+  ansible.builtin.include_tasks: serve_https.yml
 
 - name: Wait for the node before the next one's turn
   ansible.builtin.include_tasks: wait_until_ready.yml

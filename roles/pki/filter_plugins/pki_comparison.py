@@ -4,7 +4,9 @@ from __future__ import annotations
 
 import enum
 import hashlib
+import re
 from collections.abc import Callable, Mapping
+from pathlib import Path
 from typing import Any
 
 import yaml
@@ -15,6 +17,9 @@ KEY_IDS = 255
 """A rotation gives the new key the next id, and this one is followed by 1."""
 
 FILES = ("authority.key", "authority.pem", "cluster.key")
+
+_CLEAR_VALUE = re.compile(r"""^\w+: +(?!!vault|""|''|#)\S""", re.MULTILINE)
+"""A variable whose value is neither empty nor encrypted."""
 
 _REMEDY = (
     "Nothing was changed. Get the current files from the controller that last changed the cluster. "
@@ -153,8 +158,14 @@ def compare(
     }
 
 
+def list_open_vaults(inventory: str) -> list[str]:
+    """Return the files `vault.yml` of an inventory's directory that have a secret in clear text."""
+    files = Path(inventory).glob("*_vars/*/vault.yml") if inventory else ()
+    return sorted(str(file) for file in files if _CLEAR_VALUE.search(file.read_text(errors="replace")))
+
+
 class FilterModule:
     """Ansible's entry point."""
 
     def filters(self) -> dict[str, Callable[..., Any]]:
-        return {"pki_check_name": check_name, "pki_compare": compare}
+        return {"pki_check_name": check_name, "pki_compare": compare, "pki_list_open_vaults": list_open_vaults}

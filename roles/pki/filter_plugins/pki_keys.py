@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import secrets
-from collections.abc import Callable
+from collections.abc import Callable, Sequence
 from datetime import UTC, datetime, timedelta
 from typing import Any
 
@@ -45,16 +45,19 @@ def rotate(text: str, step: str) -> str:
     return "\n".join([_HEADER, *steps[step], ""])
 
 
-def is_valid(pem: str, authority: str, identity: str, days: int, now: datetime) -> bool:
-    """Whether the authority has issued the certificate for this URI, and it is valid for `days` more."""
+def is_valid(pem: str, authority: str, names: Sequence[str], days: int, now: datetime) -> bool:
+    """Whether the authority has issued the certificate for these names, and it is valid for `days` more.
+
+    Each name begins with `URI:`, `DNS:` or `IP:`.
+    """
     try:
         certificate = x509.load_pem_x509_certificate(pem.encode())
         certificate.verify_directly_issued_by(x509.load_pem_x509_certificate(authority.encode()))
-        names = certificate.extensions.get_extension_for_class(x509.SubjectAlternativeName).value
+        issued = certificate.extensions.get_extension_for_class(x509.SubjectAlternativeName).value
     except (ValueError, InvalidSignature, x509.ExtensionNotFound):
         return False
-    has_identity = names.get_values_for_type(x509.UniformResourceIdentifier) == [identity]
-    return has_identity and not ends_within(pem, days, now)
+    has_names = {str(name.value) for name in issued} == {name.partition(":")[2] for name in names}
+    return has_names and not ends_within(pem, days, now)
 
 
 def ends_within(pem: str, days: int, now: datetime) -> bool:

@@ -6,8 +6,8 @@ argument_specs:
       - >-
         The entry points follow. They omit public variables, and `_name` stands for `__pki_name`.
       - >-
-        `main` makes or renews the authority, and signs the node's certificate. Sets `_node_files`,
-        `_has_expired`.
+        `main` makes or renews the authority, and signs the node's certificate and a gateway's for
+        HTTPS. Sets `_node_files`, `_has_expired`.
       - >-
         `compare` compares the controller's secrets with the hosts'. Needs `javacluster_found`. Sets
         `_outdated`.

@@ -25,6 +25,11 @@
         msg: "{{ __pki_name_problem or __pki_compared.problem }}"
       when: (__pki_name_problem ~ __pki_compared.problem) | length > 0
 
+    - name: Compare | Name the vaults that are not encrypted
+      ansible.builtin.debug:
+        msg: "WARNING: {{ item }} is not encrypted. Run `ansible-vault encrypt {{ item }}`"
+      loop: "{{ inventory_dir | default('', true) | pki_list_open_vaults }}"
+
 - name: Compare | Note whether the host has missed new secrets
   ansible.builtin.set_fact:
     __pki_outdated: "{{ inventory_hostname in __pki_compared.outdated }}"

@@ -1,41 +1,42 @@
 ---
+# Makes the key `__pki_subject.file` on the host, and adds its signed certificate to `__pki_issued`.
 - name: Issue | Install what makes keys
   ansible.builtin.import_role: {name: base, tasks_from: install_packages}
   vars:
     __base_subject: the library that makes keys
     __base_requested: [python3-cryptography]
 
-- name: Issue the node's certificate
+- name: Issue the certificate
   # Under --check, a new host has no key to ask with.
   when: >-
-    not ansible_check_mode or (__base_installed is not changed and javacluster_found.certificate | length > 0)
+    not ansible_check_mode or (__base_installed is not changed and __pki_subject.installed | length > 0)
   block:
-    - name: Issue | Make the node's key
+    - name: Issue | Make the key
       community.crypto.openssl_privatekey:
-        path: "{{ pki_directory }}/node.key"
+        path: "{{ pki_directory }}/{{ __pki_subject.file }}.key"
         type: ECC
         curve: secp256r1
         owner: root
         group: "{{ pki_group }}"
         mode: "0640"
 
-    - name: Issue | Make the node's request
+    - name: Issue | Make the request
       community.crypto.openssl_csr_pipe:
-        privatekey_path: "{{ pki_directory }}/node.key"
-        common_name: "{{ pki_role }} {{ pki_id }}"
+        privatekey_path: "{{ pki_directory }}/{{ __pki_subject.file }}.key"
+        common_name: "{{ __pki_subject.common_name }}"
         use_common_name_for_san: false
-        subject_alt_name: ["URI:{{ __pki_identity }}"]
+        subject_alt_name: "{{ __pki_subject.names }}"
         subject_alt_name_critical: true
         basic_constraints: ["CA:FALSE"]
         basic_constraints_critical: true
         key_usage: [digitalSignature]
         key_usage_critical: true
-        extended_key_usage: [serverAuth, clientAuth]
+        extended_key_usage: "{{ __pki_subject.usages }}"
       register: __pki_request
       changed_when: false
       check_mode: false # it writes nothing
 
-    - name: Issue | Sign the node's certificate
+    - name: Issue | Sign the certificate
       community.crypto.x509_certificate_pipe:
         csr_content: "{{ __pki_request.csr }}"
         provider: ownca
@@ -54,3 +55,7 @@
       changed_when: false # the task that installs the certificate reports the change
       no_log: true
       check_mode: false # it writes nothing
+
+    - name: Issue | Keep the certificate
+      ansible.builtin.set_fact:
+        __pki_issued: "{{ __pki_issued | combine({__pki_subject.file: __pki_signed.certificate}) }}"

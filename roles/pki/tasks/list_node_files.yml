@@ -8,12 +8,17 @@
          or javacluster_found.authority | pki_ends_within(0, now()) }}
     __pki_node_files:
       - path: "{{ pki_directory }}/node.pem"
-        when: "{{ __pki_signed.certificate is defined }}"
-        text: "{{ __pki_signed.certificate | default('') }}"
+        when: "{{ 'node' in __pki_issued }}"
+        text: "{{ __pki_issued.node | default('') }}"
         mode: "0644"
       - path: "{{ pki_directory }}/authority.pem"
         text: "{{ __pki_authority_certificate }}"
         mode: "0644"
+      - path: "{{ pki_directory }}/server.pem"
+        when: "{{ 'server' in __pki_issued }}"
+        text: "{{ __pki_issued.server | default('') }}"
+        mode: "0644"
+        effect: reload
       - path: "{{ pki_directory }}/cluster.key"
         content: "{{ __pki_cluster_key }}"
         group: "{{ pki_group }}"

@@ -18,11 +18,15 @@
   ansible.builtin.include_tasks: renew_authority.yml
   when: __pki_authority_certificate | pki_ends_within(__pki_authority_renew_days, now())
 
-- name: Issue the node's certificate
+- name: Issue the certificates that are missing or end soon
   ansible.builtin.include_tasks: issue.yml
+  loop: "{{ __pki_subjects | selectattr('names') }}"
+  loop_control:
+    loop_var: __pki_subject
+    label: "{{ __pki_subject.file }}.pem"
   when: >-
-    not javacluster_found.certificate
-    | pki_is_valid(__pki_authority_certificate, __pki_identity, pki_renew_days, now())
+    not __pki_subject.installed
+    | pki_is_valid(__pki_authority_certificate, __pki_subject.names, pki_renew_days, now())
 
 - name: Make the owner's token
   ansible.builtin.copy:

@@ -15,6 +15,20 @@
         state: directory
         mode: "0700"
 
+    - name: Authority | Keep the secrets out of any Git repository
+      ansible.builtin.copy:
+        dest: "{{ pki_controller_directory }}/.gitignore"
+        content: "/authority.key*\n/cluster.key*\n/*.token*\n"
+        force: false
+        mode: "0644"
+
+    - name: Authority | Say that the key has no passphrase
+      ansible.builtin.debug:
+        msg: >-
+          {{ __pki_key_path }} gets no passphrase, because pki_passphrase is not set. Only you can read it.
+          Before you copy or share its folder, encrypt the keys and tokens there with `ansible-vault encrypt`
+      when: not pki_passphrase and __pki_key_path is not file
+
     - name: Authority | Make the authority's key
       community.crypto.openssl_privatekey:
         path: "{{ __pki_key_path }}"

@@ -23,7 +23,20 @@ __pki_files:
   replaced.pem: "{{ __pki_replaced }}"
 
 __pki_authority_renew_days: "{{ [450, pki_authority_days | int * 2 // 3] | min }}"
-__pki_identity: "javacluster://{{ pki_cluster }}/{{ pki_role }}/{{ pki_id }}"
+# The host's certificates. The one for HTTPS has no URI, so its key can't pose as a node.
+__pki_subjects:
+  - file: node
+    common_name: "{{ pki_role }} {{ pki_id }}"
+    names: ["URI:javacluster://{{ pki_cluster }}/{{ pki_role }}/{{ pki_id }}"]
+    usages: [serverAuth, clientAuth]
+    installed: "{{ javacluster_found.certificate }}"
+  - file: server
+    common_name: HTTPS of gateway {{ pki_id }}
+    names: "{{ __javacluster_https.names | default([]) }}"
+    usages: [serverAuth]
+    installed: "{{ javacluster_found.server_certificate | default('') }}"
+# The certificates that this run has signed, by file; tasks/issue.yml adds them.
+__pki_issued: {}
 # The surveys by host: of the play's hosts, and of those outside --limit that were asked.
 __pki_answers: "{{ __pki_asked.results | default([]) | selectattr('found', 'defined') }}"
 __pki_surveys: >-

@@ -42,7 +42,7 @@ def test_check_config_refuses_a_name_to_listen_on(tmp_path):
 
 def test_check_config_accepts_repeated_keys_with_a_warning(tmp_path):
     file = tmp_path / "node.yml"
-    document = node_document(listen="::", gateway={"tokens_file": "tokens.yml"})
+    document = node_document(listen="::", gateway={"tokens_file": "tokens.yml", "allow_plain_http": True})
     file.write_text("cluster: old\n" + yaml.safe_dump(document))
     (tmp_path / "tokens.yml").write_text("tokens: [lost]\ntokens: []\n")
     ran = invoke("check-config", str(file))

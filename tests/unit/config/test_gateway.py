@@ -93,7 +93,7 @@ def test_the_key_of_call_backs_is_taken_from_the_files_own_directory(tmp_path: P
         ("0.0.0.0", {}, True),
         ("gateway.example.net", {}, True),
         ("192.0.2.10", {"allow_anonymous": True}, False),
-        ("192.0.2.10", {"tokens_file": "tokens.yml"}, False),
+        ("192.0.2.10", {"tokens_file": "tokens.yml", "allow_plain_http": True}, False),
     ],
 )
 def test_a_gateway_that_others_can_reach_asks_for_tokens(
@@ -105,3 +105,26 @@ def test_a_gateway_that_others_can_reach_asks_for_tokens(
     else:
         parse_node(node=0, listen=host, gateway=gateway)
     parse_node(node=1, listen=host, gateway=gateway)
+
+
+@pytest.mark.parametrize("gateway", [{}, {"allow_anonymous": True}, {"public_url": "https://example.org"}])
+def test_tokens_over_plain_http_beyond_loopback_are_refused_with_the_choices(gateway):
+    (problem,) = problems_of(node=0, listen="192.0.2.10", gateway=gateway | {"tokens_file": "tokens.yml"})
+    assert all(name in problem for name in ("tls_certificate_file", "trusted_proxies", "allow_plain_http"))
+
+
+@pytest.mark.parametrize(
+    ("host", "gateway"),
+    [
+        ("127.0.0.1", {}),
+        ("0.0.0.0", {"local_only": True}),
+        ("192.0.2.10", {"tls_certificate_file": "https.pem", "tls_key_file": "https.pem"}),
+        ("192.0.2.10", {"trusted_proxies": ["192.0.2.9"]}),
+    ],
+)
+def test_tokens_that_are_encrypted_or_stay_on_the_host_need_no_setting(host, gateway):
+    parse_node(node=0, listen=host, gateway=gateway | {"tokens_file": "tokens.yml"})
+
+
+def test_a_node_needs_seccomp_by_default():
+    assert "seccomp" in parse_node(node=1).sandbox.require

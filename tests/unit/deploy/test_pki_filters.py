@@ -156,11 +156,11 @@ def test_a_replaced_key_is_new_even_during_a_rotation(text):
 
 def test_a_certificate_is_renewed_if_it_expires_or_has_another_issuer_or_identity():
     is_valid = FILTERS["pki_is_valid"]
-    assert is_valid(OURS.issue(), OURS.pem, IDENTITY, 60, NOW)
-    assert not is_valid(OURS.issue(days=59), OURS.pem, IDENTITY, 60, NOW)
-    assert not is_valid(OTHER.issue(), OURS.pem, IDENTITY, 60, NOW)
-    assert not is_valid(OURS.issue(), OURS.pem, "javacluster://course/worker/1", 60, NOW)
-    assert not is_valid("", OURS.pem, IDENTITY, 60, NOW)
+    assert is_valid(OURS.issue(), OURS.pem, [f"URI:{IDENTITY}"], 60, NOW)
+    assert not is_valid(OURS.issue(days=59), OURS.pem, [f"URI:{IDENTITY}"], 60, NOW)
+    assert not is_valid(OTHER.issue(), OURS.pem, [f"URI:{IDENTITY}"], 60, NOW)
+    assert not is_valid(OURS.issue(), OURS.pem, ["URI:javacluster://course/worker/1"], 60, NOW)
+    assert not is_valid("", OURS.pem, [f"URI:{IDENTITY}"], 60, NOW)
 
 
 def test_a_signed_request_has_the_signature_that_nodes_verify():

@@ -19,7 +19,7 @@ from cluster.net.tls.ca import AUTHORITY_LIFETIME
 from cluster.net.tls.identity import Identity, load_keyring, load_tls_options, require_identity
 
 RELEASE = Release("jc", "jc-nodes.ns.svc.cluster.local.", 3, 1, {role: {} for role in Role})
-RELEASE.settings[Role.GATEWAY]["gateway"] = {"tokens_file": "tokens.yml"}
+RELEASE.settings[Role.GATEWAY]["gateway"] = {"tokens_file": "tokens.yml", "allow_plain_http": True}
 
 
 @pytest.fixture(autouse=True)
