@@ -75,3 +75,25 @@ def test_a_network_as_a_member_and_a_list_in_one_entry_reach_nftables_unchanged(
         firewall_http_allowed=["203.0.113.1, 203.0.113.2"],
     )
     assert sets["clients4"] == {"127.0.0.0/8", "192.0.2.0/28", "203.0.113.1", "203.0.113.2"}
+
+
+@pytest.mark.parametrize(
+    ("variables", "closed"),
+    [
+        ({"javacluster_role": "peer"}, {"tcp 8080"}),
+        ({"javacluster_role": "gateway"}, set()),
+        ({"javacluster_role": "gateway", "firewall_https": 443}, {"tcp 8080"}),
+        (
+            {"javacluster_role": "gateway", "firewall_https": 443, "firewall_http_allowed": ["192.0.2.1"]},
+            {"tcp 8080", "tcp 443", "udp 443"},
+        ),
+    ],
+    ids=["peer", "gateway", "behind Caddy", "listed clients"],
+)
+def test_only_the_port_for_a_gateways_clients_is_open_by_default(tmp_path, variables, closed):
+    members = [{"host": "192.0.2.1"}]
+    sets = render_sets(tmp_path, firewall_members=members, firewall_monitoring=["192.0.2.9"], **variables)
+    rules = re.findall(r"(\w+) dport (\d+) jump clients", (tmp_path / "rules.nft").read_text())
+    assert {" ".join(rule) for rule in rules} == closed
+    assert sets["members4"] == {"127.0.0.0/8", "192.0.2.1"}
+    assert sets.get("clients4") == (sets["members4"] | {"192.0.2.9"} if closed else None)

@@ -172,3 +172,18 @@ def test_a_signed_request_has_the_signature_that_nodes_verify():
     assert prefix == f"{SCHEME} {challenge}"
     message = build_message(challenge, "PUT", "/v1/nodes/1/drain")
     OURS.key.public_key().verify(bytes.fromhex(signature), message, ec.ECDSA(SHA256()))
+
+
+@pytest.mark.parametrize(
+    ("text", "is_open"),
+    [
+        ("vault_pki_passphrase: secret\n", True),
+        ('# A comment: yes\nvault_token: ""\nvault_key: !vault |\n  $ANSIBLE_VAULT;1.1;AES256\n', False),
+        ("$ANSIBLE_VAULT;1.1;AES256\n3132\n", False),
+    ],
+)
+def test_a_vault_with_a_value_in_clear_text_is_listed(tmp_path, text, is_open):
+    file = tmp_path / "group_vars/all/vault.yml"
+    file.parent.mkdir(parents=True)
+    file.write_text(text)
+    assert FILTERS["pki_list_open_vaults"](str(tmp_path)) == ([str(file)] if is_open else [])
