@@ -51,7 +51,10 @@ PLAY = """
 # The role javacluster needs systemd to write the files and to start the node.
 INSTALL = """
     - ansible.builtin.import_role: {name: pki}
-    - ansible.builtin.copy: {dest: "{{ item.path }}", content: "{{ item.text | default(item.content) }}", mode: "0600"}
+    - ansible.builtin.copy:
+        dest: "{{ item.path }}"
+        content: "{{ item.text | default(item.content) }}"
+        mode: "0600"
       loop: >-
         {{ __pki_node_files + [{'path': __javacluster_config, 'text': __javacluster_document | to_yaml}] }}
       when: item.when | default(true)
@@ -119,7 +122,10 @@ def test_caddy_obtains_and_renews_the_certificate_of_a_public_name(host):
     play(host, INSTALL + SERVE, javacluster_public_name=NAME, caddy_acme_email="teacher@example.org")
     first = read_serial(host)
     eventually(lambda: read_serial(host) != first, "Caddy renews the certificate", 3 * CERTIFICATE_S)
-    token = ("--header", f"Authorization: Bearer {(host.directory / 'secrets/owner.token').read_text().strip()}")
+    token = (
+        "--header",
+        f"Authorization: Bearer {(host.directory / 'secrets/owner.token').read_text().strip()}",
+    )
     assert read_status(host, f"https://{NAME}/v1/exercises", *token) == 200
     assert read_status(host, f"https://{NAME}/v1/exercises") == 401
     assert read_status(host, f"https://{NAME}/metrics") == 404

@@ -30,7 +30,8 @@ HTTP_PORT = 80
 HTTPS_PORT = 443
 REMEDY = (
     "The name must resolve to this host, and the internet must reach its port 80 or 443. Caddy keeps trying; "
-    "`systemctl restart caddy` tries at once. For a name that is not public, set `javacluster_https: authority`."
+    "`systemctl restart caddy` tries at once. For a name that is not public, set "
+    "`javacluster_https: authority`."
 )
 
 

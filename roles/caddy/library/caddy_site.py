@@ -55,7 +55,9 @@ def list_wanted(params: Mapping[str, Any]) -> Files:
         CERTIFICATE: read(params["certificate"]),
         KEY: read(params["key"]),
         DROP_IN: RESTARTS if name else "",
-        CADDYFILE: caddy_file.add_site(text, name) if name else text and (caddy_file.remove_site(text) or "\n"),
+        CADDYFILE: caddy_file.add_site(text, name)
+        if name
+        else text and (caddy_file.remove_site(text) or "\n"),
     }
 
 
@@ -101,7 +103,9 @@ def apply(module: AnsibleModule, wanted: Files, before: Files) -> None:
 
 def is_running(module: AnsibleModule) -> bool:
     """Whether Caddy runs, and starts at boot."""
-    return not any(module.run_command(["systemctl", query, "caddy"])[0] for query in ("is-active", "is-enabled"))
+    return not any(
+        module.run_command(["systemctl", query, "caddy"])[0] for query in ("is-active", "is-enabled")
+    )
 
 
 def main() -> None:

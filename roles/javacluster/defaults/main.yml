@@ -30,8 +30,8 @@ javacluster_virtual_name: ""
 # The host name or IP address at which clients reach the gateway. Caddy then serves it on port 443
 # (docs/operate/access.md#https). Empty: clients use the gateway's own address and port.
 javacluster_public_name: ""
-# `authority`: the cluster's authority signs the HTTPS certificate, even for a public name. `none`: plain HTTP.
-# Empty: a public authority signs for a public name, and otherwise the cluster's.
+# `authority`: the cluster's authority signs the HTTPS certificate, even for a public name. `none`: plain
+# HTTP. Empty: a public authority signs for a public name, and otherwise the cluster's.
 javacluster_https: ""
 # On the controller: PEM files with a gateway's HTTPS certificate chain and its key, which ansible-vault may
 # have encrypted (docs/operate/access.md#tls). Empty: see javacluster_https.

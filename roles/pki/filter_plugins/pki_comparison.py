@@ -168,4 +168,8 @@ class FilterModule:
     """Ansible's entry point."""
 
     def filters(self) -> dict[str, Callable[..., Any]]:
-        return {"pki_check_name": check_name, "pki_compare": compare, "pki_list_open_vaults": list_open_vaults}
+        return {
+            "pki_check_name": check_name,
+            "pki_compare": compare,
+            "pki_list_open_vaults": list_open_vaults,
+        }

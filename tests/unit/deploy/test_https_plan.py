@@ -84,7 +84,9 @@ def test_variables_that_cannot_work_are_named(given):
     assert "javacluster_" in plan(**given)["problem"]
 
 
-@pytest.mark.parametrize("installed", [PLAIN, {"node": 0}, {"gateway": {"tls_certificate_file": "https.pem"}}])
+@pytest.mark.parametrize(
+    "installed", [PLAIN, {"node": 0}, {"gateway": {"tls_certificate_file": "https.pem"}}]
+)
 def test_an_installed_gateway_gets_the_default_only_by_choice(installed):
     message = PLAN["check_change"](plan(), installed)
     assert "`javacluster_https: authority`" in message
@@ -93,7 +95,13 @@ def test_an_installed_gateway_gets_the_default_only_by_choice(installed):
 
 @pytest.mark.parametrize(
     "given",
-    [{"choice": "none"}, {"choice": "authority"}, {"name": "java"}, {"has_certificate": True}, {"gateway": PROXY}],
+    [
+        {"choice": "none"},
+        {"choice": "authority"},
+        {"name": "java"},
+        {"has_certificate": True},
+        {"gateway": PROXY},
+    ],
 )
 def test_any_choice_lets_an_installed_gateway_continue(given):
     assert PLAN["check_change"](plan(**given), PLAIN) == ""

@@ -40,6 +40,7 @@ def test_gateways_share_one_private_token_that_a_second_run_keeps(tmp_path):
             "javacluster_id": node,
             "javacluster_address": "192.0.2.10",
             "javacluster_http": 8888,
+            "javacluster_https": "none",
             "javacluster_found": found,
             "pki_controller_directory": str(secrets),
             **variables,
