@@ -21,7 +21,7 @@ IS_OUTDATED := $(shell scripts/prepare outdated $(VENV) 2>/dev/null && echo yes)
 .SUFFIXES:
 
 # What makes machines on Debian.
-HOSTS_PACKAGES := vagrant vagrant-lxc lxc mmdebstrap dnsmasq-base nftables iproute2 openssh-client git
+HOSTS_PACKAGES := vagrant vagrant-lxc lxc mmdebstrap dnsmasq-base nftables iproute2 openssh-client git tcpdump
 
 # What makes and emulates a machine with a kernel of its own.
 MACHINE_PACKAGES := qemu-system-x86 mmdebstrap e2fsprogs

@@ -101,6 +101,7 @@ class Campus:
                 "pki_controller_directory": str(self.directory / "secrets"),
                 # The only peer has no leader for its last results, and waits for one until its drain ends.
                 "javacluster_settings": {"java": {"compiler_warmup_rounds": 1}, "work": {"drain_s": 3}},
+                "javacluster_https": "none",
                 "java_library_packages": ["libgoogle-gson-java"],
             },
         }

@@ -77,7 +77,7 @@ def _check(given: Mapping[str, Any], source: str) -> str:
             "javacluster_public_name must be a host name such as java.example.org, or an IP address, without "
             f"`https://`, a port or a path, and in ASCII; it is `{given['name']}`"
         )
-    if given["choice"] and source == "own":
+    if given["choice"] == "authority" and source == "own":
         return "the gateway has a certificate of your own, so remove that or javacluster_https"
     return ""
 

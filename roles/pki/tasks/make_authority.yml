@@ -18,7 +18,7 @@
     - name: Authority | Keep the secrets out of any Git repository
       ansible.builtin.copy:
         dest: "{{ pki_controller_directory }}/.gitignore"
-        content: "/authority.key*\n/cluster.key*\n/*.token*\n"
+        content: "*\n"
         force: false
         mode: "0644"
 

@@ -41,6 +41,7 @@ def plan(**given):
         ({"name": "2001:DB8:0::1"}, "authority", "https://[2001:db8::1]", "2001:db8::1"),
         ({"name": NAME, "has_certificate": True}, "own", f"https://{NAME}:8888", ""),
         ({"gateway": {"tls_certificate_file": "a.pem"}}, "own", "https://192.0.2.10:8888", ""),
+        ({"choice": "none", "has_certificate": True}, "own", "https://192.0.2.10:8888", ""),
         ({"name": NAME, "gateway": PROXY}, "proxy", f"https://{NAME}", ""),
         ({"gateway": PROXY | {"public_url": "https://a.org/java/"}}, "proxy", "https://a.org/java", ""),
         ({"name": NAME, "choice": "none"}, "none", f"http://{NAME}:8888", ""),
@@ -77,7 +78,7 @@ def test_the_gateway_trusts_the_address_from_which_caddy_connects(listen, proxy)
         {"name": "a {"},
         {"name": "192.0.2.300"},
         {"choice": "False"},
-        {"choice": "none", "has_certificate": True},
+        {"choice": "authority", "has_certificate": True},
     ],
 )
 def test_variables_that_cannot_work_are_named(given):
