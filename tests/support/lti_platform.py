@@ -17,7 +17,7 @@ import time
 from datetime import datetime
 from functools import cache
 from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
-from urllib.parse import parse_qsl, urlencode, urlsplit
+from urllib.parse import parse_qsl, unquote_plus, urlencode, urlsplit
 
 import jwt
 import urllib3
@@ -30,6 +30,7 @@ CLAIM = "https://purl.imsglobal.org/spec/lti/claim/"
 LINKING = "https://purl.imsglobal.org/spec/lti-dl/claim/"
 GRADES = "https://purl.imsglobal.org/spec/lti-ags/claim/endpoint"
 SCOPE = "https://purl.imsglobal.org/spec/lti-ags/scope/score"
+RESULT_SCOPE = "https://purl.imsglobal.org/spec/lti-ags/scope/result.readonly"
 LEARNER = "http://purl.imsglobal.org/vocab/lis/v2/membership#Learner"
 INSTRUCTOR = "http://purl.imsglobal.org/vocab/lis/v2/membership#Instructor"
 FORM = {"Content-Type": "application/x-www-form-urlencoded"}
@@ -53,6 +54,7 @@ class LearningPlatform:
     """Attributes:
     scores: each accepted score, in order, with its `lineItem`.
     requests: the method and the URL of each request of the tool.
+    scopes: those that the tool may ask for.
     send: the browser; see `send_http`.
     """
 
@@ -61,6 +63,7 @@ class LearningPlatform:
         self.client_id, self.key_id = "tool", "first"
         self.scores, self.requests, self.tokens = [], [], set()
         self.tool_keys = None
+        self.scopes, self._readers = {SCOPE, RESULT_SCOPE}, set()
         self._assertions, self._latest = set(), {}
         self._lock = threading.Lock()
         self._server = None
@@ -180,7 +183,21 @@ class LearningPlatform:
                 return self._issue_token(dict(parse_qsl(body.decode())))
             if method == "POST" and url.startswith(f"{self.url}/items/") and url.endswith("/scores?type=1"):
                 return self._record(url.replace("/scores?", "?"), headers, json.loads(body))
+            if method == "GET" and (asked := re.fullmatch(r"(.*)/results\?type=1&user_id=(.*)", url)):
+                return self._list_results(f"{asked[1]}?type=1", unquote_plus(asked[2]), headers)
             return 404, b""
+
+    def _list_results(self, line_item, user, headers):
+        """The column has a scale of its own, and rounds."""
+        if headers.get("Authorization", "").removeprefix("Bearer ") not in self._readers:
+            return self._reject_token()
+        if headers.get("Accept") != "application/vnd.ims.lis.v2.resultcontainer+json":
+            return 406, b""
+        own = [each for each in self.scores if (each["lineItem"], each["userId"]) == (line_item, user)][-1:]
+        results = [{"userId": user, "resultMaximum": 100} for _score in own]
+        if own and "scoreGiven" in own[0]:
+            results[0]["resultScore"] = round(100 * own[0]["scoreGiven"] / own[0]["scoreMaximum"], 2)
+        return 200, json.dumps(results).encode()
 
     def _issue_token(self, form):
         try:
@@ -188,11 +205,11 @@ class LearningPlatform:
         except (jwt.PyJWTError, KeyError):
             return 400, b'{"error": "invalid_client"}'
         kinds = "client_credentials", "urn:ietf:params:oauth:client-assertion-type:jwt-bearer"
-        given = form["grant_type"], form["client_assertion_type"], form["scope"], claims["sub"]
-        if given != (*kinds, SCOPE, self.client_id) or claims["jti"] in self._assertions:
+        given = form["grant_type"], form["client_assertion_type"], form["scope"] in self.scopes, claims["sub"]
+        if given != (*kinds, True, self.client_id) or claims["jti"] in self._assertions:
             return 400, b'{"error": "invalid_request"}'
         self._assertions.add(claims["jti"])
-        self.tokens.add(token := secrets.token_hex())
+        (self.tokens if form["scope"] == SCOPE else self._readers).add(token := secrets.token_hex())
         return 200, json.dumps({"access_token": token, "token_type": "bearer", "expires_in": 3600}).encode()
 
     def _record(self, line_item, headers, score):

@@ -13,6 +13,7 @@ from pathlib import Path
 from cluster.errors import StorageError
 from cluster.gateway.store import checksums
 from cluster.gateway.store.schema import APPLICATION
+from cluster.gateway.store.sqlite import FILE
 from cluster.gateway.store.tables import Contents, count_contents
 from cluster.migrations.store.sqlite import read_format
 from cluster.version import LEVEL
@@ -21,6 +22,10 @@ _SIDECARS = ("-wal", "-shm", "-journal")
 """Suffixes of the files that SQLite keeps beside a database."""
 
 _BUSY_S = 30.0
+
+RESTORED = "restored"
+"""This nonce tells the sender of grades that the learning platforms may have newer ones. With a column of its
+own, the last release would restore no backup."""
 
 _Finish = Callable[[sqlite3.Connection], checksums.Damage]
 """Verifies the values in a copy, and prepares it for its use."""
@@ -59,7 +64,9 @@ def verify_backup(
     backup: Path, directory: Path, *, skip_damaged: bool
 ) -> AbstractContextManager[tuple[Path, Contents]]:
     """Yield a temporary copy of a backup whose checksums are right, without its seals."""
-    return _verified_copy(backup, directory, partial(_finish_restore, backup, skip_damaged=skip_damaged))
+    is_move = backup.resolve() == (directory / FILE).resolve()
+    finish = partial(_finish_restore, backup, skip_damaged=skip_damaged, is_move=is_move)
+    return _verified_copy(backup, directory, finish)
 
 
 def set_aside(store: Path, kept: Path | None = None) -> Path | None:
@@ -96,7 +103,9 @@ def seal(copy: sqlite3.Connection) -> checksums.Damage:
     return checksums.find_damage(copy)
 
 
-def _finish_restore(backup: Path, copy: sqlite3.Connection, *, skip_damaged: bool) -> checksums.Damage:
+def _finish_restore(
+    backup: Path, copy: sqlite3.Connection, *, skip_damaged: bool, is_move: bool
+) -> checksums.Damage:
     if not checksums.remove_seal(copy):
         raise StorageError(f"{backup}: the file is damaged (its checksum is wrong): use an earlier backup")
     damage = checksums.find_damage(copy)
@@ -105,6 +114,9 @@ def _finish_restore(backup: Path, copy: sqlite3.Connection, *, skip_damaged: boo
             f"{backup} has {damage.describe()}: use an earlier backup, or --skip-damaged for the rest"
         )
     checksums.delete_damaged(copy, damage)
+    if not is_move and checksums.has_table(copy, "lti_key"):
+        with copy:
+            copy.execute("INSERT OR IGNORE INTO lti_nonces SELECT ?, 1e12 FROM lti_key", (RESTORED,))
     return damage
 
 

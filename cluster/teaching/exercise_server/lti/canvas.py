@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Mapping
 from urllib.parse import urlsplit
 
-from cluster.teaching.exercise_server.lti.messages import SCORE_SCOPE
+from cluster.teaching.exercise_server.lti.messages import RESULT_SCOPE, SCORE_SCOPE
 
 
 def describe_tool(login_url: str, launch_url: str, public_key: Mapping[str, str]) -> Mapping[str, object]:
@@ -29,7 +29,7 @@ def describe_tool(login_url: str, launch_url: str, public_key: Mapping[str, str]
         "description": "Java exercises with automatic grading",
         "oidc_initiation_url": login_url,
         "target_link_uri": launch_url,
-        "scopes": [SCORE_SCOPE],
+        "scopes": [SCORE_SCOPE, RESULT_SCOPE],
         "public_jwk": public_key,
         "extensions": [extension],
     }

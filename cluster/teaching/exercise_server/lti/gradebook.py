@@ -3,10 +3,12 @@
 from __future__ import annotations
 
 import math
+from collections.abc import Awaitable
 from http import HTTPStatus
 from typing import Annotated
 from urllib.parse import urlencode
 
+import attrs
 import msgspec
 
 from twisted.internet.defer import DeferredLock
@@ -20,7 +22,7 @@ from cluster.gateway.routes.context import RouteContext
 from cluster.teaching.exercise_server.lti import scores
 from cluster.teaching.exercise_server.lti.http_client import FetchResponse
 from cluster.teaching.exercise_server.lti.keys import KeyLoader
-from cluster.teaching.exercise_server.lti.messages import SCORE_SCOPE
+from cluster.teaching.exercise_server.lti.messages import RESULT_SCOPE, SCORE_SCOPE
 from cluster.teaching.exercise_server.lti.platforms import PlatformClient
 from cluster.teaching.exercise_server.store.lti import ClaimedGrade, Undelivered
 
@@ -49,7 +51,10 @@ class GradebookClient:
 
     _log = Logger()
 
-    def __init__(self, client: PlatformClient, context: RouteContext, key: KeyLoader) -> None:
+    def __init__(
+        self, client: PlatformClient, context: RouteContext, key: KeyLoader, scope: str = SCORE_SCOPE
+    ) -> None:
+        self._scope = scope
         self._client = client
         self._platform = client.platform
         self._key = key
@@ -59,13 +64,27 @@ class GradebookClient:
         self._token_until = self._renew_at = self._paused_until = -math.inf
         self._failures = 0
         self._token_lock = DeferredLock()
+        # With its own token and backoff, so that a platform that refuses this scope still gets other scores.
+        self._reader = GradebookClient(client, context, key, RESULT_SCOPE) if scope == SCORE_SCOPE else self
 
     async def send(self, grade: ClaimedGrade) -> Undelivered | None:
         """Send a score, unless the platform's backoff lasts; return None once the platform has it."""
         if not self._platform.owns(grade.line_item):
             return Undelivered("the gradebook's address is not among the platform's `origins`")
+        if grade.restored is not None:
+            result = await self._reader._complete(self._reader._read_result(grade))
+            if isinstance(result, Undelivered):
+                reason = f"after a restore, the tool must read the gradebook's results first: {result.reason}"
+                return attrs.evolve(result, reason=reason, is_stale=False)
+            if (is_needed := scores.compare_result(grade, grade.restored, result.body)) is not True:
+                return is_needed or None
+        result = await self._complete(self._negotiate(grade))
+        return result if isinstance(result, Undelivered) else None
+
+    async def _complete(self, request: Awaitable[FetchResponse]) -> FetchResponse | Undelivered:
+        """Return the response to a request if it is a success."""
         try:
-            response = await self._negotiate(grade)
+            response = await request
         except _Paused:
             return Undelivered(self._outage, pause_s=self._remaining_s, was_tried=False)
         except Unavailable as error:
@@ -73,7 +92,7 @@ class GradebookClient:
             return Undelivered(str(error), pause_s=self._remaining_s)
         self._failures = 0
         if response.is_success:
-            return None
+            return response
         is_stale = response.status == HTTPStatus.CONFLICT
         is_refused = HTTPStatus.BAD_REQUEST <= response.status < HTTPStatus.INTERNAL_SERVER_ERROR
         reason = f"the gradebook responded with {scores.describe_response(response)}"
@@ -113,6 +132,19 @@ class GradebookClient:
             response = await self._post(grade, third, token, is_new=False)
         return response
 
+    async def _read_result(self, grade: ClaimedGrade) -> FetchResponse:
+        token = await self._get_token()
+        headers = {
+            "Authorization": f"Bearer {token}",
+            "Accept": "application/vnd.ims.lis.v2.resultcontainer+json",
+        }
+        response = await self._client.request("GET", scores.locate_result(grade), headers, b"")
+        if scores.is_outage(response):
+            raise self._describe_outage("the gradebook responded with", response)
+        if response.status in _TOKEN_REJECTIONS:
+            await self._get_token(token)  # for the retry
+        return response
+
     async def _post(self, grade: ClaimedGrade, stamp: float, token: str, *, is_new: bool) -> FetchResponse:
         headers = {
             "Authorization": f"Bearer {token}",
@@ -144,14 +176,14 @@ class GradebookClient:
             return self._token
 
     async def _request_token(self) -> _AccessToken:
-        """Ask for an access token for scores (Security Framework 1.0, 4.1)."""
+        """Ask for an access token (Security Framework 1.0, 4.1)."""
         platform = self._platform
         claims = {"sub": platform.client_id, "aud": platform.token_audience or platform.token_url}
         form = {
             "grant_type": "client_credentials",
             "client_assertion_type": "urn:ietf:params:oauth:client-assertion-type:jwt-bearer",
             "client_assertion": (await self._key.get()).sign(platform, claims, self._utc(), ASSERTION_S),
-            "scope": SCORE_SCOPE,
+            "scope": self._scope,
         }
         headers = {"Content-Type": "application/x-www-form-urlencoded"}
         response = await self._client.request("POST", platform.token_url, headers, urlencode(form).encode())

@@ -23,6 +23,7 @@ from cluster.teaching.exercise_server.store.exercises import ExerciseRecord
 
 ALGORITHM = "RS256"
 SCORE_SCOPE = "https://purl.imsglobal.org/spec/lti-ags/scope/score"
+RESULT_SCOPE = "https://purl.imsglobal.org/spec/lti-ags/scope/result.readonly"
 
 LOGIN_S = 600
 """Time from a login to its launch."""

@@ -6,11 +6,12 @@ import re
 from collections.abc import Iterator
 from datetime import UTC, datetime
 from http import HTTPStatus
+from urllib.parse import urlencode
 
 import msgspec
 
 from cluster.teaching.exercise_server.lti.http_client import FetchResponse
-from cluster.teaching.exercise_server.store.lti import ClaimedGrade
+from cluster.teaching.exercise_server.store.lti import ClaimedGrade, Undelivered
 
 CANVAS_SUBMISSION = "https://canvas.instructure.com/lti/submission"
 """Canvas' extension of a score, which other platforms ignore."""
@@ -18,15 +19,54 @@ CANVAS_SUBMISSION = "https://canvas.instructure.com/lti/submission"
 MESSAGE_MAX = 200
 """Characters of a platform's message that are kept."""
 
+ROUNDING = 0.01
+"""Points by which a platform may round a score."""
+
 _BODY_BYTES_MAX = 4096
 _MESSAGE_FIELDS = ("message", "error_description", "reason", "detail", "error", "errors")
 _OUTAGES = frozenset({408, 429, 502, 503, 504})
+
+
+class _Result(msgspec.Struct, rename="camel"):
+    result_score: float | None = None
+    result_maximum: float | None = None
 
 
 def locate_scores(line_item: str) -> str:
     """Return the URL that accepts the scores of a gradebook's column (3.4.1)."""
     path, mark, query = line_item.partition("?")
     return f"{path.rstrip('/')}/scores{mark}{query}"
+
+
+def locate_result(grade: ClaimedGrade) -> str:
+    """Return the URL of a cell's present value (3.3.1)."""
+    path, _mark, query = grade.line_item.partition("?")
+    return f"{path.rstrip('/')}/results?{query and f'{query}&'}{urlencode({'user_id': grade.user})}"
+
+
+def compare_result(grade: ClaimedGrade, restored: float, body: bytes) -> bool | Undelivered:
+    """Return whether the score of a restored store must be sent, or why it must not replace the result.
+
+    The result may come from a lost attempt or lost manual points, so only better work since then replaces it.
+    """
+    try:
+        results = msgspec.json.decode(body, type=list[_Result], strict=False)
+    except (msgspec.DecodeError, ValueError, RecursionError):
+        return Undelivered("the gradebook's result is malformed", is_refused=True)
+    if not results or (found := results[0].result_score) is None:
+        return True
+    maximum = results[0].result_maximum or 1.0
+    if grade.points is not None and grade.points_max:
+        gain = grade.points / grade.points_max * maximum - found
+        if abs(gain) < ROUNDING * min(maximum / grade.points_max, 1.0):
+            return False
+        if gain > 0 and (grade.submitted or 0.0) > restored:
+            return True
+    return Undelivered(
+        f"the gradebook has {found:g} of {maximum:g} points, which may be newer than the backup that was "
+        "restored: give the student the right points by hand",
+        is_refused=True,
+    )
 
 
 def encode_score(grade: ClaimedGrade, stamp: float, *, is_new_submission: bool) -> bytes:

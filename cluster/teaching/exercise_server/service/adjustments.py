@@ -20,7 +20,7 @@ from cluster.teaching.exercise_server.service.recorder import Reason
 from cluster.teaching.exercise_server.service.rules import adjust_rules, check_times, extends_deadline
 from cluster.teaching.exercise_server.service.standings import read_standing
 from cluster.teaching.exercise_server.service.teachers import QUOTA_FULL, Scope, refuse_archived
-from cluster.teaching.exercise_server.store import exercises
+from cluster.teaching.exercise_server.store import exercises, lti
 from cluster.teaching.exercise_server.store.exercises import StudentRecord
 
 
@@ -50,6 +50,8 @@ def adjust_student(scope: Scope, student: StudentRecord, asked: AdjustmentsAsked
     if not exercises.set_adjustments(scope.engine, scope.exercise.tenant, changed):
         raise HttpProblem(HTTPStatus.REQUEST_ENTITY_TOO_LARGE, QUOTA_FULL)
     scope.record_grades(_explain(student.adjustments, asked), student)
+    if asked.points is not UNSET:
+        lti.confirm(scope.engine.execute, student.id)
 
 
 def mark_extensions(execute: Execute, grades: Grades) -> None:

@@ -2,6 +2,9 @@
 
 A row of `grades` is one cell of a gradebook, with its newest score. One gateway at a time holds it while it
 sends. Each request has a later timestamp, so the platform rejects a request that a newer one has overtaken.
+
+After a restore, a platform may have newer grades than the store. Each restored exercise then has a nonce with
+the time of the restore, and its cells are compared with the platform's until their `reported` is set again.
 """
 
 from __future__ import annotations
@@ -10,6 +13,7 @@ from collections.abc import Callable
 
 import attrs
 
+from cluster.gateway.store.backup import RESTORED
 from cluster.gateway.store.engine import Engine, Execute
 from cluster.teaching.exercise_server.store import exercises
 from cluster.teaching.exercise_server.store.exercises import OVERHEAD, ExerciseRecord, Selection
@@ -27,6 +31,9 @@ but a retry must remain older than a grade that a teacher has entered at the pla
 _REQUESTS_MAX = 3
 """Requests that one claim permits."""
 
+_RESTORE_KEPT_S = 2.0**32
+"""How long after a restore its nonces expire: in effect, never."""
+
 _NEXT_STAMP = f"CASE WHEN stamp + {_STEP_S} > ? THEN stamp + {_STEP_S} ELSE ? END"
 
 
@@ -41,6 +48,7 @@ class ClaimedGrade:
         reported: the `submitted` of the last score that the platform has accepted.
         tries: failed deliveries of this score.
         held: the end of the claim, which also identifies it.
+        restored: the Unix time of a restore since which the platform's cell is unknown.
     """
 
     student: int
@@ -56,6 +64,7 @@ class ClaimedGrade:
     reported: float | None
     tries: int
     held: float
+    restored: float | None = None
 
     @property
     def stamps(self) -> tuple[float, ...]:
@@ -168,15 +177,37 @@ def set_score(
     )
 
 
+def _note_restore(execute: Execute, now: float) -> None:
+    """If the store was restored, forget what the platforms have accepted, and queue all scores."""
+    if execute("SELECT 1 FROM lti_nonces WHERE nonce = ?", (RESTORED,)).fetchall():
+        execute("DELETE FROM lti_nonces WHERE nonce LIKE ?", (f"{RESTORED}%",))
+        for (exercise,) in execute("SELECT id FROM exercises", ()).fetchall():
+            execute("INSERT INTO lti_nonces VALUES (?, ?)", (RESTORED + exercise, now + _RESTORE_KEPT_S))
+        execute("UPDATE grades SET reported = NULL", ())
+        execute("UPDATE grades SET since = ?, due = ? WHERE due IS NULL AND points IS NOT NULL", (now, now))
+
+
+def confirm(execute: Execute, student: int) -> None:
+    """Let a student's score replace whatever the platform has, because a teacher has decided it."""
+    execute(
+        "UPDATE grades SET reported = 0, due = CASE WHEN due IS NOT NULL THEN 0 END"
+        " WHERE student = ? AND reported IS NULL",
+        (student,),
+    )
+
+
 def claim(execute: Execute, count: int, now: float, until: float) -> list[ClaimedGrade]:
     """Hold grades that are due. New ones come first, so that one platform's outage delays no others."""
+    _note_restore(execute, now)
     rows = execute(
         "SELECT student, line_item, platform, client_id, tenant, external, points, grades.points_max,"
-        " stamp, submitted, reported, tries FROM grades JOIN students ON students.id = student"
-        " JOIN exercises ON exercises.id = exercise WHERE due <= ? AND held <= ? ORDER BY tries, due LIMIT ?",
-        (now, now, count),
+        " stamp, submitted, reported, tries, expires FROM grades JOIN students ON students.id = student"
+        " JOIN exercises ON exercises.id = exercise"
+        " LEFT JOIN lti_nonces ON reported IS NULL AND nonce = ? || exercise"
+        " WHERE due <= ? AND held <= ? ORDER BY tries, due LIMIT ?",
+        (RESTORED, now, now, count),
     ).fetchall()
-    leased_rows = [(*row, until) for row in rows]
+    leased_rows = [(*row, until, expires and expires - _RESTORE_KEPT_S) for *row, expires in rows]
     claimed = [ClaimedGrade(*row) for row in leased_rows]
     for grade in claimed:
         execute(
@@ -201,8 +232,8 @@ def release(
             changes = f"{changes}, stamp = {_NEXT_STAMP}"
             values = (*values, now, now)
     execute(f"UPDATE grades SET {changes} WHERE {where} AND stamp = ?", (*values, *cell, grade.next_stamp))  # noqa: S608 (constants)
-    reported = grade.reported if failure else grade.submitted
-    execute(f"UPDATE grades SET held = 0, reported = ? WHERE {where}", (reported, *cell))  # noqa: S608 (constants)
+    reported = None if failure else grade.submitted or 0.0
+    execute(f"UPDATE grades SET held = 0, reported = coalesce(?, reported) WHERE {where}", (reported, *cell))  # noqa: S608 (constants)
 
 
 def list_deliveries(execute: Execute, selection: Selection) -> dict[int, Delivery]:

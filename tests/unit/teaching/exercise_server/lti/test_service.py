@@ -12,7 +12,16 @@ from cluster.teaching.exercise_server.lti.launches import SESSION_S
 from cluster.teaching.exercise_server.lti.messages import LOGIN_S
 from cluster.teaching.exercise_server.lti.service import BURST, FORM_BYTES_MAX
 from tests.support.exercise_world import ExerciseWorld, build_version, describe_publication
-from tests.support.lti_platform import CLAIM, GRADES, INSTRUCTOR, LEARNER, LINKING, SCOPE, create_key
+from tests.support.lti_platform import (
+    CLAIM,
+    GRADES,
+    INSTRUCTOR,
+    LEARNER,
+    LINKING,
+    RESULT_SCOPE,
+    SCOPE,
+    create_key,
+)
 from tests.support.lti_world import TOOL, LtiWorld
 
 LAUNCH = f"{TOOL}/lti/launch"
@@ -144,7 +153,7 @@ def test_a_learner_with_only_a_sub_role_of_instructor_is_a_student(world):
 def test_the_configuration_for_canvas_has_the_addresses_and_the_key(world):
     tool, key_set = (json.loads(world.browse("GET", f"/lti/{name}")[2]) for name in ("canvas.json", "keys"))
     assert (tool["oidc_initiation_url"], tool["target_link_uri"]) == (f"{TOOL}/lti/login", LAUNCH)
-    assert ([tool["public_jwk"]], tool["scopes"]) == (key_set["keys"], [SCOPE])
+    assert ([tool["public_jwk"]], tool["scopes"]) == (key_set["keys"], [SCOPE, RESULT_SCOPE])
     assert tool["extensions"][0]["domain"] == "tool.test"
 
 
