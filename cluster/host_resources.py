@@ -13,6 +13,9 @@ SYSTEM_SHARE = 0.1
 SHARED_CPUS = "JAVACLUSTER_SHARED_CPUS"
 """The variable that names a directory, which is the same for all workers that use the same CPUs."""
 
+BACKUPS = "JAVACLUSTER_BACKUPS"
+"""The variable with the default of `gateway.backup_directory`, or `off` where a timer makes the backups."""
+
 _CGROUPS = Path("/sys/fs/cgroup")
 _MEMBERSHIPS = Path("/proc/self/cgroup")
 

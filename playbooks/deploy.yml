@@ -8,5 +8,8 @@
 - name: Update the nodes
   ansible.builtin.import_playbook: nodes.yml
 
+- name: Schedule the backups
+  ansible.builtin.import_playbook: schedule_backups.yml
+
 - name: Name what was skipped
   ansible.builtin.import_playbook: report.yml

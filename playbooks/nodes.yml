@@ -105,6 +105,14 @@
         __javacluster_record_file: "{{ __inventory_record_file }}"
         __javacluster_record: "{{ groups | inventory_record_nodes(hostvars, __inventory_record) }}"
 
+    - name: Back up the store of a gateway that gets another release
+      ansible.builtin.include_role: {name: backup, tasks_from: before_update, apply: {tags: [always]}}
+      when:
+        - javacluster_role == 'gateway' and not ansible_check_mode
+        - javacluster_found.config | default('', true) | length > 0
+        - javacluster_found.release | default('', true) not in ['', __javacluster_wanted]
+        - backup_before_update | default(true) | bool and backup_schedule | default('') != 'never'
+
     - name: Sort the hosts into the plan's steps
       ansible.builtin.add_host:
         name: "{{ item[1] }}"

@@ -16,5 +16,8 @@
 - name: Look for firewall rules that site.yml must move
   ansible.builtin.import_playbook: firewall_migration.yml
 
+- name: Schedule the backups
+  ansible.builtin.import_playbook: schedule_backups.yml
+
 - name: Name what was skipped
   ansible.builtin.import_playbook: report.yml

@@ -1,5 +1,5 @@
 ---
-# The gateways' backup timer, if `backup_schedule` is set (docs/operate/backup.md). site.yml includes this.
+# The gateways' backup timer (docs/operate/backup.md). site.yml includes this.
 - name: Find the hosts that respond
   ansible.builtin.import_playbook: reach.yml
 
@@ -13,6 +13,7 @@
       ansible.builtin.include_role:
         name: backup
       vars:
+        __backup_cluster: "{{ groups['cluster'] }}"
         __backup_unreachable: "{{ groups['unreachable'] | default([]) }}"
         __backup_retired: "{{ groups['retired'] | default([]) }}"
-      when: backup_schedule | default('') | string | length > 0
+      when: backup_schedule | default('daily') | string | length > 0

@@ -55,4 +55,5 @@ def isolate(empty_folder: Path, *, downloads: bool) -> None:
     cache.mkdir(parents=True, exist_ok=True)
     cache.chmod(0o755)  # a node of root uses a cache only if its programs can enter it
     os.environ["XDG_CACHE_HOME"] = str(cache)
+    os.environ["JAVACLUSTER_BACKUPS"] = "off"  # `up` would write them to the home directory
     os.environ["JAVACLUSTER_DIRECTORY"] = str(empty_folder)

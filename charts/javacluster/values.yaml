@@ -50,7 +50,8 @@ gateway:
   databaseSecret: ""  # a Secret with a PostgreSQL connection string in the key `uri`. Empty: SQLite
   tlsSecret: ""  # a Secret of type kubernetes.io/tls. Empty: plain HTTP
   service: {type: ClusterIP, port: 8888, annotations: {}}
-  storage: {size: 10Gi, className: ""}  # the default quotas allow 13Gi: install with 20Gi
+  # Empty: 20Gi, for the default quotas of 13Gi and the backups; an installed release keeps its size.
+  storage: {size: "", className: ""}
   resources:
     requests: {cpu: 500m, memory: 512Mi}
     limits: {memory: 2Gi}

@@ -135,6 +135,12 @@ class GatewaySettings(Section, frozen=True):
     """Total size of the exercises with their submissions, drafts, grades and courses. One client may use half
     of what the other clients leave free. Students' work has a reserve of a further quarter. See
     docs/operate/incidents.md#the-quota-for-exercises."""
+    backups_kept: Annotated[int, Meta(ge=0, le=10_000)] = 14
+    """Number of daily backups that stay. 0 turns the backups off. Ansible has its own variables. See
+    docs/operate/backup.md#automatic-backups."""
+    backup_directory: str = ""
+    """Directory of the daily backups. Empty: below `~/.local/state/javacluster/backups` with `up`, otherwise
+    `backups` in the state directory."""
     jobs_store_file: str = ""
     """File with the address of a PostgreSQL database that several gateways share: `host=... dbname=...
     user=... password=...` or `postgresql://...`. Empty: each gateway stores its data on its own disk. See

@@ -9,6 +9,7 @@ start time still matches.
 from __future__ import annotations
 
 import itertools
+import os
 import shlex
 import signal
 from collections.abc import Callable, Collection, Iterable
@@ -26,7 +27,7 @@ from cluster.errors import (
     StorageError,
     Unavailable,
 )
-from cluster.host_resources import SHARED_CPUS
+from cluster.host_resources import BACKUPS, SHARED_CPUS
 from cluster.ids import Role
 from cluster.java_releases import DEFAULT_JDK_MISSING
 from cluster.local import settings
@@ -69,6 +70,9 @@ MOVE = 1000
 """How far the ports that are suggested in place of taken ones are from these."""
 
 MOVES_MAX = 20
+
+NAME_MAX = 63
+"""Characters that fit into a file's name in any script."""
 
 AUTHORITY = "authority"
 """The directory of a cluster's own authority, next to those of its nodes."""
@@ -526,7 +530,7 @@ class LocalCluster:
                 self._share_owner_token(node)
             # Each start begins a new output file, so that `up` can show the last line of a node that ended.
             self.output_file(node).unlink(missing_ok=True)
-        variables = {SHARED_CPUS: str(self.directory)} if self.layout.shares_cpus else {}
+        variables = self._list_variables()
         if len(missing) > 1 and self.layout.network is None:
             with forked([self.config_file(node) for node in missing], variables) as processes:
                 for node, process in zip(missing, processes, strict=True):
@@ -543,6 +547,15 @@ class LocalCluster:
                 process.send(signal.SIGKILL)  # no command could stop a node that is not recorded
                 raise StorageError(f"can't write {self.directory}: {error.strerror}") from error
         return missing
+
+    def _list_variables(self) -> dict[str, str]:
+        """Return the nodes' variables. The backups of `up` must outlast the deletion of its directory."""
+        if not self.layout.shares_cpus:  # a benchmark or a drill
+            return {}
+        state = Path(os.environ.get("XDG_STATE_HOME") or os.path.expanduser("~/.local/state")).absolute()
+        name = "-".join(self.directory.parts[1:])[-NAME_MAX:]
+        backups = os.environ.get(BACKUPS) or str(state / "javacluster/backups" / name)
+        return {SHARED_CPUS: str(self.directory), BACKUPS: backups}
 
     def _explain(self, port: Port) -> str:
         """Say who has a port that this cluster needs, and which commands help."""

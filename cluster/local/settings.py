@@ -14,6 +14,8 @@ READ_BY_GATEWAYS = (
     "cache",
     "gateway.allow_anonymous",
     "gateway.allow_plain_http",
+    "gateway.backup_directory",
+    "gateway.backups_kept",
     "gateway.compat",
     "gateway.jobs_bytes",
     "gateway.jobs_max",

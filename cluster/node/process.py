@@ -176,6 +176,7 @@ class Node:
         store = RecordStore(self._state_directory, self._reactor)
         self._cleanups.append(("store", store.close))
         record = store.load(config.cluster, self._me, voters_hash(config.cluster, config.voters))
+        self._start_backups()
         self._java = self._create_java_side()
         self._expiry = read_expiry(config.tls)
         self._core = self._create_core(record)
@@ -373,6 +374,17 @@ class Node:
             count_response=self._metrics.responded,
             log=self._log,
         )
+
+    def _start_backups(self) -> None:
+        if self._config.me.role is Role.GATEWAY and self._config_file is not None:
+            from cluster.node.daily_backups import DailyBackups  # imports the job store
+
+            warn = partial(self._reactor.callFromThread, self._logger.warn, "{text}")
+            backups = DailyBackups(
+                self._config, self._config_file, unix_seconds, lambda text: warn(text=text)
+            )
+            self._cleanups.append(("backups", backups.stop))
+            backups.start()
 
     def _create_gateway_side(self, context: NodeContext) -> GatewaySide | None:
         if self._config.me.role is not Role.GATEWAY:

@@ -18,6 +18,7 @@ from cluster import client
 from cluster.errors import RemoteProtocolError, Unavailable
 from cluster.local.processes import wait_until
 from tests.support import default_libraries
+from tests.support.exercise_world import build_version
 
 IMAGE = "localhost/javacluster"
 PROFILE = Path("containers/seccomp.json").absolute()
@@ -142,12 +143,20 @@ def test_transfer_opens_the_store_of_the_running_gateway():
 
 
 @pytest.mark.usefixtures("cluster")
-def test_backup_of_the_running_gateway_can_be_fetched():
-    gateway = "javacluster_gateway_1"
-    job = client.Client(GATEWAY).submit(default_libraries.SOURCE).job
-    podman("exec", gateway, "javacluster", "backup", "--config", "node.yml", "/tmp/backup.sqlite")
-    fetch = "cat /tmp/backup.sqlite && rm /tmp/backup.sqlite"
-    assert job.encode() in subprocess.check_output(["podman", "exec", gateway, "sh", "-c", fetch])
+def test_an_automatic_backup_can_be_fetched_and_restored():
+    gateway, directory = "javacluster_gateway_1", "/var/lib/javacluster/backups/gateway-0"
+    teacher = client.Client(GATEWAY, token=podman("exec", gateway, "cat", "owner.token").strip()).exercises
+    exercise = teacher.publish("twice", build_version()).id
+    find = ("exec", gateway, "sh", "-c", f"ls {directory}/*.sqlite 2>/dev/null; true")
+    assert wait_until(lambda: podman(*find), READY_S, 2)
+    file = podman(*find).strip()
+    assert exercise.encode() in subprocess.check_output(["podman", "exec", gateway, "cat", file])
+    teacher.delete(exercise)
+    podman("stop", gateway)
+    compose("run", "--rm", "--no-deps", "gateway", "javacluster", "restore", "--config", "node.yml", file)
+    podman("start", gateway)
+    assert wait_until(serves_with_all_peers, READY_S), view()
+    assert [each.id for each in teacher.list()] == [exercise]
 
 
 @pytest.mark.usefixtures("cluster")

@@ -41,6 +41,8 @@ VARIABLES = {
         "JAVA_HOME PATH": "Where `up`, and a worker without `java.home`, look for a JDK, in this order.",
         "XDG_CACHE_HOME": "The directory that replaces `~/.cache` for resolved dependencies, the web pages' "
         "libraries, and prepared JDKs. Root's prepared JDKs ignore this variable.",
+        "XDG_STATE_HOME": "The directory that replaces `~/.local/state` for the "
+        "[backups](../operate/backup.md#automatic-backups) of `up`.",
     },
     "Deployment": {
         "PEERS WORKERS HA DEBIAN VAGRANT_DEFAULT_PROVIDER": "The "
@@ -61,6 +63,8 @@ VARIABLES = {
         "JAVACLUSTER_RELEASE": "The Helm chart describes its release in this variable.",
         "JAVACLUSTER_SHARED_CPUS": "`javacluster up` sets this variable for its nodes, which "
         "[share the host's CPUs](../internals/scheduling.md#workers-on-one-host).",
+        "JAVACLUSTER_BACKUPS": "`javacluster up` names the directory of its gateways' backups in this "
+        "variable. Ansible sets `off`, because its timer makes the backups.",
         "JAVACLUSTER_CAPACITY_WINDOW": "`javacluster capacity` sets this variable for its nodes.",
         "_JAVACLUSTER_COMPLETE": "The shell sets this variable when it asks for completions.",
     },

@@ -140,6 +140,4 @@ def test_retired_host_gets_no_backup_and_its_copies_are_named(fleet: Fleet) -> N
     assert list_copies(staying)[-1] > copies[-1]
     assert copies[-1] in fleet.playbook("retire", "--check", extra=retired)
 
-    fleet.playbook("schedule_backups", "--limit", gateway, "-e", "backup_schedule=never")
-    for host in (gateway, leaving, staying):
-        fleet.run(host, "rm -r /var/backups/javacluster")
+    fleet.playbook("schedule_backups", "--limit", gateway)

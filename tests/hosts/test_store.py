@@ -33,6 +33,17 @@ def store_job(fleet: Fleet, label: str) -> str:
     return f"/v1/jobs/{job['job']}"
 
 
+def test_by_default_a_daily_backup_has_a_copy_on_a_second_host(fleet: Fleet) -> None:
+    gateway = fleet.group("gateways")[0]
+    assert "OnCalendar=daily" in fleet.run(gateway, "systemctl cat javacluster-backup.timer")
+    fleet.run(gateway, "systemctl start javacluster-backup")
+    newest = fleet.run(gateway, f"sha256sum /var/backups/javacluster/{gateway}/*.sqlite").splitlines()[-1]
+    others = [host for host in (*fleet.group("gateways"), *fleet.peers) if host != gateway]
+    copies = [fleet.on(host).run(f"sha256sum {newest.split()[1]}").stdout.strip() for host in others]
+    assert copies.count(newest) == 1
+    assert not fleet.on(gateway).file(f"{STATE}/backups").exists
+
+
 def test_the_timer_keeps_and_copies_backups_and_a_failed_copy_does_not_count(
     fleet: Fleet, tmp_path: Path
 ) -> None:
@@ -50,8 +61,9 @@ def test_the_timer_keeps_and_copies_backups_and_a_failed_copy_does_not_count(
     options = ("--diff", "-e", json.dumps(variables))
     job = store_job(fleet, "scheduled")
 
+    before = fleet.run(gateway, f"ls {directory}")
     rehearsal = fleet.playbook("schedule_backups", "--check", *options)
-    assert not fleet.on(gateway).file(directory).exists
+    assert fleet.run(gateway, f"ls {directory}") == before
     assert secret not in rehearsal + fleet.playbook("schedule_backups", *options)
     assert changes(fleet.playbook("schedule_backups", *options)) == []
     timer = fleet.on(gateway).service("javacluster-backup.timer")

@@ -2,12 +2,16 @@
 
 from __future__ import annotations
 
+import json
 import shutil
 import subprocess
+from http.server import BaseHTTPRequestHandler, HTTPServer
+from threading import Thread
 
 import pytest
 import yaml
 
+from cluster.config import GatewaySettings
 from cluster.config.node import config_of
 from cluster.ids import Role
 from cluster.kubernetes.release import parse_release
@@ -203,3 +207,50 @@ def test_a_rollout_waits_for_the_vote_and_an_installation_starts_all_peers_at_on
     assert paths == {Role.PEER: "/readyz?vote=1", Role.WORKER: "/readyz", Role.GATEWAY: "/readyz"}
     assert rendered["StatefulSet", "jc-peer"]["spec"]["podManagementPolicy"] == "Parallel"
     assert rendered["Service", "jc-nodes"]["spec"]["publishNotReadyAddresses"]
+
+
+def find_volume_size(rendered):
+    (claim,) = rendered["StatefulSet", "jc-gateway"]["spec"]["volumeClaimTemplates"]
+    return claim["spec"]["resources"]["requests"]["storage"]
+
+
+def test_the_gateways_volume_holds_its_quotas_and_a_backup_of_all_exercises():
+    quotas = GatewaySettings()
+    needed = quotas.jobs_bytes + quotas.uploads_bytes + 2 * 1.25 * quotas.exercises_bytes
+    assert int(find_volume_size(render()).removesuffix("Gi")) << 30 > needed
+    assert find_volume_size(render("gateway.storage.size=50Gi")) == "50Gi"
+
+
+def test_an_upgrade_keeps_the_size_of_the_installed_volume(tmp_path):
+    """The chart has only the size, as a comment, because Helm would validate objects with the server."""
+    (tmp_path / "templates").mkdir()
+    for file in ("Chart.yaml", "templates/_helpers.tpl"):
+        shutil.copy(f"{CHART}/{file}", tmp_path / file)
+    size = '# {{ include "javacluster.defaultSize" (dict "root" . "role" "gateway") }}'
+    (tmp_path / "templates/size.yaml").write_text(size)
+    kind = {"name": "statefulsets", "kind": "StatefulSet", "namespaced": True}
+    claim = {"spec": {"resources": {"requests": {"storage": "10Gi"}}}}
+    installed = {"apiVersion": "apps/v1", "kind": "StatefulSet", "spec": {"volumeClaimTemplates": [claim]}}
+    bodies = {
+        "/version": {"major": "1", "minor": "30", "gitVersion": "v1.30.0"},
+        "/apis": {"kind": "APIGroupList", "groups": []},
+        "/apis/apps/v1": {"kind": "APIResourceList", "groupVersion": "apps/v1", "resources": [kind]},
+        "/apis/apps/v1/namespaces/default/statefulsets/jc-gateway": installed,
+    }
+
+    class Api(BaseHTTPRequestHandler):
+        def do_GET(self):
+            body = bodies.get(self.path.partition("?")[0])
+            self.send_response(200 if body else 404)
+            self.send_header("Content-Type", "application/json")
+            self.end_headers()
+            self.wfile.write(json.dumps(body or {}).encode())
+
+    with HTTPServer(("127.0.0.1", 0), Api) as server:
+        Thread(target=server.serve_forever, daemon=True).start()
+        (tmp_path / "config").write_text("{}")
+        api = f"--kube-apiserver=http://127.0.0.1:{server.server_port}"
+        options = ("--dry-run=server", api, f"--kubeconfig={tmp_path / 'config'}")
+        done = subprocess.run(["helm", "template", *options, "jc", tmp_path], capture_output=True, text=True)
+        server.shutdown()
+    assert "# 10Gi" in done.stdout, done.stderr

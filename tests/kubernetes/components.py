@@ -177,7 +177,7 @@ class Kubernetes:
             path = self.work / f"volumes/{number}"
             path.mkdir(parents=True)
             spec = {
-                "capacity": {"storage": "10Gi"},
+                "capacity": {"storage": "20Gi"},
                 "accessModes": ["ReadWriteOnce"],
                 "local": {"path": str(path)},
                 "nodeAffinity": {"required": {"nodeSelectorTerms": [on_node]}},

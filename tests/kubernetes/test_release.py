@@ -15,6 +15,7 @@ from tests.kubernetes.chart import CHART, READY_S, ROLES, await_rollout, connect
 from tests.kubernetes.components import HOST, call, get, kubectl
 from tests.kubernetes.load import await_results, submit, under_load
 from tests.support import postgres
+from tests.support.exercise_world import build_version
 
 FIRST_WORKER = 1000
 
@@ -63,13 +64,12 @@ class TestRelease:
         command = ["javacluster", "keys", "transfer", "--config", "node.yml"]
         assert "can be reached" in kubectl("exec", "jc-gateway-0", "--", *command)
 
-    def test_backup_of_a_running_gateway_can_be_fetched(self):
-        job = connect().submit("class A { public static void main(String[] a) { } }").job
-        command = ["javacluster", "backup", "--config", "node.yml", "/tmp/backup.sqlite"]
-        kubectl("exec", "jc-gateway-0", "--", *command)
-        fetch = "cat /tmp/backup.sqlite && rm /tmp/backup.sqlite"
-        backup = subprocess.check_output(["kubectl", "exec", "jc-gateway-0", "--", "sh", "-c", fetch])
-        assert job.encode() in backup
+    def test_an_automatic_backup_can_be_fetched(self):
+        exercise = connect().exercises.publish("backed-up", build_version()).id
+        fetch = ["kubectl", "exec", "jc-gateway-0", "--", "sh", "-c"]
+        fetch.append("cat /var/lib/javacluster/state/backups/gateway-*/*.sqlite 2>/dev/null; true")
+        assert wait_until(lambda: exercise.encode() in subprocess.check_output(fetch), READY_S, 2)
+        connect().exercises.delete(exercise)
 
     def test_a_worker_has_no_private_key_but_its_own(self):
         spec = get("pod", "jc-worker-0")["spec"]

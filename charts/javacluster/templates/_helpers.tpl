@@ -95,6 +95,12 @@ env:
   - {name: POD_IP, valueFrom: {fieldRef: {fieldPath: status.podIP}}}
 {{- end }}
 
+{{/* The size of the volumes of `.role` without a value. Kubernetes refuses a change of the installed size. */}}
+{{- define "javacluster.defaultSize" -}}
+{{- $installed := lookup "apps/v1" "StatefulSet" .root.Release.Namespace (printf "%s-%s" .root.Release.Name .role) }}
+{{- dig "spec" "volumeClaimTemplates" (list dict) $installed | first | dig "spec" "resources" "requests" "storage" "20Gi" }}
+{{- end }}
+
 {{/* The fields that all pods share. */}}
 {{- define "javacluster.pod" -}}
 enableServiceLinks: false

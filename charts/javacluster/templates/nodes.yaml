@@ -66,7 +66,9 @@ spec:
             {{- if eq $role "peer" }}
             - {name: work, containerPort: 8002}
             {{- end }}
-          startupProbe: {httpGet: {path: /livez, port: http}, periodSeconds: 2, timeoutSeconds: 5, failureThreshold: 90}
+          # A gateway of a new release backs up its store first.
+          {{- $starts := ternary 900 90 $isGateway }}
+          startupProbe: {httpGet: {path: /livez, port: http}, periodSeconds: 2, timeoutSeconds: 5, failureThreshold: {{ $starts }}}
           livenessProbe: {httpGet: {path: /livez, port: http}, periodSeconds: 10, timeoutSeconds: 5, failureThreshold: 6}
           # An election must not take a gateway out of its Service: requests wait for the new leader.
           # A peer with a new or full volume can't vote, and is not ready: stopping the next one would lose the quorum.
@@ -112,7 +114,7 @@ spec:
     - metadata: {name: state}
       spec:
         accessModes: [ReadWriteOnce]
-        resources: {requests: {storage: {{ quote .size }}}}
+        resources: {requests: {storage: {{ .size | default (include "javacluster.defaultSize" (dict "root" $ "role" $role)) | quote }}}}
         {{- with .className }}
         storageClassName: {{ quote . }}
         {{- end }}

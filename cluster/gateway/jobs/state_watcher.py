@@ -23,7 +23,7 @@ UNUSED_FILE = (
     f"this gateway uses PostgreSQL, and does not serve the data in its own {FILE}: "
     "move it with `javacluster restore`, or delete the file (docs/operate/backup.md)"
 )
-BACKUP_OVERDUE = "the scheduled backup is overdue: see `journalctl -u javacluster-backup` on this gateway"
+BACKUP_OVERDUE = "the scheduled backup is overdue: see docs/operate/incidents.md#a-backup-is-overdue"
 
 
 class StateWatcher:

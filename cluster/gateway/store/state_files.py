@@ -13,7 +13,7 @@ from cluster.gateway.store.sqlite import FILE
 from cluster.gateway.store.tables import has_data, read_tables
 
 BACKUP_RECORD = "scheduled-backup.json"
-"""The file that each scheduled backup writes (`roles/backup`)."""
+"""The file that each scheduled backup writes (`roles/backup`, `cluster.node.daily_backups`)."""
 
 
 class BackupRecord(msgspec.Struct, frozen=True):
@@ -21,6 +21,7 @@ class BackupRecord(msgspec.Struct, frozen=True):
 
     completed: float | None
     due: float
+    release: str = ""
 
 
 def read_backup_record(state: Path) -> BackupRecord | None:

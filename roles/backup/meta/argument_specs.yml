@@ -6,7 +6,9 @@ argument_specs:
       - >-
         The entry points follow. They omit public variables, and `_name` stands for `__backup_name`.
       - >-
-        `main` installs or removes the timer. Needs `_unreachable` and `_retired` hosts.
+        `main` installs or removes the timer. Needs the `_cluster`, and its `_unreachable` and `_retired` hosts.
+      - >-
+        `before_update` makes one backup with the installed release. Needs `javacluster_found`.
       - >-
         `list_remaining` names the backups on a retired host. Needs `_gateways`.
       - >-
@@ -15,7 +17,11 @@ argument_specs:
       backup_schedule:
         type: str
         description: When to back up, as a calendar event of systemd; `never` removes the timer.
-        default: ""
+        default: daily
+      backup_before_update:
+        type: bool
+        description: Whether a gateway backs up its store before it gets another release.
+        default: true
       backup_kept:
         type: int
         description: How many backups of each gateway stay on each host.
@@ -25,14 +31,13 @@ argument_specs:
         description: The directory that has a directory of backups for each gateway.
         default: /var/backups/javacluster
       backup_copy_hosts:
-        type: list
-        elements: str
-        description: Hosts of the inventory that get a copy of each backup by ssh.
-        default: []
+        type: raw
+        description: A list of hosts of the inventory that get a copy of each backup by ssh; null chooses one.
+        default: null
       backup_ssh_port:
         type: int
-        description: The port at which gateways reach the sshd of a host that gets copies.
-        default: 22
+        description: The port at which gateways reach the sshd of a host that gets copies; 0 asks that sshd.
+        default: 0
       backup_copy_command:
         type: str
         description: A shell command that copies the file "$1" elsewhere.

@@ -1,8 +1,38 @@
 ---
+# One command instead of all tasks of schedule.yml, so that an unchanged run stays short.
+- name: Ask whether the backups are installed as wanted, and work
+  ansible.builtin.shell:
+    cmd: >-
+      {% if backup_schedule == 'never' %}
+      [ ! -e {{ __backup_config }} ]
+      {% else %}
+      [ "$({{ __backup_fingerprint }})" = "$(cat {{ __backup_installed }})" ]
+      && [ -d {{ __backup_own | quote }} ]
+      && systemctl is-active --quiet javacluster-backup.timer
+      && systemctl is-enabled --quiet javacluster-backup.timer
+      && {{ __backup_has_succeeded }}
+      {% for host in __backup_receivers %}
+      && runuser -u {{ __backup_user | quote }} --
+      ssh -n -F {{ __backup_config }}/ssh_config {{ host | quote }} check
+      {% endfor %}
+      {% endif %}
+  register: __backup_current
+  changed_when: false
+  failed_when: false
+  check_mode: false
+
 - name: Schedule the backups
   ansible.builtin.include_tasks: schedule.yml
-  when: backup_schedule != 'never'
+  when: __backup_current.rc != 0 and backup_schedule != 'never'
 
 - name: Remove the timer
   ansible.builtin.include_tasks: unschedule.yml
-  when: backup_schedule == 'never'
+  when: __backup_current.rc != 0 and backup_schedule == 'never'
+
+- name: Warn of retired hosts in backup_copy_hosts
+  ansible.builtin.debug:
+    msg: >-
+      WARNING: {{ item }} is retired, so it gets no more backups. Replace it in backup_copy_hosts. Its earlier
+      copies, with all grades and keys, remain in {{ __backup_own }} until you delete them.
+  loop: "{{ __backup_retired_receivers }}"
+  when: backup_schedule != 'never'

@@ -3,7 +3,7 @@
   ansible.builtin.lineinfile:
     path: "{{ __backup_config }}/known_hosts"
     regexp: "^{{ __backup_host.item | lower | regex_escape }} "
-    line: "{{ __backup_host.item | lower }} {{ __backup_host.content | b64decode | trim }}"
+    line: "{{ __backup_host.item | lower }} {{ __backup_host.stdout_lines[0] }}"
     create: true
     mode: "0644"
 
@@ -37,9 +37,11 @@
     - name: Receiver | Copy the scripts
       ansible.builtin.copy:
         src: "{{ item }}"
-        dest: "{{ __backup_receiver_home }}/{{ item }}"
+        dest: "{{ __backup_receiver_home }}/{{ item | basename }}"
         mode: "0755"
-      loop: [receive-backup, prune-backups]
+      loop: [receive-backup, "{{ __backup_rotation }}"]
+      loop_control:
+        label: "{{ item | basename }}"
 
     - name: Receiver | Allow the gateway's key this one command
       ansible.builtin.lineinfile:

@@ -7,7 +7,7 @@
   register: __backup_found
 
 - name: Remove the timer and the receiver's account
-  when: __backup_found.matched > 0
+  when: __backup_found.matched > 0 and javacluster_machine is not defined # these belong to its gateway
   block:
     - name: Reset | Remove the timer
       ansible.builtin.include_tasks: unschedule.yml

@@ -4,7 +4,7 @@
     that:
       - backup_kept | int >= 1
       - backup_directory is abs
-      - backup_copy_hosts | reject('in', hostvars) | length == 0
+      - __backup_copy_hosts | reject('in', hostvars) | length == 0
     fail_msg: >-
       backup_kept must be 1 or more, backup_directory an absolute path, and backup_copy_hosts a list of hosts
       of the inventory
@@ -19,13 +19,6 @@
   check_mode: false
   failed_when: "__backup_calendar.rc != 0 or '#2:' not in __backup_calendar.stdout"
 
-- name: Schedule | Warn of retired hosts in backup_copy_hosts
-  ansible.builtin.debug:
-    msg: >-
-      WARNING: {{ item }} is retired, so it gets no more backups. Replace it in backup_copy_hosts. Its earlier
-      copies, with all grades and keys, remain in {{ __backup_own }} until you delete them.
-  loop: "{{ __backup_retired_receivers }}"
-
 - name: Schedule | Warn that the backups would be lost with the host
   ansible.builtin.debug:
     msg: >-
@@ -34,25 +27,22 @@
   when: not __backup_receivers and not backup_copy_command
 
 - name: Schedule | Make the directories
+  ansible.builtin.import_tasks: directories.yml
+
+- name: Schedule | Make the directory of the scripts
   ansible.builtin.file:
-    path: "{{ item.path }}"
+    path: "{{ __backup_config }}"
     state: directory
-    owner: "{{ item.owner }}"
-    group: "{{ item.owner }}"
-    mode: "{{ item.mode }}"
-  loop:
-    - {path: "{{ __backup_config }}", owner: root, mode: "0755"}
-    - {path: "{{ backup_directory }}", owner: root, mode: "0755"}
-    - {path: "{{ __backup_own }}", owner: "{{ __backup_user }}", mode: "0700"}
-  loop_control:
-    label: "{{ item.path }}"
+    mode: "0755"
 
 - name: Schedule | Copy the scripts
   ansible.builtin.copy:
     src: "{{ item }}"
-    dest: "{{ __backup_config }}/{{ item }}"
+    dest: "{{ __backup_config }}/{{ item | basename }}"
     mode: "0755"
-  loop: [scheduled-backup, prune-backups]
+  loop: [scheduled-backup, "{{ __backup_rotation }}"]
+  loop_control:
+    label: "{{ item | basename }}"
 
 - name: Schedule | Write backup_copy_command
   ansible.builtin.copy:
@@ -73,22 +63,20 @@
     src: "{{ item }}.j2"
     dest: /etc/systemd/system/{{ item }}
     mode: "0644"
-  loop: [javacluster-backup.service, javacluster-backup.timer]
-  register: __backup_units
+  loop: "{{ __backup_units }}"
+  register: __backup_rendered
 
 - name: Schedule | Start the timer
   ansible.builtin.systemd_service:
     name: javacluster-backup.timer
     enabled: true
-    state: "{{ 'restarted' if __backup_units is changed else 'started' }}"
+    state: "{{ 'restarted' if __backup_rendered is changed else 'started' }}"
     daemon_reload: true
-  when: not (ansible_check_mode and __backup_units is changed) # systemd may not know it yet
+  when: not (ansible_check_mode and __backup_rendered is changed) # systemd may not know it yet
 
 - name: Schedule | Ask whether a backup has succeeded, and the last one has not failed
-  ansible.builtin.shell:
-    cmd: >-
-      grep -qs '"completed": [0-9]' {{ __backup_record | quote }}
-      && ! systemctl is-failed --quiet javacluster-backup.service
+  ansible.builtin.shell: # noqa command-instead-of-shell
+    cmd: "{{ __backup_has_succeeded }}"
   register: __backup_works
   changed_when: false
   failed_when: false
@@ -96,9 +84,7 @@
 
 # So that a mistake shows now, and not at night.
 - name: Make a backup with the new settings
-  when:
-    - __backup_units is changed or __backup_command is changed or __backup_works.rc != 0
-    - __backup_dead | default([]) | length == 0
+  when: __backup_rendered is changed or __backup_command is changed or __backup_works.rc != 0
   block:
     - name: Schedule | Make a backup
       ansible.builtin.systemd_service:
@@ -113,6 +99,26 @@
       changed_when: false
       check_mode: false
 
+    - name: Schedule | Ask whether only a copy has failed
+      ansible.builtin.command: systemctl show --value --property=ExecMainStatus javacluster-backup.service
+      register: __backup_status
+      changed_when: false
+      check_mode: false
+
+    # A host that the role has chosen may refuse the gateway's ssh, which must not fail an installation.
     - name: Schedule | Report why it failed
-      ansible.builtin.fail:
-        msg: "the backup failed:\n{{ __backup_journal.stdout }}"
+      ansible.builtin.assert:
+        that:
+          - __backup_status.stdout == '75'
+          - backup_copy_hosts is none and not backup_copy_command or __backup_dead | default([]) | length > 0
+        fail_msg: "the backup failed:\n{{ __backup_journal.stdout }}"
+        success_msg: >-
+          WARNING: the backups of {{ inventory_hostname }} have no copy on
+          {{ __backup_receivers | join(' or ') }}. Let the gateway log in there by ssh as
+          {{ __backup_receiver }}, or set backup_copy_hosts: {{ __backup_journal.stdout }}
+
+- name: Schedule | Record what is installed
+  ansible.builtin.shell: # noqa command-instead-of-shell
+    cmd: "umask 077; {{ __backup_fingerprint }} >{{ __backup_installed }}"
+  changed_when: false
+  when: not ansible_check_mode and __backup_dead | default([]) | length == 0

@@ -9,9 +9,39 @@ __backup_record: "{{ __backup_state }}/scheduled-backup.json"
 
 __backup_own: "{{ backup_directory }}/{{ inventory_hostname }}"
 __backup_config: /etc/javacluster-backup
-__backup_retired_receivers: "{{ backup_copy_hosts | select('in', __backup_retired | default([])) | list }}"
+__backup_rotation: "{{ role_path }}/../../cluster/gateway/store/rotation.py"
+__backup_units: [javacluster-backup.service, javacluster-backup.timer]
+
+# Ids are never reused, so the copies stay on their host when the cluster grows or its inventory is reordered.
+__backup_second_host: >-
+  {%- set found = [] -%}
+  {%- for host in __backup_cluster | default([]) | difference([inventory_hostname] + __backup_retired | default([]))
+      | map('extract', hostvars) if host.javacluster_machine is not defined -%}
+  {%- set _ = found.append([host.javacluster_id | int, host.inventory_hostname]) -%}
+  {%- endfor -%}
+  {{ (found | sort)[:1] | map('last') | list }}
+__backup_copy_hosts: >-
+  {{ backup_copy_hosts if backup_copy_hosts is not none
+     else [] if backup_copy_command else __backup_second_host }}
+__backup_retired_receivers: >-
+  {{ backup_copy_hosts | default([], true) | select('in', __backup_retired | default([])) | list }}
 __backup_receivers: >-
-  {{ backup_copy_hosts | reject('in', [inventory_hostname] + __backup_retired_receivers) | list }}
+  {{ __backup_copy_hosts | reject('in', [inventory_hostname] + __backup_retired_receivers) | list }}
 # The account that receives copies. Its home belongs to root.
 __backup_receiver: javacluster-backup
 __backup_receiver_home: /var/lib/javacluster-backup
+
+# A command that prints a hash of all that the role installs: of its sources, and of the files on the gateway.
+__backup_fingerprint: >-
+  { echo {{ __backup_sources | to_json | hash('sha256') }};
+  cat {{ __backup_config }}/* /etc/systemd/system/javacluster-backup.*; } | sha256sum
+__backup_installed: "{{ __backup_config }}/.installed"
+__backup_sources:
+  - "{{ query('ansible.builtin.file', __backup_rotation, 'scheduled-backup', 'receive-backup') }}"
+  - "{{ query('ansible.builtin.template', 'javacluster-backup.service.j2', 'javacluster-backup.timer.j2') }}"
+  - "{{ lookup('ansible.builtin.template', 'ssh_config.j2', template_vars={'ports': {}}) }}"
+  - "{{ backup_copy_command }}"
+# A command that succeeds if a backup has succeeded, and the last one has not failed.
+__backup_has_succeeded: >-
+  grep -qs '"completed": [0-9]' {{ __backup_record | quote }}
+  && ! systemctl is-failed --quiet javacluster-backup.service

@@ -80,7 +80,7 @@
       ansible.builtin.command:
         argv:
           - "{{ ansible_playbook_python }}"
-          - "{{ role_path }}/../backup/files/prune-backups"
+          - "{{ role_path }}/../../cluster/gateway/store/rotation.py"
           - --same
           - "{{ __javacluster_backup }}"
           - "{{ __javacluster_backup }}.partial/jobs.sqlite"

@@ -310,7 +310,7 @@ groups:
         annotations:
           summary: The scheduled backup of gateway {{ $labels.node }} is overdue.
           description: >-
-            A scheduled backup or one of its copies has failed. See
+            An automatic backup or one of its copies has failed. See
             docs/operate/incidents.md#a-backup-is-overdue.
           runbook: docs/operate/alerts.md#javaclusterbackupold
 

@@ -2,6 +2,7 @@
 
 import hashlib
 import os
+import shutil
 import subprocess
 from contextlib import closing
 from pathlib import Path
@@ -9,6 +10,7 @@ from pathlib import Path
 import pytest
 
 from cluster.config import GatewaySettings
+from cluster.gateway.store import rotation
 from cluster.gateway.store.backup import back_up, restore
 from cluster.gateway.store.sqlite import SqliteEngine
 from cluster.teaching.exercise_server.store.exercises import read_key
@@ -20,13 +22,29 @@ DATA = b"a backup"
 CHECKSUM = hashlib.sha256(DATA).hexdigest()
 
 
-def receive(directory, request, data=DATA):
-    environment = {"PATH": os.environ["PATH"], "SSH_ORIGINAL_COMMAND": request}
-    command = [RECEIVE, directory, "2"]
-    return subprocess.run(command, input=data, env=environment, capture_output=True, check=False).returncode
+@pytest.fixture
+def receive(tmp_path_factory):
+    """Runs the receiver's scripts, which the role copies into one directory."""
+    home = tmp_path_factory.mktemp("home")
+    for script in (RECEIVE, rotation.__file__):
+        shutil.copy(script, home)
+
+    def run(directory, request, data=DATA):
+        environment = {"PATH": os.environ["PATH"], "SSH_ORIGINAL_COMMAND": request}
+        command = [home / RECEIVE.name, directory, "2"]
+        return subprocess.run(
+            command, input=data, env=environment, capture_output=True, check=False
+        ).returncode
+
+    return run
 
 
-def test_the_newest_backups_and_the_operators_files_stay(tmp_path):
+def test_a_check_stores_nothing_and_needs_the_directory(receive, tmp_path):
+    assert (receive(tmp_path, "check"), os.listdir(tmp_path)) == (0, [])
+    assert receive(tmp_path / "missing", "check") != 0
+
+
+def test_the_newest_backups_and_the_operators_files_stay(receive, tmp_path):
     (tmp_path / "0-kept.sqlite").touch()
     for day in "123":
         assert receive(tmp_path, f"2027010{day}T000000Z {CHECKSUM}") == 0
@@ -35,7 +53,7 @@ def test_the_newest_backups_and_the_operators_files_stay(tmp_path):
     assert (tmp_path / kept[-1]).read_bytes() == DATA
 
 
-def test_the_new_backup_stays_although_the_clock_was_set_back(tmp_path):
+def test_the_new_backup_stays_although_the_clock_was_set_back(receive, tmp_path):
     for day in "561":
         assert receive(tmp_path, f"2027010{day}T000000Z {CHECKSUM}") == 0
     assert sorted(os.listdir(tmp_path)) == ["20270101T000000Z.sqlite", "20270106T000000Z.sqlite"]
@@ -52,7 +70,7 @@ def test_the_new_backup_stays_although_the_clock_was_set_back(tmp_path):
     ],
     ids=["truncated", "existing name", "other name", "two lines", "login"],
 )
-def test_a_refused_copy_changes_nothing(tmp_path, command, data):
+def test_a_refused_copy_changes_nothing(receive, tmp_path, command, data):
     (tmp_path / "20270101T000000Z.sqlite").write_bytes(DATA)
     assert receive(tmp_path, command, data) != 0
     assert [file.read_bytes() for file in tmp_path.iterdir()] == [DATA]
@@ -66,7 +84,7 @@ def back_up_store(store, target):
     return target.read_bytes()
 
 
-def test_backups_of_a_replacements_store_displace_only_each_other(tmp_path):
+def test_backups_of_a_replacements_store_displace_only_each_other(receive, tmp_path):
     copies = tmp_path / "copies"
     copies.mkdir()
 
@@ -93,6 +111,6 @@ def test_same_tells_backups_of_one_store_from_those_of_another(tmp_path):
     back_up_store(tmp_path / "store", tmp_path / "first")
     back_up_store(tmp_path / "store", tmp_path / "second")
     back_up_store(tmp_path / "replacement", tmp_path / "other")
-    command = [RECEIVE.with_name("prune-backups"), "--same", tmp_path / "first"]
+    command = [rotation.__file__, "--same", tmp_path / "first"]
     assert subprocess.run([*command, tmp_path / "second"], check=False).returncode == 0
     assert subprocess.run([*command, tmp_path / "other"], check=False).returncode == 3

@@ -1,0 +1,118 @@
+"""A gateway's own backups, once it has an exercise: daily, and before another release opens its store."""
+
+from __future__ import annotations
+
+import os
+import sqlite3
+import subprocess
+import sys
+import time
+from collections.abc import Callable
+from contextlib import closing, suppress
+from pathlib import Path
+from threading import Event, Thread
+
+import msgspec
+
+from cluster.config import NodeConfig
+from cluster.core.shared.private_text import PRIVATE
+from cluster.errors import ClusterError, StorageError
+from cluster.gateway.store import rotation
+from cluster.gateway.store.backup import open_read_only
+from cluster.gateway.store.postgres_config import create_connection
+from cluster.gateway.store.sqlite import FILE
+from cluster.gateway.store.state_files import BACKUP_RECORD, BackupRecord, read_backup_record
+from cluster.host_resources import BACKUPS
+from cluster.net.disk.atomic_write import read_secret, replace_file
+from cluster.version import LEVEL, __version__
+
+POLL_S = 30.0
+RETRY_S = 900.0
+INTERVAL_S = 86400.0
+GRACE_S = 3600.0
+"""How long after its time a backup is overdue."""
+
+RELEASE = f"{__version__}/{LEVEL}"
+
+
+class DailyBackups:
+    """Copies in another process, because the checksums of a large store would delay the gateway."""
+
+    def __init__(
+        self, config: NodeConfig, file: Path, utc: Callable[[], float], warn: Callable[[str], None]
+    ) -> None:
+        """`file` is the `node.yml`. `warn` must be safe to call in any thread."""
+        self._config = config
+        self._file = file
+        self._utc = utc
+        self._warn = warn
+        self._state = Path(config.state_directory)
+        self._stopped = Event()
+
+    def start(self) -> None:
+        """Block for the backup before an update. Call this before the store is opened, and so migrated."""
+        if os.environ.get(BACKUPS) == "off":
+            return
+        if not self._config.gateway.backups_kept:
+            (self._state / BACKUP_RECORD).unlink(missing_ok=True)
+            return
+        record = read_backup_record(self._state)
+        pause_s = self.poll(is_update=True) if record is None or record.release != RELEASE else 0.0
+        Thread(target=self._run, args=(pause_s,), name="backups", daemon=True).start()
+
+    def stop(self) -> None:
+        self._stopped.set()
+
+    def _run(self, pause_s: float) -> None:
+        while not self._stopped.wait(pause_s):
+            pause_s = self.poll()
+
+    def poll(self, *, is_update: bool = False) -> float:
+        """Make a backup if one is due; return the seconds until the next poll."""
+        now = self._utc()
+        record = read_backup_record(self._state)
+        if record is None and not self._has_exercise():
+            return POLL_S
+        record = record or BackupRecord(None, now + GRACE_S)
+        if not is_update and record.completed is not None and 0 <= now - record.completed < INTERVAL_S:
+            return POLL_S
+        try:
+            # First, so that a backup that never succeeds becomes overdue, and blocks only one start.
+            self._write_record(record.completed, record.due)
+            self._back_up(now)
+            self._write_record(now, now + INTERVAL_S + GRACE_S)
+        except (OSError, StorageError) as error:
+            self._warn(f"the backup has failed:{PRIVATE}{error}")
+            return RETRY_S
+        return POLL_S
+
+    def _back_up(self, now: float) -> None:
+        settings = self._config.gateway
+        base = settings.backup_directory or os.environ.get(BACKUPS) or self._state / "backups"
+        file = Path(
+            base, f"gateway-{self._config.node}", time.strftime("%Y%m%dT%H%M%SZ.sqlite", time.gmtime(now))
+        )
+        rotate = [sys.executable, "-I", rotation.__file__, str(file), str(settings.backups_kept)]
+        write = [sys.executable, "-m", "cluster.cli", "backup", "--config", str(self._file), "--force"]
+        ran = subprocess.run([*rotate, *write], capture_output=True, errors="replace", check=False)
+        if ran.returncode:
+            raise StorageError(ran.stderr.strip())
+        if ran.stderr:
+            self._warn(f"the backup has a warning:{PRIVATE}{ran.stderr.strip()}")
+
+    def _write_record(self, completed: float | None, due: float) -> None:
+        replace_file(self._state / BACKUP_RECORD, msgspec.json.encode(BackupRecord(completed, due, RELEASE)))
+
+    def _has_exercise(self) -> bool:
+        """A store that can't be read has none. The gateway reports that fault."""
+        query = "SELECT 1 FROM exercises LIMIT 1"
+        with suppress(sqlite3.Error, ClusterError):
+            if not self._config.gateway.jobs_store_file:
+                with closing(open_read_only(self._state / FILE)) as file:
+                    return bool(file.execute(query).fetchall())
+            address = create_connection(self._config, self._utc, self._warn, read_secret).address
+            from cluster.gateway.store import postgres_backup  # needs the driver
+
+            with postgres_backup.connect(address, self._config.cluster) as database:
+                return bool(database.execute(query).fetchall())
+        return False
