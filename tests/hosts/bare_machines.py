@@ -6,10 +6,8 @@ import io
 import subprocess
 import sys
 import tarfile
-import zipfile
 from pathlib import Path
 
-from cluster.version import __version__
 from tests.hosts.fleet import PLAYBOOK_S, ROOT
 from tests.hosts.vagrant import name_container
 
@@ -59,24 +57,11 @@ class Machine:
         self.receive([wheel])
 
 
-def build_wheel(folder: Path) -> Path:
-    """Return a wheel of the working tree."""
-    _run_pip("wheel", "--no-deps", f"--wheel-dir={folder}", ".")
+def build_wheel(folder: Path, source: Path = ROOT) -> Path:
+    """Return a wheel of a source tree."""
+    _run_pip("wheel", "--no-deps", f"--wheel-dir={folder}", str(source))
     (wheel,) = folder.glob("javacluster-*.whl")
     return wheel
-
-
-def copy_as_release(wheel: Path, version: str) -> Path:
-    """Return a copy of a wheel that has another version."""
-    copy = wheel.with_name(wheel.name.replace(__version__, version))
-    with zipfile.ZipFile(wheel) as source, zipfile.ZipFile(copy, "w") as target:
-        for entry in source.infolist():
-            content = source.read(entry)
-            if ".dist-info/" in entry.filename or entry.filename == "cluster/version.py":
-                content = content.replace(__version__.encode(), version.encode())
-            entry.filename = entry.filename.replace(f"javacluster-{__version__}", f"javacluster-{version}")
-            target.writestr(entry, content)
-    return copy
 
 
 def _run_pip(*arguments: str) -> None:

@@ -1,152 +1,216 @@
-"""The commands of "One server for a class", on a bare server and a student's bare machine."""
+"""The README's installation of one server, and the commands of "One server for a class", on bare machines.
+
+The public name is always an IP address, so Caddy asks no public authority.
+"""
 
 from __future__ import annotations
 
 import json
+import os
 import re
 import shlex
+import subprocess
+from pathlib import Path
 
 import pytest
+import yaml
 
 from tests.documentation.blocks import blocks_of, missing
-from tests.hosts.bare_machines import Machine, build_wheel, copy_as_release
-from tests.hosts.fleet import HEALTHY_S, ROOT, eventually
+from tests.hosts.bare_machines import USER, Machine, build_wheel
+from tests.hosts.fleet import HEALTHY_S, PLAYBOOK_S, ROOT, Fleet, eventually
 from tests.hosts.vagrant import vagrant
+from tests.support.releases import LAST, RELEASES, source_of
 
-PAGE = (ROOT / "docs/operate/one-server.md").read_text(encoding="utf-8")
-SECTIONS = {text.partition("\n")[0]: [*blocks_of(text)] for text in PAGE.split("\n## ")[1:]}
 
-ADDRESS = "10.0.3.10"
-ANSWERS = f"NAME={ADDRESS}\nTLS=internal"
-"""The reader's values for the first block. With `internal`, Caddy asks no public authority."""
+def read_sections(page):
+    text = (ROOT / page).read_text(encoding="utf-8")
+    return {part.partition("\n")[0]: [*blocks_of(part)] for part in text.split("\n## ")[1:]}
 
-SETUP = (
-    "Install",
-    "Make a token and the cluster",
-    "Start it at boot",
-    "Serve HTTPS",
-    "Back up each night",
-    "Publish an exercise",
-    "A server without a public name",
-)
-LATER = ("Submit as a student", "See the grades", "Update", "Restore a backup")
 
-server = Machine("gateway")
+INVENTORY, COMMANDS = (block.text for block in read_sections("README.md")["Install it on a server"])
+SECTIONS = read_sections("docs/operate/one-server.md")
+INSTALL = COMMANDS.splitlines()[-1]
+"""`tests/hosts/run` has done what the line before it does."""
+LINK = r"https://[\d.]+/exercises/\w+#[\w.-]+"
+
 student = Machine("peer-1")
 
 
-def follow(machine, *headings, variables=""):
-    """Run the commands of sections in one shell, and compare the output with the page's."""
-    blocks = [block for heading in headings for block in SECTIONS[heading]]
-    script = "\n".join([variables, *(block.text for block in blocks if block.commands)])
-    output = machine.run(script.replace("# with TLS=internal, add: ", ""))
-    assert not missing("\n".join(block.text for block in blocks if block.mark == "prints"), output)
+class Teacher:
+    """A controller with the README's inventory for one machine, in a directory of its own."""
+
+    def __init__(self, directory: Path, machine: str) -> None:
+        fleet = Fleet()
+        self.directory = directory
+        self.server = Machine(machine)
+        self.address = fleet.address(machine)
+        self.inventory = directory / "hosts.yml"
+        self.inventory.write_text(INVENTORY.replace("java.example.org", self.address).replace("admin", USER))
+        self._exports = ""
+        # What a user's ~/.ssh has.
+        self._login = {
+            "ANSIBLE_PRIVATE_KEY_FILE": fleet.variable(machine, "ansible_ssh_private_key_file"),
+            "ANSIBLE_SSH_COMMON_ARGS": fleet.variable(machine, "ansible_ssh_common_args"),
+        }
+
+    def run(self, script: str, *, cwd: Path | None = None, fails: bool = False) -> str:
+        done = subprocess.run(
+            ["bash", "-ec", f"{self._exports}\n{script}"],
+            cwd=cwd or self.directory,
+            env=os.environ | self._login,
+            input="",
+            stdout=subprocess.PIPE,
+            stderr=subprocess.STDOUT,
+            text=True,
+            timeout=2 * PLAYBOOK_S,
+        )
+        print(f"controller$ {script}\n{done.stdout[-9000:]}")
+        assert (done.returncode != 0) == fails, done.stdout[-3000:]
+        return done.stdout
+
+    def play(self, command: str = INSTALL, *, fails: bool = False) -> str:
+        """Run a playbook, and from then on use the `export` line that it prints."""
+        command = command.replace("hosts.yml", shlex.quote(str(self.inventory)))
+        output = self.run(command, cwd=ROOT, fails=fails)
+        self._exports = "\n".join(re.findall(r"export JAVACLUSTER_.*", output)) or self._exports
+        return output
+
+    def list_peers(self, *addresses: str) -> None:
+        groups = yaml.safe_load(self.inventory.read_text()) | {"peers": {"hosts": dict.fromkeys(addresses)}}
+        self.inventory.write_text(yaml.safe_dump(groups, sort_keys=False))
+
+    def count_attempts(self) -> int:
+        return int(re.search(r"Test Student +(\d+)", self.run("javacluster exercises students week1"))[1])
+
+    def read_status(self) -> dict:
+        return json.loads(self.run("javacluster status --json 2> /dev/null || true").strip() or "{}")
+
+    def wait_until_healthy(self) -> None:
+        eventually(lambda: self.read_status().get("health") == "healthy", "the cluster is healthy", HEALTHY_S)
+
+    def list_live_nodes(self) -> dict[int, str]:
+        return {node["id"]: node["host"] for node in self.read_status()["nodes"] if node["status"] == "ALIVE"}
+
+    def give_authority(self) -> None:
+        student.receive([self.directory / "secrets/authority.pem"])
+
+
+def follow(machine, heading, variables=""):
+    """Run a section's commands in one shell, and compare the output with the page's."""
+    script = "\n".join([variables, *(block.text for block in SECTIONS[heading] if block.commands)])
+    output = machine.run(script.replace("# without a public name, add: ", ""))
+    assert not missing("\n".join(block.text for block in SECTIONS[heading] if block.mark == "prints"), output)
     return output
 
 
 def submit(link):
-    return student.run(f"javacluster/bin/javacluster submit --ca-file ca.pem {shlex.quote(link)} solution")
-
-
-def count_attempts():
-    return int(re.search(r"Test Student +(\d+)", server.run("javacluster exercises students week1"))[1])
-
-
-def read_status():
-    return json.loads(server.run("javacluster status --json 2> /dev/null || true"))
-
-
-def wait_until_healthy():
-    eventually(lambda: read_status()["health"] == "healthy", "the cluster is healthy", HEALTHY_S)
+    command = f"javacluster/bin/javacluster submit --ca-file authority.pem {shlex.quote(link)} solution"
+    assert "3 of 3 points" in student.run(command)
 
 
 @pytest.fixture(scope="module")
-def wheel(tmp_path_factory):
-    return build_wheel(tmp_path_factory.mktemp("wheels"))
+def teacher(tmp_path_factory):
+    teacher = Teacher(tmp_path_factory.mktemp("class"), "gateway")
+    output = teacher.play()
+    assert f"https://{teacher.address}/teach" in output
+    assert "WARNING: no test program" not in output
+    return teacher
 
 
 @pytest.fixture(scope="module")
-def link(wheel):
-    """The personal link from a server that was set up by the page."""
-    server.receive_wheel(wheel)
-    output = follow(server, *SETUP, variables=ANSWERS)
-    assert "only on this computer" not in output
-    return re.search(rf"https://{ADDRESS}/exercises/\w+#[\w.-]+", output)[0]
+def link(teacher):
+    return re.search(LINK, follow(teacher, "Publish an exercise"))[0]
 
 
-def test_the_tests_cover_every_block_of_the_page():
-    with_commands = {heading for heading, blocks in SECTIONS.items() if blocks}
-    assert with_commands == {"Name the server", *SETUP, *LATER}
-    assert re.findall(r"(\w+)=", SECTIONS["Name the server"][0].text) == re.findall(r"(\w+)=", ANSWERS)
+def test_readme_has_the_short_inventory_and_the_commands_of_the_page():
+    inventory, commands = (block.text for block in SECTIONS["Install"])
+    assert len(INVENTORY.splitlines()) <= 8
+    assert yaml.safe_load(INVENTORY) == yaml.safe_load(inventory)
+    assert shlex.split(COMMANDS, comments=True) == shlex.split(commands)
 
 
-def test_student_on_another_machine_gets_a_grade_over_https(wheel, link):
-    student.receive_wheel(wheel)
-    student.run("base64 -d | tar -x", server.run("tar -c ca.pem -C week1 solution | base64").encode())
-    follow(student, "Submit as a student", variables=f"LINK={shlex.quote(link)}")
-    follow(server, "See the grades")
+def test_student_on_another_machine_gets_a_grade_over_https(teacher, link, tmp_path):
+    student.receive_wheel(build_wheel(tmp_path))
+    student.receive([teacher.directory / "week1/solution"])
+    teacher.give_authority()
+    follow(student, "Submit as a student", f"LINK={shlex.quote(link)}")
+    follow(teacher, "See the grades")
 
 
-@pytest.mark.usefixtures("link")
-def test_the_page_installs_all_that_doctor_asks_for():
-    assert "To install what is missing" not in server.run("javacluster doctor")
-
-
-@pytest.mark.usefixtures("link")
-def test_others_get_neither_exercises_nor_metrics():
+def test_strangers_and_the_peer_get_no_grades(teacher):
     script = f"""import http.client, ssl
 for path in ("/v1/exercises", "/metrics"):
-    connection = http.client.HTTPSConnection("{ADDRESS}", context=ssl.create_default_context(cafile="ca.pem"))
+    context = ssl.create_default_context(cafile="authority.pem")
+    connection = http.client.HTTPSConnection("{teacher.address}", context=context)
     connection.request("GET", path)
     print(connection.getresponse().status)"""
     assert student.run("python3", script.encode()).split() == ["401", "404"]
-    assert server.run("ss -Hltn 'sport = :8888'").split()[3::5] == ["127.0.0.1:8888"]
-    assert server.run("stat -c %a token backups").split() == ["600", "700"]
+    listing = teacher.server.run("sudo -u javacluster-peer ls /var/lib/javacluster /etc/javacluster || true")
+    assert listing.count("Permission denied") == 2
 
 
-def test_links_grades_and_the_timer_survive_a_reboot(link):
-    attempts = count_attempts()
-    vagrant("reload", "--no-provision", server.name)
-    server.run("systemctl is-system-running --wait || true; systemctl is-active javacluster caddy")
-    assert "3 of 3 points" in submit(link)
-    assert count_attempts() == attempts + 1
-    assert "03:30:00" in server.run("systemctl list-timers javacluster-backup.timer")
+def test_second_run_changes_nothing(teacher):
+    assert re.findall(r"changed=(\d+)", teacher.play()) == ["0", "0"]
 
 
-@pytest.mark.parametrize("node", [0, 1])
-def test_the_service_restarts_a_killed_node(link, node):
-    server.run(f"javacluster kill {node}")
-    wait_until_healthy()
-    assert "3 of 3 points" in submit(link)
+def test_grade_survives_a_reboot_and_a_restore_of_the_timers_backup(teacher, link):
+    teacher.server.run(
+        "systemctl is-enabled javacluster-backup.timer; sudo systemctl start javacluster-backup"
+    )
+    vagrant("reload", "--no-provision", teacher.server.name)
+    teacher.wait_until_healthy()
+    submit(link)
+    assert teacher.count_attempts() == 2
+    follow(teacher.server, "Restore a backup")
+    teacher.wait_until_healthy()
+    assert teacher.count_attempts() == 1
+    follow(teacher, "See the grades")
 
 
-@pytest.mark.usefixtures("link")
-def test_a_reload_applies_another_teachers_token():
-    server.run("javacluster keys token other > other; sudo systemctl reload javacluster")
-    assert "There are no exercises" in server.run("JAVACLUSTER_TOKEN_FILE=other javacluster exercises list")
+def test_playbook_reboots_the_host_of_both_nodes_only_if_an_outage_is_allowed(teacher, link):
+    reboot = "ansible-playbook -i hosts.yml playbooks/reboot.yml"
+    assert "Reboot the host [" not in teacher.play(reboot)
+    assert f"changed: Reboot the host [{teacher.address}]" in teacher.play(
+        f"{reboot} -e javacluster_allow_outage=true"
+    )
+    submit(link)
 
 
-def test_an_update_keeps_links_and_a_restore_returns_to_its_backup(wheel, link):
-    attempts = count_attempts()
-    server.run("rm javacluster-*.whl")
-    server.receive([copy_as_release(wheel, "99.0.0")])
-    follow(server, "Update")
-    assert {node["release"].partition("-")[0] for node in read_status()["nodes"]} == {"99.0.0"}
-    assert "3 of 3 points" in submit(link)
-    assert count_attempts() == attempts + 1
-    follow(server, "Restore a backup")
-    assert count_attempts() == attempts
+def test_server_grows_to_a_second_host_and_gives_up_its_peer(teacher, link):
+    attempts = teacher.count_attempts()
+    second = Fleet().address(student.name)
+    teacher.list_peers(second, teacher.address)
+    teacher.play()
+    assert teacher.list_live_nodes() == {0: teacher.address, 1: teacher.address, 2: second}
+    assert student.run("sudo sh -c 'ls /var/backups/javacluster/*/*.sqlite'")
+
+    teacher.list_peers(second)
+    teacher.play()
+    assert teacher.list_live_nodes() == {0: teacher.address, 2: second}
+    assert not teacher.server.run(
+        "find /etc /opt /var/lib -maxdepth 3 -name 'javacluster?peer*' 2>&- || true"
+    )
+    submit(link)
+    assert teacher.count_attempts() == attempts + 1
 
 
-@pytest.mark.usefixtures("link")
-def test_the_timers_backup_has_the_attempts_and_replaces_that_of_its_day():
-    server.run("sudo systemctl start javacluster-backup")
-    newest = server.run("ls -t backups/???.sqlite").split()[0]
-    query = f"import sqlite3; print(*sqlite3.connect('{newest}').execute('SELECT count(*) FROM attempts'))"
-    assert server.run("python3", query.encode()).strip() == f"({count_attempts()},)"
+def test_server_that_runs_up_moves_with_its_grades_links_and_token(tmp_path):
+    teacher = Teacher(tmp_path, "peer-2")
+    teacher.server.receive_wheel(build_wheel(tmp_path / "wheels", source_of(RELEASES[LAST])))
+    script = Path(__file__).with_name("server_with_up.sh").read_text()
+    teacher.server.run(f"NAME={teacher.address} TLS=internal\n{script}")
+    link = re.search(LINK, follow(teacher.server, "Publish an exercise"))[0]
+    authority = teacher.server.run(
+        "sudo cat /var/lib/caddy/.local/share/caddy/pki/authorities/local/root.crt"
+    )
+    student.run("cat > authority.pem", authority.encode())
+    submit(link)
 
-
-@pytest.mark.usefixtures("link")
-def test_caddy_has_used_only_its_own_authority():
-    assert server.run("sudo ls /var/lib/caddy/.local/share/caddy/certificates").split() == ["local"]
-    assert "issuance.acme" not in server.run("sudo journalctl --no-pager -u caddy")
+    assert "playbooks/move_server.yml" in teacher.play(fails=True)
+    (move,) = SECTIONS["Move a server that runs up"]
+    teacher.play(move.text)
+    assert (tmp_path / "secrets/teacher.token").read_text() == teacher.server.run("cat token")
+    assert teacher.count_attempts() == 1
+    teacher.give_authority()
+    submit(link)
+    assert teacher.count_attempts() == 2
