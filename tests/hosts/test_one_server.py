@@ -91,9 +91,6 @@ class Teacher:
     def list_live_nodes(self) -> dict[int, str]:
         return {node["id"]: node["host"] for node in self.read_status()["nodes"] if node["status"] == "ALIVE"}
 
-    def give_authority(self) -> None:
-        student.receive([self.directory / "secrets/authority.pem"])
-
 
 def follow(machine, heading, variables=""):
     """Run a section's commands in one shell, and compare the output with the page's."""
@@ -131,8 +128,7 @@ def test_readme_has_the_short_inventory_and_the_commands_of_the_page():
 
 def test_student_on_another_machine_gets_a_grade_over_https(teacher, link, tmp_path):
     student.receive_wheel(build_wheel(tmp_path))
-    student.receive([teacher.directory / "week1/solution"])
-    teacher.give_authority()
+    student.receive([teacher.directory / "week1/solution", teacher.directory / "secrets/authority.pem"])
     follow(student, "Submit as a student", f"LINK={shlex.quote(link)}")
     follow(teacher, "See the grades")
 
@@ -200,17 +196,15 @@ def test_server_that_runs_up_moves_with_its_grades_links_and_token(tmp_path):
     script = Path(__file__).with_name("server_with_up.sh").read_text()
     teacher.server.run(f"NAME={teacher.address} TLS=internal\n{script}")
     link = re.search(LINK, follow(teacher.server, "Publish an exercise"))[0]
-    authority = teacher.server.run(
-        "sudo cat /var/lib/caddy/.local/share/caddy/pki/authorities/local/root.crt"
-    )
-    student.run("cat > authority.pem", authority.encode())
-    submit(link)
+    root = "/var/lib/caddy/.local/share/caddy/pki/authorities/local/root.crt"
+    (tmp_path / "caddy.pem").write_text(teacher.server.run(f"sudo cat {root}"))
+    attempt = f"javacluster submit {shlex.quote(link)} week1/solution"
+    assert "3 of 3 points" in teacher.run(f"javacluster new output week1; {attempt} --ca-file caddy.pem")
 
     assert "playbooks/move_server.yml" in teacher.play(fails=True)
     (move,) = SECTIONS["Move a server that runs up"]
     teacher.play(move.text)
     assert (tmp_path / "secrets/teacher.token").read_text() == teacher.server.run("cat token")
     assert teacher.count_attempts() == 1
-    teacher.give_authority()
-    submit(link)
+    assert "3 of 3 points" in teacher.run(attempt)
     assert teacher.count_attempts() == 2
