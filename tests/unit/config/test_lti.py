@@ -45,7 +45,7 @@ def test_wrong_registrations_are_reported():
 def test_only_gateways_check_that_tenants_and_tokens_go_together(tenant, tokens_file, message):
     """The chart gives its `settings` to all nodes, and the tokens only to gateways."""
     lti = LearningPlatform(tenant=tenant).configure("https://tool.test")
-    gateway = {"lti": lti, "tokens_file": tokens_file, "allow_anonymous": True}
+    gateway = {"lti": lti, "tokens_file": tokens_file, "allow_anonymous": True, "allow_plain_http": True}
     (problem,) = problems_of(node=0, gateway=gateway)
     assert message in problem
     parse_node(node=1, gateway=gateway)
