@@ -9,15 +9,19 @@
   diff: false
   no_log: true
 
+# The new release refuses the installed settings if they have tokens over plain HTTP. Its command opens no
+# port, so it reads a copy with `local_only`.
 - name: Move | Prepare a node.yml that names the database
   ansible.builtin.template:
     src: node.yml.j2
-    dest: "{{ __javacluster_config }}.move"
+    dest: "{{ __javacluster_config }}.{{ item }}"
     group: "{{ javacluster_user }}"
     mode: "0640"
+  loop: [move, load]
   vars:
     document: >-
       {{ __javacluster_installed | combine(
+         {'gateway': {'local_only': true}} if item == 'load' else {},
          {'gateway': {'jobs_store_file': __javacluster_document.gateway.jobs_store_file}}, recursive=true) }}
   when: inventory_hostname == __javacluster_moved_host
 
@@ -30,10 +34,11 @@
   ansible.builtin.command:
     argv: >-
       {{ ['sh', '-c', lookup('ansible.builtin.file', 'while-paused'), 'while-paused',
-          'sh', '-c', 'if "$@"; then mv "$0.move" "$0" && sync -f "$0"; else rm "$0.move"; exit 1; fi',
+          'sh', '-c', '"$@" && mv "$0.move" "$0" && sync -f "$0"; status=$?; '
+          ~ 'rm -f "$0.move" "$0.load"; exit $status',
           __javacluster_config]
          + __javacluster_as_user
-         + [__javacluster_path ~ '/bin/javacluster', 'restore', '--config', __javacluster_config ~ '.move',
+         + [__javacluster_path ~ '/bin/javacluster', 'restore', '--config', __javacluster_config ~ '.load',
             __javacluster_store]
          + (['--replace'] if javacluster_move_replaces | bool else []) }}
     expand_argument_vars: false
