@@ -6,7 +6,8 @@ argument_specs:
       - >-
         The entry points follow. They omit public variables, and `_name` stands for `__backup_name`.
       - >-
-        `main` installs or removes the timer. Needs the `_cluster`, and its `_unreachable` and `_retired` hosts.
+        `main` installs or removes the timer. Needs the `_cluster`, and its `_unreachable` and `_retired`
+        hosts.
       - >-
         `before_update` makes one backup with the installed release. Needs `javacluster_found`.
       - >-

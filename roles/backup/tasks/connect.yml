@@ -76,3 +76,22 @@
   loop_control:
     loop_var: __backup_host
     label: "{{ __backup_host.item }}"
+
+# A host that the role has chosen may refuse the gateway's ssh, which must not fail an installation.
+- name: Connect | Log in at each receiver
+  ansible.builtin.command:
+    cmd: "{{ __backup_ssh }} {{ item | quote }} check"
+  loop: "{{ __backup_receivers | difference(__backup_dead) }}"
+  register: __backup_logins
+  changed_when: false
+  failed_when: __backup_logins.rc != 0 and backup_copy_hosts is not none
+  when: not ansible_check_mode
+
+- name: Connect | Warn of a receiver that refuses the gateway
+  ansible.builtin.debug:
+    msg: >-
+      WARNING: the backups of {{ inventory_hostname }} have no copy on {{ item.item }}. Let the gateway log in
+      there by ssh as {{ __backup_receiver }}, or set backup_copy_hosts: {{ item.stderr }}
+  loop: "{{ __backup_refusals }}"
+  loop_control:
+    label: "{{ item.item }}"

@@ -12,8 +12,7 @@
       && systemctl is-enabled --quiet javacluster-backup.timer
       && {{ __backup_has_succeeded }}
       {% for host in __backup_receivers %}
-      && runuser -u {{ __backup_user | quote }} --
-      ssh -n -F {{ __backup_config }}/ssh_config {{ host | quote }} check
+      && {{ __backup_ssh }} {{ host | quote }} check
       {% endfor %}
       {% endif %}
   register: __backup_current

@@ -82,43 +82,24 @@
   failed_when: false
   check_mode: false
 
-# So that a mistake shows now, and not at night.
-- name: Make a backup with the new settings
-  when: __backup_rendered is changed or __backup_command is changed or __backup_works.rc != 0
-  block:
-    - name: Schedule | Make a backup
-      ansible.builtin.systemd_service:
-        name: javacluster-backup.service
-        state: restarted
-      when: not ansible_check_mode
-  rescue:
-    - name: Schedule | Read why it failed
-      ansible.builtin.command:
-        argv: [journalctl, --unit=javacluster-backup, --lines=12, --output=cat, --no-pager]
-      register: __backup_journal
-      changed_when: false
-      check_mode: false
-
-    - name: Schedule | Ask whether only a copy has failed
-      ansible.builtin.command: systemctl show --value --property=ExecMainStatus javacluster-backup.service
-      register: __backup_status
-      changed_when: false
-      check_mode: false
-
-    # A host that the role has chosen may refuse the gateway's ssh, which must not fail an installation.
-    - name: Schedule | Report why it failed
-      ansible.builtin.assert:
-        that:
-          - __backup_status.stdout == '75'
-          - backup_copy_hosts is none and not backup_copy_command or __backup_dead | default([]) | length > 0
-        fail_msg: "the backup failed:\n{{ __backup_journal.stdout }}"
-        success_msg: >-
-          WARNING: the backups of {{ inventory_hostname }} have no copy on
-          {{ __backup_receivers | join(' or ') }}. Let the gateway log in there by ssh as
-          {{ __backup_receiver }}, or set backup_copy_hosts: {{ __backup_journal.stdout }}
+# So that a mistake shows now, and not at night. Retries that can't succeed would displace older backups.
+- name: Schedule | Make a backup with the new settings
+  ansible.builtin.shell: # noqa command-instead-of-module
+    cmd: >-
+      systemctl restart javacluster-backup.service
+      || { journalctl --unit=javacluster-backup --lines=12 --output=cat --no-pager;
+      exit "$(systemctl show --value --property=ExecMainStatus javacluster-backup.service)"; }
+  register: __backup_made
+  changed_when: true
+  failed_when: __backup_made.rc not in ([0, 75] if __backup_lacks_copy else [0]) # NOT_COPIED of the script
+  when:
+    - not ansible_check_mode
+    - >-
+      __backup_rendered is changed or __backup_command is changed
+      or __backup_works.rc != 0 and not __backup_lacks_copy
 
 - name: Schedule | Record what is installed
   ansible.builtin.shell: # noqa command-instead-of-shell
     cmd: "umask 077; {{ __backup_fingerprint }} >{{ __backup_installed }}"
   changed_when: false
-  when: not ansible_check_mode and __backup_dead | default([]) | length == 0
+  when: not ansible_check_mode and not __backup_lacks_copy

@@ -15,7 +15,8 @@ __backup_units: [javacluster-backup.service, javacluster-backup.timer]
 # Ids are never reused, so the copies stay on their host when the cluster grows or its inventory is reordered.
 __backup_second_host: >-
   {%- set found = [] -%}
-  {%- for host in __backup_cluster | default([]) | difference([inventory_hostname] + __backup_retired | default([]))
+  {%- for host in __backup_cluster | default([])
+      | difference([inventory_hostname] + __backup_retired | default([]))
       | map('extract', hostvars) if host.javacluster_machine is not defined -%}
   {%- set _ = found.append([host.javacluster_id | int, host.inventory_hostname]) -%}
   {%- endfor -%}
@@ -45,3 +46,8 @@ __backup_sources:
 __backup_has_succeeded: >-
   grep -qs '"completed": [0-9]' {{ __backup_record | quote }}
   && ! systemctl is-failed --quiet javacluster-backup.service
+
+__backup_ssh: runuser -u {{ __backup_user | quote }} -- ssh -n -F {{ __backup_config }}/ssh_config
+__backup_refusals: >-
+  {{ __backup_logins.results | default([]) | selectattr('rc', 'defined') | selectattr('rc') | list }}
+__backup_lacks_copy: "{{ (__backup_dead | default([]) + __backup_refusals) | length > 0 }}"
