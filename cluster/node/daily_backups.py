@@ -57,6 +57,9 @@ class DailyBackups:
             (self._state / BACKUP_RECORD).unlink(missing_ok=True)
             return
         record = read_backup_record(self._state)
+        if record and record.completed and record.due < self._utc():  # the host was off, and now catches up
+            with suppress(OSError):
+                self._write_record(record.completed, self._utc() + RETRY_S)
         pause_s = self.poll(is_update=True) if record is None or record.release != RELEASE else 0.0
         Thread(target=self._run, args=(pause_s,), name="backups", daemon=True).start()
 

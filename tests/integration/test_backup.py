@@ -138,7 +138,7 @@ def test_an_automatic_backup_of_up_has_the_grade_and_lowers_none_on_the_platform
         exercise = teacher.publish("twice", build_version()).id
         student = StudentClient(str(Link(url, exercise, platform.admit(url, exercise, "u1"))))
         assert student.wait(student.submit({"Main.java": TWICE % 2})).points == 1
-        eventually(lambda: "last backup" in cluster.command("status").out, "status shows a backup", 120)
+        eventually(lambda: "last backup" in cluster.command("status").err, "status shows a backup", 120)
         (first,) = list_backups()
         assert (first.stat().st_mode & 0o777, first.parent.stat().st_mode & 0o777) == (0o600, 0o700)
 

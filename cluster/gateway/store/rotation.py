@@ -75,9 +75,7 @@ def add_backup(file: Path, kept: int, command: list[str]) -> None:
     resource.setrlimit(resource.RLIMIT_FSIZE, (room, resource.getrlimit(resource.RLIMIT_FSIZE)[1]))
     # Python ignores SIGXFSZ, so that the command gets an error instead, and removes its partial file.
     if subprocess.call([*command, file], restore_signals=False):
-        sys.exit(
-            f"no backup was added to {directory}, where it may take {room >> 20} MiB (half the free space)"
-        )
+        sys.exit(f"no backup was added to {directory}; half the free space, {room >> 20} MiB, was available")
     if foreign := prune(file, kept):
         sys.stdout.write(
             f"backups of another job store stay until you delete them: {foreign[0]} is the newest\n"

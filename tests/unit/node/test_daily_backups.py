@@ -73,6 +73,14 @@ def test_only_the_first_start_of_a_release_waits_for_a_backup(tmp_path):
     assert gateway.list_files() == [gateway.state / "backups/gateway-0/20270115T080001Z.sqlite"]
 
 
+def test_a_gateway_that_was_off_has_time_to_catch_up_before_it_warns(tmp_path):
+    gateway = Gateway(tmp_path).add_exercises()
+    gateway.backups.poll()
+    gateway.now += 7 * INTERVAL_S
+    gateway.backups.start()
+    assert read_backup_record(gateway.state).due == gateway.now + RETRY_S
+
+
 def test_a_backup_that_keeps_failing_is_logged_and_becomes_overdue(tmp_path):
     (tmp_path / "file").touch()
     gateway = Gateway(tmp_path, backup_directory="file").add_exercises()

@@ -46,7 +46,7 @@ def test_a_backup_beyond_half_the_free_space_fails_and_displaces_none(tmp_path):
     assert add(tmp_path, 1, 2**20).returncode == 0
     refused = add(tmp_path, 2, 2**20 + 1)
     assert (refused.returncode, os.listdir(tmp_path)) == (1, [name(1)])
-    assert "may take 1 MiB" in refused.stderr
+    assert "1 MiB, was available" in refused.stderr
 
 
 def test_only_the_owner_can_read_backups_and_a_killed_run_leaves_nothing(tmp_path):
