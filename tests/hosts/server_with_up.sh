@@ -1,4 +1,4 @@
-# shellcheck shell=sh disable=SC1090,SC2016,SC2154 # typed into a login shell, which has NAME and TLS
+# shellcheck shell=sh disable=SC1090,SC2016,SC2094,SC2154 # typed into a login shell, which has NAME and TLS
 # Makes a server of the kind that playbooks/move_server.yml takes over, from a wheel in the home directory.
 
 sudo apt-get update

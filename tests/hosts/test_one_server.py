@@ -17,6 +17,7 @@ import yaml
 
 from tests.documentation.blocks import blocks_of, missing
 from tests.hosts.bare_machines import USER, Machine, build_wheel
+from tests.hosts.exposure import assert_closed_to, assert_no_credential, capturing
 from tests.hosts.fleet import HEALTHY_S, PLAYBOOK_S, ROOT, Fleet, eventually
 from tests.hosts.vagrant import vagrant
 from tests.support.releases import LAST, RELEASES, source_of
@@ -108,7 +109,8 @@ def submit(link):
 @pytest.fixture(scope="module")
 def teacher(tmp_path_factory):
     teacher = Teacher(tmp_path_factory.mktemp("class"), "gateway")
-    output = teacher.play()
+    with capturing(teacher.directory / "installation.pcap"):
+        output = teacher.play()
     assert f"https://{teacher.address}/teach" in output
     assert "WARNING: no test program" not in output
     return teacher
@@ -129,18 +131,16 @@ def test_readme_has_the_short_inventory_and_the_commands_of_the_page():
 def test_student_on_another_machine_gets_a_grade_over_https(teacher, link, tmp_path):
     student.receive_wheel(build_wheel(tmp_path))
     student.receive([teacher.directory / "week1/solution", teacher.directory / "secrets/authority.pem"])
-    follow(student, "Submit as a student", f"LINK={shlex.quote(link)}")
-    follow(teacher, "See the grades")
+    packets = tmp_path / "packets.pcap"
+    with capturing(packets):
+        follow(student, "Submit as a student", f"LINK={shlex.quote(link)}")
+        follow(teacher, "See the grades")
+    packets.write_bytes(packets.read_bytes() + (teacher.directory / "installation.pcap").read_bytes())
+    assert_no_credential(packets, teacher.directory / "secrets", link)
 
 
-def test_strangers_and_the_peer_get_no_grades(teacher):
-    script = f"""import http.client, ssl
-for path in ("/v1/exercises", "/metrics"):
-    context = ssl.create_default_context(cafile="authority.pem")
-    connection = http.client.HTTPSConnection("{teacher.address}", context=context)
-    connection.request("GET", path)
-    print(connection.getresponse().status)"""
-    assert student.run("python3", script.encode()).split() == ["401", "404"]
+def test_strangers_get_no_logs_and_the_peer_no_grades(teacher):
+    assert_closed_to(student, teacher.address)
     listing = teacher.server.run("sudo -u javacluster-peer ls /var/lib/javacluster /etc/javacluster || true")
     assert listing.count("Permission denied") == 2
 

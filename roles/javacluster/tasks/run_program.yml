@@ -21,5 +21,5 @@
 
 - name: Program | Say why none ran
   ansible.builtin.debug:
-    msg: "WARNING: no test program ran on {{ inventory_hostname }}: set javacluster_token to one of its tokens"
+    msg: "WARNING: no test program ran on {{ inventory_hostname }}: set javacluster_token to a valid token"
   when: __javacluster_run is skipped

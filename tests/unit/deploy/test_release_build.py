@@ -109,11 +109,13 @@ def test_address_is_the_one_that_clients_use(tmp_path):
         "javacluster_tls_certificate_file": "chain.pem",
         "javacluster_tokens_file": "tokens.yml",
     }
-    hosts = {"a": {}, "b": named, "c": {"javacluster_virtual_address": "2001:db8::1"}}
+    plain = {"javacluster_virtual_address": "2001:db8::1", "javacluster_https": "none"}
+    hosts = {"a": {}, "b": named, "c": plain}
     output = run_playbook(tmp_path, hosts, ADDRESS).stdout
-    assert re.findall(r"javacluster status --gateway (.*)", output) == [
-        "http://192.0.2.10:8888",
+    assert re.findall(r"JAVACLUSTER_GATEWAY='?([^\s']*)", output) == [
+        "https://192.0.2.10:8888",
         "https://java.example.net:8888",
         "http://[2001:db8::1]:8888",
     ], output
     assert output.count("JAVACLUSTER_TOKEN") == 1
+    assert output.count(f"JAVACLUSTER_CA_FILE={tmp_path}/secrets/authority.pem") == 1
