@@ -228,7 +228,9 @@ Vagrant.configure("2") do |config|
     trigger.ruby { |_, machine| remove_appended_lxc_settings(machine) }
   end
   config.trigger.after :destroy do |trigger|
-    trigger.ruby { |_, _| FileUtils.rm_f(CURRENT) if Dir.glob("machines/*/*/id", base: STATE).empty? }
+    # With the record of its nodes, site.yml would take the next cluster for one that has lost its store.
+    records = [CURRENT, File.join(INVENTORY, "secrets", "nodes.yml")]
+    trigger.ruby { |_, _| FileUtils.rm_f(records) if Dir.glob("machines/*/*/id", base: STATE).empty? }
   end
   LISTED["hosts"].each { |name, machine| define(config, name, machine["number"], MEMORY_MIB.fetch(machine["kind"])) }
 end

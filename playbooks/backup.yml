@@ -2,6 +2,8 @@
 # Fetches a copy of each job store while the gateways serve (docs/operate/backup.md).
 - name: Find the job stores
   ansible.builtin.import_playbook: stores.yml
+  vars:
+    survey_proof: any
 
 - name: Back up the job stores
   hosts: "{{ groups['store_own'] | default([]) + (groups['store_shared'] | default([]))[:1] or '!all' }}"

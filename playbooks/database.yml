@@ -3,7 +3,7 @@
 # gateways get its password, and deploy.yml switches them to it. Without the group, no play has a host; '!all'
 # avoids Ansible's warning about an unknown group.
 - name: Find the reachable hosts
-  ansible.builtin.import_playbook: reach.yml
+  ansible.builtin.import_playbook: survey.yml
 
 - name: Check the database's hosts
   hosts: "{{ 'jobs_database:&reachable' if 'jobs_database' in groups else '!all' }}"

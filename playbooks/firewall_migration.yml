@@ -2,7 +2,7 @@
 # Reads only. rolling_update.yml imports this one, because it leaves the firewalls alone.
 # Releases up to 0.9.0 included their tables in the host's rules, where a fault affects all of them.
 - name: Find the hosts that respond
-  ansible.builtin.import_playbook: reach.yml
+  ansible.builtin.import_playbook: survey.yml
 
 - name: Look for the firewall rules of earlier releases
   hosts: cluster:&remaining

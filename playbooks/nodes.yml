@@ -52,12 +52,6 @@
          | map(attribute='javacluster_worker_batch', default=1) | map('int') | sort | first | default(1) }}
     nodes_refusal: "{{ __javacluster_peers.refusal or __javacluster_plan.refusal }}"
   tasks:
-    - name: Ask which packages there are
-      ansible.builtin.include_role:
-        name: base
-        tasks_from: list_packages
-      when: __base_packages_there is not defined # provision.yml has asked
-
     - name: Note that a plan orders the changes # noqa run-once[task]
       ansible.builtin.set_fact:
         __javacluster_is_planned: true

@@ -1,7 +1,7 @@
 ---
 # Checks the inventory, and reads what the hosts have. Changes nothing.
 - name: Find the hosts that respond
-  ansible.builtin.import_playbook: reach.yml
+  ansible.builtin.import_playbook: survey.yml
   vars:
     reach_installs: true
 
@@ -20,17 +20,12 @@
         name: javacluster
         tasks_from: preflight
 
-- name: Read what the hosts have
+- name: Compare the releases
   hosts: "{{ ['cluster', 'departing'] | select('in', groups) | list + ['&reachable'] }}"
-  gather_subset: [min, virtual]
+  gather_facts: false
   any_errors_fatal: true
   tags: [always]
   tasks:
-    - name: Survey the host
-      ansible.builtin.import_role:
-        name: javacluster
-        tasks_from: survey
-
     - name: Compare the installed release with the wanted one
       ansible.builtin.import_role:
         name: javacluster
@@ -60,12 +55,23 @@
              | difference(groups['reachable'] + groups['unreachable'] | default([]))
              | difference(groups['retired'] | default([])) }}
 
-    - name: Protect the gateways' tokens and stores
-      ansible.builtin.import_role:
-        name: javacluster
-        tasks_from: protect_gateway
-
     - name: Check the hosts' addresses
       ansible.builtin.import_role:
         name: javacluster
         tasks_from: check_host
+
+- name: Check the gateways
+  hosts: gateways:&remaining
+  gather_facts: false
+  become: true
+  any_errors_fatal: true
+  tags: [always]
+  tasks:
+    - name: Check how clients reach the gateway
+      ansible.builtin.import_role: {name: javacluster, tasks_from: check_https}
+
+    - name: Protect the gateway's tokens, and describe its store
+      ansible.builtin.import_role: {name: javacluster, tasks_from: protect_gateway}
+
+- name: Protect the stores and the revocations
+  ansible.builtin.import_playbook: guard.yml

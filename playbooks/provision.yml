@@ -1,11 +1,11 @@
 ---
 # Everything but the node: its secrets, its release, its configuration and its service are deploy.yml's.
 - name: Find the hosts that respond
-  ansible.builtin.import_playbook: reach.yml
+  ansible.builtin.import_playbook: survey.yml
 
 - name: Prepare the hosts
   hosts: cluster:&remaining
-  gather_subset: [min, virtual]
+  gather_facts: false
   become: true
   any_errors_fatal: true
   force_handlers: true # a profile that was written before another host failed is loaded

@@ -2,18 +2,15 @@
 # A new authority and a new cluster key, because the old ones are lost or have leaked. All nodes restart
 # together, and keep their data (docs/operate/ansible.md#secrets-on-the-controller).
 - name: Find the hosts that respond
-  ansible.builtin.import_playbook: reach.yml
+  ansible.builtin.import_playbook: survey.yml
+  vars:
+    survey_proof: name
 
 - name: Replace the controller's secrets
   hosts: cluster:&remaining
   gather_facts: false
   any_errors_fatal: true
   tasks:
-    - name: Survey the host
-      ansible.builtin.include_role:
-        name: javacluster
-        tasks_from: survey
-
     - name: Check that the new secrets reach every live node
       ansible.builtin.include_role:
         name: javacluster

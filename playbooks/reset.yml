@@ -1,8 +1,8 @@
 ---
-# Removes javacluster and everything that it kept from the hosts; with --limit, from some. What the
-# distribution's packages brought stays, and so do the authority and the keys on the controller.
+# Removes javacluster from the hosts; with --limit, from some. The job store stays, unless
+# `javacluster_delete_store` is true. So do the packages, the backups, and the secrets on the controller.
 - name: Find the hosts that respond
-  ansible.builtin.import_playbook: reach.yml
+  ansible.builtin.import_playbook: survey.yml
 
 - name: Protect the database of gateways that stay
   hosts: "{{ 'jobs_database:&remaining' if 'jobs_database' in groups else '!all' }}"
@@ -15,7 +15,7 @@
           javacluster_database_hosts | difference(ansible_play_hosts) | length >= 2
           or groups['gateways'] is subset(query('ansible.builtin.inventory_hostnames', ansible_limit))
         fail_msg: >-
-          this would delete the database of gateways that stay, with all jobs and grades. Limit the run to
+          this would take the database, with all jobs and grades, from gateways that stay. Limit the run to
           one host of jobs_database, or include all gateways
         quiet: true
       when: ansible_limit is defined
@@ -36,6 +36,12 @@
         tasks_from: reset
       when: javacluster_role == 'gateway'
 
+    - name: Remove the site from Caddy
+      ansible.builtin.include_role:
+        name: caddy
+        tasks_from: reset
+      when: javacluster_role | default('') == 'gateway'
+
     - name: Remove the node
       ansible.builtin.include_role:
         name: javacluster
@@ -51,10 +57,12 @@
   gather_facts: false
   become: true
   tasks:
-    - name: Remove the services and the data
+    - name: Remove the services
       ansible.builtin.import_role:
         name: database
         tasks_from: reset
+      vars:
+        __database_keeps_data: "{{ not javacluster_delete_store | default(false) | bool }}"
 
 - name: Clear the state of removed units
   hosts: "{{ ['cluster', 'jobs_database'] | select('in', groups) | list + ['&reachable'] }}"
@@ -64,6 +72,22 @@
     - name: Have systemd forget those that had failed
       ansible.builtin.command: systemctl reset-failed javacluster*
       changed_when: false
+
+    # With the record, site.yml would take the next cluster for one that has lost its store.
+    - name: Forget the nodes of a cluster that is deleted whole # noqa run-once[task]
+      ansible.builtin.file:
+        path: "{{ __inventory_record_file }}"
+        state: absent
+      delegate_to: localhost
+      run_once: true
+      become: false
+      vars:
+        ansible_become: false
+        ansible_python_interpreter: "{{ ansible_playbook_python }}"
+        ansible_connection: local
+      when:
+        - javacluster_delete_store | default(false) | bool
+        - groups['cluster'] is subset(ansible_play_hosts)
 
 - name: Name what was skipped
   ansible.builtin.import_playbook: report.yml

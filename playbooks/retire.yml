@@ -2,7 +2,11 @@
 # Hosts that are to leave the cluster are listed in the group `retired` as well: site.yml configures the
 # others without them, and then resets them. After that they can be deleted from the inventory.
 - name: Find the hosts that respond
-  ansible.builtin.import_playbook: reach.yml
+  ansible.builtin.import_playbook: survey.yml
+
+- name: Protect the stores, unless preflight.yml has
+  ansible.builtin.import_playbook: guard.yml
+  when: __pki_asked is not defined and 'departing' in groups
 
 - name: Take away what is to leave
   hosts: "{{ 'retired:&reachable' if 'retired' in groups else '!all' }}"
@@ -21,12 +25,6 @@
          and javacluster_id | int not in retire_configs | map(attribute='members') | flatten
              | map(attribute='id') | map('int') }}
   tasks:
-    - name: Survey the host
-      ansible.builtin.include_role:
-        name: javacluster
-        tasks_from: survey
-      when: javacluster_found is not defined
-
     - name: Protect the quorum
       ansible.builtin.include_role:
         name: javacluster
@@ -45,12 +43,18 @@
       vars:
         __backup_gateways: "{{ groups['gateways'] | default([]) }}"
 
+    - name: Remove the site from Caddy
+      ansible.builtin.include_role:
+        name: caddy
+        tasks_from: reset
+      when: javacluster_role | default('') == 'gateway'
+
     - name: Remove the node
       ansible.builtin.include_role:
         name: javacluster
         tasks_from: reset
       vars:
-        __javacluster_keeps_store: true
+        __javacluster_is_retired: true
 
     - name: Open the firewall again
       ansible.builtin.include_role:

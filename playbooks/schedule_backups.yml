@@ -1,7 +1,7 @@
 ---
 # The gateways' backup timer (docs/operate/backup.md). site.yml includes this.
 - name: Find the hosts that respond
-  ansible.builtin.import_playbook: reach.yml
+  ansible.builtin.import_playbook: survey.yml
 
 - name: Schedule the backups
   hosts: gateways:&remaining

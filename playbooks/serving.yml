@@ -3,7 +3,7 @@
 # Reads only, but for one program that runs: the nodes of all hosts that respond are ready, see each other and
 # follow one leader.
 - name: Find the hosts that respond
-  ansible.builtin.import_playbook: reach.yml
+  ansible.builtin.import_playbook: survey.yml
 
 - name: See that the cluster serves
   hosts: cluster:&remaining

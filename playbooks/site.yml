@@ -21,6 +21,20 @@
 - name: Run the roles database, address, pki and javacluster, and restart the nodes in a safe order
   ansible.builtin.import_playbook: nodes.yml
 
+# A host without a node has nothing else by which survey.yml could tell its cluster.
+- name: Mark the database's own hosts as this cluster's
+  hosts: "{{ 'jobs_database:&remaining:!cluster' if 'jobs_database' in groups else '!all' }}"
+  gather_facts: false
+  become: true
+  tags: [database]
+  tasks:
+    - name: Copy the authority's certificate
+      ansible.builtin.copy:
+        src: "{{ __inventory_record_file | dirname }}/authority.pem"
+        dest: /etc/javacluster-database/cluster.pem
+        mode: "0644"
+      when: not ansible_check_mode
+
 - name: Reset the retired hosts
   ansible.builtin.import_playbook: retire.yml
 

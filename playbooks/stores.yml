@@ -2,19 +2,13 @@
 # Internal: other playbooks import this one.
 # Sorts the gateways that respond into `store_own` and `store_shared`, by the node.yml on their hosts.
 - name: Find the hosts that respond
-  ansible.builtin.import_playbook: reach.yml
+  ansible.builtin.import_playbook: survey.yml
 
 - name: Find the job stores
   hosts: gateways:&remaining
   gather_facts: false
   any_errors_fatal: true
   tasks:
-    - name: Survey the host
-      ansible.builtin.include_role:
-        name: javacluster
-        tasks_from: survey
-      when: javacluster_found is not defined
-
     - name: Sort the gateway into its group
       ansible.builtin.group_by:
         key: >-

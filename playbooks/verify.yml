@@ -3,6 +3,7 @@
 - name: See that the cluster serves
   ansible.builtin.import_playbook: serving.yml
   vars:
+    survey_proof: any
     reach_needs_sudo: "{{ 'jobs_database' in group_names or ansible_become | default(false) | bool }}"
 
 - name: See that the database replicates

@@ -18,7 +18,6 @@ gateways:
       gateway:
         lti: {url: "https://{{ javacluster_virtual_name }}:8888"}
     # A gateway that has a store of its own gets the database only from playbooks/move_store.yml.
-    javacluster_require_move: true
 peers:
   hosts: &peers
     peer-1.example.net:

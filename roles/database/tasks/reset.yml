@@ -12,6 +12,25 @@
     enabled: false
   loop: "{{ __database_unit_files.files | map(attribute='path') | map('basename') | sort }}"
 
+# Only root may enter the new directory.
+- name: Reset | Move the data aside
+  ansible.builtin.command:
+    argv:
+      - sh
+      - -ec
+      - kept=$(mktemp -d "$0.kept-XXXXXX"); mv "$0" "$kept/state"; echo "$kept/state"
+      - "{{ __database_state_directory }}"
+    removes: "{{ __database_state_directory }}"
+  register: __database_kept
+  when: __database_keeps_data | default(false) and not ansible_check_mode
+
+- name: Reset | Name the data # noqa no-handler
+  ansible.builtin.debug:
+    msg: >-
+      WARNING: this host's copy of the database, with all grades and keys, remains until you delete it:
+      {{ __database_kept.stdout }}
+  when: __database_kept is changed
+
 - name: Reset | Remove the data and the configuration
   ansible.builtin.file:
     path: "{{ item }}"

@@ -44,9 +44,12 @@ javacluster_backup_file: ""
 # For move_store.yml: the gateway whose store moves if several have one, and whether it may replace data.
 javacluster_move_from: ""
 javacluster_move_replaces: false
-# Stops a run that would switch a gateway from its own file to a database without move_store.yml. Otherwise
-# such a run only warns.
-javacluster_require_move: false
+# Stops a run after which a gateway would no longer serve its store. False: the run leaves that store behind.
+javacluster_require_move: true
+# The names or addresses of gateways whose stores are lost (docs/operate/maintenance.md#replace-a-gateway).
+javacluster_lost_gateways: []
+# Lets reset.yml delete the job store, with all grades.
+javacluster_delete_store: false
 
 # The source tree that the wheel is built from, on the controller.
 javacluster_source: "{{ playbook_dir | dirname }}"

@@ -38,9 +38,6 @@ class Node:
         accepted: the highest epoch in its record.
         required_votes: how many other peers must be able to vote before it stops.
         other_votes: ids of the other peers that can vote now.
-        had_database: whether its installed node.yml names a job database.
-        has_database: whether its new one does.
-        former_state: the state directory of its installed node.yml, if the new one names another.
         offers: the JDKs and libraries with which it takes jobs now; empty if it has no slot.
     """
 
@@ -61,9 +58,6 @@ class Node:
     accepted: int = 0
     required_votes: int = 0
     other_votes: Sequence[int] = ()
-    had_database: bool = False
-    has_database: bool = False
-    former_state: str = ""
     offers: Sequence[str] = ()
 
     @property
@@ -238,30 +232,6 @@ def _warn_of_second_cluster(nodes: Sequence[Node], run: Run) -> list[str]:
     return []
 
 
-def _warn_of_other_state(nodes: Sequence[Node]) -> list[str]:
-    """Return a warning for each gateway whose own store stays in a directory that it no longer uses."""
-    return [
-        f"WARNING: {node.host} leaves its jobs and grades behind in {node.former_state}. "
-        "Set javacluster_state_directory to that again to get them back."
-        for node in nodes
-        if node.role == "gateway" and node.former_state and not node.had_database
-    ]
-
-
-def _warn_of_other_store(nodes: Sequence[Node]) -> list[str]:
-    """Return a warning for each installed gateway that changes between its file and a database."""
-    return [
-        f"WARNING: {node.host} leaves its jobs and grades behind in "
-        + (
-            "its own file. playbooks/move_store.yml moves them to the database."
-            if node.has_database
-            else "the database, which this inventory lacks. Name it again to get them back."
-        )
-        for node in nodes
-        if node.role == "gateway" and node.members and node.had_database != node.has_database
-    ]
-
-
 def _is_needed(node: Node, nodes: Sequence[Node]) -> bool:
     """Whether the quorum would need the node in its turn, when the run has started all peers that it can."""
     peers_of_run = {other.id for other in nodes if other.role == "peer"}
@@ -330,7 +300,6 @@ def make_plan(nodes: Sequence[Node], run: Run) -> Plan:
         plan.stop = _hosts(node for node in nodes if node.has_other_voters and node.role != "gateway")
         plan.stop += [host for host, role in run.leaving.items() if role == "peer"]
         plan.summary += [] if run.is_recovery else _warn_of_second_cluster(nodes, run)
-    plan.summary += _warn_of_other_store(nodes) + _warn_of_other_state(nodes)
     if run.is_recovery or _needs_granted_votes(nodes, run):
         plan.grant_epoch = max(node.accepted for node in nodes) + EPOCH_MARGIN
     # Restarted peers refuse a retired gateway. It stays until the end only if clients have no other.

@@ -233,6 +233,8 @@ class NodeUpdate:
         user = self._params["user"]
         for directory, mode in self._params["directories"].items():
             Path(directory).mkdir(parents=True, exist_ok=True)
+            if Path(directory).stat().st_uid == 0:  # reset.yml gives a store that it keeps to root
+                self._run("chown", "-Rh", f"{user}:{user}", f"{directory}/")
             set_attributes(Path(directory), user, user, mode)
         self._run("systemctl", "enable", "--no-reload", self._service)
         if self.action >= Action.RESTART:

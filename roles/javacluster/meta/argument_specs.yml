@@ -8,12 +8,15 @@ argument_specs:
       - >-
         `preflight` checks the variables.
       - >-
-        `survey` reads the host. Sets `javacluster_found`, which most others need.
+        `survey` reads the host. Sets the facts and `javacluster_found`, which most others need.
       - >-
         `check_release` refuses releases that can't share a cluster. Needs `_may_stop` and the `_absent`
         hosts. Sets `_is_too_old`.
       - >-
-        `protect_gateway` refuses to drop a gateway's tokens or store. Needs `_moves_store` in a move.
+        `protect_gateway` refuses to drop a gateway's tokens. Sets `_intent`.
+      - >-
+        `guard` refuses to strand a store or revive a token. Needs the `_gateways`, the `_reachable` and the
+        `_retired` hosts, and `_moves_store` in a move.
       - >-
         `start_build` starts the build. Needs facts.
       - >-
@@ -31,7 +34,7 @@ argument_specs:
       - >-
         `change_peers` and `move_peer` change the voters, or one peer's address. Needs the same as `update`.
       - >-
-        `stop`, `reset` stop or remove the node. Needs `_keeps_store` for `reset`.
+        `stop`, `reset` stop or remove the node. With `_is_retired`, `reset` moves the store aside.
       - >-
         `protect_quorum` waits until the other peers are a majority.
       - >-
@@ -183,7 +186,15 @@ argument_specs:
         default: false
       javacluster_require_move:
         type: bool
-        description: Whether only move_store.yml may switch a gateway from its own file to a database.
+        description: Whether a run stops if a gateway would no longer serve its store.
+        default: true
+      javacluster_lost_gateways:
+        type: raw
+        description: The names or addresses of gateways whose stores are lost; a list, or separated by commas.
+        default: []
+      javacluster_delete_store:
+        type: bool
+        description: Whether reset.yml deletes the job store.
         default: false
       javacluster_source:
         type: str

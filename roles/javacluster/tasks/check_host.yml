@@ -11,6 +11,3 @@
       not javacluster_found.config
       or javacluster_address != __javacluster_installed.listen | default(__javacluster_running_me.host, true)
     - __javacluster_listen == javacluster_address and not __javacluster_has_virtual_address
-
-- name: Check how clients reach the gateway
-  ansible.builtin.import_tasks: check_https.yml

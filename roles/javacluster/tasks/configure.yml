@@ -40,8 +40,3 @@
       has_other_timings: "{{ __javacluster_has_other_timings }}"
       has_other_secrets: "{{ __pki_outdated | default(false) }}"
       has_expired: "{{ __pki_has_expired | default(false) }}"
-      former_state: >-
-        {{ [__javacluster_installed.state_directory | default('')]
-           | reject('eq', javacluster_state_directory) | join }}
-      had_database: "{{ __javacluster_uses_database }}"
-      has_database: "{{ __javacluster_document.gateway.jobs_store_file | default('', true) | length > 0 }}"

@@ -23,14 +23,20 @@
       or javacluster_members | selectattr('role', 'equalto', 'gateway') | map(attribute='id')
          is not subset(ansible_play_hosts | map('extract', hostvars, 'javacluster_id'))
 
-- name: Store | Stop if the gateway would leave its jobs and grades behind
-  ansible.builtin.fail:
-    msg: >-
-      {{ inventory_hostname }} has its jobs and grades in its own file, and the inventory now has a database.
-      Nothing was changed. Move them and complete this run with
-      `ansible-playbook playbooks/move_store.yml`
-  when:
-    - javacluster_role == 'gateway' and javacluster_require_move | bool
-    - not __javacluster_moves_store | default(false)
-    - javacluster_found.config | length > 0 and not __javacluster_uses_database
-    - __javacluster_document.gateway.jobs_store_file | default('', true) | length > 0
+- name: Store | Read which database the gateway uses
+  ansible.builtin.slurp:
+    src: "{{ javacluster_directory }}/jobs-database"
+  register: __javacluster_former_database
+  failed_when: false # the operator may have put it elsewhere
+  no_log: true
+  when: __javacluster_uses_database and __javacluster_secrets['jobs-database'] | length > 0
+
+- name: Store | Describe the gateway's store and tokens for guard.yml
+  ansible.builtin.set_fact:
+    __javacluster_intent:
+      state_directory: "{{ __javacluster_document.state_directory }}"
+      has_database: "{{ __javacluster_document.gateway.jobs_store_file | default('', true) | length > 0 }}"
+      database: "{{ __javacluster_secrets['jobs-database'] }}"
+      former_database: "{{ __javacluster_former_database.content | default('') | b64decode }}"
+      tokens: "{{ __javacluster_token_hashes }}"
+  no_log: true

@@ -11,21 +11,22 @@
     enabled: false
   when: __javacluster_unit.stat.exists
 
-- name: Reset | Keep the job store of a retired gateway
+- name: Reset | Move a retired gateway's job store aside
   ansible.builtin.include_tasks: keep_store.yml
-  when: __javacluster_keeps_store | default(false)
+  when: __javacluster_is_retired | default(false)
+
+- name: Reset | Leave the job store for the next installation
+  ansible.builtin.include_tasks: leave_store.yml
+  when: __javacluster_keeps_store
 
 - name: Reset | Remove the node's files
   ansible.builtin.file:
     path: "{{ item }}"
     state: absent
-  loop:
-    - /etc/systemd/system/{{ javacluster_service }}.service
-    - "{{ javacluster_directory }}"
-    - "{{ javacluster_state_directory }}"
-    - "{{ javacluster_log_directory }}"
-    - "{{ javacluster_prefix }}"
-    - /run/{{ javacluster_service }}.pending
+  loop: >-
+    {{ ['/etc/systemd/system/' ~ javacluster_service ~ '.service', javacluster_log_directory,
+        javacluster_prefix, '/run/' ~ javacluster_service ~ '.pending']
+       + ([] if __javacluster_keeps_store else [javacluster_state_directory, javacluster_directory]) }}
   diff: false # it would list each file of a folder
 
 - name: Reset | Remove the rule for needrestart, unless it is the gateway's of this host

@@ -20,8 +20,6 @@
         javacluster run examples/Hello.java
         javacluster status
   vars:
-    __javacluster_owner_file: >-
-      {{ pki_controller_directory | default(inventory_dir ~ '/secrets') }}/owner.token
     __javacluster_exports:
       JAVACLUSTER_GATEWAY: "{{ __javacluster_url }}"
       JAVACLUSTER_TOKEN_FILE: "{{ __javacluster_teacher_token and __javacluster_teacher_file }}"

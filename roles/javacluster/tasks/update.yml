@@ -2,7 +2,7 @@
 # With `__javacluster_compares` it only reports the difference.
 - name: Update | {{ 'Compare the node' if __javacluster_compares | default(false) else 'Change the node' }}
   javacluster_node:
-    files: "{{ __javacluster_files + __pki_node_files | default([]) }}"
+    files: "{{ __javacluster_files + __pki_node_files | default([]) + [__javacluster_ledger] }}"
     release: "{{ __javacluster_wanted }}"
     releases_kept: "{{ javacluster_releases_kept }}"
     prefix: "{{ javacluster_prefix }}"

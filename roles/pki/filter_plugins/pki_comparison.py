@@ -127,6 +127,23 @@ def check_name(hosts: Mapping[str, Mapping[str, Any]], name: str) -> str:
     return ""
 
 
+def check_authority(hosts: Mapping[str, Mapping[str, Any]], own: str, replaced: str, directory: str) -> str:
+    """Return a message if a host's authority is not one of the controller's. Clusters may share a name."""
+    known = _identify_authorities(own) + _identify_authorities(replaced)
+    foreign = ", ".join(
+        host
+        for host, found in hosts.items()
+        if any(first not in known for first in _identify_authorities(found["authority"])[:1])
+    )
+    if not foreign:
+        return ""
+    problem = "is not the certificate authority of" if own else "not found, but a cluster is installed on"
+    return (
+        f"{directory}: authority.pem {problem} {foreign}. If that is another cluster's host, correct the "
+        f"inventory. {_REMEDY}"
+    )
+
+
 def compare(
     files: Mapping[str, str],
     hosts: Mapping[str, Mapping[str, Any]],
@@ -169,6 +186,7 @@ class FilterModule:
 
     def filters(self) -> dict[str, Callable[..., Any]]:
         return {
+            "pki_check_authority": check_authority,
             "pki_check_name": check_name,
             "pki_compare": compare,
             "pki_list_open_vaults": list_open_vaults,

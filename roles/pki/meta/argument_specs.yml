@@ -9,6 +9,8 @@ argument_specs:
         `main` makes or renews the authority, and signs the node's certificate and a gateway's for
         HTTPS. Sets `_node_files`, `_has_expired`.
       - >-
+        `check_owner` refuses a host of another cluster. Needs `javacluster_found`, `_proof`.
+      - >-
         `compare` compares the controller's secrets with the hosts'. Needs `javacluster_found`. Sets
         `_outdated`.
       - >-

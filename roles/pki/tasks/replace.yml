@@ -8,15 +8,9 @@
     ansible_become: false
     ansible_python_interpreter: "{{ ansible_playbook_python }}"
     ansible_connection: local
-    __pki_name_problem: "{{ __pki_surveys | pki_check_name(pki_cluster) }}"
     __pki_installed: "{{ __pki_surveys.values() | map(attribute='authority') | select | map('trim') }}"
     __pki_known: "{{ lookup('ansible.builtin.file', __pki_replaced_path, errors='ignore') or '' }}"
   block:
-    - name: Replace | Stop at a host of another cluster
-      ansible.builtin.fail:
-        msg: "{{ __pki_name_problem }}"
-      when: __pki_name_problem | length > 0
-
     - name: Replace | Make the directory
       ansible.builtin.file:
         path: "{{ pki_controller_directory }}"

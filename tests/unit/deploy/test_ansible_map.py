@@ -7,6 +7,7 @@ import yaml
 from tests.support.repository import ROOT
 
 PLAYBOOKS = sorted(ROOT.glob("playbooks/*.yml"))
+IMPORT = "ansible.builtin.import_playbook"
 
 
 def walk(value):
@@ -55,3 +56,12 @@ def test_requirements_name_exactly_the_collections_of_the_modules():
 
 def test_only_one_task_calls_apt():
     assert [file.name for file, key, _ in STATEMENTS if key == "apt"] == ["install_packages.yml"]
+
+
+def test_each_playbook_begins_with_the_check_of_the_hosts_cluster():
+    def find_first(name):
+        following = yaml.safe_load((ROOT / "playbooks" / name).read_text())[0].get(IMPORT)
+        return find_first(following) if following and name != "survey.yml" else name
+
+    unchecked = {file.name for file in PLAYBOOKS if find_first(file.name) != "survey.yml"}
+    assert unchecked == {"address.yml", "guard.yml", "inventory.yml", "reach.yml", "report.yml"}

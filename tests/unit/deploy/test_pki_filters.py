@@ -141,6 +141,16 @@ def test_another_cluster_name_stops_the_run():
     assert "a belongs to the cluster `2026`" in FILTERS["pki_check_name"](hosts, "course")
 
 
+def test_a_host_with_another_authority_belongs_to_another_cluster_of_the_same_name():
+    check = FILTERS["pki_check_authority"]
+    hosts = {"bare": BARE, "a": survey(), "b": survey(SECOND, OTHER)}
+    own = hosts["a"]["authority"]
+    assert "is not the certificate authority of b." in check(hosts, own, "", "secrets")
+    assert "not found, but a cluster is installed on a, b." in check(hosts, "", "", "secrets")
+    assert check(hosts, own, OTHER.pem, "secrets") == ""
+    assert check({"bare": BARE}, "", "", "secrets") == ""
+
+
 def test_a_rotation_accepts_then_sends_then_drops_and_repeats_steps_without_effect():
     steps = {"accept": ACCEPTED, "send": SENT, "drop": SECOND}
     assert [list(Keyring.from_text(text).keys) for text in steps.values()] == [[2, 1], [1, 2], [2]]

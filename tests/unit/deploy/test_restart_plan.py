@@ -239,22 +239,6 @@ def test_a_returning_peer_catches_up_alone_also_in_a_rolling_update(conflict):
     assert not result["refusal"]
 
 
-def test_a_gateway_that_changes_its_store_gets_a_warning():
-    assert "move_store.yml" in plan(nodes("g0", has_database=True))["summary"][0]
-    assert "which this inventory lacks" in plan(nodes("g0", had_database=True))["summary"][0]
-
-
-def test_a_new_state_directory_gets_a_warning_only_if_the_former_has_the_store():
-    assert "behind in /var/lib/old." in plan(nodes("g0", former_state="/var/lib/old"))["summary"][0]
-    shared = nodes("g0", former_state="/var/lib/old", had_database=True, has_database=True)
-    assert "WARNING" not in str(plan(shared + nodes("p1", former_state="/var/lib/old"))["summary"])
-
-
-def test_a_new_gateway_and_one_that_keeps_its_store_get_no_warning():
-    hosts = [node("g0", had_database=True, has_database=True), new("g5") | {"has_database": True}]
-    assert "WARNING" not in str(plan(hosts, f"{CLUSTER} g5")["summary"])
-
-
 def test_the_firewall_lists_no_address_that_a_workers_network_covers():
     addresses = ["192.0.2.1", "192.0.2.130", "2001:db8::1"]
     assert NETWORKS["reject_covered"](addresses, ["192.0.2.128/25"]) == ["192.0.2.1", "2001:db8::1"]

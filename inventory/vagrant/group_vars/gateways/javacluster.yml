@@ -8,7 +8,5 @@ javacluster_tcp: 0
 javacluster_http: 8888
 javacluster_virtual_address: >-
   {{ networks[vagrant_provider] ~ '.19' if vagrant_ha | default(false) else '' }}
-# `HA=1 vagrant up` must not leave the grades of an existing cluster behind.
-javacluster_require_move: "{{ vagrant_ha | default(false) }}"
 # The machines' network lies within the controller, so nobody else can read what travels there.
 javacluster_https: none

@@ -43,3 +43,9 @@ __java_fonts:
   - fonts-symbola
 # The role javacluster names the same directory in node.yml.
 __java_download_home: /usr/lib/jvm/javacluster-jdk-{{ java_download | int }}
+# Whether the survey has found the host as install.yml leaves it. It knows of no download or AppArmor profile.
+__java_is_complete: >-
+  {%- set wanted = __java_wanted -%}
+  {{ wanted is subset(__base_packages_there) and not wanted | intersect(__base_packages_automatic)
+     and (javacluster_found.host.java_version or '0') is version(java_oldest, '>=')
+     and java_download | int == 0 and ansible_facts['distribution_release'] != 'noble' }}
