@@ -166,7 +166,7 @@ def test_a_gateway_without_the_names_address_gets_a_certificate_too(host):
 @pytest.mark.lengthy
 def test_a_name_that_does_not_reach_the_host_fails_with_the_authoritys_reason(host):
     start_pebble(host, "198.51.100.1")  # the host has no route to it
-    output = play(host, INSTALL + SERVE, javacluster_public_name=NAME, caddy_ready_s=8, fails=True)
+    output = play(host, SERVE, javacluster_public_name=NAME, caddy_ready_s=8, fails=True)
     assert "The name must resolve to this host" in output
     assert "urn:ietf:params:acme:error:connection" in output
 

@@ -70,8 +70,10 @@ def wait_for_site(module: AnsibleModule) -> None:
         if time.monotonic() > deadline:  # noqa: TID251
             log = module.run_command(["journalctl", "--unit=caddy", "--lines=200", "--output=cat"])[1]
             errors = [line for line in log.splitlines() if '"level":"error"' in line]
+            # The last error only says that no kind of challenge is left.
+            reasons = [line for line in errors if "challenge failed" in line][-2:] or errors[-1:]
             remedy = [] if module.params["authority"] else [REMEDY]
-            module.fail_json(msg="\n".join([f"https://{name} does not work: {fault}", *remedy, *errors[-1:]]))
+            module.fail_json(msg="\n".join([f"https://{name} does not work: {fault}", *remedy, *reasons]))
         time.sleep(0.5)
 
 
