@@ -76,6 +76,7 @@ def read_rows(path):
     """Return the rows of all tables, after a migration to this release."""
     with closing(SqliteEngine(path, SETTINGS)) as engine:
         engine.execute("UPDATE progress SET life = 0")
+        engine.execute("DELETE FROM lti_nonces WHERE nonce = ?", (backups.RESTORED,))
         return {
             table: set(engine.execute(f"SELECT {', '.join(columns)} FROM {table}"))
             for table, columns in list_current_tables().items()
@@ -106,6 +107,12 @@ def test_each_generated_id_continues_after_the_restored_ones(host, tmp_path):
     for table, column in host.query(identities):
         next_id = f"nextval(pg_get_serial_sequence('{table}', '{column}'))"
         assert host.query(f"SELECT {next_id} > coalesce(max({column}), 0) FROM {table}") == [(True,)], table
+
+
+@pytest.mark.parametrize("is_move", [False, True])
+def test_a_restore_has_the_platforms_grades_compared_and_a_move_does_not(host, tmp_path, is_move):
+    host.restore(write_file(host.store if is_move else tmp_path / "term", TERM))
+    assert bool(host.query(f"SELECT 1 FROM lti_nonces WHERE nonce = '{backups.RESTORED}'")) != is_move
 
 
 def test_deletions_cascade_after_a_restore(host, tmp_path):
