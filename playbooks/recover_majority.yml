@@ -74,7 +74,8 @@
         msg: >-
           the recovery needs {{ recover_absent | join(', ') }}. Nothing was changed. Run it without --limit,
           and add hosts that are gone to the group `retired`. A gateway that returns with them would serve a
-          second cluster: make sure that it can't start again, and delete it from the inventory
+          second cluster: make sure that it can't start again, delete it from the inventory, and name it in
+          javacluster_lost_gateways
       run_once: true
       when: recover_absent | length > 0
 

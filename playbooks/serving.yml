@@ -5,8 +5,12 @@
 - name: Find the hosts that respond
   ansible.builtin.import_playbook: survey.yml
 
+# nodes.yml has just asked the same of each node, which is enough if all were ready and none has changed.
 - name: See that the cluster serves
-  hosts: cluster:&remaining
+  hosts: >-
+    {%- set leaders = groups['cluster'] | default([]) | map('extract', hostvars)
+                      | map(attribute='__javacluster_pending.settled_under', default=-1) | unique -%}
+    {{ '!all' if leaders | length == 1 and leaders[0] >= 0 else 'cluster:&remaining' }}
   gather_facts: false
   any_errors_fatal: true
   vars:
@@ -20,4 +24,15 @@
       ansible.builtin.import_role:
         name: javacluster
         tasks_from: verify
+      when: not ansible_check_mode
+
+- name: Run a program
+  hosts: gateways:&remaining
+  gather_facts: false
+  any_errors_fatal: true
+  tasks:
+    - name: Verify the gateway
+      ansible.builtin.import_role:
+        name: javacluster
+        tasks_from: verify_gateway
       when: not ansible_check_mode

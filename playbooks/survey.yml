@@ -9,7 +9,8 @@
   hosts: >-
     {{ ['cluster', 'departing', 'jobs_database'] | select('in', groups) | list + ['&reachable']
        if reach_installs | default(false)
-          or not groups['reachable'] | map('extract', hostvars) | selectattr('javacluster_found', 'defined')
+          or not groups['reachable'] | default([]) | map('extract', hostvars)
+                 | selectattr('javacluster_found', 'defined')
        else '!all' }}
   gather_facts: false
   any_errors_fatal: true

@@ -95,7 +95,7 @@ def test_role_that_is_turned_off_leaves_only_the_hosts_rules(fleet: Fleet, campu
         campus.peer, "nft list tables; ls /etc/systemd/system/*.wants/*fire* || :"
     )
     assert "-P INPUT DROP" in fleet.run(campus.peer, "iptables -S INPUT")
-    campus.play(inventory, "reset")
+    campus.play(inventory, "reset", "-e", "javacluster_delete_store=true")
 
 
 def test_migration_of_the_rules_of_0_9_0_opens_no_port(fleet: Fleet, campus: Campus) -> None:

@@ -57,7 +57,7 @@ def test_the_leader_is_replaced(cluster, tmp_path):
 def test_reset_leaves_nothing():
     fleet = Fleet()  # with the further machine
     fleet.on(fleet.group("gateways")[0]).run("systemd-run --wait --unit=javacluster-backup false")
-    fleet.playbook("reset")
+    fleet.playbook("reset", "-e", "javacluster_delete_store=true")
     for host in fleet.all:
         machine = fleet.on(host)
         for path in ("/opt/javacluster", "/etc/javacluster", "/var/lib/javacluster", "/var/log/javacluster"):

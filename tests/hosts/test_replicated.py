@@ -114,7 +114,7 @@ def test_host_that_has_lost_its_disk_gets_a_new_copy(fleet: Fleet, clients: Clie
 
 
 def test_reset_removes_the_database_and_the_address(fleet: Fleet, address: Address) -> None:
-    fleet.playbook("reset")
+    fleet.playbook("reset", "-e", "javacluster_delete_store=true")
     assert find_holders(fleet, address) == []
     for host in fleet.all:
         assert "javacluster" not in fleet.run(host, "nft list ruleset; cat /etc/nftables.conf")

@@ -17,6 +17,7 @@ from tests.hosts.rolls import changes
 from tests.releases.classroom import Classroom
 
 PSQL = "runuser -u postgres -- psql --no-align --tuples-only"
+LEAVE_STORE = ("-e", "javacluster_require_move=false")
 PASSWORD = "password-of-the-moved-store"
 
 
@@ -126,7 +127,7 @@ def database_fixture(fleet: Fleet) -> Iterator[str]:
     fleet.run(gateway, f"{PSQL} -c \"{create}\" -c 'CREATE DATABASE moved OWNER mover'")
     yield f"host=127.0.0.1 dbname=moved user=mover password={PASSWORD}"
     fleet.run(gateway, "rm -f /etc/javacluster/jobs-database")
-    fleet.playbook("deploy", "--limit", gateway)
+    fleet.playbook("deploy", "--limit", gateway, *LEAVE_STORE)
     fleet.run(gateway, f"{PSQL} -c 'DROP DATABASE moved' -c 'DROP USER mover' && systemctl stop postgresql")
 
 
@@ -191,7 +192,8 @@ def test_interrupted_move_can_be_repeated_and_undone(fleet: Fleet, database: str
     assert ask(fleet, "GET", job)[0] == 200
 
     operator.playbook("backup", *directory)
-    fleet.playbook("site", "--limit", gateway)
+    assert "no longer names" in " ".join(fleet.playbook("site", "--limit", gateway, fails=True).split())
+    fleet.playbook("site", "--limit", gateway, *LEAVE_STORE)
     assert ask(fleet, "GET", job)[0] == 404
 
     # The gateway's new, empty store must not displace a backup of the one that has moved.
@@ -219,7 +221,7 @@ def test_gateways_get_the_job_database_and_the_callback_key_from_the_vault(
     settings = {"gateway": {"allow_anonymous": True, "compat": {"callback_allow": ["grader.example.org"]}}}
     extra = json.dumps({"all": {"hosts": {gateway: {"javacluster_role_settings": settings}}}})
     options = (f"--vault-password-file={password}", "-e", f"@{vault}", "--diff", "-v")
-    output = fleet.playbook("deploy", "--limit", f"{gateway},{peer}", *options, extra=extra)
+    output = fleet.playbook("deploy", "--limit", f"{gateway},{peer}", *options, *LEAVE_STORE, extra=extra)
     assert PASSWORD not in output
     assert key not in output
     for name, secret in zip(("jobs-database", "callback.key"), secrets.values(), strict=True):

@@ -1,7 +1,8 @@
 ---
 - name: Resolve the names in the lists
-  ansible.builtin.import_tasks: resolve.yml
-  when: __firewall_names is not subset(__firewall_addresses) # playbooks/provision.yml does it first
+  ansible.builtin.include_tasks: {file: resolve.yml, apply: {tags: [always]}}
+  # playbooks/provision.yml does it first.
+  when: firewall_enabled | bool and __firewall_names is not subset(__firewall_addresses)
 
 - name: Protect the node's ports
   ansible.builtin.import_tasks: table.yml

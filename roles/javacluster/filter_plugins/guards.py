@@ -188,8 +188,8 @@ def _check_succession(gateways: Sequence[Gateway], members: Sequence[Member]) ->
         elif gateway.found and not (is_shared and _uses_database(gateway.found)):
             yield (
                 f"The retired gateway {gateway.host} has the jobs and grades, and its successor would start "
-                f"with an empty job store. Take it out of `retired` until you have moved them: see {_MANUAL}. "
-                f"To leave them behind, pass {_LEAVE}"
+                "with an empty job store. Take it out of `retired` until you have moved them. To leave them "
+                f"behind, pass {_LEAVE}. See {_MANUAL}"
             )
 
 
@@ -210,9 +210,9 @@ def _check_tokens(gateways: Sequence[Gateway]) -> Iterator[str]:
     revoked = set(list_revoked_tokens([gateway.found for gateway in gateways]))
     if revived := sorted(revoked.intersection(digest for one in gateways for digest in one.tokens)):
         yield (
-            "The controller's tokens.yml or owner.token is outdated: it would revive the revoked tokens whose "
-            f"hashes begin with {', '.join(digest[:8] for digest in revived)}. Get the current file from the "
-            "controller that last changed the cluster. See docs/operate/access.md#change-tokens"
+            "The controller's tokens.yml or owner.token is outdated: it would revive the revoked tokens "
+            f"whose hashes begin with {', '.join(digest[:8] for digest in revived)}. Get the current file "
+            "from the controller that last changed the cluster. See docs/operate/access.md#change-tokens"
         )
 
 

@@ -31,6 +31,7 @@ options:
   member: {description: This node's entry of C(members)., type: dict, required: true}
   service: {description: The name of the node's unit., type: str, default: javacluster}
   members: {description: The cluster's members., type: list, elements: dict, default: []}
+  cluster: {description: The name that a ready node must have for its cluster., type: str}
   alive: {description: Ids that the node must see alive., type: list, elements: int, default: []}
   former_leader: {description: Id of a node that must not lead., type: int}
   timeout_s: {description: How long to wait., type: float, required: true}
@@ -42,6 +43,7 @@ ARGUMENTS = {
     "member": {"type": "dict", "required": True},
     "service": {"type": "str", "default": "javacluster"},
     "members": {"type": "list", "elements": "dict", "default": []},
+    "cluster": {"type": "str"},
     "alive": {"type": "list", "elements": "int", "default": []},
     "former_leader": {"type": "int"},
     "timeout_s": {"type": "float", "required": True},
@@ -56,6 +58,8 @@ def check_ready(params: dict[str, Any]) -> dict[str, Any]:
     probes.require_ready(params["member"])
     info = probes.read_cluster(params["member"])
     alive = {row["id"] for row in info["nodes"] if row["status"] == "ALIVE"}
+    if params["cluster"] not in {None, info["cluster"]}:
+        return {"failed": True, "msg": f"the host belongs to the cluster `{info['cluster']}`"}
     if info["leader"] is None:
         raise probes.ProbeError("no leader is known")
     if info["leader"] == params["former_leader"]:

@@ -338,6 +338,12 @@ def read_offers(member: probes.Member) -> list[str]:
     return offers
 
 
+def is_settled(params: dict[str, Any], view: dict[str, Any]) -> bool:
+    """Whether the node serves, and sees all its members."""
+    members = {int(member["id"]) for member in params["members"]}
+    return bool(view) and members <= set(view["alive"]) and probes.is_ready(params["member"])
+
+
 def main() -> None:
     """Run the module."""
     module = AnsibleModule(ARGUMENTS, supports_check_mode=True)
@@ -352,6 +358,8 @@ def main() -> None:
             result["duty"] = "none" if update.action is Action.START else "member"
         result["view"] = {} if result["duty"] == "none" else read_view(module.params["member"])
         result["offers"] = read_offers(module.params["member"]) if result["view"] else []
+        if update.action is Action.NONE and is_settled(module.params, result["view"]):
+            result["settled_under"] = result["view"]["leader"]
     elif update.action is not Action.NONE:
         update.apply()
     module.exit_json(changed=update.action is not Action.NONE, diff=update.diffs, **result)

@@ -41,7 +41,7 @@ argument_specs:
         `wait_until_ready` waits until the node serves. Needs optional `_awaited` ids and `_timeout_s`. Sets
         `_settled`.
       - >-
-        `verify` waits for all nodes, and runs a program.
+        `verify` waits for all nodes. `verify_gateway` runs a program.
       - >-
         `read_server` and `take_server` take over a server that runs `javacluster up`.
       - >-

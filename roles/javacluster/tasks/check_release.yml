@@ -6,8 +6,8 @@
   ansible.builtin.fail:
     msg: >-
       a return goes back one release, to 0.{{ __javacluster_oldest_level }}. For
-      0.{{ __javacluster_wanted_level }}, run playbooks/reset.yml, install that release with its own
-      playbooks, and restore the backup from before the update. Nothing was changed
+      0.{{ __javacluster_wanted_level }}, run `playbooks/reset.yml -e javacluster_delete_store=true`, install
+      that release with its own playbooks, and restore the backup from before the update. Nothing was changed
   when: __javacluster_wanted_level | int < __javacluster_oldest_level | int
 
 - name: Release | Note whether the node is too old to run during the update

@@ -2,6 +2,7 @@
 - name: Ready | Wait until the node serves
   javacluster_await:
     state: ready
+    cluster: "{{ javacluster_name }}"
     member: "{{ __javacluster_me }}"
     members: "{{ __javacluster_step_members | default(javacluster_members) }}" # a retired peer may lead
     alive: "{{ __javacluster_awaited | default([]) }}"

@@ -1,21 +1,16 @@
 ---
 - name: Compare the secrets, if playbooks/preflight.yml has not
+  ansible.builtin.include_tasks: survey.yml
   when: __pki_outdated is not defined
-  block:
-    - name: Survey the host
-      ansible.builtin.include_role:
-        name: javacluster
-        tasks_from: survey
-
-    - name: Compare the secrets
-      ansible.builtin.include_tasks: compare.yml
 
 - name: Make the authority
   ansible.builtin.include_tasks: make_authority.yml
+  run_once: true
   when: not ansible_check_mode and not __pki_is_complete
 
 - name: Renew the authority's certificate
   ansible.builtin.include_tasks: renew_authority.yml
+  run_once: true
   when: __pki_authority_certificate | pki_ends_within(__pki_authority_renew_days, now())
 
 - name: Issue the certificates that are missing or end soon
@@ -45,4 +40,4 @@
   when: __pki_needs_owner and not ansible_check_mode and __pki_owner_path is not file
 
 - name: Hand the files to the role javacluster
-  ansible.builtin.include_tasks: list_node_files.yml
+  ansible.builtin.import_tasks: list_node_files.yml

@@ -45,7 +45,7 @@ def serve_node(steps):
             else:
                 self.send_response(200)
                 row = {"id": 1, "status": "ALIVE", "trouble": self.trouble}
-                body = json.dumps({"leader": 1, "nodes": [row]})
+                body = json.dumps({"cluster": "javacluster", "leader": 1, "nodes": [row]})
             self.end_headers()
             self.wfile.write(body.encode())
 
