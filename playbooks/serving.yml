@@ -8,7 +8,7 @@
 # nodes.yml has just asked the same of each node, which is enough if all were ready and none has changed.
 - name: See that the cluster serves
   hosts: >-
-    {%- set leaders = groups['cluster'] | default([]) | map('extract', hostvars)
+    {%- set leaders = groups['cluster'] | default([]) | map('extract', hostvars | default({}))
                       | map(attribute='__javacluster_pending.settled_under', default=-1) | unique -%}
     {{ '!all' if leaders | length == 1 and leaders[0] >= 0 else 'cluster:&remaining' }}
   gather_facts: false

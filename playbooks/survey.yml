@@ -8,9 +8,8 @@
 - name: Read what the hosts have
   hosts: >-
     {{ ['cluster', 'departing', 'jobs_database'] | select('in', groups) | list + ['&reachable']
-       if reach_installs | default(false)
-          or not groups['reachable'] | default([]) | map('extract', hostvars)
-                 | selectattr('javacluster_found', 'defined')
+       if reach_installs | default(false) or 'reachable' not in groups
+          or not groups['reachable'] | map('extract', hostvars) | selectattr('javacluster_found', 'defined')
        else '!all' }}
   gather_facts: false
   any_errors_fatal: true

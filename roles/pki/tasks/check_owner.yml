@@ -1,6 +1,6 @@
 ---
-# Reads only. Each host of the play needs its survey. `__pki_proof` is `authority`; or `name`, which reads none
-# of the controller's files; or `any`, with which the name suffices if the controller has no authority.
+# Reads only. Each host of the play needs its survey. `__pki_proof` is `authority`; or `name`, which reads
+# none of the controller's files; or `any`, with which the name suffices if the controller has none.
 - name: Owner | Stop at a host of another cluster
   ansible.builtin.fail:
     msg: "{{ __pki_owner_problem }}"
