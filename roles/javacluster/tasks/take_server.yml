@@ -5,6 +5,3 @@
     cmd: >-
       take-server {{ __javacluster_account.stdout.split(':')[5] | quote }} {{ javacluster_user | quote }}
       {{ javacluster_state_directory | quote }}
-
-- name: Server | Read the host again
-  ansible.builtin.import_tasks: survey.yml
