@@ -56,7 +56,8 @@ def test_the_leader_is_replaced(cluster, tmp_path):
 
 def test_reset_leaves_nothing():
     fleet = Fleet()  # with the further machine
-    fleet.on(fleet.group("gateways")[0]).run("systemd-run --wait --unit=javacluster-backup false")
+    gateway = fleet.on(fleet.group("gateways")[0])
+    assert gateway.run("chmod 0 /var/backups/javacluster/*; systemctl start javacluster-backup").failed
     fleet.playbook("reset", "-e", "javacluster_delete_store=true")
     for host in fleet.all:
         machine = fleet.on(host)
