@@ -66,8 +66,9 @@
       vars:
         __javacluster_record_file: "{{ __inventory_record_file }}"
         __javacluster_record: >-
-          {{ __inventory_record | combine({'nodes': __inventory_record.nodes | dict2items
-                                          | rejectattr('key', 'equalto', inventory_hostname) | items2dict}) }}
+          {{ __inventory_record
+             | combine({'nodes': __inventory_record.nodes | dict2items
+                                 | rejectattr('key', 'equalto', inventory_hostname) | items2dict}) }}
       when: inventory_hostname in __inventory_record.nodes | default({})
 
 - name: Close the firewalls to former members
