@@ -72,7 +72,8 @@ argument_specs:
         `resolve_addresses` replaces the hosts' names by addresses. Needs `_hosts`, `_retired`, `_reachable`
         and `_needs_all`.
       - >-
-        `check_host` refuses a new address that the host lacks, and HTTPS that can't work. Needs `survey`.
+        `check_host` refuses a new address that the host lacks, `check_https` HTTPS that can't work. Both
+        need `survey`.
       - >-
         `serve_https` runs or removes Caddy, `verify_https` waits for its certificate, and `name_https_port`
         sets `firewall_https`.
