@@ -21,9 +21,13 @@
       {{ __javacluster_server_files.results | map(attribute='content', default='') | map('b64decode') }}
     __javacluster_former: "{{ (__javacluster_contents[0] | from_json).settings }}"
     __javacluster_former_url: "{{ __javacluster_former['gateway.public_url'] | default('') | trim('/') }}"
+    # `up` sets java.default itself. A host with one JDK keeps it without that setting.
+    __javacluster_obsolete: >-
+      {{ ['gateway.trusted_proxies']
+         + (['java.default'] if (__javacluster_contents[0] | from_json).jdks | length < 2 else []) }}
     __javacluster_dropped: >-
       {%- set keys = [] -%}
-      {%- for key in __javacluster_former | difference(['gateway.trusted_proxies']) | sort
+      {%- for key in __javacluster_former | difference(__javacluster_obsolete) | sort
           if key.split('.')[0] | extract(__javacluster_document, key.split('.')[1:]) is not defined -%}
       {%- set _ = keys.append(key) -%}
       {%- endfor -%}
