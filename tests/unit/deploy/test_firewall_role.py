@@ -24,7 +24,7 @@ def render_sets(directory, **variables):
     defaults = yaml.safe_load((ROLE / "defaults/main.yml").read_text())
     ports = {"firewall_udp": 8000, "firewall_tcp": 8002, "firewall_http": 8080}
     host = (
-        {"__firewall_addresses": {}}
+        yaml.safe_load((ROLE / "vars/main.yml").read_text())
         | defaults
         | ports
         | variables
@@ -97,3 +97,8 @@ def test_only_the_port_for_a_gateways_clients_is_open_by_default(tmp_path, varia
     assert {" ".join(rule) for rule in rules} == closed
     assert sets["members4"] == {"127.0.0.0/8", "192.0.2.1"}
     assert sets.get("clients4") == (sets["members4"] | {"192.0.2.9"} if closed else None)
+
+
+def test_peer_beside_a_gateway_replaces_only_its_own_table(tmp_path):
+    render_sets(tmp_path, firewall_members=[], javacluster_service="javacluster-peer")
+    assert set(re.findall(r"table inet (\w+)", (tmp_path / "rules.nft").read_text())) == {"javacluster_peer"}
