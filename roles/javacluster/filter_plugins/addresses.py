@@ -53,7 +53,7 @@ def choose_address(host: Mapping[str, Any]) -> str:
     if not own:
         return str(recorded or name)
     named = [] if host.get("ansible_connection") == "local" else find_addresses(name)
-    return next(address for address in (*named, recorded, *own) if address in own)
+    return str(next(address for address in (*named, recorded, *own) if address in own))
 
 
 def resolve(hosts: Iterable[Mapping[str, Any]], retired: Collection[str]) -> dict[str, Any]:
