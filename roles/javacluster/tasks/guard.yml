@@ -2,7 +2,7 @@
 # filter_plugins/guards.py decides. The role pki has asked the hosts outside --limit if the run's are all new.
 - name: Guard | Stop if a store would be left or empty, or a token revived
   ansible.builtin.fail:
-    msg: "{{ __javacluster_problems + ['Nothing was changed.'] }}"
+    msg: "{{ [__javacluster_problems, 'Nothing was changed.'] | flatten }}"
   vars:
     __javacluster_described: >-
       {%- set gateways = [] -%}
