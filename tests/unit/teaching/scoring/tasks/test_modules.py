@@ -19,11 +19,12 @@ MAIN, TEST = "src/main/java/", "src/test/java/"
 JUNIT = "import org.junit.jupiter.api.Test;"
 PROJECT = {
     f"one/{MAIN}Bank.java": "class Bank { }",
-    f"one/{TEST}BankTest.java": f"{JUNIT} class BankTest {{ Bank bank; @Test void pays() {{ }} }}",
+    f"one/{TEST}BankTest.java": f"""{JUNIT} class BankTest {{ Bank bank; @Test void pays() {{ }}
+        String name = "/start.txt"; }}""",
     "one/src/test/resources/start.txt": "1",
     f"two/{MAIN}Shop.java": "class Shop { }",
     f"two/{TEST}ShopTest.java": f"""{JUNIT} class ShopTest {{ Shop shop; @Test void sells() {{ }}
-        @Test void owes() {{ read("secret.txt"); }} }}""",
+        String name = "/start.txt"; @Test void owes() {{ read("secret.txt"); }} }}""",
     "two/src/test/resources/start.txt": "2",
     "secret.txt": "77",
 }
