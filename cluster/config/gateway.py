@@ -173,7 +173,7 @@ class GatewaySettings(Section, frozen=True):
     tls_key_file: str = ""
     """PEM file with the private key of the certificate for HTTPS."""
     allow_plain_http: bool = False
-    """Whether a gateway that other hosts can reach may have `tokens_file` without a certificate or
+    """Whether other hosts may send tokens, the owner's included, to a gateway without a certificate or
     `trusted_proxies`. Everybody on the network can then read tokens and links."""
     tokens_file: str = ""
     """File with the tokens that clients need. Empty: programs need no token, which is allowed only on
@@ -237,6 +237,13 @@ class GatewaySettings(Section, frozen=True):
         if self.lti.url and not self.exercises:
             found.append("$.gateway.lti: LTI launches exercises: remove it, or `gateway.exercises: false`")
         return [*found, *self._list_layout_problems(), *self.compat.problems(), *self.lti.problems()]
+
+    @property
+    def takes_remote_tokens(self) -> bool:
+        """Whether tokens from other hosts are encrypted, or the operator has accepted that they are not."""
+        return bool(
+            self.tls_certificate_file or self.trusted_proxies or self.local_only or self.allow_plain_http
+        )
 
     def _list_layout_problems(self) -> list[str]:
         found = [

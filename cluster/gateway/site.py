@@ -28,7 +28,7 @@ from cluster.gateway.hints.finder import IN_LIBRARY_HINT, find_hints, format_fir
 from cluster.gateway.parsing.headers import parse_cache_control
 from cluster.gateway.parsing.lost_line_ends import hint_for
 from cluster.gateway.parsing.source_request import read_source
-from cluster.gateway.problems import HttpProblem, Reply
+from cluster.gateway.problems import HttpProblem, Reply, problem_reply
 from cluster.gateway.routes.app import NodeSite
 from cluster.gateway.routes.assets import Page
 from cluster.gateway.routes.assist import AssistRoutes
@@ -42,6 +42,7 @@ from cluster.gateway.routes.responses import job_reply
 from cluster.gateway.routes.root import COMPILE_AND_RUN, RootResource
 from cluster.gateway.routes.stats import RollingStats
 from cluster.gateway.routes.v1 import Api
+from cluster.gateway.server.plain_http import OWNER_NEEDS_HTTPS, is_from_this_host
 from cluster.gateway.server.requests import body_of, caller_of, correlation_of, sender_of
 from cluster.ids import Role
 from cluster.wire.hints import BARE_STATEMENTS, NEWER_JAVA, RELEASE_TOO_LOW
@@ -208,7 +209,11 @@ class GatewaySite(NodeSite):
         return self._early_check.takes_bodies(path)
 
     def admit(self, request: Request, path: str) -> Reply | None:
-        return self._early_check.require_token(path.encode(), request.getHeader)
+        refusal = self._early_check.require_token(path.encode(), request.getHeader)
+        if refusal or self._gateway.access.has_tenants or self._gateway.settings.takes_remote_tokens:
+            return refusal
+        peer, local = (getattr(end, "host", "") for end in (request.getClientAddress(), request.getHost()))
+        return None if is_from_this_host(peer, local) else problem_reply(OWNER_NEEDS_HTTPS, plain=False)
 
     def has_credential(self, request: Request) -> bool:
         return self._gateway.access.name_of(bearer(request.getHeader)) is not None

@@ -23,12 +23,23 @@ HTTPS_REQUIRED = HttpProblem(
 )
 
 
+OWNER_NEEDS_HTTPS = HttpProblem(
+    HTTPStatus.BAD_REQUEST,
+    "the owner's token has travelled unencrypted: replace it, and set gateway.tls_certificate_file, "
+    "gateway.trusted_proxies behind a proxy, or gateway.allow_plain_http",
+)
+"""For a gateway without a tokens file, which starts without HTTPS because its programs need no token."""
+
+
+def is_from_this_host(peer: str, local: str) -> bool:
+    """Whether a connection never left this host; `peer` and `local` are the socket's ends."""
+    address = ipaddress.ip_address(peer)
+    return peer == local or (getattr(address, "ipv4_mapped", None) or address).is_loopback
+
+
 def allows_plain(path: bytes, peer: str, local: str, *, has_token: bool) -> bool:
-    """Whether a request is a probe, or never left this host; `peer` and `local` are the socket's ends.
+    """Whether a request is a probe, or never left this host.
 
     A probe with a token is refused, or its sender would never learn that it exposes the token.
     """
-    if (path.partition(b"?")[0] in _PROBES and not has_token) or peer == local:
-        return True
-    address = ipaddress.ip_address(peer)
-    return (getattr(address, "ipv4_mapped", None) or address).is_loopback
+    return (path.partition(b"?")[0] in _PROBES and not has_token) or is_from_this_host(peer, local)

@@ -116,7 +116,7 @@ def plan(given: Mapping[str, Any]) -> dict[str, Any]:
         settings |= {"tls_certificate_file": f"{files}.pem", "tls_key_file": f"{files}.key"}
     if site:
         settings["trusted_proxies"] = ["127.0.0.1" if local.startswith("127.") else local]
-    if source == "none" and given["has_tokens"]:
+    if source == "none":
         settings["allow_plain_http"] = True
     url = str(gateway.get("public_url") or url).rstrip("/")
     hosts = [name, given["host"], urlsplit(url).hostname or "", *given["aliases"]]

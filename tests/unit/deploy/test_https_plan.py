@@ -13,7 +13,6 @@ GIVEN = {
     "choice": "",
     "name": "",
     "has_certificate": False,
-    "has_tokens": True,
     "gateway": {},
     "host": "192.0.2.10",
     "aliases": ["192.0.2.10", "", "Gateway.example.net", "my_alias"],

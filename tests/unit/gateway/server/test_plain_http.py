@@ -14,6 +14,7 @@ from cluster.errors import EnvironmentFault
 from cluster.gateway.server.site import make_site
 from cluster.net.clock import unix_seconds
 from cluster.net.tls.https_certificate import HttpsCertificate
+from tests.support.fake_gateway import OWNER_TOKEN, Gateway
 from tests.support.http_connection import Connection, Transport
 from tests.support.https import Authority
 
@@ -140,3 +141,23 @@ def test_a_probe_that_exposes_a_token_is_refused(gateway, peer, status):
     response = Connection(site, transport).send(request)
     assert response.startswith(b"HTTP/1.1 %d " % status)
     assert (b"replace it" in response) == (status == 400)
+
+
+@pytest.mark.parametrize(
+    ("peer", "settings", "status"),
+    [
+        ("192.0.2.2", {}, 400),
+        ("192.0.2.1", {}, 200),
+        ("127.0.0.1", {}, 200),
+        ("192.0.2.2", {"allow_plain_http": True}, 200),
+        ("192.0.2.2", {"trusted_proxies": ("192.0.2.2",)}, 200),
+    ],
+)
+def test_owner_token_from_another_host_needs_https_or_a_setting(peer, settings, status):
+    gateway = Gateway(GatewaySettings(**settings))
+    site = make_site(gateway.resource, gateway.settings, Clock())
+    transport = Transport(IPv4Address("TCP", "192.0.2.1", 8888), IPv4Address("TCP", peer, 50000))
+    request = f"GET /v1/jobs HTTP/1.1\r\nHost: g\r\nAuthorization: Bearer {OWNER_TOKEN}\r\n\r\n"
+    response = Connection(site, transport).send(request.encode())
+    assert response.startswith(b"HTTP/1.1 %d " % status)
+    assert (b"allow_plain_http" in response) == (status == 400)
