@@ -16,8 +16,8 @@ _ID = re.compile(
     # Numbers of students
     "id|identifier|idn(?:umber|o|r|ummer)|[su]id|uin|emplid|orgdefinedid|(?:sis)?userid|perm"
     "|(?:registration|reg|roll|enroll?ment|matric(?:ulation)?)(?:number|no|id)"
-    "|matrikel(?:nummer|nr)?|mtknr|matnr|matricul[ae]|matricola|numero(?:d)?(?:etudiant|identification)"
-    "|studentnummer|学号|學號|学籍番号|학번"
+    "|matrikel(?:nummer|nr)?|mtknr|matr?nr|matricul[ae]|matricola|dni"
+    "|n(?:o|um|umero)?d?etudiant|numerod?identification|studentnummer|学号|學號|学籍番号|학번"
     # Logins
     "|(?:sis)?login(?:id|name)?|username|netid|benutzername|anmeldename|kennung|nutzername|identifiant"
     "|nomdutilisateur|(?:nombrede)?usuario|gebruikersnaam"
