@@ -15,6 +15,13 @@ from tests.support.exercise_world import build_version
 HOSTILE = "<img src=x onerror=alert(1)>"
 FORMULA = '=HYPERLINK("x"),"'
 NAMES = {"ann": "Ann Lee", "bob": HOSTILE, "cy": FORMULA}
+PROGRAM = """class Main {
+    public static void main(String[] a) {
+        int n = new java.util.Scanner(System.in).nextInt();
+        System.out.print(%s);
+    }
+}"""
+RIGHT, CONSTANT, SQUARE = (PROGRAM % each for each in ("2 * n", "2", "n * n"))
 
 
 @attrs.frozen

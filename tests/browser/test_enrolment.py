@@ -69,6 +69,7 @@ def test_a_pasted_list_readmits_a_dropped_student_only_with_a_confirmation(brows
         page.get("#field-list").send_keys("Name,Login\nAnn Lee,ann\nBo Kim,bo\nCy Roe,cy")
         page.click("Continue")
         page.wait_for("dialog legend", "You have dropped Bo Kim (bo). Readmit this student?")
+        assert page.text("#preview") == "", "the numbers depend on the answer"
         answer(page, choice)
         page.click("Continue")
         page.wait_for("dialog", f"{len(ids)} students")

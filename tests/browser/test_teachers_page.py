@@ -18,18 +18,10 @@ from cluster.client import Client
 from cluster.client.exercises import Link
 from tests.browser.conftest import REBOUND, TOOL
 from tests.browser.pages import ExercisePage, TeacherPage, View, resize
-from tests.browser.students import FORMULA, HOSTILE, NAMES, Class, submit
+from tests.browser.students import CONSTANT, FORMULA, HOSTILE, NAMES, RIGHT, SQUARE, Class, submit
 from tests.integration.live import eventually, live_cluster
 from tests.support.exercise_world import build_version
 from tests.support.lti_platform import INSTRUCTOR
-
-PROGRAM = """class Main {
-    public static void main(String[] a) {
-        int n = new java.util.Scanner(System.in).nextInt();
-        System.out.print(%s);
-    }
-}"""
-RIGHT, CONSTANT, SQUARE = (PROGRAM % each for each in ("2 * n", "2", "n * n"))
 
 
 def build_wrong_version():

@@ -18,9 +18,11 @@ import { confirm, menu } from "./dialogs.js";
 import { downloadProject } from "./disk.js";
 import { button, el, icon, keepFocus } from "./dom.js";
 import {
+  deductPenalty,
   describePenalty,
   drawHistory,
   findLateEnd,
+  findNextChange,
   formatDate,
   formatScore,
   hasPassed,
@@ -42,6 +44,7 @@ const PENDING_REFRESH_MS = 5000;
 const AFTER_DEADLINE = { durationMs: 10 * 60_000, refreshMs: 9000, jitterMs: 4000 };
 /** Characters of a failure's message that screen readers get. The page has the rest. */
 const SPOKEN_MAX = 300;
+const UNREACHABLE = "The server can't be reached, so this page may be out of date. It keeps trying.";
 
 /** Return why no submission is accepted; empty if one is.
  * @param {StudentView} view */
@@ -70,12 +73,12 @@ export function chooseRefreshDelay({ rules, now, student }, ageMs) {
   const { durationMs, refreshMs, jitterMs } = AFTER_DEADLINE;
   const mayBeExtended = student !== null && ends.some((end) => end <= current && current < end + durationMs);
   const period = mayBeExtended ? refreshMs + jitterMs * Math.random() : REFRESH_MS;
-  return Math.min(period, ...ends.filter((end) => end > current).map((end) => end - current + 100));
+  return Math.min(period, findNextChange(rules, current) + 100);
 }
 
 /** Return an attempt's points with the first reason for missing ones, for screen readers.
- * @param {Attempt} attempt */
-function describeAttempt({ result, timeout }) {
+ * @type {(attempt: Attempt, rules: Rules) => string} */
+function describeAttempt({ result, timeout, late }, rules) {
   if (timeout) return `A test has reached its time limit${timeout.location && ` at ${timeout.location}`}.`;
   if (!result) return "Submitted.";
   if (result.points === null)
@@ -90,7 +93,15 @@ function describeAttempt({ result, timeout }) {
     part && `${part.name}: ${part.summary}`,
   ].find(Boolean);
   const isFull = result.points >= result.points_max;
-  return `${formatScore(result)}. ${isFull ? "" : (reason ?? "").slice(0, SPOKEN_MAX)}`.trim();
+  return `${formatScore(deductPenalty({ ...result, late }, rules))}. ${isFull ? "" : (reason ?? "").slice(0, SPOKEN_MAX)}`.trim();
+}
+
+/** Return all that a view says about the result of an attempt. If it changes, the shown result is stale.
+ * @type {(view: StudentView, number: number | undefined) => string} */
+function summarizeResult({ attempts, rules, now }, number) {
+  const attempt = attempts.find((one) => one.number === number);
+  if (!attempt || attempt.status === "pending") return "";
+  return JSON.stringify([attempt, rules.late_penalty, hasPassed(rules.reveal, now)]);
 }
 
 export class Assignment {
@@ -108,6 +119,7 @@ export class Assignment {
   #submitting = false;
   /** Why the credential does not work any more. */
   #lockout = "";
+  #isUnreachable = false;
   /** The number of the attempt that the student looks at.
    * @type {number | undefined} */
   #shown;
@@ -177,10 +189,14 @@ export class Assignment {
     );
     document.addEventListener("visibilitychange", () => document.hidden || this.#refresh());
     window.addEventListener("beforeunload", (event) => this.#submitting && event.preventDefault());
-    this.#showState("No result yet", "Submit runs your teacher's tests on your code.", "empty");
     this.switchTo("task");
     this.#showView();
-    const last = view.attempts.at(-1);
+    this.#showLatest();
+  }
+
+  #showLatest() {
+    this.#showState("No result yet", "Submit runs your teacher's tests on your code.", "empty");
+    const last = this.#view.attempts.at(-1);
     if (last) this.#open(last.number);
   }
 
@@ -219,7 +235,7 @@ export class Assignment {
     const refusal = this.#lockout || explainRefusal(view);
     const updated =
       view.version !== this.#version && "This exercise was updated. Reload the page to see the changes.";
-    const banner = refusal || updated || warnOfLateWork(view);
+    const banner = (this.#isUnreachable && UNREACHABLE) || refusal || updated || warnOfLateWork(view);
     if (this.#banner.textContent !== banner) this.#banner.textContent = banner;
   }
 
@@ -253,26 +269,32 @@ export class Assignment {
     );
     const usual = chooseRefreshDelay(view, performance.now() - this.#viewTime);
     const delay = unwatched ? Math.min(usual, PENDING_REFRESH_MS) : usual;
-    if (!this.#lockout) this.#timer = setTimeout(() => document.hidden || this.#refresh(), delay);
+    // Also after a lockout: a dropped student may be readmitted.
+    this.#timer = setTimeout(() => document.hidden || this.#refresh(), delay);
   }
 
   /** The teacher may change the rules, and the student may submit elsewhere. */
   async #refresh() {
     try {
-      const view = await this.#gateway.view();
-      const [before, after] = [this.#view, view].map(({ attempts }) =>
-        attempts.find(({ number }) => number === this.#shown),
-      );
-      if (Date.parse(view.now) >= Date.parse(this.#view.now)) {
+      const view = await this.#gateway.view(() => {
+        this.#isUnreachable = true;
+        this.#showBanner();
+      });
+      const earlier = this.#view;
+      if (Date.parse(view.now) >= Date.parse(earlier.now)) {
         this.#view = view;
         this.#viewTime = performance.now();
       }
-      if (before && after) {
-        const hasNewPoints = before.status !== "pending" && before.points !== after.points;
-        if (before.version < after.version || hasNewPoints) this.#open(after.number); // it was regraded
-      }
+      const wasRefused = this.#lockout || earlier.refusal;
       this.#lockout = "";
+      this.#isUnreachable = false;
+      const [before, after] = [earlier, this.#view].map((one) => summarizeResult(one, this.#shown));
+      if (this.#shown && before && before !== after) this.#open(this.#shown);
+      // The refusal of a submission is shown in place of a result, and holds no longer.
+      if (this.#shown === undefined && !this.#submitting && wasRefused && !this.#view.refusal)
+        this.#showLatest();
     } catch (error) {
+      this.#isUnreachable = error instanceof GatewayError && error.transient;
       if (error instanceof GatewayError && error.status === 401)
         this.#lockout = `${capitalize(error.message)}. To keep your code, use Project, Download.`;
     }
@@ -294,6 +316,7 @@ export class Assignment {
   /** @param {Attempt} attempt */
   #showAttempt(attempt) {
     const { number, created, submission } = attempt;
+    const { rules } = this.#view;
     if (submission) this.#reminder.noteSubmission(number, this.#drafts.fromAttempt(attempt));
     const restore = () => {
       const skipped = Object.keys(submission?.files_base64 ?? {});
@@ -314,8 +337,8 @@ export class Assignment {
       ),
       submission ? button({ class: "link" }, restore, "Restore this code") : "",
     );
-    this.#result.replaceChildren(head, ...drawResult(attempt, this.#playground.workspace));
-    this.#announce(describeAttempt(attempt));
+    this.#result.replaceChildren(head, ...drawResult(attempt, this.#playground.workspace, rules));
+    this.#announce(describeAttempt(attempt, rules));
     if (attempt.status === "pending") this.#explainWait();
   }
 

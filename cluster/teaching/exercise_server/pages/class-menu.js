@@ -1,10 +1,9 @@
-// Changes a class on the teacher's page: enrol, adopt, drop, readmit or erase students, and remove an exercise.
+// Changes a class on the teacher's page: enrol, adopt, drop, readmit or erase students, revoke a link, and remove an exercise.
 
 import { drawQuestion } from "./class-list.js";
 import { menu } from "./dialogs.js";
 import { button, el } from "./dom.js";
-import { showForm } from "./form-dialog.js";
-import { showDialog } from "./forms.js";
+import { showForm, showMessage } from "./form-dialog.js";
 import { OWN_URL } from "./gateway.js";
 import { formatError, formatShare } from "./grade-notes.js";
 import { drawText } from "./hints.js";
@@ -67,13 +66,16 @@ export class ClassMenu {
 
   #listActions() {
     if (!this.#term) return [];
-    const { course, students, dropped = [], exercises } = this.#term;
+    const term = this.#term;
+    const { course, students, dropped = [], exercises } = term;
+    const hasLinks = this.#page.owner && !course.platform && students.length;
     const isOpen = !course.archived;
     /** @type {[unknown, string, () => unknown][]} */
     const actions = [
       [isOpen && !course.platform, "Enrol a student…", () => this.#enrol()],
       [isOpen && students.length, "Drop a student…", () => this.#changeStudent("Drop", students)],
       [isOpen && dropped.length, "Readmit a student…", () => this.#changeStudent("Readmit", dropped)],
+      [hasLinks, "Revoke a link…", () => this.#revokeLink(term)],
       [true, "Erase a student…", () => this.#changeStudent("Erase", [...students, ...dropped])],
       [isOpen && exercises.length, "Remove an exercise…", () => this.#removeExercise(exercises)],
     ];
@@ -82,63 +84,59 @@ export class ClassMenu {
     );
   }
 
-  /** @type {(method: string, route: string, body: object) => Promise<any>} */
+  /** @type {(method: string, route: string, body?: object) => Promise<any>} */
   #call(method, route, body) {
     return this.#page.gateway.call(method, `v1/courses/${this.#term?.course.id}/${route}`, body);
-  }
-
-  /** Show a form, and return the result of `send`; null if it was cancelled. After a refusal, it stays open.
-   * @template T
-   * @param {{title: string, content: (Node | string)[], action: string, send: () => T | Promise<T>}} form
-   * @returns {Promise<T | null>} */
-  async ask({ title, content, action, send }) {
-    const error = el("p", { class: "bad", role: "alert" });
-    const submit = el("button", { class: "primary" }, action);
-    const cancel = button({}, () => dialog.close(), "Cancel");
-    const form = el("form", {}, ...content, error, el("div", { class: "actions" }, cancel, submit));
-    /** @type {HTMLDialogElement} */
-    const dialog = el("dialog", { "aria-label": title }, el("h2", {}, title), form);
-    /** @type {Promise<T> | null} */
-    let sending = null;
-    form.addEventListener("submit", async (event) => {
-      event.preventDefault();
-      if (sending) return;
-      try {
-        sending = Promise.resolve(send());
-        await sending;
-        dialog.close();
-      } catch (refusal) {
-        sending = null;
-        error.textContent = formatError(refusal);
-      }
-    });
-    await showDialog(this.#page.root, dialog);
-    try {
-      return await sending; // the dialog may have been closed during the request
-    } catch (refusal) {
-      this.#notice.show(formatError(refusal), { error: true });
-      return null;
-    }
   }
 
   /** @type {(title: string, label: string, choices: {id: string, text: string}[]) => Promise<string | null>} */
   #choose(title, label, choices) {
     const options = choices.map(({ id, text }) => el("option", { value: id }, text));
     const select = el("select", { required: true }, el("option", { value: "" }, "Choose…"), ...options);
-    return this.ask({
+    const send = async () => select.value;
+    return showForm(this.#page.root, {
       title,
       content: [drawField(label, select)],
       action: "Continue",
-      send: () => select.value,
+      send,
     });
+  }
+
+  /** @type {(title: string, students: CourseStudent[]) => Promise<CourseStudent | undefined>} */
+  async #chooseStudent(title, students) {
+    const choices = students.map((student) => ({ id: student.id, text: nameStudent(student) }));
+    choices.sort((one, other) => one.text.localeCompare(other.text));
+    const id = await this.#choose(title, "Student", choices);
+    return students.find((student) => student.id === id);
   }
 
   /** @type {(action: string, students: CourseStudent[]) => Promise<void>} */
   async #changeStudent(action, students) {
-    const choices = students.map((student) => ({ id: student.id, text: nameStudent(student) }));
-    choices.sort((one, other) => one.text.localeCompare(other.text));
-    const id = await this.#choose(`${action} a student`, "Student", choices);
+    const { id } = (await this.#chooseStudent(`${action} a student`, students)) ?? {};
     if (id) await this.#change("students", { action: action.toLowerCase(), students: [id] }, action);
+  }
+
+  /** Enrolling a student again gives the new link. An archived course enrols nobody.
+   * @param {CourseTable} term */
+  async #revokeLink({ course, students }) {
+    const student = await this.#chooseStudent("Revoke a link", students);
+    if (!student) return;
+    const { id, name, number } = student;
+    const text = `The link stops working at once, for everybody who has it. The student's work stays.`;
+    /** @type {CourseTable | null} */
+    const term = await showForm(this.#page.root, {
+      title: `Revoke the link of ${nameStudent(student)}?`,
+      content: [el("p", {}, text, course.archived ? "" : " You get a new link to send to the student.")],
+      action: "Revoke",
+      send: async () => {
+        const revoked = await this.#call("DELETE", `students/${number}`);
+        return course.archived ? revoked : this.#call("POST", "students", { students: [{ id, name }] });
+      },
+    });
+    const renewed = term?.students.find((one) => one.number === number);
+    if (renewed?.credential) await this.#showLink(course, renewed, "has a new link");
+    else if (renewed) this.#notice.show("The link was revoked.");
+    await this.#page.refresh();
   }
 
   /** @param {CourseExercise[]} exercises */
@@ -155,7 +153,7 @@ export class ClassMenu {
     try {
       const content = drawPreview(await this.#call("PATCH", route, { ...body, dry_run: true }));
       const send = () => this.#call("PATCH", route, body);
-      if (!(await this.ask({ title: `${action}?`, content, action, send }))) return;
+      if (!(await showForm(this.#page.root, { title: `${action}?`, content, action, send }))) return;
       await this.#page.refresh();
       this.#notice.show("The class was changed.");
     } catch (error) {
@@ -209,34 +207,28 @@ export class ClassMenu {
     const content = [hint && el("p", { class: "muted" }, hint), ...fields];
     const { student } =
       (await showForm(this.#page.root, { title: "Enrol a student", content, action: "Enrol", send })) ?? {};
-    if (this.#term && student) await Promise.all([this.#showLink(this.#term, student), this.#page.refresh()]);
+    if (!this.#term || !student) return;
+    const isKnown = this.#term.students.some(({ number }) => number === student.number);
+    const [event, warning] = isKnown
+      ? ["was enrolled already", "This link opens that student's work and grades."]
+      : ["is enrolled", ""];
+    await Promise.all([this.#showLink(this.#term.course, student, event, warning), this.#page.refresh()]);
   }
 
-  /** `term` is the class before the enrolment.
-   * @type {(term: CourseTable, student: CourseStudent) => Promise<void>} */
-  #showLink({ course, students }, student) {
+  /** @type {(course: Course, student: CourseStudent, event: string, warning?: string) => Promise<void>} */
+  #showLink(course, student, event, warning = "") {
     const base = course.public_url ? `${course.public_url}/` : OWN_URL;
     const url = new URL(`courses/${course.id}#${student.credential}`, base).href;
     const link = el("textarea", { rows: 4, readonly: true }, url);
     link.addEventListener("focus", () => link.select());
-    const wasEnrolled = students.some(({ number }) => number === student.number);
     const once = this.#page.owner ? "" : " This page shows it only once.";
-    const title = `${nameStudent(student)} ${wasEnrolled ? "was enrolled already" : "is enrolled"}`;
-    /** @type {HTMLDialogElement} */
-    const dialog = el(
-      "dialog",
-      { "aria-label": title },
-      el("h2", {}, title),
-      el(
-        "form",
-        { method: "dialog" },
-        el("p", {}, `Copy this link now, and send it to the student.${once}`),
-        warnOfLoopback(course),
-        wasEnrolled ? el("p", { class: "warn" }, "This link opens that student's work and grades.") : "",
-        drawField("Link", link),
-        el("div", { class: "actions" }, el("button", { class: "primary" }, "Close")),
-      ),
+    return showMessage(
+      this.#page.root,
+      `${nameStudent(student)} ${event}`,
+      el("p", {}, `Copy this link now, and send it to the student.${once}`),
+      warnOfLoopback(course),
+      warning && el("p", { class: "warn" }, warning),
+      drawField("Link", link),
     );
-    return showDialog(this.#page.root, dialog);
   }
 }

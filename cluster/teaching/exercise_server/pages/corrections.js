@@ -36,17 +36,12 @@ const listRuleFields = (rules) => [
   ]),
 ];
 
-/** Change the rules of the selected course, or else those of the exercise.
- * @type {(parent: ParentNode, gateway: TeacherGateway, book: Gradebook, course?: string) => Promise<unknown>} */
-export function editRules(parent, gateway, { exercise, rules }, course) {
-  const selected = exercise.courses.find(({ id }) => id === course);
-  const exempt = exercise.courses.filter(({ own_rules }) => own_rules.length).map(({ name }) => name);
-  const path = exercisePath({ exercise: exercise.id }, course ? `courses/${course}` : "");
-  const note =
-    !course && exempt.length ? ` These courses keep the rules that they set: ${exempt.join(", ")}.` : "";
-  return editFields(parent, {
-    title: selected ? `Rules for all students of ${selected.name}` : "Rules for all students",
-    text: `Changes also apply to stored attempts, and so may change grades.${note} ${ZONE}`,
+/** @type {(page: TeacherPage, exercise: string, group: import("./rule-groups.js").RuleGroup) => Promise<unknown>} */
+export function editRules({ root, gateway }, exercise, { name, rules, course }) {
+  const path = exercisePath({ exercise }, course ? `courses/${course.id}` : "");
+  return editFields(root, {
+    title: `Rules for ${course ? `all students of ${name}` : name.toLowerCase()}`,
+    text: `Changes also apply to stored attempts, and so may change grades. ${ZONE}`,
     fields: listRuleFields(rules),
     preview: (changes) => gateway.call("PATCH", path, { ...changes, dry_run: true }),
     save: (changes) => gateway.call("PATCH", path, changes),

@@ -9,6 +9,7 @@ import {
   drawFacts,
   drawTag,
   explainGrade,
+  findNextChange,
   formatDate,
   formatError,
   formatPoints,
@@ -25,6 +26,10 @@ import { offerOwnTab } from "./own-tab.js";
 import { AFTER_SIGN_OUT, beginSession, isSignedOut, SIGNED_OUT } from "./sign-out.js";
 import { GatewayError } from "./student.js";
 import { noteCourse, Student } from "./student-storage.js";
+
+const REFRESH_MS = 60_000;
+/** Spreads the requests of a class when its exam opens. */
+const JITTER_MS = 2000;
 
 const credential = /^#([0-9a-f]{32}\.[\w.-]+)$/.exec(location.hash)?.[1];
 
@@ -92,28 +97,54 @@ const drawState = (title, text, ...more) =>
     ...more,
   );
 
-async function load() {
-  if (isSignedOut()) return [drawState(SIGNED_OUT, AFTER_SIGN_OUT)];
+/** The latest response, and the failure of a request since then.
+ * @type {{view?: CourseView, error?: unknown}} */
+let state = {};
+let timer = 0;
+
+function draw() {
+  const { view, error } = state;
+  if (!view) {
+    const title = isRefusal(error) ? "No access" : "The course can't be loaded";
+    return [drawState(title, formatError(error), button({}, refresh, "Try again"))];
+  }
+  const stale = error ? `This page is not up to date. ${formatError(error)}` : "";
+  return [stale && el("p", { id: "stale", role: "status" }, stale), ...drawCourse(view)];
+}
+
+/** @param {unknown} error */
+const isRefusal = (error) => error instanceof GatewayError && error.status === 401;
+
+/** Load the course, and again whenever it may have changed. A dropped student may be readmitted. */
+async function refresh() {
+  if (isSignedOut()) return show([drawState(SIGNED_OUT, AFTER_SIGN_OUT)]);
   if (!credential)
-    return [drawState("This link is incomplete", "Copy your whole link, including the part after #.")];
+    return show([drawState("This link is incomplete", "Copy your whole link, including the part after #.")]);
+  let delays = [REFRESH_MS];
   try {
     /** @type {CourseView} */
     const view = await new LinkGateway(OWN_URL, credential).call("GET", "v1/student/course");
+    if (isSignedOut()) return;
+    state = { view };
     $("title").textContent = view.name;
     $("student").textContent = view.student;
     document.title = `${view.name} · javacluster`;
     const titles = view.exercises.map((exercise) => [nameOwner(exercise.credential), exercise.title]);
     noteCourse(nameOwner(credential), Object.fromEntries(titles));
-    return drawCourse(view);
+    delays = [REFRESH_MS, ...view.exercises.map(({ rules }) => findNextChange(rules, Date.parse(view.now)))];
   } catch (error) {
-    if (error instanceof GatewayError && error.status === 401)
-      return [drawState("No access", formatError(error))];
-    return [drawState("The course can't be loaded", formatError(error), button({}, show, "Try again"))];
+    state = { view: isRefusal(error) ? undefined : state.view, error };
   }
+  show(draw());
+  clearTimeout(timer);
+  timer = setTimeout(() => document.hidden || refresh(), Math.min(...delays) + JITTER_MS * Math.random());
 }
 
-async function show() {
-  $("course").replaceChildren(...(await load()));
+/** Drawing the same again would take the focus from a link.
+ * @param {(HTMLElement | string)[]} parts */
+function show(parts) {
+  const drawn = el("div", {}, ...parts);
+  if (drawn.innerHTML !== $("course").innerHTML) $("course").replaceChildren(...drawn.childNodes);
 }
 
 requireBrowser();
@@ -121,5 +152,6 @@ setUpTheme();
 offerOwnTab();
 window.addEventListener("hashchange", () => location.reload());
 // The browser restores this page from its cache after the student has earned points.
-window.addEventListener("pageshow", ({ persisted }) => persisted && show());
-if (!credential || beginSession(new Student(nameOwner(credential)))) await show();
+window.addEventListener("pageshow", ({ persisted }) => persisted && refresh());
+document.addEventListener("visibilitychange", () => document.hidden || refresh());
+if (!credential || beginSession(new Student(nameOwner(credential)))) await refresh();

@@ -115,14 +115,9 @@ if (link) {
   showState("Loading the exercise", "", "busy");
   await start(link).catch((error) => {
     const text = `${capitalize(messageOf(error))}.`;
-    if (error instanceof GatewayError && error.status === 401) showState("No access", text, "caution");
-    else
-      showState(
-        "The exercise can't be loaded",
-        text,
-        "caution",
-        button({}, () => location.reload(), "Try again"),
-      );
+    const isRefused = error instanceof GatewayError && error.status === 401;
+    const retry = button({}, () => location.reload(), "Try again"); // a dropped student may be readmitted
+    showState(isRefused ? "No access" : "The exercise can't be loaded", text, "caution", retry);
   });
 } else if (isSignedOut()) showState(SIGNED_OUT, AFTER_SIGN_OUT, "empty");
 else {

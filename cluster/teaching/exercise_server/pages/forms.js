@@ -94,7 +94,12 @@ export function checkListField(name, label, choices) {
   const boxes = choices.map(() => el("input", { type: "checkbox" }));
   const rows = choices.map((text, index) => el("label", {}, boxes[index], text));
   const list = el("div", { class: "options" }, ...rows);
-  const element = el("fieldset", { id: `field-${name}` }, el("legend", {}, label), list);
+  const checkAll = () => {
+    for (const box of boxes) box.checked = true;
+    for (const event of ["input", "change"]) element.dispatchEvent(new Event(event, { bubbles: true }));
+  };
+  const all = button({ class: "link" }, checkAll, "Select all");
+  const element = el("fieldset", { id: `field-${name}` }, el("legend", {}, label), all, list);
   const control = el("input", { type: "hidden" });
   const listChecked = () => [...boxes.keys()].filter((index) => boxes[index].checked);
   element.addEventListener("change", () => {

@@ -50,6 +50,20 @@ export const findLateEnd = ({ deadline, late_until: end }) =>
 export const describePenalty = ({ late_penalty: penalty }) =>
   penalty ? `a penalty of ${formatPoints(penalty)}%` : "no penalty";
 
+/** Return an attempt's points as they would count, which is after the penalty for late work.
+ * @type {(attempt: Scored & {late: boolean}, rules: Rules) => Scored} */
+export const deductPenalty = ({ points, points_max, late }, { late_penalty: penalty }) => ({
+  points: points && late ? (points * (100 - penalty)) / 100 : points,
+  points_max,
+});
+
+/** Return the milliseconds from `now` until these rules next change what a student sees; Infinity for never.
+ * @type {(rules: Rules, now: number) => number} */
+export function findNextChange({ opens, deadline, late_until, reveal }, now) {
+  const delays = [opens, deadline, late_until, reveal].map((time) => Date.parse(time ?? "") - now);
+  return Math.min(...delays.filter((delay) => delay > 0));
+}
+
 /** Return why a grade differs from the points of its attempt; empty if it does not.
  * @param {StudentGrade} grade */
 export function explainGrade({ manual, penalty, kept }) {

@@ -2,49 +2,29 @@
 
 import { editRules } from "./corrections.js";
 import { exportMenu } from "./csv.js";
-import { Notice } from "./dialogs.js";
+import { deleteExercise } from "./deletion.js";
+import { menu, Notice } from "./dialogs.js";
 import { button, el, icon, keepFocus } from "./dom.js";
 import { collectDoubts, decideDoubts } from "./doubts.js";
 import { giveExtraTime } from "./extra-time.js";
-import {
-  drawFacts,
-  findLateEnd,
-  formatDate,
-  formatError,
-  formatPoints,
-  listDeadlines,
-  scalePoints,
-} from "./grade-notes.js";
+import { drawFacts, formatError, formatPoints, scalePoints } from "./grade-notes.js";
 import { FILTERS, filterFailing, labelTests, listColumns } from "./gradebook-columns.js";
 import { drawBar } from "./grades.js";
 import { capitalize, drawText } from "./hints.js";
 import { exercisePath } from "./link-gateway.js";
 import { describeRegrade, reviewRegrade } from "./regrade.js";
+import { drawRuleGroup, listRuleGroups } from "./rule-groups.js";
 import { StudentTable } from "./student-table.js";
 import { count } from "./text.js";
 
 /** @typedef {import("./gradebook-columns.js").Row} Row */
+/** @typedef {import("./rule-groups.js").RuleGroup} RuleGroup */
 
 /** Name the courses that keep an older version.
  * @param {Exercise} exercise */
 function describeVersions({ version, courses }) {
   const kept = courses.filter((course) => course.version !== version);
   return [version, ...kept.map((course) => `${course.name} keeps ${course.version}`)].join("; ");
-}
-
-/** @type {(book: Gradebook, course?: string) => HTMLElement[]} */
-function drawRules({ rules, exercise }, course) {
-  const isArchived = exercise.courses.some(({ id, archived }) => archived && id === course);
-  const attempts = `${rules.attempts ?? "Any number"}; the ${rules.counts} one counts`;
-  const postponed = findLateEnd(rules) ? ", but not during late work" : "";
-  return drawFacts([
-    ["State", isArchived ? "Archived" : rules.closed && "Closed"],
-    ["Opens", rules.opens && formatDate(rules.opens)],
-    ...listDeadlines(rules),
-    ["Attempts", rules.attempts === 1 ? "1" : attempts],
-    ["Revealed", rules.reveal && formatDate(rules.reveal) + postponed],
-    ["Version", describeVersions(exercise)],
-  ]);
 }
 
 export class GradebookScreen {
@@ -63,6 +43,8 @@ export class GradebookScreen {
   #requests = 0;
   #notice = new Notice();
   #task = button({ title: "Open the students' page" }, () => this.#openTask(), "Task", icon("tab"));
+  /** The buttons that depend on the rules. */
+  #changes = el("span", { id: "rule-actions" });
   #courses = el("select", { "aria-label": "Course" });
   #regrade = el("div", { id: "outdated", role: "status" });
   #doubts = el("div", { id: "doubts", role: "status" });
@@ -93,12 +75,11 @@ export class GradebookScreen {
       this.#task,
       owner?.limits ? button({}, () => owner.edit(id), "Edit") : "",
       owner ? button({}, () => owner.showLinks(id), "Links") : "",
-      button({}, () => this.#editRules(), "Rules"),
-      button({}, () => this.#giveExtraTime(), "Extra time"),
-      button({}, () => this.#reviewRegrade(), "Regrade"),
+      this.#changes,
       exportMenu(loadExport, this.#notice),
       el("span", { class: "gap" }),
       this.#courses,
+      owner ? button({ class: "plain" }, () => this.#finish(deleteExercise(page, id)), "Delete…") : "",
     );
     const panes = el("div", { id: "gradebook" }, this.#summary, this.table.element);
     this.parts = [toolbar, this.#notice.element, this.#doubts, this.#regrade, panes];
@@ -146,13 +127,15 @@ export class GradebookScreen {
       this.#page.go({ ...this.#place, student: number }),
     );
     this.table.show(this.#rows, columns, [...Object.values(FILTERS), ...labels.map(filterFailing)]);
+    const groups = listRuleGroups(book.exercise, this.#page.view.course?.id ?? this.#place.course);
+    keepFocus(this.#changes, () => this.#changes.replaceChildren(...this.#drawChanges(groups)));
     this.#drawCourses(book.exercise);
     keepFocus(this.#regrade, () => this.#drawRegrade(book.exercise, regrade));
     keepFocus(this.#doubts, () => this.#drawDoubts(book.exercise));
     keepFocus(this.#summary, () =>
       this.#summary.replaceChildren(
         this.#drawTiles(book),
-        el("dl", { id: "rules" }, ...drawRules(book, this.#page.view.course?.id ?? this.#place.course)),
+        el("dl", { id: "rules" }, ...this.#drawRules(book.exercise, groups)),
         ...this.#drawRates(book, labels),
       ),
     );
@@ -161,6 +144,42 @@ export class GradebookScreen {
   /** @type {(method: string, route: string, body?: object) => Promise<any>} */
   #call(method, route, body) {
     return this.#page.gateway.call(method, exercisePath(this.#place, route), body);
+  }
+
+  /** Nothing changes an archived course.
+   * @param {RuleGroup[]} groups */
+  #drawChanges(groups) {
+    const open = groups.filter(({ course }) => !course?.archived);
+    if (!open.length) return [];
+    /** @param {RuleGroup} group */
+    const edit = (group) =>
+      this.#finish(editRules(this.#page, this.#place.exercise ?? "", group), "The rules were saved.");
+    return [
+      open.length > 1
+        ? menu("Rules", () => open.map((group) => [group.name, () => edit(group)]))
+        : button({}, () => edit(open[0]), "Rules"),
+      button({}, () => this.#giveExtraTime(), "Extra time"),
+      button({}, () => this.#reviewRegrade(), "Regrade"),
+    ];
+  }
+
+  /** @type {(exercise: Exercise, groups: RuleGroup[]) => HTMLElement[]} */
+  #drawRules(exercise, groups) {
+    const { owner, view } = this.#page;
+    const links = exercise.courses.map(({ id, name }) =>
+      button({ class: "link" }, () => this.#page.go({ scope: id }), name),
+    );
+    const hasLinks = owner && !view.course && links.length > 0;
+    return [
+      ...drawFacts([
+        [links.length > 1 ? "Courses" : "Course", hasLinks && el("span", { class: "links" }, ...links)],
+        ["Version", describeVersions(exercise)],
+      ]),
+      ...groups.flatMap((group) => [
+        ...drawFacts([["Rules of", groups.length > 1 && el("b", {}, group.name)]]),
+        ...drawRuleGroup(group),
+      ]),
+    ];
   }
 
   /** @param {Exercise} exercise */
@@ -277,12 +296,6 @@ export class GradebookScreen {
     const { id = "", practice_credential: credential } = this.exercise ?? {};
     if (owner) owner.tryExercise(id);
     else window.open(new URL(`exercises/${id}#${credential}`, gateway.url), "_blank", "noopener");
-  }
-
-  #editRules() {
-    const { root, gateway, view } = this.#page;
-    const course = view.course?.id ?? this.#place.course;
-    if (this.#book) this.#finish(editRules(root, gateway, this.#book, course), "The rules were saved.");
   }
 
   #giveExtraTime() {

@@ -2,7 +2,9 @@
 
 import { button, el, icon } from "./dom.js";
 import {
+  deductPenalty,
   describeGrade,
+  describePenalty,
   drawComment,
   drawFacts,
   drawTag,
@@ -161,8 +163,8 @@ export const findFirstError = (messages) =>
 const listUnexplained = ({ tests, compiler }) =>
   findFirstError(compiler) ? tests.filter(({ verdict }) => verdict !== "compile_error") : tests;
 
-/** @type {(attempt: Attempt, workspace: SourceView) => (HTMLElement | string)[]} */
-export function drawResult({ result, timeout }, workspace) {
+/** @type {(attempt: Attempt, workspace: SourceView, rules: Rules) => (HTMLElement | string)[]} */
+export function drawResult({ result, timeout, late }, workspace, rules) {
   if (!result && timeout) return [drawTimeout(timeout, workspace)];
   if (!result)
     return [
@@ -173,7 +175,10 @@ export function drawResult({ result, timeout }, workspace) {
       drawState("Not graded", `${capitalize(result.message)}.`, "caution"),
       result.compiler && el("pre", { id: "compiler" }, ...drawTrace(result.compiler, workspace)),
     ];
-  const { points, points_max, tests, groups, parts, compiler } = result;
+  const { points_max, tests, groups, parts, compiler } = result;
+  const points = deductPenalty({ ...result, late }, rules).points ?? 0;
+  const penalty =
+    points < result.points && `This is late work: ${formatScore(result)}, with ${describePenalty(rules)}.`;
   const label = chooseLabels(result);
   const passed = tests.filter((test) => test.passed).length;
   const listed = listUnexplained(result);
@@ -182,7 +187,7 @@ export function drawResult({ result, timeout }, workspace) {
   const cause = nothingRan
     ? "No test could run, because of a compile error."
     : `${count(blocked, "test")} could not run, because of a compile error.`;
-  const remarks = [result.message, ...result.notes, blocked ? cause : ""].filter(Boolean);
+  const remarks = [penalty || "", result.message, ...result.notes, blocked ? cause : ""].filter(Boolean);
   /** @param {AttemptResult["groups"][0]} group */
   const drawGroup = (group) =>
     el(
@@ -199,7 +204,7 @@ export function drawResult({ result, timeout }, workspace) {
     el(
       "div",
       { class: `score${points >= points_max ? " full" : ""}` },
-      el("h2", { id: "points" }, formatScore(result)),
+      el("h2", { id: "points" }, formatScore({ points, points_max })),
       tests.length && !nothingRan
         ? el("span", { class: "muted" }, `${passed} of ${count(tests.length, "test")} passed`)
         : "",
@@ -228,12 +233,14 @@ export function drawResult({ result, timeout }, workspace) {
 }
 
 /** List the attempts, the latest first.
- * @type {(record: Pick<StudentView, "attempts" | "grade">, shown: number | undefined, open: (number: number) => unknown) => HTMLElement} */
-export function drawAttempts({ attempts, grade }, shown, open) {
+ * @type {(record: Pick<StudentView, "attempts" | "grade" | "rules">, shown: number | undefined, open: (number: number) => unknown) => HTMLElement} */
+export function drawAttempts({ attempts, grade, rules }, shown, open) {
   const items = attempts.toReversed().map((attempt) => {
     const { number, created, status, late, kept, returned, accepted, doubt } = attempt;
     const ungraded = doubt ? { open: "in doubt", correctable: "forbidden use" }[doubt] : "not graded";
-    const outcome = { pending: "waiting", ungraded, graded: formatShare(attempt) }[status];
+    const outcome = { pending: "waiting", ungraded, graded: formatShare(deductPenalty(attempt, rules)) }[
+      status
+    ];
     const row = button(
       { class: "plain", "aria-current": number === shown && "true", "data-number": number },
       () => open(number),

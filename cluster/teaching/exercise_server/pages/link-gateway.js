@@ -2,6 +2,7 @@
 
 import { Gateway, problemOf } from "./gateway.js";
 import { GatewayError } from "./student.js";
+import { readResponse } from "./wording.js";
 
 const TIMEOUT_MS = 60_000;
 
@@ -29,7 +30,7 @@ export class LinkGateway extends Gateway {
       throw new GatewayError({ status: 0, detail: "the server can't be reached" });
     });
     if (!response.ok) throw new GatewayError(await problemOf(response));
-    return response.json();
+    return readResponse(response);
   }
 }
 

@@ -1,6 +1,6 @@
 // What a token can do on the teacher's page, beyond a teacher's link: the start page, the editor, and classes.
 
-import { createOpening, findNamed, listViewers, nameClass } from "./audience.js";
+import { createOpening, listViewers, nameClass } from "./audience.js";
 import { AuthorScreen } from "./author-screen.js";
 import { importClassList } from "./class-list.js";
 import { button, el, icon } from "./dom.js";
@@ -163,9 +163,19 @@ export class Owner {
       title: "New course",
       content: [labelField("name", "Name", name, "Such as “Programming 1, spring”.")],
       action: "Create",
-      send: () => this.gateway.call("POST", "v1/courses", { name: name.value.trim() }),
+      send: () => this.#addCourse(name.value.trim()),
     });
     if (course) this.page.go({ scope: course.id });
+  }
+
+  /** For a used name, the gateway returns the old course. Only an empty one is as good as new.
+   * @type {(name: string) => Promise<Course>} */
+  async #addCourse(name) {
+    /** @type {Course} */
+    const course = await this.gateway.call("POST", "v1/courses", { name });
+    if (!course.archived && !course.students && !course.exercises) return course;
+    const kind = course.archived ? "an archived course" : "a course";
+    throw new Error(`you have ${kind} “${course.name}” already: choose another name`);
   }
 
   /** @param {NamedCourse} course */
@@ -212,15 +222,14 @@ export class Owner {
       select.addEventListener("change", follow);
       follow();
       const opening = createOpening((rules) => [
-        { who: nameClass(courses[select.selectedIndex] ?? findNamed(courses, name.value)), rules },
+        { who: nameClass(courses[select.selectedIndex] ?? { name: name.value.trim(), students: 0 }), rules },
         ...listViewers(exercise),
       ]);
       opening.follow(select, name);
       opening.inherit(exercise.rules);
       const send = async () => {
         const rules = opening.readChange();
-        const id =
-          select.value || (await this.gateway.call("POST", "v1/courses", { name: name.value.trim() })).id;
+        const id = select.value || (await this.#addCourse(name.value.trim())).id;
         await this.gateway.call("PATCH", `v1/exercises/${exercise.id}/courses/${id}`, rules);
         return id;
       };

@@ -86,6 +86,7 @@ export class ReviewScreen {
   #previous = button({ "aria-label": "Previous student" }, () => this.#step(-1), "Previous");
   #next = button({ "aria-label": "Next student" }, () => this.#step(1), "Next");
   #facts = el("dl", { id: "rules" });
+  #corrections = el("div", { id: "corrections" });
   #warnings = el("div");
   #attempts = el("div", { id: "attempts" });
   #result = el("div", { id: "result" });
@@ -105,12 +106,6 @@ export class ReviewScreen {
       button({ class: "plain" }, back, icon("back"), "All students"),
       ...[this.#name, this.#position, this.#previous, this.#next],
     );
-    const actions = el(
-      "div",
-      { id: "corrections" },
-      button({}, () => this.#edit("extension"), "Extension"),
-      button({}, () => this.#edit("points"), "Points and comment"),
-    );
     const results = el("div", { id: "results" }, this.#attempts, this.#result);
     this.parts = [
       el("div", { id: "top" }, toolbar, this.#notice.element),
@@ -118,7 +113,7 @@ export class ReviewScreen {
       el(
         "div",
         { id: "side", role: "group", "aria-label": "Student", tabindex: 0 },
-        ...[this.#facts, actions, this.#warnings, results, this.#history],
+        ...[this.#facts, this.#corrections, this.#warnings, results, this.#history],
       ),
       splitter(page.root, "Width of the feedback", 40),
       this.#code,
@@ -186,6 +181,9 @@ export class ReviewScreen {
       const identity = [student.name && student.id, student.course_name].filter(Boolean).join(" · ");
       this.#name.replaceChildren(student.name || student.id, " ", el("span", { class: "muted" }, identity));
       this.#facts.replaceChildren(...drawStudent(details));
+      keepFocus(this.#corrections, () =>
+        this.#corrections.replaceChildren(...this.#drawCorrections(student)),
+      );
       const { doubts = [] } = student;
       const decide = () => decideDoubts(this.#page, this.#place.exercise ?? "", doubts);
       this.#warnings.replaceChildren(
@@ -210,6 +208,16 @@ export class ReviewScreen {
     await this.#open(this.#shown ?? student.grade?.attempt ?? attempts.at(-1)?.number ?? draft);
   }
 
+  /** @param {Student} student */
+  #drawCorrections({ course }) {
+    if (this.#gradebook?.exercise?.courses.some(({ id, archived }) => archived && id === course))
+      return [el("span", { class: "muted" }, "The course is archived, so its grades can't change.")];
+    return [
+      button({}, () => this.#edit("extension"), "Extension"),
+      button({}, () => this.#edit("points"), "Points and comment"),
+    ];
+  }
+
   /** @type {(...content: (HTMLElement | string)[]) => void} */
   #showWithoutCode(...content) {
     this.#viewer.element.hidden = true;
@@ -219,9 +227,11 @@ export class ReviewScreen {
   /** @param {number | undefined} number */
   async #open(number) {
     if (!this.#details) return;
-    const { student, attempts, punctual_draft: punctual } = this.#details;
+    const { student, rules, attempts, punctual_draft: punctual } = this.#details;
     this.#shown = number;
-    const list = drawAttempts({ attempts, grade: student.grade }, number, (other) => this.#open(other));
+    const list = drawAttempts({ attempts, rules, grade: student.grade }, number, (other) =>
+      this.#open(other),
+    );
     if (punctual) {
       const open = () => this.#open(PUNCTUAL_DRAFT);
       list.prepend(drawDraftRow(punctual, number === PUNCTUAL_DRAFT, open, PUNCTUAL_DRAFT));
@@ -232,7 +242,7 @@ export class ReviewScreen {
     const draftRoute = DRAFT_ROUTES.get(number ?? 0);
     // A draft's warnings depend on the rules and the attempts.
     const summary = draftRoute ? this.#details : attempts.find((one) => one.number === number);
-    const wanted = JSON.stringify([student.number, number, summary]);
+    const wanted = JSON.stringify([student.number, number, summary, rules]);
     if (wanted === this.#drawn) return;
     this.#drawn = wanted;
     if (!number)
@@ -244,7 +254,7 @@ export class ReviewScreen {
         this.#call("GET", `/attempts/${number}`),
         number > 1 ? this.#call("GET", `/attempts/${number - 1}`) : null,
       ]);
-      if (wanted === this.#drawn) this.#showAttempt(attempt, previous);
+      if (wanted === this.#drawn) this.#showAttempt(attempt, previous, rules);
     } catch (error) {
       if (wanted !== this.#drawn) return;
       this.#drawn = "";
@@ -278,15 +288,15 @@ export class ReviewScreen {
     await this.#page.refresh();
   }
 
-  /** @type {(attempt: Attempt, previous: Attempt | null) => void} */
-  #showAttempt(attempt, previous) {
+  /** @type {(attempt: Attempt, previous: Attempt | null, rules: Rules) => void} */
+  #showAttempt(attempt, previous, rules) {
     const { number, created, version, result } = attempt;
     this.#viewer.element.hidden = false;
     this.#viewer.show(attempt, previous);
     const head = `Attempt ${number} · ${formatDate(created, false)} · version ${version}`;
     this.#result.replaceChildren(
       el("div", { class: "attempt-head muted" }, head),
-      ...(result ? drawResult(attempt, this.#viewer) : [drawState("Being graded", "", "busy")]),
+      ...(result ? drawResult(attempt, this.#viewer, rules) : [drawState("Being graded", "", "busy")]),
       result?.feedback
         ? el(
             "details",

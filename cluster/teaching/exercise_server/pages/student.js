@@ -2,6 +2,7 @@
 
 import { Gateway, problemOf } from "./gateway.js";
 import { fileNameFor } from "./java-text.js";
+import { readResponse, reword } from "./wording.js";
 
 const TRANSIENT = [0, 429, 502, 503, 504];
 /** After this time without a response, the student decides whether to go on. */
@@ -23,7 +24,7 @@ export class GatewayError extends Error {
    * @param {number} retryAfter in seconds
    */
   constructor({ status, detail, unconfirmed }, retryAfter = 0) {
-    super(detail);
+    super(reword(detail));
     this.retryAfter = retryAfter;
     this.status = status;
     this.transient = TRANSIENT.includes(status);
@@ -153,7 +154,9 @@ export class StudentGateway extends Gateway {
     try {
       const response = await this.fetch(path, { ...options, signal: AbortSignal.timeout(1000 * timeout) });
       if (response.ok)
-        return await (response.headers.get("Content-Type") === BYTES ? response.blob() : response.json());
+        return await (response.headers.get("Content-Type") === BYTES
+          ? response.blob()
+          : readResponse(response));
       refusal = new GatewayError(await problemOf(response), Number(response.headers.get("Retry-After")) || 0);
     } catch {
       // The connection was lost, perhaps after the gateway had done the work.

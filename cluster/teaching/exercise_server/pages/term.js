@@ -4,6 +4,7 @@ import { ClassMenu, drawPreview } from "./class-menu.js";
 import { exportMenu } from "./csv.js";
 import { Notice } from "./dialogs.js";
 import { button, el, keepFocus } from "./dom.js";
+import { showForm } from "./form-dialog.js";
 import { drawTag, formatDate, formatError, formatPoints, formatShare } from "./grade-notes.js";
 import { drawBar } from "./grades.js";
 import { nameColumn, StudentTable } from "./student-table.js";
@@ -197,7 +198,7 @@ export class TermScreen {
       const content = drawPreview({ description: text, warnings, changed_grades: [] });
       const send = () => this.#call("PATCH", "", { archived });
       const title = `${action} ${this.title}?`;
-      if (await this.#class.ask({ title, content, action: `${action} the course`, send }))
+      if (await showForm(this.#page.root, { title, content, action: `${action} the course`, send }))
         await this.#page.refresh();
     } catch (error) {
       this.#notice.show(formatError(error), { error: true });

@@ -3,6 +3,7 @@
 import { Gateway, OWN_URL, problemOf } from "./gateway.js";
 import { write } from "./storage.js";
 import { GatewayError } from "./student.js";
+import { readResponse } from "./wording.js";
 
 /** The gateway ends a check after 300 s. */
 const TIMEOUT_MS = 330_000;
@@ -52,7 +53,6 @@ export class TokenGateway extends Gateway {
 
   /** @type {(method: string, path: string, body?: object) => Promise<any>} */
   async call(method, path, body) {
-    const response = await this.send(method, path, body);
-    return response.json();
+    return readResponse(await this.send(method, path, body));
   }
 }

@@ -1,0 +1,37 @@
+// The gateway words its messages for a terminal. A page shows local times instead, and names its own buttons.
+
+import { formatDate } from "./grade-notes.js";
+
+const TIME = /\b(\d{4}-\d\d-\d\d) (\d\d:\d\d:\d\d) (?:UTC|([+-]\d\d)(\d\d))/g;
+const COMMAND = /(\brun )?`(?:javacluster )?(\w+ \w+)[^`]*`(?:, or use \w+ on the teacher's page)?/g;
+
+/** What replaces each command. One that is missing here has no button. */
+const BUTTONS = new Map([
+  ["courses adopt", "“Adopt” on the course's page"],
+  ["courses erase", "“Class”, “Erase a student” on its page"],
+  ["courses links", "“Add students”"],
+  ["courses readmit", "“Class”, “Readmit a student”"],
+  ["courses unarchive", "“Unarchive” on the course's page"],
+  ["exercises open", "“Invite”, which needs a token"],
+  ["exercises regrade", "“Regrade”"],
+]);
+
+/** @param {string} message */
+export const reword = (message) =>
+  message
+    .replace(TIME, (_, day, time, hours, minutes) =>
+      formatDate(`${day}T${time}${hours ? `${hours}:${minutes}` : "Z"}`),
+    )
+    .replace(COMMAND, (whole, run, command) =>
+      BUTTONS.has(command) ? `${run ? "use " : ""}${BUTTONS.get(command)}` : whole,
+    );
+
+/** Return a response's JSON with its messages reworded. No other field changes: it may be a user's text.
+ * @type {(response: Response) => Promise<any>} */
+export async function readResponse(response) {
+  const body = await response.json();
+  for (const part of [body, body.exercise]) if (part?.warnings) part.warnings = part.warnings.map(reword);
+  if (body.refusal) body.refusal = reword(body.refusal);
+  for (const change of body.history ?? []) change.description = reword(change.description);
+  return body;
+}
