@@ -6,6 +6,9 @@ import re
 
 from cluster.errors import ProblemCode
 
+RECEIPT = "Arrival-Receipt"
+"""The header of a 503 that proves when a submission or draft arrived, and of its retry."""
+
 # Anchored, so that a name which a client has chosen, and which a detail quotes, can't cause a match.
 _DETAILS = {
     ProblemCode.STORE_UNAVAILABLE: re.compile(r"jobs can't be stored now: "),

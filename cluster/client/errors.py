@@ -15,6 +15,8 @@ __all__ = ["RETRYABLE", "Refused", "Rejected"]  # they are in `cluster.errors`, 
 
 UNAVAILABLE = frozenset({429, 502, 503, 504})
 
+NO_RESPONSE = "no response in time"
+
 _SERVER_ERROR = 500
 _REDIRECTS = frozenset({301, 302, 303, 307, 308})
 

@@ -293,7 +293,7 @@ class StudentClient:
     Args:
         link: the practice link, or a personal one.
         gateways: several URLs separated by commas, in place of the link's, for failover between them.
-        retry, ca_file, sleep: as for `Client`.
+        retry, ca_file, sleep, timeout_s: as for `Client`.
     """
 
     def __init__(
@@ -304,7 +304,9 @@ class StudentClient:
         retry: Retry = LONG_RETRY,
         ca_file: str | Path = "",
         sleep: Callable[[float], None] = time.sleep,
+        timeout_s: float = PATIENCE_S,
     ) -> None:
+        self._timeout_s = timeout_s
         self._link = parse_link(link)
         if not self._link.credential:
             raise ConfigError("the link lacks its part after `#`: copy all of it, and put it in quotes")
@@ -351,7 +353,7 @@ class StudentClient:
 
         call = Call(method, path, kind, build_headers(self._link.credential, key), body)
         attempts = Attempts(self._gateways, self._retry, call.search)
-        return send(call, attempts, PATIENCE_S, self._sleep, ca_file=self._ca_file)
+        return send(call, attempts, self._timeout_s, self._sleep, ca_file=self._ca_file)
 
 
 def _encode_wait(wait_s: int, *, until_timeout: bool) -> str:

@@ -14,13 +14,15 @@ from http.client import BadStatusLine
 from pathlib import Path
 from typing import Any, TypeVar
 
+import msgspec
 import urllib3
 from urllib3.exceptions import HTTPError, ReadTimeoutError
 
+from cluster.api.problem_codes import RECEIPT
 from cluster.client.address import hint_for
 from cluster.client.calls import CONNECT_S, Call
 from cluster.client.encoding import ANSWER_MAX, decode_response
-from cluster.client.errors import NotHttp, Refused, Response, ResponseLost, Unreachable
+from cluster.client.errors import NO_RESPONSE, NotHttp, Refused, Response, ResponseLost, Unreachable
 from cluster.client.owner import authorize
 from cluster.client.proxy import Proxy, find_proxy
 from cluster.client.retry import Attempts
@@ -68,6 +70,8 @@ def send(
     while cancellation is None or not cancellation.cancelled:
         try:
             with open_stream(attempts.url, call, timeout_s, cancellation, ca_file) as stream:
+                if receipt := stream.headers.get(RECEIPT):
+                    call = msgspec.structs.replace(call, headers={**call.headers, RECEIPT: receipt})
                 return decode_response(read_response(stream), call.response_type, call.path)
         except ClusterError as error:
             if (keyless := call.without_store(error)) is not None:
@@ -117,7 +121,7 @@ def open_stream(
         )
         yield stream
     except ReadTimeoutError as error:
-        raise Unreachable(url, f"no response in time{hint_for(url) if stream is None else ''}") from error
+        raise Unreachable(url, f"{NO_RESPONSE}{hint_for(url) if stream is None else ''}") from error
     except (HTTPError, OSError) as error:
         if stream is not None:
             raise ResponseLost(f"the connection to {url} broke during the response: try again") from error

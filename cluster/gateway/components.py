@@ -125,6 +125,7 @@ def create_gateway_context(
         jobs=jobs,
         store_status=lambda: watcher.annotate(store.status()),
         report_fault=lambda cause, detail: feed(FaultChanged(cause, detail)),
+        state_directory=state,
     )
 
 

@@ -2,13 +2,17 @@
 
 from __future__ import annotations
 
+import hashlib
+import os
 import posixpath
 import sys
 import tempfile
-from collections.abc import Collection, Mapping
+from collections.abc import Collection, Iterator, Mapping
+from contextlib import contextmanager, suppress
 from pathlib import Path
 
 import click
+import msgspec
 
 from cluster.api.exercises import (
     SUBMISSION_BYTES_MAX,
@@ -22,10 +26,11 @@ from cluster.cli.exercises.submission_checks import describe_compile_errors, des
 from cluster.cli.grade_output import print_warnings
 from cluster.cli.json_output import json_option, print_json
 from cluster.cli.options import ca_file_option
-from cluster.client.calls import POLL_S
+from cluster.client.calls import PATIENCE_S, POLL_S
+from cluster.client.errors import NO_RESPONSE
 from cluster.client.exercises import StudentClient
 from cluster.client.retry import Retry
-from cluster.errors import ClusterError, JobError, Rejected
+from cluster.errors import ClusterError, JobError, ProblemCode, Refused, Rejected
 from cluster.formatting import NAMED_MAX, abbreviate, format_size, number, shown
 from cluster.projects.model import find_project_folder, read_project
 from cluster.teaching.scoring.files.contents import is_valid_path, unpack
@@ -36,6 +41,15 @@ EXIT_POINTS_MISSING = 1
 
 _DATA_BYTES_MAX = 64 * 1024
 """Size of a data file outside the resources that is sent. Larger ones are hardly the student's work."""
+
+_VIEW_S = 5.0
+
+
+class _Selection(msgspec.Struct, frozen=True):
+    """Which files of a project are sent. By default all are, and the gateway ignores those it has itself."""
+
+    locked: frozenset[str] = frozenset()
+    tests: bool = True
 
 
 @click.command()
@@ -55,23 +69,29 @@ def submit(ctx: click.Context, link: str, folder: Path, *, yes: bool, dry_run: b
     If attempts are limited, it asks before it submits several versions of a class, or code that does not
     compile. Without a terminal, it only warns.
     """
-    checker = StudentClient(link, retry=Retry())
-    try:
-        view = checker.view()
-    except Rejected as error:  # its text would advise a token, which students never have
-        raise JobError(error.detail) from error
-    if view.refusal:
-        raise JobError(f"{view.title}: {view.refusal}")
-    files = _read_files(folder, {file.name for file in view.files if file.locked}, tests=view.grades_tests)
-    _print_files(f"{view.title}: {'would submit' if dry_run else 'submitting'}", [*files])
-    is_doubtful = (dry_run or view.attempts_left is not None) and _print_doubts(checker, view, files)
-    if dry_run:
-        _print_as_json(view, files, None)
-        return
-    if is_doubtful and not yes and _has_terminal():
-        _confirm(view)
     student = StudentClient(link)
-    attempt = student.submit(files, wait_s=POLL_S, until_timeout=True)
+    view = _read_view(link, is_needed=dry_run)
+    note = _locate_note(link)
+    selection = _read_note(note)
+    if view and view.refusal and (dry_run or not selection):  # an earlier command may have come in time
+        raise JobError(f"{view.title}: {view.refusal}")
+    selection = selection or (
+        _Selection(frozenset(file.name for file in view.files if file.locked), view.grades_tests)
+        if view
+        else _Selection()
+    )
+    files = _read_files(folder, selection.locked, tests=selection.tests)
+    action = "would submit" if dry_run else "submitting"
+    _print_files(f"{view.title}: {action}" if view else action, [*files])
+    if view:
+        is_doubtful = (dry_run or view.attempts_left is not None) and _print_doubts(link, view, files)
+        if dry_run:
+            _print_as_json(view, files, None)
+            return
+        if is_doubtful and not yes and _has_terminal():
+            _confirm(view)
+    with _keep_note(note, selection):
+        attempt = student.submit(files, wait_s=POLL_S, until_timeout=True)
     if attempt.status == "pending":
         click.echo(f"Attempt {attempt.number} is stored, and waits for its result", err=True)
     attempt = student.wait(attempt, until_timeout=True)
@@ -86,6 +106,49 @@ def submit(ctx: click.Context, link: str, folder: Path, *, yes: bool, dry_run: b
     _print_standing(view)
     _print_as_json(view, files, attempt)
     ctx.exit(0 if result.points == result.points_max else EXIT_POINTS_MISSING)
+
+
+def _read_view(link: str, *, is_needed: bool) -> StudentView | None:
+    """Return the exercise; None if the gateway's store is slow or down. The files must not wait for it."""
+    try:
+        if not is_needed:
+            try:
+                return StudentClient(link, retry=Retry(tries=1), timeout_s=_VIEW_S).view()
+            except Refused as error:
+                if error.code == ProblemCode.STORE_UNAVAILABLE or NO_RESPONSE in str(error):
+                    print_warnings(["the server is slow: the files are sent unchecked, to arrive in time"])
+                    return None
+        return StudentClient(link, retry=Retry()).view()
+    except Rejected as error:  # its text would advise a token, which students never have
+        raise JobError(error.detail) from error
+
+
+def _locate_note(link: str) -> Path:
+    cache = Path(os.environ.get("XDG_CACHE_HOME") or os.path.expanduser("~/.cache"))
+    return cache / "javacluster" / f"unconfirmed-{hashlib.sha256(os.fsencode(link)).hexdigest()}.json"
+
+
+def _read_note(note: Path) -> _Selection | None:
+    with suppress(OSError, msgspec.DecodeError):
+        return msgspec.json.decode(note.read_bytes(), type=_Selection)
+    return None
+
+
+@contextmanager
+def _keep_note(note: Path, selection: _Selection) -> Iterator[None]:
+    """Note a selection until the gateway accepts or rejects it: only the same files keep their time."""
+    with suppress(OSError):
+        note.parent.mkdir(parents=True, exist_ok=True)
+        note.write_bytes(msgspec.json.encode(selection))
+    rejection = None
+    try:
+        yield
+    except Rejected as error:
+        rejection = error
+    with suppress(OSError):
+        note.unlink()
+    if rejection:
+        raise JobError(rejection.detail) from rejection
 
 
 def _print_as_json(view: StudentView, files: Collection[str], attempt: Attempt | None) -> None:
@@ -121,13 +184,20 @@ def _print_files(heading: str, names: list[str]) -> None:
         click.echo(shown(f"  {name}"), err=True)
 
 
-def _print_doubts(student: StudentClient, view: StudentView, files: Mapping[str, bytes]) -> bool:
+def _print_doubts(link: str, view: StudentView, files: Mapping[str, bytes]) -> bool:
     """Warn of several versions or of compile errors, and return whether there are any."""
     sources = read_sources(files)
     doubts = list(describe_versions(sources, {file.name for file in view.files}))
     if doubts:
         doubts[-1] += "\n  To choose one, name its folder after the link."
     else:
+        left_s = (view.rules.deadline - view.now).total_seconds() if view.rules.deadline else PATIENCE_S
+        is_urgent = 0 < left_s < PATIENCE_S
+        student = StudentClient(
+            link,
+            retry=Retry(tries=1) if is_urgent else Retry(),
+            timeout_s=left_s / 4 if is_urgent else PATIENCE_S,
+        )
         try:
             if errors := describe_compile_errors(student, sources):
                 doubts.append(errors)

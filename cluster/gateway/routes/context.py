@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Awaitable, Callable
 from http import HTTPStatus
+from pathlib import Path
 from typing import TypeVar
 
 import attrs
@@ -45,6 +46,7 @@ class GatewayContext:
         utc: returns Unix time; only for display.
         store_status: returns the health and the backlog of the job store, if it is monitored.
         report_fault: sets a fault of this gateway; an empty detail ends it.
+        state_directory: for files that outlast a restart, if there is one.
     """
 
     requests: CoreBridge
@@ -58,6 +60,7 @@ class GatewayContext:
     jobs: Jobs
     store_status: Callable[[], JobStoreStatus | None] = attrs.field(default=lambda: None, kw_only=True)
     report_fault: Callable[[Cause, str], None] = attrs.field(kw_only=True)
+    state_directory: Path | None = attrs.field(default=None, kw_only=True)
 
 
 @attrs.frozen

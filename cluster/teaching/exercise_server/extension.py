@@ -120,7 +120,7 @@ class Exercises(Extension):
         sweeper = Sweeper(context, (*ATTEMPT_WAITS, *GRADE_WAITS))
         self._unreachable = UnreachableData(context.access)
         self._quota = QuotaMonitor(context, self._unreachable)
-        self.services = (self.queue, sweeper, self.lti.sender, self._quota)
+        self.services = (self.students.first_arrivals, self.queue, sweeper, self.lti.sender, self._quota)
 
     def endpoints(self) -> Iterable[tuple[str, str, Endpoint]]:
         for routes in (*self._teacher_routes, *self._routes):

@@ -117,6 +117,8 @@ export class Assignment {
   #root;
   #timer = 0;
   #submitting = false;
+  /** A submission may have arrived in time, so that it is worth sending again after the deadline. */
+  #isUnconfirmed = false;
   /** Why the credential does not work any more. */
   #lockout = "";
   #isUnreachable = false;
@@ -243,7 +245,7 @@ export class Assignment {
     const view = this.#view;
     const refusal = this.#lockout || explainRefusal(view);
     this.#showBanner();
-    this.#submitButton.disabled = this.#submitting || Boolean(refusal);
+    this.#submitButton.disabled = this.#submitting || (Boolean(refusal) && !this.#isUnconfirmed);
     this.#submitButton.title = refusal || "Submit your code for grading";
     this.#rules.replaceChildren(...drawRules(view));
     const attempts = drawAttempts(view, this.#shown, (number) => this.#open(number));
@@ -427,6 +429,7 @@ export class Assignment {
     try {
       const project = structuredClone(this.#playground.project); // the student may type meanwhile
       const attempt = await this.#gateway.submit(project.files, retrying);
+      this.#isUnconfirmed = false;
       this.#reminder.noteSubmission(attempt.number, project);
       this.#draftPanel.noteSubmission(attempt.number);
       this.#shown = attempt.number;
@@ -434,6 +437,7 @@ export class Assignment {
       if (attempt.number) this.#open(attempt.number);
     } catch (error) {
       const unsure = error instanceof GatewayError && error.transient;
+      this.#isUnconfirmed ||= unsure;
       const advice = unsure ? " Submit again: the same code uses only one attempt." : "";
       this.#showState(
         unsure ? "Not confirmed" : "Not submitted",

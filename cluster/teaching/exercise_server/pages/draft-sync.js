@@ -137,7 +137,12 @@ export class DraftSync extends EventTarget {
     this.#stallTimer ||= setTimeout(() => this.#reportStall(), STALL_MS);
     try {
       if (this.#mustRead) {
-        this.#reconcile(await this.#gateway.draft());
+        // A read that the store fails must not keep new code from arriving before the deadline.
+        const stored = await this.#gateway.draft().catch(async (error) => {
+          if (error.transient && this.#mustSend) await this.#save();
+          throw error;
+        });
+        this.#reconcile(stored);
         this.#mustRead = false;
       }
       if (this.#mustSend) await this.#save();

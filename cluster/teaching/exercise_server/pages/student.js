@@ -15,6 +15,7 @@ const PRACTICE_TIMEOUT_S = 600;
 const DOWNLOAD_TIMEOUT_S = 600;
 /** Browsers complete requests of a closed page only up to 64 KiB together. */
 const KEEPALIVE_BYTES_MAX = 30_000;
+const RECEIPT = "Arrival-Receipt";
 const BYTES = "application/octet-stream";
 
 /** A refusal by the gateway; the status is 0 if there was no response. */
@@ -46,6 +47,9 @@ export class StudentGateway extends Gateway {
   /** The submission that may be stored without our knowing. Sending it again must cost no further attempt.
    * @type {{content: string, key: string} | null} */
   #unconfirmed = null;
+  /** By path, the last proof of when work arrived that was not stored. Gateways ignore it for other files.
+   * @type {Map<string, string>} */
+  #receipts = new Map();
   /** The requests for attempts in flight, by path: several parts of a page want the latest attempt at once.
    * @type {Map<string, Promise<Attempt>>} */
   #readings = new Map();
@@ -129,7 +133,7 @@ export class StudentGateway extends Gateway {
   }
 
   /** Send a request until it has a lasting response. Throws `GatewayError`.
-   * @type {(path: string, options: object, retrying?: () => void, timeout?: number) => Promise<any>} */
+   * @type {(path: string, options: Record<string, unknown>, retrying?: () => void, timeout?: number) => Promise<any>} */
   async #call(path, options, retrying, timeout = TIMEOUT_S) {
     const end = performance.now() + PATIENCE_MS;
     for (let backoff = 0.5; ; backoff = Math.min(2 * backoff, BACKOFF_MAX_S)) {
@@ -148,11 +152,19 @@ export class StudentGateway extends Gateway {
   }
 
   /** Throws `GatewayError`.
-   * @type {(path: string, options: object, timeout?: number) => Promise<any>} */
+   * @type {(path: string, options: {headers?: object, [name: string]: unknown}, timeout?: number) => Promise<any>} */
   async #callOnce(path, options, timeout = TIMEOUT_S) {
     let refusal = new GatewayError({ status: 0, detail: "the server can't be reached" });
     try {
-      const response = await this.fetch(path, { ...options, signal: AbortSignal.timeout(1000 * timeout) });
+      const receipt = this.#receipts.get(path);
+      const headers = { ...options.headers, ...(receipt && { [RECEIPT]: receipt }) };
+      const response = await this.fetch(path, {
+        ...options,
+        headers,
+        signal: AbortSignal.timeout(1000 * timeout),
+      });
+      if (response.ok && options.body) this.#receipts.delete(path);
+      else if (response.headers.has(RECEIPT)) this.#receipts.set(path, response.headers.get(RECEIPT) ?? "");
       if (response.ok)
         return await (response.headers.get("Content-Type") === BYTES
           ? response.blob()

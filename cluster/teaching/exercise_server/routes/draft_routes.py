@@ -42,6 +42,7 @@ class _ParsedDraft(NamedTuple):
     request: DraftAsked
     data: bytes
     files: bytes
+    key: str = "draft"  # a draft uses no attempt, however often it is stored
 
 
 class _SavedDraft(NamedTuple):

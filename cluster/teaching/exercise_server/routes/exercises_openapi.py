@@ -6,6 +6,7 @@ from typing import Any
 
 from cluster.api import assist, drafts
 from cluster.api import exercises as api
+from cluster.api.problem_codes import RECEIPT
 from cluster.api.schemas import KEY_CHARACTERS_MAX, ProgramResult
 from cluster.gateway.routes.jobs import WAIT_MAX_S
 from cluster.gateway.routes.openapi_parts import (
@@ -57,6 +58,7 @@ def describe_paths(*, has_assist: bool) -> dict[str, Any]:
     key = describe_parameter(
         "header", "Idempotency-Key", {"type": "string", "minLength": 1, "maxLength": KEY_CHARACTERS_MAX}
     )
+    receipt = describe_parameter("header", RECEIPT, {"type": "string"})
     one = f"{api.EXERCISES}/{{exercise}}"
     students = f"{api.EXERCISES}/{{exercise}}/students"
     publish = describe_guarded(
@@ -122,7 +124,9 @@ def describe_paths(*, has_assist: bool) -> dict[str, Any]:
             )
             | {"security": AS_STUDENT}
         },
-        api.ATTEMPTS: {"post": submit | {"security": AS_STUDENT, "parameters": [wait, until_timeout, key]}},
+        api.ATTEMPTS: {
+            "post": submit | {"security": AS_STUDENT, "parameters": [wait, until_timeout, key, receipt]}
+        },
         f"{api.ATTEMPTS}/{{number}}": {
             "parameters": [number],
             "get": attempt | {"security": AS_STUDENT, "parameters": [wait, until_timeout]},
@@ -137,7 +141,7 @@ def describe_paths(*, has_assist: bool) -> dict[str, Any]:
                 drafts.DraftAsked,
                 (403, 409, 411),
             )
-            | {"security": AS_STUDENT},
+            | {"security": AS_STUDENT, "parameters": [receipt]},
         },
         f"{api.ATTACHMENTS}/{{attachment}}": {
             "parameters": [describe_parameter("path", "attachment", _SHA256, required=True)],

@@ -14,6 +14,8 @@ from twisted.web.server import Request
 
 from cluster.api.exercises import SUBMISSION_BYTES_MAX
 from cluster.api.gradebook import CourseView
+from cluster.api.problem_codes import RECEIPT
+from cluster.errors import Unavailable
 from cluster.gateway.auth.access import Access
 from cluster.gateway.auth.early_check import GuardedRoute
 from cluster.gateway.auth.tokens import Caller, Header, bearer
@@ -34,7 +36,7 @@ from cluster.teaching.exercise_server.service.credentials import (
     Credential,
     read_bearer,
 )
-from cluster.teaching.exercise_server.service.first_arrivals import FirstArrivals
+from cluster.teaching.exercise_server.service.first_arrivals import FirstArrivals, read_receipt, sign_receipt
 from cluster.teaching.exercise_server.service.sessions import (
     REFUSED,
     Call,
@@ -87,6 +89,10 @@ class Work(Protocol):
     def files(self) -> bytes:
         """The encoded files, which are the same in each retry."""
 
+    @property
+    def key(self) -> str:
+        """A retry with this key is stored once. Without a key, a receipt could be used again and again."""
+
 
 class Students:
     """Checks a credential's signature at once, and its student in the store."""
@@ -96,7 +102,7 @@ class Students:
         self._jobs = context.jobs
         self._clock = context.node.clock
         self._arrivals: WeakKeyDictionary[Request, Moment] = WeakKeyDictionary()
-        self._first_arrivals = FirstArrivals()
+        self.first_arrivals = FirstArrivals(self._clock, context.state_directory)
         self.key = b""
         """Signs all credentials; empty until the store has been read."""
 
@@ -223,28 +229,40 @@ class Students:
         """Store work as of its first arrival, in the transaction that checks the credential; see `read`.
 
         An earlier request with the same files counts only if it still waits, or if the store failed it.
-        With `replaces_earlier`, it counts only until later work is stored.
+        With `replaces_earlier`, this gateway remembers it only until later work is stored.
         """
         arrival = self._arrivals[request]
-        owner = (credential.exercise, credential.student, credential.generation, operation)
+        owner = f"{credential.exercise}.{credential.student}.{credential.generation}.{operation.__name__}"
         digest = hashlib.sha256(work.files).digest()
-        first = self._first_arrivals.find(owner, digest, arrival) or arrival
-        self._first_arrivals.remember(owner, digest, first)
+        subject = f"{owner} {digest.hex()} {work.key}"
+        proofs = (
+            self.first_arrivals.find(owner, digest, arrival.unix),
+            read_receipt(self.key, subject, request.getHeader(RECEIPT) or "", arrival.unix),
+        )
+        first = min(filter(None, (arrival.unix, *proofs)))
+        is_retry = first < arrival.unix
+        self.first_arrivals.remember(owner, digest, first)
 
         def settle(result: object) -> object:
             is_refused = isinstance(result, HttpProblem)
             # A retry may meet another obstacle, such as a conflict, and keeps its time for the next.
-            if first is arrival or not is_refused or _is_forbidden(result):
-                self._first_arrivals.forget(owner, digest)
-            if replaces_earlier and not is_refused:
-                self._first_arrivals.forget_before(owner, first)
-            if first is not arrival and _is_forbidden(result):  # the exercise may have opened since
+            if not (is_retry and is_refused) or _is_forbidden(result):
+                self.first_arrivals.forget(
+                    owner, digest, before=first if replaces_earlier and not is_refused else 0.0
+                )
+            if is_retry and _is_forbidden(result):  # the exercise may have opened since
                 return self._begin(Lane.EXERCISES, operation, StudentRequest(credential, work, arrival))
             return result
 
+        moment = Moment(first, arrival.monotonic - (arrival.unix - first))
         # On the store's result, which also comes if the client has left: leaving must not reserve a time.
-        stored = self._begin(Lane.EXERCISES, operation, StudentRequest(credential, work, first))
-        return cast(T, await self._receive(stored.addCallback(settle)))
+        stored = self._begin(Lane.EXERCISES, operation, StudentRequest(credential, work, moment))
+        try:
+            return cast(T, await self._receive(stored.addCallback(settle)))
+        except Unavailable:
+            if work.key:
+                request.setHeader(RECEIPT, sign_receipt(self.key, subject, first))
+            raise
 
     async def amend(self, credential: Credential, operation: Operation[AskedT, None], asked: AskedT) -> None:
         """Write something for which no deadline counts; see `read`."""

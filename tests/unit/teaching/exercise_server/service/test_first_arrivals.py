@@ -1,15 +1,37 @@
 """Work that got 503 keeps the time of its first arrival, and lends it to no other work."""
 
-from contextlib import contextmanager
+import io
+import json
+import sys
+from contextlib import ExitStack, contextmanager
+from datetime import UTC, datetime, timedelta
+from itertools import product
+from pathlib import Path
 
 import pytest
+from click.testing import CliRunner
+from urllib3 import HTTPResponse
 
-from twisted.internet.defer import fail
+from twisted.internet.defer import execute, fail
+from twisted.internet.task import Clock
 
+from cluster.api.exercises import ATTEMPTS
+from cluster.api.problem_codes import RECEIPT
+from cluster.cli import main
+from cluster.client import transport
+from cluster.client.calls import Call
+from cluster.client.encoding import build_headers
+from cluster.client.exercises import Link, StudentClient
+from cluster.client.retry import Attempts, Gateways, Retry
 from cluster.errors import StorageError
-from cluster.gateway.store.clock_offset import Moment
 from cluster.teaching.exercise_server.service import first_arrivals
-from cluster.teaching.exercise_server.service.first_arrivals import CONTENTS_MAX, KEPT_S, FirstArrivals
+from cluster.teaching.exercise_server.service.first_arrivals import (
+    CONTENTS_MAX,
+    KEPT_S,
+    FirstArrivals,
+    read_receipt,
+    sign_receipt,
+)
 from cluster.teaching.exercise_server.service.submissions import PENDING_MAX
 from tests.support.class_changes import save_draft
 from tests.support.gradebook_world import GradebookWorld
@@ -102,14 +124,121 @@ def test_return_to_a_draft_that_a_later_one_replaced_is_a_new_edit(world):
 
 def test_memory_is_bounded_for_each_owner_for_all_and_in_time(monkeypatch):
     monkeypatch.setattr(first_arrivals, "OWNERS_MAX", 2)
-    arrivals = FirstArrivals()
-    moment = Moment(0, 0)
-    arrivals.remember("quiet", b"0", moment)
+    arrivals = FirstArrivals(Clock(), None)
+    arrivals.remember("quiet", b"0", 1.0)
     digests = [b"%d" % number for number in range(CONTENTS_MAX + 1)]
     for digest in digests:
-        arrivals.remember("busy", digest, moment)
-    assert [arrivals.find("busy", digest, moment) for digest in digests] == [None] + [moment] * CONTENTS_MAX
-    assert arrivals.find("quiet", b"0", moment) == moment
-    assert arrivals.find("quiet", b"0", Moment(0, KEPT_S + 1)) is None
-    arrivals.remember("third", b"0", moment)
-    assert arrivals.find("quiet", b"0", moment) is None
+        arrivals.remember("busy", digest, 1.0)
+    assert [arrivals.find("busy", digest, 1.0) for digest in digests] == [None] + [1.0] * CONTENTS_MAX
+    assert arrivals.find("quiet", b"0", 1.0) == 1.0
+    assert arrivals.find("quiet", b"0", KEPT_S + 2) is None
+    arrivals.remember("third", b"0", 1.0)
+    assert arrivals.find("quiet", b"0", 1.0) is None
+
+
+def test_damaged_file_and_failing_disk_leave_the_memory_working(tmp_path):
+    (tmp_path / first_arrivals.FILE).write_bytes(b"\x81")
+    for directory in (tmp_path, tmp_path / "missing"):
+        arrivals = FirstArrivals(Clock(), directory)
+        arrivals.remember("ann", b"0", 1.0)
+        arrivals.stop()
+        assert arrivals.find("ann", b"0", 2.0) == 1.0
+
+
+def post(world, path, body, credential, headers):
+    headers = {"Content-Type": "application/json", "Authorization": f"Bearer {credential}", **headers}
+    sent = world.gateway.send("POST", path, data=json.dumps(body).encode(), headers=headers)
+    world.gateway.clock.advance(0)
+    response, _body = world.gateway.result(sent)
+    return response.code, (response.headers.getRawHeaders(RECEIPT) or [""])[0]
+
+
+def replace_gateway(world, directory=None):
+    """Leave only the store, and the files in a directory, as after SIGKILL."""
+    students = world.service.students
+    students.first_arrivals = FirstArrivals(world.gateway.clock, directory)
+    students.first_arrivals.start()
+
+
+def test_receipt_covers_only_its_student_files_key_and_time_and_gives_one_attempt(world):
+    def retry(receipt, work=WORK, credential=world.first, key="k"):
+        replace_gateway(world)
+        return post(world, ATTEMPTS, work, credential, {"Idempotency-Key": key, RECEIPT: receipt})[0]
+
+    with outage(world):
+        assert post(world, ATTEMPTS, WORK, world.first, {}) == (503, "")
+        _status, receipt = post(world, ATTEMPTS, WORK, world.first, {"Idempotency-Key": "k"})
+        _status, of_draft = post(world, DRAFT, {"draft": {"revision": "a", **WORK}}, world.first, {})
+    world.wait(20)
+    time, _dot, signature = receipt.partition(".")
+    forged = (f"{int(time) - 1000}.{signature}", time, "9" * 400 + ".0", "\xe9", of_draft)
+    assert {retry(each) for each in forged} == {403}
+    assert {retry(receipt, OTHER), retry(receipt, credential=world.second), retry(receipt, key="l")} == {403}
+    assert (retry(receipt), retry(receipt), len(world.view(world.first)["attempts"])) == (202, 202, 1)
+    assert read_receipt(b"", "work", sign_receipt(b"", "work", 1.0), KEPT_S + 2) is None
+
+
+def hand_in_draft(link, _folder):
+    body = json.dumps({"draft": {"revision": "a", **WORK}}).encode()
+    call = Call("POST", DRAFT, object, build_headers(link.credential), body)
+    transport.send(call, Attempts(Gateways(link.gateway), Retry()), 1)
+
+
+def hand_in_by_client(link, _folder):
+    StudentClient(str(link)).submit(WORK["files"])
+
+
+def hand_in_by_command(link, folder):
+    for name in ("src/main/java/Main.java", "src/test/java/MainTest.java"):
+        (folder / name).parent.mkdir(parents=True, exist_ok=True)
+        (folder / name).write_text(f"class {Path(name).stem} {{ }}")
+    return CliRunner().invoke(main, ["submit", str(link), str(folder)])
+
+
+def hand_in_by_two_commands(link, folder):
+    """The first can't read the exercise, and gives up. The second can, and must choose the same files."""
+    with pytest.MonkeyPatch.context() as patch:
+        patch.setattr(Retry, "pauses", lambda _self: iter(()))
+        assert hand_in_by_command(link, folder).exit_code != 0
+    hand_in_by_command(link, folder)
+
+
+@pytest.mark.parametrize(
+    ("hand_in", "is_restart"),
+    [
+        *product((hand_in_draft, hand_in_by_client, hand_in_by_command), (False, True)),
+        (hand_in_by_two_commands, True),
+    ],
+)
+def test_work_stays_punctual_after_a_restart_and_at_another_gateway(
+    world, tmp_path, monkeypatch, hand_in, is_restart
+):
+    """The store fails until the deadline has passed. With the restart, the 503 and its receipt are lost."""
+    monkeypatch.setenv("XDG_CACHE_HOME", str(tmp_path))
+    monkeypatch.setattr(Retry, "pause", lambda *_arguments: 0)
+    monkeypatch.setattr(first_arrivals, "run_in_thread", lambda _reactor, work: execute(work))
+    monkeypatch.setattr("cluster.cli.exercises.submit.POLL_S", 0)
+    monkeypatch.setattr(StudentClient, "wait", lambda *_arguments, **_options: sys.exit(0))
+    replace_gateway(world, tmp_path)
+    began = datetime.fromtimestamp(world.gateway.utc(), UTC)
+    failure = ExitStack()
+    failure.enter_context(outage(world))
+
+    @contextmanager
+    def open_stream(_url, call, *_options):
+        sent = world.gateway.send(call.method, call.path, data=call.body, headers=call.headers)
+        world.gateway.clock.advance(0)
+        response, body = world.gateway.result(sent)
+        headers = {name.decode(): values[0].decode() for name, values in response.headers.getAllRawHeaders()}
+        if call.method == "POST" and response.code == 503:
+            failure.close()
+            world.wait(20)
+            replace_gateway(world, tmp_path if is_restart else None)
+            headers = {} if is_restart else headers
+        yield HTTPResponse(io.BytesIO(body), headers, response.code, preload_content=False)
+
+    monkeypatch.setattr(transport, "open_stream", open_stream)
+    hand_in(Link("http://gateway", world.id, world.first), tmp_path / "work")
+    times = [each["created"] for each in world.view(world.first)["attempts"]]
+    times += filter(None, [world.ask("GET", DRAFT, token=world.first)["saved"]])
+    assert [abs(datetime.fromisoformat(each) - began) < timedelta(seconds=1) for each in times] == [True]
