@@ -21,6 +21,7 @@ SETTINGS = f"{AUTHORING}/settings"
 STATEMENTS = f"{AUTHORING}/statements"
 PUBLICATIONS = f"{AUTHORING}/publications"
 ARCHIVES = f"{AUTHORING}/archives"
+FOLDER_DRAFTS = f"{AUTHORING}/drafts"
 
 FOLDER_FILES_MAX = 2000
 FOLDER_BYTES_MAX = 10 * MIB
@@ -28,6 +29,9 @@ FOLDER_BYTES_MAX = 10 * MIB
 SETTINGS_MAX = 256 * 1024
 """Characters of a settings file that is changed key by key."""
 PATH_MAX = 1000
+FOLDER_DRAFTS_MAX = 100
+"""Drafts of one tenant."""
+FOLDER_DRAFT_ID = "[0-9A-Za-z-]{1,64}"
 
 FolderName = Annotated[str, Meta(min_length=1, max_length=200, pattern=rf"^[^\x00-\x1f\x7f/\\]*{END}")]
 FilePath = Annotated[str, Meta(min_length=1, max_length=PATH_MAX)]
@@ -234,6 +238,48 @@ class ArchiveAsked(Asked, frozen=True):
     """A folder to pack into a zip file."""
 
     folder: Folder
+
+
+class FolderDraftChange(Asked, frozen=True):
+    """Unpublished work. The gateway stores `content` without reading it.
+
+    Attributes:
+        revision: a new random text, or that of a request whose response was lost.
+        replaces: the revision that the sender has seen. If the draft has another one, the status is 409.
+    """
+
+    title: Text
+    content: str
+    revision: Name
+    replaces: Text = ""
+
+
+class FolderDraft(msgspec.Struct, frozen=True):
+    """Unpublished work, as it was sent."""
+
+    revision: str
+    content: str
+
+
+class FolderDraftSummary(msgspec.Struct, frozen=True):
+    """A draft without its content."""
+
+    id: str
+    title: str
+    revision: str
+    saved: datetime
+
+
+class FolderDraftList(msgspec.Struct, frozen=True):
+    """Your drafts, the newest first."""
+
+    drafts: tuple[FolderDraftSummary, ...]
+
+
+class NewName(Asked, frozen=True):
+    """Another name for an exercise. Its id and its links stay."""
+
+    name: Name
 
 
 class TrialLink(msgspec.Struct, frozen=True):

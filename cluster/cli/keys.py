@@ -165,7 +165,8 @@ def purge(name: str, config: Path, *, yes: bool) -> None:
     if not deleted:
         click.echo(f"nothing deleted: the job store has nothing of `{name}`")
         return
-    further = "".join(f", {deleted[kind]} {kind}" for kind in ("exercises", "courses") if deleted[kind])
+    kinds = ("exercises", "courses", "drafts")
+    further = "".join(f", {deleted[kind]} {kind}" for kind in kinds if deleted[kind])
     click.echo(
         f"deleted from {name}: {deleted['jobs']} jobs, {deleted['callbacks']} pending callbacks,"
         f" {deleted['uploads']} uploads{further}"

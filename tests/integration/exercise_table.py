@@ -49,6 +49,8 @@ REMOVAL = '{"remove": "{exercise}", "dry_run": true}'
 STUDENT_DRAFTS = (f"{ONE}/students/{{student}}/draft", f"{ONE}/students/{{student}}/draft/punctual")
 SUBMIT = (*JSON, *data(json.dumps(FILES)))
 PATCH, DELETE = ("-X", "PATCH"), ("-X", "DELETE")
+PUT = ("-X", "PUT")
+FOLDER_DRAFT = "/v1/authoring/drafts/d"
 
 _OF_ANN = [
     Row(ONE, (), 200, (), '"name":"first"'),
@@ -60,6 +62,7 @@ _OF_ANN = [
     Row(f"{ONE}/students/{{revoked_student}}", DELETE, 200, (), '"revoked":true'),
     Row("/v1/exercises/{spare}", DELETE, 200),
     Row(f"{ONE}/files", (), 200, (), '"name":"kept"'),
+    Row(f"{ONE}/name", (*PUT, *JSON, *data('{"name": "first"}')), 200, (), '"name":"first"'),
     Row(f"{ONE}/trials", ("-X", "POST"), 200, (), '"credential"'),
     Row(f"{COURSE}/class-lists", (*JSON, *data('{"data": "SUQKczEK"}')), 200, (), '"id":"s1"'),
     Row(f"{ONE}/task", (), 200, (), "Main.java"),
@@ -97,6 +100,8 @@ _WITH_BODIES = (
     *((path, PATCH) for path in (IN_COURSE, f"{ONE}/students/{{student}}", f"{ONE}/regrade")),
     *((path, ()) for path in ("/v1/courses", f"{COURSE}/students", LINKS, "/v1/teacher/offers")),
     (COURSE, PATCH),
+    (f"{ONE}/name", PUT),
+    (FOLDER_DRAFT, PUT),
     (f"{COURSE}/copies", ()),
     (f"{COURSE}/students", PATCH),
     (f"{COURSE}/exercises", PATCH),
@@ -136,6 +141,25 @@ EXERCISES = [
     Row("/v1/exercises", AS_ANN, 200, (), '"name":"new"'),
     Row("/v1/exercises", AS_BOB, 200, (), '"exercises":[]'),
     Row("/v1/exercises", (), 401, (PROBLEM,)),
+    Row(f"{ONE}/name", (*PUT, *put('{"name": "new"}')), 409, (PROBLEM,)),
+    *(
+        Row(path, (*PUT, *put(json.dumps({"title": "", "content": "kept", "revision": revision}))), status)
+        for path, revision, status in (
+            (FOLDER_DRAFT, "a", 200), (FOLDER_DRAFT, "b", 409), (f"{FOLDER_DRAFT}.", "a", 404)
+        )
+    ),
+    Row("/v1/authoring/drafts", AS_ANN, 200, (), '"id":"d"'),
+    Row("/v1/authoring/drafts", present("teacher"), 401, (PROBLEM,)),
+    *(
+        Row(FOLDER_DRAFT, (*present("teacher"), *method), 401)
+        for method in ((), DELETE, (*PUT, *JSON, *data("{}")))
+    ),
+    Row(FOLDER_DRAFT, AS_ANN, 200, (), "kept"),
+    Row(FOLDER_DRAFT, AS_BOB, 404, (PROBLEM,)),
+    *(
+        Row(FOLDER_DRAFT + end, (*AS_ANN, *DELETE), status)
+        for end, status in (("?revision=b", 409), (".", 404), ("?revision=a", 200))
+    ),
     Row("/v1/authoring", AS_ANN, 200, (), '"templates"'),
     Row("/v1/authoring", present("teacher"), 401, (PROBLEM,)),
     *(Row(path, put(json.dumps(body)), 200) for path, body in _AUTHORING.items()),

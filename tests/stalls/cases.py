@@ -716,6 +716,32 @@ for _path, _name, _status, _make in (
     post_case(f"POST /v1/authoring/{_path}", _name, _status, _make)
 
 
+def use_folder_draft(route, client):
+    """Send a request while the largest folder is unpublished."""
+    path = "/v1/authoring/drafts/large"
+    body = encode({"title": "", "content": json.dumps(largest_folder(client.scale)), "revision": "a"})
+    client.send("PUT", path, body)
+    method, _space, target = route.replace("<draft>", "large").partition(" ")
+    client.restart_measurement()
+    status, _body = client.send(method, target, body) if method == "PUT" else client.send(method, target)
+    client.send("DELETE", path)
+    return status
+
+
+for _route in (
+    "GET /v1/authoring/drafts",
+    *(f"{each} /v1/authoring/drafts/<draft>" for each in ("GET", "PUT", "DELETE")),
+):
+    case(_route, "2,000 files, 10 MiB", 200)(partial(use_folder_draft, _route))
+
+
+@case(f"PUT {EXERCISE}/name", "the largest body", 422)
+def rename_exercise(client):
+    return client.send(
+        "PUT", f"/v1/exercises/{'e' * 32}/name", encode({"name": "x" * (BODY // client.scale)})
+    )[0]
+
+
 def use_kept_files(route, client):
     """Send a request about an exercise that has kept the largest folder."""
     version = keep_folder(build_version(), Folder(**largest_folder(client.scale)))

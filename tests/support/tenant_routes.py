@@ -51,6 +51,7 @@ VARIABLES = {
     "<course>": COURSE,
     "<student>": "1",
     "<number>": "1",
+    "<draft>": "d",
     "<attachment>": PLAN_ID,
 }
 TOKENS = {
@@ -137,7 +138,14 @@ ROUTES = {
     ("GET", f"{ONE}/files"): Row(200, 404, 401),
     ("POST", f"{ONE}/trials"): Row(200, 404, 401),
     ("POST", "/v1/courses/<course>/class-lists"): Row(200, 404, 401, {"data": "SUQKczEK"}),
+    ("PUT", f"{ONE}/name"): Row(200, 404, 401, {"name": EXERCISE}),
     ("GET", "/v1/authoring"): Row(200, 200, 401),
+    ("GET", "/v1/authoring/drafts"): Row(200, 200, 401),
+    ("GET", "/v1/authoring/drafts/<draft>"): Row(200, 404, 401),
+    ("PUT", "/v1/authoring/drafts/<draft>"): Row(
+        200, 200, 401, {"title": "", "content": "", "revision": "a"}
+    ),
+    ("DELETE", "/v1/authoring/drafts/<draft>"): Row(200, 200, 401),
     ("POST", "/v1/authoring/folders"): Row(200, 200, 401, {"template": "calls"}),
     ("POST", "/v1/authoring/settings"): Row(200, 200, 401, {"text": ""}),
     ("POST", "/v1/authoring/statements"): Row(200, 200, 401, {"markdown": ""}),
@@ -333,6 +341,7 @@ def build_gateway(monkeypatch, **settings):
         ("POST", "/v1/jobs", {"source": SOURCE, "label": SECRET}),
         ("POST", "/submissions", JUDGE0 | {"stdin": SECRET}),
         ("PUT", "/v1/files/<sha256>", SECRET.encode()),
+        ("PUT", "/v1/authoring/drafts/<draft>", {"title": SECRET, "content": SECRET, "revision": "a"}),
         ("PUT", f"{JOBE}/files/<file>", {"file_contents": "YQ=="}),
     ):
         assert call(gateway, "ann", *request)[0] < 300

@@ -8,6 +8,7 @@ from __future__ import annotations
 
 import hashlib
 from collections.abc import Sequence
+from functools import partial
 from sqlite3 import Connection
 from typing import NamedTuple
 
@@ -21,9 +22,13 @@ _SEALS = {
         *("jobs", "notes", "calls", "files", "named", "progress", "exercise_key", "exercises", "versions"),
         *("students", "attempts", "submissions", "lti_key", "lti_nonces", "grades"),
     ),
-    "later_seal": tuple(TABLES)[tuple(TABLES).index("courses") :],
+    "later_seal": ("courses", "members", "offerings", "grade_changes", "outcomes", "drafts", "regrades"),
+    "third_seal": tuple(TABLES)[tuple(TABLES).index("regrades") + 1 :],
 }
-"""The tables of each seal. Their order is part of the format of backups."""
+"""The tables of each seal. Their order is part of the format of backups.
+
+The last release checks the first two seals against the tables that it knows, so newer tables have their own.
+"""
 
 _JOB_BLOBS = {"orders": "ended IS NULL", "endings": "ended IS NOT NULL AND deleted = 0"}
 """The tables of programs and results, and the jobs that must have a row in each."""
@@ -77,10 +82,18 @@ def delete_damaged(database: Connection, damage: Damage) -> None:
 
 
 def add_seal(database: Connection) -> None:
-    """Store the checksums of the tables whose rows have none."""
+    """Store the checksums of the tables whose rows have none.
+
+    The last release restores no unknown table into PostgreSQL, so a backup has these only if they have rows.
+    """
     with database:
+        for table in filter(partial(has_table, database), _SEALS["third_seal"]):
+            if not database.execute(f"SELECT 1 FROM {table} LIMIT 1").fetchall():  # noqa: S608 (constants)
+                database.execute(f"DROP TABLE {table}")
         for seal, tables in _SEALS.items():
             database.execute(f"DROP TABLE IF EXISTS {seal}")
+            if seal == "third_seal" and not any(has_table(database, table) for table in tables):
+                continue
             database.execute(f"CREATE TABLE {seal} (life INTEGER NOT NULL, sha256 BLOB NOT NULL)")
             digest = _hash_tables(database, tables)
             database.execute(f"INSERT INTO {seal} SELECT life, ? FROM progress", (digest,))  # noqa: S608 (constant)

@@ -160,6 +160,11 @@ TABLES = {
         give_back INTEGER NOT NULL DEFAULT 0, results BLOB""",
         indexes={"regrades_by_due": "(due) WHERE due IS NOT NULL"},
     ),
+    "folder_drafts": Table(
+        """tenant TEXT NOT NULL, id TEXT NOT NULL, title TEXT NOT NULL, revision TEXT NOT NULL,
+        saved REAL NOT NULL, size INTEGER NOT NULL, data BLOB NOT NULL""",
+        "PRIMARY KEY (tenant, id)",
+    ),
 }
 """A table follows those that it refers to. The seals of backups depend on this order (`checksums`).
 
@@ -189,4 +194,5 @@ TABLES = {
   of the time `compared`, which equals `saved`. `punctual_*`: the draft that the first edit after the
   student's deadline has replaced.
 * `regrades`: new results that are not applied yet. `due` and `tries` are as in `attempts`.
+* `folder_drafts`: teachers' unpublished work. It refers to no exercise, so that it outlasts a deleted one.
 """

@@ -10,7 +10,7 @@ import attrs
 
 from twisted.web.server import Request
 
-from cluster.api.authoring import AUTHORING
+from cluster.api.authoring import AUTHORING, FOLDER_DRAFTS
 from cluster.api.drafts import DRAFT
 from cluster.api.exercises import ATTEMPTS, COMPLETIONS, DIAGNOSTICS, EXERCISES, PAGE, RUN
 from cluster.api.gradebook import COURSE_PAGE, COURSES, OFFERS, TEACHER_LINKS
@@ -30,6 +30,7 @@ from cluster.teaching.exercise_server.routes.authoring_routes import AuthoringRo
 from cluster.teaching.exercise_server.routes.class_routes import ClassRoutes
 from cluster.teaching.exercise_server.routes.course_routes import COURSE, CourseRoutes
 from cluster.teaching.exercise_server.routes.draft_routes import DraftRoutes
+from cluster.teaching.exercise_server.routes.folder_draft_routes import FOLDER_DRAFT, FolderDraftRoutes
 from cluster.teaching.exercise_server.routes.gradebook_routes import GRADEBOOK, GradebookRoutes
 from cluster.teaching.exercise_server.routes.link_routes import LinkRoutes
 from cluster.teaching.exercise_server.routes.openapi import describe_api
@@ -59,6 +60,7 @@ from cluster.telemetry.readings import exercise_readings, quota_readings
 VARIABLES = (
     (re.compile(f"^{EXERCISES}/[^/<]+"), EXERCISE),
     (re.compile(f"^{COURSES}/[^/<]+"), COURSE),
+    (re.compile(f"^{FOLDER_DRAFTS}/[^/<]+"), FOLDER_DRAFT),
     (re.compile("(?<=<exercise>/courses/)[^/<]+"), "<course>"),
     (re.compile("(?<=>/students/)[^/<]+"), "<student>"),
     (re.compile("(?<=/attempts/)[^/<]+"), "<number>"),
@@ -75,6 +77,7 @@ QUERY_PARAMETERS = {
     ("GET", COURSE): ("export",),
     ("GET", f"{EXERCISE}/task"): ("course",),
     ("GET", KEPT_FILES): ("course",),
+    ("DELETE", FOLDER_DRAFT): ("revision",),
     ("POST", REGRADE): ("course", "all"),
     **{(method, REGRADE): ("course",) for method in ("GET", "PATCH", "DELETE")},
     **{("POST", path): () for path in (RUN, DIAGNOSTICS, COMPLETIONS, DRAFT)},
@@ -102,6 +105,7 @@ class Exercises(Extension):
             publisher,
             AuthoringRoutes(context, self._teachers, publisher, self.runner, readers),
             OwnerRoutes(context, self._teachers, self.students, readers),
+            FolderDraftRoutes(context, self._teachers),
             GradebookRoutes(context, self._teachers, self.students, self.catalog),
             RegradeRoutes(context, self._teachers, self.queue),
             CourseRoutes(context, self._teachers, self.students),

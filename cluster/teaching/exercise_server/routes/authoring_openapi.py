@@ -23,6 +23,10 @@ TYPES = (
     api.PublishedFolder,
     api.ArchiveAsked,
     api.KeptFiles,
+    api.FolderDraftChange,
+    api.FolderDraft,
+    api.FolderDraftList,
+    api.NewName,
     api.TrialLink,
     api.ClassListAsked,
     api.ClassListPlan,
@@ -30,6 +34,7 @@ TYPES = (
 
 _EXERCISE = f"{EXERCISES}/{{exercise}}"
 _COURSE = f"{COURSES}/{{course}}"
+_DRAFT_ID = {"type": "string", "pattern": f"^{api.FOLDER_DRAFT_ID}$"}
 
 
 def extend_paths(paths: dict[str, Any]) -> dict[str, Any]:
@@ -60,7 +65,27 @@ def extend_paths(paths: dict[str, Any]) -> dict[str, Any]:
     plan = describe_guarded(
         "planClass", "Read a class list, and store nothing.", api.ClassListPlan, api.ClassListAsked
     )
+    rename = describe_guarded(
+        "renameExercise", "Change an exercise's name.", api.NewName, api.NewName, (404, 409)
+    )
+    listed = api.FolderDraftList
+    draft: dict[str, Any] = {
+        "parameters": [describe_parameter("path", "draft", _DRAFT_ID, required=True)],
+        "get": describe_guarded("getFolderDraft", "Return unpublished work.", api.FolderDraft),
+        "put": describe_guarded(
+            "saveFolderDraft", "Keep unpublished work.", listed, api.FolderDraftChange, (404, 409)
+        ),
+        "delete": describe_guarded(
+            "deleteFolderDraft", "Discard unpublished work.", listed, None, (404, 409)
+        ),
+    }
+    draft["delete"]["parameters"] = [describe_parameter("query", "revision", {"type": "string"})]
     return paths | {
+        api.FOLDER_DRAFTS: {
+            "get": describe_guarded("listFolderDrafts", "List your drafts.", listed, None, ())
+        },
+        f"{api.FOLDER_DRAFTS}/{{draft}}": draft,
+        f"{_EXERCISE}/name": {"parameters": paths[_EXERCISE]["parameters"], "put": rename},
         api.AUTHORING: {"get": limits},
         api.FOLDERS: {"post": folder},
         api.SETTINGS: {"post": settings},

@@ -1,4 +1,4 @@
-"""The endpoints that only a token opens, beside an exercise or a course: kept files, trials, class lists."""
+"""The endpoints that only a token opens, beside an exercise or a course: files, name, trials, class lists."""
 
 from __future__ import annotations
 
@@ -9,7 +9,7 @@ from http import HTTPStatus
 
 from twisted.web.server import Request
 
-from cluster.api.authoring import ClassListAsked, ClassListPlan, KeptFiles, TrialLink
+from cluster.api.authoring import ClassListAsked, ClassListPlan, KeptFiles, NewName, TrialLink
 from cluster.api.gradebook import CourseStudent
 from cluster.api.reader_messages import PlanClass
 from cluster.errors import ConfigError
@@ -54,6 +54,7 @@ class OwnerRoutes:
     def endpoints(self) -> Iterable[tuple[str, str, Endpoint]]:
         return (
             (KEPT_FILES, "GET", self.show_files),
+            (f"{EXERCISE}/name", "PUT", self.rename),
             (f"{EXERCISE}/trials", "POST", self.create_trial),
             (f"{COURSE}/class-lists", "POST", self.plan_class),
         )
@@ -71,6 +72,20 @@ class OwnerRoutes:
 
         stored = await self._teachers.transact(read, Lane.REPORTS)
         return await self._context.offload(request, MIB, partial(_describe_files, *stored))
+
+    async def rename(self, request: Request, exercise: str) -> Reply:
+        """Give an exercise another name, which no other exercise of the tenant has."""
+        teacher, asked = await self._teachers.read(request, NewName)
+
+        def write(engine: Engine, _now: float) -> None:
+            record = self._teachers.find_exercise(engine, teacher, exercise)
+            if exercises.find_named(engine.execute, teacher.tenant, asked.name) not in (None, record):
+                text = f"you have an exercise {asked.name} already: choose another name"
+                raise HttpProblem(HTTPStatus.CONFLICT, text, path="$.name")
+            exercises.rename(engine.execute, exercise, asked.name)
+
+        await self._teachers.transact(write)
+        return line_reply(asked)
 
     async def create_trial(self, request: Request, exercise: str) -> Reply:
         """Return a credential with which the teacher sees and solves the exercise as a student does."""

@@ -291,6 +291,11 @@ def decode_pin(data: bytes | None) -> VersionRecord | None:
     return msgspec.json.decode(data, type=VersionRecord) if data else None
 
 
+def rename(execute: Execute, exercise: str, name: str) -> None:
+    """Give an exercise a name that its tenant does not use."""
+    execute("UPDATE exercises SET name = ? WHERE id = ?", (name, exercise))
+
+
 def set_id_column(execute: Execute, exercise: str, id_column: str) -> None:
     """Remember the column of the class list that has the students' ids."""
     execute("UPDATE exercises SET id_column = ? WHERE id = ?", (id_column, exercise))

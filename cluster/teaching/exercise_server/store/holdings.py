@@ -31,8 +31,12 @@ class Holdings(NamedTuple):
 
 
 def list_owners(execute: Execute) -> list[str]:
-    """Return the tenants that have an exercise or a course. The empty name has stored without a token."""
-    rows = execute("SELECT tenant FROM exercises UNION SELECT tenant FROM courses", ())
+    """Return the tenants that have an exercise, a course or a draft. The empty name had no token."""
+    rows = execute(
+        "SELECT tenant FROM exercises UNION SELECT tenant FROM courses"
+        " UNION SELECT tenant FROM folder_drafts",
+        (),
+    )
     return sorted(tenant for (tenant,) in rows)
 
 

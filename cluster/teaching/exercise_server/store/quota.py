@@ -25,7 +25,8 @@ class Space:
         self._capacity = engine.settings.exercises_bytes
         rows = engine.execute(
             "SELECT tenant, sum(size) FROM (SELECT tenant, size FROM exercises"
-            " UNION ALL SELECT tenant, size FROM courses) AS held GROUP BY tenant"
+            " UNION ALL SELECT tenant, size FROM courses"
+            " UNION ALL SELECT tenant, size FROM folder_drafts) AS held GROUP BY tenant"
         )
         self.held = Counter({tenant: int(size) for tenant, size in rows})
 

@@ -24,6 +24,7 @@ _PLACEHOLDERS = {
     ("versions", "data"): "zeroblob(data)",  # a new version frees the quota of earlier ones
     ("drafts", "data"): "x''",
     ("drafts", "punctual_data"): "x''",
+    ("folder_drafts", "data"): "x''",
     ("regrades", "results"): f"x'{_NO_RESULTS.hex()}'",
 }
 """The columns of which only the length is read, and SQLite's expressions for their values."""
@@ -42,6 +43,7 @@ _STUDENT_TABLES = {
 _OTHER_TENANTS = (
     "SELECT (SELECT coalesce(sum(size), 0) FROM exercises WHERE tenant <> ?)"
     " + (SELECT coalesce(sum(size), 0) FROM courses WHERE tenant <> ?)"
+    " + (SELECT coalesce(sum(size), 0) FROM folder_drafts WHERE tenant <> ?)"
 )
 
 
@@ -79,7 +81,7 @@ def _fill(copy: Engine, source: Engine, extent: Extent) -> None:
         )
         cursor = source.execute(f"SELECT {columns} FROM {table} {clauses}", values)  # noqa: S608 (constants)
         reads.append((table, names, cursor))
-    (others_size,) = source.execute(_OTHER_TENANTS, (extent.tenant, extent.tenant)).fetchone()
+    (others_size,) = source.execute(_OTHER_TENANTS, (extent.tenant,) * 3).fetchone()
     for table, names, cursor in reads:
         columns = ", ".join(_PLACEHOLDERS.get((table, name), name) for name in names)
         rows = Rows(", ".join(f"{name} ANY" for name in names), cursor.fetchall())
@@ -96,6 +98,7 @@ def _list_parts(extent: Extent) -> Iterator[tuple[str, Query]]:
     """Yield tables with the clauses that select their rows."""
     yield "exercises", Query("WHERE tenant = ?", (extent.tenant,))
     yield "courses", Query("WHERE tenant = ?", (extent.tenant,))
+    yield "folder_drafts", Query("WHERE tenant = ?", (extent.tenant,))
     yield "offerings", Query("JOIN courses ON courses.id = course WHERE tenant = ?", (extent.tenant,))
     yield "members", Query("WHERE course = ?", (extent.members_of,))
     yield "versions", Query("WHERE exercise = ?", (extent.versions_of,))

@@ -1,10 +1,11 @@
-"""Gives all exercises and courses of one tenant to another.
+"""Gives all exercises, courses and drafts of one tenant to another.
 
-Only these two tables and the uploads name a tenant. Links name ids, which stay, so they keep working.
+Only these three tables and the uploads name a tenant. Links name ids, which stay, so they keep working.
 """
 
 from __future__ import annotations
 
+import secrets
 from collections.abc import Callable, Sequence
 from typing import NamedTuple
 
@@ -14,7 +15,7 @@ from cluster.api.exercises import TEXT_MAX
 from cluster.errors import ConfigError
 from cluster.formatting import abbreviate, shown
 from cluster.gateway.store.engine import Execute
-from cluster.teaching.exercise_server.store import courses, exercises
+from cluster.teaching.exercise_server.store import courses, exercises, folder_drafts
 from cluster.teaching.exercise_server.store.courses import CourseRecord
 from cluster.teaching.exercise_server.store.exercises import ExerciseRecord
 from cluster.teaching.scoring.gradebook.student_identity import fold_id
@@ -65,7 +66,7 @@ class Transfer:
     def apply(self, execute: Execute) -> None:
         """Change the owner of the exercises and courses, even beyond the target's quota."""
         for each in self.renamed_exercises:
-            execute("UPDATE exercises SET name = ? WHERE id = ?", (each.new_name, each.id))
+            exercises.rename(execute, each.id, each.new_name)
         for each in self.renamed_courses:
             execute("UPDATE courses SET name = ? WHERE id = ?", (each.new_name, each.id))
         for source, target in self.mergers:
@@ -73,6 +74,11 @@ class Transfer:
             execute("DELETE FROM courses WHERE id = ?", (source.id,))
         execute("UPDATE exercises SET tenant = ? WHERE tenant = ?", (self.target, self.source))
         execute("UPDATE courses SET tenant = ? WHERE tenant = ?", (self.target, self.source))
+        taken = {each.id for each in folder_drafts.list_all(execute, self.target)}
+        for draft in folder_drafts.list_all(execute, self.source):
+            new_id = secrets.token_hex(8) if draft.id in taken else draft.id
+            query = "UPDATE folder_drafts SET tenant = ?, id = ? WHERE tenant = ? AND id = ?"
+            execute(query, (self.target, new_id, self.source, draft.id))
 
 
 def _select_class_lists(records: Sequence[CourseRecord]) -> list[CourseRecord]:

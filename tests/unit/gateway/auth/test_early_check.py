@@ -55,6 +55,10 @@ ENTRANCES = [
             "/v1/exercises/e/students/<student>/draft/punctual",
         )
     ),
+    *(
+        ("PUT", path, 401, 429, "application/problem+json")
+        for path in ("/v1/exercises/e/name", "/v1/authoring/drafts/<draft>")
+    ),
 ]
 
 QUERIES = [

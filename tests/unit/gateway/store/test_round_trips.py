@@ -284,6 +284,7 @@ class Term:
         self.ask("POST", f"{STUDENT}/draft/punctual", {"revision": "a"})
         self.ask("POST", "/v1/teacher/links", {"course": self.variables["course"]})
         self.ask("POST", f"{EXERCISE}/trials")
+        self.ask("PUT", f"{EXERCISE}/name", {"name": self.variables["exercise"]})
         listed = base64.b64encode("\n".join(["Login", *self.ids]).encode()).decode()
         self.ask("POST", f"{COURSE}/class-lists", {"data": listed})
         self.ask("DELETE", STUDENT)
