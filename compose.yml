@@ -16,6 +16,8 @@ x-node: &node
     - no-new-privileges
     - seccomp=containers/seccomp.json  # bubblewrap makes namespaces and mounts file systems in them
     - apparmor=unconfined  # the engine's AppArmor profile forbids every mount
+  # The peers count each other's runs by locks on their common volume, so that none fails a timer of another.
+  environment: {JAVACLUSTER_SHARED_CPUS: /var/cache/javacluster}
   pids_limit: 4096
   mem_limit: 2g
 

@@ -14,6 +14,7 @@ import msgspec
 from cluster.core.dialogue_events import DialogueEvent
 from cluster.core.events import Address, ChannelId
 from cluster.core.record import Record
+from cluster.core.shared.time_ledger import Loss
 from cluster.ids import Epoch, NodeId
 from cluster.wire.jobs import Job, JobResult, Refusal
 from cluster.wire.messages import Datagram, Feed, Frame, Progressed
@@ -146,6 +147,7 @@ class ExtendRun(msgspec.Struct, frozen=True):
     """Postpone a run's deadline by the seconds that it has lost to other jobs (T5, T12)."""
 
     job: str
+    cause: Loss
     seconds: float
 
 

@@ -16,6 +16,7 @@ from twisted.logger import Logger
 from cluster.config import JavaSettings, SandboxSettings
 from cluster.config.dialogues import DialogueSettings
 from cluster.core.events import RunProgressed
+from cluster.core.shared.time_ledger import Loss
 from cluster.host_resources import count_cpus, measure_usable_memory
 from cluster.java.compile.entry_finder import EntryFinder
 from cluster.java.compile.inspector_pool import InspectorPool
@@ -201,7 +202,7 @@ class JavaRunner:
         while True:
             began_at = self._reactor.seconds()
             outcome = await self._run_in_slot(generation, job, work, lost_s)
-            lost_s = self._reactor.seconds() - began_at - work.budget.yielded_s
+            lost_s = self._reactor.seconds() - began_at - work.budget[Loss.YIELD]
             if outcome is None or not needs_repeat(work, outcome, lost_s):
                 return outcome
             self._log.info("job {job} was starved beside other workers: running it again", job=job.id[:8])
@@ -323,10 +324,10 @@ class JavaRunner:
         if (work := self._works.get(job_id)) and work.dialogue is not None:
             work.dialogue.suspend()
 
-    def extend(self, job_id: str, seconds: float) -> None:
+    def extend(self, job_id: str, cause: Loss, seconds: float) -> None:
         """Postpone the deadline of a running job."""
         if work := self._works.get(job_id):
-            work.budget.add_delay(seconds)
+            work.budget.book(cause, seconds)
 
     def _on_parked(self, job_id: str, pool: RunnerPool, parked: bool) -> None:
         """Count a parked job as absent: its quantum is over, and the pool may warm up JVMs."""

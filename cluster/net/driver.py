@@ -44,6 +44,7 @@ from cluster.core.effects import (
 )
 from cluster.core.events import Address, ChannelId, Event, LoopLagged, Persisted, PersistFailed, RunFinished
 from cluster.core.record import Record
+from cluster.core.shared.time_ledger import Loss
 from cluster.ids import NodeId
 from cluster.net.clock import now
 from cluster.wire.jobs import Job, JobResult, Verdict
@@ -132,7 +133,7 @@ class RunAdapter(Protocol):
     def suspend(self, job: str) -> None:
         """Stop an interactive job until it has a slot again."""
 
-    def extend(self, job: str, seconds: float) -> None:
+    def extend(self, job: str, cause: Loss, seconds: float) -> None:
         """Postpone a job's deadline."""
 
 
@@ -338,8 +339,8 @@ class Driver:
                 self._adapters.runs.resume(job_id)
             case SuspendRun(job_id):
                 self._adapters.runs.suspend(job_id)
-            case ExtendRun(job_id, seconds):
-                self._adapters.runs.extend(job_id, seconds)
+            case ExtendRun(job_id, cause, seconds):
+                self._adapters.runs.extend(job_id, cause, seconds)
 
     def _start_run(self, job: Job, remaining_s: float) -> None:
         try:

@@ -11,6 +11,7 @@ from twisted.logger import Logger
 from twisted.python.failure import Failure
 
 from cluster.core.events import Event, RunFinished, RunNotStarted
+from cluster.core.shared.time_ledger import Loss
 from cluster.node.host_pauses import HostPauses
 from cluster.node.self_checks import SelfChecks
 from cluster.node.supervised_runs import SupervisedRuns
@@ -72,10 +73,10 @@ class JavaRunAdapter:
         """Stop an interactive job until it has a slot again."""
         self._runner.suspend(job)
 
-    def extend(self, job: str, seconds: float) -> None:
+    def extend(self, job: str, cause: Loss, seconds: float) -> None:
         """Postpone a job's deadline."""
         self._runs.extend(job, seconds)
-        self._runner.extend(job, seconds)
+        self._runner.extend(job, cause, seconds)
 
 
 class NoRunAdapter:
@@ -105,6 +106,6 @@ class NoRunAdapter:
         """Fail: a gateway has no job to suspend."""
         raise AssertionError(f"a gateway was told to suspend job {job}")
 
-    def extend(self, job: str, seconds: float) -> None:
+    def extend(self, job: str, cause: Loss, seconds: float) -> None:
         """Fail: a gateway has no job to extend."""
-        raise AssertionError(f"a gateway was told to extend job {job} by {seconds} s")
+        raise AssertionError(f"a gateway was told to extend job {job} by {seconds} s of {cause.name}")

@@ -61,7 +61,7 @@ VARIABLES = {
         "KUBERNETES_SERVICE_HOST KUBERNETES_SERVICE_PORT container": "Kubernetes and container engines set "
         "these variables.",
         "JAVACLUSTER_RELEASE": "The Helm chart describes its release in this variable.",
-        "JAVACLUSTER_SHARED_CPUS": "`javacluster up` sets this variable for its nodes, which "
+        "JAVACLUSTER_SHARED_CPUS": "`javacluster up` and Compose set this variable for their nodes, which "
         "[share the host's CPUs](../internals/scheduling.md#workers-on-one-host).",
         "JAVACLUSTER_BACKUPS": "`javacluster up` names the directory of its gateways' backups in this "
         "variable. Ansible sets `off`, because its timer makes the backups.",

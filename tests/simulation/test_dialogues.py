@@ -54,7 +54,7 @@ MUTATIONS = {
     "input skipped": (DialogueTracker, "_feed_input", _skip_input),
     "output shown again": (Transcript, "rewind", _repeat_output),
     "waiting holds a slot": (WorkerTable, "set_parked", lambda *_args, **_kwargs: None),
-    "never resumed": (SlotTable, "resume_suspended", lambda _self: ()),
+    "never resumed": (SlotTable, "resume_ready", lambda _self: ()),
 }
 
 

@@ -28,7 +28,7 @@ def test_i25_the_sweep_finds_the_scheduler_without_express_slots():
 
 
 @pytest.mark.occasional
-@pytest.mark.parametrize(("owner", "method"), [(Extensions, "refund_wait"), (ActiveRun, "extend")])
+@pytest.mark.parametrize(("owner", "method"), [(Extensions, "refund_wait"), (ActiveRun, "book_crowding")])
 def test_i26_the_sweep_finds_a_deadline_that_is_not_extended(owner, method, monkeypatch):
     monkeypatch.setattr(owner, method, lambda *_args: 0.0)
     violations = map(long_job_sweep.run_seed, range(TIGHT_DEADLINE, 40, 2))

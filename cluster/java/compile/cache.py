@@ -14,7 +14,7 @@ from twisted.internet.defer import CancelledError, Deferred, succeed
 from twisted.internet.interfaces import IDelayedCall, IReactorTime
 from twisted.python.failure import Failure
 
-from cluster.java.compile.compiler_process import Compiled
+from cluster.java.compile.compiler_process import Compiled, NoResponse
 from cluster.java.vm.protocol import CRASHED, CompilerOptions, CompilerResponse, SupportWithJars
 from cluster.limits import MIB
 from cluster.wire.jobs import DEFAULT_OPTIONS, Options, Source
@@ -125,7 +125,7 @@ class CompilationCache:
 
     def _expire(self, key: bytes, waiter: _Waiter) -> None:
         self._leave(key, waiter)
-        waiter.result.callback("expired")
+        waiter.result.callback(NoResponse.EXPIRED)
 
     def _leave(self, key: bytes, waiter: _Waiter) -> None:
         _stop(waiter)

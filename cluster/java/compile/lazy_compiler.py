@@ -12,8 +12,8 @@ from twisted.internet.defer import CancelledError, Deferred, succeed
 from twisted.internet.interfaces import IDelayedCall, IReactorTime
 from twisted.python.failure import Failure
 
-from cluster.java.compile.compiler import UNAVAILABLE, Compiler, CompilerSnapshot
-from cluster.java.compile.compiler_process import Compiled
+from cluster.java.compile.compiler import Compiler, CompilerSnapshot
+from cluster.java.compile.compiler_process import Compiled, NoResponse
 from cluster.java.snapshot import NOTHING, total
 from cluster.wire.jobs import Options, Source
 
@@ -66,7 +66,7 @@ class LazyCompiler:
         self._stop_timer()
         compiler = self._compiler or self._start()
         if self._compiler is None:
-            return succeed(UNAVAILABLE)
+            return succeed(NoResponse.UNAVAILABLE)
         work = compiler.compile(sources, options, limit_s, remaining_s, tenant)
         self._working.add(work)
         work.addBoth(self._settled, work)
@@ -86,7 +86,7 @@ class LazyCompiler:
             self._stop_timer()
             self._timer = self._clock.callLater(REST_AFTER_S, self.rest)
         if work in self._given_up and isinstance(result, Failure) and result.check(CancelledError):
-            return UNAVAILABLE
+            return NoResponse.UNAVAILABLE
         return result
 
     def _stop_timer(self) -> None:

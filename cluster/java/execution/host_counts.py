@@ -14,7 +14,7 @@ from pathlib import Path
 ROW_BYTES = 2**20
 """The range of one worker in a table; more than any count."""
 ROWS = 2**22
-"""The rows of a table: one for each process id that Linux can give."""
+"""The rows of a table: so many that workers who each draw one by chance get different rows."""
 
 _FLOCK = struct.Struct("hhqqi4x")
 """`struct flock` of fcntl(2): type, whence, start, length and process id."""

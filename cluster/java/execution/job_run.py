@@ -17,7 +17,8 @@ from twisted.logger import Logger
 
 from cluster.core.events import RunProgressed
 from cluster.core.shared.sizes import program_bytes, result_bytes
-from cluster.java.compile.compiler import BUSY, UNAVAILABLE
+from cluster.core.shared.time_ledger import Loss
+from cluster.java.compile.compiler_process import NoResponse
 from cluster.java.compile.entry_finder import EntryFinder
 from cluster.java.compile.source_hints import find_source_hint
 from cluster.java.dialogues.dialogue_run import DialogueRun
@@ -107,7 +108,7 @@ class JobRun:
     Attributes:
         limits, options: those of the program, none above its cap.
         program, toolchain: the job's program, and its JDK.
-        budget: the CPU waits of its JVMs.
+        budget: the time that it has lost.
         meter: measures its JVMs, with those of its helpers.
         cancelled: whether `cancel` was called.
         had_neighbours: it was crowded by the runs of this host's other workers; see `SharedCpus`.
@@ -160,7 +161,7 @@ class JobRun:
     @property
     def remaining_s(self) -> float:
         """Seconds until the deadline; negative once it has passed."""
-        return self._deadline + self.budget.delay_s + self.budget.yielded_s - self.clock.seconds()
+        return self._deadline + self.budget.postponed_s - self.clock.seconds()
 
     def is_over(self) -> bool:
         """Return whether the job was cancelled, or its deadline has passed."""
@@ -232,7 +233,7 @@ class JobRun:
     def attribute_starvation(self, result: JobResult) -> JobResult:
         """Return the job's result, or the host's fault if the deadline has passed by it."""
         if result.verdict is Verdict.EXPIRED:
-            timing = Timing(self._granted_s + self.budget.delay_s, self.budget.waited_s)
+            timing = Timing(self._granted_s + self.budget[Loss.CROWDING], self.budget[Loss.CPU_WAIT])
             if decide_expiry(self._granted_s, timing) is Expiry.STARVED:
                 return build_host_fault(HostFault.STARVED, timing.describe("the job"))
         return result
@@ -259,10 +260,8 @@ class JobRun:
         if self.is_over() or self.dialogue is not None:
             return
         pool = self._context.pool
-        delay_before_s = self.budget.delay_s
         pool.end()
         await self._context.yield_slot(self._job.id, program_bytes(self.program) + result_bytes(results))
-        self.budget.count_as_yielded(self.budget.delay_s - delay_before_s)
         pool.begin()
 
     def count_external_kill(self) -> None:
@@ -305,16 +304,16 @@ class JobRun:
         finally:
             self._stop = lambda: None
         compilation = Compilation(seconds=self.clock.seconds() - began_at, java=self.toolchain.version)
-        if response == UNAVAILABLE:
+        if response is NoResponse.UNAVAILABLE:
             self._context.toolchains.doubt(self.toolchain, compiles=False)
             raise WorkerUnavailable
-        if response == BUSY:
+        if response is NoResponse.BUSY:
             raise WorkerUnavailable
         if isinstance(response, Timing):
             raise JobStarved(response.describe("the compiler"))
-        if response == "expired":
+        if response is NoResponse.EXPIRED:
             return JobResult(Verdict.EXPIRED, "the job's deadline passed before it was compiled", compilation)
-        if response == "compile":
+        if response is NoResponse.TIME_LIMIT:
             run = Run(Verdict.TIME_LIMIT, "compile", f"compiling took longer than {limit_s:g} s")
             return JobResult(run.verdict, run.message, compilation, (run,))
         compilation = msgspec.structs.replace(

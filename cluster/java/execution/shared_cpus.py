@@ -7,6 +7,7 @@ it is repeated. The repeat waits for a CPU of its own, and the other runs leave 
 from __future__ import annotations
 
 import os
+import secrets
 from collections.abc import Callable
 from pathlib import Path
 
@@ -15,8 +16,9 @@ from twisted.internet.task import deferLater
 from twisted.logger import Logger
 
 from cluster.core.events import RunDelayed
+from cluster.core.shared.time_ledger import Loss
 from cluster.host_resources import SHARED_CPUS
-from cluster.java.execution.host_counts import Count, HostCounts
+from cluster.java.execution.host_counts import ROWS, Count, HostCounts
 from cluster.java.execution.job_run import JobRun
 from cluster.java.vm.one_shot import WATCH_S
 from cluster.wire.jobs import HostFault, JobResult
@@ -31,12 +33,13 @@ _log = Logger()
 
 
 def open_host_counts() -> HostCounts | None:
-    """Return the counts of this worker's neighbours, if `up` has started it."""
+    """Return the counts of this worker's neighbours, if `up` or Compose has named their directory."""
     directory = os.environ.get(SHARED_CPUS)
     if not directory:
         return None
     try:
-        return HostCounts(Path(directory), os.getpid())
+        # Not the process id, which is the same in each container.
+        return HostCounts(Path(directory), secrets.randbelow(ROWS))
     except OSError as error:
         _log.warn(
             "can't lock {directory}: {why}; this host's other workers may cause a false `time_limit`: "
@@ -94,7 +97,7 @@ class SharedCpus:
                 self._waiting_repeats.add(work)
                 self._publish()
             await deferLater(self._clock, WATCH_S)
-            work.budget.waited_s += WATCH_S
+            work.budget.book(Loss.CPU_WAIT, WATCH_S)
             self._report(RunDelayed(work.job_id, WATCH_S))
         self._waiting_repeats.discard(work)
         if work.repeats >= LAST_REPEAT and self._has_room(work):

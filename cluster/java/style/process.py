@@ -13,6 +13,7 @@ import msgspec
 from twisted.internet.defer import Deferred
 from twisted.internet.interfaces import IDelayedCall, IReactorTime
 
+from cluster.core.shared.time_ledger import Loss
 from cluster.java.execution.run_meter import RunMeter
 from cluster.java.vm.one_shot import WATCH_S, JvmTask, OneShot, RunOptions
 from cluster.java.vm.process import ProcessUsage
@@ -154,7 +155,7 @@ class StyleProcess:
     def _handle_end(self, run: Run) -> None:
         self.ended.callback(run.exit_code == _HAS_EXTENSION)
         if check := self._check:
-            check.budget.waited_s += check.meter.total_s
+            check.budget.book(Loss.CPU_WAIT, check.meter.total_s)
             self._finish(check, None)
 
     def _finish(self, check: _Check, run: Run | None) -> None:

@@ -11,6 +11,7 @@ from collections.abc import Mapping
 
 import attrs
 
+from cluster.core.shared.time_ledger import Loss, TimeLedger
 from cluster.java.vm.steal import scale_run_time
 
 WAIT_FACTOR = 2
@@ -64,11 +65,11 @@ class Timing:
         )
 
 
-def decide_expiry(limit_s: float, timing: Timing, spare_s: float = 0.0, delay_s: float = 0.0) -> Expiry:
-    """Return the consequence of an expired limit; for `spare_s` and `delay_s` see `WaitBudget`."""
+def decide_expiry(limit_s: float, timing: Timing, spare_s: float = 0.0, crowding_s: float = 0.0) -> Expiry:
+    """Return the consequence of an expired limit; `spare_s` and `crowding_s` are the `WaitBudget`'s."""
     if limit_s - timing.charged_s < EXTENSION_MIN_S:
         return Expiry.EXCEEDED
-    if measure_extension(limit_s, timing, spare_s, delay_s) >= EXTENSION_MIN_S:
+    if measure_extension(limit_s, timing, spare_s, crowding_s) >= EXTENSION_MIN_S:
         return Expiry.EXTENDED
     return Expiry.STARVED if timing.waited_s > max(timing.charged_s, WAIT_MIN_S) else Expiry.EXCEEDED
 
@@ -81,9 +82,9 @@ def has_stalled(limit_s: float, timing: Timing) -> bool:
     return timing.charged_s < limit_s / 2 and timing.waited_s > max(timing.charged_s, WAIT_MIN_S)
 
 
-def measure_extension(limit_s: float, timing: Timing, spare_s: float, delay_s: float = 0.0) -> float:
+def measure_extension(limit_s: float, timing: Timing, spare_s: float, crowding_s: float = 0.0) -> float:
     """Return the seconds until an extended limit expires again."""
-    return min(limit_s - timing.charged_s, bound_extension(limit_s) + delay_s - timing.waited_s, spare_s)
+    return min(limit_s - timing.charged_s, bound_extension(limit_s) + crowding_s - timing.waited_s, spare_s)
 
 
 def bound_extension(limit_s: float) -> float:
@@ -91,33 +92,22 @@ def bound_extension(limit_s: float) -> float:
     return max(WAIT_FACTOR * limit_s, WAIT_ALLOWED_S)
 
 
-@attrs.define
-class WaitBudget:
-    """The CPU waits of all JVMs of one job.
+class WaitBudget(TimeLedger):
+    """The ledger that all JVMs of one job share, with the overtime that it allows them.
 
     Attributes:
-        spare_s: the time that is left for extensions.
-        waited_s: the measured wait so far.
-        delay_s: by how much express runs have postponed the job's deadline (T5).
-        yielded_s: by how much its waits for a slot have postponed it (T12).
         is_crowded: express runs, or the runs of this host's other workers, have competed with the job (T6).
     """
 
-    spare_s: float = 0.0
-    waited_s: float = 0.0
-    delay_s: float = 0.0
-    yielded_s: float = 0.0
-    is_crowded: bool = False
+    def __init__(self, allowance_s: float = 0.0) -> None:
+        super().__init__()
+        self._allowance_s = allowance_s
+        self.is_crowded = False
 
-    def add_delay(self, seconds: float) -> None:
-        """Give the job the time that express runs have taken, for its deadline and for extensions."""
-        self.delay_s += seconds
-        self.spare_s += seconds
-
-    def count_as_yielded(self, seconds: float) -> None:
-        """Keep so much of the delay only for the deadline: the job had no JVM that could lose time."""
-        self.add_delay(-seconds)
-        self.yielded_s += seconds
+    @property
+    def spare_s(self) -> float:
+        """The time that is left for extensions. Crowding adds to it, because it must change no verdict."""
+        return self._allowance_s + self[Loss.CROWDING] - self[Loss.OVERTIME]
 
     @classmethod
     def for_job(cls, remaining_s: float) -> WaitBudget:

@@ -19,6 +19,7 @@ import math
 
 import attrs
 
+from cluster.core.shared.time_ledger import Loss
 from cluster.java.vm.starvation import (
     WAIT_MIN_S,
     Expiry,
@@ -59,7 +60,7 @@ class WallTime:
     def __init__(self, budget: WaitBudget, now: float, remaining_s: float) -> None:
         self.budget = budget
         self.uncharged_s = 0.0
-        self._deadline = now + remaining_s - budget.delay_s
+        self._deadline = now + remaining_s - budget.postponed_s
         self._limit_s = math.inf
         self._began_at = now
         self._paused_at: float | None = None
@@ -120,7 +121,7 @@ class WallTime:
 
     def charge_overtime(self, now: float) -> None:
         """Take the current extension from the job's budget, as its test or its run ends."""
-        self.budget.spare_s -= self._measure_overtime(now)
+        self.budget.book(Loss.OVERTIME, self._measure_overtime(now))
 
     def review_deadline(self, now: float, rest_s: float) -> Check | None:
         """Return the next check if the deadline was postponed meanwhile; None if it has passed."""
@@ -137,17 +138,17 @@ class WallTime:
         """Extend an expired limit by the wait that `WaitMeter` or `WaitSampler` found, or end the run."""
         elapsed_s = self.measure(now)
         spare_s = self.measure_spare(now)
-        delay_s = self.budget.delay_s
+        crowding_s = self.budget[Loss.CROWDING]
         measured = Timing(elapsed_s, waited_s)
         sampled = Timing(elapsed_s, max(sampled_s, waited_s))
         for timing in (sampled, measured):
-            if decide_expiry(self._limit_s, timing, spare_s, delay_s) is Expiry.EXTENDED:
-                return self._plan_check(now, measure_extension(self._limit_s, timing, spare_s, delay_s))
+            if decide_expiry(self._limit_s, timing, spare_s, crowding_s) is Expiry.EXTENDED:
+                return self._plan_check(now, measure_extension(self._limit_s, timing, spare_s, crowding_s))
         # Express runs must change no verdict, so the job runs again without them (T6).
         if self.budget.is_crowded and sampled.waited_s > WAIT_MIN_S and self._has_time_left(sampled):
             return Overrun(sampled.describe("the program"))
         # Samples take a thread that yields on a busy host for starved, so they fail no other job.
-        is_starved = decide_expiry(self._limit_s, measured, spare_s, delay_s) is Expiry.STARVED
+        is_starved = decide_expiry(self._limit_s, measured, spare_s, crowding_s) is Expiry.STARVED
         return Overrun(measured.describe("the program") if is_starved else "")
 
     def measure(self, now: float) -> float:
@@ -167,7 +168,7 @@ class WallTime:
         return self._limit_s - timing.charged_s > WAIT_MIN_S
 
     def _measure_remaining(self, now: float) -> float:
-        return self._deadline + self.budget.delay_s - now
+        return self._deadline + self.budget.postponed_s - now
 
     def _measure_overtime(self, now: float) -> float:
         if self._tests_ended_at is not None:

@@ -6,6 +6,7 @@ from collections.abc import Callable
 
 from twisted.internet.interfaces import IDelayedCall, IReactorTime
 
+from cluster.core.shared.time_ledger import Loss
 from cluster.java.vm.process import Jvm
 from cluster.java.vm.starvation import WaitBudget
 from cluster.java.vm.timer_failures import TimerFailures
@@ -100,7 +101,7 @@ class WallWatch:
 
     def check_timeouts(self) -> None:
         """End a JVM whose test was starved, or that has no more tests and no undecided timeout."""
-        self.timeouts.check(self.time.measure_spare(self._clock.seconds()), self.time.budget.delay_s)
+        self.timeouts.check(self.time.measure_spare(self._clock.seconds()), self.time.budget[Loss.CROWDING])
         if self.timeouts.starvation:
             self._end_starved(self.timeouts.starvation)
         elif self.time.are_tests_over and not self.timeouts.undecided:
@@ -109,7 +110,7 @@ class WallWatch:
     def settle(self, *, has_kill_cause: bool) -> None:
         """Give the job's budget the extension and the waits of a program that has ended."""
         self.time.charge_overtime(self._clock.seconds())
-        self.time.budget.waited_s += self.meter.total_s
+        self.time.budget.book(Loss.CPU_WAIT, self.meter.total_s)
         if not has_kill_cause and self.timeouts.undecided:
             self.starvation = self.timeouts.undecided
 

@@ -3,7 +3,7 @@
     RUNNING ── expire ──▶ EXPIRED                HELD ── park, yield_slot ──▶ PARKED, YIELDED
        │ cancel              │ cancel              ▲                             │ suspend
        ▼                     ▼                     │                             ▼
-    CANCELLED     CANCELLED_AFTER_EXPIRY           └────────── resume ─────── SUSPENDED
+    CANCELLED     CANCELLED_AFTER_EXPIRY           └────────── resume ───────── READY
 
 Only an interactive run is parked, and its reports can also park or resume it from any slot state. Only other
 runs yield. A run is removed in any state, when the runner reports its end.
@@ -15,6 +15,7 @@ import enum
 
 import attrs
 
+from cluster.core.shared.time_ledger import Loss, TimeLedger
 from cluster.wire.jobs import Job
 from cluster.wire.messages import DispatchKey, Progress, RunClassified
 
@@ -39,13 +40,13 @@ class SlotState(enum.Enum):
     Attributes:
         PARKED: it waits for input, and has released its slot.
         YIELDED: it has released its slot after a timeout, and lets other jobs go first.
-        SUSPENDED: it gets the next free slot. It began to compute while parked, or its yield is over.
+        READY: it gets the next free slot. It began to compute while parked, or its yield is over.
     """
 
     HELD = enum.auto()
     PARKED = enum.auto()
     YIELDED = enum.auto()
-    SUSPENDED = enum.auto()
+    READY = enum.auto()
 
 
 @attrs.define(kw_only=True)
@@ -55,16 +56,17 @@ class ActiveRun:
     Attributes:
         key: the newest dispatch of the job, under which its result is reported.
         first_key: the dispatch that started it, under which its live output is reported.
-        started_at: when the runner last got the job.
-        deadline: when its client stops waiting, and `stops_at` when it is stopped, both without extensions.
-        extension_s, extension_max_s: by how much these times were postponed, and may be (T5).
-        lost_s: its time beside express runs, or other workers' runs, since the last extension.
-        yield_s: for how long it may still yield (T12).
-        waits_since: while it has no slot after a yield, the time until which its wait has been credited.
+        started_at: when the runner last got the job, as `exclude_yields` counts time.
+        deadline: when its client stops waiting, before the ledger postpones that.
+        timeout_at: when it is stopped, likewise; see `stops_at`.
+        ledger: what the runner was told of the time that the job has lost.
+        crowding_max_s, yield_max_s: the bounds of these two causes (T5, T12).
+        unbooked_s: its crowding since the last entry. Each entry costs a frame, so small amounts wait.
+        waits_since: while it has no slot after a yield, the time until which its wait has been booked.
         was_crowded: it has run while express runs made more runs than slots.
         is_long, is_express, is_repeat: see `RunClassified`.
         withheld: its live output while it may still be handed back (T3); None otherwise.
-        reported: what the leader knows of it, with `extension_s` in the place of `remaining_s`.
+        reported: what the leader knows of it, with the postponement in the place of `remaining_s`.
         start_write: the token of the write that its start waits or waited for, if any (N4).
         stop_write: the token of the write that its stop waits for, which comes after that of its start.
     """
@@ -74,12 +76,12 @@ class ActiveRun:
     job: Job
     started_at: float
     deadline: float
-    stops_at: float
-    extension_max_s: float
+    timeout_at: float
+    crowding_max_s: float
+    yield_max_s: float
     reported: RunClassified
-    extension_s: float = 0.0
-    lost_s: float = 0.0
-    yield_s: float = 0.0
+    ledger: TimeLedger = attrs.Factory(TimeLedger)
+    unbooked_s: float = 0.0
     waits_since: float | None = None
     was_crowded: bool = False
     is_long: bool = False
@@ -111,41 +113,51 @@ class ActiveRun:
         """Whether the run counts against the worker's ordinary or express slots. A query does not (Q2)."""
         return self.slot_state is SlotState.HELD and self.job.program.query is None
 
+    @property
+    def stops_at(self) -> float:
+        """When the run is stopped, so that its result still reaches the client."""
+        return self.timeout_at + self.ledger.postponed_s
+
+    @property
+    def yield_left_s(self) -> float:
+        """For how long the run may still yield."""
+        return self.yield_max_s - self.ledger[Loss.YIELD]
+
+    def exclude_yields(self, now: float) -> float:
+        """Return the time on a clock that stands still during yields, which take nothing from a repeat."""
+        return now - self.ledger[Loss.YIELD]
+
     def classify(self) -> RunClassified:
         """Return the value for `reported`."""
         is_long = self.is_long and not self.is_express
         is_yielded = self.slot_state is SlotState.YIELDED
-        return RunClassified(self.key, is_long, self.is_express, self.is_repeat, self.extension_s, is_yielded)
+        postponed_s = self.ledger.postponed_s
+        return RunClassified(self.key, is_long, self.is_express, self.is_repeat, postponed_s, is_yielded)
 
-    def extend(self) -> float:
-        """Turn the lost time into an extension of the deadline, and return its seconds."""
-        granted_s = max(min(self.lost_s, self.extension_max_s - self.extension_s), 0.0)
-        self.extension_s += granted_s
-        self.lost_s = 0.0
-        return granted_s
+    def book_crowding(self) -> float:
+        """Book the crowding since the last call, up to its bound, and return the booked seconds."""
+        booked_s = max(min(self.unbooked_s, self.crowding_max_s - self.ledger[Loss.CROWDING]), 0.0)
+        self.ledger.book(Loss.CROWDING, booked_s)
+        self.unbooked_s = 0.0
+        return booked_s
 
-    def credit_wait(self, now: float) -> float:
-        """Add the wait since the last call to the deadline, and return its seconds.
-
-        The wait takes nothing from the extensions for express runs, or from the time for a repeat.
-        """
+    def book_wait(self, now: float) -> float:
+        """Book the wait for a slot since the last call, and return its seconds."""
         assert self.waits_since is not None
         waited_s = now - self.waits_since
         self.waits_since = now
-        self.yield_s -= waited_s
-        self.extension_s += waited_s
-        self.extension_max_s += waited_s
-        self.started_at += waited_s
+        self.ledger.book(Loss.YIELD, waited_s)
         return waited_s
 
     def has_time_to_repeat(self, now: float) -> bool:
         """Return whether the run could get as far again, at twice the speed."""
-        remaining_s = self.stops_at + self.extension_max_s - now
-        return 2 * remaining_s > now - self.started_at
+        now = self.exclude_yields(now)
+        return 2 * (self.timeout_at + self.crowding_max_s - now) > now - self.started_at
 
     def repeat(self, now: float) -> None:
         """Begin again. All time so far is lost."""
-        self.lost_s = now - self.started_at
+        now = self.exclude_yields(now)
+        self.unbooked_s = now - self.started_at
         self.started_at = now
         self.is_repeat = True
         self.was_crowded = False
@@ -176,7 +188,7 @@ class ActiveRun:
         """Let a parked, yielded or preempted run wait for a slot."""
         assert self.slot_state in {SlotState.PARKED, SlotState.YIELDED} or self.is_preempted
         self.is_express = False
-        self.slot_state = SlotState.SUSPENDED
+        self.slot_state = SlotState.READY
 
     def resume(self) -> None:
         """Take a slot again."""

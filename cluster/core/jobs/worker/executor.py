@@ -40,6 +40,7 @@ from cluster.core.jobs.worker.yields import REVIEW_S, Yields
 from cluster.core.shared.express import EXTENSION_MIN_S
 from cluster.core.shared.flow_control import is_large
 from cluster.core.shared.sizes import result_bytes
+from cluster.core.shared.time_ledger import Loss
 from cluster.core.shared.timers import Timers, find_earliest
 from cluster.ids import MAX_EPOCH_JUMP, Boot, Epoch, NodeId
 from cluster.limits import measure_remaining
@@ -267,9 +268,9 @@ class Executor:
             job=frame.job,
             started_at=now,
             deadline=now + frame.remaining_s,
-            stops_at=now + timeout_s,
-            extension_max_s=frame.remaining_s if frame.may_extend else 0.0,
-            yield_s=frame.yield_s,
+            timeout_at=now + timeout_s,
+            crowding_max_s=frame.remaining_s if frame.may_extend else 0.0,
+            yield_max_s=frame.yield_s,
             reported=RunClassified(key, is_express=frame.is_express),
             is_long=frame.is_long and not frame.is_express and self._settings.quantum_s > 0,
             is_express=frame.is_express,
@@ -277,7 +278,7 @@ class Executor:
         if frame.is_express:  # the empty frame, which otherwise the leader sends, says that a run begins
             run.withheld = [Progress(key)] if frame.job.progress else []
         self._runs[key.job] = run
-        self._timers.set(timer_keys.RunDeadline(key.job), run.stops_at)
+        self._schedule_deadline(run)
         log = self._log(f"running job {key.job[:8]}, attempt {key.attempt}, epoch {key.epoch}")
         return (log, StartRun(frame.job, timeout_s))
 
@@ -487,31 +488,31 @@ class Executor:
 
     @property
     def waiting_runs(self) -> int:
-        """The number of interactive runs that are parked or suspended."""
+        """The number of interactive runs that are parked or ready."""
         return sum(1 for run in self._runs.values() if run.slot_state is not SlotState.HELD) - len(
             self._yields
         )
 
     def _settle_slots(self, now: float) -> Effects:
         """Follow each change of the slots: resume runs, extend deadlines, and inform the leader."""
-        resumed = self._slot_table.resume_suspended()
+        resumed = self._slot_table.resume_ready()
         if self._yields and not self._can_yield():
             resumed += self._yields.fill_free_slots()
         effects = [effect for job in resumed for effect in self._resume_run(self._runs[job], now)]
         self._slot_table.measure_crowding(now)
         for job, run in self._runs.items():
-            is_due = run.lost_s >= EXTENSION_MIN_S and run.is_long and run.state is RunState.RUNNING
+            is_due = run.unbooked_s >= EXTENSION_MIN_S and run.is_long and run.state is RunState.RUNNING
             if is_due and (granted_s := self._extend_deadline(run)):
-                effects.append(ExtendRun(job, granted_s))
+                effects.append(ExtendRun(job, Loss.CROWDING, granted_s))
         return (*effects, *self._report_classes(now))
 
     def _extend_deadline(self, run: ActiveRun) -> float:
-        granted_s = run.extend()
+        granted_s = run.book_crowding()
         self._schedule_deadline(run)
         return granted_s
 
     def _schedule_deadline(self, run: ActiveRun) -> None:
-        self._timers.set(timer_keys.RunDeadline(run.key.job), run.stops_at + run.extension_s)
+        self._timers.set(timer_keys.RunDeadline(run.key.job), run.stops_at)
 
     def _report_classes(self, now: float) -> Effects:
         if self._channel is None or not self._settings.quantum_s:
@@ -522,7 +523,8 @@ class Executor:
             if report == run.reported:
                 continue
             run.reported = report
-            remaining_s = measure_remaining(run.deadline + run.extension_s, now) if run.extension_s else 0.0
+            postponed_s = run.ledger.postponed_s
+            remaining_s = measure_remaining(run.deadline + postponed_s, now) if postponed_s else 0.0
             effects.append(self._send_frame(msgspec.structs.replace(report, remaining_s=remaining_s)))
         return tuple(effects)
 
@@ -542,7 +544,7 @@ class Executor:
         run = self._runs.get(job)
         if run is None:
             return ()
-        run.lost_s += seconds
+        run.unbooked_s += seconds
         return self._settle_slots(now)
 
     def on_runs_oversized(self, jobs: tuple[str, ...], now: float) -> Effects:
@@ -565,7 +567,7 @@ class Executor:
         """Run a job again in its slot, without new express runs beside it (T6)."""
         run.repeat(now)
         self._extend_deadline(run)
-        timeout_s = run.stops_at + run.extension_s - now
+        timeout_s = run.stops_at - now
         log = self._log(f"job {run.key.job[:8]} was starved beside express runs: running it again")
         return (log, StartRun(run.job, timeout_s), *self._settle_slots(now))
 
@@ -591,7 +593,7 @@ class Executor:
         return self._settle_slots(now)
 
     def _review_yields(self, now: float) -> Effects:
-        effects = [effect for run in self._yields.list_waiting() for effect in self._credit_wait(run, now)]
+        effects = [effect for run in self._yields.list_waiting() for effect in self._book_wait(run, now)]
         self._yields.grant_overdue_turns(now)
         effects.extend(self._settle_slots(now))
         if self._yields:
@@ -602,16 +604,16 @@ class Executor:
         resume = ResumeRun(run.key.job)
         if run.waits_since is None:
             return (resume,)
-        extension = self._credit_wait(run, now)
+        extension = self._book_wait(run, now)
         self._yields.on_resumed(run, now)
         return (*extension, resume)
 
-    def _credit_wait(self, run: ActiveRun, now: float) -> Effects:
+    def _book_wait(self, run: ActiveRun, now: float) -> Effects:
         if run.state is not RunState.RUNNING:
             return ()
-        waited_s = run.credit_wait(now)
+        waited_s = run.book_wait(now)
         self._schedule_deadline(run)
-        return (ExtendRun(run.key.job, waited_s),)
+        return (ExtendRun(run.key.job, Loss.YIELD, waited_s),)
 
     # --- ending runs -------------------------------------------------------------------------------
 

@@ -18,7 +18,7 @@ class SlotTable:
     def __init__(self) -> None:
         self.slots = 0
         self.runs: dict[str, ActiveRun] = {}
-        self._suspended: dict[str, ActiveRun] = {}
+        self._ready: dict[str, ActiveRun] = {}
         """The runs that wait for a slot, the oldest first. They come before new jobs (D6)."""
         self._crowded: list[ActiveRun] = []
         self._measured_at = 0.0
@@ -26,7 +26,7 @@ class SlotTable:
     def remove(self, job: str) -> None:
         """Forget a run that has ended."""
         del self.runs[job]
-        self._suspended.pop(job, None)
+        self._ready.pop(job, None)
 
     def count_busy(self) -> int:
         """Return the number of ordinary slots in use."""
@@ -51,10 +51,10 @@ class SlotTable:
         """Follow an interactive run's report on its slot."""
         job = run.key.job
         if use is SlotUse.RELEASED:
-            self._suspended.pop(job, None)
+            self._ready.pop(job, None)
             run.park()
         elif use is SlotUse.HELD:
-            self._suspended.pop(job, None)
+            self._ready.pop(job, None)
             run.resume()
         elif run.slot_state is SlotState.PARKED or run.is_preempted:
             # Any other such report is repeated, or was sent before the run was resumed.
@@ -63,17 +63,17 @@ class SlotTable:
     def suspend(self, run: ActiveRun) -> None:
         """Let a run wait for the next free slot."""
         run.suspend()
-        self._suspended[run.key.job] = run
+        self._ready[run.key.job] = run
 
     def resume(self, run: ActiveRun) -> None:
         """Give a run a slot, whether one is free or not."""
-        self._suspended.pop(run.key.job, None)
+        self._ready.pop(run.key.job, None)
         run.resume()
 
-    def resume_suspended(self) -> list[str]:
-        """Give the free slots to suspended runs, and return their jobs."""
+    def resume_ready(self) -> list[str]:
+        """Give the free slots to ready runs, and return their jobs."""
         resumed = []
-        for job, run in tuple(self._suspended.items()):
+        for job, run in tuple(self._ready.items()):
             if not self.has_free_slot():
                 if run.is_long:
                     continue
@@ -96,7 +96,7 @@ class SlotTable:
         All time beside express runs counts: their compilations and JVM starts take CPU time too.
         """
         for run in self._crowded:
-            run.lost_s += now - self._measured_at
+            run.unbooked_s += now - self._measured_at
         self._measured_at = now
         self._crowded = []
         if not self.count_express():
@@ -110,7 +110,7 @@ class SlotTable:
 
     def validate(self) -> None:
         """Assert the invariants of the class."""
-        suspended = {job for job, run in self.runs.items() if run.slot_state is SlotState.SUSPENDED}
-        assert suspended == self._suspended.keys()
-        assert not suspended or not self.has_free_slot(), "a run waits beside a free slot"  # D6
+        ready = {job for job, run in self.runs.items() if run.slot_state is SlotState.READY}
+        assert ready == self._ready.keys()
+        assert not ready or not self.has_free_slot(), "a run waits beside a free slot"  # D6
         assert all(run.holds_slot for run in self.runs.values() if run.is_express)

@@ -37,9 +37,9 @@ class Yields:
     def allows(self, run: ActiveRun, now: float) -> bool:
         """Return whether a run may yield. One that is not long yet blocks nobody."""
         is_blocking = run.is_long and not run.is_express and run.state is RunState.RUNNING
-        remaining_s = run.stops_at + run.extension_s - now
+        remaining_s = run.stops_at - now
         # Overdue runs keep their slots, so a run that joined a longer line would wait for all their tests.
-        turns = min(math.ceil(run.yield_s / TURN_INTERVAL_S), WAITING_PER_SLOT)
+        turns = min(math.ceil(run.yield_left_s / TURN_INTERVAL_S), WAITING_PER_SLOT)
         has_place = len(self) < turns * self._slot_table.slots
         return is_blocking and has_place and remaining_s > 2 * REVIEW_S
 
@@ -74,7 +74,7 @@ class Yields:
         """End the yields that have lasted long enough."""
         waiting = self.list_waiting()
         for run in waiting:
-            if run.yield_s <= 0:
+            if run.yield_left_s <= 0:
                 self.grant_turn(run)
         is_turn_due = (now - self._last_turn_at) * self._slot_table.slots >= TURN_INTERVAL_S
         if waiting and is_turn_due:

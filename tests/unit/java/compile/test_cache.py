@@ -10,6 +10,7 @@ from twisted.internet.defer import CancelledError, Deferred
 from twisted.internet.task import Clock
 
 from cluster.java.compile.cache import CompilationCache, key_of
+from cluster.java.compile.compiler_process import NoResponse
 from cluster.java.vm.protocol import CRASHED, FAILED, SUCCEEDED, CompilerOptions, CompilerResponse
 from cluster.wire.jobs import DEFAULT_OPTIONS, DataFile, Options, Source, Support
 
@@ -162,8 +163,8 @@ def test_the_first_ones_limit_is_not_the_others() -> None:
     scene = Scene()
     first = scene.ask(limit_s=0.1)
     second = scene.ask(limit_s=10)
-    scene.compiler.work[0].callback("compile")
-    assert first == ["compile"]
+    scene.compiler.work[0].callback(NoResponse.TIME_LIMIT)
+    assert first == [NoResponse.TIME_LIMIT]
     assert second == []
     assert scene.compiler.asked[1][1] == 10
     scene.compiler.work[1].callback(answer())
@@ -175,13 +176,13 @@ def test_one_that_joined_expires_by_its_own_deadline() -> None:
     first = scene.ask(remaining_s=60)
     second = scene.ask(remaining_s=1)
     scene.clock.advance(1)
-    assert (first, second) == ([], ["expired"])
+    assert (first, second) == ([], [NoResponse.EXPIRED])
     scene.compiler.work[0].callback(answer())
     assert first == [answer()]
     assert scene.clock.getDelayedCalls() == []
 
 
-@pytest.mark.parametrize("why", ["compile", "expired"])
+@pytest.mark.parametrize("why", [NoResponse.TIME_LIMIT, NoResponse.EXPIRED])
 def test_the_limits_of_one_that_left_are_nobodys(why: str) -> None:
     """Requests that joined the compilation are compiled anew, with their own limits."""
     scene = Scene()

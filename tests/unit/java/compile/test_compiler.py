@@ -10,8 +10,8 @@ import pytest
 from twisted.internet.defer import CancelledError
 from twisted.python.failure import Failure
 
-from cluster.java.compile.compiler import SHORT_WARMUP_ROUNDS, UNAVAILABLE
-from cluster.java.compile.compiler_process import ABANDONED_S, GROWN, LOOK_AFTER_S, SLOW_S
+from cluster.java.compile.compiler import SHORT_WARMUP_ROUNDS
+from cluster.java.compile.compiler_process import ABANDONED_S, GROWN, LOOK_AFTER_S, SLOW_S, NoResponse
 from cluster.java.compile.headroom import SPARE_AFTER_S, SPARE_IDLE_S
 from cluster.java.compile.warmup_sources import PROGRAMS
 from cluster.java.sandbox.cgroups import CgroupUsage
@@ -97,7 +97,7 @@ def test_a_source_whose_compilers_something_killed_is_not_to_blame() -> None:
     for number in range(2):
         scene.processes[number].warm()
         scene.processes[number].fake.end(signal=9)
-    assert scene.results == [UNAVAILABLE]
+    assert scene.results == [NoResponse.UNAVAILABLE]
     assert scene.compiler.snapshot().crashes == 0
 
 
@@ -132,7 +132,7 @@ def test_a_compilation_over_its_limit_is_ended_and_the_next_one_served() -> None
     scene.clock.advance(NODE_LIMIT_S)
     assert scene.processes[0].fake.kills
     scene.processes[0].fake.end()
-    assert scene.results == ["compile"]
+    assert scene.results == [NoResponse.TIME_LIMIT]
     scene.processes[1].warm()
     scene.processes[1].answer()
     assert len(scene.results) == 2
@@ -258,7 +258,7 @@ def test_after_a_time_out_or_crash_the_spare_serves_at_once() -> None:
     scene.clock.advance(NODE_LIMIT_S)
     scene.processes[0].fake.end()
     scene.processes[1].answer()
-    assert (scene.results[0], scene.results[1].status) == ("compile", SUCCEEDED)
+    assert (scene.results[0], scene.results[1].status) == (NoResponse.TIME_LIMIT, SUCCEEDED)
     scene.processes[2].warm()
     scene.compile()
     scene.processes[1].fake.end(1)
@@ -312,7 +312,7 @@ def test_a_slow_compilation_that_was_left_alone_has_its_limit_still() -> None:
     scene.clock.advance(8.0)
     assert scene.processes[0].fake.kills
     scene.processes[0].fake.end()
-    assert scene.results[1] == "compile"
+    assert scene.results[1] == NoResponse.TIME_LIMIT
     assert scene.processes[1].fake.kills == 0
 
 
@@ -320,7 +320,7 @@ def test_the_jobs_deadline_ends_its_waiting() -> None:
     scene = Scene()
     scene.compile(remaining_s=1.0)
     scene.clock.advance(1.0)
-    assert scene.results == ["expired"]
+    assert scene.results == [NoResponse.EXPIRED]
 
 
 def test_a_cancelled_compilation_leaves_the_queue() -> None:
@@ -644,7 +644,7 @@ def test_jobs_do_not_wait_for_a_compiler_that_can_not_be_started() -> None:
     assert scene.results == [], "it may be there again at once"
     scene.processes[1].fake.say(STDERR, b"fork: Resource temporarily unavailable")
     scene.processes[1].fake.end(1)
-    assert scene.results == [UNAVAILABLE]
+    assert scene.results == [NoResponse.UNAVAILABLE]
 
 
 def test_a_source_whose_compiler_was_lost_goes_before_those_that_came_after_it() -> None:
@@ -668,12 +668,12 @@ def test_a_jobs_deadline_ends_its_request_and_the_nodes_limit_ends_the_compiler(
     scene.clock.advance(4.9)
     assert scene.results == []
     scene.clock.advance(0.1)
-    assert scene.results == ["expired"]
+    assert scene.results == [NoResponse.EXPIRED]
     assert scene.processes[0].fake.kills == 0
     scene.clock.advance(NODE_LIMIT_S - 5.0)
     assert scene.processes[0].fake.kills
     scene.processes[0].fake.end()
-    assert scene.results == ["expired"]
+    assert scene.results == [NoResponse.EXPIRED]
 
 
 def test_an_answer_to_another_question_is_given_to_nobody() -> None:

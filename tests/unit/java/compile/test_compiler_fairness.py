@@ -5,8 +5,8 @@ import random
 import pytest
 
 from cluster.core.jobs.leader.probes import PROBE_S, PROBE_TENANT
-from cluster.java.compile.compiler import BUSY, PROBE_WAIT_S, SHORT_WARMUP_ROUNDS
-from cluster.java.compile.compiler_process import GROWN, LOOK_AFTER_S, SLOW_S
+from cluster.java.compile.compiler import PROBE_WAIT_S, SHORT_WARMUP_ROUNDS
+from cluster.java.compile.compiler_process import GROWN, LOOK_AFTER_S, SLOW_S, NoResponse
 from cluster.java.compile.headroom import SPARE_AFTER_S
 from cluster.java.compile.pool_width import GrowthBudget
 from cluster.java.compile.warmup_sources import PROGRAMS
@@ -63,11 +63,11 @@ def test_a_lowered_limit_ends_the_request_and_keeps_the_compiler():
     scene = spared()
     submit(scene, "ann", limit_s=0.125)
     compute(scene, 0.125)
-    assert scene.results == [("ann", "compile")]
+    assert scene.results == [("ann", NoResponse.TIME_LIMIT)]
     compute(scene, 1.0)
     scene.processes[0].answer()
     compute(scene, 2 * NODE_LIMIT_S)
-    assert scene.results == [("ann", "compile")]
+    assert scene.results == [("ann", NoResponse.TIME_LIMIT)]
     assert count_kills(scene) == [0, 0]
 
 
@@ -77,7 +77,7 @@ def test_the_spare_serves_at_once_beside_an_expired_compilation_which_ends_at_th
     submit(scene, "bob")
     compute(scene, 0.125)
     scene.processes[1].answer()
-    assert scene.results == [("ann", "compile"), ("bob", "answer")]
+    assert scene.results == [("ann", NoResponse.TIME_LIMIT), ("bob", "answer")]
     compute(scene, NODE_LIMIT_S - 2 * STEP_S)
     assert count_kills(scene) == [0, 0]
     compute(scene, STEP_S)
@@ -186,12 +186,13 @@ def test_a_probe_precedes_all_tenants():
 
 
 @pytest.mark.parametrize(
-    ("cpu_share", "reason"), [(1.0, BUSY), (0.1, BUSY), (0.02, "expired"), (0, "expired")]
+    ("cpu_share", "reason"),
+    [(1.0, NoResponse.BUSY), (0.1, NoResponse.BUSY), (0.02, NoResponse.EXPIRED), (0, NoResponse.EXPIRED)],
 )
 def test_a_probe_expires_in_the_queue_only_behind_compilers_that_get_no_cpu(cpu_share, reason):
     scene = occupy_both("ann", "bob", cpu_share)
     submit(scene, PROBE_TENANT, remaining_s=PROBE_S)
-    compute(scene, PROBE_WAIT_S if reason == BUSY else PROBE_S, cpu_share)
+    compute(scene, PROBE_WAIT_S if reason == NoResponse.BUSY else PROBE_S, cpu_share)
     assert scene.results == [(PROBE_TENANT, reason)]
     assert scene.compiler.snapshot().queued == 0
 

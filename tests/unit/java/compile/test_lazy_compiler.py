@@ -7,7 +7,7 @@ from typing import Any
 from twisted.internet.defer import Deferred, succeed
 from twisted.internet.task import Clock
 
-from cluster.java.compile.compiler import UNAVAILABLE
+from cluster.java.compile.compiler_process import NoResponse
 from cluster.java.compile.lazy_compiler import REST_AFTER_S, LazyCompiler
 from cluster.java.snapshot import NOTHING
 from cluster.wire.jobs import DEFAULT_OPTIONS
@@ -80,7 +80,7 @@ def test_requests_are_handed_back_when_no_compiler_can_be_started() -> None:
         scene.compile()
         scene.compile()
         getattr(scene.made[0], how)(*["no memory"] * (how == "on_trouble"))
-        assert scene.answers == [UNAVAILABLE] * 2
+        assert scene.answers == [NoResponse.UNAVAILABLE] * 2
         assert scene.made[0].stops == 1
         scene.compile()
         assert len(scene.made) == 2

@@ -12,8 +12,9 @@ import pytest
 from twisted.internet.defer import Deferred
 from twisted.internet.task import Clock
 
+from cluster.core.shared.time_ledger import Loss
 from cluster.java.compile import entry_finder
-from cluster.java.compile.compiler import UNAVAILABLE
+from cluster.java.compile.compiler_process import NoResponse
 from cluster.java.compile.entry_point import Entry, NoEntry, choosing
 from cluster.java.execution.job_run import TRIES, JobContext, JobRun
 from cluster.java.vm.process import Jvm
@@ -53,7 +54,7 @@ def test_a_program_for_a_jdk_that_is_not_here_is_handed_back(work: Performing) -
 
 
 def test_a_program_that_no_compiler_takes_is_handed_back(work: Performing) -> None:
-    work.compiled.answer = UNAVAILABLE
+    work.compiled.answer = NoResponse.UNAVAILABLE
     work.run()
     assert work.outcomes == [None]
     assert work.java._generations.current.toolchains.doubted == [(work.java._generations.current.own, False)]
@@ -202,7 +203,7 @@ def test_t12_a_yield_postpones_the_deadline_but_hides_no_starvation():
 
     async def wait_for_turn(_job, _size):
         clock.advance(600)
-        job_run.budget.add_delay(600)
+        job_run.budget.book(Loss.YIELD, 600)
 
     toolchains = SimpleNamespace(choose=lambda _java: object())
     pool = SimpleNamespace(begin=lambda: None, end=lambda: None)
@@ -211,5 +212,5 @@ def test_t12_a_yield_postpones_the_deadline_but_hides_no_starvation():
     spare_s = job_run.budget.spare_s
     assert Deferred.fromCoroutine(job_run.yield_slot(JobResult(Verdict.OK))).result is None
     assert (job_run.remaining_s, job_run.budget.spare_s) == (60, spare_s)
-    job_run.budget.waited_s = 45
+    job_run.budget.book(Loss.CPU_WAIT, 45)
     assert job_run.attribute_starvation(JobResult(Verdict.EXPIRED)).host_fault == HostFault.STARVED

@@ -10,6 +10,7 @@ import pytest
 from twisted.internet.defer import Deferred
 from twisted.internet.task import Clock
 
+from cluster.core.shared.time_ledger import Loss
 from cluster.host_resources import SHARED_CPUS
 from cluster.java.execution import input_runs
 from cluster.java.execution.host_counts import ROWS, Count, HostCounts
@@ -104,6 +105,17 @@ def test_a_worker_without_a_usable_directory_has_no_neighbours(monkeypatch, tmp_
     assert open_host_counts() is None
 
 
+def test_workers_with_the_same_process_id_count_each_other(monkeypatch, tmp_path):
+    """Each container of Compose numbers its processes from 1."""
+    monkeypatch.setenv(SHARED_CPUS, str(tmp_path))
+    workers = [open_host_counts() for _ in range(3)]
+    for worker in workers:
+        worker.publish(Count.RUNS, 2)
+    assert [worker.sum_others(Count.RUNS) for worker in workers] == [4, 4, 4]
+    for worker in workers:
+        worker.close()
+
+
 def test_runs_are_crowded_once_the_host_has_more_than_cpus(host):
     works = [host.start(0), host.start(1)]
     host.advance(1)
@@ -147,7 +159,7 @@ def test_a_run_waits_for_at_most_a_third_of_its_time(host, repeats):
     assert work not in host.running
     host.advance(0.4)
     assert work in host.running
-    assert work.budget.waited_s == pytest.approx(20, abs=0.2)
+    assert work.budget[Loss.CPU_WAIT] == pytest.approx(20, abs=0.2)
 
 
 def test_an_idle_worker_has_no_timer_and_no_count(host, open_counts):
@@ -226,7 +238,7 @@ def test_the_deadline_of_a_repeat_grows_by_the_first_run_and_the_wait(start_work
 
 def test_the_wait_after_a_yield_takes_no_time_from_a_repeat(start_worker):
     worker = start_worker(CPUS)
-    worker.works[0].budget.yielded_s = 180
+    worker.works[0].budget.book(Loss.YIELD, 180)
     worker.starve(after_s=190)
     worker.free_cpus()
     assert len(worker.works) == 2

@@ -11,6 +11,7 @@ from twisted.internet.defer import Deferred
 from twisted.internet.task import Clock
 
 from cluster.core.events import QuantumEnded, RunsOversized, YieldOffered
+from cluster.core.shared.time_ledger import Loss
 from cluster.java.dialogues.probes import Footprint
 from cluster.java.execution.run_meter import RunMeter
 from cluster.java.execution.slot_monitor import YIELDED_BYTES_PER_SLOT, SlotMonitor
@@ -150,7 +151,7 @@ def test_t10_runs_may_hold_together_what_the_ordinary_slots_may(memory_mib, thre
 @pytest.mark.parametrize(("delay_s", "ends_s"), [(0, 1), (0.5, 1.5), (9, 2)])
 def test_t5_a_delay_postpones_the_deadline_of_a_run_but_not_its_limit(delay_s, ends_s):
     host = Host(remaining_s=1)
-    host.budget.add_delay(delay_s)
+    host.budget.book(Loss.CROWDING, delay_s)
     host.sleep(5)
     assert host.clock.seconds() == pytest.approx(ends_s, abs=0.11)
 
@@ -158,7 +159,7 @@ def test_t5_a_delay_postpones_the_deadline_of_a_run_but_not_its_limit(delay_s, e
 @pytest.mark.parametrize(("delay_s", "is_starved"), [(0, True), (20, False)])
 def test_t5_a_loop_beside_express_runs_gets_its_verdict_on_a_tenth_of_a_cpu(delay_s, is_starved):
     host = Host()
-    host.budget.add_delay(delay_s)
+    host.budget.book(Loss.CROWDING, delay_s)
     host.compute(30, share=0.1)
     assert host.jvm.kills
     assert bool(host.one_shot.wall.starvation) is is_starved

@@ -6,6 +6,7 @@ import json
 
 import pytest
 
+from cluster.core.shared.time_ledger import Loss
 from cluster.java.vm.timer_failures import parse_timeout
 from tests.support.starved_host import MAIN_THREAD, STEP_S, TEST_THREAD, Host, Listener
 
@@ -216,7 +217,7 @@ def test_t6_beside_express_runs_a_short_wait_excuses_a_failure(message, seconds,
 @pytest.mark.parametrize(("delay_s", "is_starved"), [(0, True), (10, False)])
 def test_t5_an_abandoned_thread_gets_the_time_that_express_runs_took(delay_s, is_starved):
     run = TimedRun(share=0.25)
-    run.budget.add_delay(delay_s)
+    run.budget.book(Loss.CROWDING, delay_s)
     run.compute(4, 0.25, TEST_THREAD)
     run.fail("timed out after 4 seconds", accompanied=True)
     run.send(b"over")

@@ -7,6 +7,7 @@ from hypothesis import given, settings
 from hypothesis import strategies as st
 from pytest import approx
 
+from cluster.core.shared.time_ledger import Loss
 from cluster.java.vm.starvation import WaitBudget, bound_extension
 from cluster.java.vm.wall_time import CHECK_MIN_S, DEADLINE_MARGIN_S, Check, Overrun, WallTime
 
@@ -34,13 +35,14 @@ def test_sending_the_program_counts_as_wall_time_but_does_not_shorten_the_limit(
 
 
 def test_the_deadline_moves_only_with_delays_after_the_run_was_requested():
-    budget = WaitBudget(delay_s=5.0)
+    budget = WaitBudget()
+    budget.book(Loss.CROWDING, 5.0)
     time = WallTime(budget, 0.0, 1.0)
     assert time.start(0.0, LIMIT_S, began_at=0.0) == Check(1.0, rest_s=1.0)
     assert time.review_deadline(1.0, 1.0) is None
-    budget.add_delay(0.25)
+    budget.book(Loss.CROWDING, 0.25)
     assert time.review_deadline(1.0, 1.0) == Check(0.25, rest_s=0.75)
-    budget.add_delay(3.0)
+    budget.book(Loss.CROWDING, 3.0)
     assert time.review_deadline(1.25, 0.75) == Check(0.75)
 
 
