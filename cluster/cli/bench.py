@@ -2,10 +2,11 @@
 
 from __future__ import annotations
 
+from collections.abc import Callable
+from functools import partial
 from pathlib import Path
 from typing import Any
 
-import attrs
 import click
 import msgspec
 
@@ -16,13 +17,12 @@ from cluster.tools.bench import (
     assist,
     calls,
     dialogues,
-    engines,
     failover,
     growth,
     jars,
     java,
+    java_report,
     jdks,
-    report,
     saturation,
     soak,
     starvation,
@@ -32,6 +32,8 @@ from cluster.tools.bench import (
 from cluster.tools.bench.exam import rehearsal
 from cluster.tools.bench.exam.report import format_page as format_exam
 from cluster.tools.bench.exam.scenes import Plan
+from cluster.tools.load_driver import Log
+from cluster.tools.reports import format_json
 
 MAX_PORT = 65535 - 10 * PEERS_MAX - 1000
 
@@ -40,24 +42,11 @@ EXIT_GROWN = 1
 STUDENTS = 30
 EXAM_MINUTES = 1
 CPU_MAX_S = 60
-SATURATION_MINUTES = 10
+SATURATION_MINUTES = 10.0
 
-WORKLOADS = "workloads"
-COMPUTE = "compute"
-TESTS = "tests"
-"""`compute` and `tests` are other names for `workloads`."""
-JAVA = "java"
-JDKS = "jdks"
-CALLS = "calls"
-DIALOGUES = "dialogues"
-SURVIVAL = "survival"
-FAILOVER = "failover"
-ASSIST = "assist"
-JARS = "jars"
-STARVATION = "starvation"
-SATURATION = "saturation"
-GROWTH = "growth"
-EXAM = "exam"
+OTHER_NAMES = {"compute": "workloads", "tests": "workloads"}
+COMPARISONS = ("workloads", *OTHER_NAMES, "java", "jdks", "jars", "assist", "calls", "dialogues")
+SCENARIOS = ("survival", "failover", "starvation", "saturation", "growth", "exam")
 
 
 def _log(text: str) -> None:
@@ -68,25 +57,7 @@ def _log(text: str) -> None:
 @click.option(
     "--part",
     "parts",
-    type=click.Choice(
-        [
-            WORKLOADS,
-            COMPUTE,
-            TESTS,
-            JAVA,
-            JDKS,
-            JARS,
-            ASSIST,
-            CALLS,
-            DIALOGUES,
-            SURVIVAL,
-            FAILOVER,
-            STARVATION,
-            SATURATION,
-            GROWTH,
-            EXAM,
-        ]
-    ),
+    type=click.Choice([*COMPARISONS, *SCENARIOS]),
     multiple=True,
     help="Measure this part. workloads: hello world, tests by input and output, JUnit 4 and 5, an exercise, "
     "a mix with endless loops and compile errors, "
@@ -146,7 +117,7 @@ def _log(text: str) -> None:
     "--minutes",
     type=click.FloatRange(0.1, 24 * 60),
     help="Parts saturation and exam: duration of the load, and of the students' work.  "
-    f"[default: {SATURATION_MINUTES} and {EXAM_MINUTES}]",
+    f"[default: {SATURATION_MINUTES:g} and {EXAM_MINUTES}]",
 )
 @click.option(
     "--workers",
@@ -203,75 +174,54 @@ def bench(
     The command starts clusters of its own. Each part compares them with plain java, or measures failures.
     Only the part exam can use your gateway, where it publishes a temporary exercise.
     """
-    results: dict[str, Any] = {}
-    parts = parts or (WORKLOADS,)
-    if (students or assignment or gateway) and EXAM not in parts:
+    chosen = {OTHER_NAMES.get(part, part) for part in parts or ("workloads",)}
+    if (students or assignment or gateway) and "exam" not in chosen:
         raise click.UsageError("--students, --assignment and --gateway need --part exam")
-    if cpu_s and (assignment or EXAM not in parts):
+    if cpu_s and (assignment or "exam" not in chosen):
         raise click.UsageError(
             "--cpu-s needs --part exam; with --assignment, set the limit in assignment.yml"
         )
-
-    def publish(name: str, page: str) -> None:
-        if output:
+    kinds = [failover.Kind[name.upper()] for name in losses] or list(failover.Kind)
+    plan = Plan(students or STUDENTS, 60 * (minutes or EXAM_MINUTES), cpu_s=cpu_s)
+    # How each part is measured, given the base port and the log, and how its report is formatted.
+    table: dict[str, tuple[Callable[[int, Log], Any], Callable[[Any], str]]] = {
+        "workloads": (
+            lambda *rest: [workloads.measure(home, programs, *rest) for home in ("", *homes)],
+            workloads.format_page,
+        ),
+        "java": (partial(java.measure, programs), java_report.format_page),
+        "jdks": (
+            lambda _port, log: jdks.measure(("", *(homes or jdks.find_other_homes())), programs, log),
+            jdks.format_page,
+        ),
+        "jars": (partial(jars.measure, programs), jars.format_page),
+        "assist": (partial(assist.measure, programs), assist.format_page),
+        "calls": (calls.measure, calls.format_page),
+        "dialogues": (partial(dialogues.measure, waiting, programs), dialogues.format_page),
+        "survival": (partial(survival.measure, kills, programs), survival.format_lines),
+        "failover": (
+            partial(failover.measure, kinds, kills, peers),
+            lambda report: failover.format_page(_store_failover(output, report) if output else report),
+        ),
+        "starvation": (partial(starvation.measure, programs), starvation.format_page),
+        "saturation": (partial(saturation.measure, minutes or SATURATION_MINUTES), saturation.format_page),
+        "growth": (partial(growth.measure, workers), growth.format_page),
+        "exam": (partial(rehearsal.measure, plan, gateway, assignment), format_exam),
+    }
+    results = {}
+    for part in filter(chosen.__contains__, table):
+        measure, format_report = table[part]
+        results[part] = measure(base_port, _log)
+        page = format_report(results[part])
+        if output and part != "survival":  # its lines are no Markdown
             output.mkdir(parents=True, exist_ok=True)
-            (output / name).write_text(page, encoding="utf-8")
+            (output / f"{part}.md").write_text(page, encoding="utf-8")
+            if part == "java":
+                (output / "java.svg").write_text(java_report.format_plot(results[part]), encoding="utf-8")
         if not as_json:
             click.echo(page)
-
-    if {WORKLOADS, COMPUTE, TESTS} & {*parts}:
-        reports = [workloads.measure(home, programs, base_port, _log) for home in ("", *homes)]
-        results[WORKLOADS] = reports
-        publish("workloads.md", workloads.format_page(reports))
-    if JAVA in parts:
-        measured = results[JAVA] = java.measure(programs, base_port, _log)
-        publish("java.md", report.format_page(measured))
-        if output:
-            (output / "java.svg").write_text(report.format_plot(measured), encoding="utf-8")
-    if JDKS in parts:
-        compared = jdks.measure(("", *(homes or engines.find_other_homes())), programs, _log)
-        results[JDKS] = attrs.asdict(compared)
-        publish("jdks.md", jdks.format_page(compared))
-    if JARS in parts:
-        attached = jars.measure(programs, base_port, _log)
-        results[JARS] = attrs.asdict(attached)
-        publish("jars.md", jars.format_page(attached))
-    if ASSIST in parts:
-        assisted = results[ASSIST] = assist.measure(programs, base_port, _log)
-        publish("assist.md", assist.format_page(assisted))
-    if CALLS in parts:
-        called = results[CALLS] = calls.measure(base_port, _log)
-        publish("calls.md", calls.format_page(called))
-    if DIALOGUES in parts:
-        waited = results[DIALOGUES] = dialogues.measure(waiting, programs, base_port, _log)
-        publish("dialogues.md", dialogues.format_page(waited))
-    if SURVIVAL in parts:
-        survived = results[SURVIVAL] = survival.measure(kills, programs, base_port, _log)
-        if not as_json:
-            click.echo("\n".join(survival.format_lines(survived)))
-    if FAILOVER in parts:
-        kinds = [failover.Kind[name.upper()] for name in losses] or list(failover.Kind)
-        recovered = results[FAILOVER] = failover.measure(kinds, kills, peers, base_port, _log)
-        publish(
-            "failover.md", failover.format_page(_store_failover(output, recovered) if output else recovered)
-        )
-    if STARVATION in parts:
-        starved = results[STARVATION] = starvation.measure(programs, base_port, _log)
-        publish("starvation.md", starvation.format_page(starved))
-    if SATURATION in parts:
-        saturated = results[SATURATION] = saturation.measure(
-            minutes or float(SATURATION_MINUTES), base_port, _log
-        )
-        publish("saturation.md", saturation.format_page(saturated))
-    if GROWTH in parts:
-        grown = results[GROWTH] = growth.measure(workers, base_port, _log)
-        publish("growth.md", growth.format_page(grown))
-    if EXAM in parts:
-        plan = Plan(students or STUDENTS, 60 * (minutes or EXAM_MINUTES), cpu_s=cpu_s)
-        rehearsed = results[EXAM] = rehearsal.measure(plan, gateway, assignment, base_port, _log)
-        publish("exam.md", format_exam(rehearsed))
     if as_json:
-        click.echo(msgspec.json.format(msgspec.json.encode(results)))
+        click.echo(format_json(results))
 
 
 def _store_failover(output: Path, recovered: failover.Report) -> failover.Report:
@@ -285,7 +235,7 @@ def _store_failover(output: Path, recovered: failover.Report) -> failover.Report
         recovered = failover.merge_reports(
             msgspec.json.decode(file.read_bytes(), type=failover.Report), recovered
         )
-    file.write_bytes(msgspec.json.format(msgspec.json.encode(recovered)) + b"\n")
+    file.write_text(format_json(recovered) + "\n", encoding="utf-8")
     return recovered
 
 

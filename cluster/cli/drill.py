@@ -7,23 +7,23 @@ import shlex
 import shutil
 import signal
 import sys
-import tempfile
+from functools import partial
 from pathlib import Path
 
 import click
-import msgspec
 
 from cluster.local.cluster import PEERS_MAX
-from cluster.tools.bench import machine
 from cluster.tools.bench.temporary import temporary_directory
 from cluster.tools.capacity.measure import format_line, measure
-from cluster.tools.drill.pressure import OverloadTest
+from cluster.tools.drill.pressure import measure_pressure
 from cluster.tools.drill.pressure_report import format_lines
 from cluster.tools.drill.runner import Drill, Plan, summary
 from cluster.tools.drill.schedule import SELECTIONS
+from cluster.tools.reports import format_json
 
 MAX_PORT = 65535 - 10 * PEERS_MAX - 1000
 DEFAULT = Plan()
+log = partial(click.echo, err=True)
 
 EXIT_VIOLATION = 1
 
@@ -128,12 +128,12 @@ def drill(
     place.mkdir(parents=True, exist_ok=True)
     with temporary_directory("drill") as directory:
         made = directory / "cluster"
-        report, svg = Drill(plan, made, lambda text: click.echo(text, err=True), commands).run()
+        report, svg = Drill(plan, made, log, commands).run()
         if report.account.violations:
             _keep_logs(made, place / "logs")
     lines = summary(report)
     (place / "summary.txt").write_text("\n".join(lines) + "\n", encoding="utf-8")
-    (place / "summary.json").write_bytes(msgspec.json.format(msgspec.json.encode(report)))
+    (place / "summary.json").write_text(format_json(report), encoding="utf-8")
     (place / "timeline.svg").write_text(svg, encoding="utf-8")
     for line in lines:
         click.echo(line)
@@ -162,10 +162,10 @@ def _exit_on_sigterm() -> None:
 
 
 def _keep_logs(cluster: Path, place: Path) -> None:
-    for log in cluster.glob("node-*/log"):
-        shutil.copytree(log, place / log.parent.name, dirs_exist_ok=True)
+    for logs in cluster.glob("node-*/log"):
+        shutil.copytree(logs, place / logs.parent.name, dirs_exist_ok=True)
         with contextlib.suppress(FileNotFoundError):  # the output of a node that ended by itself
-            shutil.copy(log.parent / "output.log", place / log.parent.name)
+            shutil.copy(logs.parent / "output.log", place / logs.parent.name)
 
 
 @click.command()
@@ -189,13 +189,11 @@ def capacity(workers: tuple[int, ...], seconds: float, base_port: int, *, http: 
     _exit_on_sigterm()
     figures = []
     for count in workers:
-        figures.append(
-            measure(count, seconds, base_port, log=lambda text: click.echo(text, err=True), http=http)
-        )
+        figures.append(measure(count, seconds, base_port, log, http=http))
         if not as_json:
             click.echo(format_line(figures[-1]))
     if as_json:
-        click.echo(msgspec.json.format(msgspec.json.encode(figures)))
+        click.echo(format_json(figures))
 
 
 @click.command()
@@ -223,13 +221,8 @@ def pressure(ctx: click.Context, factor: float, seconds: float, base_port: int, 
     disconnect. Exits with 1 if the cluster broke a guarantee of its documentation.
     """
     _exit_on_sigterm()
-    with tempfile.TemporaryDirectory(prefix="javacluster-pressure-") as directory:
-        test = OverloadTest(Path(directory) / "cluster", base_port, lambda text: click.echo(text, err=True))
-        measured = test.run(machine(), factor, seconds)
-    if as_json:
-        click.echo(msgspec.json.format(msgspec.json.encode(measured)))
-    else:
-        click.echo("\n".join(format_lines(measured)))
+    measured = measure_pressure(factor, seconds, base_port, log)
+    click.echo(format_json(measured) if as_json else "\n".join(format_lines(measured)))
     if measured.broken():
         ctx.exit(EXIT_VIOLATION)
 

@@ -432,7 +432,7 @@ class LocalCluster:
         self._unfinished_file.unlink()
 
     def _require_stopped(self, nodes: Iterable[int]) -> None:
-        if self.exists and any(process.pid for process in self.processes()):
+        if self.exists and self.pids():
             raise ConfigError("a cluster made with other options runs here: `javacluster down` first")
         for node in nodes:
             if pid := self._process(node).pid:
@@ -505,6 +505,17 @@ class LocalCluster:
     def processes(self) -> list[NodeProcess]:
         """List all nodes, the first gateway first, as the process table shows them now."""
         return [self._process(node) for node in self.layout.ids()]
+
+    def pids(self) -> dict[int, int]:
+        """Return the process id of each node that runs."""
+        return {process.id: process.pid for process in self.processes() if process.pid}
+
+    def look(self, node: int = GATEWAY) -> client.ClusterView | None:
+        """Return a node's view of the cluster; None if it does not respond."""
+        try:
+            return client.look(self.http_url(node))
+        except (Unavailable, RemoteProtocolError):
+            return None
 
     def start(self, *nodes: int) -> tuple[int, ...]:
         """Start those of the given nodes that don't run, or of all nodes if none is given; return their ids.
@@ -697,9 +708,7 @@ class LocalCluster:
 
     def _lacks(self, node: int) -> str | None:
         """Return what a node lacks or prepares; "" if it is ready, None if it does not respond."""
-        try:
-            own = client.look(self.http_url(node))
-        except (Unavailable, RemoteProtocolError):
+        if (own := self.look(node)) is None:
             return None
         row = own.node(node)
         if row is not None and row.trouble:

@@ -22,9 +22,9 @@ import psutil
 from cluster.java.compile import inspector_main
 from cluster.java.jdk.harness import ANALYZER, COMPILER
 from cluster.local.cluster import LocalCluster
-from cluster.tools.bench import machine
 from cluster.tools.bench.temporary import temporary_directory
 from cluster.tools.bench.usage import cpu_seconds
+from cluster.tools.reports import machine
 from tests.releases.differential.release import TODAY, start_release
 from tests.support.releases import RELEASES
 

@@ -10,8 +10,9 @@ import statistics
 from contextlib import ExitStack
 
 from cluster.java.jdk.find import find
-from cluster.tools.bench import machine, markdown, workloads
+from cluster.tools.bench import workloads
 from cluster.tools.bench.temporary import temporary_cluster
+from cluster.tools.reports import machine, table
 
 BASE_PORT = 22000
 PORTS_PER_CLUSTER = 200
@@ -51,7 +52,7 @@ def main():
         ]
         rows = [compare(sides, options.rounds) for sides in zip(*clusters, strict=True)]
     print(machine())
-    print(markdown.table(("submissions a second", *(f"JDK {jdk.version}" for jdk in options.jdks)), rows))
+    print(table(("submissions a second", *(f"JDK {jdk.version}" for jdk in options.jdks)), rows))
 
 
 if __name__ == "__main__":

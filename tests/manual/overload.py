@@ -61,7 +61,7 @@ def calibrate(cluster):
 
 def read_events(cluster):
     """Return the leader's counters."""
-    leader = http_client.parse_address(cluster.http_url(client.look(cluster.gateway_url).leader))
+    leader = cluster.http_url(cluster.look().leader)
     return Counter(
         {
             event: int(

@@ -17,9 +17,10 @@ from typing import NamedTuple
 
 from cluster.java.jdk.find import find
 from cluster.local.cluster import LocalCluster
-from cluster.tools.bench import machine, workloads
+from cluster.tools.bench import workloads
 from cluster.tools.bench.temporary import temporary_directory
 from cluster.tools.bench.usage import cpu_seconds
+from cluster.tools.reports import machine
 from tests.manual import request_rates
 from tests.releases.differential.release import TODAY, start_release
 from tests.support import postgres

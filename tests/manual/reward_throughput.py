@@ -13,8 +13,8 @@ from pathlib import Path
 
 from sandbox_fusion import RunCodeRequest, run_code
 
-from cluster.tools.bench import machine, markdown
 from cluster.tools.bench.submissions import IO_TESTS, make_sorting
+from cluster.tools.reports import machine, table
 from tests.documentation.blocks import blocks_of
 
 PAGE = Path(__file__).parents[2] / "docs/use/rewards.md"
@@ -63,7 +63,7 @@ def main(gateway, solutions="12"):
     rows = [("a call for each test", calls), ("a job for each solution", job)]
     print(f"Machine: {machine()}.\n")
     header = ("reward function", "tests a second", "times as many")
-    print(markdown.table(header, ((name, f"{rate:.0f}", f"{rate / calls:.1f}") for name, rate in rows)))
+    print(table(header, ((name, f"{rate:.0f}", f"{rate / calls:.1f}") for name, rate in rows)))
 
 
 if __name__ == "__main__":

@@ -31,12 +31,13 @@ from typing import Any
 from cluster.config import JavaSettings
 from cluster.java.jdk.find import find
 from cluster.local.cluster import LocalCluster
-from cluster.tools.bench import SETTLE_S, machine, plain
+from cluster.tools.bench import SETTLE_S, plain
 from cluster.tools.bench.submissions import make_sorting
 from cluster.tools.bench.temporary import temporary_directory
 from cluster.tools.bench.usage import children_cpu_seconds, cpu_seconds
 from cluster.tools.bench.workloads import CLIENTS as BUSY_CLIENTS
 from cluster.tools.bench.workloads import measure_rate, send_submission
+from cluster.tools.reports import machine
 from tests.integration.live import eventually
 from tests.releases.differential.release import TODAY, start_release
 

@@ -15,10 +15,11 @@ import attrs
 
 from cluster.java.compile.headroom import SPARE_AFTER_S, SPARE_IDLE_S
 from cluster.local.cluster import PEERS, LocalCluster
-from cluster.tools.bench import machine, submissions
+from cluster.tools.bench import submissions
 from cluster.tools.bench.temporary import temporary_directory
 from cluster.tools.bench.usage import memory_mib, tree
 from cluster.tools.bench.workloads import send_submission
+from cluster.tools.reports import machine
 from tests.integration.live import Live
 from tests.releases.differential.release import Release
 from tests.support.releases import LAST, RELEASES, ROOT, source_of

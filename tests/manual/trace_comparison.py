@@ -16,8 +16,8 @@ import shutil
 import statistics
 from pathlib import Path
 
-from cluster.tools.bench import machine
 from cluster.tools.bench.temporary import temporary_directory
+from cluster.tools.reports import machine
 from tests.support.java_driver import JavaDriver
 from tests.support.jdi_comparison import Debugger, compare
 from tests.support.traced_runs import create_traced, read_trace

@@ -11,7 +11,6 @@ from __future__ import annotations
 
 import sys
 from pathlib import Path
-from typing import Any
 
 import attrs
 import msgspec
@@ -23,7 +22,6 @@ from cluster.config import JavaSettings, SandboxSettings
 from cluster.config.dialogues import DialogueSettings
 from cluster.core.events import RunProgressed
 from cluster.java.runner import JavaRunner
-from cluster.java.snapshot import JavaSnapshot
 from cluster.limits import Limits
 from cluster.net.reactor import BootTimeReactor, install
 from cluster.wire.jobs import ANONYMOUS, Job, Program
@@ -102,7 +100,9 @@ class Driver(LineOnlyReceiver):
             tenant = request.tenant or ANONYMOUS
             job = Job(request.id, 0, request.program, interactive=request.interactive, tenant=tenant)
             self._runner.run(job, request.remaining_s).addCallback(
-                lambda outcome: self._write(id=request.id, outcome=outcome, took_s=self._took(began))
+                lambda outcome: self._write(
+                    id=request.id, outcome=outcome, took_s=self._reactor.seconds() - began
+                )
             )
         elif request.op == "cancel":
             self._runner.cancel(request.id)
@@ -111,19 +111,11 @@ class Driver(LineOnlyReceiver):
         elif request.op == "resume":
             self._runner.resume(request.id)
         else:
-            self._write(snapshot=vars_of(self._runner.snapshot()), capacities=self._capacities)
-
-    def _took(self, began: float) -> float:
-        return self._reactor.seconds() - began
+            self._write(snapshot=attrs.asdict(self._runner.snapshot()), capacities=self._capacities)
 
     def connectionLost(self, reason: object = None) -> None:
         """Stop the runner, then the reactor, at the end of the input."""
         self._runner.stop().addBoth(lambda _: self._reactor.stop())
-
-
-def vars_of(snapshot: JavaSnapshot) -> dict[str, Any]:
-    """Return the snapshot's fields by name."""
-    return attrs.asdict(snapshot)
 
 
 def main() -> None:

@@ -2,21 +2,21 @@
 
 from __future__ import annotations
 
-import contextlib
 import json
-import os
 import secrets
 import time
-from collections.abc import Callable
 
-import msgspec
+import urllib3
 
 from cluster.api.assist import COMPLETIONS, DIAGNOSTICS
 from cluster.errors import ClusterError
 from cluster.tools import http_client
-from cluster.tools.bench import SETTLE_S, Percentiles, machine, markdown
+from cluster.tools.bench import SETTLE_S
 from cluster.tools.bench.java import PAUSE_S
 from cluster.tools.bench.temporary import temporary_cluster
+from cluster.tools.bench.usage import load
+from cluster.tools.load_driver import Log, drive
+from cluster.tools.reports import Measured, Percentiles, describe_run, join_page, machine, table
 
 TIMEOUT_S = 60.0
 WARM_UP_ROUNDS = 20
@@ -49,19 +49,13 @@ _LINE = SOURCE[: SOURCE.index("LINE")].count("\n") + 1
 _INDENT = 8
 
 
-class AssistReport(msgspec.Struct, frozen=True):
-    """Times by kind of request, and the load average before and after them."""
+class AssistReport(Measured, frozen=True):
+    """Times by kind of request."""
 
-    machine: str
-    load: tuple[float, float]
     times: dict[str, Percentiles]
 
-    def compute_ratio(self, kind: str) -> float:
-        """Return the median time of a kind of request, in hello-world runs."""
-        return self.times[kind].p50_ms / self.times[RUN].p50_ms
 
-
-def measure(rounds: int, base_port: int, log: Callable[[str], None]) -> AssistReport:
+def measure(rounds: int, base_port: int, log: Log) -> AssistReport:
     """Make a cluster, measure with it, and remove it.
 
     Raises:
@@ -71,9 +65,9 @@ def measure(rounds: int, base_port: int, log: Callable[[str], None]) -> AssistRe
     with temporary_cluster(base_port) as cluster:
         time_requests(cluster.gateway_url, WARM_UP_ROUNDS)
         time.sleep(SETTLE_S)
-        before = os.getloadavg()[0]
+        before = load()
         times = time_requests(cluster.gateway_url, rounds)
-        return AssistReport(machine(), (before, os.getloadavg()[0]), times)
+        return AssistReport(machine(), (before, load()), times)
 
 
 def time_requests(gateway: str, rounds: int) -> dict[str, Percentiles]:
@@ -82,19 +76,17 @@ def time_requests(gateway: str, rounds: int) -> dict[str, Percentiles]:
     Raises:
         ClusterError: a response was wrong.
     """
-    seconds: dict[str, list[float]] = {}
-    address = http_client.parse_address(gateway)
-    with contextlib.closing(http_client.Connection(address, TIMEOUT_S)) as connection:
-        for _ in range(rounds):
-            for kind, (path, request, expected) in _build_requests(secrets.token_hex(8)).items():
-                time.sleep(PAUSE_S)
-                began = time.perf_counter()
-                connection.send_json(path, request)
-                response = connection.receive()
-                seconds.setdefault(kind, []).append(time.perf_counter() - began)
-                if response.status != http_client.OK or expected not in response.text:
-                    raise ClusterError(f"wrong response to {kind}: {response.status} {response.text[:300]}")
-    return {kind: Percentiles.of(each) for kind, each in seconds.items()}
+    requests = [each for _ in range(rounds) for each in _build_requests(secrets.token_hex(8)).items()]
+
+    def send(request: tuple[str, tuple[str, object, str]]) -> str:
+        kind, (path, document, expected) = request
+        response = http_client.post_json(gateway + path, document, TIMEOUT_S, pool)
+        if response.status != http_client.OK or expected not in response.text:
+            raise ClusterError(f"wrong response to {kind}: {response.status} {response.text[:300]}")
+        return kind
+
+    with urllib3.PoolManager() as pool:
+        return drive(send, requests, pause_s=PAUSE_S).group_times()
 
 
 def _build_requests(tag: str) -> dict[str, tuple[str, object, str]]:
@@ -118,14 +110,13 @@ def _build_requests(tag: str) -> dict[str, tuple[str, object, str]]:
 def format_page(report: AssistReport) -> str:
     """Format the report as a Markdown page."""
     rows = (
-        (kind, f"{times.p50_ms:.0f}", f"{times.p90_ms:.0f}", f"{report.compute_ratio(kind):.2f}")
+        (kind, f"{times.p50_ms:.0f}", f"{times.p90_ms:.0f}", f"{times.p50_ms / report.times[RUN].p50_ms:.2f}")
         for kind, times in report.times.items()
     )
-    return markdown.page(
+    return join_page(
         "Diagnostics and completion",
         f"Times over HTTP for a file of {len(SOURCE.splitlines())} lines, "
         f"with pauses of {1000 * PAUSE_S:.0f} ms. All sources are different.",
-        "Command: `javacluster bench --part assist`",
-        markdown.machine_line(report.machine, report.load),
-        markdown.table(("request", "median, ms", "90th percentile, ms", "ratio of medians"), rows),
+        describe_run(report, "assist"),
+        table(("request", "median, ms", "90th percentile, ms", "ratio of medians"), rows),
     )

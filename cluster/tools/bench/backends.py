@@ -2,19 +2,18 @@
 
 from __future__ import annotations
 
-import json
+import contextlib
 import resource
-import subprocess
-import tempfile
 import threading
-from collections.abc import Iterator
-from pathlib import Path
-from typing import Any, Protocol
+from queue import Empty, SimpleQueue
+from typing import Protocol
+
+import urllib3
 
 from cluster.errors import Unavailable
-from cluster.host_resources import count_cpus
 from cluster.local.cluster import LocalCluster
 from cluster.tools import http_client
+from cluster.tools.bench import plain
 from cluster.tools.bench.driver import RunnerProcess
 from cluster.tools.bench.programs import Workload
 from cluster.tools.bench.usage import children_cpu_seconds, cpu_seconds, memory_mib
@@ -48,22 +47,13 @@ class Commands:
 
     def perform(self, workload: Workload, tag: str) -> str:
         """See `Backend`."""
-        with tempfile.TemporaryDirectory(prefix="javacluster-bench-") as directory:
-            file = Path(directory) / f"P{tag}.java"
-            file.write_text(workload.source(tag))
-            output = ""
-            if not self._single:
-                code, output = self._call("javac", "-d", directory, str(file))
-                if code:
-                    return output
-            start = [str(file)] if self._single else ["-cp", directory, f"P{tag}"]
-            for number in range(workload.inputs):
-                output += self._call("java", *start, str(number))[1]
-            return output
-
-    def _call(self, *argv: str) -> tuple[int, str]:
-        done = subprocess.run(argv, capture_output=True, text=True, timeout=TIMEOUT_S, check=False)
-        return done.returncode, done.stdout + done.stderr
+        name = f"P{tag}.java"
+        start = [name] if self._single else ["-cp", ".", f"P{tag}"]
+        with plain.create_directory({name: workload.source(tag)}) as directory:
+            calls = [] if self._single else [plain.execute(directory, ("javac", name))]
+            if not any(call.returncode for call in calls):
+                calls += [plain.execute(directory, ("java", *start, str(n))) for n in range(workload.inputs)]
+        return "".join(call.stdout + call.stderr for call in calls)
 
     def cpu_s(self) -> float:
         """See `Backend`."""
@@ -79,44 +69,32 @@ class Alone:
 
     name = "engine alone"
 
-    def __init__(self, state: Path) -> None:
-        self._runner = RunnerProcess(state, slots=count_cpus())
-        if not self._runner.start.started:
-            raise Unavailable(self._runner.start.text)
-        self._waiting: dict[str, tuple[threading.Event, list[JobResult]]] = {}
+    def __init__(self, runner: RunnerProcess) -> None:
+        self._runner = runner
+        self._waiting: dict[str, SimpleQueue[JobResult]] = {}
         self._lock = threading.Lock()
-        self._reading = threading.Thread(target=self._read, daemon=True)
-        self._reading.start()
+        threading.Thread(target=self._read, daemon=True).start()
 
     def perform(self, workload: Workload, tag: str) -> str:
         """See `Backend`."""
         inputs = tuple(Input((str(number),)) for number in range(workload.inputs))
         program = Program((Source("", workload.source(tag)),), inputs=inputs)
-        arrived = threading.Event()
-        box = list[JobResult]()
         with self._lock:
-            self._waiting[self._runner.submit(program)] = (arrived, box)
-        if not arrived.wait(TIMEOUT_S) or not box:
-            raise Unavailable("the engine did not respond")
-        output = [box[0].compilation.text] if box[0].compilation else []
-        for run in box[0].runs:
+            arrival = self._waiting[self._runner.submit(program)] = SimpleQueue()
+        try:
+            result = arrival.get(timeout=TIMEOUT_S)
+        except Empty:
+            raise Unavailable("the engine did not respond") from None
+        output = [result.compilation.text] if result.compilation else []
+        for run in result.runs:
             output += [(run.value or b"").decode(), run.stdout.decode(), run.stderr.decode()]
         return "".join(output)
 
     def _read(self) -> None:
-        for response in self._responses():
-            with self._lock:
-                arrived, box = self._waiting.pop(response.id)
-            if response.outcome is not None:
-                box.append(response.outcome)
-            arrived.set()
-
-    def _responses(self) -> Iterator[Any]:
-        while True:
-            try:
-                yield self._runner.read(None)
-            except (Unavailable, ValueError, OSError):
-                return
+        with contextlib.suppress(Unavailable, ValueError, OSError):  # the engine has stopped
+            while (response := self._runner.read(None)).outcome:
+                with self._lock:
+                    self._waiting.pop(response.id).put(response.outcome)
 
     def cpu_s(self) -> float:
         """See `Backend`."""
@@ -126,45 +104,33 @@ class Alone:
         """See `Backend`."""
         return memory_mib([self._runner.pid])
 
-    def stop(self) -> None:
-        """End the process and everything below it."""
-        self._runner.stop()
-
 
 class Gateway:
     """A cluster of one gateway and three peers, used over HTTP with one connection per client."""
 
     name = "cluster, HTTP"
 
-    def __init__(self, cluster: LocalCluster) -> None:
-        self._cluster = cluster
-        self._address = http_client.parse_address(cluster.gateway_url)
-        self._local = threading.local()
+    def __init__(self, cluster: LocalCluster, pool: urllib3.PoolManager) -> None:
+        self._url = f"{cluster.gateway_url}/v1/run"
+        self._pids = cluster.pids().values()
+        self._pool = pool
 
     def perform(self, workload: Workload, tag: str) -> str:
         """See `Backend`."""
         tests = [{"args": [str(number)]} for number in range(workload.inputs)]
-        if not hasattr(self._local, "connection"):
-            self._local.connection = http_client.Connection(self._address, TIMEOUT_S)
-        connection: http_client.Connection = self._local.connection
-        connection.send_json("/v1/run", {"source": workload.source(tag), "tests": tests})
-        response = connection.receive()
-        if response.status != http_client.OK:
+        request = {"source": workload.source(tag), "tests": tests}
+        response = http_client.post_json(self._url, request, TIMEOUT_S, self._pool)
+        if not (document := response.read_result()):
             return response.text
-        document = json.loads(response.text)
         output = [document["compilation"]["text"]]
         for run in document["runs"]:
             output += [run.get("value") or "", run["stdout"], run["stderr"]]
         return "".join(output)
 
-    def _roots(self) -> list[int]:
-        return [process.pid for process in self._cluster.processes() if process.pid]
-
     def cpu_s(self) -> float:
         """See `Backend`."""
-        return cpu_seconds(self._roots())
+        return cpu_seconds(self._pids)
 
     def memory_mib(self) -> float:
         """See `Backend`; of one node on average."""
-        roots = self._roots()
-        return memory_mib(roots) / max(len(roots), 1)
+        return memory_mib(self._pids) / len(self._pids)

@@ -5,26 +5,24 @@ Training sends what a model wrote to `/run_code`, each program with several inpu
 
 from __future__ import annotations
 
-import json
 import secrets
-import subprocess
-import tempfile
 import time
 from collections import Counter
 from collections.abc import Callable, Iterator, Sequence
-from concurrent.futures import ThreadPoolExecutor
-from pathlib import Path
 from typing import Any
 
 import msgspec
 
 from cluster.errors import ClusterError
 from cluster.host_resources import count_cpus
+from cluster.java.jdk.find import find
 from cluster.local.cluster import GATEWAY
 from cluster.tools import http_client
-from cluster.tools.bench import SETTLE_S, Percentiles, machine, markdown
+from cluster.tools.bench import SETTLE_S, plain
 from cluster.tools.bench.temporary import temporary_cluster
 from cluster.tools.bench.usage import children_cpu_seconds, cpu_seconds, load, peak_memory_mib
+from cluster.tools.load_driver import Log, Round, drive
+from cluster.tools.reports import Measured, Percentiles, describe_run, join_page, machine, table
 
 CONCURRENCY = 1000
 INPUTS = 10
@@ -123,7 +121,7 @@ class Burst(msgspec.Struct, frozen=True):
         return self.spread.count / self.seconds
 
 
-class Report(msgspec.Struct, frozen=True):
+class Report(Measured, frozen=True):
     """Results of one run.
 
     Attributes:
@@ -134,8 +132,6 @@ class Report(msgspec.Struct, frozen=True):
         memory_mib: the gateway's largest memory before the first and after the last call.
     """
 
-    machine: str
-    load: tuple[float, float]
     cold: Burst
     distinct: Burst
     inputs: Burst
@@ -163,18 +159,16 @@ def at_once(url: str, todo: Sequence[Call], cpu_s: Callable[[], float] = lambda:
         cpu_s: returns the CPU time that the gateway's cluster has used until now.
     """
 
-    def send(call: Call) -> tuple[float, str]:
+    def send(call: Call) -> str:
         body: dict[str, Any] = {"language": "java", "code": call.source, "stdin": call.stdin}
         if call.kind is not GOOD:
             body |= {"run_timeout": RUN_S}
-        began = time.perf_counter()
         response = http_client.post_json(f"{url}/run_code", body, TIMEOUT_S)
-        took = time.perf_counter() - began
-        correct = response.status == http_client.OK and _is_correct(call, json.loads(response.text))
-        status = response.status or "no response:"
-        return took, "" if correct else f"{call.kind.name}: {status} {response.text[:1000]}"
+        if (document := response.read_result()) and _is_correct(call, document):
+            return ""
+        return f"{call.kind.name}: {response.status or 'no response:'} {response.text[:1000]}"
 
-    return _burst(todo, len(todo), send, cpu_s)
+    return _summarise(todo, drive(send, todo, len(todo), cpu_s=cpu_s))
 
 
 def _is_correct(call: Call, document: dict[str, Any]) -> bool:
@@ -186,38 +180,22 @@ def _is_correct(call: Call, document: dict[str, Any]) -> bool:
 def cold(todo: Sequence[Call]) -> Burst:
     """Compile and run programs as SandboxFusion does, with new processes for each."""
 
-    def perform(call: Call) -> tuple[float, str]:
-        began = time.perf_counter()
-        with tempfile.TemporaryDirectory(prefix="javacluster-bench-") as directory:
-            (Path(directory) / "Main.java").write_text(call.source)
-            subprocess.run(["javac", "-cp", ".", "Main.java"], cwd=directory, check=True)
-            command = ["java", "-cp", ".", "-ea", "Main"]
-            done = subprocess.run(
-                command, cwd=directory, input=call.stdin, capture_output=True, text=True, check=False
-            )
-        return time.perf_counter() - began, "" if done.stdout == call.prints else done.stderr[:1000]
+    jdk = find("")
 
-    return _burst(todo, count_cpus(), perform, children_cpu_seconds)
+    def perform(call: Call) -> str:
+        with plain.compile_files(jdk, {"Main.java": call.source}, "-cp", ".") as directory:
+            done = plain.execute(directory, (jdk.java, "-cp", ".", "-ea", "Main"), call.stdin)
+        return "" if done.stdout == call.prints else done.stderr[:1000]
+
+    return _summarise(todo, drive(perform, todo, count_cpus(), cpu_s=children_cpu_seconds))
 
 
-def _burst(
-    todo: Sequence[Call],
-    concurrency: int,
-    perform: Callable[[Call], tuple[float, str]],
-    cpu_s: Callable[[], float],
-) -> Burst:
-    cpu = cpu_s()
-    began = time.perf_counter()
-    with ThreadPoolExecutor(concurrency) as pool:
-        done = list(pool.map(perform, todo))
-    seconds = time.perf_counter() - began
-    cpu = cpu_s() - cpu
+def _summarise(todo: Sequence[Call], done: Round[str]) -> Burst:
     kinds = Counter(call.kind.name for call in todo)
-    spread = Percentiles.of([took for took, _ in done])
-    return Burst(seconds, spread, kinds, cpu, tuple(why for _, why in done if why))
+    return Burst(done.seconds, done.times, kinds, done.cpu_s, tuple(filter(None, done.results)))
 
 
-def measure(base_port: int, log: Callable[[str], None]) -> Report:
+def measure(base_port: int, log: Log) -> Report:
     """Make a cluster, measure with it, and remove it completely.
 
     Raises:
@@ -227,7 +205,7 @@ def measure(base_port: int, log: Callable[[str], None]) -> Report:
     with temporary_cluster(base_port, {"gateway.compat.interfaces": ["sandboxfusion"]}) as cluster:
         at_once(cluster.gateway_url, list(calls(8)))
         time.sleep(SETTLE_S)
-        nodes = {process.id: process.pid for process in cluster.processes() if process.pid}
+        nodes = cluster.pids()
         at_first = peak_memory_mib(nodes[GATEWAY])
         at_once(cluster.gateway_url, list(calls(WARM_UP)))
         bursts = {}
@@ -268,14 +246,13 @@ def format_page(report: Report) -> str:
         times = burst.per_s / report.cold.per_s
         cpu_ms = 1000 * burst.cpu_s / count
         rows.append((name, count, f"{burst.per_s:.1f}", f"{cpu_ms:.0f}", f"{times:.1f}"))
-    return markdown.page(
+    return join_page(
         "Reinforcement learning calls, measured",
         f"A client sends {CONCURRENCY} calls of SandboxFusion's API "
         "at once to a gateway with three workers. Each program sorts numbers. For comparison, "
         "`javac` and `java` run as in SandboxFusion, one on each CPU core at a time.",
-        "Command: `javacluster bench --part calls`",
-        markdown.machine_line(report.machine, report.load),
-        markdown.table(("method", "calls", "calls per second", "CPU ms per call", "times faster"), rows),
+        describe_run(report, "calls"),
+        table(("method", "calls", "calls per second", "CPU ms per call", "times faster"), rows),
         f"All responses were correct. {mixed.spread.count} other calls, {endless} of them with endless "
         f"programs that were stopped after {RUN_S:g} s, took {mixed.seconds:.0f} s. The gateway's memory "
         f"grew from {at_first:.0f} to {at_last:.0f} MiB.",

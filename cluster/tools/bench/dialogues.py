@@ -5,16 +5,18 @@ from __future__ import annotations
 import contextlib
 import secrets
 import time
-from collections.abc import Callable, Sequence
+from collections.abc import Sequence
 
 import msgspec
 
 from cluster.client import Client
 from cluster.client.dialogue import Dialogue
 from cluster.errors import ClusterError
-from cluster.tools.bench import SETTLE_S, Percentiles, machine, markdown
+from cluster.tools.bench import SETTLE_S
 from cluster.tools.bench.temporary import temporary_cluster
-from cluster.tools.bench.usage import cpu_seconds, load, memory_mib
+from cluster.tools.bench.usage import load, measure_cores, memory_mib
+from cluster.tools.load_driver import Log, drive
+from cluster.tools.reports import Measured, Percentiles, describe_run, join_page, machine, table
 
 PAUSE_S = 0.5
 """Seconds between two hello worlds, in which the worker replaces its JVM."""
@@ -52,17 +54,15 @@ class Phase(msgspec.Struct, frozen=True):
     idle_cores: float
 
 
-class Report(msgspec.Struct, frozen=True):
+class Report(Measured, frozen=True):
     """Results of one run; `line` is the latency from a typed line to the next prompt."""
 
-    machine: str
-    load: tuple[float, float]
     before: Phase
     during: Phase
     line: Percentiles
 
 
-def measure(waiting: int, samples: int, base_port: int, log: Callable[[str], None]) -> Report:
+def measure(waiting: int, samples: int, base_port: int, log: Log) -> Report:
     """Start a cluster, measure it without and with `waiting` programs, and remove it.
 
     Raises:
@@ -73,7 +73,7 @@ def measure(waiting: int, samples: int, base_port: int, log: Callable[[str], Non
     settings = {**limits, "work.dialogues.idle_s": 3600, "work.dialogues.total_s": 3600}
     with temporary_cluster(base_port, settings) as cluster, contextlib.ExitStack() as stack:
         client = Client(cluster.gateway_url)
-        nodes = [process.pid for process in cluster.processes() if process.pid]
+        nodes = list(cluster.pids().values())
         for _ in range(WARM_UP_FACTOR * samples):
             _run_hello(client)
         time.sleep(SETTLE_S)
@@ -82,7 +82,7 @@ def measure(waiting: int, samples: int, base_port: int, log: Callable[[str], Non
         crowd = [_start_echo(client, stack) for _ in range(waiting)]
         log(f"{waiting} programs wait")
         during = _measure_phase(client, nodes, waiting, samples)
-        line = Percentiles.of([_type_line(*program) for program in crowd])
+        line = drive(lambda program: _type_line(*program), crowd).times
     return Report(machine(), (load_before, load()), before, during, line)
 
 
@@ -94,35 +94,22 @@ def _start_echo(client: Client, stack: contextlib.ExitStack) -> tuple[Dialogue, 
     return dialogue, f"{tag}? "
 
 
-def _type_line(dialogue: Dialogue, prompt: str) -> float:
-    began = time.perf_counter()
+def _type_line(dialogue: Dialogue, prompt: str) -> None:
     dialogue.send("42\n")
-    output = dialogue.read()
-    seconds = time.perf_counter() - began
-    _expect(output, f"read 42\n{prompt}")
-    return seconds
+    _expect(dialogue.read(), f"read 42\n{prompt}")
 
 
 def _measure_phase(client: Client, nodes: Sequence[int], waiting: int, samples: int) -> Phase:
-    seconds = []
-    for _ in range(samples):
-        time.sleep(PAUSE_S)
-        seconds.append(_run_hello(client))
+    hello = drive(_run_hello, [client] * samples, pause_s=PAUSE_S)
     time.sleep(IDLE_S)
-    used = cpu_seconds(nodes)
-    began = time.perf_counter()
-    time.sleep(IDLE_S)
-    cores = (cpu_seconds(nodes) - used) / (time.perf_counter() - began)
-    return Phase(waiting, Percentiles.of(seconds), memory_mib(nodes), cores)
+    cores = measure_cores(nodes, IDLE_S)
+    return Phase(waiting, hello.times, memory_mib(nodes), cores)
 
 
-def _run_hello(client: Client) -> float:
+def _run_hello(client: Client) -> None:
     tag = secrets.token_hex(8)
-    began = time.perf_counter()
     result = client.run(_HELLO.replace("TAG", tag))
-    seconds = time.perf_counter() - began
     _expect(result.runs[0].stdout if result.runs else result.message, tag)
-    return seconds
 
 
 def _expect(output: object, expected: str) -> None:
@@ -152,14 +139,13 @@ def format_page(report: Report) -> str:
         )
         for one in (before, during)
     ]
-    return markdown.page(
+    return join_page(
         "Interactive programs, measured",
         "Different programs wait in a `Scanner`, on a cluster of one gateway and three peers on one host. "
         f"Memory is the proportional set size of all its processes. Hello world is a new program, each of "
         f"{during.hello.count} times.",
-        "Command: `javacluster bench --part dialogues`",
-        markdown.machine_line(report.machine, report.load),
-        markdown.table(header, rows, text_columns=0),
+        describe_run(report, "dialogues"),
+        table(header, rows, text_columns=0),
         f"A waiting program takes {(during.memory_mib - before.memory_mib) / during.waiting:.1f} MiB. Beside "
         f"the waiting programs, hello world takes {during.hello.p50_ms / before.hello.p50_ms:.2f} times as "
         f"long. The time from a typed line to the next prompt is {line.p50_ms:.1f} ms "

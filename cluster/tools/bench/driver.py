@@ -2,10 +2,12 @@
 
 from __future__ import annotations
 
+import contextlib
 import os
 import selectors
 import subprocess
 import sys
+from collections.abc import Iterator
 from pathlib import Path
 from typing import IO, Any
 
@@ -13,6 +15,7 @@ import msgspec
 
 from cluster.core.events import RunProgressed
 from cluster.errors import RemoteProtocolError, Unavailable
+from cluster.tools.bench.temporary import temporary_directory
 from cluster.tools.bench.usage import tree
 from cluster.wire.jobs import JobResult, Program
 
@@ -51,6 +54,7 @@ class RunnerProcess:
     patience = 1.0
 
     def __init__(self, state: Path, **setup: object) -> None:
+        self.state = state
         argument = msgspec.json.encode({"state": str(state), **setup}).decode()
         self._process = subprocess.Popen(
             [*self.prefix, sys.executable, "-m", "cluster.tools.bench.alone", argument],
@@ -121,6 +125,19 @@ class RunnerProcess:
         self._selector.close()
         _require_pipe(self._process.stdout).close()
         return code
+
+
+@contextlib.contextmanager
+def start_engine(**setup: object) -> Iterator[RunnerProcess]:
+    """Yield a started `alone.py` with a temporary state. Raises `Unavailable` if it does not start."""
+    with temporary_directory() as directory:
+        runner = RunnerProcess(directory, **setup)
+        try:
+            if not runner.start.started:
+                raise Unavailable(runner.start.text)
+            yield runner
+        finally:
+            runner.stop()
 
 
 def _require_pipe(pipe: IO[bytes] | None) -> IO[bytes]:

@@ -4,15 +4,13 @@ from __future__ import annotations
 
 import contextlib
 import re
-import threading
 import time
 from collections import Counter
-from collections.abc import Iterator
-from concurrent.futures import ThreadPoolExecutor
 
 from cluster import client
 from cluster.core.health.model import SLOW_CAUSES
 from cluster.errors import RemoteProtocolError, Unavailable
+from cluster.tools.load_driver import Clients
 from cluster.wire.health import Cause
 
 POLL_S = 0.5
@@ -36,26 +34,15 @@ class EjectionWatch:
         self.missed = 0
         self._gateway = gateway
 
-    @contextlib.contextmanager
-    def observe(self) -> Iterator[None]:
+    def observe(self) -> contextlib.AbstractContextManager[object]:
         """Read the status periodically during the block."""
-        stopping = threading.Event()
-        with ThreadPoolExecutor(1) as thread:
-            polling = thread.submit(self._poll, stopping)
-            try:
-                yield
-            finally:
-                stopping.set()
-        polling.result()
+        return Clients(1, self._poll, POLL_S).running()
 
-    def _poll(self, stopping: threading.Event) -> None:
-        while not stopping.wait(POLL_S):
-            try:
-                view = client.look(self._gateway)
-            except (Unavailable, RemoteProtocolError):
-                self.missed += 1
-                continue
-            self.record(view)
+    def _poll(self, _client: int, _turn: int) -> None:
+        try:
+            self.record(client.look(self._gateway))
+        except (Unavailable, RemoteProtocolError):
+            self.missed += 1
 
     def record(self, view: client.ClusterView) -> None:
         """Add one reading of the status."""

@@ -4,8 +4,7 @@ from __future__ import annotations
 
 from typing import Any
 
-from cluster import client
-from cluster.errors import EnvironmentFault, RemoteProtocolError, Unavailable
+from cluster.errors import EnvironmentFault, Unavailable
 from cluster.ids import Role
 from cluster.local import node_files
 from cluster.local.cluster import AUTHORITY, HOST, Layout, LocalCluster
@@ -69,8 +68,5 @@ class ExtraWorkers:
         for node, process in self.processes.items():
             if not process.alive():
                 raise EnvironmentFault(f"worker {node} stopped: {self._cluster.last_words(node)}")
-        try:
-            view = client.look(self._cluster.gateway_url)
-        except (Unavailable, RemoteProtocolError):
-            return False
-        return self.processes.keys() <= {node.id for node in view.nodes if node.slots}
+        view = self._cluster.look()
+        return view is not None and self.processes.keys() <= {node.id for node in view.nodes if node.slots}

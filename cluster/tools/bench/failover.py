@@ -9,25 +9,25 @@ clock.
 from __future__ import annotations
 
 import contextlib
-import datetime as dt
 import enum
-import re
 import signal
-import tempfile
 import time
-from collections.abc import Callable, Iterator, Sequence
+from collections.abc import Iterator, Sequence
 from concurrent.futures import Future, ThreadPoolExecutor
 from pathlib import Path
 
 import msgspec
 
 from cluster import client
-from cluster.errors import ClusterError, RemoteProtocolError, Unavailable
+from cluster.errors import ClusterError, Unavailable
 from cluster.limits import MIB
 from cluster.local import namespaces
-from cluster.local.cluster import Layout, LocalCluster
+from cluster.local.cluster import LocalCluster
 from cluster.local.processes import wait_until
-from cluster.tools.bench import HTTP_ABOVE_BASE, Percentiles, machine, markdown
+from cluster.tools.bench.temporary import temporary_cluster
+from cluster.tools.drill import history
+from cluster.tools.load_driver import Log
+from cluster.tools.reports import Percentiles, join_page, machine, table
 
 RECOVERY_S = 30.0
 """How long work may take to resume before that is an error."""
@@ -39,10 +39,6 @@ SETTINGS = {"work.slots": 2, "log.rotate_bytes": 512 * MIB, "gateway.allow_anony
 
 PROGRAM = """public class Sleep {{ public String run() throws Exception {{
 Thread.sleep({milliseconds}); return "{tag}"; }} }}"""
-
-_LINE = re.compile(r"^(\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d\.\d{3}Z) (\d+): (.*)$")
-_ASSIGNED = re.compile(r"job [0-9a-f]{8} assigned to node (\d+), attempt (\d+), epoch (\d+)$")
-_GONE = re.compile(r"lost the connection to worker (\d+), which has [1-9]\d* jobs")
 
 
 class Kind(enum.StrEnum):
@@ -59,14 +55,6 @@ CUT = (Kind.VANISH, Kind.VANISH_WORKER)
 WORKER = (Kind.KILL_WORKER, Kind.VANISH_WORKER)
 SLEEP_MS = {Kind.KILL_WORKER: 1500, Kind.VANISH_WORKER: 5000}
 """How long the job of the lost worker runs: longer than it takes to notice the loss."""
-
-
-class Line(msgspec.Struct, frozen=True):
-    """A line of a node's verbose log; `at` is in Unix time."""
-
-    at: float
-    node: int
-    text: str
 
 
 class Result(msgspec.Struct, frozen=True):
@@ -93,9 +81,7 @@ class Report(msgspec.Struct, frozen=True):
     left_out: str = ""
 
 
-def measure(
-    kinds: Sequence[Kind], times: int, peers: int, base_port: int, log: Callable[[str], None]
-) -> Report:
+def measure(kinds: Sequence[Kind], times: int, peers: int, base_port: int, log: Log) -> Report:
     """Make a cluster, cause the faults, and remove the cluster completely.
 
     Raises:
@@ -103,18 +89,8 @@ def measure(
     """
     lacking = namespaces.missing()
     injected = [kind for kind in kinds if not (lacking and kind in CUT)]
-    layout = Layout(peers, base_port, base_port + HTTP_ABOVE_BASE, dict(SETTINGS))
-    with contextlib.ExitStack() as stack:
-        directory = stack.enter_context(tempfile.TemporaryDirectory(prefix="javacluster-bench-"))
-        if not lacking:
-            network = stack.enter_context(namespaces.namespaces(layout.ids()))
-            layout = msgspec.structs.replace(layout, network=network)
-        cluster = LocalCluster(Path(directory) / "cluster")
-        stack.callback(cluster.down)
-        log(f"starting a cluster of one gateway and {peers} peers")
-        cluster.make(layout)
-        cluster.start()
-        cluster.wait_until_serving()
+    log(f"starting a cluster of one gateway and {peers} peers")
+    with temporary_cluster(base_port, SETTINGS, peers, isolated=not lacking) as cluster:
         failover = _Failover(cluster, log)
         results = tuple(failover.measure(kind, times) for kind in injected)
     left = ", ".join(kind for kind in kinds if kind not in injected)
@@ -124,12 +100,13 @@ def measure(
 class _Failover:
     """Causes faults in one cluster, and measures their effects."""
 
-    def __init__(self, cluster: LocalCluster, log: Callable[[str], None]) -> None:
+    def __init__(self, cluster: LocalCluster, log: Log) -> None:
         self._cluster = cluster
         self._layout = cluster.layout
         self._log = log
-        self._older: dict[int, int] = {}
-        """For each node, the length of the part of its log that is older than the last fault."""
+        self._directories = [cluster.node_directory(node) for node in self._layout.ids()]
+        self._sizes: dict[Path, int] = {}
+        """The logs' lengths before the last fault: most of these logs is gossip."""
 
     def measure(self, kind: Kind, times: int) -> Result:
         """Cause the same fault many times; before each the cluster has recovered completely."""
@@ -138,6 +115,7 @@ class _Failover:
         wrong = 0
         for number in range(times):
             tag = f"{kind.name.lower()} {number}"
+            self._sizes = {file: file.stat().st_size for file in history.list_logs(self._directories)}
             fail = self._fail_worker if kind in WORKER else self._fail_leader
             took, seen, correct = fail(kind, tag)
             assigned.append(took)
@@ -147,7 +125,7 @@ class _Failover:
             self._log(
                 f"{kind}, {number + 1} of {times}: the next job was assigned after {took * 1000:.0f} ms"
             )
-        return Result(kind, Percentiles.of(assigned), Percentiles.of(noticed) if noticed else None, wrong)
+        return Result(kind, Percentiles.of(assigned), Percentiles.of_any(noticed), wrong)
 
     def _fail_leader(self, kind: Kind, tag: str) -> tuple[float, list[float], bool]:
         view = self._cluster.wait_until_serving(RETURN_S)
@@ -155,20 +133,19 @@ class _Failover:
         epoch = view.epoch
         assert leader is not None  # noqa: S101 - what `wait_until_serving` waits for
         with self._inject(kind, leader) as begin, self._submit(tag, 0) as response:
-            first = self._first(begin, lambda line: (_parse_assignment(line) or (0, 0, 0))[2] > epoch)
+            first = self._await_assignment(begin, epoch + 1)
             return first.at - begin, [], response.result() == tag
 
     def _fail_worker(self, kind: Kind, tag: str) -> tuple[float, list[float], bool]:
         self._cluster.wait_until_serving(RETURN_S)
         asked_at = time.time()
         with self._submit(tag, SLEEP_MS[kind]) as response:
-            given = self._first(asked_at, lambda line: _parse_assignment(line) is not None)
-            worker = (_parse_assignment(given) or (0, 0, 0))[0]
+            worker = self._await_assignment(asked_at).worker
             with self._inject(kind, worker) as begin:
-                again = self._first(begin, lambda line: _parse_assignment(line) is not None)
-                gone = [line for line in self._lines(begin) if _GONE.match(line.text)]
+                again = self._await_assignment(begin)
+                noticed = history.read(self._directories, self._sizes, begin).worker_losses[:1]
                 correct = response.result() == tag
-        return again.at - begin, [again.at - line.at for line in gone[:1]], correct
+        return again.at - begin, [again.at - at for at in noticed], correct
 
     # --- faults ----------------------------------------------------------------------------------------
 
@@ -191,20 +168,15 @@ class _Failover:
             assert network is not None  # noqa: S101
             namespaces.heal(network, nodes)
         else:
-            wait_until(lambda: not self._runs(node), RECOVERY_S)
+            wait_until(lambda: node not in self._cluster.pids(), RECOVERY_S)
             self._cluster.start(node)
         if not wait_until(lambda: self._is_back(node), RETURN_S):
             raise Unavailable(f"node {node} did not come back within {RETURN_S:g} s")
 
-    def _runs(self, node: int) -> bool:
-        return any(process.pid for process in self._cluster.processes() if process.id == node)
-
     def _is_back(self, node: int) -> bool:
         """Return whether the node follows the same leader as the gateway; it may be the leader itself."""
-        try:
-            view = client.look(self._cluster.gateway_url)
-            own = client.look(self._cluster.http_url(node))
-        except (Unavailable, RemoteProtocolError):
+        view, own = self._cluster.look(), self._cluster.look(node)
+        if view is None or own is None:
             return False
         return own.ready and own.leader is not None and (own.leader, own.epoch) == (view.leader, view.epoch)
 
@@ -224,42 +196,16 @@ class _Failover:
 
     # --- logs ------------------------------------------------------------------------------------------
 
-    def _first(self, since: float, matches: Callable[[Line], bool]) -> Line:
-        """Return the earliest line that matches; wait until there is one."""
-        found: list[Line] = []
+    def _await_assignment(self, since: float, epoch: int = 0) -> history.Start:
+        """Return the first assignment from then on, in this epoch or a later one."""
 
-        def look() -> bool:
-            found[:] = [line for line in self._lines(since) if matches(line)]
-            return bool(found)
+        def find() -> list[history.Start]:
+            assigned = history.read(self._directories, self._sizes, since).assigned
+            return [start for start in assigned if start.assignment[0] >= epoch]
 
-        if not wait_until(look, RECOVERY_S):
+        if not wait_until(lambda: bool(find()), RECOVERY_S):
             raise Unavailable(f"no job was assigned within {RECOVERY_S:g} s")
-        return min(found, key=lambda line: line.at)
-
-    def _lines(self, since: float) -> list[Line]:
-        """Return the lines of all nodes' verbose logs since then, in order of time.
-
-        A later call begins where the older lines ended: most of these logs is gossip.
-        """
-        found = []
-        for node in self._layout.ids():
-            with (self._cluster.node_directory(node) / "log" / "verbose.log").open("rb") as file:
-                file.seek(self._older.get(node, 0))
-                for raw in iter(file.readline, b""):
-                    if not (parts := _LINE.match(raw.decode(errors="replace"))):
-                        continue
-                    at = dt.datetime.fromisoformat(parts[1]).timestamp()
-                    if at >= since - 0.001:  # the logs' times are cut to milliseconds
-                        found.append(Line(at, int(parts[2]), parts[3]))
-                    else:
-                        self._older[node] = file.tell()
-        return sorted(found, key=lambda line: line.at)
-
-
-def _parse_assignment(line: Line) -> tuple[int, int, int] | None:
-    """Return worker, attempt and epoch if this line says that a job was assigned."""
-    found = _ASSIGNED.match(line.text)
-    return (int(found[1]), int(found[2]), int(found[3])) if found else None
+        return find()[0]
 
 
 def merge_reports(old: Report, new: Report) -> Report:
@@ -277,13 +223,13 @@ def format_page(report: Report) -> str:
         spread = result.assigned
         times = (f"{ms:.0f}" for ms in (spread.p50_ms, spread.max_ms))
         rows.append((result.kind, spread.count, *times, result.wrong))
-    return markdown.page(
+    return join_page(
         "Failover time",
         "Milliseconds from the loss of a node until the new leader assigns a job, or until another worker\n"
         "gets the job.",
         "Command: `javacluster bench --part failover --kills TIMES`",
         f"Machine: {report.machine}; one gateway and {report.peers} peers, each in a network namespace of "
         "its own. No network delay.",
-        markdown.table(("loss", "times", "p50", "worst", "responses wrong or lost"), rows),
+        table(("loss", "times", "p50", "worst", "responses wrong or lost"), rows),
         report.left_out and f"Skipped: {report.left_out}.",
     )

@@ -5,12 +5,11 @@ The programs sleep, so that one small host can stand for many: only the slots li
 
 from __future__ import annotations
 
-import json
 import secrets
 import time
-from collections.abc import Callable, Sequence
-from concurrent.futures import ThreadPoolExecutor
+from collections.abc import Sequence
 from contextlib import closing
+from itertools import chain
 
 import attrs
 import msgspec
@@ -20,12 +19,14 @@ from cluster.errors import Unavailable
 from cluster.local.cluster import PEERS, LocalCluster
 from cluster.local.processes import wait_until
 from cluster.tools import http_client
-from cluster.tools.bench import SETTLE_S, machine, markdown
+from cluster.tools.bench import SETTLE_S
 from cluster.tools.bench.extra_workers import ExtraWorkers
 from cluster.tools.bench.plain import TIMEOUT_S
 from cluster.tools.bench.temporary import temporary_cluster
-from cluster.tools.bench.usage import cpu_seconds, load
+from cluster.tools.bench.usage import cpu_seconds, load, measure_cores
 from cluster.tools.bench.workloads import PATIENCE
+from cluster.tools.load_driver import Log, Round, drive, pace
+from cluster.tools.reports import Measured, describe_run, join_page, machine, table
 
 FOLLOWERS = PEERS - 1
 """The peers that are workers. A single peer would not do as a leader, because it runs programs itself."""
@@ -73,11 +74,9 @@ class Step(msgspec.Struct, frozen=True):
     cores: float
 
 
-class Report(msgspec.Struct, frozen=True):
+class Report(Measured, frozen=True):
     """The results of one run; `workers` begins with one worker, and its second step is the peers alone."""
 
-    machine: str
-    load: tuple[float, float]
     workers: tuple[Step, ...]
     peers_with_leader_slots: Step
 
@@ -87,7 +86,7 @@ def list_sizes(workers: int) -> list[int]:
     return [*(1 << power for power in range((workers - 1).bit_length())), workers]
 
 
-def measure(workers: int, base_port: int, log: Callable[[str], None]) -> Report:
+def measure(workers: int, base_port: int, log: Log) -> Report:
     """Measure temporary clusters with up to this number of workers.
 
     Raises:
@@ -99,19 +98,19 @@ def measure(workers: int, base_port: int, log: Callable[[str], None]) -> Report:
     return Report(machine(), (before, load()), steps, with_leader)
 
 
-def _measure_workers(count: int, base_port: int, log: Callable[[str], None]) -> tuple[Step, ...]:
+def _measure_workers(count: int, base_port: int, log: Log) -> tuple[Step, ...]:
     """Start with the largest size, so that the compilers of all workers warm up in one pause."""
     log(f"starting {PEERS} peers and {count - FOLLOWERS} further workers")
     steps: list[Step] = []
     with temporary_cluster(base_port, SETTINGS) as cluster, closing(ExtraWorkers(cluster)) as workers:
 
         def list_pids() -> list[int]:
-            return [*_list_pids(cluster), *(process.pid for process in workers.processes.values())]
+            return [*cluster.pids().values(), *(process.pid for process in workers.processes.values())]
 
         workers.start(count - FOLLOWERS)
         _send_rounds(cluster.gateway_url, count, 2, WARM_UP_SLEEP_S)
         time.sleep(SETTLE_S)
-        wait_until(lambda: _is_quiet(list_pids()), QUIET_PATIENCE_S)
+        wait_until(lambda: measure_cores(list_pids(), 1) < QUIET_CORES, QUIET_PATIENCE_S)
         for size in reversed(list_sizes(count)):
             workers.shrink(max(size - FOLLOWERS, 0))
             if size < FOLLOWERS:
@@ -126,30 +125,18 @@ def _stop_follower(cluster: LocalCluster) -> None:
     cluster.stop(next(node for node in range(1, PEERS + 1) if node != leader))
 
 
-def _measure_leader_slots(base_port: int, log: Callable[[str], None]) -> Step:
+def _measure_leader_slots(base_port: int, log: Log) -> Step:
     log(f"{PEERS} peers with work.leader_slots=1")
     with temporary_cluster(base_port, {**SETTINGS, "work.leader_slots": 1}) as cluster:
         _send_rounds(cluster.gateway_url, PEERS, 2, WARM_UP_SLEEP_S)
-        return _measure_step(cluster.gateway_url, PEERS, _list_pids(cluster))
-
-
-def _list_pids(cluster: LocalCluster) -> list[int]:
-    return [process.pid for process in cluster.processes() if process.pid]
-
-
-def _is_quiet(pids: Sequence[int]) -> bool:
-    used_s = cpu_seconds(pids)
-    time.sleep(1)
-    return cpu_seconds(pids) - used_s < QUIET_CORES
+        return _measure_step(cluster.gateway_url, PEERS, list(cluster.pids().values()))
 
 
 def _measure_step(gateway: str, slots: int, pids: Sequence[int]) -> Step:
-    used_s = cpu_seconds(pids)
-    begin = time.monotonic()
-    completions = _send_rounds(gateway, slots, ROUNDS + 1, SLEEP_S)
-    cores = (cpu_seconds(pids) - used_s) / (time.monotonic() - begin)
-    rate = compute_rate([each.at for each in completions], slots)
-    return Step(slots, len({each.node for each in completions}), round(rate, 4), round(cores, 2))
+    done = _send_rounds(gateway, slots, ROUNDS + 1, SLEEP_S, pids)
+    rate = compute_rate([each.at for each in done.results], slots)
+    cores = done.cpu_s / done.seconds
+    return Step(slots, len({each.node for each in done.results}), round(rate, 4), round(cores, 2))
 
 
 def compute_rate(times: Sequence[float], slots: int) -> float:
@@ -161,15 +148,13 @@ def compute_rate(times: Sequence[float], slots: int) -> float:
     return (len(ordered) - slots) / (ordered[-1] - ordered[slots - 1])
 
 
-def _send_rounds(gateway: str, slots: int, rounds: int, sleep_s: float) -> list[Completion]:
+def _send_rounds(
+    gateway: str, slots: int, rounds: int, sleep_s: float, pids: Sequence[int] = ()
+) -> Round[Completion]:
     """Keep the slots busy. They begin in turn: real hosts would not compete to start their JVMs."""
-    with ThreadPoolExecutor(CLIENTS_PER_SLOT * slots) as clients:
-        futures = []
-        for number in range(rounds * slots):
-            if 0 < number < slots:
-                time.sleep(sleep_s / slots)
-            futures.append(clients.submit(_send, gateway, sleep_s))
-        return [future.result() for future in futures]
+    turns = chain(pace(slots, slots / sleep_s), range(slots, rounds * slots))
+    clients = CLIENTS_PER_SLOT * slots
+    return drive(lambda _turn: _send(gateway, sleep_s), turns, clients, cpu_s=lambda: cpu_seconds(pids))
 
 
 def _send(gateway: str, sleep_s: float) -> Completion:
@@ -177,7 +162,7 @@ def _send(gateway: str, sleep_s: float) -> Completion:
     request = {"source": SOURCE, "args": [str(round(1000 * sleep_s)), tag]}
     response = http_client.post_json(f"{gateway}/v1/run", request, TIMEOUT_S)
     at = time.monotonic()
-    result = json.loads(response.text) if response.status == http_client.OK else {}
+    result = response.read_result()
     if [run["stdout"] for run in result.get("runs", ())] != [tag]:
         raise Unavailable(f"a sleeping program failed: {response.text[:300]}")
     return Completion(at, result["worker"])
@@ -200,7 +185,7 @@ def format_page(report: Report) -> str:
         for title, step in steps.items()
     )
     header = ("layout", "nodes that ran programs", "programs a second", "of linear", "CPU cores used")
-    return markdown.page(
+    return join_page(
         "Growth, measured",
         "Each node is a process with one slot, no express slot, its own compiler and sandboxed JVMs. "
         "The cluster has a "
@@ -210,9 +195,8 @@ def format_page(report: Report) -> str:
         f"that sleeps for {SLEEP_S:g} s, so that the host's cores are no limit. Its arguments differ, and "
         f"the workers cache its compilation. Each rate is that of {ROUNDS} programs for each slot, after a "
         "warm-up. *Linear* is the rate of one worker times the slots that may run programs.",
-        f"Command: `javacluster bench --part growth --workers {report.workers[-1].slots}`",
-        markdown.machine_line(report.machine, report.load),
-        markdown.table(header, rows),
+        describe_run(report, f"growth --workers {report.workers[-1].slots}"),
+        table(header, rows),
         f"With `work.leader_slots`, {PEERS} peers run "
         f"{report.peers_with_leader_slots.per_s / peers.per_s:.2f} times as many programs.",
         "The table shows whether the leader keeps all slots busy. It omits the network between hosts, and "

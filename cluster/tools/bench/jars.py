@@ -9,17 +9,16 @@ import random
 import subprocess
 import time
 import zipfile
-from collections.abc import Callable
 from pathlib import Path
-
-import attrs
 
 from cluster.client import Client
 from cluster.errors import Unavailable
 from cluster.java.jdk.find import find
-from cluster.tools.bench import SETTLE_S, Percentiles, machine, markdown
+from cluster.tools.bench import SETTLE_S
 from cluster.tools.bench.temporary import temporary_cluster, temporary_directory
 from cluster.tools.bench.usage import load
+from cluster.tools.load_driver import Log, drive
+from cluster.tools.reports import Measured, Percentiles, describe_run, join_page, machine, table
 
 ENTRIES = 3400
 ENTRY_BYTES = 1350
@@ -37,16 +36,13 @@ _KINDS = (
 )
 
 
-@attrs.frozen
-class Report:
-    """The latencies by pause and kind of program, and the machine."""
+class Report(Measured, frozen=True):
+    """The latencies by pause and kind of program."""
 
-    machine: str
-    load: tuple[float, float]
     latencies: tuple[tuple[float, dict[str, Percentiles]], ...]
 
 
-def measure(count: int, base_port: int, log: Callable[[str], None]) -> Report:
+def measure(count: int, base_port: int, log: Log) -> Report:
     """Run `count` different programs of each kind through a cluster, in random order.
 
     Raises:
@@ -79,16 +75,16 @@ def _build_jar(directory: Path) -> Path:
 
 
 def _time_programs(client: Client, jar: Path, count: int, pause_s: float) -> dict[str, Percentiles]:
-    seconds: dict[str, list[float]] = {name: [] for name, _, _ in _KINDS}
-    for name, method, has_jar in random.sample(_KINDS * count, len(_KINDS) * count):
-        time.sleep(pause_s)
+    def run(kind: tuple[str, str, bool]) -> str:
+        name, method, has_jar = kind
         number = time.time_ns()
-        begin = time.perf_counter()
         result = client.run(_PROGRAM.format(method, number), jars=[jar] if has_jar else [])
-        seconds[name].append(time.perf_counter() - begin)
         if not result.runs or result.runs[0].stdout != str(number):
             raise Unavailable(f"{name}: {result.verdict}: {result.message}")
-    return {name: Percentiles.of(each) for name, each in seconds.items()}
+        return name
+
+    times = drive(run, random.sample(_KINDS * count, len(_KINDS) * count), pause_s=pause_s).group_times()
+    return {name: times[name] for name, _, _ in _KINDS}
 
 
 def format_page(report: Report) -> str:
@@ -98,12 +94,11 @@ def format_page(report: Report) -> str:
         for pause_s, kinds in report.latencies
         for name, each in kinds.items()
     ]
-    return markdown.page(
+    return join_page(
         "Jars in requests, measured",
         f"One client sends different small programs to a cluster. The jar has 5 MB in {ENTRIES:,} entries, "
         "and the workers have cached it. Each program runs in a new JVM, which indexes all entries when it "
         "first loads a class from the jar. JVMs warm up for this only during pauses.",
-        "Command: `javacluster bench --part jars`",
-        markdown.machine_line(report.machine, report.load),
-        markdown.table(("pause", "program", "p50 ms", "ratio"), rows, text_columns=2),
+        describe_run(report, "jars"),
+        table(("pause", "program", "p50 ms", "ratio"), rows, text_columns=2),
     )

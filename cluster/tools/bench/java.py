@@ -2,22 +2,24 @@
 
 from __future__ import annotations
 
-import contextlib
 import platform
 import secrets
-import threading
 import time
-from collections.abc import Callable, Iterator
-from pathlib import Path
+from collections.abc import Generator
+from contextlib import closing
 
 import msgspec
+import urllib3
 
 from cluster.host_resources import count_cpus
-from cluster.tools.bench import SETTLE_S, Percentiles, machine
+from cluster.tools.bench import SETTLE_S
 from cluster.tools.bench.backends import Alone, Backend, Commands, Gateway
+from cluster.tools.bench.driver import start_engine
 from cluster.tools.bench.programs import WORKLOADS, Workload
-from cluster.tools.bench.temporary import temporary_cluster, temporary_directory
+from cluster.tools.bench.temporary import temporary_cluster
 from cluster.tools.bench.usage import load
+from cluster.tools.load_driver import Log, drive
+from cluster.tools.reports import Measured, Percentiles, machine
 
 CLIENTS = 8
 PAUSE_S = 0.1
@@ -55,27 +57,23 @@ class Cell(msgspec.Struct, frozen=True):
     pause_s: float = 0.0
 
 
-class JavaReport(msgspec.Struct, frozen=True):
+class JavaReport(Measured, frozen=True):
     """Results of one run.
 
     Attributes:
-        machine: the machine that was measured.
-        processors: how many it has.
-        load: its load average before and after, which shows what else it did.
+        processors: how many the machine has.
         cells: measurements of engines that have been running for a while.
         memory_mib: memory of each backend while it waits for programs.
         first: measurements of the first programs after the start.
     """
 
-    machine: str
     processors: int
-    load: tuple[float, float]
     cells: tuple[Cell, ...]
     memory_mib: dict[str, float]
     first: tuple[Cell, ...]
 
 
-def measure(jobs: int, base_port: int, log: Callable[[str], None]) -> JavaReport:
+def measure(jobs: int, base_port: int, log: Log) -> JavaReport:
     """Measure every backend with every workload, sequentially and eight concurrently.
 
     The engine, alone and in a cluster, is also measured with its first programs after the start, and with
@@ -93,106 +91,45 @@ def measure(jobs: int, base_port: int, log: Callable[[str], None]) -> JavaReport
     first: list[Cell] = []
     cells: list[Cell] = []
     memory: dict[str, float] = {}
-    with temporary_directory() as directory:
-        for make in (_commands, _single_file, _alone, _gateway):
-            with make(directory, base_port) as way:
-                count = max(jobs // COLD_DIVISOR, CLIENTS) if isinstance(way, Commands) else jobs
-                for workload in () if isinstance(way, Commands) else FIRST:
+    with closing(_start_backends(base_port)) as backends:
+        for way in backends:
+            is_cold = isinstance(way, Commands)
+            count = max(jobs // COLD_DIVISOR, CLIENTS) if is_cold else jobs
+            if not is_cold:
+                for number in range(2 * CLIENTS):  # so that each worker has had a program
+                    way.perform(WORKLOADS[0], f"settle{number}")
+                time.sleep(SETTLE_S)
+                for workload in FIRST:
                     first.append(_cell(way, workload, 1, 0.0, count))
                     log(f"{format_line(first[-1])}, the first since the start")
-                for workload in WORKLOADS:
-                    for clients, pause_s in PACES[:2] if isinstance(way, Commands) else PACES:
-                        cells.append(_cell(way, workload, clients, pause_s, count))
-                        log(format_line(cells[-1]))
-                time.sleep(SETTLE_S)
-                memory[way.name] = round(way.memory_mib(), 1)
-    processors = count_cpus()
-    return JavaReport(
-        f"{machine()}, kernel {platform.release()}",
-        processors,
-        (before, load()),
-        tuple(cells),
-        memory,
-        tuple(first),
-    )
+            for workload in WORKLOADS:
+                for clients, pause_s in PACES[:2] if is_cold else PACES:
+                    cells.append(_cell(way, workload, clients, pause_s, count))
+                    log(format_line(cells[-1]))
+            time.sleep(SETTLE_S)
+            memory[way.name] = round(way.memory_mib(), 1)
+    host = f"{machine()}, kernel {platform.release()}"
+    return JavaReport(host, (before, load()), count_cpus(), tuple(cells), memory, tuple(first))
 
 
-@contextlib.contextmanager
-def _commands(_directory: Path, _port: int) -> Iterator[Backend]:
+def _start_backends(base_port: int) -> Generator[Backend]:
+    """Yield each backend after the one before it has stopped."""
     yield Commands(single_file=False)
-
-
-@contextlib.contextmanager
-def _single_file(_directory: Path, _port: int) -> Iterator[Backend]:
     yield Commands(single_file=True)
-
-
-@contextlib.contextmanager
-def _alone(directory: Path, _port: int) -> Iterator[Backend]:
-    way = Alone(directory / "alone")
-    try:
-        _settle(way)
-        yield way
-    finally:
-        way.stop()
-
-
-@contextlib.contextmanager
-def _gateway(_directory: Path, port: int) -> Iterator[Backend]:
-    with temporary_cluster(port) as cluster:
-        way = Gateway(cluster)
-        _settle(way)
-        yield way
-
-
-def _settle(way: Backend) -> None:
-    """Run some programs, so that each worker has had one, and wait."""
-    for number in range(2 * CLIENTS):
-        way.perform(WORKLOADS[0], f"settle{number}")
-    time.sleep(SETTLE_S)
+    with start_engine(slots=count_cpus()) as runner:
+        yield Alone(runner)
+    with temporary_cluster(base_port) as cluster, urllib3.PoolManager(maxsize=CLIENTS) as pool:
+        yield Gateway(cluster, pool)
 
 
 def _cell(way: Backend, workload: Workload, clients: int, pause_s: float, count: int) -> Cell:
-    seed = secrets.token_hex(4)
-    todo = [f"{seed}x{number}" for number in range(count)]
-    seconds: list[float] = []
-    wrong: list[str] = []
-    lock = threading.Lock()
+    def is_wrong(tag: str) -> bool:
+        return workload.expected(tag) not in way.perform(workload, tag)
 
-    def client() -> None:
-        while True:
-            with lock:
-                if not todo:
-                    return
-                tag = todo.pop()
-            begin = time.perf_counter()
-            output = way.perform(workload, tag)
-            took = time.perf_counter() - begin
-            with lock:
-                seconds.append(took)
-                if workload.expected(tag) not in output:
-                    wrong.append(output)
-            time.sleep(pause_s)
-
-    cpu = way.cpu_s()
-    begin = time.perf_counter()
-    threads = [threading.Thread(target=client) for _ in range(clients)]
-    for thread in threads:
-        thread.start()
-    for thread in threads:
-        thread.join()
-    took = time.perf_counter() - begin
-    cpu = way.cpu_s() - cpu
-    return Cell(
-        way.name,
-        workload.name,
-        clients,
-        Percentiles.of(seconds),
-        round(count / took, 1),
-        round(cpu / count * 1000, 1),
-        len(wrong),
-        pause_s,
-    )
+    tags = [secrets.token_hex(6) for _ in range(count)]
+    done = drive(is_wrong, tags, clients, pause_s=pause_s, cpu_s=way.cpu_s)
+    per_s, cpu_ms = round(done.per_s, 1), round(done.cpu_s / count * 1000, 1)
+    return Cell(way.name, workload.name, clients, done.times, per_s, cpu_ms, sum(done.results), pause_s)
 
 
 def format_line(cell: Cell) -> str:

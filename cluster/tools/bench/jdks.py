@@ -4,31 +4,31 @@ from __future__ import annotations
 
 import contextlib
 import secrets
-import subprocess
-import tempfile
 import time
-from collections.abc import Callable, Sequence
+from collections.abc import Sequence
 from pathlib import Path
 
 import attrs
 
 from cluster.errors import Unavailable
 from cluster.java.host import libraries
-from cluster.java.jdk.find import Jdk
-from cluster.tools.bench import SETTLE_S, Percentiles, machine, markdown
-from cluster.tools.bench.driver import RunnerProcess
-from cluster.tools.bench.engines import start_engines
+from cluster.java.jdk.discover import list_standard_homes, newest_by_release
+from cluster.java.jdk.find import Jdk, find
+from cluster.tools.bench import SETTLE_S, plain
+from cluster.tools.bench.driver import RunnerProcess, start_engine
 from cluster.tools.bench.programs import WORKLOADS, Workload
 from cluster.tools.bench.temporary import temporary_directory
 from cluster.tools.bench.usage import children_cpu_seconds, cpu_seconds, load
+from cluster.tools.load_driver import Log, drive
+from cluster.tools.reports import Measured, Percentiles, describe_run, join_page, machine, table
 from cluster.wire.jobs import Options, Program, Source, Verdict
+from cluster.wire.runtimes import feature_release
 
 LIBRARY = "junit5"
 ROUNDS = 4
 """Each JDK has its turn this many times, so that other work on the machine meets all alike."""
 COLD_DIVISOR = 5
 """Commands are measured this many times less often: each is some twenty times slower, and as steady."""
-CALL_S = 120.0
 
 _ASSERTING = """import static org.junit.jupiter.api.Assertions.assertEquals;
 public class NAME {
@@ -50,16 +50,20 @@ class Row:
     commands_cpu_s: float = 0.0
 
 
-@attrs.frozen
-class Report:
-    """The measurements, and the machine."""
+class Report(Measured, frozen=True):
+    """The measurements of each program on each JDK."""
 
-    machine: str
-    load: tuple[float, float]
     rows: tuple[Row, ...]
 
 
-def measure(homes: Sequence[str], count: int, log: Callable[[str], None]) -> Report:
+def find_other_homes() -> tuple[str, ...]:
+    """Return the directory of an installed JDK for each feature release but that of the default JDK."""
+    homes = newest_by_release(list_standard_homes())
+    homes.pop(feature_release(find("").version), None)
+    return tuple(str(home) for _, home in sorted(homes.items()))
+
+
+def measure(homes: Sequence[str], count: int, log: Log) -> Report:
     """Measure every JDK in turn.
 
     Args:
@@ -79,7 +83,7 @@ def measure(homes: Sequence[str], count: int, log: Callable[[str], None]) -> Rep
         jars = sorted((found.path / LIBRARY).glob("*.jar")) if found.path else []
         if jars:
             programs.append((Workload("hello with JUnit 5", _ASSERTING, "hello TAG"), True))
-        engines = stack.enter_context(start_engines(homes, slots=1))
+        engines = [(find(home), stack.enter_context(start_engine(java={"home": home}))) for home in homes]
         rows = {
             (jdk.version, each.name): Row(jdk.version, each.name)
             for jdk, _ in engines
@@ -92,7 +96,7 @@ def measure(homes: Sequence[str], count: int, log: Callable[[str], None]) -> Rep
             for jdk, runner in engines:
                 for workload, asserting in programs:
                     row = rows[jdk.version, workload.name]
-                    _engine(runner, workload, row, count // ROUNDS, (LIBRARY,) if asserting else ())
+                    _engine(runner, workload, row, max(1, count // ROUNDS), (LIBRARY,) if asserting else ())
                     cold = max(1, count // ROUNDS // COLD_DIVISOR)
                     _commands(jdk, workload, row, cold, jars if asserting else [])
             log(f"round {turn + 1} of {ROUNDS}")
@@ -100,34 +104,26 @@ def measure(homes: Sequence[str], count: int, log: Callable[[str], None]) -> Rep
 
 
 def _engine(runner: RunnerProcess, workload: Workload, row: Row, count: int, wanted: tuple[str, ...]) -> None:
-    before = cpu_seconds([runner.pid])
-    for _ in range(count):
-        tag = secrets.token_hex(6)
+    def run(tag: str) -> None:
         program = Program((Source("", workload.source(tag)),), options=Options(libraries=wanted))
-        begin = time.perf_counter()
-        outcome = runner.outcome(program)
-        row.engine_s.append(time.perf_counter() - begin)
-        if outcome.verdict is not Verdict.OK:
+        if (outcome := runner.outcome(program)).verdict is not Verdict.OK:
             raise Unavailable(f"{workload.name} on {row.java}: {outcome.message}")
-    row.engine_cpu_s += cpu_seconds([runner.pid]) - before
+
+    done = drive(run, [secrets.token_hex(6) for _ in range(count)], cpu_s=lambda: cpu_seconds([runner.pid]))
+    row.engine_s += done.durations
+    row.engine_cpu_s += done.cpu_s
 
 
 def _commands(jdk: Jdk, workload: Workload, row: Row, count: int, jars: Sequence[Path]) -> None:
-    before = children_cpu_seconds()
-    for _ in range(count):
-        tag = secrets.token_hex(6)
-        with tempfile.TemporaryDirectory(prefix="javacluster-bench-") as directory:
-            file = Path(directory) / f"P{tag}.java"
-            file.write_text(workload.source(tag))
-            path = ":".join((directory, *map(str, jars)))
-            begin = time.perf_counter()
-            for argv in (
-                (str(jdk.javac), "-cp", path, "-d", directory, str(file)),
-                (str(jdk.java), "-cp", path, f"P{tag}"),
-            ):
-                subprocess.run(argv, capture_output=True, timeout=CALL_S, check=True)
-            row.commands_s.append(time.perf_counter() - begin)
-    row.commands_cpu_s += children_cpu_seconds() - before
+    path = ":".join((".", *map(str, jars)))
+
+    def run(tag: str) -> None:
+        with plain.compile_files(jdk, {f"P{tag}.java": workload.source(tag)}, "-cp", path) as directory:
+            plain.run_command(directory, jdk.java, "-cp", path, f"P{tag}")
+
+    done = drive(run, [secrets.token_hex(6) for _ in range(count)], cpu_s=children_cpu_seconds)
+    row.commands_s += done.durations
+    row.commands_cpu_s += done.cpu_s
 
 
 def format_page(report: Report) -> str:
@@ -137,13 +133,12 @@ def format_page(report: Report) -> str:
         engine = Percentiles.of(row.engine_s)
         commands = Percentiles.of(row.commands_s)
         ours = f"{engine.p50_ms:.1f}", f"{1000 * row.engine_cpu_s / engine.count:.0f}"
-        plain = f"{commands.p50_ms:.0f}", f"{1000 * row.commands_cpu_s / commands.count:.0f}"
-        rows.append((row.java, row.program, *ours, *plain, f"{commands.p50_ms / engine.p50_ms:.1f}"))
+        theirs = f"{commands.p50_ms:.0f}", f"{1000 * row.commands_cpu_s / commands.count:.0f}"
+        rows.append((row.java, row.program, *ours, *theirs, f"{commands.p50_ms / engine.p50_ms:.1f}"))
     header = ("JDK", "program", "engine p50 ms", "CPU ms", "`javac`, `java` p50 ms", "CPU ms", "times faster")
-    return markdown.page(
+    return join_page(
         "JDKs and libraries, measured",
         "The *engine* is a worker without a cluster. It runs different programs, one after another.",
-        "Command: `javacluster bench --part jdks`",
-        markdown.machine_line(report.machine, report.load),
-        markdown.table(header, rows, text_columns=2),
+        describe_run(report, "jdks"),
+        table(header, rows, text_columns=2),
     )

@@ -2,9 +2,7 @@
 
 from __future__ import annotations
 
-import json
 import math
-import time
 from collections.abc import Callable
 from concurrent.futures import ThreadPoolExecutor
 
@@ -12,9 +10,11 @@ import msgspec
 
 from cluster.errors import Unavailable
 from cluster.tools import http_client
-from cluster.tools.bench import find_percentile, submissions
+from cluster.tools.bench import submissions
 from cluster.tools.bench.plain import CPU_LIMIT_S, TIMEOUT_S
 from cluster.tools.bench.submissions import Submission
+from cluster.tools.load_driver import drive
+from cluster.tools.reports import find_percentile
 from cluster.wire.jobs import Verdict
 
 Judge = Callable[[Submission], Verdict]
@@ -57,21 +57,18 @@ def measure(judge: Judge, count: float, clients: int, at_once: int) -> Measureme
         Unavailable: a verdict is wrong or missing.
     """
     verdicts = BLOCK * math.ceil(count / len(BLOCK))
-    made = [_MAKERS[verdict]() for verdict in verdicts]
-    with ThreadPoolExecutor(at_once) as judges, ThreadPoolExecutor(clients) as senders:
+    made = [(_MAKERS[verdict](), verdict) for verdict in verdicts]
 
-        def time_response(submission: Submission, expected: Verdict) -> float:
-            sent = time.perf_counter()
-            verdict = judges.submit(judge, submission).result()
-            if verdict is not expected:
-                raise Unavailable(f"a submission got the verdict {verdict.value} instead of {expected.value}")
-            return time.perf_counter() - sent
+    def send(item: tuple[Submission, Verdict]) -> None:
+        submission, expected = item
+        verdict = judges.submit(judge, submission).result()
+        if verdict is not expected:
+            raise Unavailable(f"a submission got the verdict {verdict.value} instead of {expected.value}")
 
-        began = time.perf_counter()
-        times = list(senders.map(time_response, made, verdicts))
-        elapsed_s = time.perf_counter() - began
-    right_times = [seconds for seconds, verdict in zip(times, verdicts, strict=True) if verdict is Verdict.OK]
-    return Measurement(len(made), len(made) / elapsed_s, find_percentile(right_times, 0.95))
+    with ThreadPoolExecutor(at_once) as judges:
+        done = drive(send, made, clients)
+    right = [took for took, verdict in zip(done.durations, verdicts, strict=True) if verdict is Verdict.OK]
+    return Measurement(len(made), done.per_s, find_percentile(right, 0.95))
 
 
 def judge_on_cluster(gateway: str, submission: Submission) -> Verdict:
@@ -82,9 +79,8 @@ def judge_on_cluster(gateway: str, submission: Submission) -> Verdict:
     """
     request = {**submission.request, "limits": {"cpu_s": CPU_LIMIT_S}}
     response = http_client.post_json(f"{gateway}/v1/run", request, TIMEOUT_S)
-    if response.status != http_client.OK:
+    if not (result := response.read_result()):
         raise Unavailable(f"a submission failed on the cluster: {response.text[:200]}")
-    result = json.loads(response.text)
     return Verdict(result["verdict"])
 
 

@@ -80,14 +80,14 @@ def run_classes(jdk: Jdk, flags: Sequence[str], submission: Submission) -> None:
 
 def run_source(jdk: Jdk, submission: Submission) -> None:
     """Run `java Main.java` for each test."""
-    with _create_directory(submission.files) as directory:
+    with create_directory(submission.files) as directory:
         _check_outputs(directory, submission, jdk.java, "Main.java")
 
 
 def judge_classes(jdk: Jdk, flags: Sequence[str], submission: Submission) -> Verdict:
     """Return the verdict of `javac` and `java` on a submission with one test."""
-    with _create_directory(submission.files) as directory:
-        compilation = _execute(directory, (jdk.javac, *submission.files))
+    with create_directory(submission.files) as directory:
+        compilation = execute(directory, (jdk.javac, *submission.files))
         if compilation.returncode == EXIT_COMPILE_ERROR:
             return Verdict.COMPILE_ERROR
         done = _run_limited(directory, submission, jdk.java, *flags, "-cp", ".", "Main")
@@ -96,7 +96,7 @@ def judge_classes(jdk: Jdk, flags: Sequence[str], submission: Submission) -> Ver
 
 def judge_source(jdk: Jdk, submission: Submission) -> Verdict:
     """Return the verdict of `java Main.java` on a submission with one test, which prints at its start."""
-    with _create_directory(submission.files) as directory:
+    with create_directory(submission.files) as directory:
         done = _run_limited(directory, submission, jdk.java, "Main.java")
     if done.returncode == EXIT_COMPILE_ERROR and not done.stdout:  # an exception has the same status
         return Verdict.COMPILE_ERROR
@@ -120,7 +120,7 @@ def grade_exercise(jdk: Jdk, sources: Mapping[str, str]) -> None:
 @contextlib.contextmanager
 def compile_files(jdk: Jdk, files: Mapping[str, str], *options: str) -> Iterator[Path]:
     """Yield a temporary directory with these sources and their classes."""
-    with _create_directory(files) as directory:
+    with create_directory(files) as directory:
         run_command(directory, jdk.javac, *options, *files)
         yield directory
 
@@ -131,7 +131,7 @@ def run_command(directory: Path, *argv: str | Path, stdin: str = "") -> str:
     Raises:
         Unavailable: it fails.
     """
-    done = _execute(directory, argv, stdin)
+    done = execute(directory, argv, stdin)
     if done.returncode:
         raise Unavailable(f"{argv[0]} failed: {(done.stderr or done.stdout)[:200]}")
     return done.stdout
@@ -145,15 +145,15 @@ def write_files(directory: Path, files: Mapping[str, str]) -> None:
 
 
 @contextlib.contextmanager
-def _create_directory(files: Mapping[str, str]) -> Iterator[Path]:
+def create_directory(files: Mapping[str, str]) -> Iterator[Path]:
+    """Yield a temporary directory with these files."""
     with temporary_directory() as directory:
         write_files(directory, files)
         yield directory
 
 
-def _execute(
-    directory: Path, argv: Sequence[str | Path], stdin: str = ""
-) -> subprocess.CompletedProcess[str]:
+def execute(directory: Path, argv: Sequence[str | Path], stdin: str = "") -> subprocess.CompletedProcess[str]:
+    """Run a command, whatever its exit status."""
     return subprocess.run(
         argv, cwd=directory, input=stdin, capture_output=True, text=True, timeout=TIMEOUT_S, check=False
     )
@@ -163,7 +163,7 @@ def _run_limited(
     directory: Path, submission: Submission, *argv: str | Path
 ) -> subprocess.CompletedProcess[str]:
     [(stdin, _expected)] = submission.tests
-    return _execute(directory, ("prlimit", f"--cpu={CPU_LIMIT_S}", "--", *argv), stdin)
+    return execute(directory, ("prlimit", f"--cpu={CPU_LIMIT_S}", "--", *argv), stdin)
 
 
 def _judge_run(done: subprocess.CompletedProcess[str], submission: Submission) -> Verdict:

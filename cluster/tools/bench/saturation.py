@@ -2,13 +2,10 @@
 
 from __future__ import annotations
 
-import itertools
-import json
 import re
 import time
 from collections import Counter
 from collections.abc import Callable
-from concurrent.futures import ThreadPoolExecutor
 from functools import partial
 
 import msgspec
@@ -16,12 +13,14 @@ import msgspec
 from cluster import client
 from cluster.api.schemas import Problem
 from cluster.tools import http_client
-from cluster.tools.bench import machine, markdown, submissions
+from cluster.tools.bench import submissions
 from cluster.tools.bench.ejection_watch import POLL_S, EjectionWatch
 from cluster.tools.bench.plain import JUNIT_5, TIMEOUT_S
 from cluster.tools.bench.starvation import PEERS
 from cluster.tools.bench.temporary import temporary_cluster
 from cluster.tools.bench.usage import load
+from cluster.tools.load_driver import Clients, Log
+from cluster.tools.reports import Measured, describe_run, join_page, machine, table
 
 CLIENTS_PER_SLOT = 2
 """One client's job runs in the slot, and the other's waits for it."""
@@ -30,7 +29,7 @@ RETRY_S = 0.5
 """A client's pause after a refusal, which would otherwise be repeated at once."""
 
 
-class Report(msgspec.Struct, frozen=True):
+class Report(Measured, frozen=True):
     """The results of one run.
 
     Attributes:
@@ -39,8 +38,6 @@ class Report(msgspec.Struct, frozen=True):
         warnings: how often status showed each warning about a node.
     """
 
-    machine: str
-    load: tuple[float, float]
     minutes: float
     slots: int
     results: dict[str, int]
@@ -48,10 +45,10 @@ class Report(msgspec.Struct, frozen=True):
     readings: int
     missed: int
     elections: int = 0
-    warnings: dict[str, int] = {}
+    warnings: dict[str, int] = msgspec.field(default_factory=dict)
 
 
-def measure(minutes: float, base_port: int, log: Callable[[str], None]) -> Report:
+def measure(minutes: float, base_port: int, log: Log) -> Report:
     """Keep all slots of a temporary cluster with default settings busy.
 
     Raises:
@@ -66,15 +63,14 @@ def measure(minutes: float, base_port: int, log: Callable[[str], None]) -> Repor
         clients = CLIENTS_PER_SLOT * slots
         log(f"{clients} clients for {minutes:g} minutes")
         watch = EjectionWatch(gateway)
-        with watch.observe(), ThreadPoolExecutor(clients) as threads:
-            until = time.monotonic() + 60 * minutes
-            results = sum(threads.map(partial(_send_until, gateway, until), range(clients)), Counter[str]())
+        with watch.observe(), Clients(clients, partial(_send, gateway, _list_kinds())).running() as results:
+            time.sleep(60 * minutes)
     return Report(
         machine=machine(),
         load=(before, load()),
         minutes=minutes,
         slots=slots,
-        results=dict(results),
+        results=dict(Counter(results)),
         ejected=tuple(sorted(watch.ejected)),
         readings=watch.readings,
         missed=watch.missed,
@@ -83,7 +79,7 @@ def measure(minutes: float, base_port: int, log: Callable[[str], None]) -> Repor
     )
 
 
-def _send_until(gateway: str, until: float, number: int) -> Counter[str]:
+def _list_kinds() -> list[Callable[[], submissions.Submission]]:
     kinds: list[Callable[[], submissions.Submission]] = [
         submissions.make_hello,
         submissions.make_sorting,
@@ -91,16 +87,15 @@ def _send_until(gateway: str, until: float, number: int) -> Counter[str]:
     ]
     if not JUNIT_5.describe_missing():
         kinds.append(partial(submissions.make_bank, 5))
-    turns = itertools.islice(itertools.cycle(kinds), number, None)
-    results = Counter[str]()
-    while time.monotonic() < until:
-        response = http_client.post_json(f"{gateway}/v1/run", next(turns)().request, TIMEOUT_S)
-        if response.status == http_client.OK:
-            results[json.loads(response.text)["verdict"]] += 1
-        else:
-            results[_describe_problem(response.status, response.text)] += 1
-            time.sleep(RETRY_S)
-    return results
+    return kinds
+
+
+def _send(gateway: str, kinds: list[Callable[[], submissions.Submission]], _client: int, turn: int) -> str:
+    response = http_client.post_json(f"{gateway}/v1/run", kinds[turn % len(kinds)]().request, TIMEOUT_S)
+    if result := response.read_result():
+        return str(result["verdict"])
+    time.sleep(RETRY_S)
+    return _describe_problem(response.status, response.text)
 
 
 def _describe_problem(status: int, body: str) -> str:
@@ -116,15 +111,14 @@ def format_page(report: Report) -> str:
     """Format the report as a Markdown page."""
     warnings = "Status showed no warning."
     if report.warnings:
-        warnings = markdown.table(("warning", "times shown"), sorted(report.warnings.items()))
-    return markdown.page(
+        warnings = table(("warning", "times shown"), sorted(report.warnings.items()))
+    return join_page(
         "A saturated cluster, measured",
         f"{CLIENTS_PER_SLOT * report.slots} clients keep the {report.slots} slots of three workers busy for "
         f"{report.minutes:g} minutes, with default settings. They send correct programs in turn: hello "
         "world, tests by input and output, a CPU-bound program, and JUnit tests if JUnit is installed.",
-        f"Command: `javacluster bench --part saturation --minutes {report.minutes:g}`",
-        markdown.machine_line(report.machine, report.load),
-        markdown.table(("result", "programs"), sorted(report.results.items())),
+        describe_run(report, f"saturation --minutes {report.minutes:g}"),
+        table(("result", "programs"), sorted(report.results.items())),
         f"Workers ejected: {len(report.ejected)}. Elections: {report.elections}. Status was read "
         f"{report.readings} times, {POLL_S:g} s apart, and {report.missed} further requests for it failed.",
         warnings,

@@ -7,20 +7,19 @@ from __future__ import annotations
 
 import random
 import statistics
-import tempfile
 import time
-from collections.abc import Callable, Iterator
-from pathlib import Path
+from collections.abc import Iterator
 
 import attrs
 import msgspec
 import psutil
 
-from cluster.errors import Unavailable
 from cluster.limits import MIB, Limits
-from cluster.tools.bench.driver import RunnerProcess
+from cluster.local.processes import wait_until
+from cluster.tools.bench.driver import RunnerProcess, start_engine
 from cluster.tools.bench.programs import WORKLOADS
 from cluster.tools.bench.usage import memory_mib, tree
+from cluster.tools.load_driver import Log
 from cluster.wire.jobs import Program, Source, Verdict
 
 IN_FLIGHT = 4
@@ -136,7 +135,7 @@ class SoakReport(msgspec.Struct, frozen=True):
     grown: tuple[str, ...]
 
 
-def soak(jobs: int, every: int, seed: int, log: Callable[[str], None]) -> SoakReport:
+def soak(jobs: int, every: int, seed: int, log: Log) -> SoakReport:
     """Run all jobs, and measure the node in between.
 
     Args:
@@ -148,37 +147,27 @@ def soak(jobs: int, every: int, seed: int, log: Callable[[str], None]) -> SoakRe
     Raises:
         ClusterError: the node did not start, or stopped answering.
     """
-    with tempfile.TemporaryDirectory(prefix="javacluster-soak-") as directory:
-        Path(directory).chmod(0o755)
-        run = _Soak(Path(directory), seed)
-        samples = []
-        wrong = list[str]()
-        try:
+    wrong = list[str]()
+    with start_engine(slots=2) as node:
+        run = _Soak(node, seed)
+        samples = [run.sample_when_idle()]
+        log(format_line(samples[-1]))
+        for _ in range(jobs // every):
+            wrong += run.perform(every)
             samples.append(run.sample_when_idle())
-            log(format_line(samples[-1]))
-            for done in range(every, jobs + 1, every):
-                wrong += run.perform(every)
-                samples.append(run.sample_when_idle())
-                log(format_line(samples[-1]) + (f"  {len(wrong)} WRONG" if wrong else ""))
-                if done + every > jobs:
-                    break
-        finally:
-            run.stop()
+            log(format_line(samples[-1]) + (f"  {len(wrong)} WRONG" if wrong else ""))
     return SoakReport(tuple(samples), tuple(wrong[:100]), tuple(_find_growth(samples)))
 
 
 class _Soak:
     """One node under the soak test."""
 
-    def __init__(self, directory: Path, seed: int) -> None:
+    def __init__(self, node: RunnerProcess, seed: int) -> None:
         self._random = random.Random(seed)  # noqa: S311  (an order, not a secret)
-        self._directory = directory
         self._began = time.monotonic()
         self._done = 0
         self._times: list[float] = []
-        self._node = RunnerProcess(directory, slots=2)
-        if not self._node.start.started:
-            raise Unavailable(self._node.start.text)
+        self._node = node
         self._node.submit(Program((Source("", WORKLOADS[0].source("first")),)))
         self._node.read()  # after its first program, the compiler gets a spare
 
@@ -215,14 +204,13 @@ class _Soak:
         expected = Verdict.OK if workload.compiles else Verdict.COMPILE_ERROR
         return Program((Source("", workload.source(tag)),)), frozenset({expected}), workload.compiles
 
+    def _is_idle(self) -> bool:
+        seen = self._node.snapshot().snapshot or {}
+        return bool(seen["running"] == 0 and seen["rehearsed"] == 2 and seen["compiler_spare"])
+
     def sample_when_idle(self) -> Sample:
         """Wait until the node is idle, and measure it."""
-        deadline = time.monotonic() + SETTLED_S
-        while time.monotonic() < deadline:
-            seen = self._node.snapshot().snapshot or {}
-            if seen["running"] == 0 and seen["rehearsed"] == 2 and seen["compiler_spare"]:
-                break
-            time.sleep(0.1)
+        wait_until(self._is_idle, SETTLED_S, 0.1)
         node = psutil.Process(self._node.pid)
         below = tree([self._node.pid])
         times = self._times
@@ -236,13 +224,9 @@ class _Soak:
             mounts=len(psutil.disk_partitions(all=True)),
             node_mib=round(node.memory_info().rss / MIB, 1),
             total_mib=round(memory_mib([self._node.pid]), 1),
-            files=sum(1 for _ in self._directory.rglob("*")),
+            files=sum(1 for _ in self._node.state.rglob("*")),
             p50_ms=round(statistics.median(times) * 1000, 1) if times else 0.0,
         )
-
-    def stop(self) -> None:
-        """Stop the node."""
-        self._node.stop()
 
 
 def _find_growth(samples: list[Sample]) -> Iterator[str]:

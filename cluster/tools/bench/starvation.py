@@ -2,11 +2,10 @@
 
 from __future__ import annotations
 
-import json
 import time
 from collections import Counter
-from collections.abc import Callable, Sequence
-from concurrent.futures import ThreadPoolExecutor
+from collections.abc import Sequence
+from functools import partial
 
 import attrs
 import msgspec
@@ -14,10 +13,12 @@ import msgspec
 from cluster import client
 from cluster.errors import EnvironmentFault, Unavailable
 from cluster.tools import busy_core, http_client
-from cluster.tools.bench import SETTLE_S, Percentiles, machine, markdown, submissions
+from cluster.tools.bench import SETTLE_S, submissions
 from cluster.tools.bench.ejection_watch import EjectionWatch
 from cluster.tools.bench.temporary import temporary_cluster
 from cluster.tools.bench.usage import load
+from cluster.tools.load_driver import Log, drive
+from cluster.tools.reports import Measured, Percentiles, describe_run, join_page, machine, table
 
 PEERS = 4
 """A leader and three workers."""
@@ -49,7 +50,7 @@ class Phase(msgspec.Struct, frozen=True):
     failures: dict[str, int]
 
 
-class Report(msgspec.Struct, frozen=True):
+class Report(Measured, frozen=True):
     """The results of one run.
 
     Attributes:
@@ -60,8 +61,6 @@ class Report(msgspec.Struct, frozen=True):
         healthy_ejected: the other nodes that status showed as ejected.
     """
 
-    machine: str
-    load: tuple[float, float]
     starved: Phase
     ejected: Phase | None
     two_workers: Phase
@@ -69,7 +68,7 @@ class Report(msgspec.Struct, frozen=True):
     healthy_ejected: tuple[int, ...]
 
 
-def measure(programs: int, base_port: int, log: Callable[[str], None]) -> Report:
+def measure(programs: int, base_port: int, log: Log) -> Report:
     """Starve a worker of a temporary cluster, and then stop it.
 
     Raises:
@@ -84,7 +83,7 @@ def measure(programs: int, base_port: int, log: Callable[[str], None]) -> Report
         _send_all(gateway, 1, WARM_UP_PROGRAMS)
         time.sleep(SETTLE_S)
         steps = _calibrate(gateway)
-        pids = {process.id: process.pid for process in cluster.processes()}
+        pids = cluster.pids()
         victim = min(set(range(1, PEERS + 1)) - {client.look(gateway).leader})
         core = busy_core.BusyCore()
         watch = EjectionWatch(gateway)
@@ -118,10 +117,7 @@ def _calibrate(gateway: str) -> int:
 
 
 def _send_all(gateway: str, steps: int, count: int) -> list[Sample]:
-    with ThreadPoolExecutor(CLIENTS) as threads:
-        return list(
-            threads.map(lambda _number: _send(gateway, steps, {"wall_s": WALL_LIMIT_S}), range(count))
-        )
+    return drive(partial(_send, gateway, steps), [{"wall_s": WALL_LIMIT_S}] * count, CLIENTS).results
 
 
 def _send(gateway: str, steps: int, limits: dict[str, float]) -> Sample:
@@ -129,9 +125,8 @@ def _send(gateway: str, steps: int, limits: dict[str, float]) -> Sample:
     begin = time.monotonic()
     response = http_client.post_json(f"{gateway}/v1/run", request, TIMEOUT_S)
     seconds = time.monotonic() - begin
-    if response.status != http_client.OK:
+    if not (result := response.read_result()):
         return Sample(begin, seconds, f"HTTP {response.status}")
-    result = json.loads(response.text)
     return Sample(begin, seconds, result["verdict"], sum(run["cpu_s"] for run in result.get("runs", ())))
 
 
@@ -166,15 +161,14 @@ def format_page(report: Report) -> str:
         ratio = report.ejected.times.p99_ms / report.two_workers.times.p99_ms
         findings.append(f"Afterwards, p99 was {ratio:.2f} times that of two healthy workers.")
     findings.append(f"Healthy workers ejected: {len(report.healthy_ejected)}.")
-    return markdown.page(
+    return join_page(
         "A starved worker, measured",
         f"{CLIENTS} clients send correct programs that need {CPU_S:g} s of CPU time, with a limit of "
         f"{WALL_LIMIT_S:g} s of wall time, to three workers with one slot each. One worker shares a core "
         f"with {busy_core.BUSY_PROCESSES} busy processes. The other nodes and the clients have the remaining "
         "cores, also after that worker has been stopped. No client retries.",
-        f"Command: `javacluster bench --part starvation --programs {report.starved.times.count}`",
-        markdown.machine_line(report.machine, report.load),
-        markdown.table(("phase", "programs", "results other than `ok`", "p50, ms", "p99, ms"), rows),
+        describe_run(report, f"starvation --programs {report.starved.times.count}"),
+        table(("phase", "programs", "results other than `ok`", "p50, ms", "p99, ms"), rows),
         " ".join(findings),
     )
 

@@ -7,20 +7,20 @@ afterwards.
 from __future__ import annotations
 
 import signal
-import tempfile
 import time
-from collections.abc import Callable
-from pathlib import Path
+from functools import partial
 
 import msgspec
 
 from cluster import client
 from cluster.errors import RemoteProtocolError, Unavailable
-from cluster.local.cluster import GATEWAY, Layout, LocalCluster
+from cluster.local.cluster import GATEWAY, LocalCluster
 from cluster.local.processes import wait_until
-from cluster.tools import http_client
-from cluster.tools.bench import HTTP_ABOVE_BASE, SETTLE_S, Percentiles, cache_hits, machine
+from cluster.tools.bench import SETTLE_S, cache_hits
+from cluster.tools.bench.temporary import temporary_cluster
 from cluster.tools.bench.usage import cpu_seconds
+from cluster.tools.load_driver import Log, drive
+from cluster.tools.reports import Percentiles, machine
 
 CACHED_REQUESTS = 200
 CONNECTIONS = (1, 4)
@@ -62,52 +62,38 @@ class Report(msgspec.Struct, frozen=True):
     lost: int
 
 
-def measure(kills: int, programs: int, base_port: int, log: Callable[[str], None]) -> Report:
+def measure(kills: int, programs: int, base_port: int, log: Log) -> Report:
     """Make a cluster, measure it, and remove it completely.
 
     Raises:
         ClusterError: the cluster did not start, or did not recover.
     """
-    with tempfile.TemporaryDirectory(prefix="javacluster-bench-") as directory:
-        cluster = LocalCluster(Path(directory) / "cluster")
-        try:
-            return _measure(cluster, kills, programs, base_port, log)
-        finally:
-            cluster.down()
-
-
-def _start_and_check(cluster: LocalCluster) -> int:
-    """Start the cluster and run one program; returns 1 if its response is wrong, else 0."""
-    cluster.start()
-    cluster.wait_until_serving()
-    return 0 if _run_and_check(cluster.gateway_url, "first") else 1
-
-
-def _measure(
-    cluster: LocalCluster, kills: int, programs: int, base_port: int, log: Callable[[str], None]
-) -> Report:
     log("starting a cluster of one gateway and three peers, twice")
     begin = time.perf_counter()
-    cluster.make(Layout(base_port=base_port, http_port=base_port + HTTP_ABOVE_BASE))
-    lost = _start_and_check(cluster)
+    with temporary_cluster(base_port) as cluster:
+        return _measure(cluster, begin, kills, programs, log)
+
+
+def _measure(cluster: LocalCluster, begin: float, kills: int, programs: int, log: Log) -> Report:
+    gateway = cluster.gateway_url
+    run = partial(_run_and_check, gateway)
+    correct = [run("first")]
     first = time.perf_counter() - begin
     cluster.down()
     begin = time.perf_counter()
-    lost += _start_and_check(cluster)
+    cluster.start()
+    cluster.wait_until_serving()
+    correct.append(run("first"))
     later = time.perf_counter() - begin
-
-    gateway = cluster.gateway_url
-    lost += _timed(gateway, ["settle", "too"])[1]  # a program for each worker
+    correct += map(run, ["settle", "too"])  # a program for each worker
     time.sleep(SETTLE_S)
     log(f"{programs} distinct programs")
-    hello, wrong = _timed(gateway, [f"n{number}" for number in range(programs)])
-    lost += wrong
+    hello = drive(run, [f"n{number}" for number in range(programs)])
     log(f"the same program {CACHED_REQUESTS} times, on new connections, {cache_hits.REQUESTS} on open ones")
-    cached, wrong = _timed(gateway, ["n0"] * CACHED_REQUESTS)
-    lost += wrong
+    cached = drive(run, ["n0"] * CACHED_REQUESTS)
 
     cache_results = _hits(cluster)
-    lost += sum(one.wrong for one in cache_results)
+    lost = [*correct, *hello.results, *cached.results].count(False) + sum(one.wrong for one in cache_results)
 
     killed = []
     for number in range(kills):
@@ -117,43 +103,28 @@ def _measure(
         machine(),
         round(first, 2),
         round(later, 2),
-        Percentiles.of(hello),
-        Percentiles.of(cached),
-        round(len(cached) / sum(cached), 1),
+        hello.times,
+        cached.times,
+        round(cached.per_s, 1),
         cache_results,
-        Percentiles.of(killed) if killed else None,
+        Percentiles.of_any(killed),
         lost,
     )
 
 
 def _hits(cluster: LocalCluster) -> tuple[cache_hits.Hits, ...]:
     """Send the first program again and again, to both interfaces, over one connection and over a few."""
-    address = http_client.parse_address(cluster.gateway_url)
-    gateway = [process.pid for process in cluster.processes() if process.id == GATEWAY]
+    cpu_s = partial(cpu_seconds, [cluster.pids()[GATEWAY]])
     source = PROGRAM.format(tag="n0")
-    bodies = {
-        "/compileandrun": cache_hits.build_post("/compileandrun", "text/x-java-source", source.encode()),
-        "/v1/run": cache_hits.build_post(
-            "/v1/run", "application/json", msgspec.json.encode({"source": source})
-        ),
-    }
+    requests = (
+        ("/compileandrun", "text/x-java-source", source.encode()),
+        ("/v1/run", "application/json", msgspec.json.encode({"source": source})),
+    )
     return tuple(
-        cache_hits.measure(address, connections, path, request, b"hello n0", lambda: cpu_seconds(gateway))
-        for path, request in bodies.items()
+        cache_hits.measure(cluster.gateway_url + path, content_type, body, connections, b"hello n0", cpu_s)
+        for path, content_type, body in requests
         for connections in CONNECTIONS
     )
-
-
-def _timed(gateway: str, tags: list[str]) -> tuple[list[float], int]:
-    """Run a program for each tag; returns the seconds of each response, and how many were wrong."""
-    seconds = []
-    wrong = 0
-    for tag in tags:
-        begin = time.perf_counter()
-        if not _run_and_check(gateway, tag):
-            wrong += 1
-        seconds.append(time.perf_counter() - begin)
-    return seconds, wrong
 
 
 def _run_and_check(gateway: str, tag: str) -> bool:
@@ -170,10 +141,8 @@ def _kill_leader(cluster: LocalCluster, tag: str) -> float:
     assert leader is not None  # noqa: S101 - what `wait_until_serving` waits for
     begin = time.perf_counter()
     cluster.kill(leader, signal.SIGKILL)
-    while not _run_and_check(cluster.gateway_url, tag):
-        if time.perf_counter() - begin > RECOVERY_S:
-            raise Unavailable(f"no correct response within {RECOVERY_S:g} s of the leader's death")
-        time.sleep(RETRY_S)
+    if not wait_until(lambda: _run_and_check(cluster.gateway_url, tag), RECOVERY_S, RETRY_S):
+        raise Unavailable(f"no correct response within {RECOVERY_S:g} s of the leader's death")
     seconds = time.perf_counter() - begin
     # Wait first until the gateway follows another leader. Otherwise the check below could pass on old data,
     # which still shows the killed peer as alive.
@@ -183,7 +152,7 @@ def _kill_leader(cluster: LocalCluster, tag: str) -> float:
     return seconds
 
 
-def format_lines(report: Report) -> list[str]:
+def format_lines(report: Report) -> str:
     """Format the report as lines."""
     lines = [
         report.machine,
@@ -201,7 +170,7 @@ def format_lines(report: Report) -> list[str]:
     if report.leader_killed:
         lines.append(f"leader killed to response    {_format_times(report.leader_killed)}")
     lines.append(f"responses wrong or lost      {report.lost}")
-    return lines
+    return "\n".join(lines)
 
 
 def _format_times(spread: Percentiles) -> str:

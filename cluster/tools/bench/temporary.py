@@ -7,7 +7,10 @@ import tempfile
 from collections.abc import Iterator, Mapping
 from pathlib import Path
 
+import msgspec
+
 from cluster.local.cluster import PEERS, Layout, LocalCluster
+from cluster.local.namespaces import namespaces
 from cluster.tools.bench import HTTP_ABOVE_BASE
 
 
@@ -21,16 +24,20 @@ def temporary_directory(command: str = "bench") -> Iterator[Path]:
 
 @contextlib.contextmanager
 def temporary_cluster(
-    base_port: int, settings: Mapping[str, object] | None = None, peers: int = PEERS
+    base_port: int,
+    settings: Mapping[str, object] | None = None,
+    peers: int = PEERS,
+    *,
+    isolated: bool = False,
 ) -> Iterator[LocalCluster]:
-    """Yield a ready cluster with one gateway, and remove it afterwards."""
+    """Yield a ready cluster with one gateway, and remove it; `isolated` nodes have network namespaces."""
     layout = Layout(peers, base_port, base_port + HTTP_ABOVE_BASE, dict(settings or {}))
-    with temporary_directory() as directory:
-        cluster = LocalCluster(directory / "cluster")
-        try:
-            cluster.make(layout)
-            cluster.start()
-            cluster.wait_until_serving()
-            yield cluster
-        finally:
-            cluster.down()
+    with contextlib.ExitStack() as stack:
+        cluster = LocalCluster(stack.enter_context(temporary_directory()) / "cluster")
+        if isolated:
+            layout = msgspec.structs.replace(layout, network=stack.enter_context(namespaces(layout.ids())))
+        stack.callback(cluster.down)
+        cluster.make(layout)
+        cluster.start()
+        cluster.wait_until_serving()
+        yield cluster

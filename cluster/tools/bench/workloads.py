@@ -2,12 +2,10 @@
 
 from __future__ import annotations
 
-import json
 import math
 import statistics
 import time
 from collections.abc import Callable, Mapping, Sequence
-from concurrent.futures import ThreadPoolExecutor
 from functools import partial
 from typing import Any
 
@@ -18,13 +16,15 @@ from cluster.errors import Unavailable
 from cluster.host_resources import count_cpus
 from cluster.java.jdk.find import Jdk, find
 from cluster.tools import http_client
-from cluster.tools.bench import SETTLE_S, assignment, machine, markdown, mistakes, plain, submissions
+from cluster.tools.bench import SETTLE_S, assignment, mistakes, plain, submissions
 from cluster.tools.bench.compute_programs import PROGRAMS, ComputeProgram, make_input
 from cluster.tools.bench.exercise import Exercise
 from cluster.tools.bench.plain import CHECKSTYLE, JUNIT_4, JUNIT_5, TIMEOUT_S, Tool
 from cluster.tools.bench.submissions import IO_TESTS, UNIT_TESTS, Submission
 from cluster.tools.bench.temporary import temporary_cluster
 from cluster.tools.bench.usage import children_cpu_seconds, load
+from cluster.tools.load_driver import Log, drive
+from cluster.tools.reports import Measured, describe_machine, join_page, machine, table
 
 CORES = count_cpus()
 CLIENTS = 2 * CORES
@@ -87,18 +87,16 @@ class CpuTime(msgspec.Struct, frozen=True):
     plain: float
 
 
-class Report(msgspec.Struct, frozen=True):
-    """The measurements with one JDK, and the machine."""
+class Report(Measured, frozen=True):
+    """The measurements with one JDK."""
 
-    machine: str
-    load: tuple[float, float]
     java: str
     throughputs: tuple[Throughput, ...]
     cpu_times: tuple[CpuTime, ...]
     with_mistakes: mistakes.Comparison
 
 
-def measure(home: str, programs: int, base_port: int, log: Callable[[str], None]) -> Report:
+def measure(home: str, programs: int, base_port: int, log: Log) -> Report:
     """Measure each workload on a temporary cluster; an empty `home` stands for the default JDK.
 
     Raises:
@@ -149,9 +147,7 @@ def list_workloads(gateway: str, jdk: Jdk) -> list[Workload]:
     ]
 
 
-def measure_throughputs(
-    workloads: Sequence[Workload], programs: int, log: Callable[[str], None]
-) -> list[Throughput]:
+def measure_throughputs(workloads: Sequence[Workload], programs: int, log: Log) -> list[Throughput]:
     """Measure the workloads whose tools are installed."""
     throughputs = []
     for workload in workloads:
@@ -195,11 +191,7 @@ def _compare_with_mistakes(gateway: str, jdk: Jdk, commands: str, programs: int)
 
 def measure_rate(perform: Callable[[Any], None], make: Callable[[], Any], count: int, at_once: int) -> float:
     """Return the submissions per second, when `count` new ones are performed by `at_once` threads."""
-    made = [make() for _ in range(count)]
-    began = time.perf_counter()
-    with ThreadPoolExecutor(at_once) as threads:
-        list(threads.map(perform, made))
-    return count / (time.perf_counter() - began)
+    return drive(perform, [make() for _ in range(count)], at_once).per_s
 
 
 def _measure_cpu_time(gateway: str, jdk: Jdk, program: ComputeProgram) -> CpuTime:
@@ -218,7 +210,7 @@ def _measure_cpu_time(gateway: str, jdk: Jdk, program: ComputeProgram) -> CpuTim
 
 def _post(gateway: str, submission: Submission) -> Any:
     response = http_client.post_json(f"{gateway}/v1/run", submission.request, TIMEOUT_S)
-    result = json.loads(response.text) if response.status == http_client.OK else {}
+    result = response.read_result()
     if result.get("verdict") != "ok":
         raise Unavailable(f"a submission failed on the cluster: {result.get('message', response.text[:200])}")
     return result
@@ -256,7 +248,7 @@ def format_table(report: Report) -> str:
     ours = statistics.geometric_mean(row.cluster for row in computing)
     theirs = statistics.geometric_mean(row.plain for row in computing)
     rows.append(_format_times("CPU-bound programs", ours, theirs, "CPU time"))
-    return markdown.table(("submissions", "javacluster", "without javacluster", "ratio"), rows)
+    return table(("submissions", "javacluster", "without javacluster", "ratio"), rows)
 
 
 def _format_rates(title: str, ours: float, theirs: float) -> tuple[str, ...]:
@@ -284,10 +276,10 @@ def format_page(reports: Sequence[Report]) -> str:
         sections += [
             f"## JDK {report.java}",
             format_table(report),
-            markdown.table(("submissions", "without javacluster"), commands, text_columns=2),
-            markdown.table(("CPU-bound program", "`cpu_s`", "`java`, s", "ratio"), rows),
+            table(("submissions", "without javacluster"), commands, text_columns=2),
+            table(("CPU-bound program", "`cpu_s`", "`java`, s", "ratio"), rows),
         ]
-    return markdown.page(
+    return join_page(
         "Workloads, measured",
         "Two clients for each CPU core send submissions to a gateway with three peers, without pauses. The "
         "plain commands work on one submission for each CPU core. Where several are usual, each is tried, "
@@ -304,6 +296,6 @@ def format_page(reports: Sequence[Report]) -> str:
         f"the flags of a contest judge: `{' '.join(JUDGE_FLAGS)}`. The first table has the geometric mean of "
         "the programs without input.",
         "Command: `javacluster bench`; `--jdk DIRECTORY` adds a JDK.",
-        markdown.machine_line(reports[0].machine, (reports[0].load[0], reports[-1].load[1])),
+        describe_machine(Measured(reports[0].machine, (reports[0].load[0], reports[-1].load[1]))),
         *sections,
     )

@@ -2,11 +2,11 @@
 
 from __future__ import annotations
 
+import contextlib
 import os
 import sys
-import tempfile
 import time
-from collections.abc import Callable
+from collections.abc import Iterator
 from pathlib import Path
 from typing import Any
 
@@ -19,8 +19,10 @@ from cluster.errors import ClusterError, RemoteProtocolError, Unavailable
 from cluster.local import provision
 from cluster.local.processes import Port, Process, require_free, spawn, stop, wait_until
 from cluster.tools import http_client
+from cluster.tools.bench.temporary import temporary_directory
 from cluster.tools.bench.usage import cpu_seconds
-from cluster.tools.capacity import WINDOW
+from cluster.tools.capacity import PROGRAM, WINDOW
+from cluster.tools.load_driver import Clients, Log
 
 HOST = "127.0.0.1"
 GATEWAY = 0
@@ -58,9 +60,7 @@ class Figures(msgspec.Struct, frozen=True):
     leader_alone_per_s: float
 
 
-def measure(
-    workers: int, seconds: float, base_port: int, log: Callable[[str], None], *, http: bool
-) -> Figures:
+def measure(workers: int, seconds: float, base_port: int, log: Log, *, http: bool) -> Figures:
     """Measure one leader and one gateway with `workers` simulated workers, for `seconds`.
 
     Raises:
@@ -69,18 +69,17 @@ def measure(
     slots = max(1, 2 * CONCURRENT_JOBS // workers)
     numbers = range(base_port, base_port + workers + 4)
     require_free(Port(HOST, kind, number) for number in numbers for kind in ("udp", "tcp"))
-    with tempfile.TemporaryDirectory(prefix="javacluster-capacity-") as directory:
+    with temporary_directory("capacity") as directory:
         log(f"{workers} simulated workers of {slots} slots each")
-        files = make_nodes(Path(directory), workers, slots, base_port)
+        files = make_nodes(directory, workers, slots, base_port)
         started: list[Process] = []
         try:
-            started.append(start_nodes(Path(directory), "leader", files[LEADER : LEADER + 1]))
-            started.append(start_nodes(Path(directory), "workers", files[LEADER + 1 :]))
-            wait_for_workers(base_port, workers, Path(directory))
-            started.append(start_nodes(Path(directory), "gateway", files[:1], 0 if http else CONCURRENT_JOBS))
-            if http:
-                started.append(_start_clients(Path(directory), base_port))
-            return _count(started[:3], workers, slots, seconds, base_port, http=http)
+            started.append(start_nodes(directory, "leader", files[LEADER : LEADER + 1]))
+            started.append(start_nodes(directory, "workers", files[LEADER + 1 :]))
+            wait_for_workers(base_port, workers, directory)
+            started.append(start_nodes(directory, "gateway", files[:1], 0 if http else CONCURRENT_JOBS))
+            with _send_over_http(base_port + 1) if http else contextlib.nullcontext():
+                return _count(started, workers, slots, seconds, base_port, http=http)
         finally:
             stop(reversed(started), STOP_S)
 
@@ -128,12 +127,17 @@ def make_nodes(directory: Path, workers: int, slots: int, base_port: int, gatewa
     return files
 
 
-def _start_clients(directory: Path, base_port: int) -> Process:
-    if not wait_until(lambda: serves(base_port + 1), READY_S):
+@contextlib.contextmanager
+def _send_over_http(port: int) -> Iterator[None]:
+    if not wait_until(lambda: serves(port), READY_S):
         raise ClusterError("the gateway does not serve")
-    where = (HOST, str(base_port + 1), str(CONCURRENT_JOBS))
-    command = [sys.executable, "-m", "cluster.tools.capacity.clients", *where]
-    return spawn(command, directory, directory / "clients.log")
+    headers = {"Content-Type": "text/x-java-source", "Cache-Control": "no-cache"}
+    source = PROGRAM.sources[0].text.encode()
+    responses = http_client.repeat_post(
+        f"http://{HOST}:{port}/compileandrun", headers, source, CONCURRENT_JOBS
+    )
+    with contextlib.closing(responses), Clients(1, lambda *_turn: bool(next(responses))).running():
+        yield
 
 
 def serves(port: int) -> bool:
@@ -201,8 +205,8 @@ def _count(
 
 def _finished(base_port: int) -> int:
     """Return the number of jobs that ended under this leader, from its own metrics."""
-    address = HOST, base_port + 3
-    return int(sum(http_client.read_metric(address, "javacluster_dispatch_events_total", 'event="finished"')))
+    leader = f"http://{HOST}:{base_port + 3}"
+    return int(sum(http_client.read_metric(leader, "javacluster_dispatch_events_total", 'event="finished"')))
 
 
 def format_line(figures: Figures) -> str:

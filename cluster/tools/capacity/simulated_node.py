@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from cluster.gateway.core_bridge import JobResponse, SubmitOptions
 from cluster.node.process import Node
-from cluster.tools.capacity.outcome import PROGRAM
+from cluster.tools.capacity import PROGRAM
 from cluster.wire.jobs import JobResult
 
 RETRY_S = 0.2

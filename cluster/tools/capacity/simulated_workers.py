@@ -33,7 +33,7 @@ from cluster.net.tls.identity import load_keyring, load_tls_options
 from cluster.net.udp.addresses import Addresses
 from cluster.net.udp.flood_guard import FloodGuard
 from cluster.net.udp.socket import DatagramPort
-from cluster.tools.capacity.outcome import OUTCOME
+from cluster.tools.capacity import OUTCOME
 from cluster.wire.jobs import JobResult
 from cluster.wire.messages import (
     Assign,

@@ -13,11 +13,11 @@ from collections.abc import Callable, Collection, Iterable, Iterator, Sequence
 
 import msgspec
 
-from cluster.tools.bench import Percentiles
 from cluster.tools.drill.history import History
 from cluster.tools.drill.load import RETRYABLE, Attempt, Request
 from cluster.tools.drill.schedule import Kind
 from cluster.tools.http_client import OK
+from cluster.tools.reports import Percentiles
 
 GATEWAY_TIMEOUT = 504
 
@@ -151,13 +151,13 @@ def audit_requests(
         refusals=dict(refusals.most_common()),
         reruns=len(reruns) - len(unexplained),
         unexplained_reruns=len(unexplained),
-        latency=percentiles_of(latency),
-        to_leading=percentiles_of(to_leading),
-        to_assignment=percentiles_of(to_assignment),
-        to_answer=percentiles_of(to_answer),
-        double_to_assignment=percentiles_of(double_to_assignment),
-        asked_to_leading=percentiles_of(asked_to_leading),
-        cut_to_leading=percentiles_of(cut_to_leading),
+        latency=Percentiles.of_any(latency),
+        to_leading=Percentiles.of_any(to_leading),
+        to_assignment=Percentiles.of_any(to_assignment),
+        to_answer=Percentiles.of_any(to_answer),
+        double_to_assignment=Percentiles.of_any(double_to_assignment),
+        asked_to_leading=Percentiles.of_any(asked_to_leading),
+        cut_to_leading=Percentiles.of_any(cut_to_leading),
         violations=tuple(violations),
     )
 
@@ -223,7 +223,7 @@ def find_violations(who: str, attempts: Iterable[Attempt], outages: Sequence[Out
     for attempt in attempts:
         if attempt.status == 0 and not any(_explains(outage, attempt) for outage in outages):
             yield f"{who}: gateway {attempt.gateway} was healthy, but {attempt.message}"
-        elif attempt.status in RETRYABLE and not (attempt.retry_after.isdigit() and attempt.message):
+        elif attempt.status in RETRYABLE and not attempt.is_explained:
             yield f"{who}: {attempt.status} without Retry-After or reason"
 
 
@@ -243,11 +243,6 @@ def _doubled(requests: Iterable[Request]) -> dict[str, list[int]]:
             if attempt.job and attempt.status == OK:
                 numbers[attempt.job].append(request.number)
     return {job: found for job, found in numbers.items() if len(found) > 1}
-
-
-def percentiles_of(seconds: list[float]) -> Percentiles | None:
-    """Return the statistics of these times, if there are any."""
-    return Percentiles.of(seconds) if seconds else None
 
 
 def format_lines(account: Audit) -> list[str]:

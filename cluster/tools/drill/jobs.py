@@ -19,7 +19,6 @@ import msgspec
 
 from cluster.errors import Unavailable
 from cluster.tools.drill.load import (
-    REQUEST_TIMEOUT_S,
     RETRY_TIMEOUT_S,
     RETRYABLE,
     Attempt,
@@ -27,7 +26,8 @@ from cluster.tools.drill.load import (
     exchange,
     program,
 )
-from cluster.tools.http_client import OK, Address, read_metric
+from cluster.tools.http_client import OK, read_metric
+from cluster.tools.load_driver import Clients
 
 CLIENTS = 4
 BURST = 6
@@ -102,17 +102,17 @@ class _Document(msgspec.Struct):
 
 
 class JobLoad:
-    """Clients, each a thread that sends some jobs, collects their results, and pauses until its next turn.
+    """Clients that each send some jobs, collect their results, and pause until their next turn.
 
     Attributes:
         done: every job that its client is done with.
     """
 
-    def __init__(self, gateways: dict[int, Address], rate: float, seed: int, *, shared: bool = False) -> None:
+    def __init__(self, gateways: dict[int, str], rate: float, seed: int, *, shared: bool = False) -> None:
         """Prepare to send.
 
         Args:
-            gateways: host and HTTP port of each gateway, by node.
+            gateways: the URL of each gateway, by node.
             rate: jobs per second of all clients together, as long as the results come in time.
             seed: makes the programs of one drill unlike those of another.
             shared: each gateway serves all jobs, not only those that it accepted.
@@ -122,33 +122,14 @@ class JobLoad:
         self._nodes = sorted(gateways)
         self._shared = shared
         self._seed = seed
-        self._period = CLIENTS * BURST / rate if rate else 0.0
         self._name = secrets.token_hex(8)
         """Begins all keys: a database may still have the jobs of an earlier drill."""
-        self._next = 0
         self._pending: Counter[int] = Counter()
         self._accepted_count: Counter[int] = Counter()
         """How many jobs each gateway has accepted."""
         self._lock = threading.Lock()
         self._accepted = threading.Condition(self._lock)
-        self._stopping = threading.Event()
-        self._threads = [
-            threading.Thread(target=self._client, args=(number,), daemon=True)
-            for number in range(CLIENTS if rate else 0)
-        ]
-
-    def start(self) -> None:
-        """Begin to send."""
-        for thread in self._threads:
-            thread.start()
-
-    def stop(self) -> bool:
-        """Stop sending and wait for all results; return whether every client finished."""
-        self._stopping.set()
-        deadline = time.monotonic() + RESULT_TIMEOUT_S + RETRY_TIMEOUT_S + REQUEST_TIMEOUT_S
-        for thread in self._threads:
-            thread.join(max(0.0, deadline - time.monotonic()))
-        return not any(thread.is_alive() for thread in self._threads)
+        self.clients = Clients(CLIENTS if rate else 0, self._take_turn, CLIENTS * BURST / (rate or 1))
 
     def count_pending(self, gateway: int) -> int:
         """Return how many jobs that this gateway accepted have no response yet."""
@@ -160,11 +141,6 @@ class JobLoad:
         with self._accepted:
             number = self._accepted_count[gateway]
             self._accepted.wait_for(lambda: self._accepted_count[gateway] > number, timeout_s)
-
-    @property
-    def sent(self) -> int:
-        """Jobs begun."""
-        return self._next
 
     def stored(self) -> int:
         """Return how many jobs all gateways keep: each its own, or all the same ones.
@@ -187,26 +163,20 @@ class JobLoad:
             if (accepted := job.accepted) is not None:
                 self.done[at] = self._collect(job, accepted)
 
-    def _client(self, client: int) -> None:
-        turn = time.monotonic() + self._period * client / CLIENTS
-        while not self._stopping.wait(max(0.0, turn - time.monotonic())):
-            turn = max(turn + self._period, time.monotonic())
-            for job in [self._send(client) for _ in range(BURST)]:
-                accepted = job.accepted
-                ended = job
+    def _take_turn(self, client: int, turn: int) -> None:
+        for job in [self._send(client, (turn - 1) * BURST + at + 1) for at in range(BURST)]:
+            accepted = job.accepted
+            ended = job
+            if accepted is not None:
+                if job.key and job.number % SENT_TWICE == 0:
+                    ended = self._send_until_accepted(job, self._next_gateway(accepted.gateway))
+                ended = self._collect(ended, accepted)
+            with self._lock:
+                self.done.append(ended)
                 if accepted is not None:
-                    if job.key and job.number % SENT_TWICE == 0:
-                        ended = self._send_until_accepted(job, self._next_gateway(accepted.gateway))
-                    ended = self._collect(ended, accepted)
-                with self._lock:
-                    self.done.append(ended)
-                    if accepted is not None:
-                        self._pending[accepted.gateway] -= 1
+                    self._pending[accepted.gateway] -= 1
 
-    def _send(self, client: int) -> SentJob:
-        with self._lock:
-            self._next += 1
-            number = self._next
+    def _send(self, client: int, number: int) -> SentJob:
         upload = f" input {self._name}-{number}" if number % WITHOUT_UPLOAD else ""
         _source, expected = program(self._seed, FIRST + number, upload)
         key = f"{self._name}-{number}" if number % WITHOUT_KEY else ""

@@ -13,11 +13,11 @@ from collections.abc import Callable, Collection, Iterator, Sequence
 import msgspec
 
 from cluster.errors import ProblemCode
-from cluster.tools.bench import Percentiles
-from cluster.tools.drill.audit import Outage, find_violations, name_of, percentiles_of, reason_of
+from cluster.tools.drill.audit import Outage, find_violations, name_of, reason_of
 from cluster.tools.drill.jobs import ACCEPTED, SentJob
 from cluster.tools.drill.load import RETRYABLE
 from cluster.tools.http_client import OK
+from cluster.tools.reports import Percentiles
 
 
 class JobsAudit(msgspec.Struct, frozen=True):
@@ -93,7 +93,7 @@ def audit_jobs(jobs: Sequence[SentJob], outages: Sequence[Outage], stored: int |
         interrupted=interrupted,
         with_upload=sum(job.accepted is not None and bool(job.upload) for job in jobs),
         refusals=dict(Counter(refused).most_common()),
-        latency=percentiles_of(latency),
+        latency=Percentiles.of_any(latency),
         violations=tuple(violations),
     )
 

@@ -7,7 +7,6 @@ only recorded here; `audit` evaluates it.
 
 from __future__ import annotations
 
-import threading
 import time
 
 import msgspec
@@ -15,13 +14,17 @@ import msgspec
 from cluster.api.problem_codes import find_code
 from cluster.api.schemas import Problem
 from cluster.tools import http_client
-from cluster.tools.http_client import OK, Address
+from cluster.tools.http_client import OK
+from cluster.tools.load_driver import Clients
 
 REQUEST_TIMEOUT_S = 90.0
 """How long one attempt may take: longer than a gateway lets its clients wait (`work.deadline_s`)."""
 
 RETRY_TIMEOUT_S = 60.0
 """A request that is refused again and again is given up this long after its first attempt."""
+
+PATIENCE_S = REQUEST_TIMEOUT_S + RETRY_TIMEOUT_S
+"""How long a request takes at most, with all its attempts."""
 
 RETRY_AFTER_MAX_S = 5.0
 RECONNECT_DELAY_S = 0.05
@@ -73,6 +76,11 @@ class Attempt(msgspec.Struct, frozen=True):
     outcome: str = ""
     code: str = ""
 
+    @property
+    def is_explained(self) -> bool:
+        """Whether a refusal says why, and when to retry."""
+        return self.retry_after.isdigit() and bool(self.message)
+
 
 class Request(msgspec.Struct, frozen=True):
     """One client's request, and every attempt of it; the last one is final."""
@@ -114,61 +122,21 @@ def program(seed: int, number: int, stdin: str = "") -> tuple[str, str]:
     return _PROGRAM.format(number=number, tag=expression, sleep_ms=sleep, zone=zone), f"{tag}{stdin} {x}"
 
 
-class Load:
-    """Clients, each a thread that sends a program, waits for its response, and pauses until its next turn.
+class Load(Clients[Request]):
+    """Clients that each send a program, wait for its response, and pause until their next turn."""
 
-    Attributes:
-        done: every finished request, in the order in which they ended.
-    """
-
-    def __init__(self, gateways: dict[int, Address], clients: int, rate: float, seed: int) -> None:
+    def __init__(self, gateways: dict[int, str], clients: int, rate: float, seed: int) -> None:
         """Prepare to send.
 
         Args:
-            gateways: host and HTTP port of each gateway, by node.
+            gateways: the URL of each gateway, by node.
             clients: how many send concurrently.
             rate: requests per second of all clients together, as long as responses come in time.
             seed: makes the programs of one drill unlike those of another.
         """
-        self.done: list[Request] = []
+        super().__init__(clients, self._request, clients / rate)
         self._gateways = sorted(gateways.items())
-        self._period = clients / rate
         self._seed = seed
-        self._next = 0
-        self._lock = threading.Lock()
-        self._stopping = threading.Event()
-        self._threads = [
-            threading.Thread(target=self._client, args=(number,), daemon=True) for number in range(clients)
-        ]
-
-    def start(self) -> None:
-        """Begin to send."""
-        for thread in self._threads:
-            thread.start()
-
-    def stop(self) -> bool:
-        """Stop sending and wait for pending responses; return whether every client finished."""
-        self._stopping.set()
-        deadline = time.monotonic() + REQUEST_TIMEOUT_S + RETRY_TIMEOUT_S
-        for thread in self._threads:
-            thread.join(max(0.0, deadline - time.monotonic()))
-        return not any(thread.is_alive() for thread in self._threads)
-
-    @property
-    def sent(self) -> int:
-        """Requests begun."""
-        return self._next
-
-    def _client(self, client: int) -> None:
-        turn = time.monotonic() + self._period * client / len(self._threads)
-        while not self._stopping.wait(max(0.0, turn - time.monotonic())):
-            turn = max(turn + self._period, time.monotonic())
-            with self._lock:
-                self._next += 1
-                number = self._next
-            request = self._request(client, number)
-            with self._lock:
-                self.done.append(request)
 
     def _request(self, client: int, number: int) -> Request:
         """Retry until there is a response, or `RETRY_TIMEOUT_S` has passed."""
@@ -192,11 +160,11 @@ class Load:
 
 
 def exchange(
-    gateway: int, address: Address, method: str, path: str, body: str, headers: dict[str, str]
+    gateway: int, address: str, method: str, path: str, body: str, headers: dict[str, str]
 ) -> tuple[Attempt, str]:
     """Send one request on a new connection; return the attempt and the response body."""
     begin = time.monotonic()
-    response = http_client.request(address, method, path, body, headers, REQUEST_TIMEOUT_S)
+    response = http_client.request(method, address + path, body, headers, REQUEST_TIMEOUT_S)
     end = time.monotonic()
     message = response.text.partition("\n")[0]
     retry_after, job = (response.headers.get(name, "") for name in ("Retry-After", "X-Job-Id"))

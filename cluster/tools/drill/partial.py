@@ -7,7 +7,7 @@ import time
 from collections.abc import Collection, Iterator
 
 from cluster import client
-from cluster.errors import RemoteProtocolError, Unavailable
+from cluster.errors import Unavailable
 from cluster.local import namespaces
 from cluster.local.cluster import LocalCluster
 from cluster.tools import busy_core
@@ -70,7 +70,7 @@ class PartialFailures:
         with self._cause(fault.kind, targets, nodes[0]):
             begin = time.monotonic()
             while True:
-                views = self._read_views()
+                views = {gateway: view for gateway in gateways if (view := self._cluster.look(gateway))}
                 now = time.monotonic()
                 for gateway, view in views.items():
                     if names_fault(view, fault.kind, nodes):
@@ -85,13 +85,6 @@ class PartialFailures:
         named_at = max(named.values()) if is_named else None
         return Degradation(fault.number, fault.kind, nodes, begin, now, named_at, tuple(leaders))
 
-    def _read_views(self) -> dict[int, client.ClusterView]:
-        views = {}
-        for gateway in self._cluster.layout.gateway_ids():
-            with contextlib.suppress(Unavailable, RemoteProtocolError):
-                views[gateway] = client.look(self._cluster.http_url(gateway))
-        return views
-
     def _cause(self, kind: Kind, targets: Targets, node: int) -> contextlib.AbstractContextManager[None]:
         if kind is Kind.STARVE:
             return self._starve(node)
@@ -105,7 +98,7 @@ class PartialFailures:
 
     @contextlib.contextmanager
     def _starve(self, node: int) -> Iterator[None]:
-        pids = {process.id: process.pid for process in self._cluster.processes() if process.pid}
+        pids = self._cluster.pids()
         if node not in pids:
             raise Unavailable(f"node {node} does not run")
         core = busy_core.BusyCore()

@@ -16,25 +16,27 @@ five measurements:
 from __future__ import annotations
 
 import contextlib
-import datetime as dt
 import itertools
 import json
-import re
 import time
 from collections.abc import Callable, Iterator
-from concurrent.futures import Future, ThreadPoolExecutor
-from pathlib import Path
-from threading import Event
+from concurrent.futures import ThreadPoolExecutor
+from socket import socket
+
+import msgspec
 
 from cluster import client
 from cluster.errors import ClusterError
 from cluster.limits import MIB
-from cluster.local.cluster import GATEWAY, HOST, READY_S, Layout, LocalCluster
+from cluster.local.cluster import GATEWAY, READY_S, LocalCluster
 from cluster.local.processes import wait_until
-from cluster.tools.bench import HTTP_ABOVE_BASE, Percentiles
+from cluster.tools.bench.temporary import temporary_cluster
 from cluster.tools.drill import history
-from cluster.tools.drill.pressure_report import Exchange, Phase, Pressure, phase_of
-from cluster.tools.http_client import OK, Connection, parse_address, read_metric
+from cluster.tools.drill.load import REQUEST_TIMEOUT_S, Attempt, exchange
+from cluster.tools.drill.pressure_report import Phase, Pressure, phase_of
+from cluster.tools.http_client import JSON, OK, build_post, connect, read_metric
+from cluster.tools.load_driver import Clients, Log, drive, pace
+from cluster.tools.reports import Percentiles, machine
 
 PEERS = 3
 SLOTS = 2
@@ -51,7 +53,6 @@ SETTINGS = {
 """The quantum exceeds `LONG_MS`, so jobs wait for the slots' occupants instead of passing them (T2). All
 other bounds of the cluster have their default values. The verbose logs are read at the end."""
 
-REQUEST_TIMEOUT_S = 90.0
 JOB_MS = 200
 LIGHT_SHARE = 0.1
 """The light tenant's rate, as a part of the cluster's throughput: far less than half."""
@@ -64,71 +65,28 @@ _SOURCE = """public class P{number} {{
   public String run() throws Exception {{ Thread.sleep({milliseconds}); return "{number}"; }}
 }}
 """
-_CANCELLED = re.compile(r"^(\S+) \d+: job ([0-9a-f]{8}) cancelled by its client$", re.MULTILINE)
 
 
-class _Client:
+def measure_pressure(factor: float, seconds: float, base_port: int, log: Log) -> Pressure:
+    """Make the five measurements; `factor` and `seconds` are the overload's rate and duration.
+
+    Raises:
+        ClusterError: the cluster did not start, or a client's disconnect had no effect.
+    """
+    with temporary_cluster(base_port, SETTINGS, PEERS) as cluster:
+        return _OverloadTest(cluster, log).measure(factor, seconds)
+
+
+class _OverloadTest:
     """Sends programs that no other call sends, so that none is answered from the cache or shared."""
 
-    def __init__(self, port: int) -> None:
-        self._port = port
+    def __init__(self, cluster: LocalCluster, log: Log) -> None:
+        self._cluster = cluster
+        self._gateway = cluster.gateway_url
         self._numbers = itertools.count(1)
-
-    def request(self, milliseconds: int = JOB_MS, tenant: str = "") -> Exchange:
-        """Send one request, and wait until it is answered or refused."""
-        begin = time.monotonic()
-        connection, number = self.send(milliseconds, tenant)
-        with contextlib.closing(connection):
-            response = connection.receive()
-        seconds = time.monotonic() - begin
-        status = response.status
-        headers = response.headers
-        message = _value(response.text) if status == OK else response.text
-        if status == OK and message != number:
-            status = -1
-            message = f"{message!r} instead of {number!r}"
-        return Exchange(seconds, status, message, headers.get("Retry-After", ""), headers.get("X-Job-Id", ""))
-
-    def send(self, milliseconds: int, tenant: str = "") -> tuple[Connection, str]:
-        """Send a request without waiting; returns its connection, and the value that is to come back."""
-        number = str(next(self._numbers))
-        source = _SOURCE.format(number=number, milliseconds=milliseconds)
-        connection = Connection((HOST, self._port), REQUEST_TIMEOUT_S)
-        connection.send_json("/v1/run", {"source": source, "tenant": tenant})
-        return connection, number
-
-
-def _value(text: str) -> str:
-    runs = json.loads(text).get("runs") or [{}]
-    return str(runs[0].get("value"))
-
-
-class OverloadTest:
-    """One run of all measurements; call `run` only once."""
-
-    def __init__(self, directory: Path, base_port: int, log: Callable[[str], None]) -> None:
-        """Prepare the run; `run` makes the cluster in `directory`, and nothing starts before."""
-        self._cluster = LocalCluster(directory)
-        self._http_port = base_port + HTTP_ABOVE_BASE
-        self._layout = Layout(PEERS, base_port, self._http_port, dict(SETTINGS))
-        self._client = _Client(self._http_port)
         self._log = log
 
-    def run(self, machine: str, factor: float, seconds: float) -> Pressure:
-        """Make the five measurements; `factor` and `seconds` are the overload's rate and duration.
-
-        Raises:
-            ClusterError: the cluster did not start, or a client's disconnect had no effect.
-        """
-        try:
-            self._cluster.make(self._layout)
-            self._cluster.start()
-            self._cluster.wait_until_serving(READY_S)
-            return self._measure(machine, factor, seconds)
-        finally:
-            self._cluster.down()
-
-    def _measure(self, machine: str, factor: float, seconds: float) -> Pressure:
+    def measure(self, factor: float, seconds: float) -> Pressure:
         short = min(10.0, seconds)
         self._closed(SLOTS, short)  # until everything is warm
         self._log("one client alone")
@@ -149,7 +107,7 @@ class OverloadTest:
         self._log(f"{DISCONNECTS} clients leave while their programs run, {DISCONNECTS} while they wait")
         slots, places = self._disconnect()
         return Pressure(
-            machine,
+            machine(),
             alone,
             full,
             overload,
@@ -162,36 +120,50 @@ class OverloadTest:
 
     # --- loads -------------------------------------------------------------------------------------
 
+    def _request(self, milliseconds: int = JOB_MS, tenant: str = "") -> Attempt:
+        """Send one request, and wait until it is answered or refused."""
+        number, body = self._build_request(milliseconds, tenant)
+        attempt, text = exchange(GATEWAY, self._gateway, "POST", "/v1/run", body, JSON)
+        if (
+            attempt.status == OK
+            and (value := (json.loads(text).get("runs") or [{}])[0].get("value")) != number
+        ):
+            return msgspec.structs.replace(attempt, status=-1, message=f"{value!r} instead of {number!r}")
+        return attempt
+
+    def _send_long(self) -> socket:
+        """Send a long program without waiting; closing the connection cancels it."""
+        _number, body = self._build_request(LONG_MS, "")
+        connection = connect(self._gateway)
+        connection.sendall(build_post("/v1/run", JSON, body.encode()))
+        return connection
+
+    def _build_request(self, milliseconds: int, tenant: str) -> tuple[str, str]:
+        """Return the value that is to come back, and the body."""
+        number = str(next(self._numbers))
+        source = _SOURCE.format(number=number, milliseconds=milliseconds)
+        return number, json.dumps({"source": source, "tenant": tenant})
+
     def _closed(self, clients: int, seconds: float) -> Phase:
         """Run this many clients; each sends its next request after a response, and pauses after a refusal."""
-        over = Event()
 
-        def one_client(_number: int) -> list[Exchange]:
-            found = []
-            while not over.is_set():
-                found.append(self._client.request())
-                if found[-1].status != OK:
-                    over.wait(1.0)
-            return found
+        def take_turn(_client: int, _turn: int) -> Attempt:
+            if (attempt := self._request()).status != OK:
+                time.sleep(1.0)
+            return attempt
 
-        with ThreadPoolExecutor(clients) as pool:
-            begin = time.monotonic()
-            futures = [pool.submit(one_client, number) for number in range(clients)]
+        begin = time.monotonic()
+        with Clients(clients, take_turn).running() as attempts:
             time.sleep(seconds)
-            over.set()
-            exchanges = [exchange for future in futures for exchange in future.result()]
-        return phase_of(exchanges, time.monotonic() - begin)
+        return phase_of(attempts, time.monotonic() - begin)
 
     def _open(self, rate: float, seconds: float, tenant: str = "") -> Phase:
         """Send this many requests per second, without waiting for earlier responses."""
-        futures: list[Future[Exchange]] = []
-        with ThreadPoolExecutor(max(4, int(REQUEST_TIMEOUT_S * rate))) as pool:
-            begin = time.monotonic()
-            for number in range(int(rate * seconds)):
-                time.sleep(max(0.0, begin + number / rate - time.monotonic()))
-                futures.append(pool.submit(self._client.request, JOB_MS, tenant))
-            elapsed = time.monotonic() - begin
-            return phase_of([future.result() for future in futures], elapsed)
+        turns = pace(int(rate * seconds), rate)
+        done = drive(
+            lambda _turn: self._request(JOB_MS, tenant), turns, max(4, int(REQUEST_TIMEOUT_S * rate))
+        )
+        return phase_of(done.results, seconds)
 
     # --- clients that disconnect ------------------------------------------------------------------------
 
@@ -204,35 +176,35 @@ class OverloadTest:
         left_waiting: list[float] = []
         with self._occupied() as occupants, ThreadPoolExecutor(1) as pool:
             for _ in range(DISCONNECTS):
-                next_one = pool.submit(self._client.request, 0)
+                next_one = pool.submit(self._request, 0)
                 self._wait_for_queue(1)
                 gone = occupants.pop(0)
                 left = time.time()
                 gone.close()
                 left_running[next_one.result().job[:8]] = left
-                occupants.append(self._client.send(LONG_MS)[0])
+                occupants.append(self._send_long())
                 self._wait_for_busy()
-                waiting, _ = self._client.send(LONG_MS)
+                waiting = self._send_long()
                 self._wait_for_queue(1)
                 left_waiting.append(time.time())
                 waiting.close()
                 self._wait_for_queue(0)
         time.sleep(LOGGED_S)
-        nodes = [self._cluster.node_directory(node) for node in self._layout.ids()]
-        assigned = {start.job: start.at for start in history.read(nodes).assigned}
-        cancelled = sorted(_cancellations(nodes))
+        logs = history.read(map(self._cluster.node_directory, self._cluster.layout.ids()))
+        assigned = {start.job: start.at for start in logs.assigned}
         slots = [assigned[job] - left for job, left in left_running.items() if job in assigned]
         places = [
-            next(at for at in cancelled if at >= left - LOGGED_S / 1000) - left for left in left_waiting
+            next(at for at in logs.cancellations if at >= left - history.TICK_S) - left
+            for left in left_waiting
         ]
         if len(slots) < DISCONNECTS:
             raise ClusterError(f"only {len(slots)} of {DISCONNECTS} slots were given to another job")
         return slots, places
 
     @contextlib.contextmanager
-    def _occupied(self) -> Iterator[list[Connection]]:
+    def _occupied(self) -> Iterator[list[socket]]:
         """Keep every slot busy with a long program; yields the connections of their clients."""
-        occupants = [self._client.send(LONG_MS)[0] for _ in range(SLOTS)]
+        occupants = [self._send_long() for _ in range(SLOTS)]
         try:
             self._wait_for_busy()
             yield occupants
@@ -244,7 +216,7 @@ class OverloadTest:
         self._wait(lambda: sum(self._gauge(node, "slots_busy") for node in range(1, PEERS + 1)) == SLOTS)
 
     def _wait_for_queue(self, length: int) -> None:
-        leader = client.look(self._cluster.http_url(GATEWAY)).leader
+        leader = client.look(self._gateway).leader
         self._wait(lambda: leader is not None and self._gauge(leader, "queue") == length)
 
     def _wait(self, condition: Callable[[], bool]) -> None:
@@ -252,12 +224,4 @@ class OverloadTest:
             raise ClusterError("a job did not arrive in time: repeat the command when the host has less load")
 
     def _gauge(self, node: int, name: str) -> float:
-        return sum(read_metric(parse_address(self._cluster.http_url(node)), f"javacluster_{name}"))
-
-
-def _cancellations(nodes: list[Path]) -> Iterator[float]:
-    """Yield the times at which a leader cancelled a job because its client had left: Unix time."""
-    for node in nodes:
-        for file in (node / "log").glob("verbose.log*"):
-            for found in _CANCELLED.finditer(file.read_text(encoding="utf-8", errors="replace")):
-                yield dt.datetime.fromisoformat(found[1]).timestamp()
+        return sum(read_metric(self._cluster.http_url(node), f"javacluster_{name}"))

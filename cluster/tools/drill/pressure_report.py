@@ -4,29 +4,14 @@ from __future__ import annotations
 
 import msgspec
 
-from cluster.tools.bench import Percentiles
+from cluster.tools.drill.load import RETRYABLE, Attempt
 from cluster.tools.http_client import OK
+from cluster.tools.reports import Percentiles
 
 REFUSED_MS = 50.0
 FREED_MS = 100.0
 SLOWER = 1.5
 """How many times as long an accepted job may take under overload as with a full queue."""
-
-UNAVAILABLE = 503
-TOO_MANY = 429
-
-
-class Exchange(msgspec.Struct, frozen=True):
-    """One request: its duration and its result.
-
-    `status` is 0 for a connection that broke, and -1 for a wrong response.
-    """
-
-    seconds: float
-    status: int
-    message: str = ""
-    retry_after: str = ""
-    job: str = ""
 
 
 class Phase(msgspec.Struct, frozen=True):
@@ -79,25 +64,19 @@ class Pressure(msgspec.Struct, frozen=True):
         return found
 
 
-def phase_of(exchanges: list[Exchange], seconds: float) -> Phase:
-    """Sum up the results of all requests that were sent in `seconds`."""
-    accepted = [exchange.seconds for exchange in exchanges if exchange.status == OK]
-    refused = [exchange for exchange in exchanges if exchange.status in {UNAVAILABLE, TOO_MANY}]
+def phase_of(attempts: list[Attempt], seconds: float) -> Phase:
+    """Sum up the results of all requests that were sent in `seconds`; a wrong response has the status -1."""
+    accepted = [each.end - each.begin for each in attempts if each.status == OK]
+    refused = [each for each in attempts if each.status in RETRYABLE]
     wrong = [
-        f"{exchange.status}: {exchange.message[:200]}"
-        for exchange in exchanges
-        if exchange.status not in {OK, UNAVAILABLE, TOO_MANY}
+        f"{each.status}: {each.message[:200]}" for each in attempts if each.status not in {OK, *RETRYABLE}
     ]
-    wrong += [
-        f"{exchange.status} without Retry-After or a reason"
-        for exchange in refused
-        if not (exchange.retry_after.isdigit() and exchange.message)
-    ]
+    wrong += [f"{each.status} without Retry-After or a reason" for each in refused if not each.is_explained]
     return Phase(
-        round(len(exchanges) / seconds, 1),
+        round(len(attempts) / seconds, 1),
         round(len(accepted) / seconds, 1),
-        Percentiles.of(accepted) if accepted else None,
-        Percentiles.of([exchange.seconds for exchange in refused]) if refused else None,
+        Percentiles.of_any(accepted),
+        Percentiles.of_any([each.end - each.begin for each in refused]),
         tuple(wrong),
     )
 

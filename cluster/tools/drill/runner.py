@@ -10,27 +10,28 @@ import contextlib
 import platform
 import signal
 import time
-from collections.abc import Callable, Iterator, Sequence
+from collections.abc import Iterator, Sequence
 from functools import partial
 from pathlib import Path
 
 import msgspec
 
-from cluster import client
-from cluster.errors import EnvironmentFault, RemoteProtocolError, Unavailable
+from cluster.errors import EnvironmentFault, Unavailable
 from cluster.limits import MIB
 from cluster.local import namespaces, processes
 from cluster.local.cluster import READY_S, Layout, LocalCluster
-from cluster.tools.bench import HTTP_ABOVE_BASE, machine
+from cluster.tools.bench import HTTP_ABOVE_BASE
 from cluster.tools.drill import database, history, jobs_audit, timeline
 from cluster.tools.drill.audit import Audit, Outage, audit_requests, format_lines
-from cluster.tools.drill.jobs import JobLoad
+from cluster.tools.drill.jobs import BURST, RESULT_TIMEOUT_S, JobLoad
 from cluster.tools.drill.jobs_audit import JobsAudit
-from cluster.tools.drill.load import Load
+from cluster.tools.drill.load import PATIENCE_S, Load
 from cluster.tools.drill.new_host import replace_host
 from cluster.tools.drill.partial import PartialFailures, list_impossible
 from cluster.tools.drill.partial_audit import Degradation, PartialResult, audit_degradation
 from cluster.tools.drill.schedule import CUTS, PARTIAL, SELECTIONS, Fault, Kind, Targets, faults, partition
+from cluster.tools.load_driver import Log
+from cluster.tools.reports import machine
 from cluster.wire.health import Condition
 
 RECOVERY_S = 180.0
@@ -127,7 +128,7 @@ class Drill:
         self,
         plan: Plan,
         directory: Path,
-        log: Callable[[str], None],
+        log: Log,
         database_commands: tuple[Sequence[str], Sequence[str]] | None = None,
     ) -> None:
         """Prepare the drill; `run` makes the cluster in `directory`, and nothing starts before.
@@ -186,20 +187,17 @@ class Drill:
 
     def _loaded(self) -> tuple[Report, str]:
         plan = self._plan
-        members = self._layout.members()
-        addresses = {
-            node: (members[node]["host"], members[node]["http"]) for node in self._layout.gateway_ids()
-        }
+        addresses = {node: self._layout.http_url(node) for node in self._layout.gateway_ids()}
         load = Load(addresses, plan.clients, plan.rate, plan.seed)
         self._jobs = jobs = JobLoad(addresses, plan.jobs, plan.seed, shared=bool(plan.jobs_store))
         utc_offset = time.time() - time.monotonic()
         before = jobs.stored() if plan.jobs else 0
         self._begin = time.monotonic()
         load.start()
-        jobs.start()
+        jobs.clients.start()
         injected = self._inject_faults(self._begin + 60 * plan.minutes)
         self._log_timed("the load stops; waiting for pending responses")
-        if not all([load.stop(), jobs.stop()]):
+        if not all([load.stop(PATIENCE_S), jobs.clients.stop(RESULT_TIMEOUT_S + PATIENCE_S)]):
             self._violations.append("a client still waits for its response")
         jobs.verify_results()
         stored = None
@@ -211,7 +209,7 @@ class Drill:
         owners = jobs_audit.owners(jobs.done, self._layout.gateway_ids(), shared=bool(plan.jobs_store))
         account = audit_requests(load.done, self._outages, logs, utc_offset, owners)
         kept = jobs_audit.audit_jobs(jobs.done, self._outages, stored)
-        if missing := load.sent - len(load.done) + jobs.sent - len(jobs.done):
+        if missing := load.turns - len(load.done) + BURST * jobs.clients.turns - len(jobs.done):
             self._violations.append(f"{missing} requests did not finish")
         degraded = tuple(audit_degradation(each, load.done) for each in self._degradations)
         self._violations.extend(text for each in degraded for text in each.list_violations())
@@ -356,10 +354,8 @@ class Drill:
             self._violations.append(f"fault {fault.number}: gateway {gateway} reports no database failure")
 
     def _has_store(self, gateway: int) -> bool:
-        with contextlib.suppress(Unavailable, RemoteProtocolError):
-            store = client.look(self._cluster.http_url(gateway)).job_store
-            return store is None or store.ok
-        return True
+        view = self._cluster.look(gateway)
+        return view is None or view.job_store is None or view.job_store.ok
 
     def _pause(self, fault: Fault, node: int, seconds: float) -> None:
         self._log_timed(f"fault {fault.number}: {fault.kind}: node {node} for {seconds:g} s")
@@ -421,7 +417,7 @@ class Drill:
     # --- state of the cluster ----------------------------------------------------------------------
 
     def _running(self, nodes: tuple[int, ...]) -> list[int]:
-        return [process.id for process in self._cluster.processes() if process.id in nodes and process.pid]
+        return [node for node in self._cluster.pids() if node in nodes]
 
     def _leader(self) -> int:
         wait_until(lambda: self._leader_now() is not None, ELECTION_S)
@@ -431,20 +427,15 @@ class Drill:
         return leader
 
     def _leader_now(self) -> int | None:
-        for gateway in self._layout.gateway_ids():
-            try:
-                return client.look(self._cluster.http_url(gateway)).leader
-            except (Unavailable, RemoteProtocolError):
-                continue
-        return None
+        return next(
+            (view.leader for view in map(self._cluster.look, self._layout.gateway_ids()) if view), None
+        )
 
     def _is_healthy(self) -> bool:
         """Return whether every node is ready and follows the same leader, and status shows no fault."""
         leaders = set()
         for node in self._layout.ids():
-            try:
-                view = client.look(self._cluster.http_url(node))
-            except (Unavailable, RemoteProtocolError):
+            if (view := self._cluster.look(node)) is None:
                 return False
             leaders.add(view.leader)
             if not view.ready or len(leaders) > 1 or (view.job_store and not view.job_store.ok):

@@ -5,13 +5,13 @@ from __future__ import annotations
 import math
 from collections import Counter
 from collections.abc import Iterable, Sequence
-from xml.sax.saxutils import escape
 
 import msgspec
 
 from cluster.tools.drill.audit import Outage
 from cluster.tools.drill.history import Term
 from cluster.tools.drill.load import Request
+from cluster.tools.reports import INK, Canvas
 
 WIDTH = 1200
 LEFT = 90
@@ -29,7 +29,6 @@ AWAY = "#c53030"
 STOPPED = "#dd6b20"
 CUT = "#6b46c1"
 REFUSED = "#dd6b20"
-INK = "#243b53"
 
 
 class Mark(msgspec.Struct, frozen=True):
@@ -75,7 +74,7 @@ def draw(line: Timeline) -> str:
         text = f"{mark.number}: {mark.label}, {mark.begin:.0f} to {mark.end:.0f} s"
         canvas.text(LEFT + column * 370, top + 14 * row, text, size=10)
     height = top + 14 * math.ceil(len(line.marks) / 3) + 10
-    return canvas.render(height)
+    return canvas.render(WIDTH, height)
 
 
 def _nodes(canvas: _Canvas, line: Timeline, top: float) -> float:
@@ -145,20 +144,18 @@ def _step(seconds: float) -> int:
     return next(step for step in (1, 2, 5, 10, 20, 30, 60, 120, 300, 600, 10**6) if seconds / step <= 12)
 
 
-class _Canvas:
-    """Collects SVG elements, and converts times to x coordinates."""
+class _Canvas(Canvas):
+    """A canvas whose x axis is the time."""
 
     def __init__(self, seconds: float) -> None:
+        super().__init__()
         self._scale = (WIDTH - LEFT - RIGHT) / max(seconds, 1.0)
-        self._parts: list[str] = []
 
     def x(self, seconds: float) -> float:
         return LEFT + seconds * self._scale
 
     def bar(self, begin: float, end: float, y: float, height: float, colour: str, tip: str = "") -> None:
-        width = max(0.5, (end - begin) * self._scale)
-        shape = f'x="{self.x(begin):.1f}" y="{y:.1f}" width="{width:.1f}" height="{height:.1f}"'
-        self._parts.append(f'<rect {shape} fill="{colour}">{_tip(tip)}</rect>')
+        self.rectangle(self.x(begin), y, max(0.5, (end - begin) * self._scale), height, colour, tip)
 
     def dots(self, places: Iterable[tuple[float, float]], colour: str) -> None:
         """Draw all dots of one colour as a single path, as a drill has thousands."""
@@ -166,27 +163,3 @@ class _Canvas:
         if path:
             look = f'stroke="{colour}" stroke-opacity="0.6" stroke-width="3" stroke-linecap="round"'
             self._parts.append(f'<path d="{path}" {look} fill="none"/>')
-
-    def line(
-        self, x1: float, y1: float, x2: float, y2: float, colour: str, width: float, tip: str = ""
-    ) -> None:
-        ends = f'x1="{x1:.1f}" y1="{y1:.1f}" x2="{x2:.1f}" y2="{y2:.1f}"'
-        self._parts.append(f'<line {ends} stroke="{colour}" stroke-width="{width}">{_tip(tip)}</line>')
-
-    def text(
-        self, x: float, y: float, text: str, *, size: int = 11, anchor: str = "start", colour: str = INK
-    ) -> None:
-        place = f'x="{x:.1f}" y="{y:.1f}" font-size="{size}" text-anchor="{anchor}" fill="{colour}"'
-        self._parts.append(f"<text {place}>{escape(text)}</text>")
-
-    def render(self, height: float) -> str:
-        size = f'width="{WIDTH}" height="{height:.0f}" viewBox="0 0 {WIDTH} {height:.0f}"'
-        body = "\n".join(self._parts)
-        return (
-            f'<svg xmlns="http://www.w3.org/2000/svg" {size} font-family="sans-serif">\n'
-            f'<rect width="100%" height="100%" fill="white"/>\n{body}\n</svg>\n'
-        )
-
-
-def _tip(text: str) -> str:
-    return f"<title>{escape(text)}</title>" if text else ""

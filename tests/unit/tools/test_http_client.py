@@ -3,12 +3,15 @@
 from __future__ import annotations
 
 import threading
+from collections import Counter
 from collections.abc import Iterator
 from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
 
 import pytest
+import urllib3
 
-from cluster.tools.http_client import Address, Connection, post_json, read_metric
+from cluster.errors import Unavailable
+from cluster.tools.http_client import post_json, read_metric, repeat_post
 
 METRICS = b'queue 3\nqueue_max 9\nevents{event="a"} 1.0\nevents{event="b"} 2e1\n'
 
@@ -35,30 +38,39 @@ class Handler(BaseHTTPRequestHandler):
 
 
 @pytest.fixture(scope="module")
-def address() -> Iterator[Address]:
+def address() -> Iterator[str]:
     with ThreadingHTTPServer(("127.0.0.1", 0), Handler) as server:
         threading.Thread(target=server.serve_forever, args=(0.01,)).start()
-        yield "127.0.0.1", server.server_port
+        yield f"http://127.0.0.1:{server.server_port}"
         server.shutdown()
 
 
-def test_post_json_returns_the_response(address: Address) -> None:
-    response = post_json(f"http://127.0.0.1:{address[1]}/echo", {"a": 1}, 10)
+def test_post_json_returns_the_response(address: str) -> None:
+    response = post_json(f"{address}/echo", {"a": 1}, 10)
     assert (response.status, response.text) == (200, '{"a": 1}')
 
 
-def test_connection_is_reused_and_reopened_after_an_error(address: Address) -> None:
-    connection, responses = Connection(address, 10), []
-    for path in ("/echo", "/echo", "/drop", "/echo"):
-        connection.send_json(path, 1)
-        responses.append(connection.receive())
-    connection.close()
+def test_connection_is_reused_and_reopened_after_an_error(address: str) -> None:
+    with urllib3.PoolManager() as pool:
+        responses = [post_json(address + path, 1, 10, pool) for path in ("/echo", "/echo", "/drop", "/echo")]
     first, second, dropped, last = responses
     assert first.headers["client-port"] == second.headers["client-port"]
     assert (dropped.status, dropped.connected, last.status) == (0, True, 200)
 
 
-def test_metrics_are_selected_by_exact_name_and_label(address: Address) -> None:
+def test_metrics_are_selected_by_exact_name_and_label(address: str) -> None:
     assert read_metric(address, "queue") == [3]
     assert read_metric(address, "events") == [1, 20]
     assert read_metric(address, "events", 'event="b"') == [20]
+
+
+def test_a_repeated_post_uses_each_connection_and_ends_when_one_is_closed(address: str) -> None:
+    responses = repeat_post(f"{address}/echo", {}, b"body", 2)
+    seen: Counter[bytes] = Counter()
+    while len(seen) < 2 or min(seen.values()) < 3:
+        response, _seconds = next(responses)
+        assert response.endswith(b"\r\n\r\nbody")
+        seen[response.partition(b"Client-Port")[2]] += 1
+    responses.close()
+    with pytest.raises(Unavailable, match="closed a connection"):
+        next(repeat_post(f"{address}/drop", {}, b"", 1))

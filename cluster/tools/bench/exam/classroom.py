@@ -11,7 +11,7 @@ from random import Random
 import attrs
 import msgspec
 
-from cluster.tools.bench import find_percentile, usage
+from cluster.tools.bench import usage
 from cluster.tools.bench.exam.browser import Browser, Site
 from cluster.tools.bench.exam.calls import Calls, RequestFailed
 from cluster.tools.bench.exam.figures import Audit, Report, SceneFigures, find_shortages
@@ -20,6 +20,8 @@ from cluster.tools.bench.exam.monitor import Monitor
 from cluster.tools.bench.exam.page import Page
 from cluster.tools.bench.exam.scenes import Plan, Scene, Script
 from cluster.tools.bench.exam.tally import Tally
+from cluster.tools.load_driver import Log
+from cluster.tools.reports import find_percentile
 
 PROGRESS_S = 5.0
 AUDITS_MAX = 32
@@ -38,7 +40,7 @@ class Target:
 class Classroom:
     """The students of one rehearsal."""
 
-    def __init__(self, target: Target, plan: Plan, log: Callable[[str], None]) -> None:
+    def __init__(self, target: Target, plan: Plan, log: Log) -> None:
         self._target = target
         self._plan = plan
         self._log = log

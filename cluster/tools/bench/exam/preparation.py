@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable
 from pathlib import Path
 
 import attrs
@@ -18,6 +17,7 @@ from cluster.tools.bench import assignment as library
 from cluster.tools.bench.exam.material import Files, Material
 from cluster.tools.bench.plain import write_files
 from cluster.tools.bench.temporary import temporary_directory
+from cluster.tools.load_driver import Log
 
 _LAUNCHER = """import java.util.ArrayList;
 import java.util.List;
@@ -37,9 +37,7 @@ public class Rehearsal {
 """
 
 
-def prepare(
-    client: Client, folder: Path | None, cpu_s: int | None, log: Callable[[str], None]
-) -> tuple[Version, Material]:
+def prepare(client: Client, folder: Path | None, cpu_s: int | None, log: Log) -> tuple[Version, Material]:
     """Verify an assignment, by default that of the benchmarks without its Checkstyle, and with `cpu_s`.
 
     It logs the advice of `publish` on the time limit, as endless loops take most of an exam's CPU time.

@@ -7,7 +7,7 @@ import contextlib
 import resource
 import secrets
 import signal
-from collections.abc import Callable, Iterator
+from collections.abc import Iterator
 from pathlib import Path
 from types import FrameType
 
@@ -23,11 +23,10 @@ from cluster.tools.bench.exam.material import Material
 from cluster.tools.bench.exam.preparation import prepare
 from cluster.tools.bench.exam.scenes import Plan
 from cluster.tools.bench.temporary import temporary_cluster
+from cluster.tools.load_driver import Log
 
 FILES_PER_STUDENT = 4
 """Connections for a run, a draft, a check and a completion."""
-
-Log = Callable[[str], None]
 
 
 def measure(plan: Plan, gateway: str | None, assignment: Path | None, base_port: int, log: Log) -> Report:
@@ -48,7 +47,7 @@ def measure(plan: Plan, gateway: str | None, assignment: Path | None, base_port:
         else:
             log("starting a cluster")
             cluster = cleanup.enter_context(temporary_cluster(base_port))
-            gateway_pid, *peer_pids = (process.pid for process in cluster.processes())
+            gateway_pid, *peer_pids = cluster.pids().values()
             target = Target(cluster.gateway_url, gateway_pid, tuple(peer_pids))
             client = Client(target.url)
         log("verifying the assignment")

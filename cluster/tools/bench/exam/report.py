@@ -6,8 +6,8 @@ from collections.abc import Iterator
 from itertools import islice
 
 from cluster.formatting import pluralize, shown
-from cluster.tools.bench import markdown
 from cluster.tools.bench.exam.figures import Audit, Report, SceneFigures, Shortage
+from cluster.tools.reports import join_page, table
 
 REASONS_MAX = 5
 """Reasons that are listed for each scene."""
@@ -27,12 +27,12 @@ _SHORTAGES = {
 def format_page(report: Report) -> str:
     plan = report.plan
     header = ("scene", "step", "done", "failed", "omitted", "refusals", "median, s", "p95, s")
-    return markdown.page(
+    return join_page(
         f"An exam of {pluralize(plan.students, 'student')}",
         f"Of the runs and submissions, {100 * plan.loops:g} % have an endless loop, and "
         f"{100 * plan.compile_errors:g} % a compile error. The times include the page's retries."
         + (f" The assignment has `cpu_s: {plan.cpu_s}`." if plan.cpu_s else ""),
-        markdown.table(header, (row for scene in report.scenes for row in _list_rows(scene)), text_columns=2),
+        table(header, (row for scene in report.scenes for row in _list_rows(scene)), text_columns=2),
         _format_usage(report),
         _describe_audit(report.audit),
         "## Refusals and failures",
@@ -53,7 +53,7 @@ def _format_usage(report: Report) -> str:
         return ""
     header = ("scene", "duration, s", "the gateway's CPU time, s", "the peers' CPU time, s")
     rows = ((each.scene, each.seconds, each.gateway_cpu_s, each.peers_cpu_s or "") for each in report.scenes)
-    return f"{markdown.table(header, rows)}\n\nThe gateway's peak memory was {report.gateway_mib:.0f} MiB."
+    return f"{table(header, rows)}\n\nThe gateway's peak memory was {report.gateway_mib:.0f} MiB."
 
 
 def _describe_audit(audit: Audit) -> str:

@@ -9,7 +9,7 @@ from collections import Counter, defaultdict
 
 import msgspec
 
-from cluster.tools.bench import find_percentile
+from cluster.tools.reports import find_percentile
 
 
 class Step(enum.StrEnum):

@@ -5,7 +5,8 @@ from __future__ import annotations
 import pytest
 
 from cluster.errors import RemoteProtocolError
-from cluster.tools.bench.cache_hits import build_post, is_complete, is_correct
+from cluster.tools.bench.cache_hits import is_correct
+from cluster.tools.http_client import build_post, is_complete
 
 HEAD = b"HTTP/1.1 200 OK\r\nCached-Response: true\r\nContent-Length: 8"
 RESPONSE = HEAD + b"\r\n\r\nhello n0"
@@ -38,7 +39,7 @@ def test_only_a_cached_response_counts(response: bytes, expected: bool) -> None:
 
 
 def test_request_has_a_content_length() -> None:
-    head, _end, body = build_post("/v1/run", "application/json", b"{}").partition(b"\r\n\r\n")
+    head, _end, body = build_post("/v1/run", {}, b"{}").partition(b"\r\n\r\n")
     assert head.startswith(b"POST /v1/run HTTP/1.1\r\n")
     assert b"Content-Length: 2" in head
     assert body == b"{}"

@@ -2,16 +2,14 @@
 
 from __future__ import annotations
 
-from cluster.tools.bench import Percentiles
 from cluster.tools.bench.failover import (
     Kind,
-    Line,
     Report,
     Result,
-    _parse_assignment,
     format_page,
     merge_reports,
 )
+from cluster.tools.reports import Percentiles
 
 
 def result(kind: Kind, seconds: float) -> Result:
@@ -30,9 +28,3 @@ def test_page_has_a_row_per_fault_and_lists_skipped_ones() -> None:
     page = format_page(Report("m", 5, (result(Kind.KILL, 0.4),), "worker's host vanishes: it needs root"))
     assert "| leader killed | 1 | 400 | 400 | 0 |" in page
     assert "Skipped: worker's host vanishes: it needs root." in page
-
-
-def test_an_assignment_is_read_from_the_log() -> None:
-    text = "job 0123abcd assigned to node 4, attempt 2, epoch 17"
-    assert _parse_assignment(Line(0.0, 1, text)) == (4, 2, 17)
-    assert _parse_assignment(Line(0.0, 1, "job 0123abcd handed back by node 4")) is None

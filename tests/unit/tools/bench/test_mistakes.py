@@ -6,6 +6,7 @@ from types import SimpleNamespace
 import pytest
 
 from cluster.errors import Unavailable
+from cluster.tools import load_driver
 from cluster.tools.bench import mistakes
 from cluster.wire.jobs import Verdict
 
@@ -25,7 +26,7 @@ def test_submissions_differ_and_have_the_stated_shares_at_any_count():
 def test_rate_counts_all_submissions_and_p95_only_the_right_ones(monkeypatch):
     durations = {Verdict.OK: 1, Verdict.COMPILE_ERROR: 2, Verdict.TIME_LIMIT: 15}
     spent = []
-    monkeypatch.setattr(mistakes, "time", SimpleNamespace(perf_counter=lambda: sum(spent)))
+    monkeypatch.setattr(load_driver, "time", SimpleNamespace(perf_counter=lambda: sum(spent)))
 
     def judge(submission):
         verdict = read_verdict(submission)

@@ -66,6 +66,21 @@ def test_leaders_and_runs_are_parsed_from_logs(tmp_path: Path) -> None:
     assert found.reruns() == []
 
 
+def test_only_the_lines_after_a_size_and_a_time_are_read(tmp_path: Path) -> None:
+    (tmp_path / "log").mkdir()
+    file = tmp_path / "log" / "verbose.log"
+    old = "1970-01-01T00:00:09.000Z 3: job 0123abcd assigned to node 2, attempt 1, epoch 4\n"
+    file.write_text(
+        f"{old}1970-01-01T00:00:01.000Z 3: job 0123abcd cancelled by its client\n"
+        "1970-01-01T00:00:02.000Z 3: lost the connection to worker 2, which has 1 jobs\n"
+        "1970-01-01T00:00:03.000Z 3: job 0123abcd assigned to node 4, attempt 2, epoch 17\n"
+        "1970-01-01T00:00:04.000Z 3: job 0123abcd cancelled by its client\n"
+    )
+    found = history.read([tmp_path], {file: len(old)}, since=2.0005)
+    assert found.assigned == (history.Start("0123abcd", 3, 3.0, (17, 2), worker=4),)
+    assert (found.worker_losses, found.cancellations) == ((2.0,), (4.0,))
+
+
 def test_runs_of_one_job_are_paired_in_assignment_order() -> None:
     sent = ((3, 30.0, (2, 1)), (1, 40.0, (1, 1)), (2, 20.0, (1, 2)))
     runs = tuple(history.Start("aa", node, at, assignment) for node, at, assignment in sent)

@@ -138,7 +138,7 @@ def test_client_retries_with_idempotency_key_and_polls(
     gateways = Gateways()
     monkeypatch.setattr(sent_jobs, "exchange", gateways.exchange)
     monkeypatch.setattr(sent_jobs, "RECONNECT_DELAY_S", 0.0)
-    load = JobLoad({0: ("", 0), 6: ("", 0)}, 1.0, 1, shared=shared)
+    load = JobLoad({0: "", 6: ""}, 1.0, 1, shared=shared)
     with_key = load._send_until_accepted(SentJob(1, "the value", "k", ()), 0)
     assert [sent.status for sent in with_key.sends] == [0, 202]
     assert len(gateways.jobs) == 1
@@ -159,7 +159,7 @@ def test_an_upload_is_retried_also_for_a_job_without_a_key(monkeypatch: pytest.M
 
     monkeypatch.setattr(sent_jobs, "exchange", exchange)
     monkeypatch.setattr(sent_jobs, "RECONNECT_DELAY_S", 0.0)
-    done = JobLoad({0: ("", 0)}, 1.0, 1)._send_until_accepted(SentJob(1, "", "", (), upload="input"), 0)
+    done = JobLoad({0: ""}, 1.0, 1)._send_until_accepted(SentJob(1, "", "", (), upload="input"), 0)
     assert [attempt.status for attempt in done.sends] == [0, 202]
     upload = ("PUT", f"/v1/files/{json.loads(sent[2][2])['stdin']['sha256']}", "input")
     assert sent[:2] == [upload] * 2

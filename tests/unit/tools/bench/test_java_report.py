@@ -2,9 +2,9 @@
 
 from __future__ import annotations
 
-from cluster.tools.bench import Percentiles
 from cluster.tools.bench.java import CLIENTS, Cell, JavaReport
-from cluster.tools.bench.report import format_page, format_plot
+from cluster.tools.bench.java_report import format_page, format_plot
+from cluster.tools.reports import Percentiles
 
 WAYS = {"javac, java": 500.0, "java File.java": 400.0, "engine alone": 20.0, "cluster, HTTP": 25.0}
 
@@ -17,7 +17,7 @@ def report() -> JavaReport:
     ]
     cells.append(Cell("cluster, HTTP", "hello", 1, Percentiles(16, 17, 18, 19, 10), 9.0, 60.0, 0, 0.1))
     first = Cell("cluster, HTTP", "hello", 1, Percentiles(29, 30, 31, 32, 10), 33.0, 61.0, 0)
-    return JavaReport("a machine", 2, (0.1, 1.5), tuple(cells), {"cluster, HTTP": 180.4}, (first,))
+    return JavaReport("a machine", (0.1, 1.5), 2, tuple(cells), {"cluster, HTTP": 180.4}, (first,))
 
 
 def rows(title: str) -> list[str]:

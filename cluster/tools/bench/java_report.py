@@ -1,21 +1,18 @@
-"""Formats a benchmark's statistics as a page with tables, and as a plot."""
+"""Formats the statistics of the part `java` as a page with tables, and as a plot."""
 
 from __future__ import annotations
 
 import math
-from collections.abc import Callable, Iterable, Iterator, Mapping
+from collections.abc import Callable, Iterable, Mapping
 from types import MappingProxyType
-from xml.sax.saxutils import escape
 
-from cluster.tools.bench import markdown
 from cluster.tools.bench.java import CLIENTS, PAUSE_S, Cell, JavaReport
+from cluster.tools.reports import Canvas, describe_run, join_page, table
 
 OURS = "cluster, HTTP"
 
 _METHOD = """Times from the source to the response. *Engine alone* is a worker without a cluster. All programs
-are different.
-
-Command: `javacluster bench --part java`"""
+are different."""
 
 _ALONE = f"""Median and, in brackets, 99th percentile in ms. *Times faster* compares the cluster with
 `javac` and `java`. *With pauses*: the cluster's client waits {1000 * PAUSE_S:.0f} ms after each response."""
@@ -41,7 +38,7 @@ def format_page(report: JavaReport) -> str:
     """Format the report as a Markdown page, with the machine that was measured."""
     parts = [
         _METHOD,
-        markdown.machine_line(report.machine, report.load),
+        describe_run(report, "java"),
         f"Wrong responses: {sum(cell.wrong for cell in (*report.cells, *report.first))}",
         "![Median times](java.svg)",
     ]
@@ -52,7 +49,7 @@ def format_page(report: JavaReport) -> str:
         cell.workload: f"{1000 * report.processors / cell.cpu_ms:.1f}" for cell in many if cell.way == OURS
     }
     calm = {cell.workload: _times(cell) for cell in report.cells if cell.pause_s and cell.way == OURS}
-    for title, words, table in (
+    for title, words, figures in (
         (
             "One after another",
             _ALONE,
@@ -61,9 +58,9 @@ def format_page(report: JavaReport) -> str:
         (f"{CLIENTS} clients", _MANY, _table(many, _rate, {"CPU-bound maximum": possible})),
         ("CPU time", _CPU, _table(alone, lambda cell: f"{cell.cpu_ms:.0f}")),
     ):
-        parts += [f"## {title}", words, table]
+        parts += [f"## {title}", words, figures]
     parts.append(f"An idle node takes {report.memory_mib[OURS]:.0f} MiB of memory.")
-    return markdown.page("The Java engine, measured", *parts)
+    return join_page("The Java engine, measured", *parts)
 
 
 def _times(cell: Cell) -> str:
@@ -96,7 +93,7 @@ def _table(
         (workload, *(shown[workload, way] for way in ways), *(values[workload] for values in more.values()))
         for workload in dict.fromkeys(workload for workload, _way in shown)
     )
-    return markdown.table(("program", *ways, *more), rows)
+    return table(("program", *ways, *more), rows)
 
 
 def format_plot(report: JavaReport) -> str:
@@ -104,42 +101,31 @@ def format_plot(report: JavaReport) -> str:
     cells = [cell for cell in report.cells if cell.clients == 1 and not cell.pause_s]
     workloads = list(dict.fromkeys(cell.workload for cell in cells))
     height = _TOP + len(workloads) * (len(_COLOURS) * _BAR + _GAP) + 30
-    body = "\n".join(_bars(cells, workloads, height))
-    return (
-        f'<svg xmlns="http://www.w3.org/2000/svg" viewBox="0 0 {_LEFT + _WIDTH + 90} {height}" '
-        'font-family="sans-serif" font-size="12">\n'
-        f'<rect width="100%" height="100%" fill="white"/>\n{body}\n</svg>\n'
-    )
-
-
-def _bars(cells: Iterable[Cell], workloads: list[str], height: int) -> Iterator[str]:
-    yield _text(_LEFT, 20, "Median milliseconds from source to response, one program after another", size=15)
+    canvas = Canvas()
+    canvas.text(_LEFT, 20, "Median milliseconds from source to response, one program after another", size=15)
     for number, (way, colour) in enumerate(_COLOURS.items()):
         x = _LEFT + number * 150
-        yield f'<rect x="{x}" y="32" width="12" height="12" fill="{colour}"/>'
-        yield _text(x + 18, 42, way)
+        canvas.rectangle(x, 32, 12, 12, colour)
+        canvas.text(x + 18, 42, way)
     for decade in _DECADES:
         x = _LEFT + _scaled(decade)
-        yield f'<line x1="{x}" y1="{_TOP - 8}" x2="{x}" y2="{height - 28}" stroke="#e4e7eb"/>'
-        yield _text(x, height - 12, f"{decade:,}", anchor="middle")
+        canvas.line(x, _TOP - 8, x, height - 28, "#e4e7eb", 1)
+        canvas.text(x, height - 12, f"{decade:,}", anchor="middle")
     found = {(cell.workload, cell.way): cell.spread.p50_ms for cell in cells}
     y = _TOP
     for workload in workloads:
-        yield _text(_LEFT - 10, y + 2 * _BAR + 4, workload, anchor="end")
+        canvas.text(_LEFT - 10, y + 2 * _BAR + 4, workload, anchor="end")
         for way, colour in _COLOURS.items():
             value = found[workload, way]
             length = _scaled(value)
-            yield f'<rect x="{_LEFT}" y="{y}" width="{length}" height="{_BAR - 2}" fill="{colour}"/>'
-            yield _text(_LEFT + length + 6, y + 11, f"{value:.0f}" if value >= 10 else f"{value:.1f}")
+            canvas.rectangle(_LEFT, y, length, _BAR - 2, colour)
+            canvas.text(_LEFT + length + 6, y + 11, f"{value:.0f}" if value >= 10 else f"{value:.1f}")
             y += _BAR
         y += _GAP
+    return canvas.render(_LEFT + _WIDTH + 90, height)
 
 
 def _scaled(value: float) -> int:
     low = math.log10(_DECADES[0])
     high = math.log10(_DECADES[-1])
     return max(1, round((math.log10(max(value, 1.0)) - low) / (high - low) * _WIDTH))
-
-
-def _text(x: float, y: float, text: str, *, anchor: str = "start", size: int = 12) -> str:
-    return f'<text x="{x}" y="{y}" text-anchor="{anchor}" font-size="{size}">{escape(text)}</text>'
