@@ -31,11 +31,15 @@ def count_cpus() -> int:
     return min(counts)
 
 
+def measure_host_memory(share: float = 1.0) -> int:
+    """Return the bytes of this share of the host's memory, or the limit of a cgroup if that is lower."""
+    physical = os.sysconf("SC_PHYS_PAGES") * os.sysconf("SC_PAGE_SIZE")
+    return min([int(physical * share), *read_cgroup_limits("memory", "memory.max", "memory.limit_in_bytes")])
+
+
 def measure_usable_memory() -> int:
     """Return the bytes that this process and its descendants may have together."""
-    physical = os.sysconf("SC_PHYS_PAGES") * os.sysconf("SC_PAGE_SIZE")
-    limits = read_cgroup_limits("memory", "memory.max", "memory.limit_in_bytes")
-    return min([int(physical * (1 - SYSTEM_SHARE)), *limits])
+    return measure_host_memory(1 - SYSTEM_SHARE)
 
 
 def read_cgroup_limits(controller: str, *names: str) -> list[int]:

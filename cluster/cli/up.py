@@ -20,6 +20,7 @@ from cluster.client.owner import find_owner_token
 from cluster.config import config_of, ignored_limits, load, poor_number
 from cluster.config.yaml import read_yaml
 from cluster.errors import ConfigError, EnvironmentFault
+from cluster.host_resources import measure_host_memory
 from cluster.java.host.libraries import list_missing_packages
 from cluster.java.host.library_advice import NO_JUNIT, build_junit_command, needs_junit_download
 from cluster.java.host.packages import build_install_script, found, wrap_as_root
@@ -28,8 +29,7 @@ from cluster.local.cluster import GATEWAY, PEERS, PEERS_MAX, Layout, LocalCluste
 from cluster.local.diagnosis import describe_memory_shortage
 from cluster.local.jdks import add_found_jdks, describe_missing_default, list_releases
 from cluster.local.lost_layout import restore_layout
-from cluster.local.memory import choose_memory_max, measure_host_memory
-from cluster.local.settings import EXPIRED, RENEWED, TOGETHER, merged, shown
+from cluster.local.settings import EXPIRED, RENEWED, TOGETHER, choose_memory_max, merged, shown
 from cluster.local.update_check import require_adjacent_release
 
 GATEWAYS_MAX = 9

@@ -20,7 +20,7 @@ from cluster.api.certificates import describe_expiry, list_expiry_warnings
 from cluster.config import JavaSettings, NodeConfig, SandboxSettings
 from cluster.errors import EnvironmentFault
 from cluster.gateway.store.sqlite import SQLITE_MIN
-from cluster.host_resources import measure_usable_memory
+from cluster.host_resources import measure_host_memory, measure_usable_memory
 from cluster.ids import Role
 from cluster.java.host import libraries
 from cluster.java.host.library_advice import NO_JUNIT, needs_junit_download
@@ -36,7 +36,6 @@ from cluster.java.sandbox.bubblewrap import examine, try_sandbox
 from cluster.java.sandbox.sandbox import build_nobody_prefix
 from cluster.java_releases import describe_untested
 from cluster.limits import MIB, bounded
-from cluster.local.memory import measure_host_memory
 from cluster.local.processes import Port, arguments_of, raise_open_files
 from cluster.net.clock import unix_seconds
 from cluster.net.disk.write_check import check_writable

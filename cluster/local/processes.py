@@ -1,7 +1,8 @@
 """Processes of this machine, identified so that a reused pid is never mistaken for one that we started.
 
 The kernel reuses pids, but a pid together with the start time of its process is unique within one boot.
-Linux only: everything here is read from `/proc`.
+That time comes from `/proc`: psutil adds the time of the boot to it, which moves when the clock is set.
+psutil is imported late, as most commands need only these identities.
 """
 
 from __future__ import annotations
@@ -16,6 +17,7 @@ import subprocess
 import time
 from collections.abc import Callable, Iterable, Iterator, Mapping
 from pathlib import Path
+from typing import Any
 
 import msgspec
 
@@ -145,7 +147,9 @@ def bury(process: Process, program: str) -> tuple[Process, ...]:
     """
     if process.alive():
         return ()
-    left = tuple(member for member in process.session() if _program(member.pid) == program)
+    left = tuple(
+        member for member in process.session() if Path(_inspect(member.pid, "exe") or "").name == program
+    )
     for member in left:
         member.send(signal.SIGKILL)
     return left
@@ -188,30 +192,18 @@ class Port(msgspec.Struct, frozen=True):
     def owner(self) -> str:
         """Return the port's process as `pid 123 (name)`; empty if it can't be found (another user's)."""
         pid = self.owner_pid()
-        return f"pid {pid} ({(PROC / str(pid) / 'comm').read_text().strip()})" if pid else ""
+        return f"pid {pid} ({_inspect(pid, 'name')})" if pid else ""
 
     def owner_pid(self) -> int:
         """Return the pid of the port's process, or 0."""
-        wanted = {f"socket:[{inode}]" for inode in self._inodes()}
-        for pid in _pids():
-            with contextlib.suppress(OSError):
-                for descriptor in (PROC / str(pid) / "fd").iterdir():
-                    with contextlib.suppress(OSError):
-                        if str(descriptor.readlink()) in wanted:
-                            return pid
-        return 0
+        import psutil
 
-    def _inodes(self) -> set[str]:
-        """Find the inodes of the sockets that hold the port, in the tables of `/proc/net` (proc(5))."""
-        found = set()
-        for table in (self.kind, f"{self.kind}6"):
-            with contextlib.suppress(OSError):
-                for line in (PROC / "net" / table).read_text().splitlines()[1:]:
-                    fields = line.split()
-                    listening = self.kind == "udp" or fields[3] == "0A"
-                    if listening and int(fields[1].rpartition(":")[2], 16) == self.number:
-                        found.add(fields[9])
-        return found
+        with contextlib.suppress(psutil.Error, OSError):
+            for each in psutil.net_connections("udp" if self.kind == "udp" else "tcp"):
+                is_listening = self.kind == "udp" or each.status == psutil.CONN_LISTEN
+                if each.pid and is_listening and each.laddr and each.laddr.port == self.number:
+                    return each.pid
+        return 0
 
 
 OUTGOING_PORT = 32_768
@@ -241,14 +233,6 @@ def require_free(ports: Iterable[Port]) -> None:
             )
 
 
-def arguments_of(pid: int) -> list[str]:
-    """Return the command line of a process; empty if there is none, or this user may not see it."""
-    try:
-        return (PROC / str(pid) / "cmdline").read_text(errors="replace").split("\0")[:-1]
-    except OSError:
-        return []
-
-
 def _pids() -> Iterable[int]:
     return (int(entry.name) for entry in PROC.iterdir() if entry.name.isdigit())
 
@@ -265,11 +249,18 @@ def fields_of(pid: int) -> list[str]:
     return [] if has_ended else fields
 
 
-def _program(pid: int) -> str:
-    try:
-        return (PROC / str(pid) / "exe").readlink().name
-    except OSError:
-        return ""
+def arguments_of(pid: int) -> list[str]:
+    """Return the command line of a process; empty if there is none, or this user may not see it."""
+    return _inspect(pid, "cmdline") or []
+
+
+def _inspect(pid: int, attribute: str) -> Any:
+    """Return what psutil knows of a process; None if there is none, or this user may not see it."""
+    import psutil
+
+    with contextlib.suppress(psutil.Error):
+        return getattr(psutil.Process(pid), attribute)()
+    return None
 
 
 def _boot_id() -> str:

@@ -9,6 +9,7 @@ from typing import Any
 import msgspec
 
 from cluster.errors import ConfigError
+from cluster.limits import MIB
 
 READ_BY_GATEWAYS = (
     "cache",
@@ -42,6 +43,11 @@ ROLLING = frozenset({"cache", "gateway", "java", "limits", "limits_max", "log", 
 
 TOGETHER = frozenset({"gossip", "profile", "timing"})
 """Sections in which all running nodes must agree."""
+
+HEAP_SIZES = (2048 * MIB, 1024 * MIB)
+"""The usual memory limits of contest problems."""
+HOST_FACTOR = 3.5
+"""A host needs this many times a heap's size: a nominal 8 GiB, of which the kernel takes some, has 2 GiB."""
 
 
 def merged(old: Mapping[str, Any], new: Mapping[str, Any]) -> dict[str, Any]:
@@ -114,3 +120,8 @@ def digests(document: Mapping[str, Any], *, gateway: bool) -> dict[str, str]:
 def changed(old: Mapping[str, str], new: Mapping[str, str]) -> frozenset[str]:
     """Return the sections whose hashes differ."""
     return frozenset(name for name in old.keys() | new.keys() if old.get(name) != new.get(name))
+
+
+def choose_memory_max(host_bytes: int) -> int:
+    """Return the default of `limits_max.memory_bytes` for a host; 0 if it is too small to raise it."""
+    return next((size for size in HEAP_SIZES if host_bytes >= HOST_FACTOR * size), 0)

@@ -58,5 +58,6 @@ def test_configured_slots_ignore_the_quota(confine):
 def test_usable_memory_is_the_limit_of_a_cgroup_or_most_of_the_hosts(confine, memberships, file):
     physical = os.sysconf("SC_PHYS_PAGES") * os.sysconf("SC_PAGE_SIZE")
     assert host_resources.measure_usable_memory() == pytest.approx(0.9 * physical)
+    assert host_resources.measure_host_memory() == physical
     confine(memberships, {file: "4096\n"})
-    assert host_resources.measure_usable_memory() == 4096
+    assert host_resources.measure_usable_memory() == host_resources.measure_host_memory() == 4096

@@ -10,7 +10,7 @@ from pathlib import Path
 
 import attrs
 
-from cluster.host_resources import read_cgroup_limits
+from cluster.host_resources import measure_host_memory, read_cgroup_limits
 from cluster.java.sandbox.memory_mounts import MEMORY_DIRECTORIES
 from cluster.java.vm.process import FILE_BYTES, READING
 
@@ -61,11 +61,9 @@ def is_reading(pid: int) -> bool:
 
 def measure_host() -> Footprint:
     """Return the memory and the threads that this node and its programs may have together."""
-    memory = read_cgroup_limits("memory", "memory.max")
     kernel = [Path("/proc/sys/kernel", name) for name in ("pid_max", "threads-max")]
     threads = _read_numbers(kernel) + read_cgroup_limits("pids", "pids.max")
-    physical = os.sysconf("SC_PHYS_PAGES") * os.sysconf("SC_PAGE_SIZE")
-    return Footprint(min([physical, *memory]), min(threads, default=32_768))
+    return Footprint(measure_host_memory(), min(threads, default=32_768))
 
 
 def _read_numbers(files: list[Path]) -> list[int]:

@@ -16,9 +16,8 @@ from cluster.config import load
 from cluster.config.node import config_of
 from cluster.errors import ConfigError, EnvironmentFault
 from cluster.local.cluster import Layout, Life, LocalCluster, cluster_of
-from cluster.local.memory import choose_memory_max
 from cluster.local.processes import Process, first_outgoing_port
-from cluster.local.settings import merged, shown
+from cluster.local.settings import choose_memory_max, merged, shown
 
 
 @pytest.mark.parametrize(
