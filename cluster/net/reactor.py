@@ -2,19 +2,18 @@
 
 from __future__ import annotations
 
-import heapq
-
 from twisted.internet.epollreactor import EPollReactor
 from twisted.internet.main import installReactor
 from twisted.logger import Logger
 
 from cluster.net.clock import monotonic_seconds
+from cluster.twisted_internals import ReactorInternals
 
 BULK_TURN_S = 0.02
 """Time in each iteration for the descriptors whose `is_bulk` is true: the port and connections of clients."""
 
 
-class BootTimeReactor(EPollReactor):
+class BootTimeReactor(ReactorInternals, EPollReactor):
     """Epoll, with every timer on the node's clock.
 
     A node wakes up with cold CPU caches, so its CPU time depends on how often it wakes up, and on how much
@@ -26,6 +25,7 @@ class BootTimeReactor(EPollReactor):
     def __init__(self) -> None:
         """Make the epoll object; `install` is what a process calls."""
         super().__init__()  # type: ignore[no-untyped-call]  # Twisted does not annotate it
+        self._epoll, self._by_descriptor, self._dispatch = self.get_polling()
         self._postponed: list[int] = []
 
     seconds = staticmethod(monotonic_seconds)
@@ -37,18 +37,14 @@ class BootTimeReactor(EPollReactor):
 
     def timeout(self) -> float | None:
         """Return the seconds until the next timer; unlike Twisted, don't wake up for a cancelled one."""
-        self._insertNewDelayedCalls()
-        timers = self._pendingTimedCalls
-        while timers and timers[0].cancelled:
-            heapq.heappop(timers)
-            self._cancellations -= 1
+        self.drop_cancelled_timers()
         return super().timeout()
 
     def doIteration(self, delay: float | None) -> None:
         """Wait for events and handle them, without the context that Twisted sets up for its legacy log."""
         bulk = {}
-        for descriptor, event in self._poller.poll(-1 if delay is None else delay, len(self._selectables)):
-            if getattr(self._selectables.get(descriptor), "is_bulk", False):
+        for descriptor, event in self._epoll.poll(-1 if delay is None else delay, len(self._by_descriptor)):
+            if getattr(self._by_descriptor.get(descriptor), "is_bulk", False):
                 bulk[descriptor] = event
             else:
                 self._handle(descriptor, event)
@@ -70,11 +66,11 @@ class BootTimeReactor(EPollReactor):
         self._postponed = list(remaining)
 
     def _handle(self, descriptor: int, event: int) -> None:
-        selectable = self._selectables.get(descriptor)
+        selectable = self._by_descriptor.get(descriptor)
         if selectable is None:  # an earlier handler has removed it
             return
         try:
-            self._doReadOrWrite(selectable, descriptor, event)  # type: ignore[no-untyped-call]
+            self._dispatch(selectable, descriptor, event)
         except Exception:  # the other events must still be handled
             self._logger.failure("internal error while a connection was closed: the node continues")
 

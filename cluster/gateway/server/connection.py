@@ -45,6 +45,7 @@ from cluster.gateway.server.plain_http import HTTPS_REQUIRED, TLS_HANDSHAKE, all
 from cluster.gateway.server.requests import from_address
 from cluster.gateway.server.tcp_acked import acknowledged
 from cluster.gateway.server.time_budget import TimeBudget
+from cluster.twisted_internals import ChannelInternals
 
 HEADERS_MAX = 100
 HEADER_BYTES_MAX = 16 * 1024
@@ -72,8 +73,6 @@ JSON_PATHS = (b"/v1/", b"/jobe/", b"/api/v2/", b"/submissions", b"/run_code")
 OTHER = "other"
 """The endpoint under which refusals are counted that are made before any path is looked at."""
 
-_NO_URI = Request.uri
-"""The `uri` of a request that is not handled yet."""
 
 READ_BYTES = 8 * 1024
 """Bytes that are read from a connection in one turn of the reactor: they may be 1,400 chunks of a body."""
@@ -139,7 +138,6 @@ class Server(Protocol):
 class Upgraded(Protocol):
     """Receiver of a connection's events after a WebSocket handshake; `server.websocket` implements it."""
 
-    def attach(self, wire: Any) -> None: ...
     def dataReceived(self, data: bytes) -> None: ...
     def pauseProducing(self) -> None: ...
     def resumeProducing(self) -> None: ...
@@ -148,21 +146,20 @@ class Upgraded(Protocol):
 
 
 @implementer(IHalfCloseableProtocol)
-class HttpConnection(HTTPChannel):
+class HttpConnection(ChannelInternals, HTTPChannel):
     """One HTTP/1.1 connection with bounded headers and a bounded time for each request to arrive.
 
     Attributes:
         address: where it comes from, as the name of a holder in a quota.
         proxied: a trusted proxy opened it, and each request in it says whose it is.
         upgraded: the WebSocket that has taken over the connection, if any.
+        method, path: those of the arriving request, which has its own only once it is handled.
     """
 
     maxHeaders = HEADERS_MAX
     totalHeadersSize = HEADER_BYTES_MAX
     site: Server
     upgraded: Upgraded | None = None
-    _path = b""
-    """Path of the arriving request; HTTPChannel sets it on the instance, and deletes it once all is here."""
 
     def __init__(self, site: Server, address: str) -> None:
         super().__init__()
@@ -183,6 +180,11 @@ class HttpConnection(HTTPChannel):
         """The socket below the TLS layer, which hides it."""
         self._half_closed = False
         self._parsing: tuple[str, bytes | None] = ("", None)
+        self.method = self.path = self._protocol = b""
+        self._header_bytes = self._header_count = 0
+        self._has_surplus = False
+        """Data has followed the headers of the last request."""
+        self._is_paused = False
         self._begun = False
         self._untaken: Request | None = None
         self._request_timer: IDelayedCall | None = None
@@ -217,15 +219,14 @@ class HttpConnection(HTTPChannel):
         else:
             self.upgraded.shut_down()
 
-    def _protocolUpgradeForWebsockets(self, protocol: Any) -> None:
-        """Hand over to `upgraded`. Twisted would replace `connectionLost`, which releases the limits."""
-        assert self.upgraded is not None  # noqa: S101 (for the type checker: `websocket.accept` sets it)
+    def upgrade(self, upgraded: Upgraded) -> None:
+        """Pass all further events of the connection on."""
+        self.upgraded = upgraded
         # Nagle's algorithm would hold a second small message back until the client's delayed ACK, for 40 ms.
         if set_no_delay := getattr(self.transport, "setTcpNoDelay", None):
             set_no_delay(True)
         self._set_read_size(BULK_READ_BYTES)
-        self.upgraded.attach(protocol)
-        if self._half_closed or self._dataBuffer:  # a client must wait for the handshake's response
+        if self._half_closed or self._has_surplus:  # a client must wait for the handshake's response
             self.disconnect()
 
     def getHost(self) -> IAddress:
@@ -282,27 +283,33 @@ class HttpConnection(HTTPChannel):
             return
         self._begun = True
         self._parsing = ("the request can't be parsed at", line)
-        if self._receivedHeaderSize + len(line) > HEADER_BYTES_MAX:
+        self._header_bytes += len(line)
+        if self._header_bytes > HEADER_BYTES_MAX:
             self.lineLengthExceeded(line)
             return
+        earlier = len(self.requests)
         super().lineReceived(line)
+        if len(self.requests) > earlier and line.count(b" ") == 2:  # the first line of a request
+            self.method, self.path, self._protocol = line.split(b" ")
 
     def headerReceived(self, line: bytes) -> bool:
         """Receive a header; return False if it is refused."""
         if self._refused:
             return False
-        if self._receivedHeaderCount >= HEADERS_MAX:
+        self._header_count += 1
+        if self._header_count > HEADERS_MAX:
             self.refuse(HTTPStatus.REQUEST_HEADER_FIELDS_TOO_LARGE, f"more than {HEADERS_MAX} headers")
             return False
         self._parsing = (_HEADER, line)
         if len(line) > LENGTH_LINE_MAX and _name(line) == b"content-length":
-            self._respondToBadRequestAndDisconnect()  # Twisted would let int()'s exception through
+            self.refuse_malformed()  # Twisted would let int()'s exception through
             return False
         return bool(super().headerReceived(line))
 
     def allHeadersReceived(self) -> None:
         """Handle the end of the headers, unless the request was refused."""
         if not self._refused:
+            self._has_surplus = False
             if self.length:
                 self._set_read_size(BULK_READ_BYTES)
             super().allHeadersReceived()
@@ -313,6 +320,7 @@ class HttpConnection(HTTPChannel):
     def rawDataReceived(self, data: bytes) -> None:
         """Receive a piece of a body, or of the data that follows it."""
         self._parsing = ("a chunk of the body is malformed", None)
+        self._has_surplus = True
         super().rawDataReceived(data)
 
     def lineLengthExceeded(self, line: bytes) -> None:
@@ -344,12 +352,14 @@ class HttpConnection(HTTPChannel):
         self._responding = True
         self.site.table.busy(self)
         # Data behind this request is buffered until the request's turn comes, as it is while one is handled.
-        self._handlingRequest = True
+        self.buffer_input()
         self.setRawMode()
         self.site.time_budget.do(self._handle)
 
     def _handle(self) -> None:
         if not self._lost:
+            self.path = b""
+            self._header_bytes = self._header_count = 0
             super().allContentReceived()
 
     def requestDone(self, request: Request) -> None:
@@ -360,7 +370,7 @@ class HttpConnection(HTTPChannel):
         """
         self._responding = False
         self.site.table.idle(self)
-        if self._waitingForTransport and self.persistent:
+        if self._is_paused and self.persistent:
             self._untaken = request
             return
         super().requestDone(request)
@@ -368,6 +378,7 @@ class HttpConnection(HTTPChannel):
             self.loseConnection()
 
     def pauseProducing(self) -> None:
+        self._is_paused = True
         super().pauseProducing()
         if self.upgraded is not None:
             self.upgraded.pauseProducing()
@@ -378,6 +389,7 @@ class HttpConnection(HTTPChannel):
 
     def resumeProducing(self) -> None:
         self._stop_stall_timer()
+        self._is_paused = False
         super().resumeProducing()
         if self.upgraded is not None:
             self.upgraded.resumeProducing()
@@ -410,7 +422,7 @@ class HttpConnection(HTTPChannel):
 
     # --- refusals -----------------------------------------------------------------------------------
 
-    def _respondToBadRequestAndDisconnect(self) -> None:
+    def refuse_malformed(self) -> None:
         """Refuse a request in which Twisted found an error, and name the part that it was parsing."""
         text, line = self._parsing
         if line is not None:
@@ -428,7 +440,7 @@ class HttpConnection(HTTPChannel):
             return
         self._refused = True
         self._stop_request_timer()
-        reply = problem_reply(HttpProblem(status, text), plain=not self._path.startswith(JSON_PATHS))
+        reply = problem_reply(HttpProblem(status, text), plain=not self.path.startswith(JSON_PATHS))
         head = (
             f"HTTP/1.1 {status.value} {status.phrase}\r\nConnection: close\r\nCached-Response: false\r\n"
             f"Content-Type: {reply.content_type}\r\nContent-Length: {len(reply.body)}\r\n"
@@ -444,7 +456,7 @@ class HttpConnection(HTTPChannel):
         """Return the headers by which the page that sends this request may read a refusal of it."""
         request = cast("BoundedRequest | None", self.requests[-1] if self.requests else None)
         origin = None if request is None or self._responding else request.header("Origin")
-        return () if origin is None else self.site.origins.headers(origin, self._path)
+        return () if origin is None else self.site.origins.headers(origin, self.path)
 
     def responded_early(self) -> None:
         """Note that the arriving request is answered already: its time limit and syntax no longer matter."""
@@ -498,11 +510,9 @@ class HttpConnection(HTTPChannel):
         self._reset_timer = None
         request: Any = self.requests[0]
         something = request.probe if request.startedWriting else INTERIM
-        # A request that still waits for its turn has no version set yet.
-        version = self._version if request.uri == _NO_URI else request.clientproto
         if request.in_chunks:  # taking the chunks shows that the client is there
             self._check_reset_later(0)
-        elif not something or (not request.startedWriting and version != b"HTTP/1.1"):
+        elif not something or (not request.startedWriting and self._protocol != b"HTTP/1.1"):
             self.disconnect()
         else:
             (request.write if request.startedWriting else cast(ITCPTransport, self.transport).write)(
@@ -564,7 +574,7 @@ class BoundedRequest(Request):
         """Check the headers: refuse a body that is known to be too large, or that need not be read."""
         self.content = self._body = BytesIO()
         # The request's own path is set only once all of the request is here; until then the channel has it.
-        path = self.channel._path
+        path = self.channel.path
         self._takes_json = (unquote_to_bytes(path) if b"%" in path else path).startswith(JSON_PATHS)
         if self.channel.needs_https(path, has_token=self.requestHeaders.hasHeader(b"Authorization")):
             self._refuse(HTTPS_REQUIRED)
@@ -647,7 +657,7 @@ class BoundedRequest(Request):
         Any other page gets the headers by which it can read whatever the response will be.
         """
         origins = self._server.origins
-        method = self.channel._command
+        method = self.channel.method
         here: Any = self.channel.getHost()
         if (problem := origins.refusal(method, path, self.header, here.host, here.port)) is not None:
             self._refuse(problem)
@@ -681,7 +691,7 @@ class BoundedRequest(Request):
         self._release()
         self.content = self._body = BytesIO()
         self.channel.persistent = 0
-        self.method = self.channel._command
+        self.method = self.channel.method
         self.clientproto = b"HTTP/1.1"
         self.setResponseCode(reply.status, HTTPStatus(reply.status).phrase.encode())
         for name, value in (

@@ -1,8 +1,7 @@
-"""A WebSocket on Twisted's implementation, with the limits and the flow control that it lacks.
+"""A WebSocket on wsproto, with limits and flow control.
 
-Twisted buffers messages of any size, in time that is quadratic in the number of fragments, and sends only
-whole messages. So its message buffers are replaced here, and fragments are sent through its wsproto
-connection. Both are private attributes.
+Twisted's own buffers messages of any size, in time that is quadratic in the number of fragments, and sends
+only whole messages.
 """
 
 # Twisted's interfaces keep their spelling.
@@ -18,8 +17,8 @@ from http import HTTPStatus
 from typing import Any, cast
 
 import h11
-from wsproto import ConnectionType
-from wsproto.events import TextMessage
+from wsproto import Connection, ConnectionType
+from wsproto.events import AcceptConnection, CloseConnection, Event, Message, Ping, TextMessage
 from wsproto.frame_protocol import CloseReason
 from wsproto.handshake import H11Handshake
 from wsproto.utilities import LocalProtocolError, ProtocolError
@@ -29,7 +28,6 @@ from twisted.internet.interfaces import IDelayedCall
 from twisted.logger import Logger
 from twisted.python.failure import Failure
 from twisted.web.server import Request
-from twisted.web.websocket import WebSocketResource
 
 from cluster.core.shared.quota import Quota
 from cluster.gateway.problems import HttpProblem
@@ -59,13 +57,15 @@ class WebSocket:
         quota, holder: where the bytes of an arriving message are counted.
     """
 
-    def __init__(self, channel: HttpConnection, message_bytes: int, quota: Quota, holder: str) -> None:
+    def __init__(
+        self, channel: HttpConnection, frames: Connection, message_bytes: int, quota: Quota, holder: str
+    ) -> None:
         self.message_bytes = message_bytes
         self.quota = quota
         self.holder = holder
         self._channel = channel
         self._clock = channel.site.reactor
-        self._wire: Any = None
+        self._frames = frames
         self._backlog = bytearray()
         self._partial = bytearray()
         self._charged = (quota, holder, 0)
@@ -80,6 +80,8 @@ class WebSocket:
         self._paused = False
         self._closing = False
         self._parsing = True
+        channel.site.table.idle(channel)
+        self._set_timer(PING_S, self._ping)
 
     async def receive(self) -> bytes:
         """Return the next message, text or binary.
@@ -136,25 +138,20 @@ class WebSocket:
         self._channel.site.table.idle(self._channel)
         self._set_timer(LINGER_S, self._close_transport)
         shortened = reason.encode()[:_REASON_BYTES].decode(errors="ignore")
-        transport = self._wire.transport
-        self._wire.transport = _Transport(self._channel.write, lambda: None)
-        self._wire.loseConnection(code, shortened)
-        self._wire.transport = transport
+        self._write(CloseConnection(code, shortened))
 
     async def _send_fragment(self, text: str, *, last: bool) -> None:
         while self._paused:
             self._sender = waiter = Deferred[None]()
             await waiter
         if not self._closing:
-            self._channel.write(self._wire._wsconn.send(TextMessage(text, message_finished=last)))
+            self._write(TextMessage(text, message_finished=last))
+
+    def _write(self, event: Event) -> None:
+        with contextlib.suppress(LocalProtocolError):  # nothing follows a close frame, not even a pong
+            self._channel.write(self._frames.send(event))
 
     # --- called by the HTTP connection (`connection.Upgraded`) ----------------------------------------
-
-    def attach(self, wire: Any) -> None:
-        """Take over Twisted's protocol."""
-        self._wire = wire
-        wire._textBuffer = wire._bytesBuffer = _Buffer(self._add_fragment)
-        wire.makeConnection(_Transport(self._channel.write, self._close_transport))
 
     def dataReceived(self, data: bytes) -> None:
         if self._parsing:
@@ -180,31 +177,6 @@ class WebSocket:
         self._discard()
         self._set_timer(None, self._ping)
 
-    # --- called by Twisted (`WebSocketServerFactory` and `WebSocketProtocol`) -------------------------
-
-    def buildProtocol(self, request: Request) -> WebSocket:
-        return self
-
-    def negotiationStarted(self, transport: object) -> None:
-        """Do nothing: `attach` has the transport."""
-
-    def negotiationFinished(self) -> None:
-        self._channel.site.table.idle(self._channel)
-        self._set_timer(PING_S, self._ping)
-
-    def pongReceived(self, payload: bytes) -> None:
-        """Do nothing: see `PING_S`."""
-
-    def textMessageReceived(self, message: object) -> None:
-        """Complete the message whose fragments `_add_fragment` got."""
-        if not self._paused:
-            self._overhead = 0
-        if self._problem is None and not self._closing:
-            self._messages.append(bytes(self._partial))
-            self._release()
-
-    bytesMessageReceived = textMessageReceived
-
     # --- receiving ----------------------------------------------------------------------------------
 
     def _schedule(self) -> None:
@@ -223,8 +195,9 @@ class WebSocket:
         del self._backlog[:SLICE_BYTES]
         self._overhead += len(data)
         if data:
-            with contextlib.suppress(LocalProtocolError):  # Twisted responds to a ping after its close frame
-                self._wire.dataReceived(data)
+            self._frames.receive_data(data)
+            for event in self._frames.events():
+                self._handle(event)
         if self._overhead > OVERHEAD_BYTES and self._parsing:
             self.close(CloseReason.POLICY_VIOLATION, "too many frames")
             self._close_transport()
@@ -234,6 +207,23 @@ class WebSocket:
             self._clock.callLater(0, self._continue)
         else:
             self._continue()
+
+    def _handle(self, event: Event) -> None:
+        if isinstance(event, Message):
+            self._add_fragment(event.data.encode() if isinstance(event.data, str) else event.data)
+            if event.message_finished:
+                self._complete_message()
+        elif isinstance(event, Ping | CloseConnection):  # a malformed frame also yields the latter
+            self._write(event.response())
+            if isinstance(event, CloseConnection):
+                self._close_transport()
+
+    def _complete_message(self) -> None:
+        if not self._paused:
+            self._overhead = 0
+        if self._problem is None and not self._closing:
+            self._messages.append(bytes(self._partial))
+            self._release()
 
     def _continue(self) -> None:
         self._scheduled = False
@@ -271,7 +261,7 @@ class WebSocket:
 
     def _ping(self) -> None:
         if not self._paused:
-            self._wire.ping()
+            self._write(Ping())
         self._set_timer(PING_S, self._ping)
 
     def _close_transport(self) -> None:
@@ -290,27 +280,6 @@ class WebSocket:
         self._timer = None if seconds is None else self._clock.callLater(seconds, call)
 
 
-class _Transport:
-    """The part of a transport that Twisted's protocol uses."""
-
-    def __init__(self, write: Callable[[bytes], None], close: Callable[[], None]) -> None:
-        self.write = write
-        self.loseConnection = close
-
-
-class _Buffer:
-    """Replacement of Twisted's message buffer: it passes each fragment on, and keeps nothing."""
-
-    def __init__(self, add: Callable[[bytes], None]) -> None:
-        self._add = add
-
-    def add(self, fragment: str | bytes) -> None:
-        self._add(fragment.encode() if isinstance(fragment, str) else fragment)
-
-    def done(self) -> None:
-        """Return no message."""
-
-
 def _wake(waiter: Deferred[None] | None) -> None:
     if waiter is not None and not waiter.called:
         waiter.callback(None)
@@ -326,10 +295,11 @@ async def accept(request: Request, message_bytes: int, quota: Quota, holder: str
     Raises:
         HttpProblem: 426 or 400, the request is no valid handshake.
     """
-    _validate_handshake(request)
+    frames, response = _shake_hands(request)
     channel = cast(HttpConnection, request.channel)
-    socket = channel.upgraded = WebSocket(channel, message_bytes, quota, holder)
-    WebSocketResource(cast(Any, socket)).render_GET(request)
+    socket = WebSocket(channel, frames, message_bytes, quota, holder)
+    channel.upgrade(socket)
+    channel.write(response)
     try:
         yield socket
     except CancelledError:
@@ -341,8 +311,8 @@ async def accept(request: Request, message_bytes: int, quota: Quota, holder: str
     await Deferred[None]()
 
 
-def _validate_handshake(request: Request) -> None:
-    """Refuse what Twisted would refuse without a reason for the client, and with an error in the log."""
+def _shake_hands(request: Request) -> tuple[Connection, bytes]:
+    """Return the state of a new WebSocket, and the response to its request."""
     upgrade = {"Upgrade": "websocket", "Sec-WebSocket-Version": "13"}
     if request.method != b"GET" or request.clientproto != b"HTTP/1.1" or not request.getHeader("Upgrade"):
         text = "this path takes only WebSockets: a proxy must forward the headers Upgrade and Connection"
@@ -350,8 +320,11 @@ def _validate_handshake(request: Request) -> None:
     headers = [
         (name, value) for name, values in request.requestHeaders.getAllRawHeaders() for value in values
     ]
+    handshake = H11Handshake(ConnectionType.SERVER)
     try:
-        H11Handshake(ConnectionType.SERVER).initiate_upgrade_connection(headers, request.path)
+        handshake.initiate_upgrade_connection(headers, request.path)
     except (ProtocolError, h11.ProtocolError, ValueError) as error:
         text = f"invalid WebSocket handshake: {str(error)[:200]}"
         raise HttpProblem(HTTPStatus.BAD_REQUEST, text, upgrade) from error
+    response = handshake.send(AcceptConnection())
+    return cast(Connection, handshake.connection), response
