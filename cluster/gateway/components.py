@@ -8,7 +8,6 @@ from functools import partial
 from pathlib import Path
 from typing import TYPE_CHECKING, Any
 
-from treq.client import HTTPClient
 from twisted.web.client import Agent, HTTPConnectionPool
 
 from cluster.config import NodeConfig
@@ -116,7 +115,7 @@ def create_gateway_context(
     return GatewayContext(
         requests=requests,
         access=access,
-        peers=PeerClient(HTTPClient(agent), reactor),
+        peers=PeerClient(agent, reactor),
         settings=config.gateway,
         limits=config.limits,
         limits_max=config.limits_max,

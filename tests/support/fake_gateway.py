@@ -232,7 +232,7 @@ class Gateway:
         self.context = GatewayContext(
             self.requests,
             self.access,
-            PeerClient(self.peer, self.clock),
+            PeerClient(self.peer._agent, self.clock),
             self.settings,
             Limits(),
             HIGHEST,

@@ -38,7 +38,7 @@ def set_peer_view(gateway, *, slots=(1, 1), running=0, leader=3):
 
 def set_peer(gateway, resource):
     gateway.peer = client_of(resource)
-    gateway.context.peers._http = gateway.peer
+    gateway.context.peers._agent = gateway.peer._agent
 
 
 def connect_commands(gateway, monkeypatch):

@@ -5,12 +5,11 @@ from __future__ import annotations
 import re
 from http import HTTPStatus
 
-from treq.client import HTTPClient
 from twisted.internet.defer import CancelledError, Deferred
 from twisted.internet.defer import TimeoutError as DeferredTimeout
 from twisted.internet.interfaces import IReactorTime
 from twisted.web.http_headers import Headers
-from twisted.web.iweb import IResponse
+from twisted.web.iweb import IAgent
 
 from cluster.api.operators import format_challenge, parse_challenge
 from cluster.core.effects import Level
@@ -32,8 +31,8 @@ _HOST = re.compile(r"[A-Za-z0-9._:-]+")
 class PeerClient:
     """Sends a request to another node's own HTTP port: bounded in bytes and time."""
 
-    def __init__(self, http: HTTPClient, clock: IReactorTime) -> None:
-        self._http = http
+    def __init__(self, agent: IAgent, clock: IReactorTime) -> None:
+        self._agent = agent
         self._clock = clock
 
     async def tail(self, node: NodeView, kind: Level, lines: int, authorization: str | None = None) -> bytes:
@@ -77,9 +76,7 @@ class PeerClient:
 
     async def _send(self, method: str, url: str, authorization: str | None) -> Reply:
         headers = Headers({} if authorization is None else {"Authorization": [authorization]})
-        response: IResponse = await self._http.request(
-            method, url, unbuffered=True, allow_redirects=False, headers=headers
-        )
+        response = await self._agent.request(method.encode(), url.encode(), headers)
         if response.code not in _FORWARDED:
             raise Unavailable(f"it answered {response.code}")
         body = await read_body(response, PEER_LOG_MAX + 1)

@@ -86,11 +86,11 @@ def test_a_node_that_does_not_respond_is_502_in_time(gateway: Gateway) -> None:
     waiting: list[Deferred[Any]] = []
 
     class SilentPeer:
-        def request(self, _method: str, _url: str, **_kwargs: Any) -> Deferred[Any]:
+        def request(self, *_arguments: object) -> Deferred[Any]:
             waiting.append(Deferred())
             return waiting[0]
 
-    gateway.context.peers._http = SilentPeer()
+    gateway.context.peers._agent = SilentPeer()
     sent = gateway.send("GET", "/logs/summary?node=3")
     gateway.clock.advance(PEER_TIMEOUT_S)
     response, body = gateway.result(sent)
@@ -102,10 +102,10 @@ def test_a_node_that_does_not_respond_is_502_in_time(gateway: Gateway) -> None:
 def test_a_node_that_refuses_the_connection_is_502(gateway: Gateway) -> None:
 
     class RefusingPeer:
-        def request(self, _method: str, _url: str, **_kwargs: Any) -> Deferred[Any]:
+        def request(self, *_arguments: object) -> Deferred[Any]:
             return fail(ConnectionRefusedError("refused"))
 
-    gateway.context.peers._http = RefusingPeer()
+    gateway.context.peers._agent = RefusingPeer()
     response, body = gateway.fetch("GET", "/logs/summary?node=3")
     assert response.code == 502
     assert b"node 3 can't be reached" in body
