@@ -17,7 +17,7 @@ from http import HTTPStatus
 from typing import Any, cast
 
 import h11
-from wsproto import Connection, ConnectionType
+from wsproto.connection import Connection, ConnectionType
 from wsproto.events import AcceptConnection, CloseConnection, Event, Message, Ping, TextMessage
 from wsproto.frame_protocol import CloseReason
 from wsproto.handshake import H11Handshake
