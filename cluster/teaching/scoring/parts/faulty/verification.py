@@ -1,4 +1,15 @@
-"""Verifies the faulty versions of an assignment, and keeps those that can be caught."""
+"""Verifies the faulty versions of an assignment, and keeps those that can be caught.
+
+Students' tests must pass with the *correct version*, and earn the points of each faulty version with which
+one of them fails. `verify` takes three steps:
+
+1. It builds the correct version. Students' tests run beside its files, and can pass on whatever they learn
+   as verdicts. So it has only the files that its code needs, or that students know anyway.
+2. It drops each version that would give points to any tests or to none: one that does not compile, changes
+   no class of the solution, or equals it.
+3. It tries the teacher's own tests. A version that they miss may behave like the solution, and one that the
+   visible tests catch gives its points away.
+"""
 
 from __future__ import annotations
 
@@ -63,14 +74,7 @@ def verify(rubric: Rubric, environment: Environment) -> Rounds[Rubric]:
     solution = contents_of(assignment.solution, modules=dict.fromkeys(assignment.modules, ()))
     correct = _assemble(rubric, solution)
     assignment = attrs.evolve(assignment, correct=correct)
-    problems = {each.name: _compare(correct.sources, each) for each in assignment.faulty}
-    names = [CORRECT, *(name for name, problem in problems.items() if not problem)]
-    errors = yield from _compile(Versions(assignment, environment), names)
-    if errors:
-        errors |= yield from _compile(Versions(assignment, environment, keep_lines=True), [*errors])
-    if CORRECT in errors:
-        raise ConfigError(f"the solution does not compile, so nothing is graded: {errors[CORRECT]}")
-    problems |= {name: f"does not compile ({error})" for name, error in errors.items()}
+    problems = yield from _find_problems(assignment, correct, environment)
     unusable = {f"{FOLDER}/{name}": text for name, text in problems.items() if text}
     faulty = tuple(each for each in assignment.faulty if not problems[each.name])
     if not faulty and not rubric.items:
@@ -97,36 +101,62 @@ def verify(rubric: Rubric, environment: Environment) -> Rounds[Rubric]:
 
 
 def _assemble(rubric: Rubric, solution: Contents) -> ProvidedFiles:
-    """Return the solution with the assignment's files that it needs or that students know."""
-    assignment = rubric.assignment
-    own = {name: text for name, text in solution.sources.items() if not is_test(text)}
-    others = [e for e in assignment.sources if e.role is not Role.TEST and e.reason != STARTER_TEST]
-    changed = [text for each in assignment.faulty for text in each.sources.values()]
-    written = own.keys() - {each.name for each in assignment.locked}
-    helpers = list_unneeded_helpers(assignment, [*changed, *(own[name] for name in written)])
-    own = {name: text for name, text in own.items() if name not in helpers}
-    others = [each for each in others if each.name not in helpers]
-    if assignment.tests:
-        words = {word for text in (*own.values(), *changed) for word in find_words(text)}
-        known = [*find_reachable(others, words), *find_given(assignment)]
-        others = [e for e in others if e in known or matches_pattern(e.path, assignment.shown or ())]
-    sources = apply_changes({each.name: each.text for each in others}, own)
-    # Tests can read data files, and pass on their contents as verdicts.
+    """Return the correct version: the solution with the assignment's files that it needs or students know."""
+    sources = _select_sources(rubric.assignment, solution)
+    return ProvidedFiles(sources, _select_data(rubric.assignment, solution, sources))
+
+
+def _select_sources(assignment: Assignment, solution: Contents) -> dict[str, str]:
+    """Return no test, and no class that only the teacher's tests use: it may be their oracle."""
+    solved = {name: text for name, text in solution.sources.items() if not is_test(text)}
+    faults = [text for version in assignment.faulty for text in version.sources.values()]
+    # A locked file is not the solution's own code, so it does not make a helper of the tests needed.
+    written = solved.keys() - {each.name for each in assignment.locked}
+    helpers = list_unneeded_helpers(assignment, [*faults, *(solved[name] for name in written)])
+    solved = {name: text for name, text in solved.items() if name not in helpers}
+    supplied = [
+        each
+        for each in assignment.sources
+        if each.role is not Role.TEST and each.reason != STARTER_TEST and each.name not in helpers
+    ]
+    if assignment.tests:  # without tests of the teacher, no class can be meant only for them
+        words = {word for text in (*solved.values(), *faults) for word in find_words(text)}
+        allowed = [*find_reachable(supplied, words), *find_given(assignment)]
+        supplied = [e for e in supplied if e in allowed or matches_pattern(e.path, assignment.shown or ())]
+    return apply_changes({each.name: each.text for each in supplied}, solved)
+
+
+def _select_data(assignment: Assignment, solution: Contents, sources: Mapping[str, str]) -> dict[str, bytes]:
+    """Return the data files that these sources name or that students may have, and never a secret one."""
     named = NamedPaths.in_code(sources.values(), assignment.data_paths)
-    shown = assignment.shown
-    data = {
+    shown = assignment.shown  # None outside an exercise, where students may have all files
+    supplied = {
         path: file.content
         for file in assignment.data
         for path in file.paths
         if not file.is_secret
         and (named.has(path) or (not file.is_hidden and (shown is None or file.is_shown(shown))))
     }
-    data |= {
+    # An exercise shows no file of the solution. Elsewhere, only its documents are left out.
+    return supplied | {
         path: content
         for path, content in solution.data.items()
         if named.has(path) or (shown is None and not is_document(path))
     }
-    return ProvidedFiles(sources, data)
+
+
+def _find_problems(
+    assignment: Assignment, correct: ProvidedFiles, environment: Environment
+) -> Rounds[dict[str, str]]:
+    """Return for each faulty version why it is unusable; empty if it is usable."""
+    problems = {each.name: _compare(correct.sources, each) for each in assignment.faulty}
+    names = [CORRECT, *(name for name, problem in problems.items() if not problem)]
+    errors = yield from _compile(Versions(assignment, environment), names)
+    if errors:  # again with their lines in place, for the messages
+        errors |= yield from _compile(Versions(assignment, environment, keep_lines=True), [*errors])
+    if CORRECT in errors:
+        raise ConfigError(f"the solution does not compile, so nothing is graded: {errors[CORRECT]}")
+    return problems | {name: f"does not compile ({error})" for name, error in errors.items()}
 
 
 def _compare(correct: Mapping[str, str], version: FaultyVersion) -> str:
