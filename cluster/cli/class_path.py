@@ -14,7 +14,7 @@ import click
 from cluster.api.jars import JAR_ENDING, JARS_MAX
 from cluster.api.schemas import SOURCE_ENDING, ProgramResult, Runtimes
 from cluster.api.steps import StepLoop
-from cluster.client.calls import PATIENCE_S, Call
+from cluster.client.calls import PATIENCE_S, Call, Calls
 from cluster.client.cli_requests import send_to
 from cluster.client.encoding import build_headers
 from cluster.client.jar_uploads import steps_with_jars
@@ -99,7 +99,7 @@ def print_maven_start() -> None:
 
 def fetch_runtimes(gateway: str, token: str | None) -> Runtimes:
     """Return the cluster's JDKs and libraries."""
-    return send_to(gateway, Call("GET", "/v1/runtimes", Runtimes, build_headers(token or "")), PATIENCE_S)
+    return send_to(gateway, Calls(token or "").runtimes(), PATIENCE_S)
 
 
 def fetch_project_java(

@@ -12,11 +12,10 @@ from pathlib import Path
 
 from cluster.api.jars import JAR_ENDING
 from cluster.api.schemas import DataAsked
-from cluster.api.steps import StepLoop
 from cluster.cli.class_path import build_class_path
 from cluster.cli.testing.command import EXIT_FAILED
 from cluster.client.calls import PATIENCE_S
-from cluster.client.cli_requests import send_to
+from cluster.client.cli_requests import perform_at
 from cluster.client.encoding import build_headers
 from cluster.client.jar_uploads import upload_jars
 from cluster.client.jars import LocalJar, hash_jars
@@ -42,9 +41,7 @@ class LocalFolder:
     def _upload(self, paths: Sequence[Path], coordinates: Sequence[str]) -> dict[str, DataAsked]:
         local: dict[str, LocalJar] = {}
         jars = hash_jars(build_class_path(paths, coordinates, (), ()), local)
-        for step in (loop := StepLoop(upload_jars(local, build_headers(self._token)))):
-            with loop.catch_error():
-                loop.result = send_to(self._address, step, PATIENCE_S)
+        perform_at(self._address, upload_jars(local, build_headers(self._token)), PATIENCE_S)
         return jars
 
     async def test_project(self, arguments: TestProject) -> ProjectAnswer:

@@ -6,7 +6,6 @@ import contextlib
 import re
 import sys
 import threading
-import time
 from collections.abc import Iterable, Sequence
 from typing import Any, cast
 
@@ -18,8 +17,8 @@ from cluster.api.schemas import ProgramResult, RunRequest
 from cluster.cli.jdk_wait import explain_jdk_wait
 from cluster.cli.spinner import show_spinner
 from cluster.client.calls import PATIENCE_S, Calls
-from cluster.client.cli_requests import create_attempts, explain_errors
-from cluster.client.dialogue import Dialogue, open_dialogue
+from cluster.client.cli_requests import send_to
+from cluster.client.dialogue import Dialogue
 from cluster.errors import JobError
 from cluster.source.declarations import read_declarations
 from cluster.source.lexer import strip_code
@@ -48,8 +47,8 @@ def run_in_terminal(
         NotInteractive: the cluster can't; nothing was printed or read.
     """
     call = Calls(token or "").connect_encoded(encode_request(request), fresh=fresh)
-    with explain_errors(gateway), explain_jdk_wait(gateway):  # the dialogue opens after the compilation
-        dialogue = open_dialogue(call, create_attempts(gateway), PATIENCE_S, time.sleep)
+    with explain_jdk_wait(gateway):  # the dialogue opens after the compilation
+        dialogue: Dialogue = send_to(gateway, call, PATIENCE_S)
     polls = any(_POLLS.search(strip_code(text)) for text in sources if reads_keyboard([text]))
     keyboard = _Keyboard(dialogue, typed, eager=polls)
     # Tests print nothing until they end. Other programs get no spinner, as it erases text typed ahead.

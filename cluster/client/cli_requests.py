@@ -45,7 +45,9 @@ from cluster.client.errors import (
     problem_error,
     raise_for_status,
 )
+from cluster.client.jar_uploads import steps_with_jars
 from cluster.client.retry import Attempts, Gateways, Retry
+from cluster.client.sender import Sender
 from cluster.errors import EnvironmentFault, RemoteProtocolError, Unavailable
 from cluster.text_files import NotText, text_of
 
@@ -192,7 +194,7 @@ def follow_events(
     """Do what `follow_program` does, and also yield the compiler's result and the live results of tests."""
     headers = build_headers(token or "", fresh=fresh) | {"Accept": _EVENT_STREAM}
     call = Call("POST", "/v1/run", Response, headers, _encode(request))
-    attempts = create_attempts(gateway)
+    attempts = Attempts(Gateways(gateway), RETRY, retryable=ResponseLost)
     job = ""
     while True:
         try:
@@ -268,15 +270,17 @@ def log_lines(
 
 def send_to(node: str, call: Call[T], timeout_s: float, cancellation: Cancellation | None = None) -> T:
     """Send a request to one node, and decode the response."""
-    from cluster.client.transport import send  # urllib3 is slow to import
-
-    with explain_errors(node):
-        return send(call, create_attempts(node), timeout_s, cancellation=cancellation)
+    return perform_at(node, steps_with_jars(call), timeout_s, cancellation)
 
 
-def create_attempts(node: str) -> Attempts:
-    """Return the command line's retry policy for one request."""
-    return Attempts(Gateways(node), RETRY, retryable=ResponseLost)
+def perform_at(
+    node: str, steps: Generator[Call[Any], Any, T], timeout_s: float, cancellation: Cancellation | None = None
+) -> T:
+    """Send the requests of some steps to one node, with the command line's retries and messages."""
+    with _explain_errors(node):
+        return Sender(
+            Gateways(node), RETRY, timeout_s, retryable=ResponseLost, cancellation=cancellation
+        ).perform(steps)
 
 
 @contextlib.contextmanager
@@ -284,9 +288,9 @@ def _stream_lines(
     node: str, call: Call[Any], timeout_s: float | None, media_type: str = ""
 ) -> Iterator[Iterator[bytes]]:
     """Make one attempt, and yield the lines of a successful response."""
-    from cluster.client.transport import open_stream, read_lines, read_response  # as in `send_to`
+    from cluster.client.transport import open_stream, read_lines, read_response  # urllib3 is slow to import
 
-    with explain_errors(node), open_stream(normalize_url(node), call, timeout_s) as stream:
+    with _explain_errors(node), open_stream(normalize_url(node), call, timeout_s) as stream:
         if stream.status != HTTPStatus.OK:
             raise_for_status(read_response(stream), call.path)
         if not (content_type := stream.headers.get("Content-Type", "")).startswith(media_type):
@@ -295,7 +299,7 @@ def _stream_lines(
 
 
 @contextlib.contextmanager
-def explain_errors(node: str) -> Iterator[None]:
+def _explain_errors(node: str) -> Iterator[None]:
     """Give connection errors the messages and exit statuses of the command line."""
     try:
         yield

@@ -54,7 +54,8 @@ from cluster.api.gradebook import (
 from cluster.api.schemas import ProgramResult
 from cluster.client.calls import PATIENCE_S, POLL_S, Call
 from cluster.client.encoding import build_headers, encode_json, new_key
-from cluster.client.retry import LONG_RETRY, Attempts, Gateways, Retry
+from cluster.client.retry import LONG_RETRY, Gateways, Retry
+from cluster.client.sender import Sender
 from cluster.client.teacher_calls import ID, TeacherCalls, check_id
 from cluster.errors import ClusterError, ConfigError, Rejected
 from cluster.limits import MIB
@@ -310,10 +311,7 @@ class StudentClient:
         self._link = parse_link(link)
         if not self._link.credential:
             raise ConfigError("the link lacks its part after `#`: copy all of it, and put it in quotes")
-        self._gateways = Gateways(gateways or self._link.gateway)
-        self._retry = retry
-        self._ca_file = ca_file
-        self._sleep = sleep
+        self._sender = Sender(Gateways(gateways or self._link.gateway), retry, ca_file=ca_file, sleep=sleep)
 
     def view(self) -> StudentView:
         """Return the exercise, with the student's attempts."""
@@ -349,11 +347,7 @@ class StudentClient:
         return attempt
 
     def _send(self, method: str, path: str, kind: type[T], body: bytes = b"", key: str = "") -> T:
-        from cluster.client.transport import send  # urllib3 is slow to import
-
-        call = Call(method, path, kind, build_headers(self._link.credential, key), body)
-        attempts = Attempts(self._gateways, self._retry, call.search)
-        return send(call, attempts, self._timeout_s, self._sleep, ca_file=self._ca_file)
+        return self._sender.send(Call(method, path, kind, build_headers(self._link.credential, key), body))
 
 
 def _encode_wait(wait_s: int, *, until_timeout: bool) -> str:

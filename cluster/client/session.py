@@ -9,9 +9,8 @@ from __future__ import annotations
 import time
 from collections.abc import Callable, Iterator, Sequence
 from pathlib import Path
-from typing import TYPE_CHECKING, Any, TypeVar, Unpack, cast
+from typing import TYPE_CHECKING, Any, Unpack
 
-from cluster.api.interactive import CONNECT
 from cluster.api.schemas import (
     BatchAnswer,
     DeletedFiles,
@@ -24,10 +23,10 @@ from cluster.api.schemas import (
 )
 from cluster.api.steps import Interact, Pause, Send, StepLoop, Work
 from cluster.api.uploads import split_upload
-from cluster.client.calls import PATIENCE_S, POLL_S, Call, Calls, JobFilter, list_hashes, result_of
+from cluster.client.calls import PATIENCE_S, POLL_S, Calls, JobFilter, list_hashes, result_of
 from cluster.client.encoding import BatchedProgram, ClusterView, ProgramParts
-from cluster.client.jar_uploads import steps_with_jars
-from cluster.client.retry import LONG_RETRY, Attempts, Gateways, Retry
+from cluster.client.retry import LONG_RETRY, Gateways, Retry
+from cluster.client.sender import Sender
 
 if TYPE_CHECKING:
     from cluster.client.courses import Courses
@@ -38,8 +37,6 @@ if TYPE_CHECKING:
     from cluster.teaching.scoring.points.grades import Grade
     from cluster.teaching.scoring.published.version import Version
     from cluster.teaching.scoring.tasks.result_cache import Kept
-
-T = TypeVar("T")
 
 
 class Client:
@@ -78,11 +75,8 @@ class Client:
         sleep: Callable[[float], None] = time.sleep,
     ) -> None:
         self._calls = Calls(token)
-        self._gateways = Gateways(urls)
-        self._retry = retry or Retry()
-        self._patience_s = patience_s
-        self._ca_file = ca_file
-        self._sleep = sleep
+        self._sender = Sender(Gateways(urls), retry or Retry(), patience_s, ca_file, sleep)
+        self._send = self._sender.send
 
     def run(
         self,
@@ -316,26 +310,11 @@ class Client:
 
     def _perform(self, step: Send[Any] | Pause | Work | Interact) -> Any:
         if isinstance(step, Pause):
-            return self._sleep(step.seconds)
+            return self._sender.sleep(step.seconds)
         if isinstance(step, Work):
             return step.call()
+        patient = self._sender._replace(retry=LONG_RETRY)
         if isinstance(step, Interact):
             connect = self._calls.connect_encoded
-            return step.call(lambda body: self._send(connect(body, fresh=True), LONG_RETRY))
-        return self._send(self._calls.for_step(step), None if step.is_first else LONG_RETRY)
-
-    def _send(self, call: Call[T], retry: Retry | None = None) -> T:
-        for step in (loop := StepLoop(steps_with_jars(call))):
-            with loop.catch_error():
-                loop.result = self._send_one(step, retry)
-        return loop.value
-
-    def _send_one(self, call: Call[T], retry: Retry | None) -> T:
-        from cluster.client.transport import send  # urllib3 is slow to import
-
-        attempts = Attempts(self._gateways, retry or self._retry, call.search)
-        if call.path == CONNECT:
-            from cluster.client.dialogue import open_dialogue  # other calls don't need wsproto
-
-            return cast(T, open_dialogue(call, attempts, self._patience_s, self._sleep, self._ca_file))
-        return send(call, attempts, self._patience_s, self._sleep, ca_file=self._ca_file)
+            return step.call(lambda body: patient.send(connect(body, fresh=True)))
+        return (self._sender if step.is_first else patient).send(self._calls.for_step(step))

@@ -16,7 +16,7 @@ from cluster.api.compile_only import ADDED_BYTES
 from cluster.api.requests import list_given
 from cluster.api.schemas import SOURCE_ENDING, JavaAsked, LimitsAsked, RunRequest, Runtimes
 from cluster.cli.announcements import Announcer, select_named
-from cluster.cli.class_path import build_class_path
+from cluster.cli.class_path import build_class_path, fetch_runtimes
 from cluster.cli.interrupt import awaited
 from cluster.cli.jdk_wait import explain_jdk_wait
 from cluster.cli.project_tests import ModuleFiles, read_module_files
@@ -38,9 +38,6 @@ from cluster.cli.testing.report import Sources, count_tests
 from cluster.cli.testing.schedule import Schedule
 from cluster.cli.testing.stray_tests import describe_stray_tests
 from cluster.cli.testing.suite import Suite
-from cluster.client.calls import PATIENCE_S, Call
-from cluster.client.cli_requests import send_to
-from cluster.client.encoding import build_headers
 from cluster.errors import JobError
 from cluster.formatting import abbreviate
 from cluster.projects.build import read_build_settings
@@ -316,8 +313,7 @@ class ProjectRun:
 
     @cached_property
     def _runtimes(self) -> Runtimes:
-        call = Call("GET", "/v1/runtimes", Runtimes, build_headers(self._token or ""))
-        return awaited(lambda: send_to(self._find_gateway(), call, PATIENCE_S))
+        return awaited(lambda: fetch_runtimes(self._find_gateway(), self._token))
 
 
 def _list_files(cases: Sequence[Pair]) -> list[str]:
