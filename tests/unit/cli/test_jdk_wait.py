@@ -53,7 +53,7 @@ def test_run_in_a_terminal_prints_the_note_before_the_program_is_compiled(monkey
     monkeypatch.setattr(jdk_wait, "POLL_S", 0.001)
     monkeypatch.setattr(jdk_wait, "_fetch_preparations", lambda _gateway: ("Java 25",))
     monkeypatch.setattr(jdk_wait, "_print_note", lambda _preparation: is_printed.set())
-    monkeypatch.setattr(terminal_dialogue, "open_dialogue", open_dialogue)
+    monkeypatch.setattr(terminal_dialogue, "send_to", open_dialogue)
     with pytest.raises(Unavailable):
         terminal_dialogue.run_in_terminal(
             "http://gateway", RunRequest(source="class A { }"), (), bytearray(), fresh=False, token=None

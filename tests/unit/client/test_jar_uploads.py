@@ -19,11 +19,12 @@ from tests.support.jars import sha256
 class Recording(Client):
     """A client whose gateway is a table of uploads."""
 
-    def __init__(self) -> None:
+    def __init__(self, monkeypatch) -> None:
         super().__init__("http://unused")
         self.uploads, self.methods = {}, []
+        monkeypatch.setattr("cluster.client.transport.send", self.respond)
 
-    def _send_one(self, call, retry):
+    def respond(self, call, *_policy):
         self.methods.append(call.method)
         name = call.path.rpartition("/")[2]
         if call.method == "PUT":
@@ -39,12 +40,12 @@ class Recording(Client):
         return jars
 
 
-def test_a_jar_is_uploaded_once_and_again_when_it_changes(tmp_path: Path) -> None:
+def test_a_jar_is_uploaded_once_and_again_when_it_changes(monkeypatch, tmp_path: Path) -> None:
     first, second = tmp_path / "core.jar", tmp_path / "other/core.jar"
     second.parent.mkdir()
     first.write_bytes(b"1")
     second.write_bytes(b"2")
-    client = Recording()
+    client = Recording(monkeypatch)
     sent = client.run("", jars=[first, str(second), first])
     assert list(sent.items()) == [
         ("core.jar", {"sha256": sha256(b"1")}),
@@ -67,8 +68,8 @@ def test_a_batch_is_sent_again_with_the_same_keys_after_the_upload() -> None:
     assert steps.send(None).body == first.body
 
 
-def test_no_jars_are_no_field() -> None:
-    assert Recording().run("", jars=[]) is None
+def test_no_jars_are_no_field(monkeypatch) -> None:
+    assert Recording(monkeypatch).run("", jars=[]) is None
 
 
 @pytest.mark.parametrize(
@@ -79,6 +80,6 @@ def test_no_jars_are_no_field() -> None:
         ({"big.jar": bytes(11)}, "big.jar: too large"),
     ],
 )
-def test_an_error_names_the_jar(jars, message) -> None:
+def test_an_error_names_the_jar(monkeypatch, jars, message) -> None:
     with pytest.raises(JobError, match=message):
-        Recording().run("", jars=jars)
+        Recording(monkeypatch).run("", jars=jars)

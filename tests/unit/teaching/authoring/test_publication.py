@@ -8,6 +8,7 @@ from click.testing import CliRunner
 
 from cluster.cli import main
 from cluster.client import Client
+from cluster.client.sender import Sender
 from cluster.errors import ConfigError
 from cluster.teaching.authoring.publication import prepare_version
 from cluster.teaching.scoring.published.version import encode_version
@@ -65,10 +66,10 @@ def test_a_zip_file_gives_the_same_version_and_grade_as_its_folder(url, tmp_path
     ids=["tests", "data", "jars", "package"],
 )
 def test_an_exercise_that_is_too_large_is_refused_before_any_upload(url, tmp_path, monkeypatch, files):
-    client = Client(url)
     paths = []
-    send = client._send
-    monkeypatch.setattr(client, "_send", lambda call, *rest: paths.append(call.path) or send(call, *rest))
+    send = Sender.send
+    monkeypatch.setattr(Sender, "send", lambda self, call: paths.append(call.path) or send(self, call))
+    client = Client(url)
     with pytest.raises(ConfigError, match=r"at least 400\d+ bytes .* at most 300000 .*request_bytes"):
         client.prepare_exercise(made(tmp_path, **files))
     assert paths == ["/v1/runtimes"]
