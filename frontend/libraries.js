@@ -6,7 +6,10 @@ export {
   closeBrackets,
   closeBracketsKeymap,
   completeAnyWord,
+  currentCompletions,
   pickedCompletion,
+  selectedCompletion,
+  setSelectedCompletion,
   snippetCompletion,
 } from "@codemirror/autocomplete";
 export { defaultKeymap, history, historyKeymap, indentLess, indentMore } from "@codemirror/commands";

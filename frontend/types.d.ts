@@ -22,6 +22,29 @@ interface Project {
   layout?: Layout;
   /** The names of the files that the browser could not store. */
   missing?: string[];
+  /** The files that can be restored, the latest last. No link, download or request has them. */
+  deleted?: ProjectFile[];
+}
+
+/** A project in the playground's list. */
+interface ProjectEntry {
+  /** Stays the same through edits, unlike `key`. */
+  id: string;
+  key: string;
+  /** The frame that the project belongs to; empty for the gateway's own page. */
+  place: string;
+  /** Empty until the user chooses one. */
+  name: string;
+  changed: number;
+  /** Whether it came from a link, and has no edits. */
+  isViewed: boolean;
+  project: Project;
+}
+
+interface ProjectChange {
+  /** Keys. */
+  removed: string[];
+  added: ProjectEntry[];
 }
 
 /** Where a project keeps its files, as in cluster/projects/layout.py. A folder ends in a slash or is empty. */

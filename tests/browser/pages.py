@@ -49,7 +49,10 @@ def list_errors(chrome: Chrome) -> list[str]:
 
 def clear_storage(chrome: Chrome, url: str) -> None:
     chrome.get(urljoin(url, "livez"))
-    chrome.execute_script("localStorage.clear(); sessionStorage.clear()")
+    script = "localStorage.clear(); sessionStorage.clear(); "
+    chrome.execute_async_script(
+        script + "indexedDB.deleteDatabase('javacluster').onsuccess = () => arguments[0]()"
+    )
 
 
 def enter_frame(chrome: Chrome, site: str, link: str) -> None:
@@ -243,7 +246,7 @@ class Playground(View):
         self.get("#run")
 
     def load(self, files: dict[str, str], **fields: str) -> None:
-        """Replace the project, by following a link."""
+        """Open a project, by following a link."""
         listed = [{"name": name, "text": text} for name, text in files.items()]
         # The page replaces the history entry, and so this state, once it has opened the project.
         script = "location.hash = arguments[0]; history.replaceState('loading', '')"
@@ -257,6 +260,24 @@ class Playground(View):
 
     def example(self, name: str) -> None:
         self.click("Examples")
+        self.click(name)
+
+    def restart(self) -> None:
+        """Open the page as a new browser tab would."""
+        address = self.chrome.current_url.partition("#")[0]
+        self.chrome.get(urljoin(address, "livez"))
+        self.chrome.execute_script("sessionStorage.clear()")
+        self.chrome.get(address)
+        self.get("#java")
+
+    def list_projects(self) -> list[str]:
+        """Open the list of projects, and return their names."""
+        self.click("Project")
+        self.click("Your projects")
+        return self.texts("#projects b")
+
+    def open_project(self, name: str) -> None:
+        self.list_projects()
         self.click(name)
 
     def tabs(self) -> list[str]:
@@ -311,12 +332,12 @@ class Playground(View):
             if time.monotonic() > dropped_at:  # a busy cluster drops requests
                 self.chord(Keys.CONTROL, " ")
                 dropped_at += 10
-            return self.texts(f"{enabled_list} [aria-selected] .cm-completionLabel") == [name]
+            return self.texts(f"{enabled_list} li:first-child .cm-completionLabel") == [name]
 
         self.until(is_offered, f"{name} is offered")
         if accept:
             time.sleep(0.1)  # CodeMirror ignores keys for 75 ms after the list has opened
-            self.press(Keys.ENTER)
+            self.press(Keys.TAB)
 
     def console(self) -> str:
         return self.text("#console")

@@ -2,9 +2,14 @@
 
 from __future__ import annotations
 
+import re
+import time
+
+import pytest
 from selenium.webdriver.common.action_chains import ActionChains
 from selenium.webdriver.common.keys import Keys
 
+from tests.browser import textbook_programs
 from tests.browser.pages import Playground
 
 DOG = "public class Dog { void bark(int times) { } private void barter() { } }"
@@ -78,11 +83,57 @@ def test_common_members_come_first_and_overloads_share_a_row(page: Playground):
     page.press(Keys.DOWN, "System.out.pr")
     page.complete("println", accept=False)
     assert page.texts(".cm-completionLabel") == ["println", "print", "printf"]
+    time.sleep(0.1)  # CodeMirror ignores keys for 75 ms after the list has opened
+    page.press(Keys.DOWN)
     page.wait_for(".cm-completionInfo", "println(String")
-    page.complete("println")
-    page.press("s.su")
-    page.complete("substring")
+    page.press(Keys.ENTER, "s.su")
+    page.complete("substring", accept=False)
+    page.press(Keys.ESCAPE)
+    page.chord(Keys.CONTROL, " ")
+    page.wait_for("li[aria-selected]", "substring")
+    time.sleep(0.1)
+    page.press(Keys.ENTER)
     assert page.cursor_line()[1] == "System.out.println(s.substring())"
+
+
+@pytest.mark.parametrize("style", ["SAME_LINE", "NEXT_LINE"])
+def test_a_program_that_is_typed_key_by_key_equals_the_books(page: Playground, style):
+    """Each line that ends in a word waits for the compiler's proposals, as a slow typist's would."""
+    page.script("""const real = fetch;
+        window.pending = 0;
+        window.fetch = (address, options) => {
+            if (!String(address).endsWith('completions')) return real(address, options);
+            pending += 1;
+            return real(address, options).finally(() => { pending -= 1 });
+        }""")
+    page.wait_for("#summary", "No problems")
+    page.focus_editor()
+    open_lists = 0
+    for program in getattr(textbook_programs, style):
+        lines = [line.strip() for line in program.splitlines()]
+        page.chord(Keys.CONTROL, "a")  # the first key replaces the previous program
+        for keys in re.split(r"(?<=\w)(?=\n)", "\n".join(lines)):
+            page.press(keys.replace("\n", Keys.ENTER))
+            time.sleep(0.2)  # the editor asks after 150 ms
+            page.until(lambda: not page.script("return pending"), "the proposals have arrived")
+            if page.all(".cm-tooltip-autocomplete"):
+                open_lists += 1
+                time.sleep(0.1)
+        assert [line.strip() for line in page.code().splitlines()] == lines
+    assert open_lists > 0
+
+
+def test_the_books_programs_compile(page: Playground):
+    for programs in (textbook_programs.SAME_LINE, textbook_programs.NEXT_LINE):
+        page.load({re.search(r"public \w+ (\w+)", one)[1] + ".java": one for one in programs})
+        assert (len(page.tabs()), page.run()) == (10, "Finished")
+
+
+def test_closing_brackets_are_added_and_one_that_the_file_lacks_can_be_typed(page: Playground):
+    page.load({"A.java": "class A {\n    void a() {\n\n}"})
+    page.focus_editor()
+    page.press(Keys.DOWN, Keys.DOWN, 'b("c', Keys.END, ";", Keys.ENTER, "}")
+    assert page.code().split() == 'class A { void a() { b("c"); } }'.split()
 
 
 def test_keys_of_altgr_and_of_a_composition_are_left_to_the_browser_and_ctrl_s_is_not(page: Playground):

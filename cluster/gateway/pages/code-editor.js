@@ -1,11 +1,12 @@
 // The editor: one CodeMirror view, and for each file a state with its undo history and diagnostics.
 
-import { completion } from "./completion.js";
+import { acceptProposal, completion } from "./completion.js";
 import { HIGHLIGHTING } from "./highlighting.js";
 import { addImport } from "./java-text.js";
 import * as cm from "./libraries.js";
 import { isSource } from "./project.js";
 import { offsetOf } from "./text.js";
+import { CLOSE_BRACKETS, REPLACE_SELECTION } from "./typing.js";
 
 const PHONE_COLUMNS = 38;
 /** Pixels that stay visible below the line of a trace's step. */
@@ -109,6 +110,7 @@ const EXTENSIONS = [
     if (view.hasFocus && (selectionSet || docChanged)) requestAnimationFrame(() => uncoverCursor(view));
   }),
   HANGING_INDENT,
+  REPLACE_SELECTION,
   cm.lineNumbers(),
   cm.highlightActiveLineGutter(),
   cm.highlightActiveLine(),
@@ -120,7 +122,7 @@ const EXTENSIONS = [
   cm.indentUnit.of("    "),
   cm.keymap.of([
     { key: "Mod-Enter", run: () => true, shift: () => true }, // the playground handles them
-    { key: "Tab", run: (view) => cm.acceptCompletion(view) || insertIndent(view), shift: cm.indentLess },
+    { key: "Tab", run: (view) => acceptProposal(view) || insertIndent(view), shift: cm.indentLess },
     { key: "Alt-Enter", run: applyQuickFix },
     { key: "F8", run: goToNextProblem },
     ...cm.closeBracketsKeymap,
@@ -135,7 +137,7 @@ const JAVA_EXTENSIONS = [
   cm.syntaxHighlighting(HIGHLIGHTING),
   cm.indentOnInput(),
   cm.bracketMatching(),
-  cm.closeBrackets(),
+  CLOSE_BRACKETS,
   cm.lintGutter(),
 ];
 

@@ -1,12 +1,12 @@
 // Completion in the editor: the compiler's proposals, and a few templates.
 
-import { addImport } from "./java-text.js";
+import { addImport, endsInCode } from "./java-text.js";
 import * as cm from "./libraries.js";
 
 /** @typedef {ReturnType<typeof cm.snippetCompletion>} Option */
 
 const WORD = /[\p{L}\p{N}_$]*$/u;
-const NO_COMPLETION = /Comment|StringLiteral|TextBlock|CharacterLiteral|IntegerLiteral|FloatingPointLiteral/;
+const NUMBER = /IntegerLiteral|FloatingPointLiteral/;
 const BOOST_MIN = -99;
 const SIGNATURES_SHOWN = 9;
 
@@ -72,9 +72,25 @@ const FOCUSABLE_LIST = cm.EditorView.updateListener.of(({ view }) =>
   view.dom.querySelector(".cm-tooltip-autocomplete > ul")?.setAttribute("tabindex", "0"),
 );
 
+/** Select the first proposal of an open list, unless one is selected.
+ * @param {cm.EditorView} view */
+function selectProposal(view) {
+  if (cm.currentCompletions(view.state).length && !cm.selectedCompletion(view.state))
+    view.dispatch({ effects: cm.setSelectedCompletion(0) });
+}
+
+/** @param {cm.EditorView} view */
+export function acceptProposal(view) {
+  selectProposal(view);
+  return cm.acceptCompletion(view);
+}
+
 /** @param {(position: Position, explicit: boolean) => Promise<CompletionsResponse | null>} complete */
 export function completion(complete) {
+  let isRequested = false;
   const proposals = cm.autocompletion({
+    // Enter accepts a selected proposal, and nothing tells whether the typed word is complete already.
+    selectOnOpen: false,
     activateOnTypingDelay: 150,
     override: [
       async (context) => {
@@ -84,7 +100,8 @@ export function completion(complete) {
         const from = pos - word.length;
         const member = state.sliceDoc(from - 1, from) === ".";
         const node = cm.syntaxTree(state).resolveInner(pos, -1).name;
-        if (NO_COMPLETION.test(node) || /^\d/.test(word)) return null;
+        if (NUMBER.test(node) || /^\d/.test(word) || !endsInCode(state.sliceDoc(0, pos))) return null;
+        isRequested = explicit;
         if (!explicit && (node === "Definition" || (!member && word.length < 2))) return null;
         const found = await complete({ line: line.number, column: pos - line.from + 1 }, explicit);
         if (!found) return explicit ? cm.completeAnyWord(context) : null;
@@ -96,5 +113,6 @@ export function completion(complete) {
       },
     ],
   });
-  return [proposals, FOCUSABLE_LIST];
+  const preselection = cm.EditorView.updateListener.of(({ view }) => isRequested && selectProposal(view));
+  return [proposals, preselection, FOCUSABLE_LIST];
 }

@@ -17,6 +17,10 @@ const MAIN = /\bvoid\s+main\s*\(/;
  * @param {string} text */
 export const codeOf = (text) => text.replace(LITERALS, (literal) => literal.replace(/[^\n]/g, " "));
 
+/** Return whether a character after this text would be outside of comments and literals.
+ * @param {string} text */
+export const endsInCode = (text) => codeOf(`${text}x`).endsWith("x");
+
 /** Return the code with Unicode escapes translated (JLS 3.3), which changes offsets.
  * @param {string} text */
 const translatedCodeOf = (text) =>
