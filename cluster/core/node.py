@@ -115,6 +115,7 @@ class NodeCore:
         self._stopping_since: float | None = None
         self._linger_until = now
         self._drain_deadline = now
+        self._undelivered: tuple[str, ...] | None = None  # set while the only voter delays its resignation
         self._stopped = False
         self._next_worker_update_at = now
         self._next_jdk_update_at = now
@@ -475,11 +476,19 @@ class NodeCore:
             return ()
         self._stopping_since = now
         self._linger_until = now
-        if self.consensus.leadership.leading:
-            self._linger_until += RESIGN_LINGER_PERIODS * self._settings.timing.heartbeat_s
-        self._drain_deadline = now + self._settings.work.drain_s if drain else self._linger_until
         log = Log(Level.SUMMARY, f"{self._me}: stopping")
-        return (log, *self.consensus.stop("stopping"), *self.work.begin_shutdown(now))
+        if drain and self.work.scheduler is not None and len(self.consensus.voter_set.voters) == 1:
+            # No successor could deliver the results of the jobs that run.
+            self._undelivered = self.work.scheduler.list_undelivered()
+        resignation = self._resign(now) if self._undelivered is None else ()
+        self._drain_deadline = now + self._settings.work.drain_s if drain else self._linger_until
+        return (log, *resignation, *self.work.begin_shutdown(now))
+
+    def _resign(self, now: float) -> Steps:
+        self._undelivered = None
+        if self.consensus.leadership.leading:
+            self._linger_until = now + RESIGN_LINGER_PERIODS * self._settings.timing.heartbeat_s
+        return self.consensus.stop("stopping")
 
     def _get_stop_deadline(self) -> float | None:
         """The time to check again if the node can stop: after the linger, and at the end of the drain."""
@@ -490,6 +499,12 @@ class NodeCore:
     def _finish_stopping(self, now: float) -> Steps:
         if self._stopping_since is None or self._stopped or now < self._linger_until:
             return ()
+        if self._undelivered is not None:
+            scheduler = self.work.scheduler
+            has_work = scheduler is not None and (
+                not self.work.is_idle or not {*self._undelivered}.isdisjoint(scheduler.list_undelivered())
+            )
+            return () if has_work and now < self._drain_deadline else self._resign(now)
         if not self.work.is_idle and now < self._drain_deadline:
             return ()
         self._stopped = True

@@ -86,6 +86,26 @@ def test_w10_leader_that_still_runs_a_job_from_before_finishes_it(seed: int) -> 
     assert world.run_until(lambda: second in world.stopped, 2.0)
 
 
+@pytest.mark.parametrize(("run_s", "stop_s"), [(0, 0), (4, 3.5), (25, 20)], ids=["idle", "short", "too long"])
+def test_w10_only_peer_delivers_its_running_job_within_the_drain_and_then_ends(
+    run_s: int, stop_s: float
+) -> None:
+    world = make_serving_cluster(1, peers=1)
+    request = world.ask(f"sleep {run_s} running")
+    world.run(0.5)
+    world.ask("sleep 9 queued" if run_s else "short")
+    world.run(0.01)
+    (peer,) = world.peers
+    world.stop(peer)
+    begin = world.now
+    assert world.run_until(lambda: peer in world.stopped, stop_s + 1.0)
+    assert world.now - begin >= stop_s - 0.1
+    if run_s > stop_s + 1:
+        world.start(peer)
+        assert world.run_until(world.answered(request), 40.0)
+    assert verdicts(world, request) == [Verdict.OK]
+
+
 def test_w10_stopping_gateway_serves_waiting_requests_and_refuses_new_ones() -> None:
     world = make_serving_cluster(1, gateways=2)
     one, other = world.gateways

@@ -283,6 +283,10 @@ class Scheduler:
         """The number of jobs that wait for a worker."""
         return self._job_table.count_waiting()
 
+    def list_undelivered(self) -> tuple[str, ...]:
+        """Return the jobs that run, or whose result no gateway has acknowledged."""
+        return tuple(job for job, entry in self._job_table.jobs.items() if not entry.is_waiting)
+
     @property
     def ejections(self) -> tuple[Ejection, ...]:
         """The connected workers that are ejected (W17)."""
