@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import math
 import posixpath
 import re
 from collections.abc import Iterator, Sequence
@@ -35,8 +36,8 @@ _CHECKERS = ("check/checker", "cor/correttore")
 _MANAGERS = ("check/manager", "cor/manager")
 _AGGREGATIONS: dict[str, Aggregation] = {"GroupMin": "min", "GroupMul": "product"}
 _MAIN_SOLUTIONS = ("solution", "soluzione", "sol")
-_SIMPLE_PATTERN = re.compile(r"[^*+{]*(?:[*+{][^*+{]*){0,4}")
-"""A regular expression with so few repetitions that matching a short name cannot take long."""
+_REPEATED_GROUP = re.compile(r"[^\w.\]][*+{]")
+_STEPS_MAX = 2**16
 
 
 def read_cms(files: Files, replaced: Replaced) -> ContestProblem:
@@ -142,7 +143,9 @@ def _build_subtasks(subtasks: Sequence[tuple[float, Any]], aggregation: Aggregat
         if isinstance(tests, int) and 0 <= tests <= count - start:
             indexes = range(start, start + tests)
             start = start + tests
-        elif isinstance(tests, str) and _SIMPLE_PATTERN.fullmatch(tests):
+        elif isinstance(tests, str):
+            if not _is_simple(tests):
+                raise ConfigError(f"{SETTINGS}: subtask {number}: the pattern is too complex: list the tests")
             try:
                 indexes = [index for index, name in enumerate(names) if re.match(tests, name)]
             except (re.error, OverflowError, RecursionError) as error:
@@ -157,6 +160,13 @@ def _build_subtasks(subtasks: Sequence[tuple[float, Any]], aggregation: Aggregat
             Group(f"subtask {number}", tuple(map(Member, indexes)), aggregation, points, partial=True)
         )
     return Group("", tuple(groups), partial=True)
+
+
+def _is_simple(pattern: str) -> bool:
+    """Whether a regular expression has so few ways to match a short name that trying all can't take long."""
+    choices = [part.count("|") + 1 for part in re.split(r"[()]", pattern)]
+    choices += (2 if each == "?" else 8 for each in re.findall(r"[*+{]|(?<!\()\?", pattern))
+    return not _REPEATED_GROUP.search(pattern) and sum(map(math.log2, choices)) <= math.log2(_STEPS_MAX)
 
 
 def _read_checker(files: Files) -> Iterator[Validator]:

@@ -11,12 +11,16 @@ import re
 import unicodedata
 from collections import Counter, defaultdict
 from collections.abc import Callable, Container, Iterable, Mapping, Sequence
+from itertools import islice
 from operator import attrgetter
 
 import attrs
 
 from cluster.api.exercises import TEXT_MAX
 from cluster.errors import ConfigError
+
+NAMESAKES_MAX = 20
+"""Known students of one name who are offered for an entry. Asking about all pairs would be quadratic."""
 
 _WORD = re.compile(r"[^\W_]+")
 
@@ -179,6 +183,7 @@ def _match_people(entries: Mapping[int, Entry], free: dict[str, str], is_same: J
     by_id = _group(sorted(free), fold_id)
     by_name = _group(sorted(free), lambda each: fold_name(free[each]))
     counts = Counter(fold_name(entry.name) for entry in entries.values())
+    shared = {name for name, ids in by_name.items() if len(ids) > 1}
     matches: dict[int, str] = {}
     rejected = set()
 
@@ -187,7 +192,7 @@ def _match_people(entries: Mapping[int, Entry], free: dict[str, str], is_same: J
             if each in free and at not in matches and (at, each) not in rejected:
                 if is_same(Change(entries[at], each, free[each], is_ambiguous)):
                     matches[at] = each
-                    del free[each]
+                    del by_name[fold_name(free.pop(each))][each]
                     return
                 rejected.add((at, each))
 
@@ -196,6 +201,6 @@ def _match_people(entries: Mapping[int, Entry], free: dict[str, str], is_same: J
         ask(at, (each for each in owners if each in free and entry.has_name(free[each])), is_ambiguous=False)
     for at, entry in entries.items():
         for name in dict.fromkeys(filter(None, map(fold_name, (entry.name, entry.earlier_name)))):
-            namesakes = by_name.get(name, {})
-            ask(at, namesakes, is_ambiguous=len(namesakes) > 1 or counts[name] > 1)
+            namesakes = list(islice(by_name.get(name, ()), NAMESAKES_MAX))
+            ask(at, namesakes, is_ambiguous=name in shared or counts[name] > 1)
     return matches

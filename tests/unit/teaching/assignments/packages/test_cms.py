@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import pytest
 
+from cluster.errors import ConfigError
 from tests.support.problem_packages import (
     cms,
     result,
@@ -31,3 +32,21 @@ def test_cms_gives_submissions_only_the_grader(read):
 )
 def test_cms_scores(read, files, score):
     assert result(read(files), "AW")[1] == score
+
+
+def read_subtask(read, pattern):
+    return read(cms(f"score_type: GroupMin\nscore_type_parameters: [[100, '{pattern}']]"))
+
+
+@pytest.mark.parametrize(
+    "pattern",
+    ["(|)" * 40 + "x", "()?" * 40 + "x", "(|){40}x", "(?x)(|) {40}x", f"({'|' * 99})" * 4 + "x", ".*" * 9],
+)
+def test_pattern_that_could_take_exponential_time_is_refused_with_its_subtask(read, pattern):
+    with pytest.raises(ConfigError, match="subtask 1: the pattern is too complex"):
+        read_subtask(read, pattern)
+
+
+@pytest.mark.parametrize("pattern", ["|".join(f"{at:03}" for at in range(200)), r"^(?:0(0|1)|9)\d{1,2}?.*$"])
+def test_ordinary_patterns_choose_their_tests(read, pattern):
+    assert result(read_subtask(read, pattern), "AA")[1] == 100
