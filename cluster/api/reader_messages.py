@@ -10,7 +10,7 @@ from typing import Literal
 
 import msgspec
 
-from cluster.api.authoring import CheckReport, ClassListAsked, Folder, SettingsChange
+from cluster.api.authoring import CheckReport, ClassListAsked, Folder, SettingsChange, StatementAsked
 from cluster.api.doubts import Doubt
 from cluster.api.gradebook import CourseStudent
 from cluster.limits import MIB
@@ -53,6 +53,12 @@ class ChangeSettings(_Message, frozen=True):
     asked: SettingsChange
 
 
+class PreviewStatement(_Message, frozen=True):
+    """Asks for a `StatementPreview`."""
+
+    asked: StatementAsked
+
+
 class CheckFolder(_Message, frozen=True):
     """Asks for a `CheckedFolder`."""
 
@@ -68,7 +74,7 @@ class PlanClass(_Message, frozen=True):
     dropped: frozenset[str] = frozenset()
 
 
-Task = OpenFolder | OpenArchive | PackFolder | ChangeSettings | CheckFolder | PlanClass
+Task = OpenFolder | OpenArchive | PackFolder | ChangeSettings | PreviewStatement | CheckFolder | PlanClass
 
 
 class CheckedFolder(msgspec.Struct, frozen=True):
@@ -113,13 +119,17 @@ class InputFault(_Message, frozen=True):
     doubts: tuple[Doubt, ...] = ()
 
 
+class NoSpace(_Message, frozen=True):
+    """The disk of the reader's directory is full."""
+
+
 class Crash(_Message, frozen=True):
     """The type and the place of an unexpected error. Its text might quote the solution."""
 
     place: str
 
 
-Outcome = Done | InputFault | Crash
+Outcome = Done | InputFault | NoSpace | Crash
 
 
 def encode_message(message: object) -> bytes:

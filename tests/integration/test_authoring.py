@@ -19,6 +19,8 @@ from cluster.client import Client
 from cluster.client.exercises import Link, StudentClient
 from cluster.config import tokens
 from cluster.config.tokens import Token, digest_of, new_token
+from cluster.teaching.assignments.steps.checkstyle_jars import find_installed
+from cluster.teaching.authoring.folder_files import pack_folder, read_folder
 from cluster.teaching.exercise_server.store.exercises import read_version
 from cluster.teaching.scoring.published.version import decode_version, encode_version
 from cluster.teaching.scoring.templates import KINDS
@@ -149,3 +151,33 @@ def test_zipped_problem_package_with_a_large_input_is_published(author):
         "exercise"
     ]
     assert author.open_trial(exercise["id"]).submit({"Main.java": DOUBLES}).points == exercise["points_max"]
+
+
+@pytest.mark.lengthy
+@pytest.mark.parametrize(
+    "example", sorted(each.parent for each in KILN.parent.glob("*/README.md")), ids=lambda path: path.name
+)
+def test_each_example_is_opened_from_a_zip_file_and_published(author, example):
+    archive = base64.b64encode(pack_folder(read_folder(example))).decode()
+    opened = author.send(api.FOLDERS, {"archive": archive, "name": example.name})
+    assert opened["errors"] == []
+    body = {"name": make_unique_name(), "folder": opened["folder"]}
+    report = author.send(api.PUBLICATIONS, body, status=201)["report"]
+    version, warnings = Client(author.url).prepare_exercise(example)
+    assert (report["points_max"], len(report["warnings"])) == (version.points_max, len(warnings))
+
+
+NO_TABS = """<!DOCTYPE module PUBLIC "-//Checkstyle//DTD Checkstyle Configuration 1.3//EN" "a.dtd">
+<module name="Checker"><module name="FileTabCharacter"/></module>"""
+
+
+@pytest.mark.lengthy
+@pytest.mark.skipif(find_installed() is None, reason="needs the package checkstyle")
+def test_checkstyle_runs_in_an_uploaded_exercise(author):
+    files = {"1.in": "2", "1.out": "4", "solution/Main.java": DOUBLES, "style.xml": NO_TABS}
+    files["assignment.yml"] = "style: {config: style.xml, points: 2}"
+    body = {"name": make_unique_name(), "folder": {"name": "task", "files": files}}
+    student = author.open_trial(author.send(api.PUBLICATIONS, body, status=201)["exercise"]["id"])
+    assert (
+        student.submit({"Main.java": "\t" + DOUBLES}).points < student.submit({"Main.java": DOUBLES}).points
+    )

@@ -95,7 +95,8 @@ class RouteContext(GatewayContext):
 
     def offload(self, request: Request, size: int, work: Callable[[], T]) -> Deferred[T]:
         """Run work on `size` bytes for a request; see `Offloader`."""
-        return self.jobs.offloader.run(size, self.holder(request), work)
+        is_background = getattr(request, "is_background", False)
+        return self.jobs.offloader.run(size, self.holder(request), work, is_background=is_background)
 
     async def measure(
         self, start: Callable[[], Awaitable[JobResponse]], options: SubmitOptions, announced: str = ""

@@ -544,6 +544,7 @@ class BoundedRequest(Request):
             client is still there; empty: nothing may be sent.
         caller: the sender, where it was asked for and counted towards its rate before the body was read.
         in_chunks: the response is written in chunks, as its client takes them, and nothing fits in between.
+        is_background: its large work must not delay that of other requests; see `Offloader`.
         added_bytes: bytes of uploaded files that were put into the request's programs.
         address: the client's address, as the name of a holder in a quota.
     """
@@ -553,6 +554,7 @@ class BoundedRequest(Request):
     probe = b""
     caller: Caller | None = None
     in_chunks = False
+    is_background = False
     added_bytes = 0
     _client: IAddress | None = None
 

@@ -1,8 +1,9 @@
 """Runs work whose cost a client chooses, so that it delays neither other requests nor heartbeats (W12).
 
 Small work runs on the reactor, within a time budget. Large work runs in a thread, one piece at a time, and
-tenants take turns. The thread shares the GIL, so such work must not make a long C call either: it passes
-large data to regular expressions and encoders in slices.
+tenants take turns. Background work has a second thread, so that no other work waits for it. The threads share
+the GIL, so such work must not make a long C call either: it passes large data to regular expressions and
+encoders in slices.
 """
 
 from __future__ import annotations
@@ -44,13 +45,16 @@ class Offloader:
     def __init__(self, clock: IReactorTime, in_thread: InThread[object]) -> None:
         self.budget = TimeBudget(clock)
         self._in_thread = in_thread
-        self._turn = FairSemaphore(lambda: 1)
-        self._unfinished = 0
+        self._turns = FairSemaphore(lambda: 1)
+        self._background_turns = FairSemaphore(lambda: 1)
+        self._unfinished = {False: 0, True: 0}  # by `is_background`
 
-    def run(self, size: int, tenant: str, work: Callable[[], T]) -> Deferred[T]:
+    def run(
+        self, size: int, tenant: str, work: Callable[[], T], *, is_background: bool = False
+    ) -> Deferred[T]:
         """Return the result of work on `size` bytes. Cancelling drops work that has not begun."""
         if size > SMALL_BYTES:
-            return self.run_large(tenant, work)
+            return self.run_large(tenant, work, is_background=is_background)
         done: Deferred[T] = Deferred()
 
         def perform() -> None:
@@ -65,26 +69,28 @@ class Offloader:
         return self.run(0, "", lambda: None).addCallback(self._wait_for_thread)
 
     def _wait_for_thread(self, _result: None) -> Deferred[None] | None:
-        if not self._unfinished:
+        if not any(self._unfinished.values()):
             return None
-        return self.run_large("", lambda: None).addCallback(self._wait_for_thread)
+        last = self.run_large("", lambda: None, is_background=not self._unfinished[False])
+        return last.addCallback(self._wait_for_thread)
 
-    def _count_finished(self, result: T) -> T:
-        self._unfinished -= 1
+    def _count_finished(self, result: T, *, is_background: bool) -> T:
+        self._unfinished[is_background] -= 1
         return result
 
-    def run_large(self, tenant: str, work: Callable[[], T]) -> Deferred[T]:
+    def run_large(self, tenant: str, work: Callable[[], T], *, is_background: bool = False) -> Deferred[T]:
         """Return the result of work that needs the thread, whatever the size of its input."""
-        turn = self._turn.acquire(tenant, 1)
+        turns = self._background_turns if is_background else self._turns
+        turn = turns.acquire(tenant, 1)
         done: Deferred[T] = Deferred(lambda _done: None if turn.called else turn.cancel())
-        self._unfinished += 1
-        done.addBoth(self._count_finished)
+        self._unfinished[is_background] += 1
+        done.addBoth(self._count_finished, is_background=is_background)
 
         def finish(result: object) -> None:
             # The next work starts afterwards, so that the reactor handles one large result in a turn.
             if not done.called:
                 done.callback(result)  # type: ignore[arg-type]  # a `Failure` makes it fail
-            self._turn.release()
+            turns.release()
 
         def start(_turn: None) -> None:
             maybeDeferred(self._in_thread, work).addBoth(finish)

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import os
 import re
 from collections import Counter
 from collections.abc import Collection, Iterable, Iterator, Sequence
@@ -17,6 +18,7 @@ from cluster.formatting import abbreviate
 from cluster.projects.case_files import Pair, is_expected_file
 from cluster.projects.data_files import NamedPaths, is_document, is_source_backup
 from cluster.projects.layout import PLAIN, TEST_FRAMEWORK_JAR
+from cluster.projects.named_paths import check_named_path
 from cluster.projects.recognition import read_layout
 from cluster.projects.skipped_paths import describe_skipped_paths
 from cluster.source.declarations import has_entry_point, read_declarations
@@ -306,9 +308,10 @@ class _Parser:
 
     def _take_solution(self) -> tuple[Entry, ...]:
         if name := normalize_path(self._settings.solution):
+            check_named_path(name, self._folder, _SETTING)
             folder = self._folder / name
-            if not folder.is_dir():
-                raise self._error("solution", f"`{name}` is not a folder: correct the path")
+            if not os.path.isdir(folder):  # unlike `Path.is_dir`, also for a name that is too long
+                raise self._error("solution", f"`{name[:200]}` is not a folder: correct the path")
             for path in [path for path in self._remaining if path.startswith(f"{name}/")]:
                 self._take(path, Role.SOLUTION, _SETTING)
             return tuple(tree_of(folder, links=True))

@@ -3,33 +3,26 @@
 from __future__ import annotations
 
 import contextlib
-import tempfile
 from collections.abc import Iterator
 from pathlib import Path
 
 import attrs
-import chardet
 import msgspec
 
 from cluster.api.authoring import CheckedTest, CheckReport, FileUse, Folder, OpenedFolder
 from cluster.api.exercises import PublicFile
 from cluster.api.reader_messages import CheckedFolder
 from cluster.errors import ClusterError, ConfigError
-from cluster.projects.boundary import confine
-from cluster.projects.named_paths import check_named_path, refuse_outside_paths
+from cluster.projects.named_paths import refuse_outside_paths
 from cluster.projects.resolver import refuse_maven
-from cluster.teaching import scoring
 from cluster.teaching.assignments.folder import read_assignment
 from cluster.teaching.assignments.statement_files import STATEMENTS, Statement, read_statement
-from cluster.teaching.assignments.steps.checkstyle_jars import list_installed_jars
 from cluster.teaching.authoring.channel import Channel
 from cluster.teaching.authoring.cluster_calls import ClusterCalls
 from cluster.teaching.authoring.folder_files import write_directory
 from cluster.teaching.authoring.publication import prepare_version
-from cluster.teaching.authoring.seal import seal
 from cluster.teaching.scoring.model.assignment import Assignment
-from cluster.teaching.scoring.model.paths import normalize_path
-from cluster.teaching.scoring.model.settings import FILE, find_settings_file
+from cluster.teaching.scoring.model.settings import find_settings_file
 from cluster.teaching.scoring.points.case_inputs import describe_input
 from cluster.teaching.scoring.points.case_outputs import describe_expected
 from cluster.teaching.scoring.points.gate import Doubtful
@@ -63,25 +56,13 @@ class _Place:
 
 @contextlib.contextmanager
 def _enter(folder: Folder, directory: Path) -> Iterator[_Place]:
-    """Write a folder into the private directory, and let the body see nothing else."""
-    parent = directory.resolve() / "assignment"
-    scratch = directory.resolve() / "scratch"
+    """Write a folder into the private directory, and explain what the seal will keep from the body."""
+    parent = directory / "assignment"
     parent.mkdir()
-    scratch.mkdir()
     write_directory(folder, parent)
-    tempfile.tempdir = str(scratch)
     place = _Place(Path(folder.name), parent)
-    top = parent / folder.name
-    models = Path(chardet.__file__).parent.rglob("*.bin")  # chardet reads them on demand
-    own_files = (*Path(scoring.__file__).parent.rglob("*.java"), *models, *list_installed_jars())
     try:
-        with (
-            contextlib.chdir(parent),
-            confine(top),
-            refuse_maven(_NO_MAVEN),
-            seal((top, scratch), own_files),
-            refuse_outside_paths(top),
-        ):
+        with contextlib.chdir(parent), refuse_maven(_NO_MAVEN), refuse_outside_paths(parent / folder.name):
             yield place
     except Doubtful as error:
         doubts = [msgspec.structs.replace(each, cause=place.hide(each.cause)) for each in error.doubts]
@@ -118,14 +99,9 @@ def check_folder(folder: Folder, directory: Path, channel: Channel) -> CheckedFo
     verified: list[Grade] = []
     cluster = ClusterCalls(channel)
 
-    def accept(assignment: Assignment) -> None:
-        start = Path(assignment.folder or folder.name)  # a problem package records no folder
-        check_named_path(normalize_path(assignment.settings.solution), start, FILE)
-        read.append(assignment)
-
     with _enter(folder, directory) as place:
         version, warnings = prepare_version(
-            place.path, cluster.grade, on_read=accept, on_verified=verified.append
+            place.path, cluster.grade, on_read=read.append, on_verified=verified.append
         )
         advice = tuple(line for grade in verified for line in cluster.advise_time_limit(grade))
         content = encode_version(keep_folder(version, folder))

@@ -5,6 +5,7 @@ from __future__ import annotations
 import contextlib
 import io
 import os
+import posixpath
 import re
 import zipfile
 from collections.abc import Iterable, Sequence
@@ -19,7 +20,7 @@ from cluster.errors import ConfigError
 from cluster.teaching.assignments.packages.files import list_files
 from cluster.teaching.assignments.packages.formats import is_zipped_package
 from cluster.teaching.assignments.zipped import is_left_out, unpack_assignment
-from cluster.teaching.scoring.files.folders import check_folder, check_size
+from cluster.teaching.scoring.files.folders import check_folder, check_paths, check_size
 from cluster.teaching.scoring.files.trees import ENTRIES_MAX, list_folder
 
 _FILE_MODE = 0o100644 << 16
@@ -67,11 +68,13 @@ def _locate(path: Path) -> Path | Member | None:
 
 
 def _check_members(members: Sequence[Member]) -> None:
-    """Refuse links and excess, before anything is decompressed."""
+    """Refuse links, excess and invalid paths, before anything is decompressed."""
     check_size(sum(not each.is_folder for each in members), sum(each.size for each in members))
     for member in members:
         if member.is_link:
             raise ConfigError(f"{member.name} is a symbolic link: replace it by a copy")
+    paths = ((posixpath.normpath("./" + each.name.replace("\\", "/")), each.is_folder) for each in members)
+    check_paths(sorted({path + "/" * is_folder for path, is_folder in paths if path != "."}))
 
 
 def _read_members(name: str, members: Iterable[Member]) -> Folder:

@@ -1,7 +1,7 @@
-"""Hides the gateway's machine from the code that reads an assignment, whichever of its files names a path.
+"""The reader's boundary: nothing exists for it but its own folder and the installed code.
 
-That code is ours, and the folder is only data for it. So Python's own checks suffice, and work on gateways
-that can start no sandbox.
+Landlock enforces this rule. Python's own checks apply it first, because Landlock doesn't hide which paths
+exist, and some hosts lack it. They suffice for any path in a file, but not for data that runs as code.
 """
 
 from __future__ import annotations
@@ -10,111 +10,99 @@ import errno
 import os
 import sys
 from collections.abc import Callable, Collection, Iterator
-from contextlib import contextmanager
 from pathlib import Path
-from types import FrameType
 from typing import Any
 
-from cluster.errors import ConfigError
+import cluster
+from cluster.teaching.authoring import landlock
 
-_PATH_EVENTS = frozenset({"open", "os.listdir", "os.scandir"})
+_LISTINGS = ("os.listdir", "os.scandir", "pathlib.Path.glob", "pathlib.Path.rglob")
+_PATH_EVENTS = {
+    **dict.fromkeys(("open", *_LISTINGS, "os.mkdir", "os.rmdir", "os.remove"), 1),
+    **dict.fromkeys(("os.chmod", "os.chown", "os.truncate", "os.utime", "os.chdir"), 1),
+    "os.rename": 2,
+}
+"""How many of each event's first arguments are paths."""
 _FORBIDDEN_EVENTS = (
-    "socket.",
-    "subprocess.",
-    "os.exec",
-    "os.fork",
-    "os.posix_spawn",
-    "os.spawn",
-    "os.system",
+    *("socket.", "subprocess.", "os.exec", "os.fork", "os.posix_spawn", "os.spawn", "os.system"),
+    *("os.link", "os.symlink"),
 )
-
-OUTSIDE = (
-    "a file of the assignment names a path outside its folder: copy what it needs into the folder, and "
-    "correct the path in assignment.yml, the build file or Checkstyle's configuration"
+_SHARED = (
+    "/etc/ld.so.cache",
+    "/lib",
+    "/lib64",
+    "/usr/lib",
+    "/usr/lib64",
+    "/usr/local/lib",
+    f"{sys.base_prefix}/lib",
 )
-_NO_PROGRAMS = (
-    "the gateway starts no program for an assignment, and fetches nothing: use `javacluster publish`"
-)
+"""For the dynamic linker alone. Python does not see them, as some of their links lead to `/etc`."""
 
 
-class _Seal:
-    """Decides each access. It remembers a refusal, because readers of optional files catch its error."""
+class _View:
+    """Decides each access."""
 
-    def __init__(self, folders: Collection[Path], files: Collection[Path]) -> None:
-        self._folders = tuple(f"{each}/" for each in folders)
-        self._files = frozenset(map(str, files))
-        self._ancestors = frozenset(str(parent) for each in folders for parent in each.parents)
-        self.refusal = ""
-        self.is_active = True
+    def __init__(self, folder: Path, readable: Collection[Path]) -> None:
+        self._folder = f"{folder}/"
+        self._readable = tuple(f"{each}/" for each in (folder, *readable))
+        self._ancestors = frozenset(str(parent) for each in (folder, *readable) for parent in each.parents)
 
     def audit(self, event: str, arguments: tuple[Any, ...]) -> None:
-        if not self.is_active:
-            return
-        if event in _PATH_EVENTS and not self._may_read(arguments[0]):
-            self.refusal = OUTSIDE
-            raise PermissionError(errno.EACCES, "it is outside the assignment's folder")
         if event.startswith(_FORBIDDEN_EVENTS):
-            self.refusal = _NO_PROGRAMS
-            raise PermissionError(errno.EACCES, "no programs and no network")
-
-    def guard(self, stat: Callable[..., os.stat_result], *, refuses: bool) -> Callable[..., os.stat_result]:
-        """Return a function for which nothing exists outside. Python raises no audit event for `stat`."""
-
-        def guarded(path: Any, **options: Any) -> os.stat_result:
-            if self._may_read(path) or self._locate(path) in self._ancestors:
-                return stat(path, **options)
-            if refuses:
-                self.refusal = OUTSIDE
+            raise PermissionError(errno.EACCES, "the gateway starts no program, and fetches nothing")
+        if event.endswith(("Path.glob", "Path.rglob")) and ".." in str(arguments[1]):
             raise FileNotFoundError(errno.ENOENT, os.strerror(errno.ENOENT))
+        for path in arguments[: _PATH_EVENTS.get(event, 0)]:
+            is_reading = event in _LISTINGS or (
+                event == "open" and not arguments[2] & (os.O_ACCMODE | os.O_CREAT)
+            )
+            allowed = self._readable if is_reading else self._folder
+            if not isinstance(path, int) and not f"{self._locate(path)}/".startswith(allowed):
+                raise FileNotFoundError(errno.ENOENT, os.strerror(errno.ENOENT), path)
+
+    def guard(self, look: Callable[..., Any]) -> Callable[..., Any]:
+        """Wrap a function that looks at a path, and raises no audit event."""
+
+        def guarded(path: Any, *arguments: Any, **options: Any) -> Any:
+            is_visible = isinstance(path, int) or self._is_visible(self._locate(path))
+            return look(path if is_visible else "", *arguments, **options)  # the empty path never exists
 
         return guarded
 
-    def _may_read(self, path: Any) -> bool:
-        if isinstance(path, int):  # an open file
-            return True
-        name = self._locate(path)
-        return self._is_inside(name) or name in self._files or _is_importing()
-
-    def _is_inside(self, name: str) -> bool:
-        return f"{name}/".startswith(self._folders)
+    def _is_visible(self, place: str) -> bool:
+        return f"{place}/".startswith(self._readable) or place in self._ancestors
 
     def _locate(self, path: Any) -> str:
         """Return the absolute path; empty if it comes back from outside, which would show what is there."""
         place = "/"
         for part in os.path.join(os.getcwd(), os.fsdecode(path or ".")).split("/"):
-            if part == ".." and not self._is_inside(place) and place not in self._ancestors:
+            # Installed code may have links, after which `..` leads elsewhere.
+            if part == ".." and not f"{place}/".startswith(self._folder):
                 return ""
             place = os.path.normpath(os.path.join(place, part))
         return place
 
 
-def _is_importing() -> bool:
-    frame: FrameType | None = sys._getframe()
-    while frame is not None:
-        if frame.f_code.co_filename == "<frozen importlib._bootstrap>":
-            return True
-        frame = frame.f_back
-    return False
+def _list_installed_code() -> Iterator[Path]:
+    """Other entries of `sys.path` are left out: a checkout or a working directory may have secrets."""
+    yield from (Path(cluster.__file__).parent, Path(os.__file__).parent)
+    for entry in map(Path, sys.path):
+        if any(entry.glob("*.dist-info")):
+            yield entry
 
 
-@contextmanager
-def seal(folders: Collection[Path], files: Collection[Path]) -> Iterator[None]:
-    """Allow no program, no socket, and no path besides these, which are absolute. The folders have no links.
+def seal(folder: Path, files: Collection[Path] = ()) -> bool:
+    """Confine this process for good to a folder without links; return whether the kernel enforces that.
 
-    Raises:
-        ConfigError: the body has tried more. This replaces its result, and any error of its own.
+    It may also read `files`. It can start no program, and open no socket.
     """
-    guard = _Seal(folders, files)
-    stat = os.stat
-    lstat = os.lstat
-    sys.addaudithook(guard.audit)
-    os.stat = guard.guard(stat, refuses=True)
-    os.lstat = guard.guard(lstat, refuses=False)  # `projects.boundary` uses it to keep out of such paths
-    try:
-        yield
-    finally:
-        guard.is_active = False
-        os.stat = stat
-        os.lstat = lstat
-        if guard.refusal:
-            raise ConfigError(guard.refusal)
+    folder = folder.resolve()
+    os.chdir(folder)  # a name that is relative to a descriptor then counts as inside
+    readable = [*_list_installed_code(), *files]
+    shared = map(Path, (*_SHARED, *os.environ.get("LD_LIBRARY_PATH", "").split(os.pathsep)))
+    is_enforced = landlock.restrict(folder, (*readable, *shared))
+    view = _View(folder, readable)
+    sys.addaudithook(view.audit)
+    for name in ("stat", "lstat", "access", "readlink"):
+        setattr(os, name, view.guard(getattr(os, name)))
+    return is_enforced

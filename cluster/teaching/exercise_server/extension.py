@@ -101,9 +101,10 @@ class Exercises(Extension):
         self._teachers = Teachers(context, self.students)
         publisher = TeacherRoutes(context, self._teachers, self.students, self.catalog)
         readers = Readers(context)
+        authoring = AuthoringRoutes(context, self._teachers, publisher, self.runner, readers)
         self._teacher_routes = (
             publisher,
-            AuthoringRoutes(context, self._teachers, publisher, self.runner, readers),
+            authoring,
             OwnerRoutes(context, self._teachers, self.students, readers),
             FolderDraftRoutes(context, self._teachers),
             GradebookRoutes(context, self._teachers, self.students, self.catalog),
@@ -124,21 +125,30 @@ class Exercises(Extension):
         sweeper = Sweeper(context, (*ATTEMPT_WAITS, *GRADE_WAITS))
         self._unreachable = UnreachableData(context.access)
         self._quota = QuotaMonitor(context, self._unreachable)
-        self.services = (self.students.first_arrivals, self.queue, sweeper, self.lti.sender, self._quota)
+        self.services = (
+            self.students.first_arrivals,
+            readers,
+            authoring.checkers,
+            self.queue,
+            sweeper,
+            self.lti.sender,
+            self._quota,
+        )
 
     def endpoints(self) -> Iterable[tuple[str, str, Endpoint]]:
         for routes in (*self._teacher_routes, *self._routes):
             for path, method, endpoint in routes.endpoints():
-                yield path, method, self._wait_for_key(endpoint)
+                yield path, method, self._wait_for_key(endpoint, is_teachers=routes in self._teacher_routes)
         yield from self.lti.endpoints()
         yield from PageRoutes().endpoints()
 
-    def _wait_for_key(self, endpoint: Endpoint) -> Endpoint:
+    def _wait_for_key(self, endpoint: Endpoint, *, is_teachers: bool) -> Endpoint:
         """Let the requests to a gateway that is starting wait until it can check their credentials."""
 
         @wraps(endpoint)
         async def handle(request: Request, **variables: str) -> Reply | None:
             self.students.record_arrival(request)
+            request.is_background = is_teachers  # type: ignore[attr-defined]  # `BoundedRequest` has it
             await self.students.load_key()
             return await endpoint(request, **variables)
 

@@ -2,16 +2,20 @@
 
 from __future__ import annotations
 
+import hashlib
 import shutil
 import tempfile
+import threading
 from collections.abc import Awaitable, Callable
+from contextlib import suppress
 from functools import partial
 from http import HTTPStatus
+from pathlib import Path
 from typing import Any, TypeVar
 
 import msgspec
 
-from twisted.internet.defer import Deferred
+from twisted.internet.defer import CancelledError, Deferred
 from twisted.internet.defer import TimeoutError as DeferredTimeout
 from twisted.logger import Logger
 
@@ -22,7 +26,6 @@ from cluster.gateway.problems import HttpProblem
 from cluster.gateway.routes.context import RouteContext
 from cluster.gateway.routes.endpoint import RETRY_S, within_quota
 from cluster.gateway.semaphore import FairSemaphore
-from cluster.limits import MIB
 from cluster.teaching.exercise_server.readers.process import ReaderProcess
 
 T = TypeVar("T")
@@ -37,6 +40,7 @@ WALL_S = 300
 Supplier = Callable[[messages.Need], Awaitable[messages.Supply]]
 
 _REMEDY = "use fewer or smaller files and tests, or the command line"
+_STOPPING = "the gateway is stopping: try again"
 
 
 class Readers:
@@ -46,9 +50,26 @@ class Readers:
 
     def __init__(self, context: RouteContext) -> None:
         self._reactor: Any = context.node.clock
-        self._offload = context.jobs.offloader.run
+        self._offload = partial(context.jobs.offloader.run, is_background=True)
         self._tasks = Quota(TASKS_MAX)
         self._turns = FairSemaphore(lambda: PROCESSES_MAX)
+        self._running: list[Deferred[bytes]] = []
+        self._is_stopped = False
+        self._state = context.state_directory
+        # Other gateways of this host may share the temporary directory.
+        self._prefix = f"javacluster-reader-{hashlib.sha256(bytes(self._state or Path())).hexdigest()[:16]}-"
+
+    def start(self) -> None:
+        """Delete the directories that this gateway has left, as they may have solutions."""
+        for directory in Path(tempfile.gettempdir()).glob(f"{self._prefix}*") if self._state else ():
+            shutil.rmtree(directory, ignore_errors=True)
+
+    def stop(self) -> None:
+        """Refuse all tasks, and leave no directory. The newest go first, so that none gets a turn."""
+        self._is_stopped = True
+        for running in self._running[::-1]:
+            running.cancel()
+        self.start()
 
     async def perform(
         self, tenant: str, task: messages.Task, kind: type[T], supply: Supplier | None = None
@@ -57,15 +78,24 @@ class Readers:
 
         Raises:
             HttpProblem: 413 or 422, the reader refuses its input or exceeds a limit; 500, it has failed.
-            Unavailable: too many tasks wait, or no process starts; or that of `supply`.
+            Unavailable: too many tasks wait, the host lacks resources or the gateway stops; or from `supply`.
         """
+        if self._is_stopped:
+            raise Unavailable(_STOPPING, RETRY_S)
         with within_quota(self._tasks, tenant, "requests that read files"):
             running = Deferred.fromCoroutine(self._take_turn(tenant, task, supply))
+            self._running.append(running)
             try:
                 result: bytes = await running.addTimeout(WALL_S, self._reactor)
             except DeferredTimeout as error:
                 text = f"this has taken more than {WALL_S} s: if the cluster was not busy, {_REMEDY}"
                 raise HttpProblem(HTTPStatus.UNPROCESSABLE_ENTITY, text) from error
+            except CancelledError as error:
+                if not self._is_stopped:
+                    raise
+                raise Unavailable(_STOPPING, RETRY_S) from error
+            finally:
+                self._running.remove(running)
         return await self._offload(len(result), tenant, lambda: msgspec.msgpack.decode(result, type=kind))
 
     async def _take_turn(self, tenant: str, task: messages.Task, supply: Supplier | None) -> bytes:
@@ -73,21 +103,21 @@ class Readers:
         process = ReaderProcess()
         directory = ""
         try:
-            directory = tempfile.mkdtemp(prefix="javacluster-reader-")
+            directory = tempfile.mkdtemp(prefix=self._prefix)
             process.start(self._reactor, directory)
         except OSError as error:
-            self._clean_up(tenant, directory)
+            self._clean_up(directory)
             raise Unavailable(f"the gateway can't start a reader: {error.strerror}", RETRY_S) from error
-        process.ended.addCallback(lambda _ended: self._clean_up(tenant, directory))
+        process.ended.addCallback(lambda _ended: self._clean_up(directory))
         try:
             return await self._converse(tenant, process, task, supply)
         finally:
             process.kill()
 
-    def _clean_up(self, tenant: str, directory: str) -> None:
+    def _clean_up(self, directory: str) -> None:
         """Delete what a killed reader has left, and start the next."""
-        if directory:
-            self._offload(MIB, tenant, partial(shutil.rmtree, directory, ignore_errors=True))
+        with suppress(RuntimeError):  # the host has no thread left, and the next start deletes it
+            threading.Thread(target=shutil.rmtree, args=(directory, True), name="reader-cleanup").start()
         self._turns.release()
 
     async def _converse(
@@ -104,6 +134,9 @@ class Readers:
                     HTTPStatus.REQUEST_ENTITY_TOO_LARGE if is_too_large else HTTPStatus.UNPROCESSABLE_ENTITY
                 )
                 raise HttpProblem(status, received.detail, doubts=received.doubts)
+            if isinstance(received, messages.NoSpace):
+                self._log.error("the disk of {path} is full: free some space", path=tempfile.gettempdir())
+                raise Unavailable("the gateway's disk is full: tell its operator", RETRY_S)
             if isinstance(received, messages.Crash):
                 raise self._report_failure(received.place)
             if supply is None:

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import hashlib
 from collections.abc import Mapping
+from functools import partial
 
 import attrs
 import msgspec
@@ -48,7 +49,7 @@ class CheckPrograms:
     async def _run(self, need: NeedRun) -> Supply:
         context = self._context
         tenant = self._options.tenant
-        offload = context.jobs.offloader.run
+        offload = partial(context.jobs.offloader.run, is_background=True)
         weight = len(need.request) + sum(map(len, need.uploads))
         try:
             request, uploads = await offload(weight, tenant, lambda: _decode(need))

@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import mimetypes
 from collections.abc import Callable, Iterable
 from functools import partial
 from http import HTTPStatus
@@ -34,15 +33,11 @@ from cluster.teaching.exercise_server.service.teachers import Teachers
 from cluster.teaching.exercise_server.store import exercises
 from cluster.teaching.scoring.files.folders import FolderTooLarge, check_folder, check_size
 from cluster.teaching.scoring.published.version import STATEMENT_MAX
-from cluster.teaching.scoring.statement.attachments import Attachment
-from cluster.teaching.scoring.statement.renderer import render_statement
 from cluster.teaching.scoring.templates import KINDS, read_template
 
 AskedT = TypeVar("AskedT", bound=Asked)
 
 ZIP = "application/zip"
-
-_MEDIA_TYPES = mimetypes.types_map | {".webp": "image/webp"}
 
 
 class AuthoringRoutes:
@@ -61,7 +56,7 @@ class AuthoringRoutes:
         self._publisher = publisher
         self._runner = runner
         self._readers = readers
-        self._checkers = Readers(context)
+        self.checkers = Readers(context)
 
     def endpoints(self) -> Iterable[tuple[str, str, Endpoint]]:
         return (
@@ -112,13 +107,11 @@ class AuthoringRoutes:
 
     async def preview_statement(self, request: Request) -> Reply:
         """Render a statement, as the gateway does for students."""
-        _teacher, asked = await self._teachers.read(request, api.StatementAsked)
+        teacher, asked = await self._teachers.read(request, api.StatementAsked)
         if len(asked.markdown) > STATEMENT_MAX:
             raise invalid("$.markdown", f"a statement may have {STATEMENT_MAX} characters")
-        try:
-            return line_reply(await self._context.offload(request, MIB, partial(_preview, asked)))
-        except ConfigError as error:
-            raise invalid("$.markdown", str(error)) from error
+        task = messages.PreviewStatement(asked)
+        return line_reply(await self._readers.perform(teacher.tenant, task, api.StatementPreview))
 
     async def publish(self, request: Request) -> Reply:
         """Verify a folder as `javacluster publish` does, and store its version with its files."""
@@ -132,7 +125,7 @@ class AuthoringRoutes:
         await self._teachers.transact(check_stored, Lane.REPORTS)
         options = SubmitOptions(tenant=teacher.tenant, correlation=correlation_of(request))
         programs = CheckPrograms(self._context, self._runner, options)
-        checked = await self._checkers.perform(
+        checked = await self.checkers.perform(
             teacher.tenant, messages.CheckFolder(asked.folder), messages.CheckedFolder, programs.supply
         )
         if len(checked.content) > (size_max := CONTENT_REQUESTS * self._context.settings.request_bytes):
@@ -162,18 +155,3 @@ class AuthoringRoutes:
             raise HttpProblem(HTTPStatus.REQUEST_ENTITY_TOO_LARGE, str(error)) from error
         except ConfigError as error:
             raise invalid("$.folder", str(error)) from error
-
-
-def _preview(asked: api.StatementAsked) -> api.StatementPreview:
-    attachments: dict[str, Attachment] = {}
-    for path in asked.paths:
-        kind = _MEDIA_TYPES.get(f".{path.rpartition('.')[2].lower()}", "")
-        attachment = Attachment(path, kind if kind.startswith("image/") else "", b"")
-        attachments |= {path: attachment, f"/{path}": attachment}
-    rendering = render_statement(asked.markdown, attachments)
-    missing = (
-        f"The statement names {path}, which the folder lacks"
-        for path in rendering.paths
-        if path not in attachments
-    )
-    return api.StatementPreview(rendering.html, (*rendering.warnings, *missing))

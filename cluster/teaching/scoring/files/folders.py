@@ -32,8 +32,8 @@ def check_folder(folder: Folder) -> None:
     check_size(len(paths), sum(map(len, contents.values())))
     if "/" in folder.name:
         raise ConfigError(f"the folder's name {folder.name!r} has a slash: rename it")
-    _check_paths([folder.name])
-    _check_paths(paths)
+    check_paths([folder.name])
+    check_paths(paths)
     for path, content in contents.items():
         if path.endswith("/") and content:
             raise ConfigError(f"{path!r} is the path of a folder, and has content: remove the last slash")
@@ -48,8 +48,8 @@ def check_size(count: int, size: int) -> None:
         raise FolderTooLarge(f"the folder has more than {FOLDER_BYTES_MAX // MIB} MiB: {remedy}")
 
 
-def _check_paths(paths: Collection[str]) -> None:
-    """Raise ConfigError unless all paths are relative, normalised and distinct."""
+def check_paths(paths: Collection[str]) -> None:
+    """Raise ConfigError unless all paths are relative, normalised and distinct, and imply few folders."""
     files = set()
     folders: set[str] = set()
     for path in paths:
@@ -60,6 +60,10 @@ def _check_paths(paths: Collection[str]) -> None:
             raise ConfigError(f"two files have the path {path!r}: remove one")
         files.add(path)
         folders.update(path[: slash.start()] for slash in re.finditer("/", path))
+        if len(folders) > FOLDER_FILES_MAX:
+            raise FolderTooLarge(
+                f"the folder has more than {FOLDER_FILES_MAX} folders: leave out unused ones"
+            )
     if both := files & folders:
         raise ConfigError(f"{min(both)!r} is both a file and a folder: rename one")
 

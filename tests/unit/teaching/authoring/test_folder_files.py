@@ -55,7 +55,7 @@ def test_path_that_is_not_plainly_inside_is_refused(path):
 
 @pytest.mark.parametrize("data", [zip_bytes({"../a": "", "b": ""}), b"text"], ids=["outside", "no zip file"])
 def test_invalid_zip_file_is_refused_without_a_path_of_the_machine(unpack, data):
-    with pytest.raises(ConfigError, match=r"^a\.zip[^/]*(\.\./a[^/]*)?$"):
+    with pytest.raises(ConfigError, match=r"^(a\.zip|the path '\.\./a')[^/]*$"):
         unpack(data)
 
 
@@ -88,3 +88,20 @@ def test_limits_apply_before_anything_is_decompressed(unpack):
         unpack(with_record(zip_bytes({"a": "x"}, zipfile.ZIP_DEFLATED), size=FOLDER_BYTES_MAX + 1))
     with pytest.raises(FolderTooLarge, match="2000 files"):
         check_folder(Folder("a", dict.fromkeys(map(str, range(FOLDER_FILES_MAX + 1)), "")))
+
+
+@pytest.mark.parametrize(
+    ("paths", "words"),
+    [
+        ([f"d{number}/" for number in range(FOLDER_FILES_MAX + 1)], "2000 folders"),
+        ([f"d{number}/{'a/' * 29}b" for number in range(100)], "2000 folders"),
+        (["é" * 200], "^the path 'é+' has more than"),
+    ],
+    ids=["empty", "implied", "long name"],
+)
+def test_excess_of_folders_or_of_a_name_is_refused_before_anything_is_written(
+    unpack, monkeypatch, paths, words
+):
+    monkeypatch.setattr("cluster.teaching.authoring.folder_files.unpack_assignment", None)
+    with pytest.raises(ConfigError, match=words):
+        unpack(zip_bytes(dict.fromkeys(("1.in", *paths), "")))

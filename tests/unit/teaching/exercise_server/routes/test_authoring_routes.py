@@ -1,20 +1,26 @@
 """Folders are read by bounded child processes, and only for a tenant that is no crowd."""
 
 import base64
+import errno
 import json
 import os
 import resource
 import tempfile
+import threading
 from pathlib import Path
 
+import attrs
 import msgspec
 import pytest
 
+from twisted.internet.defer import Deferred, execute
 from twisted.internet.error import ProcessTerminated
 
 from cluster.api import authoring as api
 from cluster.api import reader_messages as messages
-from cluster.teaching.exercise_server.readers.pool import PROCESSES_MAX, TASKS_MAX, WALL_S
+from cluster.errors import EnvironmentFault
+from cluster.teaching.authoring.__main__ import _explain
+from cluster.teaching.exercise_server.readers.pool import PROCESSES_MAX, TASKS_MAX, WALL_S, Readers
 from cluster.teaching.scoring.published.version import encode_version
 from tests.support.deferreds import assert_no_result
 from tests.support.exercise_world import ExerciseWorld, build_version, describe_publication
@@ -40,6 +46,12 @@ def silent(world):
     world.started = attach_readers(world.gateway, SilentProcess)
     yield world
     world.gateway.clock.advance(WALL_S)  # ends the requests that still wait
+
+
+def wait_for_cleanup():
+    for thread in threading.enumerate():
+        if thread.name == "reader-cleanup":
+            thread.join()
 
 
 def describe(files=TESTS, name="new", **fields):
@@ -81,6 +93,7 @@ def test_slow_reader_is_killed_and_its_private_directory_deleted(silent):
     silent.gateway.clock.advance(WALL_S)
     status, problem = silent.read(sent)
     assert (status, f"{WALL_S} s" in problem["detail"]) == (422, True)
+    wait_for_cleanup()
     assert (process.has_ended, Path(process.directory).exists()) == (True, False)
 
 
@@ -99,6 +112,7 @@ def test_program_of_a_check_is_the_tenants_and_has_a_queue_of_its_own(silent):
     assert (arrived.owner, arrived.tenant != "ann") == ("ann", True)
 
 
+@pytest.mark.exhaustive
 def test_preview_names_images_by_their_paths_and_escapes_scripts(world):
     body = {"markdown": "![a](img/a.png) ![b](b.png) <script>x</script>", "paths": ["img/a.png"]}
     _status, preview = world.call("POST", api.STATEMENTS, "ann", body)
@@ -167,6 +181,7 @@ def test_path_outside_shows_nothing_of_the_gateway_not_even_what_exists(world, t
     (tmp_path / "host/pom.xml").write_text(POM % f"<dependencies>{LIBRARY % SECRET}</dependencies>")
     assert check() == without
     assert str(tmp_path) not in str(without)
+    wait_for_cleanup()
     assert [each.name for each in tmp_path.iterdir()] == ["host"]
     assert (without[0], "outside" in without[1]) == (422, True)
 
@@ -220,3 +235,60 @@ def test_reader_has_limits_and_the_lowest_priority(world):
     assert (*limits, os.getpriority(os.PRIO_PROCESS, pid)) == (messages.CPU_S, messages.MEMORY_BYTES, 19)
     world.gateway.clock.advance(WALL_S)
     assert (world.read(sent)[0], Path(f"/proc/{pid}").exists()) == (422, False)
+
+
+def test_previews_are_bounded_and_no_student_waits_for_a_teachers_large_work(silent):
+    for _ in range(TASKS_MAX // 2):
+        silent.send("POST", api.STATEMENTS, "ann", {"markdown": "!["})
+    assert silent.call("POST", api.STATEMENTS, "ann", {"markdown": "!["})[0] == 503
+    assert len(silent.started) == PROCESSES_MAX
+    busy = Deferred()
+    silent.gateway.in_thread = lambda work: busy.addCallback(lambda _done: work())
+    publication = silent.send("POST", "/v1/exercises", "ann", describe_publication())
+    silent.gateway.in_thread = execute
+    assert silent.submit(silent.first, files={"files": {"Main.java": "//" + "x" * 40_000}})[0] == 202
+    assert_no_result(publication)
+    busy.callback(None)
+
+
+def test_stopping_gateway_answers_running_waiting_and_new_checks_and_starts_no_reader(silent):
+    sent = [silent.send("POST", api.PUBLICATIONS, "ann", describe()) for _ in range(PROCESSES_MAX + 1)]
+    sent.append(silent.send("POST", api.SETTINGS, "ann", {"text": ""}))
+    silent.gateway.jobs.stop()
+    sent.append(silent.send("POST", api.SETTINGS, "ann", {"text": ""}))
+    assert {silent.read(each)[0] for each in sent} == {503}
+    wait_for_cleanup()
+    left = [(each.has_ended, Path(each.directory).exists()) for each in silent.started]
+    assert left == [(True, False)] * (PROCESSES_MAX + 1)
+
+
+def test_start_deletes_what_this_gateway_has_left_and_nothing_of_another(silent):
+    def create_pool(name):
+        return Readers(attrs.evolve(silent.gateway.resource.site._gateway, state_directory=Path(name)))
+
+    for name in ("own", "other"):
+        task = create_pool(name).perform("ann", messages.PackFolder(api.Folder("a")), bytes)
+        Deferred.fromCoroutine(task).addErrback(lambda _timeout: None)
+    create_pool("own").start()
+    assert [Path(each.directory).exists() for each in silent.started] == [False, True]
+
+
+@pytest.mark.parametrize("is_zip_file", [False, True])
+def test_full_disk_gives_503_without_a_path(silent, is_zip_file):
+    error = OSError(errno.ENOSPC, "full", "/path")
+    wrapped = EnvironmentFault("/path: cannot be unpacked")
+    wrapped.__cause__ = error
+    sent = silent.send("POST", api.PUBLICATIONS, "ann", describe())
+    silent.started[0].protocol.outReceived(
+        messages.encode_message(_explain(wrapped if is_zip_file else error))
+    )
+    status, problem = silent.read(sent)
+    assert (status, problem["detail"]) == (503, "the gateway's disk is full: tell its operator")
+
+
+@pytest.mark.exhaustive
+@pytest.mark.parametrize("length", [300, 5000])
+def test_solution_with_a_name_that_is_too_long_is_refused_with_its_key(world, length):
+    files = TESTS | {"assignment.yml": f"solution: {'a' * length}"}
+    status, problem = world.call("POST", api.PUBLICATIONS, "ann", describe(files))
+    assert (status, "solution: " in problem["detail"]) == (422, True), problem
