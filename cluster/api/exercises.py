@@ -65,6 +65,8 @@ class Rules(msgspec.Struct, frozen=True):
             hidden during the late period, and until a deadline of the student or the course has passed.
         late_until: submissions are still accepted from the deadline until this time.
         late_penalty: the percentage of its points that an attempt after the deadline loses.
+        release: from this time on, students and platforms get sealed results and marks; null for not yet.
+            Like `reveal`, it waits for the late period, and for a deadline of the student or the course.
     """
 
     practice: bool = False
@@ -76,6 +78,7 @@ class Rules(msgspec.Struct, frozen=True):
     reveal: datetime | None = None
     late_until: datetime | None = None
     late_penalty: float = 0.0
+    release: datetime | None = None
 
     @property
     def end(self) -> datetime | None:
@@ -95,6 +98,7 @@ class RulesAsked(Asked, frozen=True):
     reveal: Time | UnsetType | None = UNSET
     late_until: Time | UnsetType | None = UNSET
     late_penalty: Percentage | UnsetType = UNSET
+    release: Time | UnsetType | None = UNSET
 
 
 class RulesChange(RulesAsked, frozen=True):
@@ -171,7 +175,7 @@ class ExerciseCourse(msgspec.Struct, frozen=True):
         rules: those that apply in this course.
         own_rules: the names of those that the course sets itself. Changing the exercise's leaves them.
         version, title, points_max: those of the course's version.
-        students, attempts, outdated: as in `Exercise`, for this course.
+        students, attempts, outdated, manual, needs_release: as in `Exercise`, for this course.
     """
 
     id: str
@@ -186,6 +190,8 @@ class ExerciseCourse(msgspec.Struct, frozen=True):
     students: int = 0
     attempts: int = 0
     outdated: int = 0
+    manual: dict[str, float] | UnsetType = UNSET
+    needs_release: bool | UnsetType = UNSET
 
 
 class Exercise(msgspec.Struct, frozen=True):
@@ -205,6 +211,9 @@ class Exercise(msgspec.Struct, frozen=True):
         in_doubt: the students whose grade waits for your decision; absent if there are none.
         doubts, notes: about its versions in use; present only after a `GET`, if there are any. While a
             version has a doubt, each of its new attempts is in doubt. A note says what it can't protect.
+        manual: the parts that a person marks, with their maximums, which `points_max` includes.
+        needs_release: true if it has such parts or sealed tests; see `Rules`.
+        unmarked: the students who wait for marks. These three are absent if they do not apply.
     """
 
     id: str
@@ -227,6 +236,9 @@ class Exercise(msgspec.Struct, frozen=True):
     in_doubt: int | UnsetType = UNSET
     doubts: tuple[Doubt, ...] | UnsetType = UNSET
     notes: tuple[str, ...] | UnsetType = UNSET
+    manual: dict[str, float] | UnsetType = UNSET
+    needs_release: bool | UnsetType = UNSET
+    unmarked: int | UnsetType = UNSET
 
 
 class ExerciseList(msgspec.Struct, frozen=True):
@@ -277,6 +289,7 @@ class StudentGrade(msgspec.Struct, frozen=True):
         penalty: the points that were deducted for late work.
         manual: the teacher has set the points.
         kept: a regrade gave fewer points, and the earlier ones were kept.
+        unmarked: present only in a provisional grade: the parts whose points it lacks.
     """
 
     points: float
@@ -285,6 +298,7 @@ class StudentGrade(msgspec.Struct, frozen=True):
     penalty: float = 0.0
     manual: bool = False
     kept: bool = False
+    unmarked: tuple[str, ...] | UnsetType = UNSET
 
 
 Cause = Literal["attempt", "regrade", "manual", "rules", "own_rules", "earlier_release"]
@@ -342,6 +356,12 @@ class Student(msgspec.Struct, frozen=True):
         extension_overtaken: present if the deadline of `adjustments` has given way to the class's later one.
         doubts: present while attempts in doubt could change the grade, which is null until you decide.
         refused: those of `attempts` that were refused for a forbidden use, at no cost; absent if none.
+        unmarked, provisional: present while parts of the attempt that counts have no marks, and `grade` is
+            null: their names, and the points so far.
+        tests, marks: present if a person marks parts: the points of the attempt that counts, before a
+            penalty, for its tests and for each marked part.
+        marked_attempt: present while the attempt that counts is unmarked, and this other one has marks.
+        sealed: true while the student and the platform do not get the grade; otherwise absent.
     """
 
     number: int
@@ -367,6 +387,12 @@ class Student(msgspec.Struct, frozen=True):
     extension_overtaken: bool | UnsetType = UNSET
     doubts: tuple[Doubt, ...] | UnsetType = UNSET
     refused: int | UnsetType = UNSET
+    unmarked: tuple[str, ...] | UnsetType = UNSET
+    provisional: StudentGrade | UnsetType = UNSET
+    tests: float | UnsetType = UNSET
+    marks: dict[str, float] | UnsetType = UNSET
+    marked_attempt: int | UnsetType = UNSET
+    sealed: bool | UnsetType = UNSET
 
     @property
     def accepted_attempts(self) -> int:
@@ -388,6 +414,10 @@ class Student(msgspec.Struct, frozen=True):
             remarks.append("being graded")
         if self.doubts:
             remarks.append("in doubt")
+        if self.unmarked:
+            remarks.append(f"unmarked: {' and '.join(self.unmarked)}")
+        if self.marked_attempt:
+            remarks.append(f"attempt {self.marked_attempt} was marked, but attempt {self.counted} counts now")
         if self.unsubmitted:
             remarks.append("draft not submitted")
         if self.undelivered:
@@ -532,7 +562,7 @@ class AttemptResult(msgspec.Struct, frozen=True):
 DoubtState = Literal["open", "correctable"]
 
 
-class _AttemptMarks(msgspec.Struct, frozen=True, kw_only=True):
+class _AttemptState(msgspec.Struct, frozen=True, kw_only=True):
     """Keyword-only fields, which follow the positional ones of each subclass."""
 
     kept: float | None = None
@@ -540,9 +570,10 @@ class _AttemptMarks(msgspec.Struct, frozen=True, kw_only=True):
     late: bool = False
     accepted: bool | UnsetType = UNSET
     doubt: DoubtState | UnsetType = UNSET
+    sealed: bool | UnsetType = UNSET
 
 
-class AttemptSummary(_AttemptMarks, frozen=True):
+class AttemptSummary(_AttemptState, frozen=True):
     """A submission.
 
     Attributes:
@@ -556,6 +587,7 @@ class AttemptSummary(_AttemptMarks, frozen=True):
         accepted: true if it is a draft that the teacher has accepted; otherwise absent.
         doubt: present if it is `ungraded` until the teacher decides. An `open` one uses an attempt. A
             `correctable` one has a forbidden use: it uses no attempt, and the next submission replaces it.
+        sealed: true while its student gets only the visible tests. It is then `graded`, without any points.
     """
 
     number: int
@@ -576,16 +608,43 @@ class AttemptTimeout(msgspec.Struct, frozen=True):
     location: str = ""
 
 
+class LineComment(msgspec.Struct, frozen=True):
+    """A marker's comment on a line of a submitted file. Line 0 stands for the whole file."""
+
+    file: str
+    line: int
+    text: str
+    author: str
+
+
+class Marks(msgspec.Struct, frozen=True):
+    """What people have given an attempt.
+
+    Attributes:
+        points, maximums: those of each marked part. The points follow a change of the maximum.
+        revision: counts the changes, from 1. `author` made the last one, at `time`.
+    """
+
+    points: dict[str, float]
+    maximums: dict[str, float]
+    comments: tuple[LineComment, ...]
+    revision: int
+    author: str
+    time: datetime
+
+
 class Attempt(AttemptSummary, frozen=True):
     """A submission with its result, which is null while it is pending. A response to `POST` has no files.
 
     Attributes:
         timeout: present only while it is pending, from its first timeout on.
+        marks: present if it has any. Its student gets them once the grade is complete and released.
     """
 
     result: AttemptResult | None = None
     submission: SubmittedFiles | None = None
     timeout: AttemptTimeout | UnsetType = UNSET
+    marks: Marks | UnsetType = UNSET
 
 
 class PublicFile(msgspec.Struct, frozen=True):
@@ -612,6 +671,10 @@ class StudentView(msgspec.Struct, frozen=True):
         has_jars: the student's runs get jars, which may open windows; false before it opens.
         language: the statement's, such as `de`; empty before it opens, or if the teacher has named none.
         in_doubt: true while `grade` is null until the teacher decides; otherwise absent.
+        sealed: true while `grade`, `comment` and `history` are withheld; otherwise absent.
+        release: the time at which that ends; absent if it is not known.
+        unmarked: true while `grade` is null after the release, because marks are missing; otherwise absent.
+        manual: the parts that a person marks, with their maximums; absent if there are none.
     """
 
     id: str
@@ -633,3 +696,7 @@ class StudentView(msgspec.Struct, frozen=True):
     has_jars: bool = False
     language: str = ""
     in_doubt: bool | UnsetType = UNSET
+    sealed: bool | UnsetType = UNSET
+    release: datetime | UnsetType = UNSET
+    unmarked: bool | UnsetType = UNSET
+    manual: dict[str, float] | UnsetType = UNSET

@@ -17,6 +17,7 @@ from cluster.api.exercises import (
     Effect,
     Exercise,
     GradeChange,
+    Marks,
     Name,
     Rules,
     RulesChange,
@@ -40,6 +41,8 @@ COURSE_PAGE = "/courses"
 
 COMMENT_MAX = 4000
 """Characters of a teacher's comment."""
+LINE_COMMENTS_MAX = 200
+"""Comments on the lines of one attempt, and those that are offered for reuse."""
 LINK_S = 12 * 3600
 LINK_MAX_S = 7 * 24 * 3600
 """The longest lifetime of a teacher's link."""
@@ -47,10 +50,11 @@ SHIFT_DAYS_MAX = 100 * 366
 """The largest shift of a copied course's times."""
 
 Id = Annotated[str, Meta(pattern=rf"^[0-9a-f]{{{ID_DIGITS}}}{END}")]
-Comment = Annotated[str, Meta(max_length=COMMENT_MAX, pattern=rf"^[^\x00-\x08\x0b-\x1f\x7f]*{END}")]
+_LINES = rf"^[^\x00-\x08\x0b-\x1f\x7f]*{END}"
+Comment = Annotated[str, Meta(max_length=COMMENT_MAX, pattern=_LINES)]
 Table = list[list[str | float | None]]
 CourseRule = Literal[
-    "closed", "opens", "deadline", "attempts", "counts", "reveal", "late_until", "late_penalty"
+    "closed", "opens", "deadline", "attempts", "counts", "reveal", "late_until", "late_penalty", "release"
 ]
 
 
@@ -90,7 +94,8 @@ class AdjustmentsAsked(AdjustmentValues, frozen=True):
     Attributes:
         is_extension: `deadline` is an extension even if it is before the class's. A later one always is.
         expected: the values that you have seen. If someone has changed one since, the response is 409.
-        author: your name, for the history of the grade, which the student reads too.
+        author: your name, for the history of the grade, which the student reads too. The name in a link
+            replaces it.
         dry_run: respond as for the change, with its warnings and the changed grade, but store nothing.
     """
 
@@ -110,6 +115,7 @@ class StudentDetails(msgspec.Struct, frozen=True):
         changed_grades: the effect of a change; empty in other responses.
         punctual_draft: the time of the last draft from before the deadline, if it was not submitted in time,
             and the student has edited it since.
+        manual: the parts of this student's version that a person marks; absent if there are none.
     """
 
     student: Student
@@ -120,6 +126,46 @@ class StudentDetails(msgspec.Struct, frozen=True):
     points_max: float = 0.0
     changed_grades: tuple[ChangedGrade, ...] = ()
     punctual_draft: datetime | UnsetType = UNSET
+    manual: dict[str, float] | UnsetType = UNSET
+
+
+class LineCommentAsked(Asked, frozen=True):
+    """A comment on a line of a submitted file. Line 0 stands for the whole file."""
+
+    file: Name
+    line: Annotated[int, Meta(ge=0)]
+    text: Annotated[str, Meta(min_length=1, max_length=2000, pattern=_LINES)]
+
+
+class MarksAsked(Asked, frozen=True):
+    """Changes to the `Marks` of an attempt.
+
+    Attributes:
+        revision: the one that you have read; 0 if there were no marks. If someone has saved another one
+            since, the response is 409.
+        points: by the parts' names. Those that are left out stay, and null removes one.
+        comments: replaces all comments.
+        author: as in `AdjustmentsAsked`.
+    """
+
+    revision: Annotated[int, Meta(ge=0)]
+    points: dict[Name, Annotated[float, Meta(ge=0)] | None] | UnsetType = UNSET
+    comments: Annotated[tuple[LineCommentAsked, ...], Meta(max_length=LINE_COMMENTS_MAX)] | UnsetType = UNSET
+    author: Text | UnsetType = UNSET
+
+
+class MarkedAttempt(msgspec.Struct, frozen=True):
+    """The saved marks, their student with the new grade, and a warning if another attempt counts."""
+
+    marks: Marks
+    student: Student
+    warnings: tuple[str, ...]
+
+
+class CommentList(msgspec.Struct, frozen=True):
+    """The texts of an exercise's line comments, the most frequent first."""
+
+    comments: tuple[str, ...]
 
 
 class GradebookColumn(msgspec.Struct, frozen=True):
@@ -169,6 +215,7 @@ class RegradedStudent(msgspec.Struct, frozen=True):
     """The effect of a regrade on one student.
 
     Attributes:
+        before, after: provisional while parts are unmarked.
         after_kept: the grade with `keep_higher`.
         failure: why an attempt got no new points. The regrade then leaves this student as they are.
         effect, effect_kept: `before` compared with `after`, and with `after_kept`.
@@ -318,6 +365,7 @@ class CourseStudent(msgspec.Struct, frozen=True):
         unsubmitted: for each exercise, whether a draft has new work since the last attempt.
         in_doubt: the positions of the exercises whose grade waits for your decision; absent if there are
             none. `total` then lacks these, and an export has no total.
+        unmarked: the same for the exercises that wait for marks.
     """
 
     number: int
@@ -330,6 +378,7 @@ class CourseStudent(msgspec.Struct, frozen=True):
     total: float = 0.0
     unsubmitted: tuple[bool, ...] = ()
     in_doubt: tuple[int, ...] | UnsetType = UNSET
+    unmarked: tuple[int, ...] | UnsetType = UNSET
 
 
 class CourseTable(msgspec.Struct, frozen=True):
@@ -357,7 +406,7 @@ class OwnExercise(msgspec.Struct, frozen=True):
         refusal: why no submission is accepted now; empty if one is.
         credential: opens the exercise.
         unsubmitted: the time of a draft with new work since the last attempt; absent if there is none.
-        in_doubt: as in a `StudentView`.
+        in_doubt, sealed, unmarked: as in a `StudentView`.
     """
 
     id: str
@@ -372,6 +421,8 @@ class OwnExercise(msgspec.Struct, frozen=True):
     credential: str
     unsubmitted: datetime | UnsetType = UNSET
     in_doubt: bool | UnsetType = UNSET
+    sealed: bool | UnsetType = UNSET
+    unmarked: bool | UnsetType = UNSET
 
 
 class CourseView(msgspec.Struct, frozen=True):
@@ -389,12 +440,14 @@ class TeacherLinkAsked(Asked, frozen=True):
 
     Attributes:
         assistant: the link can't change the course itself: its students, its exercises, or its archiving.
+        name: that of the person who gets the link. It is signed, and is the author of each change.
     """
 
     exercise: Id | UnsetType = UNSET
     course: Id | UnsetType = UNSET
     valid_s: Annotated[int, Meta(ge=1, le=LINK_MAX_S)] = LINK_S
     assistant: bool | UnsetType = UNSET
+    name: Name | UnsetType = UNSET
 
 
 class TeacherLink(msgspec.Struct, frozen=True):
@@ -430,7 +483,7 @@ class TeacherView(msgspec.Struct, frozen=True):
     Attributes:
         course: null unless the link is limited to one.
         exercise: the id of the exercise to which the link is limited; empty if it opens the whole course.
-        assistant: see `TeacherLinkAsked`; present if it is true.
+        assistant, name: see `TeacherLinkAsked`; present if the link has them.
         warnings: present if the quota for exercises is nearly full, or full.
     """
 
@@ -441,3 +494,4 @@ class TeacherView(msgspec.Struct, frozen=True):
     now: datetime
     assistant: bool | UnsetType = UNSET
     warnings: tuple[str, ...] | UnsetType = UNSET
+    name: str | UnsetType = UNSET

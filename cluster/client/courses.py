@@ -79,9 +79,13 @@ class Courses(TeacherCalls):
         """Delete a course with its students and their attempts. Its exercises stay."""
         return self._call("DELETE", _locate(course), Course)
 
-    def open(self, course: str, *, valid_s: int = LINK_S, assistant: bool = False) -> TeacherLink:
+    def open(
+        self, course: str, *, valid_s: int = LINK_S, assistant: bool = False, name: str = ""
+    ) -> TeacherLink:
         """Return an expiring credential for the teacher's page of a course; see `TeacherLinkAsked`."""
-        asked = TeacherLinkAsked(course=course, valid_s=valid_s, assistant=assistant or UNSET)
+        asked = TeacherLinkAsked(
+            course=course, valid_s=valid_s, assistant=assistant or UNSET, name=name or UNSET
+        )
         return self._call("POST", TEACHER_LINKS, TeacherLink, asked)
 
 

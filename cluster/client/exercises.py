@@ -42,6 +42,8 @@ from cluster.api.gradebook import (
     TEACHER_LINKS,
     AdjustmentsAsked,
     CourseRulesAsked,
+    MarkedAttempt,
+    MarksAsked,
     Offer,
     OfferAsked,
     Regrade,
@@ -236,6 +238,11 @@ class Exercises(TeacherCalls):
         """Return an attempt with its files, and with the details of hidden tests."""
         return self._call("GET", f"{_locate_student(exercise, student)}/attempts/{number:d}", Attempt)
 
+    def mark(self, exercise: str, student: int, number: int, changes: MarksAsked) -> MarkedAttempt:
+        """Give an attempt points for the parts that a person marks, or comments on its lines."""
+        path = f"{_locate_student(exercise, student)}/attempts/{number:d}/marks"
+        return self._call("PATCH", path, MarkedAttempt, changes)
+
     def start_regrade(self, exercise: str, course: str = "", *, everything: bool = False) -> Regrade:
         """Grade the attempts of older versions with the current version. Only `apply_regrade` changes grades.
 
@@ -258,9 +265,9 @@ class Exercises(TeacherCalls):
         """Discard the results of a regrade that are not yet applied."""
         return self._call_regrade("DELETE", exercise, course)
 
-    def open(self, exercise: str, course: str = "", *, valid_s: int = LINK_S) -> TeacherLink:
-        """Return an expiring credential for the teacher's page of an exercise."""
-        asked = TeacherLinkAsked(exercise, course or UNSET, valid_s)
+    def open(self, exercise: str, course: str = "", *, valid_s: int = LINK_S, name: str = "") -> TeacherLink:
+        """Return an expiring credential for the teacher's page of an exercise; `name` is its holder's."""
+        asked = TeacherLinkAsked(exercise, course or UNSET, valid_s, name=name or UNSET)
         return self._call("POST", TEACHER_LINKS, TeacherLink, asked)
 
     def offer(self, *exercises: str) -> Offer:

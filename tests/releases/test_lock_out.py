@@ -15,6 +15,8 @@ from cluster.teaching.scoring.published.version import decode_version, encode_ve
 from cluster.wire.jobs import Program, Source, UnitTests
 from tests.releases.stores.databases import HERE, database_fixture, start_process  # noqa: F401 (a fixture)
 from tests.support import postgres
+from tests.support.exam_world import PARTS, build_exam, locate
+from tests.support.exercise_world import describe_publication
 from tests.support.gradebook_world import GradebookWorld
 from tests.support.postgres_store import gateway_fixture, lanes_fixture, server_fixture  # noqa: F401 (fixtures)
 from tests.support.releases import LAST
@@ -149,19 +151,24 @@ def test_a_backup_delays_the_lock_out_and_blocks_no_other_work(database, last, l
 
 
 @shared
-def test_a_refused_write_gets_409_with_the_remedy_and_stores_nothing(database, gateway, monkeypatch):
+@pytest.mark.parametrize(
+    "settings", [{"sealed": True}, {"manual": PARTS}, None], ids=["seal", "parts", "comment"]
+)
+def test_a_seal_or_marks_get_409_beside_the_last_release_and_then_lock_it_out(database, gateway, settings):
     world = GradebookWorld(gateway())
-    set_rules = exercises.set_rules
-
-    def set_new_rules(engine, exercise, rules):
-        set_rules(engine, exercise, rules)
-        engine.lock_out_last_release()
-
-    monkeypatch.setattr(exercises, "set_rules", set_new_rules)
+    world.solve(world.first, "v2=1")
+    comment = {"revision": 0, "comments": [{"file": "Main.java", "line": 1, "text": "Good"}]}
+    request = ("PATCH", f"{world.path}{locate(world.first, 1)}/marks", "ann", comment)
+    if settings:
+        request = ("POST", "/v1/exercises", "ann", describe_publication(version=build_exam(3, **settings)))
     with start_process(database) as last:
         assert last("engine = connect(); perform(engine)") is None
-        status, problem = world.call("PATCH", world.path, "ann", {"attempts": 7})
+        status, problem = world.call(*request)
         assert (status, "update or stop it" in problem["detail"]) == (409, True)
-        assert world.ask("GET")["rules"]["attempts"] != 7
+        assert (world.ask("GET")["version"], "marks" in world.ask("GET", locate(world.first, 1))) == (
+            2,
+            False,
+        )
         last("engine.close()")
-    assert world.ask("PATCH", "", {"attempts": 7})["rules"]["attempts"] == 7
+        assert world.call(*request)[0] == 200
+        assert NEWER in last(OPENS)

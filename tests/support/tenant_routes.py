@@ -116,6 +116,8 @@ ROUTES = {
     ("GET", f"{ONE}/students/<student>"): Row(200, 404, 401),
     ("PATCH", f"{ONE}/students/<student>"): Row(200, 404, 401, {"points": 1}),
     ("GET", f"{ONE}/gradebook"): Row(200, 404, 401),
+    ("GET", f"{ONE}/comments"): Row(200, 404, 401),
+    ("PATCH", f"{ONE}/students/<student>/attempts/<number>/marks"): Row(409, 404, 401, {"revision": 0}),
     **{(method, f"{ONE}/regrade"): Row(200, 404, 401) for method in ("POST", "GET", "DELETE")},
     ("PATCH", f"{ONE}/regrade"): Row(200, 404, 401, {"version": 1}),
     ("POST", "/v1/courses"): Row(200, 200, 401, {"name": "new"}),
@@ -231,7 +233,7 @@ ASSISTANT = TeacherCredential(EXERCISE, COURSE, NEVER, is_assistant=True).sign(K
 LINK_ROUTES = {
     **dict.fromkeys(
         [
-            *(("GET", f"{ONE}{path}") for path in ("", "/students", "/gradebook")),
+            *(("GET", f"{ONE}{path}") for path in ("", "/students", "/gradebook", "/comments")),
             *((method, f"{ONE}/regrade") for method in ("POST", "GET", "PATCH", "DELETE")),
         ],
         (200, 200, 200, 404, 200),
@@ -246,6 +248,7 @@ LINK_ROUTES = {
         ],
         (200, 200, 200, 404, 404),
     ),
+    ("PATCH", f"{ONE}/students/<student>/attempts/<number>/marks"): (409, 409, 409, 404, 404),
     ("PATCH", ONE): (200, 403, 403, 404, 403),
     ("GET", "/v1/courses/<course>"): (404, 200, 404, 404, 404),
     ("PATCH", "/v1/courses/<course>"): (404, 200, 404, 404, 404),

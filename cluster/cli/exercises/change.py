@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Mapping, Sequence
+from datetime import UTC, datetime
 from typing import Any, get_args
 
 import click
@@ -25,7 +26,7 @@ from cluster.cli.exercises.tables import format_points
 from cluster.cli.exercises.targets import Target, course_option, exercise_argument
 from cluster.cli.grade_output import print_warnings
 from cluster.cli.json_output import json_option, print_json
-from cluster.formatting import shown
+from cluster.formatting import pluralize, shown
 from cluster.teaching.scoring.gradebook.course_labels import label_courses
 
 _OWN_RULES = ("deadline", "attempts")
@@ -115,6 +116,19 @@ def reopen(target: Target, course: str | None) -> None:
     _change_class(target, course, {"closed": False})
 
 
+@click.command()
+@exercise_argument
+@course_option
+@json_option
+def release(target: Target, course: str | None) -> None:
+    """Give students and platforms the sealed results and the marks now.
+
+    Students with a running extension or with unmarked parts get their grades later. To choose a time, or to
+    seal the results again, pass --release to `exercises change`.
+    """
+    _change_class(target, course, {"release": datetime.now(UTC).replace(microsecond=0)})
+
+
 def _refuse(names: Sequence[str], reason: str) -> None:
     if names:
         raise click.UsageError(f"{name_option(names[0])} {reason}.")
@@ -155,5 +169,7 @@ def _change_class(
         grades = count_changed_grades(exercise, is_dry_run=is_dry_run)
         click.echo(shown(f"{verb} {exercise.name} for all students{whom}{grades}"), err=True)
     print_preview(exercise, is_dry_run=is_dry_run)
+    if changes.get("release") and exercise.unmarked:
+        print_warnings([f"{pluralize(exercise.unmarked, 'student')} will get no grade until you mark them"])
     print_exercise(target.link.gateway, exercise)
     print_json(describe_exercise(target.link.gateway, exercise))

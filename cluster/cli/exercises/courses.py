@@ -33,7 +33,7 @@ from cluster.cli.exercises.targets import (
     select_owner,
     select_students,
 )
-from cluster.cli.exercises.teacher_links import hours_option, print_teacher_link
+from cluster.cli.exercises.teacher_links import hours_option, name_option, print_teacher_link
 from cluster.cli.exercises.time_parser import parse_zone
 from cluster.cli.grade_output import print_table, print_warnings
 from cluster.cli.json_output import json_option, print_json
@@ -255,16 +255,19 @@ def copy(target: CourseTarget, name: str, days: int, zone: str, *, dry_run: bool
 @courses.command("open")
 @course_argument
 @hours_option
+@name_option
 @click.option(
     "--assistant",
     is_flag=True,
     help="The link grades, but can't erase or otherwise change the class, remove exercises, or archive.",
 )
 @json_option
-def open_page(target: CourseTarget, hours: int, *, assistant: bool) -> None:
+def open_page(target: CourseTarget, hours: int, holder: str, *, assistant: bool) -> None:
     """Print an expiring link to the teacher's page of a course."""
     target.refuse_personal("the teacher's page")
-    link = target.cluster.courses.open(target.table.course.id, valid_s=hours * 3600, assistant=assistant)
+    link = target.cluster.courses.open(
+        target.table.course.id, valid_s=hours * 3600, assistant=assistant, name=holder
+    )
     print_teacher_link(target.public_url, link, _ASSISTANT_RIGHTS if assistant else _COURSE_RIGHTS)
 
 

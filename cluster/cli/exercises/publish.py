@@ -165,10 +165,11 @@ def _print_version(version: Version) -> None:
         shown(f"{rubric.assignment.title}: {pluralize(len(rubric.items), 'test')}, {hidden} hidden")
         + (protection if rubric.assignment.tests else "")
         + (f", {pluralize(faulty, 'faulty version')}" if faulty else "")
-        + f"; {number(version.points_max)} {'point' if version.points_max == 1 else 'points'}"
+        + f"; {number(version.total)} {'point' if version.total == 1 else 'points'}"
     )
     print_points(rubric)
-    click.echo("Students see the names and verdicts of all tests, why visible tests fail, and:")
+    verdicts = "no hidden test while it is sealed" if version.seal else "the names and verdicts of all tests"
+    click.echo(f"Students see {verdicts}, why visible tests fail, and:")
     rows = [("statement", f"{len(version.statement)} characters")] if version.statement else []
     for role, name in [*rows, *_list_public_files(version)] or [("no file", "")]:
         click.echo(shown(f"  {role:<14}{name}").rstrip())
@@ -184,7 +185,7 @@ def _list_public_files(version: Version) -> list[tuple[str, str]]:
 
 def _describe_version(version: Version) -> dict[str, object]:
     return {
-        "points_max": version.points_max,
+        "points_max": version.total,
         "tests": [{"name": each.key, "hidden": each.hidden} for each in version.rubric.items],
         "files": [{"path": name, "role": role} for role, name in _list_public_files(version)],
     }

@@ -81,6 +81,10 @@ def rule_options(command: Callable[..., None]) -> Callable[..., None]:
             },
         ),
         ("--reveal", {**time, "help": "Time from which students see why hidden tests failed."}),
+        (
+            "--release",
+            {**time, "help": "Time from which students and platforms get sealed results and marks."},
+        ),
     ]
     for name, settings in reversed(options):
         command = click.option(name, **settings)(command)
@@ -110,6 +114,8 @@ def describe_rules(rules: Rules) -> str:
         parts.append(f"late work loses {number(rules.late_penalty)}%")
     if rules.reveal:
         parts.append(f"hidden tests revealed {format_time(rules.reveal)}")
+    if rules.release:
+        parts.append(f"results released {format_time(rules.release)}")
     attempts = "any number of attempts" if rules.attempts is None else f"{rules.attempts} attempt(s)"
     return ", ".join([*parts, attempts, f"the {rules.counts} counts"])
 

@@ -86,7 +86,7 @@ def fetch_work(
 def _list_candidates(rules: Rules, student: Student) -> Iterable[int]:
     if rules.counts == "best":
         return range(1, student.attempts + 1)
-    is_graded = student.grade.attempt is not None if student.grade else student.points is not None
+    is_graded = student.grade.attempt is not None if student.grade else bool(student.unmarked)
     first = (student.counted or 1) if is_graded else 1
     return range(first, student.attempts + 1)  # the cluster may have failed on a later one
 
@@ -165,7 +165,11 @@ def print_differences(target: Target, results: Iterable[tuple[Student, Score]]) 
     rows = [
         (each, (format_points(each), format_points(score)))
         for each, score in results
-        if each.points is None or scale_points(each.points, each.points_max, score.points_max) != score.points
+        if each.marks is UNSET  # the results have no marks
+        and (
+            each.points is None
+            or scale_points(each.points, each.points_max, score.points_max) != score.points
+        )
     ]
     if rows:
         print_student_table(target, ("GATEWAY", "RESULTS"), rows)

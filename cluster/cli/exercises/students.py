@@ -18,7 +18,7 @@ from cluster.cli.exercises.tables import format_points, print_student_table
 from cluster.cli.exercises.targets import StudentT, Target, course_option, exercise_argument
 from cluster.cli.grade_output import print_table, print_warnings
 from cluster.cli.json_output import json_option, print_json
-from cluster.formatting import shown
+from cluster.formatting import number, shown
 from cluster.teaching.scoring.gradebook.grade_tables import list_remarks, tabulate_students
 
 
@@ -65,11 +65,13 @@ def print_student(details: StudentDetails) -> None:
     """Print the rules that apply to a student, the grade, and the comment."""
     student = details.student
     remarks = list_remarks(student)
-    rules = replace(details.rules, reveal=None)  # the student's own deadline may postpone it
+    rules = replace(details.rules, reveal=None, release=None)  # the student's own deadline may postpone them
     click.echo(f"  rules: {describe_rules(rules)}")
     if student.attempts_left is not None:
         click.echo(f"  attempts left: {student.attempts_left}")
     click.echo(shown(f"  grade: {format_points(student)}" + (f" ({remarks})" if remarks else "")))
+    for name, points in (student.marks or {}).items():
+        click.echo(shown(f"  {name}: {number(points)} for attempt {student.counted}"))
     for line in student.adjustments.comment.splitlines():
         click.echo(shown(f"  comment: {line}"))
 

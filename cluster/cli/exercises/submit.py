@@ -64,7 +64,8 @@ def submit(ctx: click.Context, link: str, folder: Path, *, yes: bool, dry_run: b
     """Submit the project in FOLDER, one source or an archive to the exercise at LINK, and print the result.
 
     Put LINK in quotes. The sources and the resources are sent without build output, and tests only if the
-    exercise grades them. The exit status is 1 if points are missing.
+    exercise grades them. The exit status is 1 if points are missing, or while they are sealed, if a visible
+    test fails.
 
     If attempts are limited, it asks before it submits several versions of a class, or code that does not
     compile. Without a terminal, it only warns.
@@ -105,7 +106,12 @@ def submit(ctx: click.Context, link: str, folder: Path, *, yes: bool, dry_run: b
     view = student.view()
     _print_standing(view)
     _print_as_json(view, files, attempt)
-    ctx.exit(0 if result.points == result.points_max else EXIT_POINTS_MISSING)
+    is_perfect = result.points == result.points_max
+    if attempt.sealed:
+        is_perfect = (
+            all(each.passed or each.verdict == "skipped" for each in result.tests) and not result.message
+        )
+    ctx.exit(0 if is_perfect else EXIT_POINTS_MISSING)
 
 
 def _read_view(link: str, *, is_needed: bool) -> StudentView | None:

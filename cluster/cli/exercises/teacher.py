@@ -7,17 +7,18 @@ from pathlib import Path
 import click
 
 from cluster.api.times import format_time
-from cluster.cli.exercises.change import change, close, reopen
+from cluster.cli.exercises.change import change, close, release, reopen
 from cluster.cli.exercises.class_changes import erase_from_exercise
 from cluster.cli.exercises.doubts import describe_doubts
 from cluster.cli.exercises.drafts import draft
 from cluster.cli.exercises.export import export
 from cluster.cli.exercises.links import links
+from cluster.cli.exercises.marks import mark
 from cluster.cli.exercises.regrade import regrade
 from cluster.cli.exercises.rule_options import describe_exercise, describe_rules, print_exercise
 from cluster.cli.exercises.students import students
 from cluster.cli.exercises.targets import Target, connect, course_option, exercise_argument, find_target
-from cluster.cli.exercises.teacher_links import hours_option, print_teacher_link
+from cluster.cli.exercises.teacher_links import hours_option, name_option, print_teacher_link
 from cluster.cli.json_output import json_option, print_json
 from cluster.cli.options import directory_option, gateway_option, local_cluster
 from cluster.cli.suggestions import Group
@@ -25,7 +26,20 @@ from cluster.formatting import pluralize, shown
 
 
 @click.group(
-    cls=Group, commands=[change, close, draft, erase_from_exercise, export, links, regrade, reopen, students]
+    cls=Group,
+    commands=[
+        change,
+        close,
+        draft,
+        erase_from_exercise,
+        export,
+        links,
+        mark,
+        regrade,
+        release,
+        reopen,
+        students,
+    ],
 )
 def exercises() -> None:
     """Manage published exercises. EXERCISE is a name or a link."""
@@ -46,6 +60,8 @@ def list_exercises(directory: Path, gateway: str | None) -> None:
         click.echo(f"{counts}{outdated}")
         if exercise.in_doubt:
             click.echo(f"{pluralize(exercise.in_doubt, 'grade')} in doubt: `exercises students` shows why")
+        if exercise.unmarked:
+            click.echo(f"{pluralize(exercise.unmarked, 'student')} to mark")
         for line in (*(exercise.notes or ()), *describe_doubts(exercise, ())):
             click.echo(shown(line))
         click.echo()
@@ -58,11 +74,14 @@ def list_exercises(directory: Path, gateway: str | None) -> None:
 @exercise_argument
 @course_option
 @hours_option
+@name_option
 @json_option
-def open_page(target: Target, course: str | None, hours: int) -> None:
+def open_page(target: Target, course: str | None, hours: int, holder: str) -> None:
     """Print an expiring link to the teacher's page of an exercise."""
     target.warn_of_personal()
-    link = target.exercises.open(target.exercise.id, target.find_course(course), valid_s=hours * 3600)
+    link = target.exercises.open(
+        target.exercise.id, target.find_course(course), valid_s=hours * 3600, name=holder
+    )
     print_teacher_link(target.exercise.public_url or target.link.gateway, link)
 
 

@@ -17,6 +17,13 @@ hours_option = click.option(
     show_default=True,
     help="Time after which the link expires.",
 )
+name_option = click.option(
+    "--name",
+    "holder",
+    default="",
+    metavar="NAME",
+    help="Who gets the link: the author of its changes of grades.",
+)
 
 
 def print_teacher_link(gateway: str, link: TeacherLink, rights: str = "") -> None:

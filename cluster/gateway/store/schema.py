@@ -94,7 +94,10 @@ TABLES = {
         grade_count INTEGER NOT NULL DEFAULT 0, is_stale INTEGER NOT NULL DEFAULT 1,
         merged_links TEXT NOT NULL DEFAULT ''""",
         "UNIQUE (exercise, platform, context, external)",
-        {"stale_students": "(exercise, id) WHERE is_stale = 1"},
+        {
+            "stale_students": "(exercise, id) WHERE is_stale = 1",
+            "sealed_grades": "(is_stale) WHERE is_stale > 1",
+        },
     ),
     "attempts": Table(
         """id INTEGER PRIMARY KEY, student INTEGER NOT NULL REFERENCES students ON DELETE CASCADE,
@@ -179,7 +182,8 @@ TABLES = {
 * `pinned_version`, `pinned`: the number and the `VersionRecord` of the version that a course keeps, or in
   `exercises` the students in no course; null if they get the newest.
 * `students`: for `grade_*` see `standings.RecordedGrade`. `is_stale`: they may not match their inputs.
-  For `merged_links` see `merges`.
+  A higher value is the Unix time at which a platform may get the sealed grade. `adjustments` also has the
+  marks, and `exercises.rules` the parts and the seal of the newest version. For `merged_links` see `merges`.
 * `attempts`: `due` is when a gateway may claim it, or null once it has a result. `valid_version` is a later
   version with the same tests as the one that has graded it. `higher_share` is its share of the points before
   a regrade that lowered it, and did not keep it. For `timeout_location` see `AttemptTimeout`. With a

@@ -31,7 +31,7 @@ from cluster.teaching.exercise_server.routes.class_routes import ClassRoutes
 from cluster.teaching.exercise_server.routes.course_routes import COURSE, CourseRoutes
 from cluster.teaching.exercise_server.routes.draft_routes import DraftRoutes
 from cluster.teaching.exercise_server.routes.folder_draft_routes import FOLDER_DRAFT, FolderDraftRoutes
-from cluster.teaching.exercise_server.routes.gradebook_routes import GRADEBOOK, GradebookRoutes
+from cluster.teaching.exercise_server.routes.gradebook_routes import COMMENTS, GRADEBOOK, GradebookRoutes
 from cluster.teaching.exercise_server.routes.link_routes import LinkRoutes
 from cluster.teaching.exercise_server.routes.openapi import describe_api
 from cluster.teaching.exercise_server.routes.owner_routes import KEPT_FILES, OwnerRoutes
@@ -75,6 +75,7 @@ QUERY_PARAMETERS = {
     ("GET", ATTEMPT): ("wait", "until_timeout"),
     ("GET", GRADEBOOK): ("course", "export"),
     ("GET", COURSE): ("export",),
+    ("GET", COMMENTS): ("course",),
     ("GET", f"{EXERCISE}/task"): ("course",),
     ("GET", KEPT_FILES): ("course",),
     ("DELETE", FOLDER_DRAFT): ("revision",),

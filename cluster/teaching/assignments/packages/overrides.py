@@ -44,6 +44,8 @@ _KEYS = frozenset(
         "out_of",
         "leave_out",
         "hidden",
+        "sealed",
+        "manual",
         "files",
         "tests",
         "share_jvm",

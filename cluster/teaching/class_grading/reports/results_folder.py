@@ -58,6 +58,12 @@ def write_results(
 
 def _write_import_files(folder: Path, book: Gradebook, dialect: Dialect) -> list[str]:
     """Write the files for the platforms, and return warnings."""
+    if manual := next((grade.manual for grade in book.grades if grade.manual), None):
+        warning = (
+            f"There is no file to import, because a person must mark {', '.join(manual)}: "
+            "add these points in results.csv, or publish the assignment and mark on the teacher's page"
+        )
+        return [warning, *retire_import_files(folder)]
     if not any(grade.points is not None for grade in book.grades):
         return retire_import_files(folder)
     tables = {
@@ -126,11 +132,19 @@ def _write(path: Path, parts: Iterable[bytes]) -> None:
 def _overview(grades: Sequence[Grade]) -> Iterator[list[Cell]]:
     keys = list(dict.fromkeys(test.key or test.name for grade in grades for test in grade.tests))
     parts = list(dict.fromkeys(part.name for grade in grades for part in grade.parts))
+    manual = next((grade.manual for grade in grades if grade.manual), {})
+    unmarked = f"unmarked: {' and '.join(manual)}" if manual else ""
     has_courses = any(grade.submission.student.course for grade in grades)
     header = ["Student", "Login", "Number", "Points", "Out of", "Passed", "Tests", "Remarks"]
     if has_courses:
         header.append("Course")
-    yield [*header, *keys, *(f"Points: {name}" for name in parts)]
+    yield [
+        *header,
+        *keys,
+        *(f"Points: {name}" for name in parts),
+        *(["Before marking"] if manual else []),
+        *(f"Points: {name}" for name in manual),
+    ]
     for grade in grades:
         student = grade.submission.student
         points = {test.key or test.name: test.points for test in grade.tests}
@@ -138,12 +152,13 @@ def _overview(grades: Sequence[Grade]) -> Iterator[list[Cell]]:
             student.name,
             student.login,
             student.number,
-            grade.points,
-            grade.points_max,
+            None if manual else grade.points,
+            grade.points_max + sum(manual.values()),
             grade.passed,
             len(grade.tests),
-            grade.remarks,
+            "; ".join(filter(None, (unmarked, grade.remarks))),
             *([student.course] if has_courses else []),
             *(points.get(key) for key in keys),
             *(next((part.points for part in grade.parts if part.name == name), None) for name in parts),
+            *([grade.points, *(None for _name in manual)] if manual else []),
         ]

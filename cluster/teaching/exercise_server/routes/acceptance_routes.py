@@ -6,6 +6,8 @@ from collections.abc import Callable, Iterable, Iterator
 from functools import partial
 from http import HTTPStatus
 
+import attrs
+
 from twisted.web.server import Request
 
 from cluster.api.drafts import DraftAcceptance, ReviewedDraft
@@ -110,7 +112,7 @@ def _list_warnings(
         yield "This student has no attempts left, so the draft would be an extra one"
     if standing.student.adjustments.points is not None:
         yield "The manual points stay the grade until you remove them"
-    elif rules.counts == "last" and standing.grade:
+    elif rules.counts == "last" and standing.provisional:
         yield "The last attempt counts, so the draft replaces the grade even with fewer points"
 
 
@@ -139,5 +141,9 @@ def _accept(scope: Scope, find: _Finder, number: int, revision: str) -> AttemptS
         raise HttpProblem(HTTPStatus.REQUEST_ENTITY_TOO_LARGE, QUOTA_FULL)
     attempt = AttemptSummary(len(standing.attempts) + 1, standing.version.number, draft.time, "pending")
     attempts.add(engine.execute, [attempts.NewAttempt(standing.student, attempt, key, encoded)])
+    if standing.student.requester != scope.teacher.name:
+        exercises.write_adjustments(
+            engine.execute, attrs.evolve(standing.student, requester=scope.teacher.name)
+        )
     drafts.mark(engine.execute, number, draft.revision, is_submitted=True)
     return read_standing(engine.execute, scope.exercise, standing.student).attempts[-1]

@@ -63,7 +63,7 @@ class ClassRoutes:
             ids = find_ids(engine, record)
             if asked.action == "adopt":
                 with open_change(engine, find_extent(execute, record), is_dry_run=asked.dry_run) as target:
-                    return adopt(target.execute, record, ids, engine.now(local))
+                    return adopt(target.execute, record, ids, engine.now(local), teacher.name)
             admission = Admission.DROPPED if asked.action == "drop" else Admission.ADMITTED
             described = describe_admission(execute, record, ids, admission)
             if not asked.dry_run:

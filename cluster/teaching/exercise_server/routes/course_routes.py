@@ -180,7 +180,7 @@ class CourseRoutes:
 
         def complete(student: CourseStudent) -> CourseStudent:
             points, total = scale_scores(student.scores, offered)
-            rows = (each.get(student.id) for each in columns)
+            rows = [each.get(student.id) for each in columns]
             return replace(
                 student,
                 credential=UNSET if teacher.link and student.id not in added else student.credential,
@@ -188,6 +188,7 @@ class CourseRoutes:
                 total=total,
                 unsubmitted=tuple(student.id in each for each in drafted),
                 in_doubt=tuple(at for at, row in enumerate(rows) if row and row.is_withheld) or UNSET,
+                unmarked=tuple(at for at, row in enumerate(rows) if row and row.is_unmarked) or UNSET,
             )
 
         def render() -> Reply:

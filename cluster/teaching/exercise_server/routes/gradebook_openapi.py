@@ -17,6 +17,9 @@ TYPES = (
     api.CourseRulesAsked,
     api.AdjustmentsAsked,
     api.StudentDetails,
+    api.MarksAsked,
+    api.MarkedAttempt,
+    api.CommentList,
     api.Gradebook,
     api.Regrade,
     api.RegradeConfirmation,
@@ -38,13 +41,22 @@ TYPES = (
 _ID = {"type": "string", "pattern": f"^[0-9a-f]{{{ID_DIGITS}}}$"}
 _EXERCISE, _COURSE = (describe_parameter("path", name, _ID, required=True) for name in ("exercise", "course"))
 _STUDENT = describe_parameter("path", "student", {"type": "integer", "minimum": 1}, required=True)
+_NUMBER = describe_parameter("path", "number", {"type": "integer", "minimum": 1}, required=True)
 _IN_COURSE = describe_parameter("query", "course", _ID)
 _ALL = describe_parameter("query", "all", {"type": "integer", "minimum": 0, "maximum": 1})
 _EXPORT = describe_parameter("query", "export", {"type": "integer", "minimum": 0, "maximum": 1})
 _ONE = f"{EXERCISES}/{{exercise}}"
 
 _BY_COURSE = frozenset(
-    {"listStudents", "getGradebook", "startRegrade", "getRegrade", "confirmRegrade", "discardRegrade"}
+    {
+        "listStudents",
+        "getGradebook",
+        "listComments",
+        "startRegrade",
+        "getRegrade",
+        "confirmRegrade",
+        "discardRegrade",
+    }
 )
 """The operations that a query can limit to one course."""
 
@@ -56,6 +68,7 @@ _WITH_LINKS = _BY_COURSE | {
     "getStudent",
     "adjustStudent",
     "getAttempt",
+    "markAttempt",
     "changeCourse",
 }
 """The operations that also take the credential of a teacher's link."""
@@ -112,6 +125,22 @@ def _describe_students() -> dict[str, Any]:
                 api.StudentDetails,
                 api.AdjustmentsAsked,
                 (404, 409),
+            ),
+        },
+        f"{_ONE}/students/{{student}}/attempts/{{number}}/marks": {
+            "parameters": [_EXERCISE, _STUDENT, _NUMBER],
+            "patch": describe_guarded(
+                "markAttempt",
+                "Give an attempt points and line comments.",
+                api.MarkedAttempt,
+                api.MarksAsked,
+                (404, 409),
+            ),
+        },
+        f"{_ONE}/comments": {
+            "parameters": [_EXERCISE],
+            "get": describe_guarded(
+                "listComments", "List earlier line comments.", api.CommentList, problems=(400, 404)
             ),
         },
         f"{_ONE}/gradebook": {

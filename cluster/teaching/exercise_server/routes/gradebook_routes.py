@@ -13,7 +13,14 @@ import msgspec
 from twisted.web.server import Request
 
 from cluster.api.exercises import STUDENTS_MAX, Enrolments, Exercise, Student, StudentList
-from cluster.api.gradebook import AdjustmentsAsked, Gradebook, GradebookRow, StudentDetails
+from cluster.api.gradebook import (
+    AdjustmentsAsked,
+    Gradebook,
+    GradebookRow,
+    MarkedAttempt,
+    MarksAsked,
+    StudentDetails,
+)
 from cluster.gateway.auth.audience import for_links
 from cluster.gateway.problems import HttpProblem, Reply, line_reply
 from cluster.gateway.routes.context import RouteContext
@@ -23,12 +30,13 @@ from cluster.teaching.exercise_server.routes.teacher_routes import EXERCISE
 from cluster.teaching.exercise_server.service.adjustments import adjust_student
 from cluster.teaching.exercise_server.service.catalog import Catalog
 from cluster.teaching.exercise_server.service.documents import (
-    describe_attempt,
+    decode_attempt,
     describe_student,
     parse_number,
     read_doubts,
 )
 from cluster.teaching.exercise_server.service.enrolment import identify_students
+from cluster.teaching.exercise_server.service.marks import list_comments, save_marks
 from cluster.teaching.exercise_server.service.outcome_table import tabulate_outcomes
 from cluster.teaching.exercise_server.service.preview import Grades, open_change
 from cluster.teaching.exercise_server.service.rules import check_extension, list_warnings
@@ -54,6 +62,7 @@ from cluster.teaching.scoring.gradebook.grades import is_late
 STUDENTS = f"{EXERCISE}/students"
 STUDENT = f"{STUDENTS}/<student>"
 GRADEBOOK = f"{EXERCISE}/gradebook"
+COMMENTS = f"{EXERCISE}/comments"
 
 ROW_BYTES = 500
 """The size of the work on one student's row, for `offload`."""
@@ -86,6 +95,8 @@ class GradebookRoutes:
             (STUDENT, "PATCH", for_links(self.adjust)),
             (STUDENT, "DELETE", self.revoke),
             (f"{STUDENT}/attempts/<number>", "GET", for_links(self.attempt)),
+            (f"{STUDENT}/attempts/<number>/marks", "PATCH", for_links(self.mark)),
+            (COMMENTS, "GET", for_links(self.show_comments)),
             (GRADEBOOK, "GET", for_links(self.show_gradebook)),
         )
 
@@ -175,11 +186,17 @@ class GradebookRoutes:
 
         def read(scope: Scope) -> Rendering:
             execute = scope.engine.execute
-            rules = read_standing(execute, scope.exercise, scope.find_student(owner)).rules
+            standing = read_standing(execute, scope.exercise, scope.find_student(owner))
             if (stored := attempts.read(execute, owner, wanted)) is None:
                 raise HttpProblem(HTTPStatus.NOT_FOUND, "there is no such student or attempt")
-            describe = partial(describe_attempt, stored, reveal=True, late=is_late(stored.summary, rules))
-            return stored.size, lambda: line_reply(describe())
+
+            def render() -> Reply:
+                attempt, results = decode_attempt(stored, late=is_late(stored.summary, standing.rules))
+                result = results.select(reveal=True) if results else None
+                marks = standing.find_marks(wanted) or msgspec.UNSET
+                return line_reply(msgspec.structs.replace(attempt, result=result, marks=marks))
+
+            return stored.size, render
 
         return await self._context.offload(
             request, *await self._teachers.on_exercise(teacher, exercise, read, is_reading=True)
@@ -198,7 +215,10 @@ class GradebookRoutes:
             def render(described: Exercise) -> Reply:
                 columns, lines = tabulate_outcomes(outcomes)
                 rows = tuple(GradebookRow(each, lines.get(each.number, "")) for each in students)
-                graded = sum(bool(row.student.grade and row.student.grade.attempt) for row in rows)
+                graded = sum(
+                    bool(row.student.unmarked or (row.student.grade and row.student.grade.attempt))
+                    for row in rows
+                )
                 now = datetime.fromtimestamp(round(scope.now, 3), UTC)
                 book = Gradebook(described, rules, columns, graded, rows, now)
                 if with_export:
@@ -227,8 +247,33 @@ class GradebookRoutes:
         doubts = read_doubts(scope.engine.execute, found)
         by_number = {each.student.id: each for each in found}
         return len(found), (
-            describe_student(each, sign, deliveries.get(at), unsubmitted.get(at), doubts.get(at, {}))
+            describe_student(
+                each, sign, deliveries.get(at), unsubmitted.get(at), doubts.get(at, {}), scope.now
+            )
             for at, each in by_number.items()
+        )
+
+    async def mark(self, request: Request, exercise: str, student: str, number: str) -> Reply:
+        """Change the points and comments that people have given an attempt."""
+        teacher, asked = await self._teachers.read(request, MarksAsked)
+        owner = parse_number(student)
+        wanted = parse_number(number)
+
+        def mark(scope: Scope) -> MarkedAttempt:
+            marks = save_marks(scope, scope.find_student(owner), wanted, asked)
+            found = self._detail(owner, scope).student
+            is_other = found.marks is not msgspec.UNSET and found.counted != wanted
+            warning = f"attempt {found.counted} counts, so the marks of attempt {wanted} give no points"
+            return MarkedAttempt(marks, found, (warning,) if is_other else ())
+
+        return line_reply(await self._teachers.on_exercise(teacher, exercise, mark))
+
+    async def show_comments(self, request: Request, exercise: str) -> Reply:
+        """Return the line comments that markers have used."""
+        teacher = self._teachers.authenticate(request)
+        course = select_course(request)
+        return line_reply(
+            await self._teachers.on_exercise(teacher, exercise, list_comments, course, is_reading=True)
         )
 
     def _detail(self, number: int, scope: Scope) -> StudentDetails:
@@ -242,7 +287,7 @@ class GradebookRoutes:
         doubts = read_doubts(execute, [standing]).get(number, {})
         sign = scope.teacher.restrict(self._students.sign)
         return StudentDetails(
-            describe_student(standing, sign, delivery, unsubmitted, doubts),
+            describe_student(standing, sign, delivery, unsubmitted, doubts, scope.now),
             standing.rules,
             tuple(standing.attempts),
             standings.list_changes(execute, number),
@@ -254,4 +299,5 @@ class GradebookRoutes:
             ),
             standing.version.points_max,
             punctual_draft=punctual or msgspec.UNSET,
+            manual=standing.version.manual or msgspec.UNSET,
         )

@@ -66,7 +66,7 @@ class LinkRoutes:
         else:
             raise invalid("$.exercise", "name an exercise, a course, or both")
         link = TeacherCredential(
-            exercise, course, int(self._jobs.now()) + asked.valid_s, bool(asked.assistant)
+            exercise, course, int(self._jobs.now()) + asked.valid_s, bool(asked.assistant), asked.name or ""
         )
         return line_reply(TeacherLink(self._students.sign(link), datetime.fromtimestamp(link.expires, UTC)))
 
@@ -104,6 +104,7 @@ class LinkRoutes:
                 datetime.fromtimestamp(round(now, 3), UTC),
                 link.is_assistant or UNSET,
                 list_quota_warnings(engine, tenant) or UNSET,
+                link.name or UNSET,
             )
 
         try:

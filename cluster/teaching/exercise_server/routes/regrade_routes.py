@@ -89,6 +89,7 @@ class RegradeRoutes:
                     _restore_higher(scope, cohort)
                     continue
                 _scale_manual_points(scope, cohort)
+                _record_requester(scope, cohort)
                 regrades.confirm(scope.engine.execute, cohort.selection, asked)
                 standings.set_stale(scope.engine.execute, cohort.selection, is_stale=True)
 
@@ -132,6 +133,14 @@ def _skip_corrected(scope: Scope, cohort: Cohort) -> None:
     attempts.set_version(execute, corrected, cohort.version.number)
 
 
+def _record_requester(scope: Scope, cohort: Cohort) -> None:
+    """Keep the author of a regrade, which is applied later."""
+    execute = scope.engine.execute
+    for student in exercises.select_students(execute, cohort.selection):
+        if student.requester != scope.teacher.name:
+            exercises.write_adjustments(execute, attrs.evolve(student, requester=scope.teacher.name))
+
+
 def _scale_manual_points(scope: Scope, cohort: Cohort) -> None:
     execute = scope.engine.execute
     scaled = []
@@ -159,7 +168,9 @@ def _restore_higher(scope: Scope, cohort: Cohort) -> None:
 def _record(scope: Scope, students: Collection[int], reason: Reason) -> None:
     if students:
         selection = Selection(scope.exercise.id, students=tuple(students))
-        record_grades(scope.engine.execute, scope.exercise, selection, reason, scope.now)
+        record_grades(
+            scope.engine.execute, scope.exercise, selection, reason.attribute(scope.teacher.name), scope.now
+        )
 
 
 def _read(scope: Scope) -> Rendering:
@@ -208,22 +219,22 @@ def _preview(standing: Standing, results: Mapping[int, NewResult]) -> RegradedSt
         return attrs.evolve(standing, student=scaled, attempts=replaced)
 
     after = regrade(keep_higher=False)
-    described = _describe(standing, after.grade, regrade(keep_higher=True).grade, failure)
+    described = _describe(standing, after.provisional, regrade(keep_higher=True).provisional, failure)
     return replace(described, in_doubt=bool(after.in_doubt) or UNSET)
 
 
 def _preview_restoring(standing: Standing, shares: Mapping[int, float]) -> RegradedStudent | None:
     if not shares:
         return None
-    grade = attrs.evolve(standing, attempts=regrading.restore_higher(standing.attempts, shares)).grade
-    described = _describe(standing, standing.grade, grade, "")
+    grade = attrs.evolve(standing, attempts=regrading.restore_higher(standing.attempts, shares)).provisional
+    described = _describe(standing, standing.provisional, grade, "")
     return described if described.effect_kept == "gains" else None
 
 
 def _describe(
     standing: Standing, after: StudentGrade | None, after_kept: StudentGrade | None, failure: str
 ) -> RegradedStudent:
-    before = standing.grade
+    before = standing.provisional
     return RegradedStudent(
         number=standing.student.id,
         id=standing.student.external,

@@ -4,7 +4,6 @@ from __future__ import annotations
 
 from collections.abc import Iterable, Sequence
 from datetime import UTC, datetime
-from functools import partial
 from http import HTTPStatus
 from typing import NamedTuple
 
@@ -29,8 +28,9 @@ from cluster.gateway.store.engine import Engine
 from cluster.teaching.exercise_server.service import rules
 from cluster.teaching.exercise_server.service.catalog import Catalog
 from cluster.teaching.exercise_server.service.credentials import PRACTICE, Credential
+from cluster.teaching.exercise_server.service.disclosure import Disclosure
 from cluster.teaching.exercise_server.service.documents import (
-    describe_attempt,
+    decode_attempt,
     parse_number,
     parse_submission,
 )
@@ -104,13 +104,11 @@ class StudentRoutes:
             student=(student.name or student.external) if student else None,
             refusal=rules.explain_refusal(session.rules, own, session.now),
             attempts_left=rules.count_left(session.rules, own) if student else None,
-            attempts=tuple(own),
+            attempts=(),
             now=datetime.fromtimestamp(round(session.now, 3), UTC),
-            grade=standing.grade if standing else None,
-            comment=student.adjustments.comment if student else "",
-            history=history,
-            in_doubt=bool(standing and standing.in_doubt) or msgspec.UNSET,
+            manual=exercise.manual or msgspec.UNSET,
         )
+        view = Disclosure(session, standing).complete_view(view, history)
         if rules.has_opened(session.rules, session.now):
             loaded = await self._catalog.get(exercise.id, exercise.version)
             view = msgspec.structs.replace(
@@ -166,8 +164,10 @@ class StudentRoutes:
             while True:
                 finished = self._queue.watch(credential.student, number)
                 try:
-                    session, stored = await self._students.read(credential, _read_attempts, number)
-                    has_news = until_timeout and stored.timeout_location is not None
+                    disclosure, stored = await self._students.read(credential, _read_attempts, number)
+                    has_news = (
+                        until_timeout and disclosure.has_timeouts and stored.timeout_location is not None
+                    )
                     if stored.summary.status != "pending" or has_news or clock.seconds() >= end:
                         break
                     poll_s = max(POLL_S, self._waits.held / POLLS_PER_S)
@@ -178,13 +178,10 @@ class StudentRoutes:
                     finished.addErrback(lambda _cancelled: None).cancel()
         finally:
             self._waits.release(holder)
-        describe = partial(
-            describe_attempt,
-            stored,
-            reveal=_is_revealed(session),
-            late=is_late(stored.summary, session.rules),
+        late = is_late(stored.summary, disclosure.session.rules)
+        return await self._context.offload(
+            request, stored.size, lambda: disclosure.complete_attempt(*decode_attempt(stored, late=late))
         )
-        return await self._context.offload(request, stored.size, describe)
 
     async def _practise(self, request: Request, credential: Credential, submitted: SubmittedFiles) -> Reply:
         session = await self._students.open_session(credential)
@@ -198,12 +195,18 @@ class StudentRoutes:
         with self._practice.hold(student, len(body_of(request))) as on_long:
             options = attrs.evolve(options, on_long=on_long)
             graded = await self._runner.grade(loaded, submitted, options, Purpose.PRACTICE)
-        result = graded.results.select(reveal=_is_revealed(session))
+        result = graded.results.public
         created = datetime.fromtimestamp(round(session.now, 3), UTC)
-        attempt = Attempt(0, exercise.version, created, "graded", result.points, result.points_max, result)
-        return line_reply(
-            msgspec.structs.replace(attempt, status="ungraded") if result.points is None else attempt
+        maximum = None if graded.is_free and exercise.seal else result.points_max
+        attempt = Attempt(
+            0,
+            exercise.version,
+            created,
+            "ungraded" if result.points is None else "graded",
+            result.points,
+            maximum,
         )
+        return line_reply(Disclosure(session, None).complete_attempt(attempt, graded.results))
 
 
 def _read_overviews(engine: Engine, calls: Sequence[Call[None]]) -> list[_Overview]:
@@ -220,18 +223,20 @@ def _is_until_timeout(request: Request) -> bool:
     return bool(integer(request, b"until_timeout", 0, 1))
 
 
-def _is_revealed(session: Session) -> bool:
-    return rules.is_revealed(session.rules, session.exercise.rules, session.now)
+def _has_secrets(session: Session) -> bool:
+    return bool(session.exercise.seal or (session.student and session.student.marks))
 
 
 def _read_attempts(
     engine: Engine, calls: Sequence[Call[int]]
-) -> list[tuple[Session, StoredAttempt] | HttpProblem]:
+) -> list[tuple[Disclosure, StoredAttempt] | HttpProblem]:
     found = attempts.read_all(engine.execute, [(session.student_id, number) for session, number in calls])
-    results: list[tuple[Session, StoredAttempt] | HttpProblem] = []
+    # A whole class polls this at a deadline, and few need the other attempts.
+    callers = read_callers(engine, [call for call in calls if _has_secrets(call.session)])
+    results: list[tuple[Disclosure, StoredAttempt] | HttpProblem] = []
     for session, number in calls:
         if stored := found.get((session.student_id, number)):
-            results.append((session, stored))
+            results.append((Disclosure(session, callers.get(session.student_id)), stored))
         else:
             results.append(HttpProblem(HTTPStatus.NOT_FOUND, "you have no such attempt"))
     return results

@@ -113,7 +113,16 @@ class TeacherRoutes:
         new_id = secrets.token_hex(ID_DIGITS // 2)
         title = describe_task(loaded.version).title
         first = ExerciseRecord(
-            new_id, teacher.tenant, asked.name, title, 1, loaded.points_max, loaded.is_protected, Rules()
+            new_id,
+            teacher.tenant,
+            asked.name,
+            title,
+            1,
+            loaded.points_max,
+            loaded.is_protected,
+            Rules(),
+            manual=loaded.manual,
+            seal=loaded.seal,
         )
 
         new = NewVersion(first, content, await self._find_same_tests(request, first, loaded))
@@ -241,7 +250,7 @@ class TeacherRoutes:
                 before = _begin_change(engine.execute, scope.exercise)
                 exercises.set_rules(engine, changed.id, changed.rules)
                 scope = attrs.evolve(scope, engine=engine, exercise=changed)
-                scope.record_grades(RULES_CHANGED)
+                scope.record_grades(RULES_CHANGED.attribute(teacher.name))
                 return add_preview(scope.describe(self._sign), before, scope, "", list_overrides(asked))
 
         return line_reply(
@@ -273,7 +282,7 @@ class TeacherRoutes:
                 offering = offering or courses.offer(engine.execute, record, exercise)
                 changed = attrs.evolve(offering, own_rules=own_rules)
                 courses.set_own_rules(engine.execute, changed)
-                attrs.evolve(scope, offering=changed).record_grades(RULES_CHANGED)
+                attrs.evolve(scope, offering=changed).record_grades(RULES_CHANGED.attribute(teacher.name))
                 described = attrs.evolve(scope, offering=scope.offering and changed).describe(self._sign)
                 return add_preview(described, before, scope, course, {*list_overrides(asked), *asked.inherit})
 

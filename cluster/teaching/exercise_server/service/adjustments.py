@@ -19,7 +19,7 @@ from cluster.teaching.exercise_server.service.preview import Grades
 from cluster.teaching.exercise_server.service.recorder import Reason
 from cluster.teaching.exercise_server.service.rules import adjust_rules, check_times, extends_deadline
 from cluster.teaching.exercise_server.service.standings import read_standing
-from cluster.teaching.exercise_server.service.teachers import QUOTA_FULL, Scope, refuse_archived
+from cluster.teaching.exercise_server.service.teachers import QUOTA_FULL, Scope, Teacher, refuse_archived
 from cluster.teaching.exercise_server.store import exercises, lti
 from cluster.teaching.exercise_server.store.exercises import StudentRecord
 
@@ -49,7 +49,7 @@ def adjust_student(scope: Scope, student: StudentRecord, asked: AdjustmentsAsked
         check_times(adjust_rules(standing.class_rules, changed.adjustments))
     if not exercises.set_adjustments(scope.engine, scope.exercise.tenant, changed):
         raise HttpProblem(HTTPStatus.REQUEST_ENTITY_TOO_LARGE, QUOTA_FULL)
-    scope.record_grades(_explain(student.adjustments, asked), student)
+    scope.record_grades(_explain(student.adjustments, asked, scope.teacher), student)
     if asked.points is not UNSET:
         lti.confirm(scope.engine.execute, student.id)
 
@@ -93,11 +93,11 @@ def _format_value(value: datetime | float | str | None) -> str:
     return f'"{value}"' if value else "none"
 
 
-def _explain(stored: Adjustments, asked: AdjustmentsAsked) -> Reason:
-    author = asked.author or "the teacher"
+def _explain(stored: Adjustments, asked: AdjustmentsAsked, teacher: Teacher) -> Reason:
+    author = teacher.name_author(asked.author or "")
     if asked.points is not UNSET and asked.points is not None:
         return Reason("manual", f"{author} set the points")
     if asked.points is None and stored.points is not None:
         return Reason("manual", f"{author} removed the manual points")
-    by_author = f" by {author}" if asked.author else ""
+    by_author = f" by {author}" if teacher.name or asked.author else ""
     return Reason("own_rules", f"the deadline was changed for this student{by_author}")

@@ -5,7 +5,7 @@ Only a teacher starts this: a student who repeats a course has the same id, and 
 
 from __future__ import annotations
 
-from collections.abc import Collection, Iterator, Sequence
+from collections.abc import Collection, Iterator, Mapping, Sequence
 
 import attrs
 
@@ -63,7 +63,9 @@ def find_extent(execute: Execute, course: CourseRecord) -> Extent:
     return Extent(course.tenant, students, members_of=course.id)
 
 
-def adopt(execute: Execute, course: CourseRecord, named: Collection[str], now: float) -> ClassChange:
+def adopt(
+    execute: Execute, course: CourseRecord, named: Collection[str], now: float, author: str = ""
+) -> ClassChange:
     """Adopt the members with these ids, or without any, all whose names match too."""
     tally = Tally()
     warnings: list[str] = []
@@ -81,16 +83,16 @@ def adopt(execute: Execute, course: CourseRecord, named: Collection[str], now: f
         both = Selection(exercise.id, students=tuple(row.id for each in found for row in each))
         record_grades(execute, exercise, both, _ADOPTED, now)  # applies a confirmed regrade first
         before = Grades.read(execute, exercise, both)
-        merges.merge(execute, exercise.id, [(outside, member) for member, outside in found])
+        numbers = merges.merge(execute, exercise.id, [(outside, member) for member, outside in found])
         for member, outside in found:
             tally.add(member, work[outside.id])
-            conflicts = _merge_adjustments(execute, member, outside)
+            conflicts = _merge_adjustments(execute, member, outside, numbers)
             if work[member.id].drafts and work[outside.id].drafts:
                 conflicts.append("only the newer of two drafts stays")
             if work[member.id].attempts and work[outside.id].attempts:
                 conflicts.append("the attempts of both links count, and get new numbers")
             warnings.extend(f"{exercise.name}, {member.external}: {each}" for each in conflicts)
-        record_grades(execute, exercise, selection, _ADOPTED, now)
+        record_grades(execute, exercise, selection, _ADOPTED.attribute(author), now)
         changed.extend(_list_changes(found, before, Grades.read(execute, exercise, selection)))
         if outdated := attempts.count(execute, selection, resolve_version(exercise, offering).number)[1]:
             warnings.append(
@@ -136,8 +138,10 @@ def _check_names(
             )
 
 
-def _merge_adjustments(execute: Execute, member: StudentRecord, outside: StudentRecord) -> list[str]:
-    """Return the settings of `outside` that give way to those in the course."""
+def _merge_adjustments(
+    execute: Execute, member: StudentRecord, outside: StudentRecord, numbers: Mapping[tuple[int, int], int]
+) -> list[str]:
+    """Return the settings of `outside` that give way to those in the course. Marks follow their attempts."""
     own = member.adjustments
     earlier = outside.adjustments
     conflicts = [
@@ -162,7 +166,8 @@ def _merge_adjustments(execute: Execute, member: StudentRecord, outside: Student
         comment=comment,
         is_extension=extended.is_extension,
     )
-    if adjustments != earlier:
-        merged = attrs.evolve(outside, adjustments=adjustments, manual_max=graded.manual_max)
+    marks = {numbers[row.id, at]: each for row in (outside, member) for at, each in row.marks.items()}
+    if adjustments != earlier or marks:
+        merged = attrs.evolve(outside, adjustments=adjustments, manual_max=graded.manual_max, marks=marks)
         exercises.write_adjustments(execute, merged)
     return conflicts

@@ -19,7 +19,7 @@ from cluster.gateway.store.lanes import Lane
 from cluster.limits import MIB
 from cluster.teaching.exercise_server.store import exercises
 from cluster.teaching.scoring.model.doubts import Doubt, Notice, list_doubts, list_notes
-from cluster.teaching.scoring.model.settings import LANGUAGE_TAG
+from cluster.teaching.scoring.model.settings import LANGUAGE_TAG, Points
 from cluster.teaching.scoring.published.grader import Grader
 from cluster.teaching.scoring.published.trial import Trial
 from cluster.teaching.scoring.published.version import STATEMENT_MAX, Version, decode_version, measure_version
@@ -28,6 +28,8 @@ from cluster.teaching.scoring.statement.renderer import render_statement
 
 CACHE_BYTES = 128 * MIB
 """Memory of the versions that are kept decoded."""
+
+_UNSEALED = "Students see verdicts that `@GradedTest` withholds: publish again to seal these tests"
 
 
 @attrs.frozen
@@ -47,12 +49,19 @@ class LoadedVersion:
     is_protected: bool
     size: int
     weight: int
+    manual: dict[str, float]
+    seal: str
 
     @property
     def notices(self) -> tuple[Notice, ...]:
         """The notes and the open doubts that decoding has found; `publish` stores none."""
         rubric = self.version.rubric
-        return (*list_notes(rubric.warnings), *list_doubts(rubric.warnings, rubric.assignment.settings))
+        unsealed = [_UNSEALED] if rubric.seal and not self.seal else []
+        return (
+            *unsealed,
+            *list_notes(rubric.warnings),
+            *list_doubts(rubric.warnings, rubric.assignment.settings),
+        )
 
     @property
     def language(self) -> str:
@@ -81,9 +90,13 @@ def load_version(content: bytes, cpu_max_s: float) -> LoadedVersion:
         attachments = {path: Attachment.of(each) for path, each in version.attachments}
         statement = render_statement(version.statement[:STATEMENT_MAX], attachments).html
         contents = {each.id: each.content for each in attachments.values()}
-        scoring = max(0.0, min(float(version.points_max), 1e12)), version.rubric.policy.is_protected
+        scoring = max(0.0, min(float(version.total), 1e12)), version.rubric.policy.is_protected
         builders = Grader(version, cpu_max_s), Trial(version)
-        return LoadedVersion(version, *builders, statement, contents, files, *scoring, size, weight)
+        manual = msgspec.convert(assignment.settings.manual, dict[str, Points])
+        seal = version.seal and version.rubric.seal
+        return LoadedVersion(
+            version, *builders, statement, contents, files, *scoring, size, weight, manual, seal or ""
+        )
     except ConfigError:
         raise
     except Exception as error:  # a field of the wrong type can cause any error

@@ -13,6 +13,7 @@ from cluster.api.gradebook import CourseView, OwnExercise
 from cluster.gateway.store.engine import Execute
 from cluster.gateway.store.store import JobStore
 from cluster.teaching.exercise_server.service.credentials import CourseCredential, Credential, Sign
+from cluster.teaching.exercise_server.service.disclosure import disclose_grade
 from cluster.teaching.exercise_server.service.rules import count_left, explain_refusal
 from cluster.teaching.exercise_server.service.standings import read_own_standings
 from cluster.teaching.exercise_server.store import courses, drafts, exercises
@@ -75,11 +76,10 @@ class CourseViewBatch:
                 refusal=explain_refusal(standing.rules, standing.attempts, now),
                 attempts=len(standing.attempts),
                 attempts_left=count_left(standing.rules, standing.attempts),
-                grade=standing.grade,
-                comment=student.adjustments.comment,
+                grade=None,
+                comment="",
                 credential=self.sign(Credential(student.exercise, student.id, student.generation)),
                 unsubmitted=drafted.get(student.id, UNSET),
-                in_doubt=bool(standing.in_doubt) or UNSET,
             )
-            found[student.external].append(own)
+            found[student.external].append(disclose_grade(own, standing, now))
         return found

@@ -24,7 +24,9 @@ _ID = rf"[0-9a-f]{{{ID_DIGITS}}}"
 _STUDENT_FORM = re.compile(
     rf"({_ID})\.([0-9]{{1,18}})\.([0-9]{{1,9}})\.([0-9]{{1,12}})\.[\w-]{{32}}", re.ASCII
 )
-_TEACHER_FORM = re.compile(rf"teacher\.({_ID}|)\.({_ID}|)\.([0-9]{{1,12}})\.[\w-]{{32}}", re.ASCII)
+_TEACHER_FORM = re.compile(
+    rf"teacher\.({_ID}|)\.({_ID}|)\.([0-9]{{1,12}})(?:\.([\w-]{{2,1100}}))?\.[\w-]{{32}}", re.ASCII
+)
 _OFFER_FORM = re.compile(rf"offer\.((?:{_ID}\.)+)({_ID})\.([0-9]{{1,12}})\.[\w-]{{32}}", re.ASCII)
 
 
@@ -84,24 +86,33 @@ class TeacherCredential:
         exercise, course: at most one of them is empty.
         expires: Unix time.
         is_assistant: it can't change the course itself.
+        name: that of its holder; empty if it is not known.
     """
 
     exercise: str
     course: str
     expires: int
     is_assistant: bool = False
+    name: str = ""
 
     def sign(self, key: bytes) -> str:
         """Return the text that a teacher holds."""
         kind = "assistant" if self.is_assistant else "teacher"
-        return _sign(key, kind, f"{TEACHER_PREFIX}{self.exercise}.{self.course}.{self.expires}")
+        name = base64.urlsafe_b64encode(self.name.encode(errors="replace")).decode().rstrip("=")
+        return _sign(
+            key, kind, f"{TEACHER_PREFIX}{self.exercise}.{self.course}.{self.expires}{name and '.'}{name}"
+        )
 
     @classmethod
     def verify(cls, text: str, key: bytes) -> TeacherCredential | None:
         """Return what a text grants, even if it has expired; None unless this key signed it."""
         if (found := _TEACHER_FORM.fullmatch(text)) is None or not (found[1] or found[2]):
             return None
-        candidates = (cls(found[1], found[2], int(found[3]), is_assistant) for is_assistant in (False, True))
+        try:
+            name = base64.urlsafe_b64decode(f"{found[4] or ''}==").decode()
+        except ValueError:
+            return None
+        candidates = (cls(found[1], found[2], int(found[3]), each, name) for each in (False, True))
         return next((each for each in candidates if hmac.compare_digest(each.sign(key), text)), None)
 
 

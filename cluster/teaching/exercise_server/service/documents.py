@@ -49,12 +49,13 @@ class Counts(NamedTuple):
 
 
 class Totals(NamedTuple):
-    """The numbers of each cohort of an exercise, the version that describes it, and the withheld grades."""
+    """The numbers of each cohort of an exercise, the version that describes it, and the missing grades."""
 
     version: VersionRecord
     cohorts: Sequence[tuple[Cohort, Counts]]
     overall: Counts
     in_doubt: int
+    unmarked: int
 
 
 def parse_submission(
@@ -87,16 +88,13 @@ def parse_number(text: str) -> int:
     return int(text)
 
 
-def describe_attempt(stored: StoredAttempt, *, reveal: bool, late: bool) -> Attempt:
-    """Return an attempt with its files and its result; with `reveal`, also the details of hidden tests."""
-    result = None
-    if stored.results:  # a pending attempt has none
-        results = msgspec.msgpack.decode(stored.results, type=StoredResults)
-        result = results.select(reveal=reveal)
+def decode_attempt(stored: StoredAttempt, *, late: bool) -> tuple[Attempt, StoredResults | None]:
+    """Return an attempt with its files, and apart from it its results, which a pending one lacks."""
+    results = msgspec.msgpack.decode(stored.results, type=StoredResults) if stored.results else None
     fields = msgspec.structs.asdict(stored.summary) | {"late": late}
     if stored.timeout_location is not None:
         fields["timeout"] = AttemptTimeout(stored.timeout_location)
-    return Attempt(**fields, result=result, submission=decode_files(stored.files))
+    return Attempt(**fields, submission=decode_files(stored.files)), results
 
 
 def read_totals(execute: Execute, record: ExerciseRecord, offering: Offering | None = None) -> Totals:
@@ -105,7 +103,9 @@ def read_totals(execute: Execute, record: ExerciseRecord, offering: Offering | N
         cohort = Cohort.resolve(record, offering)
         counts = _count(execute, cohort.selection, cohort.version)
         own = counts._replace(outdated=_count_outdated([(cohort, counts)]))
-        return Totals(cohort.version, [(cohort, counts)], own, _count_withheld(execute, cohort.selection))
+        return Totals(
+            cohort.version, [(cohort, counts)], own, *_count_missing(execute, cohort.selection, [cohort])
+        )
     cohorts = [
         (each, _count(execute, each.selection, each.version))
         for each in read_cohorts(execute, record).values()
@@ -113,11 +113,18 @@ def read_totals(execute: Execute, record: ExerciseRecord, offering: Offering | N
     # A stale student's course may not be registered yet, so the cohorts may lack some.
     overall = _count(execute, Selection(record.id), record.newest)
     overall = overall._replace(outdated=_count_outdated(cohorts))
-    return Totals(record.newest, cohorts, overall, _count_withheld(execute, Selection(record.id)))
+    return Totals(
+        record.newest,
+        cohorts,
+        overall,
+        *_count_missing(execute, Selection(record.id), [each for each, _counts in cohorts]),
+    )
 
 
-def _count_withheld(execute: Execute, selection: Selection) -> int:
-    return attempts.count_withheld(execute, attrs.evolve(selection, without_dropped=True))
+def _count_missing(execute: Execute, selection: Selection, cohorts: Sequence[Cohort]) -> tuple[int, int]:
+    listed = attrs.evolve(selection, without_dropped=True)
+    has_parts = any(each.version.manual for each in cohorts)
+    return attempts.count_withheld(execute, listed), has_parts and attempts.count_unmarked(execute, listed)
 
 
 def _count(execute: Execute, selection: Selection, version: VersionRecord) -> Counts:
@@ -154,6 +161,9 @@ def describe_exercise(
         default_version=resolve_version(record, None).number,
         public_url=public_url.rstrip("/") or UNSET,
         in_doubt=totals.in_doubt or UNSET,
+        manual=totals.version.manual or UNSET,
+        needs_release=totals.version.needs_release or UNSET,
+        unmarked=totals.unmarked or UNSET,
     )
 
 
@@ -171,6 +181,8 @@ def _describe_offering(offering: Offering, cohort: Cohort, counts: Counts) -> Ex
         students=counts.students,
         attempts=counts.attempts,
         outdated=counts.outdated,
+        manual=cohort.version.manual or UNSET,
+        needs_release=cohort.version.needs_release or UNSET,
     )
 
 
@@ -217,17 +229,22 @@ def describe_student(
     delivery: Delivery | None,
     unsubmitted: datetime | None,
     doubts: Mapping[str, Doubt],
+    now: float,
 ) -> Student:
     """Return a student with their grade; `delivery` is None if they have no line item."""
     record = standing.student
     own = standing.attempts
     course = standing.course
     grade = standing.grade
+    provisional = standing.provisional
+    is_sealed = now < standing.seal.grade
     credential = Credential(record.exercise, record.id, record.generation)
-    state, undelivered = _describe_delivery(delivery, is_expected=bool(record.platform and grade))
+    state, undelivered = _describe_delivery(
+        delivery, is_expected=bool(record.platform and grade and not is_sealed)
+    )
     last = own[-1] if own else None
     last_number, last_max = (last.number, last.points_max) if last else (None, None)
-    return Student(
+    described = Student(
         number=record.id,
         id=record.external,
         name=record.name,
@@ -235,9 +252,9 @@ def describe_student(
         revoked=record.revoked,
         attempts=len(own),
         pending=sum(each.status == "pending" for each in own),
-        counted=grade.attempt if grade and grade.attempt else last_number,
+        counted=provisional.attempt if provisional and provisional.attempt else last_number,
         points=grade.points if grade else None,
-        points_max=grade.points_max if grade else last_max,
+        points_max=provisional.points_max if provisional else last_max,
         credential=sign(credential) if sign and not record.revoked and not record.platform else UNSET,
         undelivered=undelivered,
         course=course.id if course else "",
@@ -251,6 +268,20 @@ def describe_student(
         extension_overtaken=record.adjustments.deadline not in {None, standing.rules.deadline} or UNSET,
         doubts=tuple(doubts.values()) or UNSET,
         refused=sum(each.doubt == "correctable" for each in own) or UNSET,
+        sealed=is_sealed or UNSET,
+    )
+    if not (standing.version.manual and provisional and provisional.attempt):
+        return described
+    counted = next(each for each in own if each.number == provisional.attempt)
+    marks = standing.find_marks(counted.number)
+    others = [number for number, each in record.marks.items() if each.points and number != counted.number]
+    return msgspec.structs.replace(
+        described,
+        tests=max(counted.points or 0.0, counted.kept or 0.0),
+        marks=marks.points if marks else {},
+        unmarked=provisional.unmarked,
+        provisional=provisional if provisional.unmarked else UNSET,
+        marked_attempt=max(others) if others and provisional.unmarked else UNSET,
     )
 
 

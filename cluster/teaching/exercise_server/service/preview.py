@@ -15,7 +15,7 @@ import msgspec
 from cluster.api.exercises import ChangedGrade, Exercise, Score
 from cluster.api.times import format_time
 from cluster.formatting import abbreviate, pluralize
-from cluster.gateway.problems import HttpProblem
+from cluster.gateway.problems import HttpProblem, invalid
 from cluster.gateway.store.engine import Engine, Execute
 from cluster.teaching.exercise_server.service.documents import describe_exercise, read_totals
 from cluster.teaching.exercise_server.service.rules import adjust_rules
@@ -145,8 +145,17 @@ def add_preview(
         before: None if the exercise is new.
         scope: with the changed exercise.
         course, rules: see `ExerciseChange`.
+
+    Raises:
+        HttpProblem: 422, the change has a release, but nothing is sealed.
     """
     after = Snapshot.read(scope.engine.execute, scope.exercise)
+    cohorts = [
+        each for each in after.grades.cohorts.values() if course in {"", each.course and each.course.id}
+    ]
+    if "release" in rules and not any(each.version.needs_release for each in cohorts):
+        text = "this exercise shows its results at once: publish it with `sealed: true` in assignment.yml"
+        raise invalid("$.release", text)
     link = scope.teacher.link
     described = _hide_other_courses(after.exercise, course) if link and link.course else after.exercise
     now = datetime.fromtimestamp(scope.now, UTC)

@@ -6,6 +6,7 @@ leave their students marked as stale for `record_stale`.
 
 from __future__ import annotations
 
+import math
 from collections.abc import Callable, Mapping
 from datetime import UTC, datetime
 
@@ -31,6 +32,10 @@ class Reason:
 
     cause: Cause
     description: str
+
+    def attribute(self, author: str) -> Reason:
+        """Return the reason with its author, if there is a name."""
+        return Reason(self.cause, f"{self.description}, by {author}") if author else self
 
 
 EARLIER_RELEASE = Reason("earlier_release", "recorded after an update of the gateway")
@@ -88,11 +93,11 @@ class _Recording:
                 regrade = Reason("regrade", f"regraded with version {standing.version.number}")
                 # A regrade with the same version changes the outcomes, but not the name of their source.
                 earlier = attrs.evolve(recorded[student], source=standings.OUTDATED_SOURCE)
-                self._record(applied, earlier, regrade)
+                self._record(applied, earlier, regrade.attribute(standing.student.requester))
             else:
                 self._record(standing, recorded[student], get_reason(student))
-        self._write()
         standings.set_stale(execute, selection, is_stale=False)
+        self._write()
 
     def _apply_regrade(self, standing: Standing, results: Mapping[int, NewResult]) -> Standing | None:
         """Return the student with the new results; None if they are not due, or can't be applied."""
@@ -125,8 +130,8 @@ class _Recording:
 
     def _record(self, standing: Standing, earlier: RecordedGrade, reason: Reason) -> None:
         student = standing.student
-        grade = standing.grade
-        points, points_max = _get_points(grade)
+        grade = standing.provisional
+        points, points_max = _get_points(standing.grade)
         counted = next(
             (attempt for attempt in standing.attempts if grade and attempt.number == grade.attempt), None
         )
@@ -156,9 +161,13 @@ class _Recording:
             outcomes[student] = standings.encode_outcomes(_list_outcomes(results.public))
         standings.set_outcomes(execute, self._exercise.id, outcomes)
         standings.record(execute, self._grades)
+        releases = {each.student.id: each.seal.grade for each in self._on_platforms}
+        standings.set_stale_later(
+            execute, {at: each for at, each in releases.items() if self._now < each < math.inf}
+        )
         for standing in self._on_platforms:
-            points, points_max = _get_points(standing.grade)
-            time = find_submission_time(standing.attempts, standing.rules)
+            points, points_max = _get_points(standing.grade if standing.seal.grade <= self._now else None)
+            time = find_submission_time(standing.rivals, standing.rules)
             submitted = time.timestamp() if time else None
             lti.set_score(execute, standing.student.id, points, points_max, self._now, submitted)
 
@@ -170,7 +179,13 @@ def _get_points(grade: StudentGrade | None) -> tuple[float | None, float | None]
 def _describe(reason: Reason, standing: Standing) -> str:
     if standing.in_doubt:
         return f"the teacher will decide about attempt {standing.in_doubt[-1].number}"
-    if (grade := standing.grade) and grade.penalty:
+    if reason.cause == "attempt" and standing.attempts[-1].accepted and standing.student.requester:
+        reason = Reason(
+            "attempt", f"{reason.description}, a draft that {standing.student.requester} accepted"
+        )
+    if (grade := standing.provisional) and grade.unmarked:
+        return f"{reason.description}; attempt {grade.attempt} waits for marks"
+    if grade and grade.penalty:
         return f"{reason.description}; {grade.penalty:g} deducted for late work"
     return reason.description
 

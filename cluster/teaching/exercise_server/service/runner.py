@@ -6,6 +6,7 @@ import math
 from collections.abc import Callable, Mapping
 from enum import Enum, auto
 from functools import partial
+from itertools import pairwise
 from typing import Any
 
 import attrs
@@ -15,6 +16,7 @@ from twisted.internet.defer import CancelledError, DeferredSemaphore, FirstError
 from twisted.logger import Logger
 
 from cluster.api import schemas
+from cluster.api.doubts import Answer, Doubt
 from cluster.api.exercises import AttemptResult, DoubtState, SubmittedFiles
 from cluster.api.requests import encode_request
 from cluster.api.steps import StepLoop, Work
@@ -36,7 +38,14 @@ from cluster.teaching.scoring.model.verdict import LOST, Verdict
 from cluster.teaching.scoring.points.grades import Grade
 from cluster.teaching.scoring.points.responses import JobFailure, ProgramOutcome
 from cluster.teaching.scoring.published.grader import GradingProgram, Run
-from cluster.teaching.scoring.published.results import HOST_FAILED, NOT_GRADED, describe_doubt, describe_grade
+from cluster.teaching.scoring.published.results import (
+    HOST_FAILED,
+    IN_DOUBT,
+    NOT_GRADED,
+    describe_doubt,
+    describe_grade,
+    describe_stages,
+)
 from cluster.wire.jobs import Program, Refusal, RefusalReason, TimedOutTest
 
 PROGRAMS_MAX = 8
@@ -106,6 +115,18 @@ class Runner:
             Unavailable: the cluster does not take programs now.
         """
         options = attrs.evolve(options, read_cache=False, write_cache=False)
+        graded = await self._grade(loaded, submitted, options, purpose, on_timeout)
+        has_failed = graded.results.public.points is None and not (graded.is_free or graded.doubt)
+        return _doubt_failure(graded) if has_failed and loaded.seal and purpose is Purpose.ATTEMPT else graded
+
+    async def _grade(
+        self,
+        loaded: LoadedVersion,
+        submitted: SubmittedFiles,
+        options: SubmitOptions,
+        purpose: Purpose,
+        on_timeout: OnTimeout,
+    ) -> Graded:
         try:
             return await self._take_steps(loaded, submitted, options, purpose, on_timeout)
         except (Unavailable, CancelledError):
@@ -136,7 +157,7 @@ class Runner:
             while isinstance(step := next(loop), Work):
                 with loop.catch_error():
                     loop.result = step.call()
-            return _describe(step, purpose) if isinstance(step, Grade) else step
+            return _describe(step, purpose, is_sealed=bool(loaded.seal)) if isinstance(step, Grade) else step
 
         step = await self._offload(weight, tenant, advance)
         while isinstance(step, Run):
@@ -232,7 +253,16 @@ def _describe_failure(message: str) -> StoredResults:
     return StoredResults(AttemptResult(None, 0.0, message, feedback=f"Not graded: {message}\n"))
 
 
-def _describe(grade: Grade, purpose: Purpose) -> Graded:
+def _doubt_failure(graded: Graded) -> Graded:
+    """Leave an attempt without points to the teacher: its student isn't told, and so won't repeat it."""
+    doubt = Doubt(f"an attempt with sealed tests has no points: {graded.trouble}", (Answer("Regrade it"),))
+    public = _describe_failure(IN_DOUBT).public
+    public = msgspec.structs.replace(public, points_max=graded.results.public.points_max)
+    results = StoredResults(public, None, (doubt,), graded.results.stages)
+    return attrs.evolve(graded, results=results, doubt="open")
+
+
+def _describe(grade: Grade, purpose: Purpose, *, is_sealed: bool) -> Graded:
     if grade.doubts:
         public = revealed = describe_doubt(grade, is_new_attempt=purpose is Purpose.ATTEMPT)
     else:
@@ -240,7 +270,9 @@ def _describe(grade: Grade, purpose: Purpose) -> Graded:
         revealed = describe_grade(grade, reveal=True)
     is_lost = not grade.inconclusive.isdisjoint(LOST)
     doubts = tuple(msgspec.structs.replace(each, students=()) for each in grade.doubts)
-    results = StoredResults(public, None if revealed == public else revealed, doubts)
+    stages = describe_stages(grade) if is_sealed else []
+    distinct = tuple(None if each == earlier else each for earlier, each in pairwise([None, *stages]))
+    results = StoredResults(public, None if revealed == public else revealed, doubts, distinct)
     # A tenant's version may have values of any type, and the store must not get them.
     results = msgspec.msgpack.decode(msgspec.msgpack.encode(results), type=StoredResults)
     if not math.isfinite((results.public.points or 0.0) + results.public.points_max):

@@ -2,12 +2,15 @@
 
 from __future__ import annotations
 
+import math
 from collections.abc import Mapping, Sequence
+from datetime import datetime
+from typing import NamedTuple
 
 import attrs
 import msgspec
 
-from cluster.api.exercises import AttemptSummary, Rules, StudentGrade
+from cluster.api.exercises import AttemptSummary, Marks, Rules, StudentGrade
 from cluster.api.gradebook import Score
 from cluster.gateway.store.engine import Execute
 from cluster.teaching.exercise_server.service.rules import adjust_rules, override_rules
@@ -20,7 +23,29 @@ from cluster.teaching.exercise_server.store.exercises import (
     StudentRecord,
     VersionRecord,
 )
-from cluster.teaching.scoring.gradebook.grades import compute_grade, is_late, list_in_doubt
+from cluster.teaching.scoring.gradebook.change_warnings import find_release_time
+from cluster.teaching.scoring.gradebook.grades import (
+    add_marks,
+    compute_grade,
+    is_late,
+    list_in_doubt,
+    scale_points,
+)
+from cluster.teaching.scoring.points.rubric import AFTER_DUE_DATE
+
+
+class Seal(NamedTuple):
+    """The Unix times from which a student gets results; infinite while one is not known.
+
+    Attributes:
+        due: the tests that are sealed until the due date.
+        tests: the points of attempts, and their other tests.
+        grade: the grade with its marks, comments and history. A platform gets it then too.
+    """
+
+    due: float = -math.inf
+    tests: float = -math.inf
+    grade: float = -math.inf
 
 
 @attrs.frozen
@@ -39,17 +64,51 @@ class Standing:
     rules: Rules
     attempts: Sequence[AttemptSummary]
     version: VersionRecord
+    seal: Seal
 
     @property
     def grade(self) -> StudentGrade | None:
+        """The grade, once it is complete."""
+        grade = self.provisional
+        return None if grade and grade.unmarked else grade
+
+    @property
+    def provisional(self) -> StudentGrade | None:
+        """The grade with the marks that the attempt that counts has so far."""
         points = self.student.adjustments.points
         manual = None if points is None else Score(points, self.student.manual_max or 0.0)
-        return compute_grade(self.attempts, self.rules, manual)
+        grade = compute_grade(self.rivals, self.rules, manual)
+        parts = self.version.manual
+        if not parts or grade is None or grade.manual:
+            return grade
+        marks = self.find_marks(grade.attempt)
+        given = marks.points if marks else {}
+        counted = [each for each in self.attempts if each.number == grade.attempt]
+        grade = compute_grade(add_marks(counted, sum(given.values()), sum(parts.values())), self.rules)
+        unmarked = tuple(name for name in parts if name not in given)
+        return grade and msgspec.structs.replace(grade, unmarked=unmarked or msgspec.UNSET)
+
+    @property
+    def rivals(self) -> Sequence[AttemptSummary]:
+        """The attempts as they compete to count: with full marks.
+
+        Marking then never changes the choice, and with equal marks, late work never lowers the grade.
+        """
+        maximum = sum(self.version.manual.values())
+        return add_marks(self.attempts, maximum, maximum)
+
+    def find_marks(self, attempt: int | None) -> Marks | None:
+        """Return an attempt's marks for the parts of this version, out of their present maximums."""
+        if (marks := self.student.marks.get(attempt or 0)) is None:
+            return None
+        parts = {name: maximum for name, maximum in self.version.manual.items() if name in marks.points}
+        points = {name: scale_points(marks.points[name], marks.maximums[name], parts[name]) for name in parts}
+        return msgspec.structs.replace(marks, points=points, maximums=parts)
 
     @property
     def in_doubt(self) -> list[AttemptSummary]:
         """The attempts for whose doubts the grade is withheld."""
-        return list_in_doubt(self.attempts, self.rules) if self.student.adjustments.points is None else []
+        return list_in_doubt(self.rivals, self.rules) if self.student.adjustments.points is None else []
 
 
 def resolve_class_rules(exercise: ExerciseRecord, offering: Offering | None) -> Rules:
@@ -70,12 +129,13 @@ class Cohort:
     selection: Selection
     version: VersionRecord
     rules: Rules
+    exercise_rules: Rules
 
     @classmethod
     def resolve(cls, exercise: ExerciseRecord, offering: Offering | None) -> Cohort:
         selection = Selection(exercise.id, offering.course.key if offering else NO_COURSE)
         version = resolve_version(exercise, offering)
-        return cls(offering, selection, version, resolve_class_rules(exercise, offering))
+        return cls(offering, selection, version, resolve_class_rules(exercise, offering), exercise.rules)
 
     @property
     def course(self) -> CourseRecord | None:
@@ -84,6 +144,21 @@ class Cohort:
     @property
     def is_archived(self) -> bool:
         return bool(self.course and self.course.is_archived)
+
+
+def find_seal(cohort: Cohort, rules: Rules) -> Seal:
+    """Return the seal of a student of a cohort who has these rules."""
+    version = cohort.version
+    if not version.needs_release:
+        return Seal()
+    release = _to_unix(find_release_time(rules, cohort.rules, cohort.exercise_rules))
+    due = max(_to_unix(rules.end), _to_unix(cohort.rules.end))
+    tests = {"": -math.inf, AFTER_DUE_DATE: min(due, release)}.get(version.seal, release)
+    return Seal(due, tests, release if version.manual else tests)
+
+
+def _to_unix(time: datetime | None) -> float:
+    return time.timestamp() if time else math.inf
 
 
 def read_cohorts(execute: Execute, exercise: ExerciseRecord) -> dict[tuple[str, str], Cohort]:
@@ -141,4 +216,6 @@ def complete_standings(
 def _combine(student: StudentRecord, cohort: Cohort, own: Sequence[AttemptSummary]) -> Standing:
     rules = adjust_rules(cohort.rules, student.adjustments)
     marked = [msgspec.structs.replace(each, late=True) if is_late(each, rules) else each for each in own]
-    return Standing(student, cohort.course, cohort.rules, rules, marked, cohort.version)
+    return Standing(
+        student, cohort.course, cohort.rules, rules, marked, cohort.version, find_seal(cohort, rules)
+    )

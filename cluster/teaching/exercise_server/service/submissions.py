@@ -40,7 +40,8 @@ def accept_submissions(engine: Engine, calls: Sequence[Call[Submission]]) -> lis
     retried = attempts.find_by_keys(execute, keys)
     if retried:
         engine.require_replication()
-    stored_bytes = attempts.measure_own(execute, list_student_ids(calls))
+    sealed = [session.student_id for session, _asked in calls if session.exercise.seal]
+    stored_bytes = attempts.measure_own(execute, list_student_ids(calls), sealed)
     space = Space(engine)
     accepted = []
 

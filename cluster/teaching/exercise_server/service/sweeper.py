@@ -16,6 +16,7 @@ from cluster.gateway.store.lanes import Lane
 from cluster.gateway.store.store import JobStore
 from cluster.gateway.store.waits import Wait, shorten_waits
 from cluster.teaching.exercise_server.service.recorder import record_stale
+from cluster.teaching.exercise_server.store.standings import mark_released
 
 POLL_S = 2.0
 
@@ -54,4 +55,6 @@ class Sweeper:
 
 def _sweep_batch(waits: Sequence[Wait], local: float, store: JobStore) -> bool:
     shorten_waits(store.engine, waits, local)
-    return record_stale(store.engine.execute, None, store.engine.now(local))
+    now = store.engine.now(local)
+    mark_released(store.engine.execute, now)
+    return record_stale(store.engine.execute, None, now)

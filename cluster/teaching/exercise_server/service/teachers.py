@@ -76,6 +76,17 @@ class Teacher:
     tenant: str = ""
     link: TeacherCredential | None = None
 
+    @property
+    def name(self) -> str:
+        """The name that a link carries; empty if there is none."""
+        return self.link.name if self.link else ""
+
+    def name_author(self, stated: str) -> str:
+        """Return the author of a change. A signed name replaces the one that the request states."""
+        return (
+            self.name or stated or ("an assistant" if self.link and self.link.is_assistant else "the teacher")
+        )
+
     def restrict(self, sign: Sign) -> Sign | None:
         """Return `sign` only for a token: a student's credential would outlast a link."""
         return None if self.link else sign

@@ -54,6 +54,8 @@ def archive(execute: Execute, course: CourseRecord) -> None:
         courses.pin(execute, offering, resolve_version(exercise, offering))
         rules = resolve_class_rules(exercise, offering)
         frozen = {name: getattr(rules, name) for name in _COURSE_RULES} | {"closed": True}
+        if not resolve_version(exercise, offering).needs_release:
+            del frozen["release"]  # the last release, which is not locked out, can't read that rule
         courses.set_own_rules(execute, attrs.evolve(offering, own_rules=RulesAsked(**frozen)))
 
 

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import math
 from collections.abc import Iterator, Sequence
 
 import attrs
@@ -9,7 +10,7 @@ import attrs
 from cluster.formatting import abbreviate, pluralize
 from cluster.gateway.store.engine import Execute
 from cluster.teaching.exercise_server.service.rules import adjust_rules, extends_deadline
-from cluster.teaching.exercise_server.service.standings import Cohort
+from cluster.teaching.exercise_server.service.standings import Cohort, find_seal
 from cluster.teaching.exercise_server.store import attempts, courses, drafts, exercises, regrades
 from cluster.teaching.exercise_server.store.courses import CourseRecord
 from cluster.teaching.exercise_server.store.exercises import StudentRecord
@@ -35,6 +36,10 @@ def _check_cohort(execute: Execute, cohort: Cohort, now: float) -> Iterator[str]
         yield f"archiving keeps the points that older tests gave to {pluralize(outdated, 'attempt')}"
     if withheld := attempts.count_withheld(execute, selection):
         yield f"archiving leaves {pluralize(withheld, 'student')} in doubt without a grade"
+    if unmarked := attempts.count_unmarked(execute, selection):
+        yield f"archiving leaves {pluralize(unmarked, 'student')} unmarked without a grade"
+    if find_seal(cohort, cohort.rules).grade == math.inf:
+        yield "archiving keeps the grades sealed: release them first"
     drafted = drafts.list_unsubmitted(execute, selection)
     if found := [each for each in students if each.id in drafted]:
         yield f"archiving leaves the unsubmitted draft of {_name(found)} without points"

@@ -14,7 +14,14 @@ import attrs
 import msgspec
 
 from cluster.api.doubts import Doubt
-from cluster.api.exercises import AttemptResult, AttemptSummary, DoubtState, SubmittedFiles
+from cluster.api.exercises import (
+    ATTEMPTS_MAX,
+    STUDENT_BYTES_MAX,
+    AttemptResult,
+    AttemptSummary,
+    DoubtState,
+    SubmittedFiles,
+)
 from cluster.gateway.store.engine import Execute
 from cluster.gateway.store.statements import Rows
 from cluster.teaching.exercise_server.store import exercises
@@ -30,10 +37,15 @@ DOUBT_MARKS: Mapping[DoubtState | msgspec.UnsetType, int] = {msgspec.UNSET: 0, "
 """The column `tries` of a result. With a column of their own, the last release would restore no backup."""
 
 IS_WITHHELD = (
-    "grade_points IS NULL AND EXISTS"
+    "grade_points IS NULL AND grade_source = '' AND EXISTS"
     " (SELECT 1 FROM attempts WHERE student = students.id AND points IS NULL AND tries < 0)"
 )
 """Selects the rows of `students` whose recorded grade is in doubt."""
+
+IS_UNMARKED = "grade_points IS NULL AND grade_source <> ''"
+"""Selects those who have no grade, although an attempt counts."""
+
+_SEALED_BYTES = STUDENT_BYTES_MAX // ATTEMPTS_MAX
 
 _SUMMARY = "number, version, created, due, points, points_max, kept, is_returned, key, tries"
 
@@ -55,17 +67,19 @@ SELECT id, tenant FROM (
 class StoredResults(msgspec.Struct, frozen=True, omit_defaults=True):
     """An attempt's result; `revealed` has the details of hidden tests, if they make a difference.
 
-    Only teachers see `doubts`, which may quote hidden tests.
+    Only teachers see `doubts`, which may quote hidden tests. If tests are sealed, students get one of
+    `stages` in place of the other two; None there repeats the stage before.
     """
 
     public: AttemptResult
     revealed: AttemptResult | None = None
     doubts: tuple[Doubt, ...] = ()
+    stages: tuple[AttemptResult | None, ...] = ()
 
     def select(self, *, reveal: bool) -> AttemptResult:
         """Return the result with the details of hidden tests only if they are revealed to its reader.
 
-        A teacher always sees them. For a student, `rules.is_revealed` decides at the time of each request.
+        A teacher always sees them. For a student, `Disclosure` decides at the time of each request.
         """
         if reveal and self.revealed is not None:
             return self.revealed
@@ -192,6 +206,12 @@ def count_withheld(execute: Execute, selection: Selection) -> int:
     return int(execute(query, selection.values).fetchone()[0])
 
 
+def count_unmarked(execute: Execute, selection: Selection) -> int:
+    """Return the number of some students who wait for marks."""
+    query = f"SELECT count(*) FROM students WHERE {selection.condition} AND {IS_UNMARKED}"  # noqa: S608 (constants)
+    return int(execute(query, selection.values).fetchone()[0])
+
+
 def set_version(execute: Execute, wanted: Iterable[tuple[int, int]], version: int) -> None:
     """Give a version to attempts without points, which are named by their students and numbers."""
     execute(
@@ -219,13 +239,17 @@ def has_pending(execute: Execute, selection: Selection) -> bool:
     return bool(execute(query, selection.values).fetchall())
 
 
-def measure_own(execute: Execute, students: list[int]) -> dict[int, int]:
-    """Return the bytes of each student's submissions and their results."""
+def measure_own(execute: Execute, students: list[int], sealed: Sequence[int] = ()) -> dict[int, int]:
+    """Return the bytes of each student's submissions and their results.
+
+    The results of the `sealed` students have a flat size, as a refusal would tell them the real one.
+    """
     query = (
-        "SELECT student, sum(length(files) + coalesce(length(results), 0))"
+        "SELECT student, sum(length(files)"
+        " + CASE WHEN student IN ? THEN ? ELSE coalesce(length(results), 0) END)"
         " FROM attempts JOIN submissions ON attempt = id WHERE student IN ? GROUP BY student"
     )
-    return {student: int(size) for student, size in execute(query, (students,))}
+    return {student: int(size) for student, size in execute(query, (list(sealed), _SEALED_BYTES, students))}
 
 
 def find_by_keys(execute: Execute, keys: Mapping[int, str]) -> dict[int, KeyedAttempt]:

@@ -12,7 +12,7 @@ from typing import Literal
 import attrs
 import msgspec
 
-from cluster.api.exercises import STUDENTS_MAX, Adjustments, Rules
+from cluster.api.exercises import STUDENTS_MAX, Adjustments, Marks, Rules
 from cluster.gateway.store.engine import Engine, Execute
 from cluster.gateway.store.statements import Rows
 from cluster.migrations.store.last_release import FORGET_LATE_RULES
@@ -65,13 +65,42 @@ REVOKE = f"revoked = CASE revoked WHEN {Admission.ADMITTED:d} THEN {Admission.RE
 """The assignment of a revocation. A dropped student stays dropped."""
 
 
-class VersionRecord(msgspec.Struct, frozen=True):
-    """The facts of a version that tables and lists need."""
+class VersionRecord(msgspec.Struct, frozen=True, omit_defaults=True):
+    """The facts of a version that tables and lists need.
+
+    Attributes:
+        manual: the maximums of the parts that a person marks. `points_max` includes them.
+        seal: see `Rubric.seal`.
+    """
 
     number: int
     title: str
     points_max: float
     protected: bool
+    manual: dict[str, float] = {}
+    seal: str = ""
+
+    @property
+    def needs_release(self) -> bool:
+        return bool(self.manual or self.seal)
+
+
+class _BesideRules(msgspec.Struct, frozen=True, omit_defaults=True):
+    """Further keys of the column `rules`. The last release would restore no backup with new columns."""
+
+    manual: dict[str, float] = {}
+    seal: str = ""
+
+
+class _BesideAdjustments(msgspec.Struct, frozen=True, omit_defaults=True):
+    """Further keys of the column `adjustments`, for the same reason."""
+
+    marks: dict[int, Marks] = {}
+    requester: str = ""
+
+
+def _encode_together(main: msgspec.Struct, further: msgspec.Struct) -> bytes:
+    return msgspec.json.encode(msgspec.to_builtins(main) | msgspec.to_builtins(further))
 
 
 @attrs.frozen
@@ -92,10 +121,14 @@ class ExerciseRecord:
     rules: Rules
     id_column: str = ""
     pinned: VersionRecord | None = None
+    manual: dict[str, float] = attrs.field(factory=dict, hash=False)
+    seal: str = ""
 
     @property
     def newest(self) -> VersionRecord:
-        return VersionRecord(self.version, self.title, self.points_max, self.protected)
+        return VersionRecord(
+            self.version, self.title, self.points_max, self.protected, self.manual, self.seal
+        )
 
     def with_version(self, version: VersionRecord) -> ExerciseRecord:
         """Return the exercise as the students with this version see it."""
@@ -105,6 +138,8 @@ class ExerciseRecord:
             title=version.title,
             points_max=version.points_max,
             protected=version.protected,
+            manual=version.manual,
+            seal=version.seal,
         )
 
 
@@ -119,6 +154,8 @@ class StudentRecord:
         generation: part of each credential. It is random, because the last release may give a student's
             `id` out again; a revocation replaces it.
         manual_max: the exercise's maximum when the manual points were set.
+        marks: by the numbers of the attempts.
+        requester: who has last confirmed a regrade or accepted a draft, whose points come later.
     """
 
     id: int
@@ -131,6 +168,8 @@ class StudentRecord:
     revoked: bool = attrs.field(converter=bool)
     adjustments: Adjustments = attrs.field(factory=Adjustments)
     manual_max: float | None = None
+    marks: dict[int, Marks] = attrs.field(factory=dict, hash=False)
+    requester: str = ""
 
     @property
     def course_key(self) -> tuple[str, str]:
@@ -237,6 +276,8 @@ def add_version(engine: Engine, record: ExerciseRecord, content: bytes) -> bool:
     growth = len(content) + OVERHEAD - int(execute(query, (record.id,)).fetchone()[0])
     if not has_room(engine, record.tenant, growth):
         return False
+    if record.newest.needs_release:
+        engine.lock_out_last_release()
     execute(f"DELETE FROM versions WHERE {unused}", (record.id,))  # noqa: S608 (constants)
     execute(
         f"INSERT INTO exercises ({_COLUMNS}, size) VALUES (?, ?, ?, ?, ?, ?, ?, ?, 0)"  # noqa: S608 (constants)
@@ -250,7 +291,7 @@ def add_version(engine: Engine, record: ExerciseRecord, content: bytes) -> bool:
             record.version,
             record.points_max,
             int(record.protected),
-            msgspec.json.encode(record.rules),
+            _encode_together(record.rules, _BesideRules(record.manual, record.seal)),
         ),
     )
     set_rules(engine, record.id, record.rules)
@@ -269,7 +310,9 @@ def read_version(execute: Execute, exercise: str, number: int) -> bytes | None:
 
 def set_rules(engine: Engine, exercise: str, rules: Rules) -> None:
     """Replace the rules of an exercise."""
-    engine.execute("UPDATE exercises SET rules = ? WHERE id = ?", (msgspec.json.encode(rules), exercise))
+    for (stored,) in engine.execute("SELECT rules FROM exercises WHERE id = ?", (exercise,)).fetchall():
+        encoded = _encode_together(rules, msgspec.json.decode(stored, type=_BesideRules))
+        engine.execute("UPDATE exercises SET rules = ? WHERE id = ?", (encoded, exercise))
     if engine.is_shared:
         engine.execute(FORGET_LATE_RULES)
 
@@ -451,8 +494,8 @@ def select_students(execute: Execute, selection: Selection) -> list[StudentRecor
 
 
 def set_adjustments(engine: Engine, tenant: str, student: StudentRecord) -> bool:
-    """Store a student's adjustments; return False if a longer comment exceeds the quota's reserve."""
-    if student.adjustments.comment and not has_room(
+    """Store a student's adjustments and marks; return False if longer comments exceed the quota's reserve."""
+    if (student.adjustments.comment or student.marks) and not has_room(
         engine, tenant, _measure_growth(engine.execute, student), with_reserve=True
     ):
         return False
@@ -461,8 +504,8 @@ def set_adjustments(engine: Engine, tenant: str, student: StudentRecord) -> bool
 
 
 def write_adjustments(execute: Execute, student: StudentRecord) -> None:
-    """Store a student's adjustments, even beyond the quota."""
-    data = msgspec.json.encode(student.adjustments)
+    """Store a student's adjustments and marks, even beyond the quota."""
+    data = _encode_adjustments(student)
     execute(
         "UPDATE exercises SET size = size + ?"
         " - (SELECT coalesce(length(adjustments), 0) FROM students WHERE students.id = ?) WHERE id = ?",
@@ -474,9 +517,13 @@ def write_adjustments(execute: Execute, student: StudentRecord) -> None:
     )
 
 
+def _encode_adjustments(student: StudentRecord) -> bytes:
+    return _encode_together(student.adjustments, _BesideAdjustments(student.marks, student.requester))
+
+
 def _measure_growth(execute: Execute, student: StudentRecord) -> int:
     query = "SELECT coalesce(length(adjustments), 0) FROM students WHERE id = ?"
-    return len(msgspec.json.encode(student.adjustments)) - int(execute(query, (student.id,)).fetchone()[0])
+    return len(_encode_adjustments(student)) - int(execute(query, (student.id,)).fetchone()[0])
 
 
 def revoke(execute: Execute, student: int) -> None:
@@ -490,7 +537,8 @@ def _select(execute: Execute, condition: str, *values: object) -> list[ExerciseR
     records = []
     for *row, rules, id_column, pinned in execute(query, values).fetchall():
         fields = (*row, msgspec.json.decode(rules, type=Rules), id_column, decode_pin(pinned))
-        records.append(ExerciseRecord(*fields))
+        further = msgspec.structs.astuple(msgspec.json.decode(rules, type=_BesideRules))
+        records.append(ExerciseRecord(*fields, *further))
     return records
 
 
@@ -499,5 +547,6 @@ def _select_students(execute: Execute, condition: str, *values: object) -> list[
     records = []
     for *row, adjustments, manual_max in execute(query, values).fetchall():
         fields = (*row, msgspec.json.decode(adjustments or b"{}", type=Adjustments), manual_max)
-        records.append(StudentRecord(*fields))
+        further = msgspec.structs.astuple(msgspec.json.decode(adjustments or b"{}", type=_BesideAdjustments))
+        records.append(StudentRecord(*fields, *further))
     return records

@@ -58,15 +58,18 @@ def _find_merged(execute: Execute, links: Collection[Link]) -> dict[Link, Studen
     return {link: students[number] for link, number in numbers.items()}
 
 
-def merge(execute: Execute, exercise: str, pairs: Sequence[Pair]) -> None:
+def merge(execute: Execute, exercise: str, pairs: Sequence[Pair]) -> dict[tuple[int, int], int]:
     """Give each kept row the work, the id and the course of the other, which is deleted.
 
-    There must be a pair. The caller must write the adjustments, and record the grades.
+    There must be a pair. The caller must write the adjustments and the marks, and record the grades.
+
+    Returns:
+        The new number of each attempt, by its earlier student and number.
     """
     owners = {row.id: kept.id for kept, other in pairs for row in (kept, other)}
     both = Selection(exercise, students=tuple(owners))
     regrades.discard(execute, both)  # the two may have been confirmed with different options
-    _merge_attempts(execute, pairs, owners)
+    numbers = _merge_attempts(execute, pairs, owners)
     _merge_drafts(execute, exercise, owners)
     _merge_histories(execute, pairs, both)
     rows = execute(
@@ -88,6 +91,7 @@ def merge(execute: Execute, exercise: str, pairs: Sequence[Pair]) -> None:
             " WHERE id = ?",
             (other.context, other.external, other.name, admissions[other.id], merged_links, kept.id),
         )
+    return numbers
 
 
 def _parse_links(text: str, generation: int) -> list[str]:
@@ -95,12 +99,16 @@ def _parse_links(text: str, generation: int) -> list[str]:
     return [link for link, _separator, own in words if int(own) == generation]
 
 
-def _merge_attempts(execute: Execute, pairs: Sequence[Pair], owners: Mapping[int, int]) -> None:
+def _merge_attempts(
+    execute: Execute, pairs: Sequence[Pair], owners: Mapping[int, int]
+) -> dict[tuple[int, int], int]:
     """Number all attempts by their times, because the last one may be the one that counts."""
-    query = "SELECT student, id FROM attempts WHERE student IN ? ORDER BY created, id"
+    query = "SELECT student, number, id FROM attempts WHERE student IN ? ORDER BY created, id"
     authors = set()
     merged: dict[int, list[int]] = {}
-    for student, attempt in execute(query, (list(owners),)).fetchall():
+    rows = execute(query, (list(owners),)).fetchall()
+    new_numbers = {}
+    for student, _number, attempt in rows:
         authors.add(student)
         merged.setdefault(owners[student], []).append(attempt)
     for kept, other in pairs:
@@ -112,9 +120,11 @@ def _merge_attempts(execute: Execute, pairs: Sequence[Pair], owners: Mapping[int
             (other.id, kept.id),
         )
         for number, attempt in enumerate(merged[kept.id], 1):
+            new_numbers[attempt] = number
             # Negative at first, so that a student's numbers stay unique.
             execute("UPDATE attempts SET student = ?, number = ? WHERE id = ?", (kept.id, -number, attempt))
         execute("UPDATE attempts SET number = -number WHERE student = ?", (kept.id,))
+    return {(student, number): new_numbers.get(attempt, number) for student, number, attempt in rows}
 
 
 def _merge_drafts(execute: Execute, exercise: str, owners: Mapping[int, int]) -> None:

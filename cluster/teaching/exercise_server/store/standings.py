@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import math
 from collections.abc import Mapping, Sequence
 from datetime import UTC, datetime
 from typing import NamedTuple
@@ -14,7 +15,7 @@ from cluster.api.gradebook import Score
 from cluster.gateway.store.engine import Execute
 from cluster.gateway.store.statements import Rows
 from cluster.teaching.exercise_server.store import exercises
-from cluster.teaching.exercise_server.store.attempts import IS_WITHHELD
+from cluster.teaching.exercise_server.store.attempts import IS_UNMARKED, IS_WITHHELD
 from cluster.teaching.exercise_server.store.exercises import CHANGE_BYTES, Selection, StudentRecord
 
 HISTORY_MAX = 2 * ATTEMPTS_MAX
@@ -46,6 +47,7 @@ class ScoreRow(NamedTuple):
     revoked: bool
     score: Score | None
     is_withheld: bool
+    is_unmarked: bool
 
 
 class Outcome(msgspec.Struct, frozen=True, array_like=True):
@@ -77,15 +79,15 @@ def list_recorded(execute: Execute, selection: Selection) -> dict[int, RecordedG
 
 def list_scores(execute: Execute, selections: Sequence[Selection]) -> list[dict[str, ScoreRow]]:
     """Return for each selection of one course the recorded grades, by the students' ids."""
-    columns_sql = f"external, name, revoked, grade_points, grade_max, {IS_WITHHELD}"
+    columns_sql = f"external, name, revoked, grade_points, grade_max, {IS_WITHHELD}, {IS_UNMARKED}"
     query = f"SELECT {columns_sql} FROM students WHERE {{}} ORDER BY id"  # noqa: S608 (constants)
     cursors = [execute(query.format(selection.condition), selection.values) for selection in selections]
     columns = []
     for cursor in cursors:
         column = {}
-        for external, name, revoked, points, points_max, is_withheld in cursor:
+        for external, name, revoked, points, points_max, is_withheld, is_unmarked in cursor:
             score = None if points is None else Score(points, points_max)
-            column[external] = ScoreRow(name, bool(revoked), score, bool(is_withheld))
+            column[external] = ScoreRow(name, bool(revoked), score, bool(is_withheld), bool(is_unmarked))
         columns.append(column)
     return columns
 
@@ -189,6 +191,19 @@ def set_stale(execute: Execute, selection: Selection, *, is_stale: bool) -> None
         f"UPDATE students SET is_stale = ? WHERE {selection.condition} AND is_stale <> ?",  # noqa: S608 (constants)
         (int(is_stale), *selection.values, int(is_stale)),
     )
+
+
+def set_stale_later(execute: Execute, times: Mapping[int, float]) -> None:
+    """Have `mark_released` mark students once these Unix times have come."""
+    rows = Rows("student INTEGER, due INTEGER", [(each, math.ceil(time)) for each, time in times.items()])
+    execute("UPDATE students SET is_stale = given.due FROM given WHERE id = given.student", rows)
+
+
+def mark_released(execute: Execute, now: float) -> None:
+    """Mark the students of `set_stale_later` whose time has come. Without any, this only reads."""
+    condition = "is_stale > 1 AND is_stale <= ?"
+    if execute(f"SELECT 1 FROM students WHERE {condition} LIMIT 1", (int(now),)).fetchall():  # noqa: S608 (constants)
+        execute(f"UPDATE students SET is_stale = 1 WHERE {condition}", (int(now),))  # noqa: S608 (constants)
 
 
 def find_with_stale(execute: Execute, selections: Sequence[Selection]) -> Selection | None:

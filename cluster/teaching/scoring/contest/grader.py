@@ -18,7 +18,7 @@ from cluster.teaching.scoring.model.verdict import Verdict
 from cluster.teaching.scoring.points.grades import Grade, scale_points, ungraded
 from cluster.teaching.scoring.points.responses import CaseResult, ProgramOutcome
 from cluster.teaching.scoring.points.rubric import Rubric
-from cluster.teaching.scoring.points.scorer import score
+from cluster.teaching.scoring.points.scorer import score, score_unsealed
 from cluster.teaching.scoring.points.timeouts import locate_timeouts
 from cluster.teaching.scoring.tasks.rounds import Rounds
 
@@ -110,7 +110,8 @@ class ContestGrader:
         notes = (*outcome.notes, *filter(None, [result.student_hint]))
         judgement = judge(self._problem, outcome.runs)
         grade = score(self._rubric, submission, [whole], notes)
-        grade = attrs.evolve(grade, judgement=judgement, doubts=outcome.doubts)
+        unsealed = score_unsealed(self._rubric, submission, outcome.notes, [whole])
+        grade = attrs.evolve(grade, judgement=judgement, doubts=outcome.doubts, unsealed=unsealed)
         grade = locate_timeouts(grade, self._rubric.assignment, outcome.sources)
         if self._has_own_scoring:
             return grade

@@ -17,6 +17,7 @@ _TIME_RULES = {
     "deadline": "the deadline",
     "late_until": "the end of late work",
     "reveal": "the reveal time",
+    "release": "the release time",
 }
 
 
@@ -43,9 +44,16 @@ def find_reveal_time(rules: Rules, exercise_rules: Rules) -> datetime | None:
     They stay hidden while the student may submit. Only a teacher who sets `reveal` before the exercise's own
     deadline has asked for the opposite.
     """
-    if rules.reveal and rules.end and rules.end != exercise_rules.deadline:
-        return max(rules.reveal, rules.end)
-    return rules.reveal
+    return _postpone(rules.reveal, rules, exercise_rules.deadline)
+
+
+def find_release_time(rules: Rules, class_rules: Rules, exercise_rules: Rules) -> datetime | None:
+    """Return the same for sealed results, to a student whose class has these rules."""
+    return _postpone(rules.release, rules, exercise_rules.deadline if rules.end == class_rules.end else None)
+
+
+def _postpone(time: datetime | None, rules: Rules, common_deadline: datetime | None) -> datetime | None:
+    return max(time, rules.end) if time and rules.end and rules.end != common_deadline else time
 
 
 def list_change_warnings(change: ExerciseChange) -> list[str]:
@@ -59,6 +67,7 @@ def list_change_warnings(change: ExerciseChange) -> list[str]:
         *list_loopholes(rules, after.rules),
         *_check_late_work(rules),
         *_check_reveals(change),
+        *_check_release(change),
         *check_deadline(None if rules.closed else rules.end, change.now),
         *_check_versions(change),
     ]
@@ -174,6 +183,26 @@ def _check_reveals(change: ExerciseChange) -> Iterator[str]:
                     f"while {labels[each.id]} can still submit"
                 )
                 break
+
+
+def _check_release(change: ExerciseChange) -> Iterator[str]:
+    """Warn if results wait for a release, or if a class gets them while students can still submit."""
+    exercise = change.after
+    course = _find_course(exercise, change.course)
+    own = course or exercise
+    if not own.needs_release:
+        return
+    time = find_release_time(own.rules, own.rules, exercise.rules)
+    if time is None:
+        if change.before is None or change.before.version != exercise.version:
+            command = f"javacluster exercises release {shlex.quote(exercise.name)}"
+            yield f"No release time is set: `{command}` gives students the sealed results and the marks"
+        return
+    classes = [each.rules for each in exercise.courses] or [exercise.rules]
+    if any(each.end and _accepts_work(each, max(time, change.now)) for each in (own.rules, *classes)):
+        yield f"Results are released from {format_time(time)}, while some students can still submit"
+    if time != own.rules.release and change.now < time:
+        yield f"Results stay sealed until {format_time(time)}, because students can submit until then"
 
 
 def _check_versions(change: ExerciseChange) -> Iterator[str]:

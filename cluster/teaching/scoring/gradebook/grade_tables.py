@@ -25,7 +25,7 @@ _DELIVERIES = {"none": "", "waiting": "Being sent", "delivered": "Delivered", "f
 
 def list_remarks(student: Student) -> str:
     """Return what is special about a student's grade, rules and state."""
-    grade = student.grade
+    grade = student.grade or student.provisional
     own = student.adjustments
     remarks = []
     if grade and grade.manual:
@@ -95,7 +95,22 @@ _PAGE_LAYOUT = (
 
 def tabulate_students(students: Iterable[Student]) -> Table:
     """Return the table of `exercises students` and `exercises export`."""
-    return [[*_COMMAND_LAYOUT], *(_list_cells(each, _COMMAND_LAYOUT) for each in students)]
+    students = list(students)
+    table: Table = [[*_COMMAND_LAYOUT], *(_list_cells(each, _COMMAND_LAYOUT) for each in students)]
+    return _add_parts(table, students)
+
+
+def _add_parts(table: Table, students: Sequence[Student]) -> Table:
+    """If a person marks parts, append a column for the tests and one for each part."""
+    names = dict.fromkeys(name for each in students for name in (*(each.marks or ()), *(each.unmarked or ())))
+    if names:
+        table[0] += ["Points: Tests", *(f"Points: {name}" for name in names)]
+        for row, student in zip(table[1:], students, strict=True):
+            row += [
+                None if student.tests is msgspec.UNSET else student.tests,
+                *map((student.marks or {}).get, names),
+            ]
+    return table
 
 
 def tabulate_gradebook(book: Gradebook) -> Table:
@@ -104,7 +119,7 @@ def tabulate_gradebook(book: Gradebook) -> Table:
     for row in book.rows:
         outcomes = map(_OUTCOMES.get, row.outcomes.ljust(len(book.columns)))
         table.append([*_list_cells(row.student, _PAGE_LAYOUT), *outcomes])
-    return table
+    return _add_parts(table, [row.student for row in book.rows])
 
 
 def tabulate_term(term: CourseTable) -> Table:
@@ -114,7 +129,11 @@ def tabulate_term(term: CourseTable) -> Table:
     course = term.course.name or term.course.id[:SHORT_ID]
     for student in term.students:
         points, total = scale_scores(student.scores, term.exercises)
-        table.append([student.id, student.name, course, *points, None if student.in_doubt else total])
+        unmarked = student.unmarked or ()
+        cells = ("unmarked" if at in unmarked else each for at, each in enumerate(points))
+        table.append(
+            [student.id, student.name, course, *cells, None if student.in_doubt or unmarked else total]
+        )
     return table
 
 

@@ -29,6 +29,20 @@ def compute_grade(
     return _score(counted, rules) if counted and not list_in_doubt(attempts, rules) else None
 
 
+def add_marks(attempts: Sequence[AttemptSummary], points: float, maximum: float) -> Sequence[AttemptSummary]:
+    """Return the attempts with further points for the graded ones, so that a penalty applies to the sum."""
+
+    def add(attempt: AttemptSummary) -> AttemptSummary:
+        return replace(
+            attempt,
+            points=round(max(attempt.points or 0.0, 0.0) + points, _DECIMALS),
+            points_max=round((attempt.points_max or 0.0) + maximum, _DECIMALS),
+            kept=attempt.kept and round(attempt.kept + points, _DECIMALS),
+        )
+
+    return [add(each) if each.status == "graded" else each for each in attempts] if maximum else attempts
+
+
 def list_in_doubt(attempts: Sequence[AttemptSummary], rules: Rules) -> list[AttemptSummary]:
     """Return the attempts in doubt that would give another grade if they earned every point, or none."""
     doubtful = [each for each in attempts if each.doubt and not is_corrected(each, attempts, rules)]

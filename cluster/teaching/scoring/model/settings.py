@@ -34,9 +34,11 @@ STDOUT = "stdout"
 """The entry of `output_file` that stands for standard output."""
 
 OUTPUT_FILES_MAX = 20
+MANUAL_PARTS_MAX = 20
 
 _DATA_NAME = re.compile(r"(?:[\w-]+/)*[\w.-]*\w\.(?!java\Z)\w+")
 _LOCALE = re.compile(r"[A-Za-z]{2,3}(?:[_-](?:[A-Za-z]{2}|[0-9]{3}))?")
+_PART_NAME = re.compile(r"[^\x00-\x1f\x7f]{1,60}")
 _CONTROL = re.compile(r"[\x00-\x1f\x7f]")
 
 _UNREPEATABLE = re.compile(
@@ -296,6 +298,8 @@ class Settings(Section, frozen=True):
             can be confirmed prints its subject.
         out_of: the maximum grade. The total of all tests and other parts is scaled to it. Default: no
             scaling.
+        manual: parts that a person marks, with their points, such as `{Design: 20, Comments: 10}`. They add
+            to the tests' points, which `out_of` scales to the rest.
         files: all data files that programs get; unit tests also get the others that they name. Default: those
             that the tests need.
         leave_out: files that are ignored, such as notes or a second solution.
@@ -309,6 +313,8 @@ class Settings(Section, frozen=True):
         dependencies: Maven coordinates of the form `GROUP:ARTIFACT:VERSION`, which replace those of the build
             file. Default: the build's.
         hidden: tests of which students see only the name, the verdict and the points.
+        sealed: in an exercise, students learn nothing about the `hidden` tests, and get no points, until you
+            release the results.
         protected: a list names the APIs that the task needs in addition, such as `[reflection]`. `false`
             means `unprotected: true`. Default: protected, with the harmless APIs that your own code uses.
         unprotected: turns protection off, as `--unprotected` does. A submission can then forge the results of
@@ -381,6 +387,8 @@ class Settings(Section, frozen=True):
     confirmed: Names = ()
     points_per_invocation: bool | UnsetType = UNSET
     ignore_annotations: Names = ()
+    manual: dict[str, Points] = msgspec.field(default_factory=dict)
+    sealed: bool = False
 
     @property
     def outputs(self) -> tuple[str, ...]:
@@ -451,7 +459,16 @@ class Settings(Section, frozen=True):
                 for key, names in (("forbid", rule.forbid), ("allow", rule.allow))
                 if isinstance(names, str) and not re.fullmatch(r"\S+", names)
             )
-        return [*found, *self._check_cases(), *self._check_outputs()]
+        return [*found, *self._check_cases(), *self._check_outputs(), *self._check_manual()]
+
+    def _check_manual(self) -> Iterator[str]:
+        """Yield the problems of the parts that a person marks."""
+        if len(self.manual) > MANUAL_PARTS_MAX or not all(map(_PART_NAME.fullmatch, self.manual)):
+            yield f"$.manual: name at most {MANUAL_PARTS_MAX} parts, each with 1 to 60 characters"
+        if not all(self.manual.values()):
+            yield "$.manual: give each part more than 0 points, as in `{Design: 20}`"
+        if self.out_of is not UNSET and self.out_of < (total := sum(self.manual.values())):
+            yield f"$.out_of: it includes the {total:g} points under `manual`: raise it, or lower those"
 
     def _check_cases(self) -> Iterator[str]:
         """Yield the contradictions among the keys of input/output tests."""

@@ -30,7 +30,7 @@ from cluster.teaching.scoring.points.guesses import review_failures
 from cluster.teaching.scoring.points.helper_classes import list_unit_helpers
 from cluster.teaching.scoring.points.responses import ProgramOutcome, Reason
 from cluster.teaching.scoring.points.rubric import Rubric
-from cluster.teaching.scoring.points.scorer import grade_submission
+from cluster.teaching.scoring.points.scorer import grade_submission, score_unsealed
 from cluster.teaching.scoring.points.source_roles import find_test_words
 from cluster.teaching.scoring.points.timeouts import locate_timeouts
 from cluster.teaching.scoring.points.violations import doubt_forbidden, list_blocking
@@ -100,6 +100,11 @@ class SubmissionGrader:
         grade = grade_submission(rubric, self._environment, submission, notes, results)
         grade = locate_timeouts(grade, rubric.assignment, contents.sources)
         grade = review_failures(rubric.assignment, grade, contents.sources)
+        if unsealed := score_unsealed(rubric, submission, notes, results):
+            unsealed = locate_timeouts(unsealed, rubric.assignment, contents.sources)
+            grade = attrs.evolve(
+                grade, unsealed=review_failures(rubric.assignment, unsealed, contents.sources)
+            )
         if not has_program:  # the worker's notes would be about the placeholder
             grade = attrs.evolve(grade, notes=notes)
         changed_tests = self._find_changed_tests(submission, contents)

@@ -25,7 +25,6 @@ from cluster.teaching.scoring.points.overloads import check_overloads
 from cluster.teaching.scoring.points.protection import Policy, sort_reasons
 from cluster.teaching.scoring.points.responses import Compilation, ProgramOutcome, UnitResult
 from cluster.teaching.scoring.points.rubric import (
-    VISIBLE,
     Rubric,
     build_items,
     check_patterns,
@@ -210,7 +209,6 @@ def build_rubric(assignment: Assignment, baseline: Baseline, policy: Policy) -> 
         *check_overloads(items),
         *_check_disabled(rubric),
         *_check_adapter(assignment),
-        *_check_sealed(rubric),
     ]
     if units and units.compilation:
         warnings += _check_compilation(units.compilation, unused)
@@ -373,19 +371,6 @@ def _check_adapter(assignment: Assignment) -> Iterator[Doubt]:
             confirm(f"assumptions pass in {adapted}", "A failed assumption earns the test's points"),
         )
         yield Doubt(f"{adapted}: under JUnit4TestAdapter, a test whose assumption fails passes", answers)
-
-
-def _check_sealed(rubric: Rubric) -> Iterator[Doubt]:
-    """Doubt an exercise with tests whose results Gradescope would withhold."""
-    keys = abbreviate([item.key for item in rubric.items if item.visibility != VISIBLE])
-    if keys and rubric.assignment.shown is not None:
-        answers = (
-            Answer("Publish the assignment without these tests, and run `grade` with them on the attempts"),
-            confirm(f"students see the verdicts of {keys}", "Show their verdicts and points at once"),
-        )
-        yield Doubt(
-            f"Gradescope withholds the results of {keys}, but an exercise shows each verdict", answers
-        )
 
 
 def _check_solution_compiles(assignment: Assignment, results: Sequence[ProgramOutcome]) -> None:

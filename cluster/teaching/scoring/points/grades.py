@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import re
-from collections.abc import Iterator, Sequence
+from collections.abc import Iterator, Mapping, Sequence
 from typing import NamedTuple
 
 import attrs
@@ -118,6 +118,8 @@ class Grade:
         changed_tests: names of the assignment's test files of which it has another version.
         hint_codes: those of its results' hints.
         doubts: why its points may be wrong. After the gate, it has no points if there is one.
+        unsealed: for an exercise with sealed tests, the part of it that may be shown before their release.
+        omitted: the visibilities of the tests that its feedback leaves out.
     """
 
     submission: Submission
@@ -135,6 +137,8 @@ class Grade:
     changed_tests: tuple[str, ...] = ()
     hint_codes: frozenset[str] = frozenset()
     doubts: tuple[Doubt, ...] = attrs.field(default=(), hash=False)
+    unsealed: Grade | None = None
+    omitted: tuple[str, ...] = ()
 
     @property
     def name(self) -> str:
@@ -154,9 +158,10 @@ class Grade:
         return [(group, _find_share(group, shares)) for group in groups]
 
     def list_tests(self) -> list[tuple[Test, bool]]:
-        """Return each test, and whether a group's points replace its own."""
+        """Return each test that feedback has, and whether a group's points replace its own."""
         grouped = collect_members(group for group, _share in self.groups)
-        return [(test, position in grouped) for position, test in enumerate(self.tests)]
+        listed = enumerate(self.tests)
+        return [(test, at in grouped) for at, test in listed if test.visibility not in self.omitted]
 
     @property
     def further_parts(self) -> list[Part]:
@@ -169,6 +174,11 @@ class Grade:
         verdicts = [test.verdict for test in self.tests]
         unscored_jobs = [part.job_verdict for part in self.parts if part.points is None]
         return set(INCONCLUSIVE).intersection([*verdicts, *unscored_jobs])
+
+    @property
+    def manual(self) -> Mapping[str, float]:
+        """The parts that a person must still mark, with their maximums. `points` lacks them."""
+        return self.rubric.assignment.settings.manual if self.rubric else {}
 
     @property
     def suspicion(self) -> str:
@@ -264,10 +274,10 @@ def _find_maximum(rubric: Rubric) -> float:
 
 def scale_points(rubric: Rubric, points: float | None, maximum: float) -> Points:
     """Apply `out_of` to points and their maximum, and round both."""
-    out_of = rubric.assignment.settings.out_of
+    settings = rubric.assignment.settings
     scale = 1.0
-    if maximum and not isinstance(out_of, UnsetType):
-        scale = out_of / maximum
+    if maximum and not isinstance(settings.out_of, UnsetType):
+        scale = max(settings.out_of - sum(settings.manual.values()), 0.0) / maximum
     earned = None if points is None else round(points * scale, DECIMALS)
     return Points(earned, round(maximum * scale, DECIMALS))
 

@@ -37,7 +37,10 @@ MAXIMUM_TAG = "maxpoints="
 """PrairieLearn's tag for the points of all tests in a class."""
 
 VISIBLE = "visible"
-_VISIBILITIES = frozenset({VISIBLE, "hidden", "after_due_date", "after_published"})
+NEVER = "hidden"
+AFTER_DUE_DATE = "after_due_date"
+AFTER_PUBLISHED = "after_published"
+_VISIBILITIES = frozenset({VISIBLE, NEVER, AFTER_DUE_DATE, AFTER_PUBLISHED})
 """Gradescope's values."""
 
 
@@ -134,6 +137,14 @@ class Rubric:
     def has_hidden_units(self) -> bool:
         """Whether a unit test is hidden, so that the visible ones need a job of their own."""
         return any(item.unit and item.hidden for item in self.items)
+
+    @property
+    def seal(self) -> str:
+        """When an exercise shows points: `AFTER_DUE_DATE` or `AFTER_PUBLISHED`; empty for at once."""
+        visibilities = {item.visibility for item in self.items} - {VISIBLE}
+        if self.assignment.settings.sealed or visibilities - {AFTER_DUE_DATE}:
+            return AFTER_PUBLISHED
+        return AFTER_DUE_DATE if visibilities else ""
 
 
 def collect_members(groups: Iterable[Group]) -> set[int]:
@@ -450,7 +461,7 @@ def _read_visibility(declared: DeclaredTest) -> str:
         return VISIBLE
     _enum, _dot, constant = graded.text("visibility").rpartition(".")
     visibility = constant.lower() or VISIBLE
-    return visibility if visibility in _VISIBILITIES else "hidden"
+    return visibility if visibility in _VISIBILITIES else NEVER
 
 
 def _is_disabled(declared: DeclaredTest, listed: UnitResult | None, *, is_solution: bool) -> bool:

@@ -13,7 +13,7 @@ from cluster.teaching.scoring.model.verdict import INCONCLUSIVE, Verdict
 from cluster.teaching.scoring.points import verdicts, withholding
 from cluster.teaching.scoring.points.dialogs import describe_missing_screen, has_missed_screen
 from cluster.teaching.scoring.points.excerpts import hide_excerpts
-from cluster.teaching.scoring.points.grades import Grade, scale_points, split_messages, sum_tests
+from cluster.teaching.scoring.points.grades import Grade, Test, scale_points, split_messages, sum_tests
 from cluster.teaching.scoring.points.protection import sort_reasons
 from cluster.teaching.scoring.points.responses import (
     ERROR_MARK,
@@ -22,7 +22,7 @@ from cluster.teaching.scoring.points.responses import (
     Reason,
     SubmissionResults,
 )
-from cluster.teaching.scoring.points.rubric import Rubric
+from cluster.teaching.scoring.points.rubric import AFTER_DUE_DATE, Rubric, collect_members
 from cluster.wire.hints import JAVAFX, Hint
 
 _REFUSED = "the tests are protected, and did not run"
@@ -64,6 +64,39 @@ def score(
     """
     jobs = _name_results(rubric, results, has_visible_job=False)
     return _score_jobs(rubric, submission, replace(jobs, visible_tests=visible), notes)
+
+
+def score_unsealed(
+    rubric: Rubric, submission: Submission, notes: Sequence[str], results: Sequence[ProgramOutcome]
+) -> Grade | None:
+    """Return the visible tests, and those for after the due date; None unless an exercise seals the others.
+
+    It has no points, and the visible unit tests are those of their own job. So nothing else in it depends on
+    how the other tests have ended.
+    """
+    assignment = rubric.assignment
+    if not rubric.seal or assignment.shown is None:
+        return None
+    jobs = _name_results(rubric, results, has_visible_job=rubric.has_hidden_units)
+    units = jobs.unit_tests or ProgramOutcome(Verdict.OK)
+    public_units = jobs.visible_tests or units
+    refusal = _explain_refusal(rubric, units, public_units)
+    scored, alone = (verdicts.score_units(rubric, job, refusal).tests for job in (units, public_units))
+    tests: list[Test] = [each if each.hidden else own for each, own in zip(scored, alone, strict=True)]
+    for case in verdicts.score_cases(rubric, jobs.cases):
+        if case.hidden and (assignment.settings.stop or assignment.problem):
+            break  # its failure would keep the later ones from running
+        tests.append(case)
+    grouped = collect_members(rubric.groups)
+    shown = tuple(
+        attrs.evolve(test, points_max=0.0) if position in grouped else test
+        for position, test in enumerate(tests)
+        if not test.hidden or test.visibility == AFTER_DUE_DATE
+    )
+    public = jobs.list_public()
+    grade = Grade(submission, None, 0.0, shown, _choose_compiler_messages(rubric, public))
+    remarks = [*(f"{_REFUSED}: {reason}" for reason in refusal), *notes, *_describe_compilations(public)]
+    return attrs.evolve(grade, notes=tuple(remarks), rubric=attrs.evolve(rubric, groups=()))
 
 
 def _name_results(

@@ -59,6 +59,8 @@ def describe_points(rubric: Rubric) -> str:
         origin = "the tests' own weights"
     else:
         origin = "one for each test"
+    if settings.manual:
+        origin += f"; {number(sum(settings.manual.values()))} more that a person marks"
     return origin if settings.out_of is UNSET else f"{origin}, scaled to {number(settings.out_of)}"
 
 

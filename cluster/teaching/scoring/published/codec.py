@@ -128,8 +128,9 @@ def _list_fields(value: Any) -> dict[str, Any]:
         return dict(value._asdict())  # type: ignore[attr-defined]  # a NamedTuple
     fields: Any = attrs.fields(type(value)) if attrs.has(type(value)) else msgspec.structs.fields(value)
     values = ((field, getattr(value, field.name)) for field in fields)
-    return {
-        field.name: each
-        for field, each in values
-        if type(each) is not type(field.default) or each != field.default
-    }
+    return {field.name: each for field, each in values if not _is_default(field, each)}
+
+
+def _is_default(field: Any, value: Any) -> bool:
+    default = {} if getattr(field, "default_factory", None) is dict else field.default
+    return type(value) is type(default) and value == default

@@ -129,4 +129,5 @@ class Grader:
         grade = yield from queue.run(self._grader.grade(submission))
         # Without a program or a finished job there is nothing to decide, and no attempt may be used.
         has_no_result = grade.is_unreadable or not grade.inconclusive.isdisjoint(LOST)
-        yield attrs.evolve(grade, doubts=()) if has_no_result and grade.points is None else withhold(grade)
+        gated = attrs.evolve(grade, doubts=()) if has_no_result and grade.points is None else withhold(grade)
+        yield attrs.evolve(gated, unsealed=grade.unsealed)

@@ -2,7 +2,11 @@
 
 from __future__ import annotations
 
+from collections.abc import Collection
+from enum import IntEnum
+
 import attrs
+from msgspec.structs import replace
 
 from cluster.api.exercises import (
     FREE_FAILURES,
@@ -18,6 +22,7 @@ from cluster.teaching.scoring.model.part import Part
 from cluster.teaching.scoring.model.verdict import INCONCLUSIVE, Verdict
 from cluster.teaching.scoring.points.grades import Grade, Test
 from cluster.teaching.scoring.points.missing_classes import MissingClasses
+from cluster.teaching.scoring.points.rubric import AFTER_DUE_DATE, AFTER_PUBLISHED, NEVER
 
 _LIMIT = f"After {FREE_FAILURES} submissions without points, each further one uses an attempt"
 NOT_GRADED = f"it could not be graded: submit it again, or ask your teacher. {_LIMIT}"
@@ -25,9 +30,19 @@ HOST_FAILED = "the server was overloaded or faulty, so this submission uses no a
 NOT_SCORED = f"its tests ran, but gave no points: ask your teacher. {_LIMIT}"
 IN_DOUBT = "its points are in doubt, so only your teacher can decide them"
 FORBIDDEN = "it uses something that this exercise forbids, so no test ran. Correct it, and submit again"
+SEALED = "Your submission is stored. Its points and further results are sealed for now."
 
 _CLUSTER_FAULTS = INCONCLUSIVE - {Verdict.CHECKER_ERROR}
 _MESSAGE_MAX = 2000
+
+
+class Stage(IntEnum):
+    """How much of an attempt's result a student may see. Each stage adds to the one before."""
+
+    SEALED = 0
+    DUE = 1
+    RELEASED = 2
+    REVEALED = 3
 
 
 def may_be_provoked(grade: Grade) -> bool:
@@ -56,6 +71,34 @@ def describe_grade(grade: Grade, *, reveal: bool) -> AttemptResult:
         message = NOT_SCORED if may_be_provoked(grade) else NOT_GRADED
         message = grade.trouble if grade.is_unreadable else message
         return AttemptResult(None, grade.points_max, message, feedback=f"Not graded: {message}\n")
+    return _describe_tests(grade, reveal=reveal)
+
+
+def describe_stages(grade: Grade) -> list[AttemptResult]:
+    """Return what a student sees of a grade with sealed tests, at each `Stage`.
+
+    The list ends early if the grade has no points, and so nothing to release.
+    """
+    unsealed = grade.unsealed or Grade(grade.submission, None, 0.0)
+    stages = []
+    for each in (attrs.evolve(unsealed, omitted=(AFTER_DUE_DATE,)), _open(unsealed, {AFTER_DUE_DATE})):
+        result = _describe_tests(each, reveal=False)
+        stages.append(replace(result, feedback=SEALED + "\n" + result.feedback.partition("\n")[2]))
+    if grade.points is not None:
+        released = attrs.evolve(_open(grade, {AFTER_DUE_DATE, AFTER_PUBLISHED}), omitted=(NEVER,))
+        stages += (_describe_tests(released, reveal=reveal) for reveal in (False, True))
+    return stages
+
+
+def _open(grade: Grade, visibilities: Collection[str]) -> Grade:
+    """Give the tests of these visibilities their details, as Gradescope shows them."""
+    tests = (
+        attrs.evolve(each, hidden=False) if each.visibility in visibilities else each for each in grade.tests
+    )
+    return attrs.evolve(grade, tests=tuple(tests))
+
+
+def _describe_tests(grade: Grade, *, reveal: bool) -> AttemptResult:
     grade = attrs.evolve(grade, trouble="")  # for the teacher: it may quote a hidden test
     if reveal:
         grade = attrs.evolve(grade, tests=tuple(attrs.evolve(test, hidden=False) for test in grade.tests))

@@ -49,6 +49,7 @@ class Version:
         attachments: the public files that it names, each with the path in its links.
         kept_folder: see `kept_files`; empty if its teacher has kept none.
         language: the statement's. It does not affect results, so it is not among the stored settings.
+        seal: `Rubric.seal`. A version of release 0.10.0 has none, whatever its tests' visibilities are.
     """
 
     rubric: Rubric
@@ -58,6 +59,12 @@ class Version:
     attachments: tuple[tuple[str, bytes], ...] = ()
     language: str = ""
     kept_folder: bytes = attrs.field(default=b"", repr=False, kw_only=True)
+    seal: str = attrs.field(default="", kw_only=True)
+
+    @property
+    def total(self) -> float:
+        """The maximum of a grade: the tests' `points_max`, and the parts that a person marks."""
+        return round(self.points_max + sum(self.rubric.assignment.settings.manual.values()), 2)
 
     @property
     def environment(self) -> Environment:
@@ -86,6 +93,12 @@ def create_version(rubric: Rubric, points_max: float, statement: str, shown: Seq
         raise ConfigError(
             f"the statement has {len(statement)} characters: at most {STATEMENT_MAX} are allowed"
         )
+    if assignment.settings.sealed and not any(item.hidden for item in rubric.items):
+        raise ConfigError(
+            "`sealed` withholds only hidden tests: name them under `hidden`, or all with `['*']`"
+        )
+    if rubric.seal:  # what students see must come from a job without the sealed tests
+        rubric = attrs.evolve(rubric, may_omit_visible_job=False)
     public = tuple(_select_public(rubric, shown))
     if (size := sum(len(each.content) for each in public)) > PUBLIC_BYTES_MAX:
         raise ConfigError(f"students would see {size} bytes of files: at most {PUBLIC_BYTES_MAX} are allowed")
@@ -104,7 +117,9 @@ def create_version(rubric: Rubric, points_max: float, statement: str, shown: Seq
     )
     environment = rubric.environment and attrs.evolve(rubric.environment, identity="", unresolved_groups=())
     rubric = attrs.evolve(rubric, assignment=stripped, environment=environment, warnings=())
-    return Version(rubric, statement, public, points_max, language=assignment.settings.language)
+    return Version(
+        rubric, statement, public, points_max, language=assignment.settings.language, seal=rubric.seal
+    )
 
 
 def describe_task(version: Version) -> Task:

@@ -1,5 +1,6 @@
 """The parts of a score in the total, and in each report."""
 
+import csv
 import json
 from xml.etree import ElementTree
 
@@ -101,3 +102,14 @@ def test_a_part_that_the_cluster_lost_is_not_the_submissions_fault(verdict, inco
 
 def test_feedback_says_that_the_sum_of_the_parts_is_scaled():
     assert "    The sum is scaled from 5 to 100 points." in list_feedback(create_grade(STYLE, out_of=100))
+
+
+def test_a_grade_with_parts_that_a_person_marks_is_never_written_as_final(tmp_path):
+    grade = create_grade(STYLE, manual={"Design": 30.0}, out_of=100)
+    (tmp_path / "class.csv").write_text("earlier")
+    warnings = write_results(tmp_path, "Task", [grade], None, Dialect())
+    (row,) = csv.DictReader((tmp_path / "results.csv").read_text("utf-8-sig").splitlines())
+    names = ("Points", "Out of", "Remarks", "Before marking", "Points: Design")
+    assert [row[name] for name in names] == ["", "100", "unmarked: Design", "63", ""]
+    assert ("a person must mark Design" in warnings[0], (tmp_path / "class.csv").exists()) == (True, False)
+    assert "A person marks further points: Design (30)" in (tmp_path / "ann/feedback.txt").read_text()

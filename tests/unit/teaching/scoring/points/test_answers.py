@@ -120,10 +120,6 @@ def test_no_points_are_dropped_first_while_another_doubt_may_explain_the_solutio
 @pytest.mark.parametrize(
     ("files", "cause"),
     [
-        (
-            mark('@GradedTest(visibility = "after_due_date")') | SOLUTION,
-            "withholds the results of Checks.owes",
-        ),
         ({"Checks.java": TESTS, "Bank.java": FULL}, "students would get a solution"),
         ({"Checks.java": TESTS, "solution/Bank.java": HALF}, "the solution has 1 of 2"),
     ],

@@ -1,0 +1,33 @@
+"""`exercises mark` and `exercises release`, and the names in teachers' links."""
+
+import attrs
+from msgspec.structs import replace
+
+from tests.support.exercise_world import describe_publication
+
+
+def test_marks_need_a_confirmation_to_be_replaced_and_reach_the_student_with_the_release(teacher):
+    world, rubric = teacher.world, teacher.version.rubric
+    settings = replace(rubric.assignment.settings, manual={"Good design": 3.0})
+    rubric = attrs.evolve(rubric, assignment=attrs.evolve(rubric.assignment, settings=settings))
+    world.call(
+        "POST",
+        "/v1/exercises",
+        "ann",
+        describe_publication(version=attrs.evolve(teacher.version, rubric=rubric)),
+    )
+    for credential in (world.first, world.second):
+        teacher.submit(credential, 1)
+    mark = ("exercises", "mark", "twice", "--student", "s1")
+    assert "grade: 3.5/5" in teacher.command(*mark, "--author", "Kim", "Good design=2,5").output
+    assert "Kim has saved Good design=2.5" in teacher.command(*mark, "Good design=3", status=78).output
+    assert "Design=17.5" in teacher.command(*mark, "Good design", status=None).output
+    teacher.command(*mark, "--replace", "Good design=3")
+    assert "unmarked: Good design" in teacher.command("exercises", "students", "twice").output
+    assert world.call("GET", "/v1/student", world.first)[1]["grade"] is None
+    assert "1 student will get no grade" in teacher.command("exercises", "release", "twice").output
+
+
+def test_a_link_carries_the_name_of_its_holder(teacher):
+    link = teacher.command("exercises", "open", "twice", "--name", "Zoë Kim").stdout.strip()
+    assert teacher.world.call("GET", "/v1/teacher", link.partition("#")[2])[1]["name"] == "Zoë Kim"
