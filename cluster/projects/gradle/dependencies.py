@@ -35,10 +35,11 @@ _SCOPES = {
     **dict.fromkeys(("testImplementation", "testCompile", "testCompileOnly"), "test"),
     **dict.fromkeys(("testRuntimeOnly", "testRuntime", "testAnnotationProcessor"), "test"),
 }
-_TOOLS = frozenset(
-    ("checkstyle", "pmd", "spotbugs", "spotbugsPlugins", "errorprone", "jacocoAgent", "developmentOnly")
-)
-"""Configurations that are on no class path of the program or its tests."""
+_TOOLS = re.compile(r"checkstyle|pmd|spotbugs(?:Plugins)?|errorprone|developmentOnly|\w+Agent|@Suppress")
+"""Configurations that are on no class path of the program or its tests, and Kotlin's annotation for them."""
+
+SUITE_FRAMEWORK = re.compile(r"testing\.suites\.[^.]*\btest\b[^.]*\.useJUnit(Jupiter)?\b")
+"""The start of the flat statement that chooses the JUnit of the suite `test`."""
 
 _INDIRECT = re.compile(
     r"apply ?\(? ?from\b|(?:project\.)?dependencies ?[.(]|resolutionStrategy\b|dependencyManagement$"
@@ -56,6 +57,9 @@ def read_dependencies(script: Script, *, has_modules: bool = False) -> Declarati
         raise script.catalog_error
     reader = _Parser(script, has_modules)
     reader.read(script.own)
+    for statement in script.list_statements():
+        if (framework := SUITE_FRAMEWORK.match(statement.text)) and statement.arguments:
+            reader.declare_framework(statement, is_jupiter=bool(framework[1]))
     return reader.finish()
 
 
@@ -90,8 +94,23 @@ class _Parser:
             elif not statement.is_assignment:
                 _check_unrelated(statement)
 
+    def declare_framework(self, statement: Statement, *, is_jupiter: bool) -> None:
+        """Add the dependency that a suite's `useJUnitJupiter(VERSION)` or `useJUnit(VERSION)` stands for."""
+        if not isinstance(version := statement.arguments[0], str):
+            raise _refuse(statement, "has a version that is not a constant string")
+        artifact = "org.junit.jupiter:junit-jupiter" if is_jupiter else "junit:junit"
+        entry = attrs.evolve(_read_notation([f"{artifact}:{version}"])[0], scope="test")
+        self.dependencies = [
+            *(each for each in self.dependencies if each.version or each.key != entry.key),
+            entry,
+        ]
+        if is_jupiter and self.boms:  # Maven prefers the first, and another may have an older JUnit
+            self.boms.insert(
+                0, Dependency("org.junit", "junit-bom", entry.version, type="pom", scope="import")
+            )
+
     def _declare(self, statement: Statement) -> None:
-        if statement.is_assignment or statement.name in _TOOLS:
+        if statement.is_assignment or _TOOLS.fullmatch(statement.name):
             return
         try:
             if statement.name not in _SCOPES or not statement.arguments:

@@ -6,6 +6,7 @@ import re
 from typing import Literal
 
 from cluster.projects.dependencies import DependencyError
+from cluster.projects.gradle.dependencies import SUITE_FRAMEWORK
 from cluster.projects.gradle.script import Script, ScriptFile, Statement, task_pattern
 from cluster.projects.gradle.values import VALUE_MAX, list_strings
 from cluster.projects.selection import ENGINE_TAG, NameFilter
@@ -27,7 +28,7 @@ _HARMLESS = re.compile(
     r"(?i:jar|war|shadowJar|run|javaExec|javadoc|wrapper|clean|eclipse|idea|dist\w+|startScripts|build|check)\b"
     r"|sourceSets\.(?:main|test)\.(?:java|resources)\.(?:srcDirs?|setSrcDirs)\b"
     r"|(?:tasks\.)?(?:assemble|withType[<(](?:AbstractArchiveTask|Zip|Tar))\b"
-    r"|testing\.suites\.[^.]*\btest\b[^.]*\.useJUnit(?:Jupiter)?\b"
+    rf"|{SUITE_FRAMEWORK.pattern}"
     r"|(?:plugins|tasks|java|sourceSets(?:\.(?:main|test)(?:\.(?:java|resources))?)?)$"
 )
 _NEW_TASK = re.compile(r"(?:task[ (]|tasks\.(?:register|create)\b(?:<\w+>)? ?\(?) ?['\"]?(\w+)")

@@ -18,11 +18,40 @@ from tests.support.build_files import coordinates, read_gradle
         'dependencies { api(group = "a", name = "b", version = "1") }',
         'ext { v = "1" }\ndependencies { api "a:b:${v}"; checkstyle "c:d:1" }',
         'val v: String = "1"\ndependencies { api("a:b:$v") /* } */ }',
+        'val mockitoAgent = configurations.create("mockitoAgent")\ndependencies { api("a:b:1")\n'
+        '@Suppress("UnstableApiUsage")\nmockitoAgent("c:d:1") { isTransitive = false } }',
+        "configurations { mockitoAgent }\ndependencies { api 'a:b:1'; mockitoAgent 'c:d:1' }",
+        "dependencies { api 'a:b:1' }\ntesting.suites { test { useJUnit() }; slow { useJUnit '4.1' } }",
         "buildscript { dependencies { classpath 'c:d:1' } }\ndependencies { api 'a:b:1' }\ntest { x 'y' }",
     ],
 )
 def test_plain_gradle_declarations_are_read(script):
     assert coordinates(read_gradle(script)) == ["a:b:1"]
+
+
+JUPITER = "org.junit.jupiter:junit-jupiter:6.0.1"
+
+
+@pytest.mark.parametrize(
+    ("suite", "declared"),
+    [
+        ("test { useJUnitJupiter('6.0.1') }", JUPITER),
+        ("test { useJUnitJupiter v }", JUPITER),
+        ('val test by getting(JvmTestSuite::class) { useJUnitJupiter("6.0.1") }', JUPITER),
+        ('named<JvmTestSuite>("test") { useJUnit("4.13.2") }', "junit:junit:4.13.2"),
+    ],
+)
+def test_the_test_suites_version_of_junit_is_a_dependency(suite, declared):
+    read = read_gradle(f"def v = '6.0.1'\ntesting {{ suites {{ {suite} }} }}")
+    assert (coordinates(read), read.dependencies[0].scope) == ([declared], "test")
+
+
+def test_the_test_suites_version_of_junit_precedes_that_of_a_platform():
+    read = read_gradle(
+        "dependencies { api platform('a:bom:1'); testImplementation 'org.junit.jupiter:junit-jupiter' }\n"
+        "testing.suites.test.useJUnitJupiter('6.0.1')"
+    )
+    assert (coordinates(read), [each.version for each in read.managed]) == ([JUPITER], ["6.0.1", "1"])
 
 
 def test_a_dynamic_gradle_version_becomes_a_range():
@@ -49,6 +78,7 @@ def test_gradle_platforms_and_exclusions_are_read():
         ("dependencies { api libs.guava }", "libs.versions.toml"),
         ("dependencies { api 'a:b:1'; api 'a:b:2' }", "both a:b:1 and a:b:2"),
         ("dependencies { api 'a:b:1'", "unclosed"),
+        ("testing.suites.test { useJUnitJupiter(findVersion()) }", "not a constant string"),
     ],
 )
 def test_other_gradle_declarations_are_refused_by_name(script, named):
