@@ -50,6 +50,8 @@ class Platform(Section, frozen=True):
     """The audience of requests for access tokens. Empty: `token_url`."""
     origins: tuple[str, ...] = ()
     """Origins of the platform's gradebook and pages, besides the origins of the issuer and the three URLs."""
+    proxy: str = ""
+    """The HTTP proxy for the gateway's requests to the platform, such as `http://proxy.example.edu:3128`."""
 
     def owns(self, url: str) -> bool:
         """Whether a URL is at one of the platform's origins."""
@@ -81,6 +83,10 @@ class LtiSettings(Section, frozen=True):
             names = ("authorization_url", "token_url", "keys_url")
             urls += [(f"{path}.{name}", getattr(platform, name)) for name in names]
             urls += [(f"{path}.origins", origin) for origin in platform.origins]
+            if platform.proxy and not _URL.fullmatch(platform.proxy):
+                found.append(
+                    f"{path}.proxy: must be a URL such as `http://HOST:PORT`, without a user or a password"
+                )
             if self.find(platform.issuer, platform.client_id) is None:
                 found.append(f"{path}: another platform has the same issuer and client_id")
         found += [

@@ -150,6 +150,8 @@ def _in_value(value: object, kind: Any, place: Place, elsewhere: Mapping[str, Pl
         text = str(error).partition(" - at `")[0]
         if choices := _choices(kind):
             text = f"`{brief(value)}` is not one of {', '.join(choices)}"
+        elif members == [str] and type(value) is int:
+            text = "must be a text: put the number in quotes"
         elif (
             len(members) == 1
             and get_origin(members[0]) is tuple

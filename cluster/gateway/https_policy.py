@@ -1,4 +1,4 @@
-"""The TLS settings of the gateway's own requests: callbacks, and those to learning platforms."""
+"""The TLS settings of the gateway's callbacks."""
 
 from __future__ import annotations
 

@@ -36,4 +36,4 @@ def select_extensions(settings: GatewaySettings, reactor: Any) -> list[Extension
     from cluster.teaching.exercise_server.extension import Exercises
     from cluster.teaching.exercise_server.lti.http_client import create_fetch
 
-    return [partial(Exercises, fetch=create_fetch(reactor))]
+    return [partial(Exercises, fetch=create_fetch(reactor, settings.lti.platforms))]

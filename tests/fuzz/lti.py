@@ -10,7 +10,7 @@ import jwt
 
 from cluster.teaching.exercise_server.lti.http_client import FetchResponse
 from cluster.teaching.exercise_server.lti.platforms import parse_key_set
-from cluster.teaching.exercise_server.lti.scores import MESSAGE_MAX, describe_response
+from cluster.teaching.exercise_server.lti.scores import MESSAGE_MAX, describe_response, parse_result
 from tests.fuzz.target import Target, require
 from tests.support.lti_platform import FORM, INSTRUCTOR, LearningPlatform, create_key
 from tests.support.lti_world import TOOL, LtiWorld
@@ -64,6 +64,7 @@ def _list_launches() -> list[bytes]:
 
 def key_set(data: bytes) -> None:
     require(all(key.key_size >= 2048 for key in parse_key_set(data).values()), "short keys are left out")
+    require(str(getattr(parse_result(data, "7"), "user_id", 7)) == "7", "a result is the user's own")
     text = describe_response(FetchResponse(400, data, {"content-type": "text/plain"}))
     require(
         text.isprintable() and len(text) <= len("status 400: ") + MESSAGE_MAX, "a message is a short line"

@@ -60,7 +60,7 @@ class LearningPlatform:
 
     def __init__(self, url="https://lms.test", tenant="", port=0, now=time.time, send=send_http):
         self.url, self.tenant, self.port, self.now, self.send = url, tenant, port, now, send
-        self.client_id, self.key_id = "tool", "first"
+        self.client_id, self.key_id, self.registration = "tool", "first", 1
         self.scores, self.requests, self.tokens = [], [], set()
         self.tool_keys = None
         self.scopes, self._readers = {SCOPE, RESULT_SCOPE}, set()
@@ -70,7 +70,7 @@ class LearningPlatform:
 
     def configure(self, tool):
         """Return the value of `gateway.lti` for the gateways at this address."""
-        registration = {"issuer": self.url, "client_id": self.client_id, "deployments": ["1"]}
+        registration = {"issuer": self.url, "client_id": self.client_id, "deployments": ["1", "again"]}
         urls = {f"{name}_url": f"{self.url}/{name}" for name in ("authorization", "token", "keys")}
         return {"url": tool, "platforms": [{**registration, **urls, "tenant": self.tenant}]}
 
@@ -81,8 +81,17 @@ class LearningPlatform:
             each["userId"]: each.get("scoreGiven") for each in list(self.scores) if each["lineItem"] == column
         }
 
+    def grade_by_hand(self, exercise, user, points):
+        """Let a teacher enter points out of 2, or with None clear the cell."""
+        line_item = self.locate_line_item(exercise)
+        score = {} if points is None else {"scoreGiven": points, "scoreMaximum": 2}
+        self._accept(line_item, score | {"userId": user}, self._stamp_correction(line_item, user))
+
+    def _stamp_correction(self, _line_item, _user):
+        return self.now()
+
     def locate_line_item(self, exercise, course="c1"):
-        return f"{self.url}/items/{course}/{exercise}?type=1"
+        return f"{self.url}/items/{course}/{exercise}?type_id={self.registration}"
 
     # --- messages, through the browser ---
 
@@ -181,15 +190,16 @@ class LearningPlatform:
                 return 200, json.dumps({"keys": [key | {"kid": self.key_id}]}).encode()
             if (method, url) == ("POST", f"{self.url}/token"):
                 return self._issue_token(dict(parse_qsl(body.decode())))
-            if method == "POST" and url.startswith(f"{self.url}/items/") and url.endswith("/scores?type=1"):
+            query = f"?type_id={self.registration}"
+            if method == "POST" and url.startswith(f"{self.url}/items/") and url.endswith(f"/scores{query}"):
                 return self._record(url.replace("/scores?", "?"), headers, json.loads(body))
-            if method == "GET" and (asked := re.fullmatch(r"(.*)/results\?type=1&user_id=(.*)", url)):
-                return self._list_results(f"{asked[1]}?type=1", unquote_plus(asked[2]), headers)
+            if method == "GET" and (asked := re.fullmatch(rf"(.*)/results\{query}&user_id=(.*)", url)):
+                return self._list_results(asked[1] + query, unquote_plus(asked[2]), headers)
             return 404, b""
 
     def _list_results(self, line_item, user, headers):
         """The column has a scale of its own, and rounds."""
-        if headers.get("Authorization", "").removeprefix("Bearer ") not in self._readers:
+        if headers.get("Authorization", "").removeprefix("Bearer ") not in self._readers & self.tokens:
             return self._reject_token()
         if headers.get("Accept") != "application/vnd.ims.lis.v2.resultcontainer+json":
             return 406, b""
@@ -205,11 +215,14 @@ class LearningPlatform:
         except (jwt.PyJWTError, KeyError):
             return 400, b'{"error": "invalid_client"}'
         kinds = "client_credentials", "urn:ietf:params:oauth:client-assertion-type:jwt-bearer"
-        given = form["grant_type"], form["client_assertion_type"], form["scope"] in self.scopes, claims["sub"]
+        scopes = set(form["scope"].split())
+        given = form["grant_type"], form["client_assertion_type"], scopes <= self.scopes, claims["sub"]
         if given != (*kinds, True, self.client_id) or claims["jti"] in self._assertions:
             return 400, b'{"error": "invalid_request"}'
         self._assertions.add(claims["jti"])
-        (self.tokens if form["scope"] == SCOPE else self._readers).add(token := secrets.token_hex())
+        self.tokens.add(token := secrets.token_hex())
+        if RESULT_SCOPE in scopes:
+            self._readers.add(token)
         return 200, json.dumps({"access_token": token, "token_type": "bearer", "expires_in": 3600}).encode()
 
     def _record(self, line_item, headers, score):

@@ -24,13 +24,25 @@ class Canvas(LearningPlatform):
         super().__init__(*arguments, **keywords)
         self.submissions, self.attempts_max, self.dropped = defaultdict(list), None, set()
 
-    def grade_by_hand(self, exercise, user, points):
-        line_item = self.locate_line_item(exercise)
-        self._latest[line_item, user] = self.now()
-        self.scores.append({"userId": user, "scoreGiven": points, "lineItem": line_item})
+    def _stamp_correction(self, line_item, user):
+        """A grade by hand has a time only if it creates the result (`submission.rb`, `lti/result.rb`)."""
+        return self._latest.get((line_item, user), self.now())
 
     def _reject_token(self):
         return self._refuse(401, "unauthorized", "Invalid access token")
+
+    def _list_results(self, line_item, user, headers):
+        """Results have the scale of the last score (`results_serializer.rb`)."""
+        status, body = super()._list_results(line_item, user, headers)
+        own = [each for each in self.scores if (each["lineItem"], each["userId"]) == (line_item, user)]
+        if status != 200 or not own or "scoreGiven" not in own[-1]:
+            return status, body
+        result = {
+            "userId": user,
+            "resultScore": own[-1]["scoreGiven"],
+            "resultMaximum": own[-1]["scoreMaximum"],
+        }
+        return 200, json.dumps([] if user in self.dropped else [result]).encode()
 
     def _store(self, line_item, score):
         user, stamp = score["userId"], parse_time(score["timestamp"])
@@ -41,7 +53,7 @@ class Canvas(LearningPlatform):
             return self._refuse(400, "bad_request", "The result has a later timestamp")
         if is_new and len(self.submissions[user]) == self.attempts_max:
             return self._refuse(422, "unprocessable_entity", "No attempts are left")
-        if is_new:
+        if is_new and score["activityProgress"] != "Initialized":
             submitted = score.get("submission", {}).get("submittedAt")
             self.submissions[user].append(parse_time(submitted) if submitted else self.now())
         self._accept(line_item, score, stamp)

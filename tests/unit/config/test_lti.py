@@ -50,3 +50,20 @@ def test_only_gateways_check_that_tenants_and_tokens_go_together(tenant, tokens_
     assert message in problem
     parse_node(node=1, gateway=gateway)
     parse_node(node=0, gateway=gateway | {"tokens_file": "" if tokens_file else "tokens.yml"})
+
+
+def list_platform_problems(**changes):
+    lti = LearningPlatform().configure("https://tool.test")
+    lti["platforms"][0] |= changes
+    return problems_of(node=0, gateway={"lti": lti, "allow_anonymous": True, "allow_plain_http": True})
+
+
+def test_a_number_as_an_id_is_refused_with_its_remedy():
+    problems = list_platform_problems(client_id=10000000000001, deployments=[1])
+    assert ["put the number in quotes" in each for each in problems] == [True, True]
+
+
+@pytest.mark.parametrize("proxy", ["p.test:1", "socks5://p.test:1", "http://a:secret@p.test:1"])
+def test_a_proxy_of_another_form_is_refused_without_repeating_it(proxy):
+    (problem,) = list_platform_problems(proxy=proxy)
+    assert ("`http://HOST:PORT`" in problem, "p.test" in problem) == (True, False)

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import math
 from collections.abc import Awaitable
+from functools import partial
 from http import HTTPStatus
 from typing import Annotated
 from urllib.parse import urlencode
@@ -35,6 +36,7 @@ ASSERTION_S = 300
 
 _TOKEN_REJECTIONS = frozenset({400, 401, 403})
 """Sakai responds with 400 or 403 to a token from before its restart."""
+_ADVICE = " (check `token_url`, `token_audience`, and the tool's key and grade service at the platform)"
 
 
 class _AccessToken(msgspec.Struct):
@@ -51,10 +53,7 @@ class GradebookClient:
 
     _log = Logger()
 
-    def __init__(
-        self, client: PlatformClient, context: RouteContext, key: KeyLoader, scope: str = SCORE_SCOPE
-    ) -> None:
-        self._scope = scope
+    def __init__(self, client: PlatformClient, context: RouteContext, key: KeyLoader) -> None:
         self._client = client
         self._platform = client.platform
         self._key = key
@@ -64,20 +63,29 @@ class GradebookClient:
         self._token_until = self._renew_at = self._paused_until = -math.inf
         self._failures = 0
         self._token_lock = DeferredLock()
-        # With its own token and backoff, so that a platform that refuses this scope still gets other scores.
-        self._reader = GradebookClient(client, context, key, RESULT_SCOPE) if scope == SCORE_SCOPE else self
 
     async def send(self, grade: ClaimedGrade) -> Undelivered | None:
         """Send a score, unless the platform's backoff lasts; return None once the platform has it."""
         if not self._platform.owns(grade.line_item):
             return Undelivered("the gradebook's address is not among the platform's `origins`")
-        if grade.restored is not None:
-            result = await self._reader._complete(self._reader._read_result(grade))
-            if isinstance(result, Undelivered):
-                reason = f"after a restore, the tool must read the gradebook's results first: {result.reason}"
-                return attrs.evolve(result, reason=reason, is_stale=False)
-            if (is_needed := scores.compare_result(grade, grade.restored, result.body)) is not True:
-                return is_needed or None
+        if grade.expected is None:
+            return await self._write(grade)
+        response = await self._complete(self._read(grade))
+        result = (
+            response if isinstance(response, Undelivered) else scores.parse_result(response.body, grade.user)
+        )
+        if isinstance(result, scores.Result):
+            comparison = scores.compare_result(grade, result)
+            failure = await self._write(grade) if comparison is True else comparison or None
+            return failure and attrs.evolve(failure, is_stale=True)  # the next read protects a correction
+        if not result.is_refused:
+            return result
+        if grade.restored is None:
+            return await self._write(grade)  # only its old timestamp can protect a correction
+        reason = f"after a restore, the tool must read the cell first, with the scope {RESULT_SCOPE}"
+        return attrs.evolve(result, reason=f"{reason}: {result.reason}")
+
+    async def _write(self, grade: ClaimedGrade) -> Undelivered | None:
         result = await self._complete(self._negotiate(grade))
         return result if isinstance(result, Undelivered) else None
 
@@ -90,7 +98,6 @@ class GradebookClient:
         except Unavailable as error:
             self._pause(error)
             return Undelivered(str(error), pause_s=self._remaining_s)
-        self._failures = 0
         if response.is_success:
             return response
         is_stale = response.status == HTTPStatus.CONFLICT
@@ -130,28 +137,28 @@ class GradebookClient:
         if response.status == HTTPStatus.UNPROCESSABLE_ENTITY and is_new:
             # At its own limit of attempts, Canvas accepts a grade, but no further submission.
             response = await self._post(grade, third, token, is_new=False)
+        self._failures = 0  # not after a read: a platform may answer these, and fail for each score
         return response
 
-    async def _read_result(self, grade: ClaimedGrade) -> FetchResponse:
-        token = await self._get_token()
-        headers = {
-            "Authorization": f"Bearer {token}",
-            "Accept": "application/vnd.ims.lis.v2.resultcontainer+json",
-        }
-        response = await self._client.request("GET", scores.locate_result(grade), headers, b"")
-        if scores.is_outage(response):
-            raise self._describe_outage("the gradebook responded with", response)
-        if response.status in _TOKEN_REJECTIONS:
-            await self._get_token(token)  # for the retry
+    async def _read(self, grade: ClaimedGrade) -> FetchResponse:
+        headers = {"Accept": "application/vnd.ims.lis.v2.resultcontainer+json"}
+        ask = partial(self._request, "GET", scores.locate_result(grade), headers, b"")
+        response = await ask(token := await self._get_token())
+        if response.status in _TOKEN_REJECTIONS and (renewed := await self._get_token(token)) != token:
+            response = await ask(renewed)
         return response
 
     async def _post(self, grade: ClaimedGrade, stamp: float, token: str, *, is_new: bool) -> FetchResponse:
-        headers = {
-            "Authorization": f"Bearer {token}",
-            "Content-Type": "application/vnd.ims.lis.v1.score+json",
-        }
+        headers = {"Content-Type": "application/vnd.ims.lis.v1.score+json"}
         body = scores.encode_score(grade, stamp, is_new_submission=is_new)
-        response = await self._client.request("POST", scores.locate_scores(grade.line_item), headers, body)
+        return await self._request("POST", scores.locate_scores(grade.line_item), headers, body, token)
+
+    async def _request(
+        self, method: str, url: str, headers: dict[str, str], body: bytes, token: str
+    ) -> FetchResponse:
+        response = await self._client.request(
+            method, url, headers | {"Authorization": f"Bearer {token}"}, body
+        )
         if scores.is_outage(response):
             raise self._describe_outage("the gradebook responded with", response)
         return response
@@ -176,19 +183,25 @@ class GradebookClient:
             return self._token
 
     async def _request_token(self) -> _AccessToken:
-        """Ask for an access token (Security Framework 1.0, 4.1)."""
+        """Ask for an access token (Security Framework 1.0, 4.1); if need be, for one that can't read."""
         platform = self._platform
-        claims = {"sub": platform.client_id, "aud": platform.token_audience or platform.token_url}
-        form = {
-            "grant_type": "client_credentials",
-            "client_assertion_type": "urn:ietf:params:oauth:client-assertion-type:jwt-bearer",
-            "client_assertion": (await self._key.get()).sign(platform, claims, self._utc(), ASSERTION_S),
-            "scope": self._scope,
-        }
+        claims = {"aud": platform.token_audience or platform.token_url}
         headers = {"Content-Type": "application/x-www-form-urlencoded"}
-        response = await self._client.request("POST", platform.token_url, headers, urlencode(form).encode())
+        for scope in (f"{SCORE_SCOPE} {RESULT_SCOPE}", SCORE_SCOPE):
+            form = {
+                "grant_type": "client_credentials",
+                "client_assertion_type": "urn:ietf:params:oauth:client-assertion-type:jwt-bearer",
+                "client_assertion": (await self._key.get()).sign(platform, claims, self._utc(), ASSERTION_S),
+                "scope": scope,
+            }
+            response = await self._client.request(
+                "POST", platform.token_url, headers, urlencode(form).encode()
+            )
+            if response.status not in _TOKEN_REJECTIONS or scores.is_outage(response):
+                break
         if not response.is_success:
-            raise self._describe_outage("the platform refused an access token with", response)
+            advice = "" if scores.is_outage(response) else _ADVICE
+            raise self._describe_outage(f"the platform refused an access token{advice} with", response)
         try:
             return msgspec.json.decode(response.body, type=_AccessToken, strict=False)
         except (msgspec.DecodeError, ValueError, RecursionError) as error:

@@ -2,24 +2,27 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Mapping
+import ssl
+from collections.abc import Callable, Mapping, Sequence
+from functools import lru_cache
 from http import HTTPStatus
-from io import BytesIO
+from threading import Thread
 from typing import Any
 
 import attrs
+import urllib3
 
-from twisted.internet.defer import Deferred, maybeDeferred
-from twisted.internet.task import Cooperator
-from twisted.web.client import Agent, FileBodyProducer
-from twisted.web.http_headers import Headers
-from twisted.web.iweb import IResponse
+from twisted.internet.defer import Deferred
 
-from cluster.gateway.https_policy import HttpsPolicy
-from cluster.response_body import read_body
+from cluster.config.lti import Platform
+from cluster.gateway.https_policy import KEPT_S
 
+TIMEOUT_S = 10.0
 RESPONSE_BYTES_MAX = 256 * 1024
-"""Bytes that are read of a response."""
+"""Bytes that are read of a response. A longer body fails when it is parsed."""
+
+_OPTIONS: dict[str, Any] = {"timeout": TIMEOUT_S, "retries": False, "preload_content": False}
+"""Without retries, no redirect is followed."""
 
 
 @attrs.frozen
@@ -40,26 +43,39 @@ Fetch = Callable[[str, str, Mapping[str, str], bytes], Deferred[FetchResponse]]
 """Sends an HTTP request, given its method, URL, headers and body."""
 
 
-def create_fetch(reactor: Any) -> Fetch:
-    """Return a client that verifies certificates against the system's authorities."""
-    agent = Agent(reactor, HttpsPolicy(reactor))
-    steps = Cooperator(scheduler=lambda step: reactor.callLater(0.0, step))
+def create_fetch(reactor: Any, platforms: Sequence[Platform]) -> Fetch:
+    """Return a client that verifies certificates against the system's authorities.
 
-    def fetch(method: str, url: str, headers: Mapping[str, str], body: bytes) -> Deferred[FetchResponse]:
-        sent = Headers({name: [value] for name, value in headers.items()})
-        producer = FileBodyProducer(BytesIO(body), steps) if body else None
-        response = maybeDeferred(agent.request, method.encode(), url.encode(), sent, producer)
-        return response.addCallback(_read)
+    Each request has a thread, because Twisted's own client can't send HTTPS through a proxy.
+    """
+
+    @lru_cache(1)
+    def load_authorities(_period: float) -> ssl.SSLContext:
+        context = ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT)  # Python 3.13's default rejects many private CAs
+        context.load_default_certs()
+        return context
+
+    def send(method: str, url: str, headers: Mapping[str, str], body: bytes) -> FetchResponse:
+        options: dict[str, Any] = {"ssl_context": load_authorities(reactor.seconds() // KEPT_S)}
+        proxy = next((each.proxy for each in platforms if each.proxy and each.owns(url)), "")
+        with (
+            urllib3.ProxyManager(proxy, **options) if proxy else urllib3.PoolManager(**options) as pool,
+            pool.urlopen(method, url, body=body or None, headers=headers, **_OPTIONS) as response,
+        ):
+            names = {name.lower(): value for name, value in response.headers.items()}
+            return FetchResponse(
+                response.status, response.read(RESPONSE_BYTES_MAX), names, response.reason or ""
+            )
+
+    def fetch(*request: Any) -> Deferred[FetchResponse]:
+        def run() -> None:
+            try:
+                reactor.callFromThread(result.callback, send(*request))
+            except Exception as error:
+                reactor.callFromThread(result.errback, error)
+
+        result: Deferred[FetchResponse] = Deferred()
+        Thread(target=run, name="platform", daemon=True).start()
+        return result
 
     return fetch
-
-
-def _read(response: IResponse) -> Deferred[FetchResponse]:
-    """Read a response. A body that exceeds the limit fails when it is parsed."""
-    headers = {
-        name.decode("latin-1").lower(): values[0].decode("latin-1")
-        for name, values in response.headers.getAllRawHeaders()
-    }
-    phrase = response.phrase.decode(errors="replace")
-    body = read_body(response, RESPONSE_BYTES_MAX)
-    return body.addCallback(lambda data: FetchResponse(response.code, data, headers, phrase))

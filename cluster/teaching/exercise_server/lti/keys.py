@@ -47,8 +47,8 @@ class ToolKey:
         unique = secrets.token_hex(16)
         # Backdated, as platforms refuse a token from their future.
         times = {"iat": int(now) - LEEWAY_S, "exp": int(now) + valid_s}
-        common = {"iss": platform.client_id, "jti": unique, "nonce": unique, **times}
-        return jwt.encode({**common, **claims}, self._key, ALGORITHM, {"kid": self._id})
+        common = {"iss": platform.client_id, "sub": platform.client_id, "jti": unique, "nonce": unique}
+        return jwt.encode({**common, **times, **claims}, self._key, ALGORITHM, {"kid": self._id})
 
 
 class KeyLoader:

@@ -11,6 +11,7 @@ from collections.abc import Callable, Sequence
 from http import HTTPStatus
 
 import attrs
+import msgspec
 
 from cluster.api.exercises import ID_DIGITS, PAGE
 from cluster.api.gradebook import TEACHER_PAGE
@@ -21,6 +22,7 @@ from cluster.limits import MIB
 from cluster.teaching.exercise_server.lti.keys import ToolKey
 from cluster.teaching.exercise_server.lti.messages import (
     CHOICE_S,
+    TEST_USER,
     Launch,
     Login,
     describe_choice,
@@ -52,6 +54,10 @@ _NOT_OFFERED = (
     "this exercise has not been offered to this course: "
     "a teacher of the course must open the activity, and enter a code from the exercise's owner"
 )
+_FOREIGN_COLUMN = (
+    "this activity's column in the gradebook gets its grades from another course, `issuer` or `tenant`: "
+    "a teacher must add a new activity"
+)
 
 Rendering = tuple[int, Callable[[], Reply]]
 """The size of the work that remains after the transaction, and that work."""
@@ -76,7 +82,7 @@ class VerifiedLaunch:
         """
         if not lti.use_nonce(engine.execute, self.login.nonce, self.login.expires, engine.now(self.local)):
             raise refuse_launch("it was used before, or has expired")
-        return self._proceed(engine)
+        return self._continue_course(engine)._proceed(engine)
 
     def accept(self, engine: Engine, code: str) -> Rendering:
         """Give the course the exercises of an offer, and go on with the launch that has asked for its code.
@@ -101,24 +107,39 @@ class VerifiedLaunch:
                 return self._ask_for_code("This code was used before, or has expired. Ask for a new one.")
         for each in missing:
             self._register_course(engine, each)
-        return self._proceed(engine)
+        return self._continue_course(engine)._proceed(engine)
 
     @property
     def _is_linking(self) -> bool:
         return self.launch.kind == "LtiDeepLinkingRequest"
+
+    def _continue_course(self, engine: Engine) -> VerifiedLaunch:
+        """Return the launch with the deployment of the course that writes to its column.
+
+        A new installation of the tool has a new deployment. A context's id is unique only within one, so the
+        column is the evidence that both mean the same course.
+        """
+        launch = self.launch
+        if self._is_linking or not launch.line_item:
+            return self
+        self._require_own(launch.line_item, "gradebook")
+        if (owner := lti.find_owner(engine.execute, launch.line_item, launch.sub, launch.course)) is None:
+            return self
+        continued = msgspec.structs.replace(launch, deployment=owner[2].rpartition("\t")[0])
+        if owner != (self.platform.tenant, self.platform.issuer, continued.course):
+            raise HttpProblem(HTTPStatus.FORBIDDEN, _FOREIGN_COLUMN)
+        return attrs.evolve(self, launch=continued)
 
     def _proceed(self, engine: Engine) -> Rendering:
         launch = self.launch
         if self._is_linking:
             return self._list_choices(engine)
         exercise = self._find_exercise(engine)
-        if launch.line_item:
-            self._require_own(launch.line_item, "gradebook")
         is_offered = self._has(engine, exercise)
         if launch.has_role("Instructor"):
             return self._admit_instructor(engine, exercise) if is_offered else self._ask_for_code()
         if not launch.has_role("Learner"):
-            raise HttpProblem(HTTPStatus.FORBIDDEN, "only the course's students and teachers can open this")
+            raise launch.refuse_roles("opening an exercise needs the course role Learner or Instructor")
         if not is_offered:
             raise HttpProblem(HTTPStatus.FORBIDDEN, _NOT_OFFERED)
         return self._admit(engine, exercise)
@@ -169,14 +190,12 @@ class VerifiedLaunch:
         launch = self.launch
         linking = self.launch.linking
         if not (launch.has_role("Instructor") or launch.has_role("ContentDeveloper")):
-            raise HttpProblem(HTTPStatus.FORBIDDEN, "only the course's teachers can choose an exercise")
+            raise launch.refuse_roles(
+                "choosing an exercise needs the course role Instructor or ContentDeveloper"
+            )
         if linking is None or "ltiResourceLink" not in linking.accept_types:
             raise HttpProblem(HTTPStatus.BAD_REQUEST, "this place accepts no links to tools: add an activity")
         self._require_own(linking.deep_link_return_url, "return address")
-        if launch.context is None:
-            raise HttpProblem(
-                HTTPStatus.BAD_REQUEST, "this place is in no course: add the activity in a course"
-            )
         course = self._find_course(engine)
         found = [each for _offering, each in courses.list_exercises(engine.execute, course)] if course else []
         if not found:
@@ -208,7 +227,10 @@ class VerifiedLaunch:
             engine.execute, exercise.id, *course, launch.sub
         ):
             raise HttpProblem(HTTPStatus.FORBIDDEN, _ARCHIVED)
-        exercises.enrol(engine, exercise, [(launch.sub, _clean(launch.name))], *course)
+        name = (
+            f"{_clean(launch.name)} (test user)".strip() if TEST_USER in launch.roles else _clean(launch.name)
+        )
+        exercises.enrol(engine, exercise, [(launch.sub, name)], *course)
         student = exercises.find_enrolled(engine.execute, exercise.id, *course, launch.sub)
         if student is not None and student.revoked:
             raise HttpProblem(HTTPStatus.FORBIDDEN, "your teacher has revoked your access to this exercise")

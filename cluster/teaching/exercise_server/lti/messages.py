@@ -24,6 +24,7 @@ from cluster.teaching.exercise_server.store.exercises import ExerciseRecord
 ALGORITHM = "RS256"
 SCORE_SCOPE = "https://purl.imsglobal.org/spec/lti-ags/scope/score"
 RESULT_SCOPE = "https://purl.imsglobal.org/spec/lti-ags/scope/result.readonly"
+TEST_USER = "http://purl.imsglobal.org/vocab/lti/system/person#TestUser"
 
 LOGIN_S = 600
 """Time from a login to its launch."""
@@ -37,6 +38,7 @@ _CLAIM = "https://purl.imsglobal.org/spec/lti/claim/"
 _LINKING = "https://purl.imsglobal.org/spec/lti-dl/claim/"
 _MEMBER = r"http://purl\.imsglobal\.org/vocab/lis/v2/membership"
 _STATE = re.compile(r"([0-9]{1,12})\.([0-9a-f]{32})\.[0-9a-f]{64}")
+_SEND_COURSE = "Use the tool in a course. In Brightspace, its deployment must send Org Unit Information"
 
 Identifier = Annotated[str, Meta(min_length=1, max_length=255, pattern=rf"^[^\x00-\x1f\x7f]*{END}")]
 
@@ -111,6 +113,12 @@ class Launch(msgspec.Struct, frozen=True, kw_only=True):
             return True
         return matches(rf"{_MEMBER}/{role}#\w+") and (role == "Learner" or not self.has_role("Learner"))
 
+    def refuse_roles(self, need: str) -> HttpProblem:
+        """Return the response to a user who lacks a role, with the roles that arrived."""
+        roles = ", ".join(each.rpartition("/v2/")[2] for each in self.roles)[:500] or "no role"
+        text = f"{need}, but the platform has sent {roles}: ask for an active enrolment with that role"
+        return HttpProblem(HTTPStatus.FORBIDDEN, text)
+
 
 @attrs.frozen
 class Login:
@@ -125,9 +133,9 @@ class Login:
         return f"{self.expires}.{self.nonce}.{hmac.digest(secret, signed, 'sha256').hex()}"
 
 
-def refuse_launch(reason: str) -> HttpProblem:
+def refuse_launch(reason: str, remedy: str = "Open the activity again in your course") -> HttpProblem:
     """Return the response to a launch that can't be trusted."""
-    text = f"the launch is refused: {reason}. Open the activity again in your course"
+    text = f"the launch is refused: {reason}. {remedy}"
     return HttpProblem(HTTPStatus.UNAUTHORIZED, text, {"WWW-Authenticate": 'LTI realm="javacluster"'})
 
 
@@ -212,15 +220,17 @@ def verify_launch(token: str, key: RSAPublicKey, platform: Platform, login: Logi
         (
             launch.deployment in platform.deployments,
             f"deployment {launch.deployment[:255]!a} is not registered",
+            "The operator can add it to `deployments`",
         ),
         (launch.nonce == login.nonce, "it belongs to another login"),
         (now < launch.exp + LEEWAY_S, "it has expired"),
         (max(launch.iat, launch.nbf) < now + LEEWAY_S, "the platform's clock is ahead of the gateway's"),
-        (launch.linking if is_linking else launch.link and launch.context, "it lacks its link or its course"),
+        (launch.linking if is_linking else launch.link, "it lacks its link"),
+        (launch.context, "it lacks its course", _SEND_COURSE),
     )
-    for is_valid, reason in checks:
+    for is_valid, *texts in checks:
         if not is_valid:
-            raise refuse_launch(reason)
+            raise refuse_launch(*texts)
     return launch
 
 

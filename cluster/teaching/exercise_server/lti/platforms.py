@@ -20,11 +20,10 @@ from cluster.core.shared.private_text import PRIVATE
 from cluster.errors import Unavailable
 from cluster.gateway.jobs.jobs import shielded
 from cluster.gateway.routes.context import RouteContext
-from cluster.teaching.exercise_server.lti.http_client import Fetch, FetchResponse
+from cluster.teaching.exercise_server.lti.http_client import TIMEOUT_S, Fetch, FetchResponse
 from cluster.teaching.exercise_server.lti.keys import KEY_BITS
 from cluster.teaching.exercise_server.lti.messages import refuse_launch
 
-TIMEOUT_S = 10.0
 KEYS_S = 3600.0
 """Time for which a key set is used."""
 REFETCH_S = 5.0
@@ -61,8 +60,10 @@ class PlatformClient:
         if self._has_key(key_id):
             return self._keys[key_id]
         if self._keys_error:
-            raise Unavailable(f"the platform's keys can't be read: {self._keys_error}", REFETCH_S)
-        raise refuse_launch("the platform does not publish its key")
+            raise Unavailable(
+                f"the platform's keys can't be read at `keys_url`: {self._keys_error}", REFETCH_S
+            )
+        raise refuse_launch("the platform does not publish its key", "The operator must check `keys_url`")
 
     async def request(self, method: str, url: str, headers: Mapping[str, str], body: bytes) -> FetchResponse:
         """Send a request to one of the platform's origins.
@@ -77,8 +78,9 @@ class PlatformClient:
         )
         try:
             return await sent.addTimeout(TIMEOUT_S, self._clock)
-        except Exception as error:  # Twisted's errors of connections have no common base
-            raise Unavailable(f"the platform does not respond ({type(error).__name__})") from error
+        except Exception as error:  # the errors of connections and timeouts have no common base
+            route = "through its `proxy`" if self.platform.proxy else "without a `proxy`"
+            raise Unavailable(f"the platform does not respond {route} ({type(error).__name__})") from error
 
     def _has_key(self, key_id: str) -> bool:
         return key_id in self._keys and self._clock.seconds() < self._keys_until
@@ -91,7 +93,8 @@ class PlatformClient:
                 response = await self.request("GET", self.platform.keys_url, {}, b"")
                 status = response.status
                 keys = parse_key_set(response.body) if response.is_success else {}
-                self._keys_error = "" if keys else f"the response has status {status}, and no usable RSA key"
+                lack = f"the response has status {status}, and no RSA key of at least {KEY_BITS} bits"
+                self._keys_error = "" if keys else lack
             except Unavailable as error:
                 self._keys_error = str(error)
             else:

@@ -27,7 +27,10 @@ _MESSAGE_FIELDS = ("message", "error_description", "reason", "detail", "error", 
 _OUTAGES = frozenset({408, 429, 502, 503, 504})
 
 
-class _Result(msgspec.Struct, rename="camel"):
+class Result(msgspec.Struct, rename="camel"):
+    """The value of a gradebook's cell, on the scale of its column."""
+
+    user_id: str | int = ""
     result_score: float | None = None
     result_maximum: float | None = None
 
@@ -44,27 +47,39 @@ def locate_result(grade: ClaimedGrade) -> str:
     return f"{path.rstrip('/')}/results?{query and f'{query}&'}{urlencode({'user_id': grade.user})}"
 
 
-def compare_result(grade: ClaimedGrade, restored: float, body: bytes) -> bool | Undelivered:
-    """Return whether the score of a restored store must be sent, or why it must not replace the result.
-
-    The result may come from a lost attempt or lost manual points, so only better work since then replaces it.
-    """
+def parse_result(body: bytes, user: str) -> Result | Undelivered:
+    """Return a user's result. A list of only other users may be one page of the whole column."""
     try:
-        results = msgspec.json.decode(body, type=list[_Result], strict=False)
+        results = msgspec.json.decode(body, type=list[Result], strict=False) or [Result(user)]
     except (msgspec.DecodeError, ValueError, RecursionError):
-        return Undelivered("the gradebook's result is malformed", is_refused=True)
-    if not results or (found := results[0].result_score) is None:
+        results = []
+    own = (each for each in results if str(each.user_id) == user)
+    return next(own, Undelivered("the gradebook's response has no result of this student", is_refused=True))
+
+
+def compare_result(grade: ClaimedGrade, result: Result) -> bool | Undelivered:
+    """Return whether a score must be sent, or why it must not replace the cell's result.
+
+    A result that the tool can't explain is a teacher's, or was lost by a restore. Only better work since the
+    restore replaces it.
+    """
+    if (found := result.result_score) is None:
         return True
-    maximum = results[0].result_maximum or 1.0
+    maximum = result.result_maximum or 1.0
+
+    def is_found(points: float, points_max: float) -> bool:
+        return abs(points * maximum - found * points_max) < ROUNDING * min(maximum, points_max)
+
     if grade.points is not None and grade.points_max:
-        gain = grade.points / grade.points_max * maximum - found
-        if abs(gain) < ROUNDING * min(maximum / grade.points_max, 1.0):
-            return False
-        if gain > 0 and (grade.submitted or 0.0) > restored:
+        if is_found(grade.points, grade.points_max):
+            return grade.is_new_submission and (grade.submitted or 0.0) < (grade.reported or 0.0)
+        is_better = grade.points * maximum > found * grade.points_max
+        if is_better and grade.restored is not None and (grade.submitted or 0.0) > grade.restored:
             return True
-    return Undelivered(
-        f"the gradebook has {found:g} of {maximum:g} points, which may be newer than the backup that was "
-        "restored: give the student the right points by hand",
+    source = "a teacher's correction" if grade.restored is None else "newer than the backup that was restored"
+    return any(is_found(*each) for each in grade.expected or ()) or Undelivered(
+        f"the gradebook has {found:g} of {maximum:g} points, which may be {source}: "
+        "give the student the right points by hand",
         is_refused=True,
     )
 

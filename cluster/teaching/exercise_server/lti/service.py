@@ -115,7 +115,8 @@ class Lti:
         form = messages.parse_form(sent, "iss", "login_hint")
         platform = self._settings.find(form["iss"], form.get("client_id"))
         if platform is None:
-            text = "this platform is not registered: add its issuer and client id to `gateway.lti.platforms`"
+            sender = f"`issuer` {form['iss'][:255]!a} and `client_id` {form.get('client_id', '')[:255]!a}"
+            text = f"this platform is not registered: `gateway.lti.platforms` needs one entry with {sender}"
             raise HttpProblem(HTTPStatus.FORBIDDEN, text)
         login = messages.Login(int(self._jobs.now()) + messages.LOGIN_S, secrets.token_hex(16))
         query: dict[str, str] = {

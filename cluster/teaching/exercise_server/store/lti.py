@@ -3,12 +3,14 @@
 A row of `grades` is one cell of a gradebook, with its newest score. One gateway at a time holds it while it
 sends. Each request has a later timestamp, so the platform rejects a request that a newer one has overtaken.
 
-After a restore, a platform may have newer grades than the store. Each restored exercise then has a nonce with
-the time of the restore, and its cells are compared with the platform's until their `reported` is set again.
+A platform may have a newer grade than the store: a teacher's correction while a score waits for its retry, or
+a grade that a restore has lost. Such a cell is read before it is written. Each restored exercise has a nonce
+with the time of the restore, which applies to its cells until their `reported` is set again.
 """
 
 from __future__ import annotations
 
+import re
 from collections.abc import Callable
 
 import attrs
@@ -34,6 +36,10 @@ _REQUESTS_MAX = 3
 _RESTORE_KEPT_S = 2.0**32
 """How long after a restore its nonces expire: in effect, never."""
 
+_REGISTRATION = re.compile(r"(?<=\?type_id=)[0-9]+\Z")
+_SAME_COLUMN = "(line_item = ? OR rtrim(line_item, '0123456789') = ?)"
+"""Moodle's URL of a column ends with the number of the tool's registration, which may change."""
+
 _NEXT_STAMP = f"CASE WHEN stamp + {_STEP_S} > ? THEN stamp + {_STEP_S} ELSE ? END"
 
 
@@ -49,6 +55,8 @@ class ClaimedGrade:
         tries: failed deliveries of this score.
         held: the end of the claim, which also identifies it.
         restored: the Unix time of a restore since which the platform's cell is unknown.
+        expected: the points and maxima that the tool itself may have left in the cell; None if the score
+            replaces anything, so that the cell is not read.
     """
 
     student: int
@@ -65,6 +73,7 @@ class ClaimedGrade:
     tries: int
     held: float
     restored: float | None = None
+    expected: tuple[tuple[float, float], ...] | None = None
 
     @property
     def stamps(self) -> tuple[float, ...]:
@@ -88,7 +97,7 @@ class Undelivered:
 
     Attributes:
         is_refused: the platform works, and rejects this grade.
-        is_stale: it has a later timestamp for the cell, so the retry needs the current time.
+        is_stale: it may have a later timestamp for the cell, so the retry needs the current time.
         pause_s: the rest of the platform's backoff.
         was_tried: false if the grade has only waited for that backoff.
     """
@@ -126,26 +135,46 @@ def use_nonce(execute: Execute, nonce: str, expires: float, now: float) -> bool:
     return True
 
 
+def find_owner(execute: Execute, url: str, user: str, context: str) -> tuple[str, str, str] | None:
+    """Return the tenant, the platform and the context of the course that writes to a gradebook's column.
+
+    Earlier releases let several courses do so. Then that with the user's cell is first, and `context` next.
+    """
+    row = execute(
+        "SELECT tenant, platform, context FROM grades JOIN students ON students.id = student"  # noqa: S608 (constants)
+        f" JOIN exercises ON exercises.id = exercise WHERE {_SAME_COLUMN}"
+        " ORDER BY external = ? DESC, context = ? DESC LIMIT 1",
+        (*_identify(url), user, context),
+    ).fetchone()
+    return row and (row[0], row[1], row[2])
+
+
+def _identify(url: str) -> tuple[str, str | None]:
+    """Return the values of `_SAME_COLUMN`."""
+    return url, _REGISTRATION.sub("", url) if _REGISTRATION.search(url) else None
+
+
 def add_line_item(engine: Engine, exercise: ExerciseRecord, student: int, url: str, client_id: str) -> bool:
     """Record where a student's grades go; return False if that exceeds a limit."""
     execute = engine.execute
-    size = OVERHEAD + len(url)
-    known = [
-        row[0] for row in execute("SELECT line_item FROM grades WHERE student = ?", (student,)).fetchall()
-    ]
-    if url not in known:
+    query = f"SELECT line_item, {_SAME_COLUMN} FROM grades WHERE student = ?"  # noqa: S608 (constants)
+    known = execute(query, (*_identify(url), student)).fetchall()
+    earlier = next((line_item for line_item, is_same in known if is_same), "")
+    size = len(url) - len(earlier) if earlier else OVERHEAD + len(url)
+    if not earlier:
         if len(known) >= LINE_ITEMS_MAX or not has_room(engine, exercise.tenant, size, with_reserve=True):
             return False
-        exercises.charge(execute, exercise.id, size)
-        execute(  # the activity may have had another exercise, whose grade must not replace this one's
-            "DELETE FROM grades WHERE line_item = ? AND student IN (SELECT other.id FROM students AS other"
+        execute(  # the grade of the activity's earlier exercise must not replace this one's
+            f"DELETE FROM grades WHERE {_SAME_COLUMN} AND student IN (SELECT other.id FROM students AS other"  # noqa: S608 (constants)
             " JOIN students AS own USING (platform, context, external) WHERE own.id = ?)",
-            (url, student),
+            (*_identify(url), student),
         )
+    if size:
+        exercises.charge(execute, exercise.id, size)
     execute(
         "INSERT INTO grades (student, line_item, client_id) VALUES (?, ?, ?)"
-        " ON CONFLICT (student, line_item) DO UPDATE SET client_id = excluded.client_id",
-        (student, url, client_id),
+        " ON CONFLICT (student, line_item) DO UPDATE SET line_item = ?, client_id = excluded.client_id",
+        (student, earlier or url, client_id, url),
     )
     return True
 
@@ -190,8 +219,8 @@ def _note_restore(execute: Execute, now: float) -> None:
 def confirm(execute: Execute, student: int) -> None:
     """Let a student's score replace whatever the platform has, because a teacher has decided it."""
     execute(
-        "UPDATE grades SET reported = 0, due = CASE WHEN due IS NOT NULL THEN 0 END"
-        " WHERE student = ? AND reported IS NULL",
+        "UPDATE grades SET reported = coalesce(reported, 0), error = '',"
+        " due = CASE WHEN due IS NOT NULL THEN 0 END WHERE student = ?",
         (student,),
     )
 
@@ -201,20 +230,35 @@ def claim(execute: Execute, count: int, now: float, until: float) -> list[Claime
     _note_restore(execute, now)
     rows = execute(
         "SELECT student, line_item, platform, client_id, tenant, external, points, grades.points_max,"
-        " stamp, submitted, reported, tries, expires FROM grades JOIN students ON students.id = student"
-        " JOIN exercises ON exercises.id = exercise"
+        " stamp, submitted, reported, tries, expires, CASE WHEN error <> '' OR held > 0 THEN since END"
+        " FROM grades JOIN students ON students.id = student JOIN exercises ON exercises.id = exercise"
         " LEFT JOIN lti_nonces ON reported IS NULL AND nonce = ? || exercise"
         " WHERE due <= ? AND held <= ? ORDER BY tries, due LIMIT ?",
         (RESTORED, now, now, count),
     ).fetchall()
-    leased_rows = [(*row, until, expires and expires - _RESTORE_KEPT_S) for *row, expires in rows]
-    claimed = [ClaimedGrade(*row) for row in leased_rows]
-    for grade in claimed:
+    claimed = []
+    for *row, expires, retried_since in rows:
+        grade = ClaimedGrade(*(*row, until))
+        if expires:
+            grade = attrs.evolve(grade, restored=expires - _RESTORE_KEPT_S, expected=())
+        elif retried_since is not None:
+            grade = attrs.evolve(grade, expected=_list_scores(execute, grade.student, retried_since))
+        claimed.append(grade)
         execute(
             "UPDATE grades SET held = ?, stamp = ? WHERE student = ? AND line_item = ?",
             (until, grade.next_stamp, grade.student, grade.line_item),
         )
     return claimed
+
+
+def _list_scores(execute: Execute, student: int, since: float) -> tuple[tuple[float, float], ...]:
+    """Return a student's grade before a time, and all later ones: a failed request may still have arrived."""
+    rows = execute(
+        "SELECT points, points_max FROM grade_changes WHERE student = ? AND points IS NOT NULL AND number >="
+        " (SELECT coalesce(max(number), 0) FROM grade_changes WHERE student = ? AND created < ?)",
+        (student, student, since - _REQUEST_STEP_S),  # the history rounds its times
+    )
+    return tuple(map(tuple, rows.fetchall()))
 
 
 def release(

@@ -4,11 +4,11 @@ import json
 
 import pytest
 
-from twisted.internet.defer import fail, succeed
+from twisted.internet.defer import Deferred, fail, succeed
 
 from cluster.teaching.exercise_server.lti.gradebook import BACKOFF_MAX_S, RENEWAL_S
 from cluster.teaching.exercise_server.lti.messages import LEEWAY_S
-from tests.support.lti_platform import LearningPlatform
+from tests.support.lti_platform import RESULT_SCOPE, LearningPlatform
 from tests.support.lti_vendors import Canvas, OpenEdx, Sakai
 from tests.support.lti_world import LtiWorld
 
@@ -63,17 +63,97 @@ def test_canvas_gets_a_better_grade_at_its_own_limit_of_attempts():
     assert world.list_undelivered() == {}
 
 
+def delay(world, credential, points, path="/scores", status=503):
+    intercept(world, path, lambda _request: succeed((status, b"")))
+    earn_each(world, credential, points)
+
+
+def resume(world):
+    world.connect()
+    world.wait(20)
+    return world.platform.grades(world.id)["u1"]
+
+
 @pytest.mark.exhaustive
-def test_a_retry_does_not_replace_a_later_grade_of_a_teacher_in_canvas():
+@pytest.mark.parametrize("vendor", [Canvas, Sakai, LearningPlatform])
+@pytest.mark.parametrize(("delivered", "correction"), [((), 1.5), ((0,), 1.5), ((0, 1), 0)])
+def test_a_retry_keeps_a_teachers_correction_until_manual_points_decide(vendor, delivered, correction):
+    world = LtiWorld(vendor=vendor)
+    credential = world.admit()
+    earn_each(world, credential, *delivered)
+    delay(world, credential, 2)
+    world.platform.grade_by_hand(world.id, "u1", correction)
+    assert (resume(world), measure_backlog(world)) == (correction, (0, 1))
+    assert "may be a teacher's correction" in world.list_undelivered()["u1"]
+    assert world.call("PATCH", f"{world.path}/students/3", "ann", {"points": 2})[0] == 200
+    assert (resume(world), world.list_undelivered()) == (2, {})
+
+
+@pytest.mark.exhaustive
+def test_a_correction_survives_a_time_in_which_the_platform_refuses_all_tokens():
+    world = LtiWorld(vendor=Sakai)
+    delay(world, world.admit(), 2, "/token", 400)
+    assert "`token_audience`" in world.list_undelivered()["u1"]
+    world.platform.grade_by_hand(world.id, "u1", 1)
+    assert resume(world) == 1
+
+
+@pytest.mark.exhaustive
+def test_a_correction_survives_the_retry_for_a_gateway_that_has_died():
+    world = LtiWorld(vendor=Sakai)
+    intercept(world, "/scores", lambda _request: Deferred())
+    earn_each(world, world.admit(), 2)
+    world.gateway.exercises.lti.sender.stop()
+    world.platform.grade_by_hand(world.id, "u1", 1)
+    world.gateway.exercises.lti.sender.start()
+    resume(world)
+    assert (resume(world), measure_backlog(world)) == (1, (0, 1))
+
+
+@pytest.mark.exhaustive
+def test_a_cell_that_the_teacher_clears_again_gets_the_grade():
+    world = LtiWorld(vendor=Canvas)
+    delay(world, world.admit(), 2)
+    for points in (1, None):
+        world.platform.grade_by_hand(world.id, "u1", points)
+        resume(world)
+    assert (resume(world), world.list_undelivered()) == (2, {})
+
+
+@pytest.mark.exhaustive
+@pytest.mark.parametrize("has_arrived", [False, True])
+def test_a_retry_replaces_the_tools_own_scores_even_those_without_a_response(has_arrived):
     world = LtiWorld(vendor=Canvas)
     credential = world.admit()
-    intercept(world, "/scores", lambda _request: succeed((503, b"")))
+    earn_each(world, credential, 0)
+    intercept(
+        world,
+        "/scores",
+        lambda request: (has_arrived and world.platform.handle(*request), fail(OSError()))[1],
+    )
     earn_each(world, credential, 1)
-    world.platform.grade_by_hand(world.id, "u1", 2)
-    world.connect()
-    world.wait(600)
-    assert (world.platform.grades(world.id), measure_backlog(world)) == ({"u1": 2}, (0, 1))
-    assert world.list_undelivered()["u1"].endswith("status 400: The result has a later timestamp")
+    delay(world, credential, 2)
+    assert (resume(world), world.list_undelivered()) == (2, {})
+
+
+@pytest.mark.exhaustive
+def test_a_retry_waits_while_reading_the_cell_fails():
+    world = LtiWorld()
+    delay(world, world.admit(), 2)
+    intercept(world, "/results", lambda _request: succeed((500, b"")))
+    world.wait(10)
+    assert (len(world.platform.scores), resume(world)) == (0, 2)
+
+
+@pytest.mark.exhaustive
+@pytest.mark.parametrize("correction", [None, 1])
+def test_without_the_scope_for_results_a_retry_relies_on_its_timestamp(correction):
+    world = LtiWorld(vendor=Canvas)
+    world.platform.scopes.remove(RESULT_SCOPE)
+    delay(world, world.admit(), 2)
+    if correction:
+        world.platform.grade_by_hand(world.id, "u1", correction)
+    assert resume(world) == (correction or 2)
 
 
 def test_the_teacher_sees_why_canvas_refuses_a_grade():
@@ -109,6 +189,7 @@ def test_grades_that_a_new_token_does_not_help_are_refused_and_share_one_renewal
 @pytest.mark.parametrize("vendor", [OpenEdx, Canvas, Sakai, LearningPlatform])
 def test_a_retry_after_a_lost_response_has_a_later_timestamp_and_ends_as_a_delivery(vendor):
     world = LtiWorld(vendor=vendor)
+    world.platform.scopes.remove(RESULT_SCOPE)
     credential = world.admit()
     lost = intercept(world, "/scores", lambda request: world.platform.handle(*request) and fail(OSError()))
     earn_each(world, credential, 1)

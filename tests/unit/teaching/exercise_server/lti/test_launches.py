@@ -7,7 +7,7 @@ import pytest
 from cluster.teaching.exercise_server.lti.messages import CHOICE_S, LOGIN_S
 from cluster.teaching.exercise_server.routes.link_routes import OFFER_S
 from tests.support.exercise_world import build_version, describe_publication
-from tests.support.lti_platform import CLAIM, INSTRUCTOR
+from tests.support.lti_platform import CLAIM, GRADES, INSTRUCTOR, SCOPE
 from tests.support.lti_world import TOOL, LtiWorld
 
 
@@ -112,7 +112,7 @@ def test_the_form_of_a_code_works_only_unchanged_and_for_a_limited_time(world):
 
 
 def test_a_choice_outside_a_course_is_refused(world):
-    assert world.platform.launch(TOOL, None, "t", {f"{CLAIM}context": None}, role=INSTRUCTOR)[0] == 400
+    assert world.platform.launch(TOOL, None, "t", {f"{CLAIM}context": None}, role=INSTRUCTOR)[0] == 401
 
 
 def test_removing_an_exercise_from_the_course_withdraws_its_offer(world):
@@ -128,3 +128,49 @@ def test_an_activity_with_students_works_before_its_course_is_registered(world):
     world.admit()
     world.gateway.store.do(lambda store: store.engine.execute("DELETE FROM courses", ()))
     assert world.platform.launch(TOOL, world.id, "u2")[0] == 303
+
+
+AGAIN = {f"{CLAIM}deployment_id": "again"}
+
+
+def list_grades(world):
+    world.wait(4)
+    return [each["scoreGiven"] for each in world.platform.scores]
+
+
+def test_a_second_installation_continues_the_course_of_the_same_context_and_column():
+    world = LtiWorld(attempts=1)
+    world.earn(world.admit(), 2)
+    assert world.submit(world.admit(changes=AGAIN))[0] == 403
+    world.admit("u2", changes=AGAIN)
+    link = world.launch("t", AGAIN, role=INSTRUCTOR)[1].partition("#")[2]
+    rows = world.call("GET", f"{world.path}/gradebook", link)[1]["rows"]
+    assert ([each["student"]["id"] for each in rows], list_grades(world)) == (["u1", "u2"], [2])
+    assert len(world.call("GET", "/v1/courses", "ann")[1]["courses"]) == 1
+
+
+def test_a_column_keeps_its_identity_when_moodle_registers_the_tool_again(world):
+    world.earn(world.admit(), 1)
+    assert list_grades(world) == [1]
+    world.platform.registration = 10
+    credential = world.admit(changes=AGAIN)
+    world.earn(credential, 0)
+    world.earn(credential, 2)
+    assert (list_grades(world), world.list_undelivered()) == ([1, 2], {})
+
+
+def test_a_second_installation_with_another_column_is_another_course(world):
+    world.admit()
+    column = {GRADES: {"scope": [SCOPE], "lineitem": world.platform.locate_line_item("other")}}
+    assert "has not been offered" in world.launch(changes=AGAIN | column)[2]
+
+
+@pytest.mark.parametrize(
+    "change",
+    ["students SET context = '1\tc2'", "students SET platform = 'other'", "exercises SET tenant = 'bob'"],
+)
+def test_a_column_of_another_context_issuer_or_tenant_is_refused(world, change):
+    world.admit()
+    world.gateway.store.do(lambda store: store.engine.execute(f"UPDATE {change}", ()))
+    status, _location, text = world.launch("u2", AGAIN)
+    assert (status, "must add a new activity" in text) == (403, True)

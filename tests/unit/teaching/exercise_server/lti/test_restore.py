@@ -6,6 +6,7 @@ from contextlib import closing
 import pytest
 
 from cluster.gateway.store import backup as backups
+from cluster.teaching.exercise_server.lti.gradebook import RENEWAL_S
 from tests.support.lti_platform import RESULT_SCOPE
 from tests.support.lti_world import LtiWorld
 
@@ -107,5 +108,5 @@ def test_grades_wait_until_the_platform_lets_the_tool_read_results(world):
     world.deliver(credential, 1)
     assert (world.list_scores(), "must read" in world.list_undelivered()["u1"]) == ([], True)
     world.platform.scopes.add(RESULT_SCOPE)
-    world.wait(20)
+    world.wait(int(3 * RENEWAL_S))
     assert (world.list_scores(), world.list_undelivered()) == ([1], {})

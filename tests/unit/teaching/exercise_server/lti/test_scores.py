@@ -8,8 +8,11 @@ from cluster.teaching.exercise_server.lti.http_client import FetchResponse
 from cluster.teaching.exercise_server.lti.scores import (
     CANVAS_SUBMISSION,
     MESSAGE_MAX,
+    Result,
+    compare_result,
     describe_response,
     encode_score,
+    parse_result,
 )
 from cluster.teaching.exercise_server.store.lti import ClaimedGrade
 
@@ -47,3 +50,16 @@ def test_a_score_without_points_clears_the_cell():
         "gradingProgress": "NotReady",
         CANVAS_SUBMISSION: {"new_submission": False},
     }
+
+
+def test_only_the_users_own_result_counts():
+    column = b'[{"userId": "6", "resultScore": 1}, {"userId": 7, "resultScore": "2", "resultMaximum": 3}]'
+    assert (parse_result(column, "7"), parse_result(b"[]", "7")) == (Result(7, 2, 3), Result("7"))
+    assert parse_result(column, "8").is_refused
+    assert parse_result(b"<html>", "7").is_refused
+
+
+@pytest.mark.parametrize(("reported", "is_sent"), [(None, False), (40.0, False), (60.0, True)])
+def test_equal_points_are_sent_again_only_for_an_earlier_submission(reported, is_sent):
+    grade = ClaimedGrade(1, "item", "issuer", "tool", "", "u", 1.0, 3.0, 99.0, 50.0, reported, 1, 0.0)
+    assert compare_result(grade, Result("u", 33.33, 100)) is is_sent

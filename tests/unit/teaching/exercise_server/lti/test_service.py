@@ -5,11 +5,12 @@ import re
 
 import jwt
 import pytest
+from jwt.algorithms import RSAAlgorithm
 
-from twisted.internet.defer import fail
+from twisted.internet.defer import fail, succeed
 
 from cluster.teaching.exercise_server.lti.launches import SESSION_S
-from cluster.teaching.exercise_server.lti.messages import LOGIN_S
+from cluster.teaching.exercise_server.lti.messages import LOGIN_S, TEST_USER
 from cluster.teaching.exercise_server.lti.service import BURST, FORM_BYTES_MAX
 from tests.support.exercise_world import ExerciseWorld, build_version, describe_publication
 from tests.support.lti_platform import (
@@ -57,7 +58,8 @@ def test_a_login_works_by_get_and_only_for_registered_platforms(world):
     status, location, _text = world.browse("GET", f"{query}https://lms.test&client_id=tool")
     assert (status, "other.test" in location) == (303, False)
     assert world.browse("GET", f"{query}https://other.test")[0] == 403
-    assert world.browse("GET", f"{query}https://lms.test&client_id=other")[0] == 403
+    status, _location, text = world.browse("GET", f"{query}https://lms.test&client_id=other")
+    assert (status, "`issuer` 'https://lms.test' and `client_id` 'other'" in text) == (403, True)
     assert world.browse("GET", f"{query}https://lms.test&iss=https://lms.test")[0] == 400
 
 
@@ -69,7 +71,7 @@ def test_a_login_works_by_get_and_only_for_registered_platforms(world):
         ({"aud": "other"}, "another tool"),
         ({"aud": ["tool", "other"], "azp": "tool"}, "another tool"),
         ({"azp": "other"}, "another tool"),
-        ({f"{CLAIM}deployment_id": "2"}, "not registered"),
+        ({f"{CLAIM}deployment_id": "2"}, "add it to `deployments`"),
         ({"nonce": "0" * 32}, "another login"),
         ({"exp": 1_699_999_900}, "expired"),
         ({"iat": 1_700_000_100}, "clock"),
@@ -80,7 +82,7 @@ def test_a_login_works_by_get_and_only_for_registered_platforms(world):
         ({f"{CLAIM}version": "1.1"}, "version"),
         ({f"{CLAIM}message_type": "LtiSubmissionReviewRequest"}, "message_type"),
         ({f"{CLAIM}resource_link": None}, "lacks"),
-        ({f"{CLAIM}context": None}, "lacks"),
+        ({f"{CLAIM}context": None}, "Org Unit Information"),
     ],
 )
 def test_a_launch_with_a_wrong_claim_is_refused(world, changes, reason):
@@ -142,6 +144,22 @@ def test_only_roles_in_the_course_count(world):
     assert world.platform.launch(TOOL, None, "u1")[0] == 403
 
 
+def test_a_refusal_names_the_missing_role_and_those_that_arrived(world):
+    administrator = "http://purl.imsglobal.org/vocab/lis/v2/institution/person#Administrator"
+    choosing = world.platform.launch(TOOL, None, "t", role=administrator)[2]
+    assert (
+        "Instructor or ContentDeveloper, but the platform has sent institution/person#Administrator"
+        in choosing
+    )
+    opening = world.launch(role=LEARNER.replace("Learner", "ContentDeveloper"))[2]
+    assert "Learner or Instructor, but the platform has sent membership#ContentDeveloper" in opening
+
+
+def test_a_platforms_test_user_is_marked(world):
+    credential = world.admit(changes={f"{CLAIM}roles": [LEARNER, TEST_USER]})
+    assert world.call("GET", "/v1/student", credential)[1]["student"] == "Student u1 (test user)"
+
+
 def test_a_learner_with_only_a_sub_role_of_instructor_is_a_student(world):
     moderator = [LEARNER, INSTRUCTOR.replace("#Instructor", "/Instructor#TeachingAssistant")]
     assert world.admit(changes={f"{CLAIM}roles": moderator})
@@ -174,6 +192,7 @@ def test_deep_linking_returns_the_exercise_with_its_maximum(world):
     first, _second = re.findall(r'name="JWT" value="([^"]+)"', page)
     claims = world.platform.verify(first, "https://lms.test")
     assert (claims[f"{CLAIM}message_type"], claims[f"{LINKING}data"]) == ("LtiDeepLinkingResponse", "opaque")
+    assert claims["sub"] == "tool", "Blackboard requires it"
     (item,) = claims[f"{LINKING}content_items"]
     assert (item["url"], item["custom"], item["lineItem"]["scoreMaximum"]) == (
         LAUNCH,
@@ -214,7 +233,14 @@ def test_a_new_key_of_the_platform_is_fetched_but_not_for_each_launch(world):
 
 def test_a_launch_is_unavailable_without_the_platforms_keys(world):
     world.gateway.call_platform = lambda *_request: fail(ConnectionRefusedError())
-    assert world.launch()[0] == 503
+    status, _location, text = world.launch()
+    assert (status, "`keys_url`" in text, "without a `proxy`" in text) == (503, True, True)
+
+
+def test_a_key_set_with_only_short_keys_is_refused_with_the_size(world):
+    short = RSAAlgorithm.to_jwk(create_key("first", 1024).public_key(), as_dict=True) | {"kid": "first"}
+    world.gateway.call_platform = lambda *_request: succeed((200, json.dumps({"keys": [short]}).encode()))
+    assert "at least 2048 bits" in world.launch()[2]
 
 
 def test_forms_are_bounded_and_rate_limited_before_they_are_read(world):

@@ -109,3 +109,22 @@ def test_a_grades_claim_or_backoff_ends_early_only_if_the_clock_was_ahead(
         lti.release(engine.execute, grade, lti.Undelivered("down"), now + ahead_s, 3600.0)
     shorten_waits(engine, GRADE_WAITS, now)
     assert len(lti.claim(engine.execute, 8, now + GRACE_S, now + 60)) == claimed
+
+
+def test_of_two_courses_with_one_column_that_with_the_users_cell_owns_it(engine):
+    exercises.enrol(engine, EXERCISE, [("u2", "Two")], "https://lms.test", "c2")
+    for student in (1, 2):
+        lti.add_line_item(engine, EXERCISE, student, f"column?type_id={student}", "tool")
+    owners = [lti.find_owner(engine.execute, "column?type_id=3", user, "c2") for user in ("u1", "u2", "u3")]
+    assert owners == [("ann", "https://lms.test", context) for context in ("c1", "c2", "c2")]
+    assert lti.find_owner(engine.execute, "item1", "u1", "c1") is None
+
+
+def test_only_a_retry_expects_a_value_in_the_cell(engine):
+    (first,) = lti.claim(engine.execute, 8, 100.0, 130.0)
+    lti.release(engine.execute, first, lti.Undelivered("down"), 100.0, 0.0)
+    (retry,) = lti.claim(engine.execute, 8, 100.0, 130.0)
+    lti.release(engine.execute, retry, lti.Undelivered("corrected"), 100.0, 60.0)
+    lti.confirm(engine.execute, 1)
+    (decided,) = lti.claim(engine.execute, 8, 100.0, 130.0)
+    assert (first.expected, retry.expected, decided.expected) == (None, (), None)
