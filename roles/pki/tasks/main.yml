@@ -15,10 +15,10 @@
 
 - name: Issue the certificates that are missing or end soon
   ansible.builtin.include_tasks: issue.yml
-  loop: "{{ __pki_subjects | selectattr('names') }}"
+  # Hosts run an included file together only if their items are equal.
+  loop: "{{ __pki_subjects | selectattr('names') | map(attribute='file') }}"
   loop_control:
-    loop_var: __pki_subject
-    label: "{{ __pki_subject.file }}.pem"
+    loop_var: __pki_file
   when: >-
     not __pki_subject.installed
     | pki_is_valid(__pki_authority_certificate, __pki_subject.names, pki_renew_days, now())

@@ -35,6 +35,7 @@ __pki_subjects:
     names: "{{ __javacluster_https.names | default([]) }}"
     usages: [serverAuth]
     installed: "{{ javacluster_found.server_certificate | default('') }}"
+__pki_subject: "{{ __pki_subjects | selectattr('file', 'equalto', __pki_file) | first }}"
 # The certificates that this run has signed, by file; tasks/issue.yml adds them.
 __pki_issued: {}
 # The surveys by host: of the play's hosts, and of those outside --limit that were asked.
